@@ -15,6 +15,7 @@ import type { Snapshot } from "./core/persistent-state.ts";
 import type { RaftOptions } from "./core/raft-options.ts";
 import type { Raft, RaftRules } from "./core/raft-state.ts";
 import { deadlineMs, step } from "./core/step.ts";
+import { snapshotOf } from "./snapshot-of.ts";
 import { createWalWriter, type Recovered, recover, type WalWriter } from "./storage.ts";
 import { createTracer, hashSnapshot, type Tracer } from "./trace.ts";
 
@@ -25,8 +26,11 @@ export type StateMachine<Reply> = {
   apply(command: Json): Reply;
   /** A 32-bit number that tells replies apart: nodes in the same state give the same. */
   digest(reply: Reply): number;
-  /** Everything that later replies depend on, as text: the same on every node at the same place. */
-  snapshot(): string;
+  /**
+   * Everything that later replies depend on, as text: the same on every node at the same place. A function is asked
+   * for it when it is first needed, however many commands later: it must hold a copy of the state as it is now.
+   */
+  snapshot(): string | (() => string);
   /** Becomes what such a text says. */
   restore(snapshot: string): void;
 };
@@ -227,12 +231,9 @@ class Running<Reply> {
       case "apply":
         this.#apply(effect.executions);
         break;
-      case "takeSnapshot": {
-        const { lastIncludedIndex, lastIncludedTerm, members } = effect;
-        const data = this.#machine.snapshot();
-        this.#snapshot = { lastIncludedIndex, lastIncludedTerm, members, data };
+      case "takeSnapshot":
+        this.#snapshot = snapshotOf(effect, this.#machine.snapshot());
         break;
-      }
       case "restore":
         this.#machine.restore(effect.snapshot.data);
         break;

@@ -61,9 +61,10 @@ export function createTracer(env: NodeEnv, raft: Raft, isHashed: boolean): Trace
     traceAppend(env, first, entries, isHashed);
   }
 
-  function traceSnapshot({ lastIncludedIndex: index, lastIncludedTerm, data }: Snapshot): void {
+  function traceSnapshot(snapshot: Snapshot): void {
+    const { lastIncludedIndex: index, lastIncludedTerm } = snapshot;
     const { lastIndex: lastLogIndex } = raft.log;
-    const hash = isHashed ? hashSnapshot(data) : undefined;
+    const hash = isHashed ? hashSnapshot(snapshot.data) : undefined;
     env.trace({ kind: "snapshot", term, index, lastIncludedTerm, lastLogIndex, hash });
   }
 

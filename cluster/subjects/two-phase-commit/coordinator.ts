@@ -3,16 +3,23 @@ import type { RaftNode } from "../../raft/raft-node.ts";
 import { notLeader } from "../raft-status.ts";
 import { type DecisionEntry, Decisions } from "./decisions.ts";
 import type { Groups } from "./groups.ts";
-import type { Site, Step, ToCoordinator, TransactionRecord } from "./messages.ts";
+import type { Site, Step, ToCoordinator, ToSite, TransactionRecord } from "./messages.ts";
 import type { CoordinatorRules } from "./rules.ts";
+
+/** What one site has to do with a transaction. */
+type Part = {
+  readonly site: Site;
+  readonly prepare: ToSite & { readonly steps: Step[] };
+  /** What its steps read or wrote; null until it has voted. */
+  results: readonly Json[] | null;
+};
 
 /** A transaction that this node has begun, and not yet answered. */
 type Open = {
   readonly id: number;
   readonly term: number;
   readonly steps: readonly Step[];
-  readonly sites: readonly Site[];
-  readonly votes: Map<Site, Json[]>;
+  readonly parts: readonly Part[];
   readonly respond: (response: Response) => void;
   ticks: number;
 };
@@ -68,22 +75,21 @@ export class Coordinator {
     }
     const term = state.currentTerm;
     const id = term * idsPerTerm + ++this.#count;
-    const sites = [...new Set(steps.map(([, key]) => this.#siteOf(key)))];
-    this.#open.set(id, { id, term, steps, sites, votes: new Map(), respond, ticks: 0 });
+    const parts = this.#split(id, steps);
+    this.#open.set(id, { id, term, steps, parts, respond, ticks: 0 });
     this.#env.trace({ kind: "transaction", id, group: "coordinator", event: "begun", call });
-    for (const site of sites) this.#groups.tell(site, this.#prepareOf(id, steps, site));
+    for (const { site, prepare } of parts) this.#groups.tell(site, prepare);
     this.#env.reach("after-prepare");
   }
 
   /** Says again what had no answer since the tick before, and gives up on votes that do not come. */
   tick(): void {
     for (const open of this.#open.values()) {
-      const { id, steps, sites, votes } = open;
-      const silent = sites.filter((site) => !votes.has(site));
       open.ticks += 1;
+      if (open.ticks === 1) continue;
+      const silent = open.parts.filter(isSilent);
       if (silent.length > 0 && open.ticks > ticksMax) this.#abort(open);
-      else if (open.ticks > 1)
-        for (const site of silent) this.#groups.tellAgain(site, this.#prepareOf(id, steps, site));
+      else for (const { site, prepare } of silent) this.#groups.tellAgain(site, prepare);
     }
     const { sitesById } = this.#decisions;
     for (const id of this.#old) {
@@ -96,30 +102,36 @@ export class Coordinator {
       if (!isLeader || !sitesById.has(id)) this.#acknowledged.delete(id);
   }
 
-  #prepareOf(id: number, steps: readonly Step[], site: Site) {
-    return {
-      type: "prepare",
-      id,
-      steps: steps.filter(([, key]) => this.#siteOf(key) === site),
-    } as const;
+  /** In the order in which the steps come to each site. */
+  #split(id: number, steps: readonly Step[]): Part[] {
+    const parts: Part[] = [];
+    for (const step of steps) {
+      const site = this.#siteOf(step[1]);
+      const part = parts.find((one) => one.site === site);
+      if (part !== undefined) part.prepare.steps.push(step);
+      else parts.push({ site, prepare: { type: "prepare", id, steps: [step] }, results: null });
+    }
+    return parts;
   }
 
   #onVote({ id, site, results }: ToCoordinator & { type: "vote" }): void {
     const open = this.#open.get(id);
-    if (open === undefined || open.votes.has(site)) return;
+    const part = open?.parts.find((one) => one.site === site);
+    if (open === undefined || part?.results !== null) return;
     // Who led in between may have presumed it aborted.
     if (results === null || this.raft.state()?.currentTerm !== open.term) {
       this.#abort(open);
       return;
     }
-    open.votes.set(site, [...results]);
-    if (open.votes.size === open.sites.length) this.#decide(open);
+    part.results = results;
+    if (!open.parts.some(isSilent)) this.#decide(open);
   }
 
   #decide(open: Open): void {
-    const { id, sites, steps, votes, respond } = open;
+    const { id, parts, respond } = open;
     this.#env.reach("before-decision");
     if (!this.#rules.waitsForLog()) this.#sendCommits(open);
+    const sites = parts.map(({ site }) => site);
     const entry: DecisionEntry = { id, sites, forget: this.#forgettable };
     this.#forgettable = [];
     this.raft.propose(entry, (refusal) => {
@@ -128,22 +140,21 @@ export class Coordinator {
       this.#env.reach("after-decision");
       this.#sendCommits(open);
       this.#env.reach("before-answer");
-      const done = steps.map(([f, key]) => [f, key, votes.get(this.#siteOf(key))?.shift() ?? null]);
-      respond({ status: 200, body: { steps: done } });
+      respond({ status: 200, body: { steps: open.steps.map((step) => doneOf(step, parts)) } });
     });
   }
 
-  #sendCommits({ id, sites }: Open): void {
-    for (const [at, site] of sites.entries()) {
-      if (at === 1) this.#env.reach("after-first-commit");
-      this.#groups.tell(site, { type: "commit", id });
+  #sendCommits({ id, parts }: Open): void {
+    for (const part of parts) {
+      if (part === parts[1]) this.#env.reach("after-first-commit");
+      this.#groups.tell(part.site, { type: "commit", id });
     }
   }
 
-  #abort({ id, sites, respond }: Open): void {
+  #abort({ id, parts, respond }: Open): void {
     this.#open.delete(id);
     this.#trace(id, "given-up");
-    for (const site of sites) this.#groups.tell(site, { type: "abort", id });
+    for (const { site } of parts) this.#groups.tell(site, { type: "abort", id });
     respond({ status: 409, body: { error: "aborted" } });
   }
 
@@ -168,4 +179,17 @@ export class Coordinator {
   #trace(id: number, event: TransactionRecord["event"]): void {
     this.#env.trace({ kind: "transaction", id, group: "coordinator", event });
   }
+}
+
+function isSilent({ results }: Part): boolean {
+  return results === null;
+}
+
+/** A step with what its site has said of it. */
+function doneOf(step: Step, parts: readonly Part[]): Step {
+  for (const { prepare, results } of parts) {
+    const at = prepare.steps.indexOf(step);
+    if (at >= 0) return [step[0], step[1], results?.[at] ?? null];
+  }
+  return step;
 }

@@ -1,5 +1,6 @@
 import type { Json } from "../../interfaces/node-env.ts";
 import type { StateMachine } from "../../raft/raft-node.ts";
+import { copyEntries } from "../copy-entries.ts";
 import type { Site, TransactionRecord } from "./messages.ts";
 import type { CoordinatorRules } from "./rules.ts";
 
@@ -33,8 +34,9 @@ export class Decisions implements StateMachine<null> {
     return 0;
   }
 
-  snapshot(): string {
-    return JSON.stringify(this.#rules.saved([...this.sitesById]));
+  snapshot(): () => string {
+    const decisions = copyEntries(this.sitesById);
+    return () => JSON.stringify(this.#rules.saved(decisions()));
   }
 
   restore(snapshot: string): void {

@@ -9,10 +9,13 @@ t.test("what has ended is remembered or known to be forgotten, also by a snapsho
   for (const id of ids) {
     ended.add(id);
     restored.add(id);
-    restored = new EndedTransactions(JSON.parse(restored.text()));
+    restored = new EndedTransactions(restored.copy()());
   }
-  t.same([...ended.ids], ids.slice(300));
-  t.equal(ended.forgottenUpTo, Math.max(...ids.slice(0, 300)));
-  t.same([...restored.ids], [...ended.ids]);
-  t.equal(restored.text(), ended.text());
+  for (const one of [ended, restored]) {
+    t.same(
+      ids.filter((id) => one.has(id)),
+      ids.slice(300),
+    );
+    t.equal(one.forgottenUpTo, Math.max(...ids.slice(0, 300)));
+  }
 });

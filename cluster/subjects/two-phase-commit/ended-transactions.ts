@@ -6,40 +6,35 @@ export type SavedEnded = readonly [gaps: readonly number[], forgottenUpTo: numbe
 
 /** The transactions that ended last at a site: a PREPARE of theirs that comes late must not begin them again. */
 export class EndedTransactions {
-  /** In the order in which they ended. */
-  readonly ids: Set<number> = new Set();
+  /** The highest that was forgotten. */
   forgottenUpTo: number;
-  #last = 0;
-  /** As a snapshot has them: to write them all each time takes longer than the rest of it. */
-  #gaps = "";
+  /** In the order in which they ended. It only grows, or is replaced: a snapshot needs no copy of it. */
+  #ids: number[] = [];
+  #highest = 0;
 
   constructor([gaps, forgottenUpTo]: SavedEnded = [[], 0]) {
-    for (const gap of gaps) {
-      this.#last += gap;
-      this.ids.add(this.#last);
-    }
-    this.#gaps = gaps.join();
+    for (const gap of gaps) this.add((this.#ids.at(-1) ?? 0) + gap);
     this.forgottenUpTo = forgottenUpTo;
   }
 
+  has(id: number): boolean {
+    return id <= this.#highest && this.#ids.includes(id);
+  }
+
   add(id: number): void {
-    if (this.ids.size === 2 * keptMin) this.#forgetOlderHalf();
-    this.#gaps += this.ids.size === 0 ? id : `,${id - this.#last}`;
-    this.ids.add(id);
-    this.#last = id;
+    if (this.#ids.length === 2 * keptMin) {
+      this.forgottenUpTo = Math.max(this.forgottenUpTo, ...this.#ids.slice(0, keptMin));
+      this.#ids = this.#ids.slice(keptMin);
+    }
+    this.#ids.push(id);
+    this.#highest = Math.max(this.#highest, id);
   }
 
-  #forgetOlderHalf(): void {
-    const older = [...this.ids];
-    const newer = older.splice(keptMin);
-    this.forgottenUpTo = Math.max(this.forgottenUpTo, ...older);
-    this.ids.clear();
-    this.#gaps = "";
-    for (const id of newer) this.add(id);
-  }
-
-  /** `SavedEnded` as JSON. */
-  text(): string {
-    return `[[${this.#gaps}],${this.forgottenUpTo}]`;
+  /** As they are now, for later. */
+  copy(): () => SavedEnded {
+    const { forgottenUpTo } = this;
+    const ids = this.#ids;
+    const { length } = ids;
+    return () => [ids.slice(0, length).map((id, at) => id - (ids[at - 1] ?? 0)), forgottenUpTo];
   }
 }

@@ -66,10 +66,8 @@ export class Groups {
       this.tell(group, message);
       return;
     }
-    for (const other of this.#setup.nodes) {
-      if (other !== node)
-        network.send(other, { type: message.type, group, message, isRelayed: true });
-    }
+    const frame = { type: message.type, group, message, isRelayed: true };
+    for (const other of this.#setup.nodes) if (other !== node) network.send(other, frame);
   }
 
   /** Hands over what leaders on this node were told. To be called at the end of whatever the node does. */
@@ -91,10 +89,15 @@ export class Groups {
       names[file] ??= `${group}-${file}`;
       return names[file];
     };
+    // What goes to several followers stays one frame, which is encoded once.
+    let frame = { type: "", group, raft: null as Json };
     return {
       ...this.#env,
       network: {
-        send: (to, raft) => network.send(to, { type: (raft as Frame).type, group, raft }),
+        send: (to, raft) => {
+          if (frame.raft !== raft) frame = { type: (raft as Frame).type, group, raft };
+          network.send(to, frame);
+        },
         onFrame: (handler) => this.#onFrame.set(group, handler),
       },
       disk: {

@@ -60,6 +60,6 @@ function areSteps(steps: Json | undefined): steps is readonly Step[] {
     Array.isArray(steps) &&
     steps.length > 0 &&
     steps.every(isStep) &&
-    new Set(steps.map(([, key]) => key)).size <= keysMax
+    (steps.length <= keysMax || new Set(steps.map(([, key]) => key)).size <= keysMax)
   );
 }

@@ -1,6 +1,7 @@
 import type { Response } from "../../interfaces/node-env.ts";
 import type { RaftNode } from "../../raft/raft-node.ts";
 import { outcomeUnknown } from "../raft-status.ts";
+import type { EndedTransactions } from "./ended-transactions.ts";
 import type { Step } from "./messages.ts";
 
 /** The decisions of the coordinator; a planted bug replaces one. */
@@ -28,7 +29,7 @@ export type SiteRules = {
   /** The transactions under way that a snapshot holds. */
   saved<Open>(open: readonly Open[]): readonly Open[];
   /** Whether a PREPARE is of a transaction that has ended here, or may have. */
-  isLate(id: number, ended: ReadonlySet<number>, forgottenUpTo: number): boolean;
+  isLate(id: number, ended: EndedTransactions): boolean;
 };
 
 export const coordinatorRules: CoordinatorRules = {
@@ -41,9 +42,9 @@ export const coordinatorRules: CoordinatorRules = {
 };
 
 export const siteRules: SiteRules = {
-  conflicts: ([did, key], [does, wanted]) => key === wanted && (did !== "r" || does !== "r"),
+  conflicts: (held, wanted) => held[1] === wanted[1] && (held[0] !== "r" || wanted[0] !== "r"),
   // It may never decide alone: the others may have committed.
   inDoubt: (forMs) => (forMs < 100 ? "wait" : "ask"),
   saved: (open) => open,
-  isLate: (id, ended, forgottenUpTo) => ended.has(id) || id <= forgottenUpTo,
+  isLate: (id, ended) => ended.has(id) || id <= ended.forgottenUpTo,
 };

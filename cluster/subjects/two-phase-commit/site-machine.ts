@@ -1,6 +1,6 @@
 import type { Json } from "../../interfaces/node-env.ts";
 import type { StateMachine } from "../../raft/raft-node.ts";
-import { SnapshotMap, splitSnapshot } from "../snapshot-map.ts";
+import { copyEntries } from "../copy-entries.ts";
 import { EndedTransactions, type SavedEnded } from "./ended-transactions.ts";
 import type { Site, Step, ToCoordinator, ToSite, TransactionRecord } from "./messages.ts";
 import type { SiteRules } from "./rules.ts";
@@ -11,12 +11,14 @@ type Part = {
   readonly steps: readonly Step[];
   results: readonly Json[] | null;
   waitsFor: number | null;
-  /** Its id and steps as the last snapshot had them; null: it came since. */
-  text: string | null;
 };
 
-/** Without results: what they were read from is locked. `gap`: to the id that it waits for; 0: it has its locks. */
-type SavedPart = readonly [id: number, steps: Part["steps"], gap: number];
+/** Parts are without results: what those were read from is locked. */
+type Saved = [
+  ended: SavedEnded,
+  open: [id: number, steps: Part["steps"], waitsFor: Part["waitsFor"]][],
+  values: [string, Json][],
+];
 
 /**
  * The keys of one site and the locks on them, the same on each of its replicas. What it replies is for the coordinator.
@@ -27,7 +29,7 @@ type SavedPart = readonly [id: number, steps: Part["steps"], gap: number];
 export class SiteMachine implements StateMachine<ToCoordinator[]> {
   /** By id. */
   open: Part[] = [];
-  #values = new SnapshotMap<Json>();
+  #values = new Map<string, Json>();
   #ended = new EndedTransactions();
   readonly #site: Site;
   readonly #rules: SiteRules;
@@ -45,9 +47,8 @@ export class SiteMachine implements StateMachine<ToCoordinator[]> {
     const part = this.partOf(id);
     if (message.type === "prepare") {
       if (part !== undefined) return part.results === null ? [] : [this.#vote(id, part.results)];
-      const { ids, forgottenUpTo } = this.#ended;
-      if (this.#rules.isLate(id, ids, forgottenUpTo)) return [this.#vote(id, null)];
-      const added: Part = { id, steps: message.steps, results: null, waitsFor: null, text: null };
+      if (this.#rules.isLate(id, this.#ended)) return [this.#vote(id, null)];
+      const added: Part = { id, steps: message.steps, results: null, waitsFor: null };
       this.open.splice(this.#placeOf(id), 0, added);
       return this.#tryLocks(added);
     }
@@ -55,7 +56,10 @@ export class SiteMachine implements StateMachine<ToCoordinator[]> {
       this.#end(id, "aborted");
       return this.#passLocksOn(id);
     }
-    if (part !== undefined) this.#execute(part.steps, this.#values);
+    for (const step of part?.steps ?? []) {
+      if (step[0] !== "r")
+        this.#values.set(step[1], after(this.#values.get(step[1]) ?? null, step));
+    }
     this.#end(id, part === undefined ? "unknown" : "committed");
     return [{ type: "committed", id, site: this.#site }, ...this.#passLocksOn(id)];
   }
@@ -82,14 +86,10 @@ export class SiteMachine implements StateMachine<ToCoordinator[]> {
 
   #tryLocks(part: Part): ToCoordinator[] {
     const { id, steps } = part;
-    const rival = this.open.findLast(
-      (other) =>
-        (other.id < id || other.results !== null) &&
-        other.steps.some((held) => steps.some((wanted) => this.#rules.conflicts(held, wanted))),
-    );
+    const rival = this.#latestRival(part);
     part.waitsFor = rival?.id ?? null;
     if (rival === undefined) {
-      part.results = this.#execute(steps, new Map());
+      part.results = this.#resultsOf(steps);
       this.#trace({ kind: "transaction", id, group: this.#site, event: "prepared" });
       return [this.#vote(id, part.results)];
     }
@@ -98,20 +98,34 @@ export class SiteMachine implements StateMachine<ToCoordinator[]> {
     return [this.#vote(id, null), ...this.#passLocksOn(id)];
   }
 
-  /** What each step reads or is given; what they write goes to `written`. */
-  #execute(steps: readonly Step[], written: Pick<SnapshotMap<Json>, "get" | "set">): Json[] {
-    return steps.map(([f, key, value]) => {
-      const old = written.get(key) ?? this.#values.get(key) ?? null;
-      if (f === "r") return old;
-      if (f === "append") written.set(key, [...(Array.isArray(old) ? old : []), value]);
-      else written.set(key, f === "add" ? Number(old) + Number(value) : value);
+  /** Of those that came before it, or have their locks. */
+  #latestRival({ id, steps }: Part): Part | undefined {
+    for (let at = this.open.length - 1; at >= 0; at--) {
+      const other = this.open[at] as Part;
+      if (other.id >= id && other.results === null) continue;
+      for (const held of other.steps) {
+        for (const wanted of steps) if (this.#rules.conflicts(held, wanted)) return other;
+      }
+    }
+    return undefined;
+  }
+
+  /** What each step reads, after those before it, or is given. */
+  #resultsOf(steps: readonly Step[]): Json[] {
+    return steps.map((step, at) => {
+      if (step[0] !== "r") return step[2];
+      let value = this.#values.get(step[1]) ?? null;
+      for (let before = 0; before < at; before++) {
+        const earlier = steps[before] as Step;
+        if (earlier[1] === step[1]) value = after(value, earlier);
+      }
       return value;
     });
   }
 
   #end(id: number, event: TransactionRecord["event"]): void {
     this.open = this.open.filter((part) => part.id !== id);
-    if (this.#ended.ids.has(id)) return;
+    if (this.#ended.has(id)) return;
     this.#trace({ kind: "transaction", id, group: this.#site, event });
     this.#ended.add(id);
   }
@@ -124,22 +138,28 @@ export class SiteMachine implements StateMachine<ToCoordinator[]> {
     return replies.length;
   }
 
-  snapshot(): string {
-    let open = "";
-    for (const part of this.#rules.saved(this.open)) {
-      part.text ??= `${part.id},${JSON.stringify(part.steps)}`;
-      open += `,[${part.text},${part.id - (part.waitsFor ?? part.id)}]`;
-    }
-    return `[${this.#ended.text()}${open}]\n${this.#values.text()}`;
+  snapshot(): () => string {
+    const ended = this.#ended.copy();
+    const open: Saved[1] = this.#rules
+      .saved(this.open)
+      .map(({ id, steps, waitsFor }) => [id, steps, waitsFor]);
+    const values = copyEntries(this.#values);
+    return () => JSON.stringify([ended(), open, values()] satisfies Saved);
   }
 
   restore(snapshot: string): void {
-    const [[ended, ...open], values] = splitSnapshot<[SavedEnded, ...SavedPart[]], Json>(snapshot);
-    this.#values = values;
-    this.open = open.map(([id, steps, gap]) => {
-      const results = gap === 0 ? this.#execute(steps, new Map()) : null;
-      return { id, steps, results, waitsFor: gap === 0 ? null : id - gap, text: null };
-    });
+    const [ended, open, values] = JSON.parse(snapshot) as Saved;
     this.#ended = new EndedTransactions(ended);
+    this.#values = new Map(values);
+    this.open = open.map(([id, steps, waitsFor]) => {
+      return { id, steps, results: waitsFor === null ? this.#resultsOf(steps) : null, waitsFor };
+    });
   }
+}
+
+/** The value of a key after a step; the old one stays as it is. */
+function after(old: Json, [f, , value]: Step): Json {
+  if (f === "append") return [...(Array.isArray(old) ? old : []), value];
+  if (f === "add") return Number(old) + Number(value);
+  return f === "w" ? value : old;
 }

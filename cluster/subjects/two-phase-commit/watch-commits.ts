@@ -49,10 +49,13 @@ export function watchCommits(): ProtocolWatch {
       if (record.kind !== "transaction") return;
       const { id, group, event, call } = record as TransactionRecord;
       const seen = transactions.get(id) ?? [];
-      if (seen.some((one) => one.group === group && (one.event === event || ends.has(one.event))))
-        return;
+      // From the end: most often another replica has just told the same.
+      for (let at = seen.length - 1; at >= 0; at--) {
+        const one = seen[at] as Seen;
+        if (one.group === group && (one.event === event || ends.has(one.event))) return;
+      }
+      if (seen.length === 0) transactions.set(id, seen);
       seen.push({ group, event, call, node, time });
-      transactions.set(id, seen);
       if (ends.has(event)) workedUntil.set(group, time);
     },
     judge(ops) {

@@ -24,7 +24,10 @@ type Saved = {
   readonly sessions: SavedSessions;
 };
 
-export type KvMachine = StateMachine<Reply> & { get(key: string): Stored | null };
+export type KvMachine = Omit<StateMachine<Reply>, "snapshot"> & {
+  snapshot(): string;
+  get(key: string): Stored | null;
+};
 
 /** How many clients' sessions are kept, where nothing else is said. */
 export const sessionsMaxDefault = 1000;

@@ -31,6 +31,8 @@ function isCall(body: Json | undefined): body is Call {
     functions.has(f) &&
     typeof key === "string" &&
     typeof session === "string" &&
-    [xid, connection, seen].every(isCount)
+    isCount(xid) &&
+    isCount(connection) &&
+    isCount(seen)
   );
 }

@@ -1,17 +1,17 @@
 import type { Json } from "../../interfaces/node-env.ts";
 import type { StateMachine } from "../../raft/raft-node.ts";
-import { SnapshotMap, splitSnapshot } from "../snapshot-map.ts";
+import { copyEntries } from "../copy-entries.ts";
 import type { Command, Result } from "./api.ts";
 import type { TreeRules } from "./rules.ts";
 
 /** Without names, which would be half of a snapshot. */
 type Znode = readonly [value: Json, version: number, mzxid: number, owner: string | null];
 type Session = { xid: number; ephemerals: readonly string[] };
-/** What a snapshot has beside the znodes. */
 type Saved = [
   zxid: number,
   counter: number,
-  ...[name: string, xid: number, ephemerals: string[]][],
+  sessions: [name: string, xid: number, ephemerals: readonly string[]][],
+  znodes: [string, Znode][],
 ];
 
 /** The server around a tree. */
@@ -27,7 +27,7 @@ export class Tree implements StateMachine<null> {
   /** Of the last command: its leader's term in the upper half, and its number. */
   zxid = 0;
   sessions: Map<string, Session> = new Map();
-  #znodes = new SnapshotMap<Znode>();
+  #znodes = new Map<string, Znode>();
   #counter = 0;
   readonly #rules: TreeRules;
   readonly #listener: TreeListener;
@@ -118,24 +118,24 @@ export class Tree implements StateMachine<null> {
     return 0;
   }
 
-  snapshot(): string {
-    const { savedEphemerals, savedCounter } = this.#rules;
-    // Names of sessions need no escapes, and few have ephemerals.
-    let sessions = "";
+  snapshot(): () => string {
+    const { zxid } = this;
+    const counter = this.#rules.savedCounter(this.#counter);
+    const sessions: Saved[2] = [];
     this.sessions.forEach(({ xid, ephemerals }, name) => {
-      const owned = ephemerals.length === 0 ? "[]" : JSON.stringify(savedEphemerals(ephemerals));
-      sessions += `,["${name}",${xid},${owned}]`;
+      sessions.push([name, xid, this.#rules.savedEphemerals(ephemerals)]);
     });
-    return `[${this.zxid},${savedCounter(this.#counter)}${sessions}]\n${this.#znodes.text()}`;
+    const znodes = copyEntries(this.#znodes);
+    return () => JSON.stringify([zxid, counter, sessions, znodes()] satisfies Saved);
   }
 
   restore(snapshot: string): void {
-    const [[zxid, counter, ...sessions], znodes] = splitSnapshot<Saved, Znode>(snapshot);
+    const [zxid, counter, sessions, znodes] = JSON.parse(snapshot) as Saved;
     this.zxid = zxid;
     this.#counter = counter;
     this.sessions = new Map();
     for (const [name, xid, ephemerals] of sessions) this.sessions.set(name, { xid, ephemerals });
-    this.#znodes = znodes;
+    this.#znodes = new Map(znodes);
     this.#listener.onRestore();
   }
 }
