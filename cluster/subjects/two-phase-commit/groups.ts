@@ -15,14 +15,20 @@ type Frame = { readonly type: string; readonly group: Group } & (
   | { readonly message: Message; readonly isRelayed: boolean }
 );
 
-type Member = { readonly raft: RaftNode<unknown>; readonly onMessage: (message: never) => void };
+type OnFrame = (from: NodeName, frame: Json) => void;
+type Member = {
+  readonly group: Group;
+  readonly raft: RaftNode<unknown>;
+  readonly onFrame: OnFrame;
+  readonly onMessage: (message: never) => void;
+};
 
 /** The replicas of several Raft groups on one node: they share its network and its disk, and their leaders talk. */
 export class Groups {
   readonly #env: NodeEnv;
   readonly #setup: Omit<RaftNodeSetup<unknown>, "machine">;
-  readonly #members = new Map<Group, Member>();
-  readonly #onFrame = new Map<Group, (from: NodeName, frame: Json) => void>();
+  /** There are few, so that looking at each is faster than a map. */
+  readonly #members: Member[] = [];
   /** For leaders on this node: Raft must not be called from its own callbacks. */
   readonly #inbox: (readonly [Member, Message])[] = [];
 
@@ -31,7 +37,7 @@ export class Groups {
     this.#setup = setup;
     env.network.onFrame((from, json) => {
       const frame = json as Frame;
-      if ("raft" in frame) this.#onFrame.get(frame.group)?.(from, frame.raft);
+      if ("raft" in frame) this.#memberOf(frame.group)?.onFrame(from, frame.raft);
       else if (frame.isRelayed || this.#leaderOf(frame.group) === env.node)
         this.tell(frame.group, frame.message);
       this.deliver();
@@ -46,15 +52,19 @@ export class Groups {
   ): RaftNode<Reply> {
     // A node has one lane in a report, which shows who coordinates.
     const trace = group === "coordinator" ? "plain" : "none";
-    const raft = startRaftNode(this.#envOf(group), { ...this.#setup, machine, trace });
-    this.#members.set(group, { raft, onMessage });
+    let onFrame: OnFrame = () => undefined;
+    const env = this.#envOf(group, (handler) => {
+      onFrame = handler;
+    });
+    const raft = startRaftNode(env, { ...this.#setup, machine, trace });
+    this.#members.push({ group, raft, onFrame, onMessage });
     return raft;
   }
 
   /** To the leader of a group, if one is known. It may be lost. */
   tell(group: Group, message: Message): void {
     const leader = this.#leaderOf(group);
-    if (leader === this.#env.node) this.#inbox.push([this.#members.get(group) as Member, message]);
+    if (leader === this.#env.node) this.#inbox.push([this.#memberOf(group) as Member, message]);
     else if (leader !== null)
       this.#env.network.send(leader, { type: message.type, group, message, isRelayed: false });
   }
@@ -78,10 +88,15 @@ export class Groups {
   }
 
   #leaderOf(group: Group): NodeName | null {
-    return this.#members.get(group)?.raft.state()?.leader ?? null;
+    return this.#memberOf(group)?.raft.state()?.leader ?? null;
   }
 
-  #envOf(group: Group): NodeEnv {
+  #memberOf(group: Group): Member | null {
+    for (const member of this.#members) if (member.group === group) return member;
+    return null;
+  }
+
+  #envOf(group: Group, onFrame: (handler: OnFrame) => void): NodeEnv {
     const { network, disk, log } = this.#env;
     // Each write looks its file up, which is quick for a text that was looked up before.
     const names: Record<string, string> = {};
@@ -98,7 +113,7 @@ export class Groups {
           if (frame.raft !== raft) frame = { type: (raft as Frame).type, group, raft };
           network.send(to, frame);
         },
-        onFrame: (handler) => this.#onFrame.set(group, handler),
+        onFrame,
       },
       disk: {
         read: (file, done) => disk.read(nameOf(file), done),

@@ -13,10 +13,10 @@ type Part = {
   waitsFor: number | null;
 };
 
-/** Parts are without results: what those were read from is locked. */
+/** Parts are without results: what those were read from is locked. `gap`: to the id that it waits for; 0: it has its locks. */
 type Saved = [
   ended: SavedEnded,
-  open: [id: number, steps: Part["steps"], waitsFor: Part["waitsFor"]][],
+  open: [id: number, steps: Part["steps"], gap: number][],
   values: [string, Json][],
 ];
 
@@ -53,15 +53,14 @@ export class SiteMachine implements StateMachine<ToCoordinator[]> {
       return this.#tryLocks(added);
     }
     if (message.type === "abort") {
-      this.#end(id, "aborted");
-      return this.#passLocksOn(id);
+      return this.#end(id, "aborted", []);
     }
     for (const step of part?.steps ?? []) {
       if (step[0] !== "r")
         this.#values.set(step[1], after(this.#values.get(step[1]) ?? null, step));
     }
-    this.#end(id, part === undefined ? "unknown" : "committed");
-    return [{ type: "committed", id, site: this.#site }, ...this.#passLocksOn(id)];
+    const event = part === undefined ? "unknown" : "committed";
+    return this.#end(id, event, [{ type: "committed", id, site: this.#site }]);
   }
 
   /** Of a transaction that is open here. */
@@ -77,13 +76,6 @@ export class SiteMachine implements StateMachine<ToCoordinator[]> {
     return place;
   }
 
-  /** To those that waited for this transaction. */
-  #passLocksOn(id: number): ToCoordinator[] {
-    const votes: ToCoordinator[] = [];
-    for (const part of this.open) if (part.waitsFor === id) votes.push(...this.#tryLocks(part));
-    return votes;
-  }
-
   #tryLocks(part: Part): ToCoordinator[] {
     const { id, steps } = part;
     const rival = this.#latestRival(part);
@@ -94,8 +86,7 @@ export class SiteMachine implements StateMachine<ToCoordinator[]> {
       return [this.#vote(id, part.results)];
     }
     if (rival.id < id) return [];
-    this.#end(id, "refused");
-    return [this.#vote(id, null), ...this.#passLocksOn(id)];
+    return this.#end(id, "refused", [this.#vote(id, null)]);
   }
 
   /** Of those that came before it, or have their locks. */
@@ -123,11 +114,21 @@ export class SiteMachine implements StateMachine<ToCoordinator[]> {
     });
   }
 
-  #end(id: number, event: TransactionRecord["event"]): void {
-    this.open = this.open.filter((part) => part.id !== id);
-    if (this.#ended.has(id)) return;
-    this.#trace({ kind: "transaction", id, group: this.#site, event });
-    this.#ended.add(id);
+  /** Passes its locks on to those that waited for it, and adds their votes to `replies`. */
+  #end(id: number, event: TransactionRecord["event"], replies: ToCoordinator[]): ToCoordinator[] {
+    const place = this.#placeOf(id);
+    if (this.open[place]?.id === id) this.open.splice(place, 1);
+    if (!this.#ended.has(id)) {
+      this.#trace({ kind: "transaction", id, group: this.#site, event });
+      this.#ended.add(id);
+    }
+    // Only later ones wait for it; one that is refused leaves its place to the next.
+    for (let at = place; at < this.open.length; ) {
+      const part = this.open[at] as Part;
+      if (part.waitsFor === id) replies.push(...this.#tryLocks(part));
+      if (this.open[at] === part) at += 1;
+    }
+    return replies;
   }
 
   #vote(id: number, results: Part["results"]): ToCoordinator {
@@ -142,7 +143,7 @@ export class SiteMachine implements StateMachine<ToCoordinator[]> {
     const ended = this.#ended.copy();
     const open: Saved[1] = this.#rules
       .saved(this.open)
-      .map(({ id, steps, waitsFor }) => [id, steps, waitsFor]);
+      .map(({ id, steps, waitsFor }) => [id, steps, id - (waitsFor ?? id)]);
     const values = copyEntries(this.#values);
     return () => JSON.stringify([ended(), open, values()] satisfies Saved);
   }
@@ -151,8 +152,9 @@ export class SiteMachine implements StateMachine<ToCoordinator[]> {
     const [ended, open, values] = JSON.parse(snapshot) as Saved;
     this.#ended = new EndedTransactions(ended);
     this.#values = new Map(values);
-    this.open = open.map(([id, steps, waitsFor]) => {
-      return { id, steps, results: waitsFor === null ? this.#resultsOf(steps) : null, waitsFor };
+    this.open = open.map(([id, steps, gap]) => {
+      const results = gap === 0 ? this.#resultsOf(steps) : null;
+      return { id, steps, results, waitsFor: gap === 0 ? null : id - gap };
     });
   }
 }
