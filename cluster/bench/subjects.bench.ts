@@ -11,13 +11,19 @@ import { createPlan, drawSimulation } from "../simulator/sim-plan.ts";
 import { simulate } from "../simulator/simulate.ts";
 
 // Simulated events and runs a second of processor time: each subject against raft-kv with the same nodes, rate, keys, faults and
-// snapshots, and against `sim-default`, where five nodes send mostly heartbeats. Each has a process; they take turns.
+// snapshots, and against `sim-default`, where five nodes send mostly heartbeats. Each has a process. They take short turns of
+// equal length, so that they warm up alike and share the machine's noise; and all begins anew several times, because no two
+// processes compile alike.
 // Arguments: the subjects (default: all).
 
 type Speed = { readonly events: number; readonly runs: number };
+type Played = { readonly seed: number; readonly events: number; readonly seconds: number };
 
-const rounds = 11;
-const runs = 40;
+const rounds = 5;
+const seeds = 40;
+const turnSeconds = 0.2;
+const warmUpTurns = 25;
+const turnsMin = 50;
 const registries = await loadRegistries();
 
 if (process.send === undefined) {
@@ -25,7 +31,8 @@ if (process.send === undefined) {
   const all = ["two-phase-commit", "primary-backup", "znodes", "gfs"];
   for (const subject of asked.length > 0 ? asked : all) await compare(subject);
 } else {
-  process.on("message", (text: string) => process.send?.(speedOf(text)));
+  const takeTurn = createPlayer(process.argv[2] ?? "");
+  process.on("message", () => process.send?.(takeTurn()));
 }
 
 async function compare(subject: string): Promise<void> {
@@ -46,43 +53,70 @@ async function compare(subject: string): Promise<void> {
     nodes: nodes | 1,
     options: { snapshotEntriesMax: options["snapshotEntriesMax"] },
   };
-  const players = [own, alike, usual].map((workload) => ({
-    text: stringify(workload),
-    child: fork(fileURLToPath(import.meta.url)),
-  }));
   const speeds: Speed[][] = [];
-  // The first two rounds warm up.
-  for (let round = -2; round < rounds; round++) {
-    const row: Speed[] = [];
-    for (const { child, text } of players) {
-      child.send(text);
-      row.push((await once(child, "message"))[0]);
-    }
-    if (round >= 0) speeds.push(row);
-  }
-  for (const { child } of players) child.disconnect();
-  const against = (other: number, unit: keyof Speed) =>
-    speeds
+  for (let round = 0; round < rounds; round++) speeds.push(await race([own, alike, usual]));
+  const against = (other: number, unit: keyof Speed): string => {
+    const ratios = speeds
       .map((row) => Number(row[0]?.[unit]) / Number(row[other]?.[unit]))
       .sort((a, b) => a - b)
-      [rounds >> 1]?.toFixed(2);
+      .map((ratio) => ratio.toFixed(2));
+    return `${ratios[rounds >> 1]} (${ratios[0]} to ${ratios.at(-1)})`;
+  };
   for (const unit of ["events", "runs"] as const) {
     console.log(
-      `${subject}, ${unit}: ${against(1, unit)} of raft-kv under the same load, ${against(2, unit)} of sim-default (medians of ${rounds})`,
+      `${subject}, ${unit}: ${against(1, unit)} of raft-kv under the same load, ${against(2, unit)} of sim-default`,
     );
   }
 }
 
-function speedOf(text: string): Speed {
+/** Goes on until each has played every seed after its warm-up. */
+async function race(workloads: readonly unknown[]): Promise<Speed[]> {
+  const players = workloads.map((workload) => ({
+    child: fork(fileURLToPath(import.meta.url), [stringify(workload)]),
+    played: [] as Played[],
+  }));
+  const isDue = (turn: number) =>
+    turn < turnsMin || players.some(({ played }) => played.length < seeds);
+  for (let turn = -warmUpTurns; isDue(turn); turn++) {
+    for (const { child, played } of players) {
+      child.send("turn");
+      const [runs] = await once(child, "message");
+      if (turn >= 0) played.push(...runs);
+    }
+  }
+  for (const { child } of players) child.disconnect();
+  return players.map(({ played }) => speedOf(played));
+}
+
+/** Each seed counts once, with its mean: some take five times as long as others. */
+function speedOf(played: readonly Played[]): Speed {
+  let [events, seconds] = [0, 0];
+  for (const run of played) {
+    const times = played.filter(({ seed }) => seed === run.seed).length;
+    events += run.events / times;
+    seconds += run.seconds / times;
+  }
+  return { events: events / seconds, runs: seeds / seconds };
+}
+
+/** Each turn goes on with the seed after the last one played. */
+function createPlayer(text: string): () => Played[] {
   const workload = loadWorkload({ file: "bench", text, registries });
   const plan = createPlan({ workload, bug: null }, registries);
-  const before = process.cpuUsage();
-  let events = 0;
-  for (let seed = 1; seed <= runs; seed++) {
-    events += simulate(drawSimulation(plan, seed, { keepsTrace: false, onProgress: null })).stats
-      .events;
-  }
-  const { user, system } = process.cpuUsage(before);
-  const seconds = (user + system) / 1e6;
-  return { events: events / seconds, runs: runs / seconds };
+  let seed = 0;
+  return () => {
+    const played: Played[] = [];
+    for (let left = turnSeconds; left > 0; ) {
+      seed = (seed % seeds) + 1;
+      const before = process.cpuUsage();
+      const { stats } = simulate(
+        drawSimulation(plan, seed, { keepsTrace: false, onProgress: null }),
+      );
+      const { user, system } = process.cpuUsage(before);
+      const seconds = (user + system) / 1e6;
+      played.push({ seed, events: stats.events, seconds });
+      left -= seconds;
+    }
+    return played;
+  };
 }
