@@ -95,7 +95,17 @@ export function emptyLoad(
   };
 }
 
-/** Puts into `exits` what ended meanwhile. What the machine ended ends the load too: the rest would prove nothing. */
+/** Each has ended by itself, and no fault has started one again. */
+function areAllGone(cluster: Cluster, exits: readonly ProcessExit[]): boolean {
+  const hasEnded = (node: string) =>
+    exits.some((exit) => exit.node === node && !exit.isStartedAgain);
+  return cluster.control.nodes.every(hasEnded) && cluster.pids().size === 0;
+}
+
+/**
+ * Puts into `exits` what ended meanwhile. What the machine ended ends the load too, and so does the end of all nodes:
+ * the rest would prove nothing.
+ */
 async function runUntilEnd(
   { request, cluster, env }: LoadOptions,
   actors: ClientsAndNemesis,
@@ -103,7 +113,9 @@ async function runUntilEnd(
 ): Promise<void> {
   const { workload, subject, soft, onProgress } = request;
   const { interpreter, recorder } = actors;
-  const isOver = (): boolean => soft.aborted || exits.some(({ isEnvironment }) => isEnvironment);
+  let isDeserted = false;
+  const isOver = (): boolean =>
+    soft.aborted || isDeserted || exits.some(({ isEnvironment }) => isEnvironment);
   const ticker = showProgress(request, interpreter.counts);
   let end = (): void => undefined;
   let areOutOfReach = false;
@@ -117,6 +129,10 @@ async function runUntilEnd(
       areOutOfReach ||= isOutOfReach === true;
     }
     if (areOutOfReach) actors.nemesis.giveUpHealing();
+    if (!isOver() && areAllGone(cluster, exits)) {
+      isDeserted = true;
+      onProgress("no node is left: the load ends");
+    }
     if (isOver()) end();
   }, 500);
   try {

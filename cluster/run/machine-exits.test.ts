@@ -39,24 +39,39 @@ async function play(
   });
 }
 
+/** Real processes, of which these get a signal as soon as the load has begun. */
+function signalling(runDir: string, nodes: readonly string[], signal: string): Driver {
+  const real = processDriver();
+  return {
+    ...real,
+    async boot(options) {
+      const cluster = await real.boot(options);
+      const timer = setInterval(() => {
+        if (!existsSync(join(runDir, "history.jsonl"))) return;
+        clearInterval(timer);
+        for (const node of nodes) process.kill(Number(cluster.pids().get(node)), signal);
+      }, 100);
+      return cluster;
+    },
+  };
+}
+
+t.test("when all nodes have crashed the load ends, with that finding", async (t) => {
+  const runDir = t.testdir({});
+  const said: string[] = [];
+  const driver = signalling(runDir, ["n1", "n2", "n3"], "SIGUSR2");
+  const result = await play(text, driver, runDir, (line) => said.push(line));
+
+  t.match(result, { verdict: "invalid", sentence: /ended by itself/ });
+  t.strictSame(result.environment, []);
+  t.equal(said.filter((line) => line.includes("no node is left")).length, 1);
+});
+
 t.test(
   "a node that the machine ends, ends the load, and is not held against the store",
   async (t) => {
     const runDir = t.testdir({});
-    const real = processDriver();
-    const driver: Driver = {
-      ...real,
-      async boot(options) {
-        const cluster = await real.boot(options);
-        const timer = setInterval(() => {
-          if (!existsSync(join(runDir, "history.jsonl"))) return;
-          clearInterval(timer);
-          process.kill(Number(cluster.pids().get("n1")), "SIGKILL");
-        }, 100);
-        return cluster;
-      },
-    };
-    const result = await play(text, driver, runDir);
+    const result = await play(text, signalling(runDir, ["n1"], "SIGKILL"), runDir);
 
     t.match(result.environment, [/n1 was ended by the machine/]);
     t.not(result.verdict, "invalid");
