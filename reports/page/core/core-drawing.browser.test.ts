@@ -41,6 +41,19 @@ t.test(
   },
 );
 
+t.test("the end of a node is shown with its stack, as text", { skip }, async (t) => {
+  const files = syntheticRun({ verdict: "valid", operations: 300 });
+  const stack = ["panic: <b>index</b> out of range", "\traft.go:7"];
+  const anomalies = [{ kind: "gave-up", related: [], time: 5e9, nodes: ["n3"] }] as const;
+  const exits = { checker: "exits", verdict: "invalid", summary: "n3 ended", tookMs: 0 } as const;
+  const checks = [{ ...exits, anomalies, stats: { lastLines: { n3: stack } } }];
+  const result = { ...files.result, verdict: "invalid", checks } as const;
+  const { page, troubles } = await browser.openRun({ ...files, result });
+  t.equal(await page.textContent(".last-lines"), stack.join("\n"));
+  t.same(troubles, []);
+  await page.close();
+});
+
 for (const width of [390, 700, 1024]) {
   t.test(`at ${width} pixels no words of the core lie on others`, { skip }, async (t) => {
     const { page } = await browser.openRun(checkedRun(), { width });

@@ -1,0 +1,43 @@
+import type { Op } from "porcupine-ts";
+import t from "tap";
+import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
+import { loadRegistries } from "../../registry/registry.ts";
+import { judge } from "./judge.ts";
+
+const text = `
+name: reads
+subject: raft-kv
+nodes: 3
+duration: 4s
+operations: [{ f: get }]
+check: [{ checker: linearizable, model: versioned-kv }]
+`;
+const workload = loadWorkload({ file: "reads.yaml", text, registries: await loadRegistries() });
+
+/** Of a run with one read a second, each of which fails with one of these. */
+function environmentOf(errors: readonly string[]): readonly string[] {
+  const ops = errors.flatMap((error, at): Op[] => [
+    { index: 2 * at, time: at * 1e9, process: 0, type: "invoke", f: "get", key: "a" },
+    { index: 2 * at + 1, time: at * 1e9, process: 0, type: "fail", f: "get", key: "a", error },
+  ]);
+  const nodes = ["n1", "n2", "n3"];
+  const load = {
+    ops,
+    nodes,
+    records: [],
+    schedule: "",
+    droppedArrivals: 0,
+    exits: [],
+    machine: {},
+  };
+  return judge({ workload, load, checks: [], durationMs: 4000, environment: [] }).environment;
+}
+
+t.test("a certificate that runs out is told once, and not held against the store", async (t) => {
+  const expired = "not sent: certificate has expired";
+
+  t.strictSame(environmentOf(["refused", "timeout"]), []);
+  t.strictSame(environmentOf(["refused", "refused", expired, expired]), [
+    "a certificate had run out by 2.00 s: give the nodes new ones",
+  ]);
+});
