@@ -12,6 +12,8 @@ nemesis:
   faults:
     - { fault: partition, shape: deafen-leader, every: 5s..6s, for: 3s }
     - { fault: kill, nodes: [leader, all], every: 9s..12s, restartAfter: 1s }
+    # An election may outlast the kill of a leader: here the clerks must go on meanwhile.
+    - { fault: kill, nodes: follower, every: 12s..15s, restartAfter: 1s }
     - { fault: lose-messages, replies: 10%, every: 12s..15s, for: 2s }
 after: { settle: 2s }
 check: [{ checker: linearizable, model: versioned-kv }, { checker: recovery }, { checker: stats }]
