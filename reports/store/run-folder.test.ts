@@ -78,6 +78,19 @@ t.test(
   },
 );
 
+t.test("runs of one name that begin at once get a folder each", async (t) => {
+  const runs = join(t.testdir({ file: "" }), "runs");
+  const folders = await Promise.all([1, 2, 3].map(() => createRunDir({ run: "lab", runs })));
+
+  t.same(
+    folders.sort(),
+    ["lab", "lab-2", "lab-3"].map((name) => join(runs, name)),
+  );
+  await t.rejects(createRunDir({ run: "lab", runs: join(runs, "..", "file") }), {
+    code: "E_OUT_NOT_EMPTY",
+  });
+});
+
 t.test("a folder that is not empty is refused", async (t) => {
   const out = t.testdir({ "history.jsonl": "" });
   await t.rejects(createRunDir({ run: "r1", out }), { code: "E_OUT_NOT_EMPTY" });

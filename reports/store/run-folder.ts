@@ -23,24 +23,36 @@ import { writeWhole } from "./write-whole.ts";
 
 const logBytesMax = 256 * 1024;
 /**
- * Makes the folder of a run and returns its absolute path: `out` itself, or RUN in
- * `runsFolder()`. Throws `E_OUT_NOT_EMPTY` rather than mix two runs.
+ * Makes the folder of a run and returns its absolute path: `out` itself, or RUN in `runs` (default: `runsFolder()`),
+ * and RUN-2, RUN-3, ... for those that begin in the same second. Throws `E_OUT_NOT_EMPTY` rather than mix two runs.
  */
 export async function createRunDir(options: {
   readonly run: string;
+  readonly runs?: string;
   readonly out?: string;
 }): Promise<string> {
   if (options.out === "") {
     const message = "--out takes the path of a folder, got an empty text";
     throw new ReportError("E_OUT_NOT_EMPTY", message, { folder: "" });
   }
-  const folder = resolve(options.out ?? join(runsFolder(), options.run));
+  const { run, runs = runsFolder(), out } = options;
+  const folder = out === undefined ? await claimFolder(resolve(runs, run)) : resolve(out);
   const problem = await makeEmpty(folder);
   if (problem !== null) {
     const message = `the folder of a run must be new or empty, but ${folder} ${problem}`;
     throw new ReportError("E_OUT_NOT_EMPTY", message, { folder });
   }
   return folder;
+}
+
+/** The first of these names that nobody has made before. Where none can be made, `makeEmpty` says why. */
+async function claimFolder(wanted: string): Promise<string> {
+  await makeFolders(dirname(wanted)).catch(() => undefined);
+  for (let count = 1; ; count++) {
+    const folder = count === 1 ? wanted : `${wanted}-${count}`;
+    const error: unknown = await mkdir(folder).catch((cause: unknown) => cause);
+    if (!hasCode(error, "EEXIST")) return folder;
+  }
 }
 
 async function makeEmpty(folder: string): Promise<string | null> {

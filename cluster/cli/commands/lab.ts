@@ -1,7 +1,9 @@
 import { createHash } from "node:crypto";
+import { rmdir } from "node:fs/promises";
 import { homedir } from "node:os";
 import { isAbsolute, join, relative, resolve } from "node:path";
 import { type Command, Option } from "commander";
+import { createRunDir } from "../../../reports/store/run-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { ProcessExit } from "../../interfaces/exits.ts";
@@ -94,7 +96,7 @@ async function labCommand(path: string, flags: LabFlags): Promise<number> {
   // Runs lie where the user stands, which may be the student's folder.
   const isInside = !/^\.\.([\\/]|$)/.test(relative(course.folder, process.cwd()));
   const runs = isInside ? join(cache, "runs") : runsFolder();
-  const out = flags.out ?? join(runs, `lab-${timestamp(new Date())}`);
+  const out = flags.out ?? (await createRunDir({ run: `lab-${timestamp(new Date())}`, runs }));
   const code = await runCommand(join(into, "workload.yaml"), { ...flags, out }, (request) => ({
     ...request,
     repeat: repeatOf(path, lab, flags, request),
@@ -102,7 +104,10 @@ async function labCommand(path: string, flags: LabFlags): Promise<number> {
     notJudged: unfinished.map(
       (name) => `this is ${lab.name} alone: ${name} is not done yet, and was not judged`,
     ),
-  }));
+  })).finally(async () => {
+    // It is empty when the run was refused.
+    if (flags.out === undefined) await rmdir(out).catch(() => undefined);
+  });
   const flood = await findFlood(out);
   if (flood === null) return code;
   output.warn(flood);

@@ -35,7 +35,7 @@ export async function openFolder(
 
 async function latestFolder({ name }: Campaign): Promise<string> {
   const entries = await readdir(runsFolder()).catch(() => []);
-  const own = entries.filter((entry) => entry.replace(/-\d{8}-\d{6}$/, "") === name).sort();
+  const own = entries.filter((entry) => entry.replace(/-\d{8}-\d{6}(-\d+)?$/, "") === name).sort();
   const latest = own.at(-1);
   if (latest !== undefined) return join(runsFolder(), latest);
   throw new InputError(
