@@ -131,3 +131,14 @@ t.test("nothing is overwritten where a campaign cannot begin or go on", async (t
   await refused(/is in use: process \d+/, "--out", "out", "--resume");
   t.equal(readFileSync(file, "utf8"), before);
 });
+
+t.test("--resume finds a campaign that began in the same second as another one", async (t) => {
+  const folder = folderOf(t, "{ name: night, workloads: [puts], seeds: 1..1 }\n");
+  const out = "whitewater-runs/night-20260101-000000-2";
+  await startCli([...typed, "--out", out, "--budget", "1ms"], folder).ended;
+
+  const { code, stderr } = await startCli([...typed, "--resume", "--budget", "1h"], folder).ended;
+
+  t.equal(code, 0, stderr);
+  t.match(readFileSync(join(folder, out, "progress.jsonl"), "utf8"), '"seed":1');
+});
