@@ -2,6 +2,7 @@ import type { ForeignSoftware } from "./control.ts";
 import type { ClientEnv, NodeName, Request } from "./node-env.ts";
 import type { Bug, BugFamily, NodeOptions, NodeProgram } from "./program.ts";
 import type { Protocol } from "./protocol.ts";
+import type { Timeouts } from "./timeouts.ts";
 import type { CheckTraces } from "./trace-check.ts";
 
 /** An operation as the interpreter asks for it. */
@@ -175,6 +176,7 @@ export type Shipped = ForeignSoftware & {
   readonly unpromisedFaults: readonly string[];
   /** A campaign plays the workload that suits it under these, too, unless it names schedules. */
   readonly schedules: readonly string[];
+  readonly timeouts: Timeouts;
   /** The system file, with what it extends: kept with each run. */
   readonly systemText: string;
   /** Where a workload finds it: the copy beside a run's files, or, where it needs other files, the original. */

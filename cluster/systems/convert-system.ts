@@ -14,6 +14,7 @@ import type { RunningCluster } from "../interfaces/running.ts";
 import { findExpiry, type Tls } from "./clients/tls.ts";
 import { compileText, type Text, TextError } from "./compile-text.ts";
 import type { Compose } from "./compose/read-compose.ts";
+import { parseGuarantees } from "./guarantees.ts";
 import { filledTexts, localValues, placeValues } from "./place-values.ts";
 import { addressesOf, runningPlaces } from "./running-nodes.ts";
 import { splitWords } from "./split-words.ts";
@@ -26,6 +27,7 @@ import type {
   SystemClient,
 } from "./system.ts";
 import { secretProblems } from "./system-secrets.ts";
+import { parseTimeouts } from "./timeouts.ts";
 import type {
   WrittenOperation,
   WrittenRequest,
@@ -90,9 +92,8 @@ export function convertSystem(
         : { running: convert.running(places, written) },
     model: models[0] ?? "",
     models,
-    consistency: written.consistency ?? null,
-    promise: written.promise ?? "linearizable",
-    survives: written.survives ?? null,
+    ...parseGuarantees(written),
+    timeouts: parseTimeouts(written.timeouts),
     client: convert.client(written),
     tls: convert.tls(written, compose),
     fail: convert.patterns(fail, "fail"),

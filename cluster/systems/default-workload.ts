@@ -38,12 +38,11 @@ export function defaultSchedules(
 
 /** What `run SYSTEM.yaml` does: a workload file, with clients, faults and checks that suit the model. */
 export function defaultWorkload(system: System): Readonly<Record<string, unknown>> {
-  const { name, promise, consistency, client } = system;
+  const { name, promise, checkOptions, client } = system;
   const model = system.model as ModelName;
   const known = client.kind === "http" ? Object.keys(client.operations) : client.operations;
   const { keys, operations } = models[model].load;
   const checks = checksFor(model, promise);
-  const level = consistency === null ? {} : { consistency };
   const unpromised = unpromisedFaults(system);
   const faults = system.nodesDefault === 1 ? onNodes : [...onNodes, ...onLinks];
   return {
@@ -61,7 +60,7 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
     check: [
       ...(typeof checks === "string"
         ? []
-        : checks.map((check) => ({ ...formatCheck(check), ...level }))),
+        : checks.map((check) => ({ ...formatCheck(check), ...checkOptions }))),
       { checker: "recovery" },
       { checker: "stats" },
     ],

@@ -23,6 +23,7 @@ import { checkRunningNodes, runningPlaces } from "./running-nodes.ts";
 import type { System, SystemPart } from "./system.ts";
 import { systemSchema } from "./system-schema.ts";
 import { textToKeep } from "./system-secrets.ts";
+import { checkTimeouts } from "./timeouts.ts";
 import { warnAnswers } from "./warn-answers.ts";
 import { warnCertificates } from "./warn-certificates.ts";
 import type { WrittenSystem } from "./written-system.ts";
@@ -52,6 +53,7 @@ export function readSystem(
     ...checkOperations(written, models),
     ...checkRequests(written),
     ...checkPromise(written),
+    ...checkTimeouts(written.timeouts),
     ...checkLocal(written),
     ...checkRunningNodes(written),
   ];
@@ -232,6 +234,11 @@ function* checkPromise(written: WrittenSystem): Generator<Finding> {
   if (consistency !== undefined && !("txn" in operations)) {
     const message = `consistency: is for the models list-append and rw-register, got it with ${model}`;
     yield { path: ["consistency"], message, at: "key" };
+  }
+  for (const name of ["delivery", "order"] as const) {
+    if (written[name] === undefined || model === "queue") continue;
+    const message = `${name}: applies only to the model queue, but the model is ${model}`;
+    yield { path: [name], message, at: "key" };
   }
   const why = promises[promise];
   if (typeof why !== "string") return;

@@ -1,4 +1,3 @@
-import { isolationLevels } from "porcupine-ts";
 import { imageForms, imageSchema } from "../../workloads/reader/image.ts";
 import { transactionModels } from "../../workloads/transaction-models.ts";
 import {
@@ -11,7 +10,8 @@ import {
   type Schema,
   sentence,
 } from "../../workloads/yaml/schema.ts";
-import { defaultFaults } from "./default-workload.ts";
+import { guaranteeKeys } from "./guarantees.ts";
+import { timeoutsSchema } from "./timeouts.ts";
 
 const text: Schema = { title: "a text", type: "string" };
 const texts: Schema = {
@@ -188,20 +188,9 @@ export function systemSchema(
       "A node that ends by itself is started again and counted. Default: such an end is a finding.",
     ),
     leader,
+    timeouts: key(timeoutsSchema, "How long to wait for a slow system."),
     model: key(modelSchema(models), "What clients are promised (whitewater list models)."),
-    consistency: key(
-      oneOf(isolationLevels),
-      "The isolation level of transactions. Default: strict-serializable.",
-    ),
-    promise: key(
-      oneOf(["linearizable", "session", "eventual"]),
-      "How strong the promise is.",
-      "linearizable",
-    ),
-    survives: key(
-      { title: "a list of faults", type: "array", uniqueItems: true, items: oneOf(defaultFaults) },
-      "What it is put through where no workload says it. Default: all of these.",
-    ),
+    ...guaranteeKeys,
     headers: texts,
     auth: key(auth, "Asked once, and again after an answer with status 401."),
     tls: key(

@@ -39,6 +39,7 @@ export function systemSubject(system: System): Subject {
     writtenOrders: writtenOrders(system),
     unpromisedFaults: unpromisedFaults(system),
     schedules: defaultSchedules(system),
+    timeouts: system.timeouts,
     systemText: system.text,
     systemPath: system.needsFiles ? system.file : "./system.yaml",
     keepFiles: async (runDir, otherImage) => {

@@ -1,6 +1,7 @@
 import type { Promised } from "../../workloads/models.ts";
 import type { Path } from "../../workloads/yaml/finding.ts";
 import type { ForeignSoftware } from "../interfaces/control.ts";
+import type { Timeouts } from "../interfaces/timeouts.ts";
 import type { Tls } from "./clients/tls.ts";
 import type { Text } from "./compile-text.ts";
 
@@ -96,11 +97,16 @@ export type System = {
   readonly model: string;
   /** and all that its clients speak, that one first. */
   readonly models: readonly string[];
-  /** The isolation level of its transactions; null: the strictest. */
-  readonly consistency: string | null;
+  /** Checker options that the file states: `consistency` for transactions, `delivery` and `order` for a queue. */
+  readonly checkOptions: Readonly<Record<string, string>>;
   readonly promise: Promised;
   /** The default faults that the store promises to survive; null: all of them. */
   readonly survives: readonly string[] | null;
+  /** Whether another node takes over automatically when the leader is lost. */
+  readonly hasFailover: boolean;
+  /** Whether the default schedule may kill all nodes at once. */
+  readonly allowsRestartAll: boolean;
+  readonly timeouts: Timeouts;
   readonly client: SystemClient;
   /** Null: requests go in the clear. */
   readonly tls: Tls | null;

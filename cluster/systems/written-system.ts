@@ -1,5 +1,6 @@
 import type { Promised } from "../../workloads/models.ts";
 import type { WrittenImage } from "../../workloads/reader/image.ts";
+import type { WrittenTimeouts } from "./timeouts.ts";
 
 export type WrittenTexts = Readonly<Record<string, string | number | boolean>>;
 export type WrittenRequest = {
@@ -46,7 +47,12 @@ export type WrittenSystem = {
   readonly model: string | readonly string[];
   readonly consistency?: string;
   readonly promise?: Promised;
+  readonly delivery?: "exactly-once" | "at-least-once";
+  readonly order?: "fifo" | "any";
   readonly survives?: readonly string[];
+  readonly failover?: boolean;
+  readonly restartAll?: boolean;
+  readonly timeouts?: WrittenTimeouts;
   readonly headers?: WrittenTexts;
   readonly auth?: Omit<WrittenRequest, "tcp"> & { readonly token: string };
   readonly tls?: boolean | Readonly<Partial<Record<"ca" | "cert" | "key" | "name", string>>>;
