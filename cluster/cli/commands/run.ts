@@ -1,22 +1,15 @@
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
 import type { Command } from "commander";
-import { lastWords } from "../../../reports/explanation/nodes/last-words.ts";
-import { suiteOfRun } from "../../../reports/exports/suite.ts";
-import type { RunResult } from "../../../reports/result.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import type { KeptNode } from "../../interfaces/control.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { whyNot } from "../../run/plan-run.ts";
 import type { RunRequest } from "../../run/run-request.ts";
 import { playRun, removalOf } from "../play-run.ts";
 import { prepareRun, type RunFlags } from "../prepare-run.ts";
-import type { RunOutcome } from "../run-outcome.ts";
+import { announceRun } from "../terminal/announce-run.ts";
 import { formatError } from "../terminal/errors.ts";
 import { exitCodes, runExitCode } from "../terminal/exit-code.ts";
-import { tellGitHub } from "../terminal/github.ts";
 import { watchInterrupts } from "../terminal/interrupt.ts";
-import { createOutput, type Output, quietFlag, visible, visiblePath } from "../terminal/output.ts";
+import { createOutput, type Output, quietFlag, visiblePath } from "../terminal/output.ts";
 
 /** Flags of `run`, as typed. */
 type SpokenFlags = RunFlags & { readonly quiet?: boolean; readonly json?: boolean };
@@ -92,7 +85,7 @@ export async function runCommand(
     const { result, outcome } = await playRun(request, flags, (nodes) =>
       tellKept(output, request.run, nodes),
     );
-    announce(output, request, result, outcome);
+    announceRun(output, request, result, outcome);
     // A checker that was given up still works in its thread: nobody waits for it.
     if (interrupt.hard.aborted) process.exit(runExitCode(result));
     return runExitCode(result);
@@ -111,33 +104,4 @@ function tellKept(output: Output, run: string, nodes: readonly KeptNode[]): void
   for (const { node, address, look } of nodes) {
     output.warn(`  ${node}  ${address ?? "has ended"}  ${look}`);
   }
-}
-
-function announce(
-  output: Output,
-  request: RunRequest,
-  result: RunResult,
-  outcome: RunOutcome,
-): void {
-  for (const problem of result.environment) output.warn(`environment: ${problem}`);
-  for (const kind of result.skippedFaults) {
-    output.note(`skipped: ${kind}, ${whyNot(request.faults.get(kind), request)}`);
-  }
-  output.verdict(result.verdict, result.sentence);
-  for (const line of lastWords(result.checks)[0]?.lines ?? []) output.say(`  ${visible(line)}`);
-  // Who has found something needs no advice on how to find more.
-  if (result.vacuous.length > 0 && result.verdict !== "invalid") {
-    for (const reason of result.vacuous) output.say(`  vacuous: ${reason}`);
-    const played = visiblePath(join(request.runDir, "workload.yaml"));
-    output.say(`  its keys are in ${played}: change them there, and run that file`);
-  }
-  for (const { checker, verdict, summary } of result.checks) {
-    output.say(`  ${checker}: ${verdict}, ${visible(summary)}`);
-  }
-  // Where there is none, `environment` says why.
-  if (outcome.report !== null) output.say(`report  ${visiblePath(outcome.report)}`);
-  output.say(`repeat  ${result.repeat}`);
-  output.json(outcome);
-  const summary = join(request.runDir, "report.md");
-  tellGitHub(suiteOfRun(result), existsSync(summary) ? readFileSync(summary, "utf8") : "", output);
 }

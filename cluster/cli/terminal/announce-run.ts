@@ -1,0 +1,40 @@
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { lastWords } from "../../../reports/explanation/nodes/last-words.ts";
+import { suiteOfRun } from "../../../reports/exports/suite.ts";
+import type { RunResult } from "../../../reports/result.ts";
+import { whyNot } from "../../run/plan-run.ts";
+import type { RunRequest } from "../../run/run-request.ts";
+import type { RunOutcome } from "../run-outcome.ts";
+import { tellGitHub } from "./github.ts";
+import { type Output, visible, visiblePath } from "./output.ts";
+
+/** Prints the summary of a finished run. */
+export function announceRun(
+  output: Output,
+  request: RunRequest,
+  result: RunResult,
+  outcome: RunOutcome,
+): void {
+  for (const problem of result.environment) output.warn(`environment: ${problem}`);
+  for (const kind of result.skippedFaults) {
+    output.note(`skipped: ${kind}, ${whyNot(request.faults.get(kind), request)}`);
+  }
+  output.verdict(result.verdict, result.sentence);
+  for (const line of lastWords(result.checks)[0]?.lines ?? []) output.say(`  ${visible(line)}`);
+  // Who has found something needs no advice on how to find more.
+  if (result.vacuous.length > 0 && result.verdict !== "invalid") {
+    for (const reason of result.vacuous) output.say(`  vacuous: ${reason}`);
+    const played = visiblePath(join(request.runDir, "workload.yaml"));
+    output.say(`  its keys are in ${played}: change them there, and run that file`);
+  }
+  for (const { checker, verdict, summary } of result.checks) {
+    output.say(`  ${checker}: ${verdict}, ${visible(summary)}`);
+  }
+  // Where there is none, `environment` says why.
+  if (outcome.report !== null) output.say(`report  ${visiblePath(outcome.report)}`);
+  output.say(`repeat  ${result.repeat}`);
+  output.json(outcome);
+  const summary = join(request.runDir, "report.md");
+  tellGitHub(suiteOfRun(result), existsSync(summary) ? readFileSync(summary, "utf8") : "", output);
+}
