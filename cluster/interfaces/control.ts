@@ -173,6 +173,11 @@ export type Control = {
   terminate(node: NodeName, done: Done): void;
   /** Starts a node that is down, on the disk it left. Done once the process exists, not when it is healthy. */
   start(node: NodeName, done: Done): void;
+  /**
+   * Runs the `ready` probe of the system file once, within the probe's time limit. False on any error. Absent: the
+   * file has no probe.
+   */
+  readonly isReady?: (node: NodeName, done: (isReady: boolean) => void) => void;
   /** Freezes the process; its sockets stay open. */
   pause(node: NodeName, done: Done): void;
   resume(node: NodeName, done: Done): void;
