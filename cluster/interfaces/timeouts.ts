@@ -13,3 +13,13 @@ export type Timeouts = {
   /** From the end of an outage until the system serves requests. Absent: the workload's default applies. */
   readonly recoveryMs?: number;
 };
+
+/** The advice that ends a timeout error: "raise timeouts.start (now 60s)". */
+export function raiseTimeout(key: "start" | "setup" | "restart" | "operation", ms: number): string {
+  return `raise timeouts.${key} (now ${durationText(ms)})`;
+}
+
+/** A duration as a system file would write it. */
+export function durationText(ms: number): string {
+  return ms % 1000 === 0 ? `${ms / 1000}s` : `${ms}ms`;
+}

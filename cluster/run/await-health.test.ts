@@ -26,7 +26,10 @@ t.test(
     t.match(await told({ kind: "refused" }, false), /n1 refuses .*; nobody listens on the `port`/);
     const follower = { kind: "answers", status: { role: "follower" } } as const;
     t.match(await told(follower, false), /n2 is follower; `leads` .* was true for none of them/);
-    t.match(await told({ kind: "silent" }, false), /n2 does not answer$/);
+    t.match(
+      await told({ kind: "silent" }, false),
+      /n2 does not answer\n.*raise timeouts.start \(now 0s\)\.\n.*500ms .*raise timeouts.operation/,
+    );
     t.match(
       await told({ kind: "refused" }, true),
       /n2 refuses connections$/,

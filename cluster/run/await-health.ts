@@ -4,18 +4,23 @@ import { ClusterError } from "../interfaces/errors.ts";
 import type { ProcessExit } from "../interfaces/exits.ts";
 import type { ClientEnv, NodeName } from "../interfaces/node-env.ts";
 import { isShipped, type StatusProbe, type Subject } from "../interfaces/subject.ts";
+import { durationText, raiseTimeout } from "../interfaces/timeouts.ts";
 import { endedEarly } from "./ended-early.ts";
 
 const pollMs = 40;
 /** Stores that are not ours may shut out who connects again and again without asking anything. */
 const pollOthersMs = 500;
 const probeTimeoutMs = 500;
+/** The start limit of built-in subjects. A system file has `timeouts.start`. */
+const ownStartMs = 30_000;
 
 export type HealthOptions = {
   readonly nodes: readonly NodeName[];
   readonly subject: Pick<Subject, "status">;
   readonly env: ClientEnv;
   readonly withinMs: number;
+  /** The limit of one status request; absent: 500 ms. */
+  readonly probeMs?: number;
   /** Whether the nodes run a program of ours; they do when absent. */
   readonly isOurs?: boolean;
   /** Asked between two looks: why nobody should wait any longer. */
@@ -58,10 +63,14 @@ export async function untilHealthy(options: {
   readonly cluster: Cluster;
   readonly subject: Subject;
   readonly env: ClientEnv;
-  readonly withinMs: number;
+  /** Overrides the subject's start limit. */
+  readonly withinMs?: number;
   readonly signal: AbortSignal;
 }): Promise<readonly ProcessExit[]> {
-  const { cluster, signal } = options;
+  const { cluster, subject, env, signal } = options;
+  const timeouts = isShipped(subject) ? subject.timeouts : null;
+  const { withinMs = timeouts?.startMs ?? ownStartMs } = options;
+  const probeMs = Math.max(probeTimeoutMs, timeouts?.operationMs ?? 0);
   const exits: ProcessExit[] = [];
   const giveUp = (): ClusterError | null => {
     exits.push(...cluster.unexpectedExits());
@@ -72,9 +81,12 @@ export async function untilHealthy(options: {
   };
   const { nodes } = cluster.control;
   const error = await new Promise<ClusterError | null>((resolve) =>
-    awaitHealth({ ...options, nodes, giveUp, isOurs: !isShipped(options.subject) }, resolve),
+    awaitHealth(
+      { nodes, subject, env, withinMs, probeMs, giveUp, isOurs: timeouts === null },
+      resolve,
+    ),
   );
-  if (isShipped(options.subject)) {
+  if (isShipped(subject)) {
     const last = exits.at(-1);
     if (error !== null && last !== undefined && !signal.aborted) throw endedEarly(last);
     if (error !== null) throw error;
@@ -105,12 +117,17 @@ export function probeStatus(
 
 /** How each node answers now, in the order of `nodes`. */
 export function probeAll(
-  { nodes, subject, env }: Pick<HealthOptions, "nodes" | "subject" | "env">,
+  {
+    nodes,
+    subject,
+    env,
+    probeMs = probeTimeoutMs,
+  }: Pick<HealthOptions, "nodes" | "subject" | "env" | "probeMs">,
   done: (probes: readonly StatusProbe[]) => void,
 ): void {
   collect<NodeName, StatusProbe>(
     nodes,
-    (node, next) => subject.status(env, node, probeTimeoutMs, (probe) => next(null, probe)),
+    (node, next) => subject.status(env, node, probeMs, (probe) => next(null, probe)),
     (_error, probes) => done(probes.map((probe) => probe ?? { kind: "silent" })),
   );
 }
@@ -127,15 +144,15 @@ function isHealthy(probes: readonly StatusProbe[]): boolean {
 }
 
 function unhealthy(
-  { nodes, withinMs, isOurs }: HealthOptions,
+  { nodes, withinMs, probeMs = probeTimeoutMs, isOurs }: HealthOptions,
   probes: readonly StatusProbe[],
 ): ClusterError {
   const seen = nodes.map((node, at) => `${node} ${describe(probes[at])}`);
-  const remedy = isOurs === false ? remedyOf(probes) : "";
+  const remedy = isOurs === false ? remedyOf(probes) + limitsOf(probes, withinMs, probeMs) : "";
   const place = probes
     .map((probe) => (probe.kind === "answers" ? undefined : probe.place))
     .find(Boolean);
-  const within = probes.some(isFinal) ? "" : ` within ${withinMs} ms`;
+  const within = probes.some(isFinal) ? "" : ` within ${durationText(withinMs)}`;
   const message = `expected all nodes to answer and a leader${within}, but ${seen.join(", ")}${remedy}`;
   return new ClusterError(
     "E_NODE_UNHEALTHY",
@@ -158,6 +175,15 @@ function remedyOf(probes: readonly StatusProbe[]): string {
     return "; `leads` of the system file was true for none of them: either they elect nobody, or it reads their answer wrongly";
   }
   return "";
+}
+
+/** Names the keys of the limits that were reached. */
+function limitsOf(probes: readonly StatusProbe[], withinMs: number, probeMs: number): string {
+  if (probes.some(isFinal)) return "";
+  const start = `\n  If the system needs longer to start, ${raiseTimeout("start", withinMs)}.`;
+  const isSilent = probes.some((probe) => probe.kind === "silent" && probe.unread === undefined);
+  if (!isSilent) return start;
+  return `${start}\n  If it needs more than ${durationText(probeMs)} for a response, raise timeouts.operation.`;
 }
 
 function describe(probe: StatusProbe | undefined): string {

@@ -27,7 +27,6 @@ import { judge } from "./verdict/judge.ts";
 import { namedMoments } from "./verdict/named-moments.ts";
 import { exitsResult, startsAgain } from "./verdict/node-exits.ts";
 
-const healthyWithinMs = 30_000;
 const checkTimeoutMs = 60_000;
 const checkMemoryBytes = 2 * 2 ** 30;
 
@@ -208,13 +207,7 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<Driven>
   try {
     onProgress("waiting until every node answers and one leads");
     const signal = request.soft;
-    const exits = await untilHealthy({
-      cluster,
-      subject,
-      env,
-      withinMs: healthyWithinMs,
-      signal,
-    });
+    const exits = await untilHealthy({ cluster, subject, env, signal });
     if (exits.length === 0 && subject.checkFirst !== undefined) {
       onProgress("doing each operation once, before the first fault");
       const { checkFirst } = subject;

@@ -51,8 +51,6 @@ const askNames = [...placeNames, "key", "value", "version", "token"] as const;
 /** and when an answer is read. */
 const answerNames = [...askNames, "status", "headers", "body"] as const;
 
-const setupWithinMs = 60_000;
-
 /**
  * `tell` hears of each mistake in a text, pattern or path; the system is of use only without any. `folderOf` tells from
  * where the paths of a part go: it may be written in a file that this one extends.
@@ -170,7 +168,7 @@ class Converter {
         steps.map((text, at) => ({
           place: this.#placeOf(["setup", at]),
           script: String(text(placeValues(place, port))),
-          withinMs: setupWithinMs,
+          withinMs: parseTimeouts(written.timeouts).setupMs,
         })),
       orders: this.commands(written.orders, "orders", (place: NodePlace) =>
         placeValues(place, port),

@@ -7,7 +7,12 @@ import type { ProgramUser } from "./clients/client-programs.ts";
 import { summaryOf } from "./clients/open-http-client.ts";
 import { RunClients } from "./clients/run-clients.ts";
 import { defaultSchedules, unpromisedFaults } from "./default-workload.ts";
-import { type Answered, checkFirst, type FirstCheck } from "./first-check/check-first.ts";
+import {
+  type Answered,
+  checkFirst,
+  type FirstCheck,
+  operationLimitMs,
+} from "./first-check/check-first.ts";
 import { keepSystem } from "./kept/kept-system.ts";
 import type { System } from "./system.ts";
 
@@ -89,8 +94,7 @@ export async function checkSystem(options: {
 }): Promise<void> {
   const { system, env, nodes } = options;
   const clients = new RunClients(system, env);
-  // A program may only be starting.
-  const timeoutMs = system.client.kind === "program" ? 10_000 : 2_000;
+  const timeoutMs = operationLimitMs(system);
   const ask: FirstCheck["ask"] = (home, invocation) =>
     new Promise<Answered>((resolve, reject) => {
       let said = "";
@@ -105,7 +109,8 @@ export async function checkSystem(options: {
       client.invoke(invocation, (completion) => {
         client.close();
         const { problem } = clients;
-        if (problem === null) resolve({ completion, said });
+        const isTimeout = completion.error?.startsWith("timeout") === true;
+        if (problem === null) resolve({ completion, said, isTimeout });
         else reject(new InputError(`${system.placeOf(["client"])}: client: ${problem}`));
       });
     });

@@ -13,8 +13,6 @@ import { watchInterrupts } from "../terminal/interrupt.ts";
 import { createOutput } from "../terminal/output.ts";
 import { QuestionLog } from "../terminal/question-log.ts";
 
-const healthyWithinMs = 60_000;
-
 export function declareTry(command: Command): void {
   command
     .argument("<system>", "a system file")
@@ -62,7 +60,7 @@ async function tryCommand(file: string): Promise<number> {
   const questions = new QuestionLog(output.say);
   try {
     output.progress("waiting until every node answers");
-    await untilHealthy({ cluster, subject, env, withinMs: healthyWithinMs, signal });
+    await untilHealthy({ cluster, subject, env, signal });
     const check = (live: AbortSignal) =>
       checkSystem({
         system,

@@ -5,6 +5,7 @@ import { type ModelEntry, type ModelName, models } from "../../../workloads/mode
 import { ClusterError, InputError } from "../../interfaces/errors.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import type { Completion, Invocation } from "../../interfaces/subject.ts";
+import { durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
 import type { System } from "../system.ts";
 import { type Step, scripts } from "./scripts.ts";
 
@@ -15,6 +16,8 @@ export type Answered = {
   readonly completion: Completion;
   /** What the store said to it last, as it came; empty: nothing. */
   readonly said: string;
+  /** No response came within the limit of one operation. */
+  readonly isTimeout?: boolean;
 };
 
 export type FirstCheck = {
@@ -31,11 +34,14 @@ export type FirstCheck = {
   ) => void;
 };
 
-/** How long a store may take to serve its first write, */
-const servesWithinMs = 30_000;
-/** and to show what was written through every node. */
+/** How long a store may take to show a write on every node, unless `timeouts.operation` is longer. */
 const showsWithinMs = 5_000;
 const pauseMs = 200;
+
+/** The limit of one operation. It is longer than under load, because the system or a client may still be warming up. */
+export function operationLimitMs({ client, timeouts }: System): number {
+  return Math.max(client.kind === "program" ? 10_000 : 2_000, timeouts.operationMs ?? 0);
+}
 
 /**
  * Does every operation alone, on two keys in turns, and compares each answer with the model; then reads back through
@@ -46,14 +52,20 @@ const pauseMs = 200;
  */
 export async function checkFirst(options: FirstCheck): Promise<void> {
   const { system, signal } = options;
-  const untilMs = performance.now() + servesWithinMs;
+  const untilMs = performance.now() + system.timeouts.startMs;
   const unserved = new Map<string, number>();
+  let hasTimeouts = false;
+  const ask: AskNode = async (node, invocation) => {
+    const answered = await options.ask(node, invocation);
+    hasTimeouts ||= answered.isTimeout === true;
+    return answered;
+  };
   for (let round = 1; ; round += 1) {
     signal.throwIfAborted();
-    const reason = await playScript(options, round);
+    const reason = await playScript({ ...options, ask }, round);
     if (reason === null) return;
     unserved.set(reason, (unserved.get(reason) ?? 0) + 1);
-    if (performance.now() > untilMs) throw notServed(system, unserved);
+    if (performance.now() > untilMs) throw notServed(system, unserved, hasTimeouts);
     await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
   }
 }
@@ -128,15 +140,19 @@ async function doStep(
   const model: ModelEntry = models[system.model as ModelName];
   const refusals = new Set(Object.keys(model.operations[f]?.refusals ?? {}));
   const invocation = { f, ...(f !== "txn" && { key }), ...(value !== undefined && { value }) };
-  const untilMs = performance.now() + showsWithinMs;
+  const lagMs = Math.max(showsWithinMs, system.timeouts.operationMs ?? 0);
+  const untilMs = performance.now() + lagMs;
   let reason = "";
   for (const node of nodes) {
     for (;;) {
       signal.throwIfAborted();
       const answered = await ask(node, invocation);
+      // An interruption closes the clients, so this response says nothing about the system.
+      signal.throwIfAborted();
       onStep?.(`${system.model} ${question}`, node, invocation, answered);
       const { type, value: got, error = "" } = answered.completion;
       reason = `${type} "${error}" by ${node}`;
+      if (answered.isTimeout === true) break;
       if (ends === "fail") {
         // ErrMaybe: a client sent it again, and that copy was refused.
         if (type === "fail" || error === "ErrMaybe") return null;
@@ -191,13 +207,23 @@ function mismatch(
   return new InputError(`${place}: ${f}: ${what} (model ${model}); the answer was ${answer}`);
 }
 
-function notServed({ placeOf }: System, reasons: ReadonlyMap<string, number>): ClusterError {
+function notServed(
+  system: System,
+  reasons: ReadonlyMap<string, number>,
+  hasTimeouts: boolean,
+): ClusterError {
+  const { placeOf, timeouts } = system;
   // Of silence and connections that broke it says nothing.
   const isAnswered = [...reasons.keys()].some((reason) => /"[45]\d\d\b/.test(reason));
   const advice = isAnswered ? "; an answer that another node may do it belongs to `elsewhere`" : "";
   const counted = [...reasons].map(([reason, count]) => `${count} x ${reason}`).join("; ");
-  return new ClusterError(
-    "E_NODE_UNHEALTHY",
-    `${placeOf(["operations"])}: not every operation was served within ${servesWithinMs / 1000} s: ${counted}${advice}`,
-  );
+  const lines = [
+    `${placeOf(["operations"])}: not every operation was served within ${durationText(timeouts.startMs)}: ${counted}${advice}`,
+    `If the system needs longer to start, ${raiseTimeout("start", timeouts.startMs)}.`,
+  ];
+  if (hasTimeouts) {
+    const limit = durationText(operationLimitMs(system));
+    lines.push(`If an operation needs more than ${limit}, raise timeouts.operation.`);
+  }
+  return new ClusterError("E_NODE_UNHEALTHY", lines.join("\n  "));
 }

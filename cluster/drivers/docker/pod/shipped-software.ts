@@ -3,6 +3,7 @@ import type { ContainerPlan, SetupStep } from "../../../interfaces/container.ts"
 import type { BootOptions } from "../../../interfaces/control.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
 import { imageFact, theNodes } from "../../../interfaces/planned-images.ts";
+import { raiseTimeout } from "../../../interfaces/timeouts.ts";
 import { commandError, commandWithinMs } from "../../command-end.ts";
 import { memberOf } from "../../real-control.ts";
 import { readContainerLog } from "../engine/container-log.ts";
@@ -100,6 +101,7 @@ async function repeat(
       const message = [
         `${place}: setup: \`${script.trim()}\` in ${node} did not end with 0 within ${withinMs / 1000} s; the last time ${isStopped ? "it had not ended and was stopped" : `with ${code}`}: ${said}`,
         ...(log === "" ? [] : [`the last lines of the log of ${node}:`, ...log.split("\n")]),
+        `If the command needs longer, ${raiseTimeout("setup", withinMs)}.`,
       ].join("\n  ");
       throw new ClusterError("E_NODE_UNHEALTHY", message, { node });
     }
