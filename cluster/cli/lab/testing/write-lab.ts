@@ -44,9 +44,14 @@ export function writeLab(folder: string, bug?: string): void {
   cpSync(join(sources, "own-lab"), folder, { recursive: true });
   if (bug === undefined) return;
   const { file, right, wrong } = plantedBugs[bug] ?? assert.fail(`no bug ${bug}`);
+  editLab(folder, file, right, wrong);
+}
+
+/** Replaces the only occurrence of `before` in a file of the lab. */
+export function editLab(folder: string, file: string, before: string, after: string): void {
   const text = readFileSync(join(folder, file), "utf8");
-  assert.equal(text.split(right).length, 2, `${file} has this line once: ${right}`);
-  writeFileSync(join(folder, file), text.replace(right, wrong));
+  assert.equal(text.split(before).length, 2, `${file} has this line once: ${before}`);
+  writeFileSync(join(folder, file), text.replace(before, after));
 }
 
 /** The same as labs were until 2024: clerks number their requests, and Raft has its types in its own package. */

@@ -9,9 +9,13 @@ import (
 
 // A ClientEnd is one server, as another process sees it. Any number of goroutines may call it at once.
 type ClientEnd struct {
-	address string
-	mu      sync.Mutex
-	idle    []net.Conn
+	// IsLost, if set before the first call, decides for each request whether the network loses it. It may block.
+	IsLost func() bool
+
+	address  string
+	mu       sync.Mutex
+	idle     []net.Conn
+	isClosed bool
 }
 
 // MakeEnd is for a server at HOST:PORT, which need not run yet.
@@ -23,6 +27,9 @@ func MakeEnd(address string) *ClientEnd {
 // It returns as soon as the server has answered, however long that takes, or a second after it was last heard.
 func (end *ClientEnd) Call(method string, args interface{}, reply interface{}) bool {
 	request := encode(method, "request", args)
+	if end.IsLost != nil && end.IsLost() {
+		return false
+	}
 	connection, err := end.connect()
 	if err != nil {
 		// Without a pause, whoever calls again and again would do nothing else.
@@ -32,12 +39,11 @@ func (end *ClientEnd) Call(method string, args interface{}, reply interface{}) b
 	kind, body, err := ask(connection, method, request)
 	if err != nil {
 		connection.Close()
-		end.Close()
+		// Where one connection is broken, the others most often are too.
+		end.closeIdle()
 		return false
 	}
-	end.mu.Lock()
-	end.idle = append(end.idle, connection)
-	end.mu.Unlock()
+	end.release(connection)
 	if kind != answered {
 		// The server is about to start.
 		time.Sleep(10 * time.Millisecond)
@@ -60,8 +66,25 @@ func (end *ClientEnd) connect() (net.Conn, error) {
 	return net.DialTimeout("tcp", end.address, connectWithin)
 }
 
-// Close ends the connections that no call uses: where one is broken, the others most often are too.
+func (end *ClientEnd) release(connection net.Conn) {
+	end.mu.Lock()
+	defer end.mu.Unlock()
+	if end.isClosed {
+		connection.Close()
+	} else {
+		end.idle = append(end.idle, connection)
+	}
+}
+
+// Close stops keeping connections open between calls. Calls still work.
 func (end *ClientEnd) Close() {
+	end.mu.Lock()
+	end.isClosed = true
+	end.mu.Unlock()
+	end.closeIdle()
+}
+
+func (end *ClientEnd) closeIdle() {
 	end.mu.Lock()
 	defer end.mu.Unlock()
 	for _, connection := range end.idle {

@@ -2,6 +2,7 @@
 package tester
 
 import (
+	"fmt"
 	"sync"
 
 	"6.5840/labrpc"
@@ -12,6 +13,11 @@ type Tgid int
 
 // GRP0 is that group.
 const GRP0 Tgid = 0
+
+// ServerName is the name under which clerks know a server. The index counts from 0.
+func ServerName(group Tgid, index int) string {
+	return fmt.Sprintf("server-%d-%d", group, index)
+}
 
 // IService is something that others may call.
 type IService interface{}

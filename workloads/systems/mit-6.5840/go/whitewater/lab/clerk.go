@@ -2,7 +2,9 @@ package lab
 
 import (
 	"fmt"
+	"math/rand"
 	"reflect"
+	"sync"
 
 	"6.5840/labrpc"
 	"6.5840/tester1"
@@ -11,33 +13,50 @@ import (
 // A clerk of the lab. Each has connections of its own.
 type clerk struct{ methods reflect.Value }
 
-// The servers are told to each clerk in another order: while some are cut off, not all clerks ask these first.
-func newClerk(makeClerk interface{}, addresses []string, number int) clerk {
-	count := len(addresses)
-	names := make([]string, count)
-	ends := make([]*labrpc.ClientEnd, count)
+// MakeClerk runs for one clerk at a time, because it may take an id from a counter that has no lock.
+var (
+	making     sync.Mutex
+	clerksMade int
+)
+
+// Passes the servers in the order that the tester of the lab's edition uses.
+func newClerk(makeClerk interface{}, network *clerkNetwork) clerk {
+	making.Lock()
+	defer making.Unlock()
+	number := clerksMade
+	clerksMade++
+	names := make([]string, len(network.ends))
 	byName := map[string]*labrpc.ClientEnd{}
-	for at := range addresses {
-		server := ((number+at)%count + count) % count
-		names[at] = fmt.Sprintf("n%d", server+1)
-		ends[at] = labrpc.MakeEnd(addresses[server])
-		byName[names[at]] = ends[at]
+	for at, end := range network.ends {
+		names[at] = tester.ServerName(tester.GRP0, at)
+		byName[names[at]] = end
 	}
 	return clerk{callByType(makeClerk, func(wanted reflect.Type) interface{} {
 		switch wanted {
 		case reflect.TypeOf(&tester.Clnt{}):
 			return tester.MakeClnt(byName)
 		case reflect.TypeOf(names):
+			// Since 2025 position i is server i, so a clerk may follow a hint that names the leader by its index.
+			network.steerTo(number % len(names))
 			return names
 		case reflect.TypeOf(names[0]):
 			return names[0]
-		case reflect.TypeOf(ends):
-			return ends
-		case reflect.TypeOf(ends[0]):
-			return ends[0]
+		case reflect.TypeOf(network.ends):
+			// Until 2024 the tester shuffles the servers for each clerk.
+			return shuffled(network.ends, number)
+		case reflect.TypeOf(network.ends[0]):
+			return network.ends[0]
 		}
 		return nil
 	})}
+}
+
+func shuffled(ends []*labrpc.ClientEnd, seed int) []*labrpc.ClientEnd {
+	others := make([]*labrpc.ClientEnd, len(ends))
+	for at, from := range rand.New(rand.NewSource(int64(seed))).Perm(len(ends)) {
+		others[at] = ends[from]
+	}
+	return others
 }
 
 // An answer is a line for the client of a system file.

@@ -22,12 +22,11 @@ type question struct {
 	Version uint64 `json:"version"`
 }
 
-// A leader that is cut off lets its clerks wait until the others hear it again. Most clients do wait, and find out what
-// became of what they asked it for. Those whose home is the last node go on elsewhere, through new clerks.
-const impatientAfter = 800 * time.Millisecond
+// GetState blocks for as long as the server holds its lock, but a status request always gets a response.
+const statusWithin = time.Second
 
-// Each client has a clerk of its own, which does one operation at a time. A clerk never gives up: one whose client
-// has lost patience goes on by itself, and its client is another one from then on.
+// Each client has a clerk of its own, which does one operation at a time. This loop never runs or waits for code of
+// the lab, so the process responds to `status` and `close` even while every clerk is blocked.
 func answerQuestions(makeClerk interface{}, addresses []string) {
 	var writing sync.Mutex
 	lines := json.NewEncoder(answers)
@@ -39,7 +38,7 @@ func answerQuestions(makeClerk interface{}, addresses []string) {
 			os.Exit(0)
 		}
 	}
-	clients := map[int]chan question{}
+	sessions := map[int]*session{}
 	input := bufio.NewScanner(os.Stdin)
 	input.Buffer(nil, 1<<24)
 	for input.Scan() {
@@ -49,39 +48,27 @@ func answerQuestions(makeClerk interface{}, addresses []string) {
 		}
 		switch asked.F {
 		case "close":
-			if questions, isKnown := clients[asked.Client]; isKnown {
-				close(questions)
-				delete(clients, asked.Client)
+			if own, isKnown := sessions[asked.Client]; isKnown {
+				own.network.abandon()
+				delete(sessions, asked.Client)
+			}
+			if asked.ID != 0 {
+				tell(asked, answer{Type: "ok"})
 			}
 		case "status":
 			go func() { tell(asked, askStatus(asked.Address)) }()
 		default:
-			questions, isKnown := clients[asked.Client]
-			if !isKnown {
-				questions = make(chan question, 100)
-				clients[asked.Client] = questions
-				isPatient := len(addresses) == 1 || asked.Address != addresses[len(addresses)-1]
-				go serveClient(newClerk(makeClerk, addresses, asked.Client), isPatient, questions, tell)
+			own, isKnown := sessions[asked.Client]
+			if !isKnown || !own.reserve() {
+				// The client has stopped waiting for its previous operation, so it needs a new clerk.
+				if isKnown {
+					own.network.abandon()
+				}
+				own = newSession(makeClerk, addresses)
+				sessions[asked.Client] = own
 			}
-			questions <- asked
-		}
-	}
-}
-
-func serveClient(ck clerk, isPatient bool, questions <-chan question, tell func(question, answer)) {
-	for asked := range questions {
-		done := make(chan answer, 1)
-		go func(asked question) { done <- ck.do(asked) }(asked)
-		var tooLate <-chan time.Time
-		if !isPatient {
-			tooLate = time.After(impatientAfter)
-		}
-		select {
-		case told := <-done:
-			tell(asked, told)
-		case <-tooLate:
-			tell(asked, answer{Type: "info", Error: "the client has lost patience"})
-			return
+			isPatient := len(addresses) == 1 || asked.Address != addresses[len(addresses)-1]
+			go func() { tell(asked, own.do(asked, isPatient)) }()
 		}
 	}
 }
@@ -90,8 +77,14 @@ func askStatus(address string) answer {
 	end := labrpc.MakeEnd(address)
 	defer end.Close()
 	var status Status
-	if !end.Call("Whitewater.Status", 0, &status) {
-		return answer{Type: "fail", Error: "it does not tell"}
+	done := make(chan bool, 1)
+	go func() { done <- end.Call("Whitewater.Status", 0, &status) }()
+	select {
+	case isAnswered := <-done:
+		if isAnswered {
+			return answer{Type: "ok", Value: map[string]interface{}{"leader": status.Leads, "term": status.Term}}
+		}
+	case <-time.After(statusWithin):
 	}
-	return answer{Type: "ok", Value: map[string]interface{}{"leader": status.Leads, "term": status.Term}}
+	return answer{Type: "fail", Error: "the server did not report its status"}
 }

@@ -43,7 +43,7 @@ func comeFar(makeClerk interface{}, addresses []string) progress {
 		}
 		time.Sleep(50 * time.Millisecond)
 	}
-	clerk := newClerk(makeClerk, addresses, 0)
+	clerk := newClerk(makeClerk, newClerkNetwork(addresses))
 	for _, asked := range []question{{F: "put", Key: "k", Value: "v"}, {F: "get", Key: "k"}} {
 		done := make(chan answer, 1)
 		go func(asked question) { done <- clerk.do(asked) }(asked)
