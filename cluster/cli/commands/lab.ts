@@ -17,6 +17,7 @@ import { type Course, findLabs } from "../lab/find-labs.ts";
 import { findSnapshots } from "../lab/find-snapshots.ts";
 import { checkGo } from "../lab/go-tool.ts";
 import { type Lab, labs } from "../lab/labs.ts";
+import { findChangedFiles } from "../lab/replaced-files.ts";
 import { tryLab } from "../lab/try-lab.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
 import { createOutput, type Output, quietFlag, visible, visiblePath } from "../terminal/output.ts";
@@ -85,7 +86,7 @@ async function labCommand(path: string, flags: LabFlags): Promise<number> {
   );
   const built = await buildFirstDone(course, cache, flags, output);
   if ("exit" in built) return tellCrash(built.exit, output);
-  const { lab, into, unfinished } = built;
+  const { lab, into, unfinished, changed } = built;
   if (flags.build !== undefined) {
     output.say(
       `built ${lab.name} beside ${visiblePath(join(into, "system.yaml"))} and workload.yaml; next:`,
@@ -101,9 +102,12 @@ async function labCommand(path: string, flags: LabFlags): Promise<number> {
     ...request,
     repeat: repeatOf(path, lab, flags, request),
     findExits: findClerkEnd,
-    notJudged: unfinished.map(
-      (name) => `this is ${lab.name} alone: ${name} is not done yet, and was not judged`,
-    ),
+    notJudged: [
+      ...unfinished.map(
+        (name) => `this is ${lab.name} alone: ${name} is not done yet, and was not judged`,
+      ),
+      ...(changed.length > 0 ? [`your changes to ${changed.join(", ")} were not tested`] : []),
+    ],
   })).finally(async () => {
     // It is empty when the run was refused.
     if (flags.out === undefined) await rmdir(out).catch(() => undefined);
@@ -136,7 +140,13 @@ function tellCrash({ node, reason, lastLines }: ProcessExit, output: Output): nu
 }
 
 /** A lab that does something, where it is built, and the names of those before it that do not. */
-type Built = { readonly lab: Lab; readonly into: string; readonly unfinished: readonly string[] };
+type Built = {
+  readonly lab: Lab;
+  readonly into: string;
+  readonly unfinished: readonly string[];
+  /** Files that the student has changed and that the build has replaced. */
+  readonly changed: readonly string[];
+};
 
 /** The first lab that does something, or crashes at it. Throws an `InputError` that says what is missing in each. */
 async function buildFirstDone(
@@ -146,7 +156,15 @@ async function buildFirstDone(
   output: Output,
 ): Promise<Built | { readonly exit: ProcessExit }> {
   const unfinished = new Map<string, string>();
+  const warned = new Set<string>();
   for (const lab of course.labs) {
+    const changed = await findChangedFiles(course.folder, lab);
+    for (const file of changed.filter((file) => !warned.has(file))) {
+      warned.add(file);
+      output.warn(
+        `${file} differs from the course's version. Whitewater replaces this file in its build, so your changes to it have no effect.`,
+      );
+    }
     const own = join(cache, lab.name);
     const into = build === undefined ? own : resolve(build);
     const hasSnapshots = snapshots ?? (await findSnapshots(course, lab));
@@ -162,7 +180,7 @@ async function buildFirstDone(
     if (trial.kind === "crashed") return trial;
     await describeLab({ lab, into, hasSnapshots, isKept: build !== undefined });
     output.note(`${lab.name}: ${describe(lab, hasSnapshots)}`);
-    return { lab, into, unfinished: [...unfinished.keys()] };
+    return { lab, into, unfinished: [...unfinished.keys()], changed };
   }
   throw new InputError([...unfinished.values()].join("\n"));
 }

@@ -14,7 +14,8 @@ import { execa } from "execa";
 import { InputError } from "../../interfaces/errors.ts";
 import { projectRoot } from "../../interfaces/project.ts";
 import type { Course } from "./find-labs.ts";
-import { type Lab, replacedPackages } from "./labs.ts";
+import type { Lab } from "./labs.ts";
+import { explainMissingNames, findReplacedFiles } from "./replaced-files.ts";
 
 const systems = join(projectRoot, "workloads/systems/mit-6.5840");
 const dockerfile = `FROM scratch
@@ -78,15 +79,7 @@ export async function buildLab(build: LabBuild): Promise<void> {
 async function prepareGo({ course, lab, cache }: LabBuild): Promise<string[]> {
   const { folder, module } = course;
   const replaced: Record<string, string> = {};
-  for (const hidden of lab.hidden) {
-    if (existsSync(join(folder, hidden))) replaced[join(folder, hidden)] = "";
-  }
-  for (const name of replacedPackages) {
-    const files = await readdir(join(folder, name)).catch(() => []);
-    for (const file of files) {
-      if (file.endsWith(".go")) replaced[join(folder, name, file)] = "";
-    }
-  }
+  for (const file of await findReplacedFiles(folder, lab)) replaced[join(folder, file)] = "";
   const sources = await readdir(join(systems, "go"), { recursive: true });
   for (const source of sources.filter((file) => file.endsWith(".go"))) {
     const text = await readFile(join(systems, "go", source), "utf8");
@@ -128,7 +121,8 @@ async function compile(
   );
   if (exitCode !== 0) {
     const lines = stderr.trim().replaceAll("\t", "  ").split("\n").slice(0, linesMax);
-    throw new InputError([`${lab.name} does not compile:`, ...lines].join("\n  "));
+    const reasons = await explainMissingNames(course.folder, lab, stderr);
+    throw new InputError([`${lab.name} does not compile:`, ...lines, ...reasons].join("\n  "));
   }
   await rename(next, file);
 }

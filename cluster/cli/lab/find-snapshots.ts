@@ -1,6 +1,7 @@
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Course } from "./find-labs.ts";
+import { withoutComments } from "./go-source.ts";
 import type { Lab } from "./labs.ts";
 
 /**
@@ -12,8 +13,7 @@ export async function findSnapshots({ folder }: Course, { name, hidden }: Lab): 
     if (!file.endsWith(".go") || file.endsWith("_test.go") || hidden.includes(`${name}/${file}`)) {
       continue;
     }
-    const text = await readFile(join(folder, name, file), "utf8");
-    const code = text.replace(/\/\*[\s\S]*?\*\//g, "").replace(/\/\/.*/g, "");
+    const code = withoutComments(await readFile(join(folder, name, file), "utf8"));
     if (/\.Snapshot\(\s*[^\s)]/.test(code)) return true;
   }
   return false;

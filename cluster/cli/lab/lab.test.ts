@@ -32,26 +32,31 @@ t.test(
     const server = join(student, "kvraft1/server.go");
     const code = readFileSync(server, "utf8");
     writeFileSync(server, code.replace("*reply = done.put\n", "_ = done\n"));
+    mkdirSync(join(student, "tester1"));
+    writeFileSync(join(student, "tester1/persister.go"), "package tester\nfunc Mine() {}\n");
     const before = contentOf(student);
     const built = await lab(student, ".", "--build", "../built");
     t.match(built.stderr, /kvraft1 is not done yet: the first put of a clerk: .* returned ""/);
     t.match(built, { code: 0, stderr: /kvsrv1: one server/ }, built.stderr);
+    t.same(built.stderr.match(/^\S+(?= differs from the course's)/gm), ["tester1/persister.go"]);
     t.match(built.stdout, /next:\n.* run \.\.\/built\/workload\.yaml\n$/);
     t.same(contentOf(student), before);
 
     const { sentence, repeat } = await playUntilProven(async () =>
       JSON.parse((await lab(student, ".", ...shortly, "--seed", "7", "--json")).stdout),
     );
-    t.match(sentence, /; this is kvsrv1 alone: kvraft1 is not done yet, and was not judged\.$/);
+    t.match(sentence, /; this is kvsrv1 alone: kvraft1 is not done yet, and was not judged; /);
+    t.match(sentence, /; your changes to tester1\/persister\.go were not tested\.$/);
     t.match(repeat, / lab \. --lab kvsrv1 --driver process --nemesis none --duration 1s --seed 7$/);
 
-    writeFileSync(server, `${code}\nvar broken int = ""\n`);
+    writeFileSync(server, `${code}\nvar broken = tester.Mine\n`);
     const course = findLabs(student, "kvraft1");
     const into = join(folder, "broken");
     for (const lab of course.labs) {
       await t.rejects(buildLab({ course, lab, into, cache: into, findsRaces: false }), {
         name: "InputError",
-        message: /kvraft1 does not compile:\n[\s\S]*kvraft1\/server\.go:\d+:\d+: /,
+        message:
+          /kvraft1 does not compile:\n[\s\S]*kvraft1\/server\.go:\d+:\d+: [\s\S]*Mine is declared in tester1/,
       });
     }
   },
