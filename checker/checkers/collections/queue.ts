@@ -7,6 +7,7 @@ import { anomalyAt, describeRow, Findings } from "../evidence/findings.ts";
 import { expectedOfPhantom } from "../evidence/phantoms.ts";
 import { QueueTimeline, queueColumns } from "../evidence/queues.ts";
 import { sweep, type Timeline, timelines } from "../evidence/timelines.ts";
+import { InterruptedDequeues, type Permission, withPermission } from "./queue-redelivery.ts";
 
 /**
  * A queue: `enqueue` of an element, `dequeue` of one (or `fail` with `empty`), `drain` of all that are
@@ -19,6 +20,7 @@ import { sweep, type Timeline, timelines } from "../evidence/timelines.ts";
  * before and taken after). At least once: `duplicated` and `hidden` are counted only, and the queue is proven
  * empty only by a drain, or by a last dequeue that found nothing once all else had ended. With `order: fifo` nothing is `overtaken`: enqueued before
  * another was asked for, and taken after it (elements enqueued once and taken once only), or left behind.
+ * At least once, an overtaken element is only counted as `requeued` if an interrupted dequeue may have held it.
  *
  * `invalid`: one of these. A dequeue of unknown outcome may have taken one element, a drain any number: so
  * many missing ones are `unaccounted`, not lost. An element in a queue never seen empty `remains`.
@@ -55,10 +57,13 @@ class Counts {
   phantom: number = 0;
   hidden: number = 0;
   overtaken: number = 0;
+  requeued: number = 0;
   unaccounted: number = 0;
   remaining: number = 0;
   recovered: number = 0;
 }
+
+const redelivery: Permission = "delivery: at-least-once";
 
 type Rules = { readonly isExact: boolean; readonly isFifo: boolean };
 
@@ -69,12 +74,13 @@ function checkOperations(operations: Operations, options: CheckOptions, _: Budge
     isFifo: options["order"] !== "any",
   };
   const findings = new Findings();
+  const permitted = new Findings();
   const counts = new Counts();
   const columns = queueColumns(operations);
   for (const timeline of timelines(operations)) {
     const queue = new QueueTimeline(operations, timeline, columns);
     if (queue.elements.count === 0) continue;
-    const judge = new Judge(operations, { queue, rules, counts, findings });
+    const judge = new Judge(operations, { queue, rules, counts, findings, permitted });
     judge.judgeElements();
     judge.judgeMissing(timeline);
     judge.judgeEmpties(timeline);
@@ -82,18 +88,23 @@ function checkOperations(operations: Operations, options: CheckOptions, _: Budge
   }
   const { lost, duplicated, phantom, hidden, overtaken, taken, unaccounted, remaining } = counts;
   const stats = { ...counts };
-  const [first] = findings.anomalies;
+  // A redelivery must not push a lost message out of the headline.
+  const anomalies = [...findings.anomalies, ...permitted.anomalies];
+  const [first] = anomalies;
   if (first !== undefined) {
     const wrong = `${lost} lost, ${duplicated} duplicated, ${phantom} phantom, ${hidden} hidden, ${overtaken} overtaken`;
-    const summary = `${wrong}; op ${first.operation}: expected ${first.expected}; ${first.observed}`;
-    return { verdict: "invalid", summary, anomalies: findings.anomalies, stats };
+    const what = first.reason ?? `expected ${first.expected}; ${first.observed}`;
+    const summary = `${wrong}; op ${first.operation}: ${what}`;
+    return { verdict: "invalid", summary, anomalies, stats };
   }
   if (taken === 0 && unaccounted === 0) {
     const summary = "nothing was taken out of a queue";
     return { verdict: "vacuous", summary, anomalies: [], stats };
   }
   const left = `${remaining} may still be in it, ${unaccounted} may have gone to dequeues of unknown outcome`;
-  const summary = `${plural(taken, "element was", "elements were")} taken as they should be; ${left}`;
+  const late =
+    counts.requeued === 0 ? "" : `; ${counts.requeued} came late and may have been requeued`;
+  const summary = `${plural(taken, "element was", "elements were")} taken as they should be; ${left}${late}`;
   return { verdict: "valid", summary, anomalies: [], stats };
 }
 
@@ -102,7 +113,12 @@ type Subject = {
   readonly rules: Rules;
   readonly counts: Counts;
   readonly findings: Findings;
+  /** Anomalies that another option would allow. */
+  readonly permitted: Findings;
 };
+
+/** `element` was enqueued before `overtaker`, which was taken first. `row` took `element`; -1 if nothing did. */
+type Overtaking = { readonly row: number; readonly element: number; readonly overtaker: number };
 
 /** Judges one queue. */
 class Judge {
@@ -111,15 +127,17 @@ class Judge {
   readonly #rules: Rules;
   readonly #counts: Counts;
   readonly #findings: Findings;
+  readonly #permitted: Findings;
   /** Call of the last operation that found the queue empty: what was there by then is not left behind. */
   #provenUntil = -1;
 
-  constructor(operations: Operations, { queue, rules, counts, findings }: Subject) {
+  constructor(operations: Operations, { queue, rules, counts, findings, permitted }: Subject) {
     this.#operations = operations;
     this.#queue = queue;
     this.#rules = rules;
     this.#counts = counts;
     this.#findings = findings;
+    this.#permitted = permitted;
   }
 
   /** What was taken without having been there, or once too often. */
@@ -145,7 +163,9 @@ class Judge {
         if (!this.#rules.isExact) continue;
         const related = [put, taker];
         const expected = `${this.#text(element)} no more often than it was enqueued (${asked})`;
-        this.#report("duplicate", this.#queue.lastTakenBy[element] ?? -1, { related, expected });
+        const what = `${this.#text(element)} was delivered ${times} times`;
+        const row = this.#queue.lastTakenBy[element] ?? -1;
+        this.#report("duplicate", row, { related, expected }, { what, permission: redelivery });
       }
     }
   }
@@ -155,10 +175,9 @@ class Judge {
     const { return: returned, call } = this.#operations;
     const { empties, openDequeues, openDrains, acknowledged, taken, enqueuedBy } = this.#queue;
     const { isExact } = this.#rules;
-    const proofs = isExact
-      ? empties
-      : empties.filter((row) => this.#isDrain(row) || this.#isQuiet(row, timeline));
-    const proof = proofs.at(-1) ?? -1;
+    const final =
+      empties.filter((row) => this.#isDrain(row) || this.#isQuiet(row, timeline)).at(-1) ?? -1;
+    const proof = isExact ? (empties.at(-1) ?? -1) : final;
     this.#provenUntil = call[proof] ?? -1;
     const missing: number[] = [];
     for (let element = 0; element < taken.length; element++) {
@@ -181,7 +200,11 @@ class Judge {
     for (const element of missing) {
       const put = enqueuedBy[element] ?? -1;
       const expected = `${this.#text(element)} to be taken before the queue was empty (${this.#describe(put)})${who}`;
-      this.#report("lost-write", proof, { related: [put], expected });
+      // Only a final drain proves the loss of a message that a consumer may still hold.
+      const isProven = (returned[put] ?? never) < (call[final] ?? -1);
+      const what = `the queue was reported empty before ${this.#text(element)} was delivered, and was not drained afterwards`;
+      const allowed = isProven ? undefined : { what, permission: redelivery };
+      this.#report("lost-write", proof, { related: [put], expected }, allowed);
     }
   }
 
@@ -211,13 +234,15 @@ class Judge {
       if (!this.#rules.isExact) continue;
       const put = this.#queue.enqueuedBy[element] ?? -1;
       const expected = `${this.#text(element)}, enqueued before (${this.#describe(put)}) and taken after`;
-      this.#report("stale-read", row, { related: [put, takenBy[element] ?? -1], expected });
+      const related = [put, takenBy[element] ?? -1];
+      const what = `the queue was reported empty while it held ${this.#text(element)}, which was delivered later`;
+      this.#report("stale-read", row, { related, expected }, { what, permission: redelivery });
     }
   }
 
   /** Elements taken after one that was put in later. */
   judgeOrder(timeline: Timeline): void {
-    const { call } = this.#operations;
+    const { call, return: returned } = this.#operations;
     const { enqueuedBy, takers } = this.#queue;
     const putCall = (element: number): number => call[enqueuedBy[element] ?? -1] ?? -1;
     const latest = (a: number, b: number): number => (putCall(b) > putCall(a) ? b : a);
@@ -235,48 +260,64 @@ class Judge {
         }
       },
     });
+    const found: Overtaking[] = [];
     for (const row of takers) {
       let overtaker = aheadAt[row] ?? -1;
       for (const element of this.#queue.takenAt(row)) {
         if (!this.#queue.isUnique(element)) continue;
-        if (overtaker >= 0) this.#judgeOvertaken(row, element, overtaker);
+        const isEarlier = (returned[enqueuedBy[element] ?? -1] ?? never) < putCall(overtaker);
+        if (isEarlier) found.push({ row, element, overtaker });
         overtaker = latest(overtaker, element);
       }
     }
-    if (ahead >= 0) this.#judgeLeftBehind(ahead);
+    this.#judgeOvertaken(timeline, found, this.#leftBehind(ahead));
   }
 
-  #judgeOvertaken(row: number, element: number, overtaker: number): void {
-    const { call, return: returned } = this.#operations;
+  #judgeOvertaken(timeline: Timeline, late: Overtaking[], left: readonly Overtaking[]): void {
+    const { takenBy, openDequeues } = this.#queue;
+    const { isExact } = this.#rules;
+    // Dequeues of unknown outcome may have taken that many of those that were left behind.
+    const unexplained = left.length - openDequeues.length;
+    const all = unexplained > 0 ? [...late, ...left] : late;
+    if (all.length === 0) return;
+    const passedAt = ({ overtaker }: Overtaking): number =>
+      this.#operations.return[takenBy[overtaker] ?? -1] ?? never;
+    const interrupted = new InterruptedDequeues(this.#operations, timeline, this.#queue);
+    if (isExact) this.#counts.overtaken += late.length + Math.max(unexplained, 0);
+    for (const overtaking of all.sort((a, b) => passedAt(a) - passedAt(b))) {
+      const mayBeRequeued = interrupted.claim(passedAt(overtaking));
+      if (!isExact) this.#counts[mayBeRequeued ? "requeued" : "overtaken"]++;
+      if (isExact || !mayBeRequeued) {
+        this.#reportOvertaken(overtaking, mayBeRequeued ? redelivery : "order: any");
+      }
+    }
+  }
+
+  #reportOvertaken({ row, element, overtaker }: Overtaking, permission: Permission): void {
     const { enqueuedBy, takenBy } = this.#queue;
     const [put = -1, laterPut = -1] = [enqueuedBy[element], enqueuedBy[overtaker]];
-    if ((returned[put] ?? never) > (call[laterPut] ?? 0)) return;
-    this.#counts.overtaken++;
-    const expected = `${this.#text(element)} before ${this.#text(overtaker)}: enqueued before it (${this.#describe(put)})`;
-    const related = [put, laterPut, takenBy[overtaker] ?? -1];
-    this.#report("unordered", row, { related, expected });
+    const taker = takenBy[overtaker] ?? -1;
+    const [first, second] = [this.#text(element), this.#text(overtaker)];
+    const expected = `${first} before ${second}: enqueued before it (${this.#describe(put)})`;
+    const what = `${second} was delivered before ${first}, which was enqueued first`;
+    const related = [put, laterPut, taker];
+    this.#report("unordered", row < 0 ? taker : row, { related, expected }, { what, permission });
   }
 
   /** Acknowledged before `ahead` was asked for, and nobody took it, though `ahead` was taken. */
-  #judgeLeftBehind(ahead: number): void {
+  #leftBehind(ahead: number): Overtaking[] {
     const { call, return: returned } = this.#operations;
-    const { enqueuedBy, takenBy, attempts, acknowledged, taken, openDequeues } = this.#queue;
-    if (this.#queue.openDrains.length > 0) return;
-    const [laterPut = -1, taker = -1] = [enqueuedBy[ahead], takenBy[ahead]];
-    const left: number[] = [];
+    const { enqueuedBy, attempts, acknowledged, taken, openDrains } = this.#queue;
+    if (ahead < 0 || openDrains.length > 0) return [];
+    const laterCall = call[enqueuedBy[ahead] ?? -1] ?? 0;
+    const left: Overtaking[] = [];
     for (let element = 0; element < taken.length; element++) {
       if (attempts[element] !== 1 || acknowledged[element] !== 1 || taken[element] !== 0) continue;
-      const put = enqueuedBy[element] ?? -1;
-      const at = returned[put] ?? never;
-      if (at < (call[laterPut] ?? 0) && at > this.#provenUntil) left.push(element);
+      const at = returned[enqueuedBy[element] ?? -1] ?? never;
+      if (at < laterCall && at > this.#provenUntil)
+        left.push({ row: -1, element, overtaker: ahead });
     }
-    if (left.length <= openDequeues.length) return;
-    this.#counts.overtaken += left.length - openDequeues.length;
-    for (const element of left) {
-      const put = enqueuedBy[element] ?? -1;
-      const expected = `${this.#text(element)} before it: enqueued before ${this.#text(ahead)} (${this.#describe(put)})`;
-      this.#report("unordered", taker, { related: [put, laterPut], expected });
-    }
+    return left;
   }
 
   /** Nothing was in flight beside it, and nothing came after it. */
@@ -302,9 +343,15 @@ class Judge {
     kind: "phantom" | "duplicate" | "lost-write" | "stale-read" | "unordered",
     row: number,
     { related, expected }: { readonly related: readonly number[]; readonly expected: string },
+    allowed?: { readonly what: string; readonly permission: Permission },
   ): void {
-    this.#findings.add(() =>
-      anomalyAt(this.#operations, row, { kind, related, expected, observed: this.#describe(row) }),
-    );
+    const operations = this.#operations;
+    const describe = () =>
+      anomalyAt(operations, row, { kind, related, expected, observed: this.#describe(row) });
+    if (allowed === undefined) this.#findings.add(describe);
+    else {
+      const rows = [...related, row];
+      this.#permitted.add(() => withPermission(operations, describe(), { ...allowed, rows }));
+    }
   }
 }
