@@ -35,6 +35,8 @@ const truths: readonly (readonly [truth: string, run: readonly string[], begins:
     ["redis/log.yaml", "--nemesis", "partitions"],
     "invalid: Lost write",
   ],
+  ["RabbitMQ's quorum queues keep confirmed messages", ["rabbitmq/system.yaml"], "valid"],
+  ["without publisher confirms, RabbitMQ loses messages", ["rabbitmq/unconfirmed.yaml"], "invalid"],
 ];
 
 function writeSkewAt(level: string): string[] {

@@ -48,6 +48,7 @@ const systems: ReadonlyMap<string, Template> = new Map([
   ["zookeeper", systemTemplate("zookeeper", ["client.py"])],
   ["nats", systemTemplate("nats", ["client.py"])],
   ["mariadb", systemTemplate("mariadb", ["client.py"])],
+  ["rabbitmq", systemTemplate("rabbitmq", ["client.py"])],
   ["program", systemTemplate("program", ["client.mjs"])],
   [
     "6.5840",

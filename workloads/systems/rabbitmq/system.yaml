@@ -1,0 +1,19 @@
+# RabbitMQ with quorum queues on three nodes. Run it with: npx whitewater run system.yaml
+system: rabbitmq
+image: { packages: [rabbitmq-server] }
+user: rabbitmq
+port: 5672
+env: { RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none +stbt u" } # Spares the CPU.
+command: |
+  cat > /etc/rabbitmq/rabbitmq.conf <<'END'
+  loopback_users = none
+  cluster_formation.peer_discovery_backend = classic_config
+  ${nodes.map((name, at) => `cluster_formation.classic_config.nodes.${at + 1} = rabbit@${name}`).join("\n")}
+  END
+  cd && RABBITMQ_LOGS=- exec /usr/lib/rabbitmq/bin/rabbitmq-server
+setup: rabbitmqctl await_online_nodes ${nodes.length}
+timeouts: { start: 3m, setup: 2m, restart: 2m, recovery: 90s }
+model: queue
+delivery: at-least-once # The broker requeues a message if its consumer disconnects before the ack.
+operations: [enqueue, dequeue]
+client: { command: python3 client.py, image: { packages: [python3, python3-pika] } }
