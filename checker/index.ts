@@ -1,6 +1,7 @@
 export type { HistoryErrorCode, HistoryErrorDetails } from "./base/errors.ts";
 export { HistoryError } from "./base/errors.ts";
 export { decodeText } from "./base/to-utf8.ts";
+export { stallsIn } from "./checkers/evidence/excuses.ts";
 export { type UnservedTimes, unservedTimes } from "./checkers/evidence/unserved-times.ts";
 export { checkLinearizable } from "./checkers/order/linearizable.ts";
 export { checkers } from "./checkers.ts";
@@ -48,6 +49,7 @@ export type { Operations } from "./history/operations.ts";
 export { forms, outcomes } from "./history/operations.ts";
 export { operationsOf } from "./history/operations-of.ts";
 export { pairOperations } from "./history/pairing.ts";
+export { isServed } from "./history/served.ts";
 export { takeApart } from "./history/value-form.ts";
 export { ValueTable } from "./history/values.ts";
 export type { Certificate } from "./linearizability/certify.ts";

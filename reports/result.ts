@@ -51,6 +51,24 @@ export type CheckerResult = {
   readonly tookMs: number;
 };
 
+/** What a run put the system through. */
+export type Exercised = {
+  /** How the leader is known: nodes report it, only one accepts writes, several accept writes, or not at all. */
+  readonly leader: "reported" | "inferred" | "several" | "unknown";
+  /** Another node became the leader and acknowledged a write at `at`, nanoseconds. Empty if no leader is known. */
+  readonly failovers: readonly {
+    readonly from: string;
+    readonly to: string;
+    readonly at: number;
+  }[];
+  /** Present if the duration left no room to wait for a failover: the shortest duration that does. */
+  readonly failoverNeedsMs?: number;
+  /** How often a node was stopped and came back, and how often all nodes were at once. */
+  readonly restarts: number;
+  readonly fullRestarts: number;
+  readonly skipped: readonly { readonly fault: string; readonly reason: string }[];
+};
+
 /** The contract between a run and everything that shows it: `result.json`. */
 export type RunResult = {
   readonly whitewater: 1;
@@ -77,6 +95,8 @@ export type RunResult = {
   /** All that the rate asked for; absent in the closed loop, and in older files. */
   readonly arrivals?: number;
   readonly faults: readonly FaultResult[];
+  /** Absent in older files. */
+  readonly exercised?: Exercised;
   /** Why it is vacuous: one sentence each, empty when it is not. */
   readonly vacuous: readonly string[];
   /** Faults that the driver cannot do and `--skip-unsupported` left out. */

@@ -59,7 +59,7 @@ function play({ model, freshness, forgets = 0 }: Play): Op[] {
     store.catchUp();
     store.forget(forgets);
     clock.setTimer(settleMs, () =>
-      interpreter.runFinalReads(() => {
+      interpreter.runFinalReads(1000, () => {
         hasEnded = true;
       }),
     );

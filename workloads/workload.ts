@@ -34,7 +34,10 @@ export type Workload = {
   readonly clients: number;
   readonly clientsMax: number;
   readonly route: Route;
+  /** With `endsWithSchedule`, only an estimate for planning. */
   readonly durationMs: number;
+  /** The file sets no `duration`, and the load ends when its sequential schedule has run once. */
+  readonly endsWithSchedule?: true;
   /** Operations a second in the open loop; absent = closed loop. */
   readonly ratePerSecond?: number;
   readonly timeoutMs: number;
@@ -55,3 +58,8 @@ export type Workload = {
   };
   readonly check: readonly CheckSpec[];
 };
+
+/** When the load ends at the latest. */
+export function loadLimitMs(workload: Pick<Workload, "durationMs" | "endsWithSchedule">): number {
+  return workload.endsWithSchedule === true ? Number.POSITIVE_INFINITY : workload.durationMs;
+}

@@ -55,6 +55,7 @@ function outcomeOf(
     ...(result.arrivals === undefined ? {} : { arrivals: result.arrivals }),
     droppedArrivals: result.droppedArrivals,
     faults: result.faults,
+    ...(result.exercised === undefined ? {} : { exercised: result.exercised }),
     ...(kept.length === 0 ? {} : { kept: { nodes: kept, remove: removalOf(run) } }),
   };
 }

@@ -1,6 +1,7 @@
 import { randomInt } from "node:crypto";
 import { join } from "node:path";
 import { createRunDir } from "../../reports/store/run-folder.ts";
+import { tooShortNote } from "../../reports/wording/exercised.ts";
 import { loadWorkload, type Overrides } from "../../workloads/reader/load-workload.ts";
 import type { ImageChoice } from "../drivers/docker/engine/node-image.ts";
 import { InputError } from "../interfaces/errors.ts";
@@ -9,6 +10,7 @@ import { planRun, type RunPlan } from "../run/plan-run.ts";
 import { type PlanFlags, typedCommand } from "../run/repeat-command.ts";
 import { timestamp } from "../run/run-id.ts";
 import type { RunRequest } from "../run/run-request.ts";
+import { tooShortForFailover } from "../run/verdict/exercised.ts";
 import { chooseDriver, driverOfRunning, onThisMachine } from "./choose-driver.ts";
 import { isStoredRun, readStoredRun } from "./read-stored-run.ts";
 import { parseInteger, readNamed, seedMax } from "./terminal/inputs.ts";
@@ -54,6 +56,8 @@ export async function prepareRun(
   if (driver.name === "sim" && plan.keep !== "never") {
     onNote("--keep: a simulated run has no nodes that could be left running");
   }
+  const needsMs = tooShortForFailover(plan.workload);
+  if (needsMs !== null) onNote(tooShortNote(needsMs));
   const where = flags.out === undefined ? {} : { out: flags.out };
   return {
     ...plan,

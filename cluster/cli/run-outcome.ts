@@ -26,6 +26,23 @@ export type RunOutcome = {
     /** Why it was not injected. */
     readonly skipped: string | null;
   }[];
+  /** What the run put the system through. */
+  readonly exercised?: {
+    /** How the leader is known. With `several` and `unknown`, failovers cannot be observed. */
+    readonly leader: "reported" | "inferred" | "several" | "unknown";
+    /** `at`: when the new leader first acknowledged a write, in nanoseconds of the run. */
+    readonly failovers: readonly {
+      readonly from: string;
+      readonly to: string;
+      readonly at: number;
+    }[];
+    /** Present if the duration left no room to wait for a failover: the shortest duration that does. */
+    readonly failoverNeedsMs?: number;
+    /** How often a node was stopped and came back, and how often all nodes were at once. */
+    readonly restarts: number;
+    readonly fullRestarts: number;
+    readonly skipped: readonly { readonly fault: string; readonly reason: string }[];
+  };
   /** The cluster was left running. */
   readonly kept?: {
     readonly nodes: readonly {

@@ -177,6 +177,8 @@ export type Shipped = ForeignSoftware & {
   /** A campaign plays the workload that suits it under these, too, unless it names schedules. */
   readonly schedules: readonly string[];
   readonly timeouts: Timeouts;
+  /** Whether the default schedule may kill all nodes at once. */
+  readonly allowsRestartAll: boolean;
   /** The system file, with what it extends: kept with each run. */
   readonly systemText: string;
   /** Where a workload finds it: the copy beside a run's files, or, where it needs other files, the original. */

@@ -1,5 +1,7 @@
 import { type Nemesis, startNemesis } from "../../nemesis/actor/nemesis.ts";
 import type { Fault } from "../../nemesis/fault.ts";
+import { Leadership } from "../../nemesis/verdict/leadership.ts";
+import { checkOption } from "../../workloads/check-option.ts";
 import { createGenerator } from "../../workloads/clients/generator.ts";
 import { createInterpreter, type Interpreter } from "../../workloads/clients/interpreter.ts";
 import {
@@ -8,11 +10,11 @@ import {
   nemesisLine,
   type Recorder,
 } from "../../workloads/clients/recorder.ts";
-import type { Workload } from "../../workloads/workload.ts";
+import { loadLimitMs, type Workload } from "../../workloads/workload.ts";
 import type { Control, RunOrder } from "../interfaces/control.ts";
 import type { ClientEnv } from "../interfaces/node-env.ts";
 import { createRng } from "../interfaces/rng.ts";
-import type { BugInfo, Subject } from "../interfaces/subject.ts";
+import type { BugInfo, Shipped, Subject } from "../interfaces/subject.ts";
 import { voterNames } from "./node-names.ts";
 import { openObserved } from "./observe-client.ts";
 
@@ -21,7 +23,8 @@ export type Play = {
   readonly workload: Workload;
   /** The model that the clients speak. */
   readonly model: string;
-  readonly subject: Pick<Subject, "openClient" | "status" | "order" | "protocol">;
+  readonly subject: Pick<Subject, "openClient" | "status" | "order" | "protocol"> &
+    Partial<Pick<Shipped, "timeouts">>;
   readonly bug: Pick<BugInfo, "openClient"> | null;
   readonly faults: ReadonlyMap<string, Fault>;
   readonly seed: number;
@@ -34,6 +37,8 @@ export type ClientsAndNemesis = {
   readonly interpreter: Interpreter;
   readonly nemesis: Nemesis;
   readonly recorder: Recorder;
+  /** How soon the system must serve requests after all faults are healed. */
+  readonly recoveryMs: number;
   /** Why the history could not be written on, once that happened. */
   readonly failure: { error: Error | null };
 };
@@ -58,10 +63,17 @@ export function createClientsAndNemesis(options: {
   const openClient = play.bug?.openClient ?? subject.openClient;
   const rng = createRng(seed);
   const failure: ClientsAndNemesis["failure"] = { error: null };
+  const recoveryMs = checkOption(
+    workload,
+    "recovery",
+    "withinMs",
+    subject.timeouts?.recoveryMs ?? 10_000,
+  );
+  const leadership = new Leadership(control.nodes.length);
   const recorder = createRecorder({
     clock: env.clock,
     originNs: 0,
-    journal,
+    journal: workload.nemesis.sequential === true ? alsoTo(leadership, journal) : journal,
     onFailure: (error) => {
       failure.error = error;
       interpreter.stop();
@@ -87,7 +99,9 @@ export function createClientsAndNemesis(options: {
   });
   const nemesis = startNemesis({
     spec: workload.nemesis,
-    durationMs: workload.durationMs,
+    durationMs: loadLimitMs(workload),
+    restartMs: subject.timeouts?.restartMs,
+    sequence: { leadership, recoveryMs, onEnd: interpreter.stop },
     rng: rng.fork("nemesis"),
     faults: play.faults,
     control,
@@ -102,7 +116,16 @@ export function createClientsAndNemesis(options: {
     record: ({ f, value }) => recorder.record(nemesisLine(f, value)),
     onProgress: play.onProgress,
   });
-  return { interpreter, nemesis, recorder, failure };
+  return { interpreter, nemesis, recorder, recoveryMs, failure };
+}
+
+function alsoTo(leadership: Leadership, journal: Journal): Journal {
+  return {
+    append: (op) => {
+      journal.append(op);
+      leadership.push(op);
+    },
+  };
 }
 
 /** A program of ours takes its orders as requests. */

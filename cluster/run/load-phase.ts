@@ -8,6 +8,7 @@ import { nemesisLine } from "../../workloads/clients/recorder.ts";
 import type { Cluster } from "../interfaces/control.ts";
 import type { ProcessExit } from "../interfaces/exits.ts";
 import type { ClientEnv } from "../interfaces/node-env.ts";
+import { isShipped } from "../interfaces/subject.ts";
 import { type ClientsAndNemesis, createClientsAndNemesis } from "./clients-and-nemesis.ts";
 import { demandLiveness } from "./demand-liveness.ts";
 import { openJournalFile } from "./journal-file.ts";
@@ -16,6 +17,9 @@ import { voterNames } from "./node-names.ts";
 import { runPhases } from "./run-phases.ts";
 import type { Load, RunRequest } from "./run-request.ts";
 import { watchHost } from "./watch-host.ts";
+import { watchRoles } from "./watch-roles.ts";
+
+const statusTimeoutMs = 500;
 
 export type LoadOptions = {
   readonly request: RunRequest;
@@ -49,12 +53,20 @@ export async function runLoadPhase(options: LoadOptions): Promise<Load> {
   const watch = watchHost(cluster.pids, (stall) =>
     actors.recorder.record(nemesisLine("stall", stall)),
   );
+  const roles = watchRoles({
+    // Built-in subjects write their roles into their traces.
+    nodes: isShipped(request.subject) ? cluster.control.nodes : [],
+    clock: options.env.clock,
+    status: (node, done) => request.subject.status(options.env, node, statusTimeoutMs, done),
+    onChange: (report) => actors.recorder.record(nemesisLine("role", report)),
+  });
   let machine = {};
   const exits: ProcessExit[] = [];
   try {
     await runUntilEnd(options, actors, exits);
   } finally {
     await new Promise<void>((resolve) => actors.nemesis.stop(resolve));
+    roles.stop();
     actors.interpreter.close();
     machine = watch.stop();
     live.stop();
@@ -181,8 +193,9 @@ function showProgress(
     const { ok, fail, info } = counts();
     const seconds = Math.round((performance.now() - startMs) / 1000);
     const total = Math.round(workload.durationMs / 1000);
-    const time =
+    const ofTotal =
       seconds > total ? `${seconds - total} s after the load` : `${seconds} s of ${total} s`;
+    const time = workload.endsWithSchedule === true ? `${seconds} s` : ofTotal;
     onProgress(`${time}: ${ok} ok, ${fail} fail, ${info} info`);
   }, everyMs);
 }

@@ -1,11 +1,13 @@
-import type { RunResult } from "../../reports/result.ts";
+import type { Exercised, RunResult } from "../../reports/result.ts";
+import { isShipped } from "../interfaces/subject.ts";
+import { whyNot } from "./plan-run.ts";
 import type { RunRequest } from "./run-request.ts";
 import type { Judged } from "./verdict/judged.ts";
 import { hostProvenance } from "./watch-host.ts";
 
 type Played = Pick<
   RunRequest,
-  "run" | "workload" | "subject" | "driver" | "seed" | "bug" | "repeat" | "skippedFaults"
+  "run" | "workload" | "subject" | "driver" | "seed" | "bug" | "repeat" | "faults" | "skippedFaults"
 >;
 
 /** What a run leaves for others, `result.json`: what was played, on what, and what it is worth. */
@@ -23,6 +25,7 @@ export async function resultOf(
     whitewater: 1,
     run: played.run,
     ...of.judged,
+    ...(of.judged.exercised && { exercised: withPlannedSkips(of.judged.exercised, played) }),
     workload: workload.name,
     subject: subject.name,
     driver: played.driver.name,
@@ -45,6 +48,20 @@ export async function resultOf(
       "reads the wall clock": wallClockWords(subject.readsWallClock),
     },
   };
+}
+
+/** Adds the faults that were left out before the boot. */
+function withPlannedSkips(exercised: Exercised, played: Played): Exercised {
+  const { subject, workload, faults, skippedFaults } = played;
+  const skipped = skippedFaults.map((fault) => ({
+    fault,
+    reason: `a fault ${whyNot(faults.get(fault), played)}`,
+  }));
+  const isOptedOut = isShipped(subject) && !subject.allowsRestartAll && workload.nodes > 1;
+  if (isOptedOut && workload.nemesis.sequential === true && exercised.fullRestarts === 0) {
+    skipped.push({ fault: "kill of all nodes", reason: "`restartAll` is false for this system" });
+  }
+  return { ...exercised, skipped: [...skipped, ...exercised.skipped] };
 }
 
 function wallClockWords(readsWallClock: boolean | null): string {

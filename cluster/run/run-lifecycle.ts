@@ -22,6 +22,7 @@ import { emptyLoad, runLoadPhase } from "./load-phase.ts";
 import { nodeNames } from "./node-names.ts";
 import { resultOf } from "./result-of.ts";
 import { type Driven, headerOf, type Load, type RunRequest } from "./run-request.ts";
+import { checkAvailability } from "./verdict/availability.ts";
 import { checkProtocol } from "./verdict/check-protocol.ts";
 import { judge } from "./verdict/judge.ts";
 import { namedMoments } from "./verdict/named-moments.ts";
@@ -109,7 +110,10 @@ async function checkAll(request: RunRequest, driven: Driven): Promise<CheckerRes
   const checks = await checkHistory(request, ops);
   const nodes = await checkNodes(request, driven, namedMoments(checks, ops));
   const others = (await request.findExits?.(request.runDir, ops)) ?? [];
-  return [...checks, ...nodes, ...checkExits([...driven.load.exits, ...others], ops)];
+  const exits = checkExits([...driven.load.exits, ...others], ops);
+  // Without the workload's checks, availability alone must not make an abandoned run valid.
+  const availability = checks.length === 0 ? [] : checkAvailability(request.workload, driven.load);
+  return [...checks, ...nodes, ...exits, ...availability];
 }
 
 /** In a worker, within limits of time and memory; given up on the second Ctrl-C. */

@@ -1,6 +1,9 @@
+import type { FinalReadsOutcome } from "../../workloads/clients/final-reads.ts";
+import { nemesisLine } from "../../workloads/clients/recorder.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import type { Clock, Timer } from "../interfaces/node-env.ts";
 import type { ClientsAndNemesis } from "./clients-and-nemesis.ts";
+import { type EndOfRun, owesService } from "./verdict/availability.ts";
 
 export type PhasesOptions = {
   readonly actors: ClientsAndNemesis;
@@ -20,13 +23,17 @@ export type Phases = {
 };
 
 /**
- * One run in its order: load under faults, heal, settle, liveness where it is checked, final reads.
- * `done` once, when nothing is in flight any more; the actors are the caller's to close.
+ * One run in its order: load under faults, heal, wait for service, settle, liveness where it is checked, final
+ * reads. `done` once, when nothing is in flight any more; the actors are the caller's to close.
  */
 export function runPhases(options: PhasesOptions, done: () => void): Phases {
   const { actors, workload, clock, onProgress } = options;
-  const { interpreter, nemesis } = actors;
+  const { interpreter, nemesis, recorder, recoveryMs } = actors;
+  const checksLiveness = workload.check.some(({ checker }) => checker === "liveness");
   let settling: Timer | null = null;
+  let healedAt = 0;
+  let isOwed = false;
+  let isServing: boolean | null = null;
 
   function isOver(): boolean {
     return options.isOver() || actors.failure.error !== null;
@@ -34,19 +41,38 @@ export function runPhases(options: PhasesOptions, done: () => void): Phases {
 
   function heal(): void {
     onProgress?.("healing");
-    nemesis.stop(settle);
+    nemesis.stop(awaitService);
+  }
+
+  /** This comes before the settling time, because checks of eventual consistency need a pause after the last write. */
+  function awaitService(): void {
+    const records = nemesis.records();
+    healedAt = Math.round(clock.now());
+    isOwed = owesService(workload, records);
+    if (isOver() || !isOwed || checksLiveness) {
+      settle();
+      return;
+    }
+    onProgress?.("waiting until the system serves requests");
+    interpreter.runUntilServed(
+      { sinceNs: nemesis.healedNs(), withinMs: recoveryMs },
+      (isServed) => {
+        isServing = isServed;
+        settle();
+      },
+    );
   }
 
   function settle(): void {
     if (isOver()) done();
-    else settling = clock.setTimer(workload.after.settleMs, afterSettling);
+    else
+      settling = clock.setTimer(isServing === false ? 0 : workload.after.settleMs, afterSettling);
   }
 
   function afterSettling(): void {
     settling = null;
-    const isAsked = workload.check.some(({ checker }) => checker === "liveness");
     if (isOver()) done();
-    else if (!isAsked) readEveryKey();
+    else if (!checksLiveness) readEveryKey();
     else {
       onProgress?.("waiting until the healed core serves");
       options.demandLiveness(readEveryKey);
@@ -55,11 +81,19 @@ export function runPhases(options: PhasesOptions, done: () => void): Phases {
 
   function readEveryKey(): void {
     if (isOver() || !workload.after.readEveryKey) {
-      done();
+      finish(null);
       return;
     }
     onProgress?.("reading every key");
-    interpreter.runFinalReads(done);
+    // A system that has already missed the limit gets one more try, not the whole limit again.
+    const withinMs = isServing === false ? Math.min(workload.timeoutMs, recoveryMs) : recoveryMs;
+    interpreter.runFinalReads(withinMs, finish);
+  }
+
+  function finish(reads: FinalReadsOutcome | null): void {
+    const end: EndOfRun = { healedAt, withinMs: recoveryMs, isServing, reads };
+    if (isOwed && !isOver()) recorder.record(nemesisLine("availability", end));
+    done();
   }
 
   interpreter.start(heal);

@@ -5,6 +5,7 @@ import type { CheckSpec, Workload } from "../../workloads/workload.ts";
 import type { Invariants, Violation } from "../raft/invariants.ts";
 import { invariantsResult } from "../raft/trace-check/invariants-result.ts";
 import { voterNames } from "../run/node-names.ts";
+import { checkAvailability } from "../run/verdict/availability.ts";
 import { judge } from "../run/verdict/judge.ts";
 import type { Judged } from "../run/verdict/judged.ts";
 import { namedMoments } from "../run/verdict/named-moments.ts";
@@ -45,7 +46,7 @@ export function checkSimulated(
     checks.push({ ...watch.judge(ops), checker: subject.protocol.checker, tookMs: 0 });
   }
   if (exits.length > 0) checks.push(exitsResult(exits));
-  return checks;
+  return [...checks, ...checkAvailability(workload, load)];
 }
 
 /** The history as far as anything was promised: until a node takes part that has forgotten what it promised. */

@@ -1,11 +1,11 @@
 import t from "tap";
 import { stringify } from "yaml";
-import { planFaults } from "../../nemesis/plan/plan-faults.ts";
+import { faultKinds } from "../../nemesis/plan/fault-kinds.ts";
 import { type ModelEntry, models, type Promised } from "../../workloads/models.ts";
-import { loadWorkload } from "../../workloads/reader/load-workload.ts";
+import { loadWorkload, type Overrides } from "../../workloads/reader/load-workload.ts";
+import type { Workload } from "../../workloads/workload.ts";
 import { modelOf } from "../../workloads/workload-model.ts";
 import type { ContainerPlan } from "../interfaces/container.ts";
-import { createRng } from "../interfaces/rng.ts";
 import type { Subject } from "../interfaces/subject.ts";
 import { loadRegistries } from "../registry/registry.ts";
 import {
@@ -16,6 +16,7 @@ import {
 } from "./default-workload.ts";
 import type { System } from "./system.ts";
 import { systemSubject } from "./system-subject.ts";
+import { parseTimeouts } from "./timeouts.ts";
 
 const registries = await loadRegistries();
 /** Nothing is booted. */
@@ -27,7 +28,7 @@ t.test("every model and promise has a workload that loads, and checks of its own
       if (typeof checks === "string") continue;
       const system = {
         ...{ name: "own", summary: "", nodesDefault: 3, model, promise: promise as Promised },
-        ...{ survives: null, software, models: [model], consistency: null },
+        ...{ survives: null, software, models: [model], timeouts: parseTimeouts() },
         client: {
           kind: "program",
           command: "",
@@ -54,8 +55,7 @@ t.test("every model and promise has a workload that loads, and checks of its own
   }
 });
 
-/** The faults of a run of a system, each time it takes place. */
-function* plannedFaults(changes: Partial<System>): Generator<ReadonlySet<string>> {
+function workloadOf(changes: Partial<System>, overrides: Overrides = {}): Workload {
   const client = {
     kind: "program",
     command: "",
@@ -65,38 +65,42 @@ function* plannedFaults(changes: Partial<System>): Generator<ReadonlySet<string>
   };
   const system = {
     ...{ name: "own", summary: "", model: "append-list", promise: "linearizable", client },
-    ...{ models: ["append-list"], consistency: null },
+    ...{ models: ["append-list"], timeouts: parseTimeouts(), hasFailover: true },
     ...{ nodesDefault: 3, survives: null, software, ...changes },
   } as Partial<System> as System;
   const subjects = new Map<string, Subject>([["own", systemSubject(system)]]);
-  const { nemesis, durationMs } = loadWorkload({
-    ...{ file: "own.yaml", text: stringify(defaultWorkload(system)) },
+  return loadWorkload({
+    ...{ file: "own.yaml", text: stringify(defaultWorkload(system)), overrides },
     registries: { ...registries, subjects },
   });
-  for (let seed = 0; seed < 200; seed += 1) {
-    const planned = planFaults({ spec: nemesis, durationMs, rng: createRng(seed) });
-    yield new Set(planned.map(({ fault }) => fault));
-  }
 }
 
-t.test("each kind of fault has its turn, whatever is drawn", async (t) => {
-  const all = ["kill", "lose-messages", "partition", "pause", "slow-links"];
-  for (const kinds of plannedFaults({})) {
-    if ([...kinds].sort().join() !== all.join()) t.fail([...kinds].join());
-  }
+const kindsOf = (changes: Partial<System>): string[] =>
+  faultKinds(workloadOf(changes).nemesis).sort();
+
+t.test("the schedule has each kind of fault, and no faults of links for one node", async (t) => {
+  t.same(kindsOf({}), [...defaultFaults].sort());
+  t.same(kindsOf({ nodesDefault: 1 }), ["kill", "lose-messages", "pause"]);
 });
 
-t.test("the links of a system of one node are left alone", async (t) => {
-  for (const kinds of plannedFaults({ nodesDefault: 1 })) {
-    if ([...kinds].sort().join() !== "kill,lose-messages,pause") t.fail([...kinds].join());
-  }
+t.test("the load ends with the default schedule, and lasts a minute under another", async (t) => {
+  t.equal(workloadOf({}).endsWithSchedule, true);
+  t.match(workloadOf({}, { duration: "9s" }), { durationMs: 9000, endsWithSchedule: undefined });
+  t.match(workloadOf({}, { nemesis: "none" }), { durationMs: 60_000, endsWithSchedule: undefined });
+});
+
+t.test("the timeouts of the system file reach the workload", async (t) => {
+  const timeouts = parseTimeouts({ operation: "7s", recovery: "2m", failover: "45s" });
+  const { timeoutMs, check, nemesis } = workloadOf({ timeouts });
+
+  t.equal(timeoutMs, 7000);
+  t.same(check.find(({ checker }) => checker === "recovery")?.options, { withinMs: 120_000 });
+  t.match(nemesis.faults[0], { until: "failover", forMs: { to: 45_000 } });
 });
 
 t.test("faults that a system does not promise to survive are left out, and known", (t) => {
   const survives = ["kill", "partition"];
-  for (const kinds of plannedFaults({ survives })) {
-    if ([...kinds].sort().join() !== survives.join()) t.fail([...kinds].join());
-  }
+  t.same(kindsOf({ survives }), survives);
   t.same(
     [...survives, ...unpromisedFaults({ survives })].sort(),
     [...defaultFaults].sort(),

@@ -1,23 +1,41 @@
 import { checksFor, type ModelName, models } from "../../workloads/models.ts";
 import { formatCheck } from "../../workloads/reader/convert-workload.ts";
+import { formatDuration } from "../../workloads/yaml/units.ts";
 import type { System } from "./system.ts";
 
-/**
- * What a system is put through; its file may leave some out. Each has its turn within the load, whatever is drawn. A
- * node is gone for so long that stores which take some seconds to notice go on without it.
- */
-const onNodes = [
-  { fault: "kill", nodes: "random", every: "20s..25s", restartAfter: "7s..9s" },
-  { fault: "pause", nodes: "random", every: "20s..25s", for: "8s" },
-  { fault: "lose-messages", replies: "10%", every: "20s..25s", for: "3s" },
-];
-/** One node has no links. */
-const onLinks = [
-  { fault: "partition", shape: "halves", every: "20s..25s", for: "8s" },
-  { fault: "slow-links", delayUpTo: "100ms", every: "20s..25s", for: "3s" },
+export const defaultFaults: readonly string[] = [
+  "kill",
+  "pause",
+  "lose-messages",
+  "partition",
+  "slow-links",
 ];
 
-export const defaultFaults: readonly string[] = [...onNodes, ...onLinks].map(({ fault }) => fault);
+/** An election after a full restart may take as long as a failover, so the limit is as generous. */
+const recoveryDefaultMs = 30_000;
+
+/** The default schedule, in order. The faults that find the most come first, because `--duration` may cut it short. */
+function scheduleOf(system: System): readonly { readonly fault: string }[] {
+  const { nodesDefault, hasFailover, allowsRestartAll, timeouts } = system;
+  const loseMessages = { fault: "lose-messages", replies: "10%", for: "3s" };
+  if (nodesDefault === 1) {
+    const kill = { fault: "kill", nodes: "all", restartAfter: "1s..2s" };
+    const pause = { fault: "pause", nodes: "all", for: "5s" };
+    return [kill, pause, kill, loseMessages, kill];
+  }
+  const until = hasFailover ? { until: "failover" } : {};
+  const hold = hasFailover ? formatDuration(timeouts.failoverMs) : "8s";
+  const faults = [
+    { fault: "partition", shape: "isolate-leader", ...until, for: hold },
+    { fault: "kill", nodes: "leader", ...until, restartAfter: hold },
+    { fault: "pause", nodes: "leader", ...until, for: hold },
+    loseMessages,
+    { fault: "slow-links", delayUpTo: "100ms", for: "3s" },
+    { fault: "partition", shape: "halves", for: "4s" },
+  ];
+  const restartAll = { fault: "kill", nodes: "all", restartAfter: "1s" };
+  return allowsRestartAll ? [...faults, restartAll] : faults;
+}
 
 /** The default faults that a system does not promise to survive. */
 export function unpromisedFaults({ survives }: Pick<System, "survives">): readonly string[] {
@@ -44,24 +62,27 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
   const { keys, operations } = models[model].load;
   const checks = checksFor(model, promise);
   const unpromised = unpromisedFaults(system);
-  const faults = system.nodesDefault === 1 ? onNodes : [...onNodes, ...onLinks];
   return {
     name,
     subject: name,
     clients: 10,
-    duration: "60s",
     model,
     keys,
     operations: operations.filter(({ f }) => known.includes(f)),
     nemesis: {
-      faults: faults.filter(({ fault }) => !unpromised.includes(fault)),
+      sequential: true,
+      quiet: { first: "2s", last: "2s" },
+      faults: scheduleOf(system).filter(({ fault }) => !unpromised.includes(fault)),
     },
     // Reading the system refuses a promise that nothing can check.
     check: [
       ...(typeof checks === "string"
         ? []
         : checks.map((check) => ({ ...formatCheck(check), ...checkOptions }))),
-      { checker: "recovery" },
+      {
+        checker: "recovery",
+        within: formatDuration(system.timeouts.recoveryMs ?? recoveryDefaultMs),
+      },
       { checker: "stats" },
     ],
   };

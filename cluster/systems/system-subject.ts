@@ -45,6 +45,7 @@ export function systemSubject(system: System): Subject {
     unpromisedFaults: unpromisedFaults(system),
     schedules: defaultSchedules(system),
     timeouts: system.timeouts,
+    allowsRestartAll: system.allowsRestartAll,
     systemText: system.text,
     systemPath: system.needsFiles ? system.file : "./system.yaml",
     keepFiles: async (runDir, otherImage) => {

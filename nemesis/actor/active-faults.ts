@@ -15,6 +15,10 @@ export class ActiveFaults {
     return this.#runs.size === 0;
   }
 
+  get size(): number {
+    return this.#runs.size;
+  }
+
   add(run: FaultRun): void {
     this.#runs.add(run);
   }
@@ -44,6 +48,13 @@ export class ActiveFaults {
       if (!isInjected || phase === "active") effects.push(instance.effect);
     }
     return effects;
+  }
+
+  /** Kills that are healed, but whose nodes do not respond yet. */
+  restarting(): FaultRun[] {
+    return [...this.#runs].filter(
+      ({ phase, instance }) => phase === "verifying" && instance.effect.down !== undefined,
+    );
   }
 
   /** What else has begun and is not healed. */

@@ -1,15 +1,16 @@
+import { collect } from "../../cluster/interfaces/callbacks.ts";
 import type { NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
 import type { Instance, Observation } from "../fault.ts";
 import { EffectProof, type ProofOptions } from "../probes/effect-proof.ts";
 import { disturbs, isHidden, withoutGone } from "../probes/visible-part.ts";
-import type { NemesisFunction } from "../verdict/fault-records.ts";
+import { type NemesisFunction, tooLate } from "../verdict/fault-records.ts";
 
 /** Between two looks, and between two tries of anything else. */
 export const againMs = 250;
 /** How long an effect may take to go away after its heal. */
 const outliveMs = 20_000;
 /** The same for nodes that were down: a store starts again amid the load, and may have to catch up before it answers. */
-const restartMs = 60_000;
+const restartDefaultMs = 60_000;
 const looksBeforeMax = 3;
 /** Between two tries of a look ahead, while another fault hides its targets. */
 const hiddenMs = 1;
@@ -26,8 +27,10 @@ export type FaultRunOptions = ProofOptions & {
   readonly atNs: number | null | "told";
   /** Who led when its targets were chosen, where that is to be told. */
   readonly leader?: NodeName;
-  /** When the heal begins. */
+  /** When the heal begins; infinite: only by `end` or `heal`. */
   readonly untilNs: number;
+  /** The `timeouts.restart` of a system file; absent for a built-in subject. */
+  readonly restartMs?: number | undefined;
   /** Whether no heal can be expected to succeed any more: one that fails is not tried again. */
   readonly isGivenUp: () => boolean;
   readonly emit: (f: NemesisFunction, value: Observation) => void;
@@ -43,6 +46,9 @@ export class FaultRun {
   phase: Phase = "looking";
   /** Whether a look has seen the effect. */
   isEffective = false;
+  /** When the injection and the heal were complete, in nanoseconds of the clock; null before that. */
+  injectedNs: number | null = null;
+  healedNs: number | null = null;
   readonly #options: FaultRunOptions;
   readonly #proof: EffectProof;
   #isLooking = false;
@@ -153,7 +159,7 @@ export class FaultRun {
 
   #abandon(): void {
     const { emit, fault } = this.#options;
-    emit("skip", { id: this.id, fault: fault.name, reason: "the run ended before it began" });
+    emit("skip", { id: this.id, fault: fault.name, reason: tooLate });
     this.#enter("finished");
   }
 
@@ -171,12 +177,14 @@ export class FaultRun {
       this.#isInjecting = false;
       emit("injected", this.#outcome(error));
       this.#injectError = error;
+      this.injectedNs = context.clock.now();
       if (error !== null || this.#isToldToHeal) {
         this.#heal();
         return;
       }
       this.#tell();
-      this.#dueTimer = this.#at(this.#options.untilNs, () => this.end());
+      const { untilNs } = this.#options;
+      if (Number.isFinite(untilNs)) this.#dueTimer = this.#at(untilNs, () => this.end());
       this.#lookDuring();
     });
   }
@@ -212,6 +220,7 @@ export class FaultRun {
         return;
       }
       emit("healed", this.#outcome(error));
+      this.healedNs = context.clock.now();
       this.#enter("verifying");
       this.#tell();
       this.#lookAfter(this.#deadlineNs());
@@ -229,10 +238,27 @@ export class FaultRun {
       this.#again(() => this.#lookAfter(this.#deadlineNs()));
       return;
     }
-    this.#proof.lookAfter(left, (isOver) => {
+    const decide = (isOver: boolean): void => {
       if (isOver || this.#isPast(deadlineNs)) this.#finish(isOver);
       else this.#again(() => this.#healAgain(this.#extended(deadlineNs)));
-    });
+    };
+    this.#proof.lookAfter(left, (isOver) =>
+      isOver ? this.#areReady(left, decide) : decide(false),
+    );
+  }
+
+  /** A restarted node may open its port long before it passes the `ready` probe of its system file. */
+  #areReady({ effect: { down = [] } }: Instance, done: (areReady: boolean) => void): void {
+    const { isReady } = this.#options.context.control;
+    if (isReady === undefined || down.length === 0) {
+      done(true);
+      return;
+    }
+    collect<NodeName, boolean>(
+      down,
+      (node, next) => isReady(node, (ready) => next(null, ready)),
+      (_error, ready) => done(ready.every(Boolean)),
+    );
   }
 
   /** A node may end itself after its disk was mended, by a write that had failed before. */
@@ -245,7 +271,10 @@ export class FaultRun {
     const judged = this.#proof.judge();
     const isUnseen = this.#isToldToHeal && !this.#wasLookedAt;
     const effective = isUnseen ? null : judged.effective;
-    const evidence = isUnseen ? "healed before a look at it was over" : judged.evidence();
+    const { restartMs } = this.#options;
+    const isLate = !isOver && this.instance.effect.down !== undefined && restartMs !== undefined;
+    const late = isLate ? `; not ready again within timeouts.restart (${restartMs / 1000}s)` : "";
+    const evidence = (isUnseen ? "healed before a look at it was over" : judged.evidence()) + late;
     const failure = this.#injectError;
     this.isEffective = failure === null && effective === true;
     this.#options.emit("judge", {
@@ -271,6 +300,7 @@ export class FaultRun {
   }
 
   #deadlineNs(): number {
+    const { restartMs = restartDefaultMs } = this.#options;
     const withinMs = this.instance.effect.down === undefined ? outliveMs : restartMs;
     return this.#options.context.clock.now() + withinMs * 1e6;
   }

@@ -2,7 +2,7 @@ import type { Control, RunOrder } from "../../cluster/interfaces/control.ts";
 import type { Clock, NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import { createAdmin, type SendOrder } from "../admin/admin.ts";
-import type { Effect } from "../effect.ts";
+import { type Effect, marked } from "../effect.ts";
 import type { ClusterView, Fault, FaultContext, Instance, Observation } from "../fault.ts";
 import type { NemesisSpec } from "../plan/nemesis-spec.ts";
 import { planFaults } from "../plan/plan-faults.ts";
@@ -12,21 +12,34 @@ import { varySchedule } from "../plan/vary-schedule.ts";
 import { askLeader, type Known, viewCluster, wholeView } from "../probes/view-cluster.ts";
 import { hasConnectedMajority } from "../verdict/connected-majority.ts";
 import { type FaultRecord, faultRecords, type NemesisLine } from "../verdict/fault-records.ts";
+import type { Leadership } from "../verdict/leadership.ts";
 import { whyNotRestarted, whyNotSurvivable } from "../verdict/survivable.ts";
 import { ActiveFaults } from "./active-faults.ts";
 import { againMs, FaultRun } from "./fault-run.ts";
+import { SequenceRunner } from "./sequence-runner.ts";
 import { createSharedControl, type SharedControl } from "./shared-control.ts";
-import { StepsPlayer } from "./steps-player.ts";
+import { type Asked, StepsPlayer } from "./steps-player.ts";
 
 /** A window shorter than this looks for a target so long nevertheless. */
 const patienceMs = 1000;
 /** So long before a script injects something it is looked at. */
 const lookAheadMs = 1000;
+/** A restart that takes longer than this no longer holds up every other fault. */
+const slowRestartMs = 10_000;
 
 export type NemesisOptions = {
   readonly spec: NemesisSpec;
-  /** Length of the run from now on. */
+  /** Length of the run from now on. Infinite: a sequential schedule ends it. */
   readonly durationMs: number;
+  /** The `timeouts.restart` of a system file. With it, a killed node counts as down until it is ready again. */
+  readonly restartMs?: number | undefined;
+  /** What a sequential schedule needs in addition. */
+  readonly sequence?: {
+    readonly leadership: Leadership;
+    readonly recoveryMs: number;
+    /** Ends the load. */
+    readonly onEnd: () => void;
+  };
   readonly rng: Rng;
   readonly faults: ReadonlyMap<string, Fault>;
   readonly control: Control;
@@ -50,6 +63,8 @@ export type Nemesis = {
   stop(done: () => void): void;
   /** Nobody can reach the nodes any more: what cannot be healed at the first try is given up. */
   giveUpHealing(): void;
+  /** When the last fault was healed, in nanoseconds of the clock. */
+  healedNs(): number;
   /** What happened so far; times in nanoseconds since the nemesis started. */
   records(): FaultRecord[];
 };
@@ -74,8 +89,9 @@ class Actor implements Nemesis {
   readonly #timers = new Set<Timer>();
   /** Whom to call when everything is healed. */
   readonly #stopped: (() => void)[] = [];
-  /** Of a script that goes step by step. */
-  readonly #player: StepsPlayer | null;
+  /** Of a script that goes step by step, or of a sequential schedule. */
+  readonly #player: StepsPlayer | SequenceRunner | null;
+  #healedNs = 0;
   #isStopping = false;
   #isGivenUp = false;
   #hasMajority = true;
@@ -98,7 +114,7 @@ class Actor implements Nemesis {
       const aheadMs = planned.what.kind === "play" ? lookAheadMs : 0;
       this.#later(Math.max(0, planned.fromMs - aheadMs), () => this.#attempt(planned));
     }
-    this.#player = this.#playSteps();
+    this.#player = this.#playSteps() ?? this.#runSequence();
   }
 
   stop(done: () => void): void {
@@ -115,6 +131,10 @@ class Actor implements Nemesis {
     this.#isGivenUp = true;
   }
 
+  healedNs(): number {
+    return this.#healedNs;
+  }
+
   records(): FaultRecord[] {
     return faultRecords(this.#lines);
   }
@@ -124,34 +144,51 @@ class Actor implements Nemesis {
     if (steps === undefined) return null;
     const { clock, durationMs, rng: ofRun } = this.#options;
     const rng = ofRun.fork("steps");
-    const untilMs = durationMs - quiet.lastMs;
     const player = new StepsPlayer({
       steps,
       ...(everyMs && { everyMs }),
-      endMs: this.#startedNs / 1e6 + untilMs,
+      endMs: this.#startedNs / 1e6 + (durationMs - quiet.lastMs),
       nodes: this.#known.nodes,
       clock,
       rng,
       askLeader: (but, done) =>
         askLeader({ ...this.#known, effects: this.#begun }, this.#options, but, done),
-      prepare: ({ id, fault: name, parameters, leader }) => {
-        const fault = this.#faultCalled(name);
-        const planned = { id, fault: name, fromMs: this.#nowMs(), untilMs };
-        const drawn = fault.resolve(wholeView(this.#known, leader), parameters, rng.fork(id));
-        const instance = typeof drawn === "string" ? drawn : this.#complete(fault, drawn);
-        if (typeof instance !== "string") {
-          return this.#begin(
-            { ...planned, what: { kind: "told", instance, leader } },
-            fault,
-            instance,
-          );
-        }
-        this.#emit("skip", { id, fault: name, reason: instance });
-        return null;
-      },
+      prepare: (asked) => this.#prepare("told", { ...asked, target: asked.leader }, rng),
     });
     player.start(quiet.firstMs);
     return player;
+  }
+
+  #runSequence(): SequenceRunner | null {
+    const { clock, durationMs, sequence, onProgress } = this.#options;
+    if (this.#spec.sequential !== true || sequence === undefined) return null;
+    const rng = this.#options.rng.fork("sequence");
+    const runner = new SequenceRunner({
+      ...{ ...sequence, spec: this.#spec, durationMs, nodes: this.#known.nodes, clock, rng },
+      onProgress,
+      begin: (id, entry, nodes) => this.#prepare("turn", { id, ...entry, ...nodes }, rng),
+      skip: (id, { fault }, reason) => this.#emit("skip", { id, fault, reason }),
+    });
+    runner.start();
+    return runner;
+  }
+
+  /** A fault that a script or a sequence heals itself. `target` stands for the leader in its parameters. */
+  #prepare(
+    kind: "told" | "turn",
+    { id, fault: name, parameters, leader, target }: Asked & { readonly target: NodeName | null },
+    rng: Rng,
+  ): FaultRun | null {
+    const fault = this.#faultCalled(name);
+    const untilMs = this.#options.durationMs - this.#spec.quiet.lastMs;
+    const planned = { id, fault: name, fromMs: this.#nowMs(), untilMs };
+    const drawn = fault.resolve(wholeView(this.#known, target), parameters, rng.fork(id));
+    const instance = typeof drawn === "string" ? drawn : this.#complete(fault, drawn);
+    if (typeof instance !== "string") {
+      return this.#begin({ ...planned, what: { kind, instance, leader } }, fault, instance);
+    }
+    this.#emit("skip", { id, fault: name, reason: instance });
+    return null;
   }
 
   /** The effects of all that has begun and is not healed, and what lasts. */
@@ -213,11 +250,25 @@ class Actor implements Nemesis {
 
   /** An instance, or in a few words why there is none at this moment. */
   #resolve(fault: Fault, view: ClusterView, { parameters, rng }: Draw): Instance | string {
-    if (!this.#spec.overlap && !this.#active.isEmpty) return "another fault was active";
+    const slow = this.#spec.overlap ? [] : this.#slowRestarts();
+    if (!this.#spec.overlap && this.#active.size > slow.length) return "another fault was active";
     const drawn = fault.resolve(view, parameters, rng);
     const instance = typeof drawn === "string" ? drawn : this.#fit(fault, drawn);
+    // A schedule without overlap did not ask for two faults that together take the majority away.
+    if (typeof instance !== "string" && slow.length > 0) {
+      if (!hasConnectedMajority(this.#known.voters, [...slow, instance.effect])) {
+        return `${marked(slow, "down").join(", ")} had not finished restarting`;
+      }
+    }
     if (typeof instance === "string" || this.#known.atlas === "beyond") return instance;
     return this.#whyNot(instance.effect) ?? instance;
+  }
+
+  #slowRestarts(): Effect[] {
+    const beforeNs = this.#options.clock.now() - slowRestartMs * 1e6;
+    return this.#active
+      .restarting()
+      .flatMap(({ healedNs, instance }) => ((healedNs ?? 0) < beforeNs ? instance.effect : []));
   }
 
   #whyNot(effect: Effect): string | null {
@@ -232,8 +283,9 @@ class Actor implements Nemesis {
       id,
       fault,
       instance,
-      ...(what.kind === "told" && what.leader !== null && { leader: what.leader }),
-      atNs: { draw: null, play: fromNs, told: "told" as const }[what.kind],
+      ...("leader" in what && what.leader !== null && { leader: what.leader }),
+      restartMs: this.#options.restartMs,
+      atNs: { draw: null, turn: null, play: fromNs, told: "told" as const }[what.kind],
       untilNs: this.#startedNs + Math.round(planned.untilMs * 1e6),
       isGivenUp: () => this.#isGivenUp,
       context: {
@@ -258,13 +310,17 @@ class Actor implements Nemesis {
   /** The effect of an instance begins, or has been healed. */
   #onEffect(run: FaultRun): void {
     if (run.phase === "active") this.#active.keepLasting(run);
-    const majority = hasConnectedMajority(this.#known.voters, this.#begun());
+    const restarting = this.#options.restartMs === undefined ? [] : this.#active.restarting();
+    const effects = [...this.#begun(), ...restarting.map(({ instance }) => instance.effect)];
+    const majority = hasConnectedMajority(this.#known.voters, effects);
     if (majority !== this.#hasMajority) this.#emit("quorum", { majority });
     this.#hasMajority = majority;
   }
 
   #onFinished(run: FaultRun, planned: PlannedFault): void {
     this.#active.remove(run);
+    this.#healedNs = Math.max(this.#healedNs, run.healedNs ?? 0);
+    if (this.#options.restartMs !== undefined) this.#onEffect(run);
     if (run.isEffective) this.#retries.tookEffect(run.fault);
     else this.#retry(planned);
     this.#tellStopped();

@@ -29,7 +29,7 @@ export function createSharedControl(control: Control): SharedControl {
   const inTurn = createTurns();
   const nodeCalls = shareNodes(control, inTurn);
   const linkCalls = shareLinks(control, inTurn);
-  const { nodes, capabilities, probeLinks, counters, readClock } = control;
+  const { nodes, capabilities, probeLinks, counters, readClock, isReady } = control;
   return {
     forInstance: (id) => ({
       nodes,
@@ -37,6 +37,7 @@ export function createSharedControl(control: Control): SharedControl {
       probeLinks,
       counters,
       ...(readClock !== undefined && { readClock }),
+      ...(isReady !== undefined && { isReady }),
       ...nodeCalls(id),
       ...linkCalls(id),
     }),
@@ -44,7 +45,7 @@ export function createSharedControl(control: Control): SharedControl {
 }
 
 type LinkCalls = Pick<Control, "cut" | "join" | "shapeLinks" | "resetLinks">;
-type Shared = "nodes" | "capabilities" | "probeLinks" | "counters" | "readClock";
+type Shared = "nodes" | "capabilities" | "probeLinks" | "counters" | "readClock" | "isReady";
 type NodeCalls = Omit<Control, keyof LinkCalls | Shared>;
 
 /**

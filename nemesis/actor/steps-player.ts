@@ -21,7 +21,7 @@ export type StepsPlayerOptions = Required<Pick<NemesisSpec, "steps">> &
     readonly prepare: (asked: Asked) => FaultRun | null;
   };
 
-type Asked = {
+export type Asked = {
   readonly id: string;
   readonly fault: string;
   readonly parameters: Observation;

@@ -10,6 +10,8 @@ export type FaultSpec = {
   readonly everyMs?: Range;
   /** How long an instance lasts, milliseconds. For `kill`: `restartAfter`. */
   readonly forMs: Range;
+  /** In a sequential schedule: the fault is healed after a failover, and `forMs` is the limit. */
+  readonly until?: "failover";
   /** The fault's own parameters, as given, durations in milliseconds and ranges as `Range`. */
   readonly parameters: Observation;
 };
@@ -54,6 +56,8 @@ export type NemesisSpec = {
   /** Whether instances of different entries may be active at once. */
   readonly overlap: boolean;
   readonly faults: readonly FaultSpec[];
+  /** Whether `faults` run in order, each when the system has recovered from the previous one. */
+  readonly sequential?: boolean;
   /** Whether faults keep within what the subject must survive. Absent: `within`. */
   readonly atlas?: AtlasMode;
   /** Whether each run draws its own schedule from this one (`nemesis/plan/vary-schedule.ts`). */

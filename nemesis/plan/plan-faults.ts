@@ -16,6 +16,7 @@ export type PlanOptions = {
  */
 export function planFaults({ spec, durationMs, rng }: PlanOptions): PlannedFault[] {
   if (spec.script !== undefined) return replaySchedule(spec.script, durationMs);
+  if (spec.sequential === true) return [];
   const endMs = durationMs - spec.quiet.lastMs;
   const drafts = spec.faults
     .flatMap((entry, at) => {

@@ -11,9 +11,16 @@ export type PlannedFault = {
   readonly fromMs: number;
   /** ... and healed here. */
   readonly untilMs: number;
-  /** What the instance is drawn from, or the instance itself; `told`: a step of a script begins and heals it. */
+  /**
+   * What the instance is drawn from, or the instance itself. `told`: a step of a script begins and heals it. `turn`:
+   * it begins at once, and a sequential schedule heals it.
+   */
   readonly what:
     | { readonly kind: "draw"; readonly parameters: Observation; readonly rng: Rng }
     | { readonly kind: "play"; readonly instance: Instance }
-    | { readonly kind: "told"; readonly instance: Instance; readonly leader: NodeName | null };
+    | {
+        readonly kind: "told" | "turn";
+        readonly instance: Instance;
+        readonly leader: NodeName | null;
+      };
 };

@@ -35,6 +35,9 @@ export type FaultRecord = {
   readonly skipped: string | null;
 };
 
+/** Why a fault is skipped when the load ends first. */
+export const tooLate = "the run ended before it began";
+
 /**
  * What the nemesis writes into the history; the recorder adds `index` and `time`. By `f`:
  *

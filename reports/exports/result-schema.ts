@@ -56,6 +56,25 @@ const fault: Schema = object({
   skipped: { type: ["string", "null"], description: "Why it was not injected; null: it was." },
 });
 
+const exercised: Schema = object(
+  {
+    leader: {
+      enum: ["reported", "inferred", "several", "unknown"],
+      description:
+        "How the leader is known. With several and unknown, failovers cannot be observed.",
+    },
+    failovers: listOf(object({ from: text, to: text, at: moment })),
+    failoverNeedsMs: optional({
+      ...count,
+      description: "If the duration left no room for a failover: the shortest duration that does.",
+    }),
+    restarts: { ...count, description: "How often a node was stopped and came back." },
+    fullRestarts: { ...count, description: "How often all nodes were at once." },
+    skipped: listOf(object({ fault: text, reason: text })),
+  },
+  "What the run put the system through; absent in older files.",
+);
+
 const coreOperation: Schema = object({
   index: count,
   process: { type: "integer" },
@@ -217,6 +236,7 @@ export const resultSchema: Schema = {
       description: "All that the rate asked for; absent in the closed loop, and in older files.",
     }),
     faults: listOf(fault),
+    exercised: optional(exercised),
     vacuous: { ...texts, description: "Why nothing was proven; empty when something was." },
     skippedFaults: {
       ...texts,

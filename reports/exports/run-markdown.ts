@@ -4,6 +4,7 @@ import { type LastWords, lastWords } from "../explanation/nodes/last-words.ts";
 import type { FaultResult, RunResult } from "../result.ts";
 import type { ViewModel } from "../view-model.ts";
 import { formatCount, formatMoment, plural, withClients } from "../wording/describe.ts";
+import { exercisedLines } from "../wording/exercised.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";
 import { anomalyBlocks } from "./anomaly-blocks.ts";
 import {
@@ -152,15 +153,12 @@ function checks({ checks: all }: RunResult): Block[] {
   return [heading(2, text("Checks")), table([["check", "verdict", "summary"].map(text), ...rows])];
 }
 
-function faults({ faults: all, skippedFaults, unpromisedFaults = [] }: RunResult): Block[] {
-  const blocks: Block[] = [heading(2, text("Faults"))];
-  for (const [reason, kinds] of [
-    ["the driver cannot do them", skippedFaults],
-    ["the system does not promise to survive them", unpromisedFaults],
-  ] as const) {
-    const names = kinds.map((name) => short(name)).join(", ");
-    if (names !== "") blocks.push(paragraph(text(`Left out, because ${reason}: ${names}.`)));
-  }
+function faults(result: RunResult): Block[] {
+  const { faults: all } = result;
+  const lines = exercisedLines(result).map(([label, line]) =>
+    paragraph(strong(`${label}:`), text(` ${short(line)}`)),
+  );
+  const blocks: Block[] = [heading(2, text("Faults")), ...lines.slice(0, reasonsMax)];
   if (all.length === 0) return [...blocks, paragraph(text("None was scheduled."))];
   const head = ["fault", "targets", "from", "to", "took effect", "what the probes saw"].map(text);
   blocks.push(table([head, ...all.slice(0, faultsMax).map(faultRow)]));

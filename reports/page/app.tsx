@@ -6,7 +6,14 @@ import { AnomalySection } from "./core/anomaly.tsx";
 import { LinearizationSection } from "./orders/linearization.tsx";
 import { Plots } from "./plots/plots.tsx";
 import { Logs } from "./sections/logs.tsx";
-import { Checks, Environment, Faults, NothingClaimed, Repeat } from "./sections/sections.tsx";
+import {
+  Checks,
+  Environment,
+  Exercised,
+  Faults,
+  NothingClaimed,
+  Repeat,
+} from "./sections/sections.tsx";
 import { observable, useObserved } from "./shared/observable.ts";
 import type { PageData } from "./shared/page-data.ts";
 import { createTimeline } from "./timeline/model/timeline-model.ts";
@@ -52,6 +59,7 @@ export function App({ data }: { data: PageData }): VNode {
           onSelect={moves.select}
         />
       )}
+      <Exercised result={result} />
       <Timeline timeline={timeline} moves={moves} />
       <Faults view={view} />
       <Repeat command={result.repeat} />

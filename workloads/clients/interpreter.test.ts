@@ -266,27 +266,6 @@ t.test("a node that refuses at once is not asked thousands of times a second", a
   t.ok(calls.length <= 101, `${calls.length} calls in a second`);
 });
 
-t.test("final reads read each key once, again after a failure, five times at most", async (t) => {
-  let isLoad = true;
-  const { clock, interpreter, calls } = rig(({ invocation }) => {
-    if (isLoad || invocation.key === "k1") return { afterMs: 10, completion: ok };
-    return { afterMs: 10, completion: { type: "fail", error: "not-leader" } };
-  });
-  interpreter.start(() => undefined);
-  clock.run(2000);
-  isLoad = false;
-  const before = calls.length;
-  let hasEnded = false;
-  interpreter.runFinalReads(() => {
-    hasEnded = true;
-  });
-  clock.run(1000);
-  const reads = calls.slice(before).map(({ invocation }) => `${invocation.f} ${invocation.key}`);
-
-  t.ok(hasEnded);
-  t.same(reads.toSorted(), [...Array(5).fill("read k0"), "read k1", ...Array(5).fill("read k2")]);
-});
-
 t.test("the same seed and answers give the same history", async (t) => {
   const run = (): JournalLine[] => {
     let count = 0;

@@ -1,8 +1,8 @@
-import { onlyLooks } from "porcupine-ts";
+import { isServed, onlyLooks } from "porcupine-ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
-import type { Workload } from "../workload.ts";
+import { loadLimitMs, type Workload } from "../workload.ts";
 import { type ClosedLoopOptions, type Phase, runClosedLoop } from "./closed-loop.ts";
-import { createFinalReads } from "./final-reads.ts";
+import { type FinalReadsOutcome, runFinalReads } from "./final-reads.ts";
 import { runOpenLoop } from "./open-loop.ts";
 import { createWorkers, type Worker, type WorkersOptions } from "./workers.ts";
 
@@ -25,8 +25,16 @@ export type Interpreter = {
    * most once; `onEnd` once, when nothing is in flight any more.
    */
   runUntilWritten(onWritten: () => void, onEnd: () => void): void;
-  /** After the load: one read per key, or dequeues until it is empty; what fails is tried five times at most. */
-  runFinalReads(onEnd: () => void): void;
+  /**
+   * After the load: whether the system still serves the workload's writes, or its reads if it has no writes. A
+   * response from the last second counts if it came after `sinceNs`. Otherwise the clients keep trying for `withinMs`.
+   */
+  runUntilServed(
+    limits: { readonly sinceNs: number; readonly withinMs: number },
+    onEnd: (isServed: boolean) => void,
+  ): void;
+  /** After the load: reads every key, or dequeues until it is empty. Gives up after `withinMs` without a success. */
+  runFinalReads(withinMs: number, onEnd: (outcome: FinalReadsOutcome) => void): void;
   counts(): OperationCounts;
   /** Closes all clients; the last call. */
   close(): void;
@@ -35,20 +43,29 @@ export type Interpreter = {
 export type InterpreterOptions = Omit<WorkersOptions, "timeoutMs"> & {
   readonly workload: Pick<
     Workload,
-    "clients" | "clientsMax" | "durationMs" | "ratePerSecond" | "timeoutMs"
+    "clients" | "clientsMax" | "durationMs" | "endsWithSchedule" | "ratePerSecond" | "timeoutMs"
   >;
   readonly rng: Rng;
 };
 
-/** A queue that hands out elements again and again would never be empty. */
-const drainMsMax = 30_000;
+/** A response this recent shows that the system still serves requests. */
+const recentNs = 1e9;
 /** A healthy cluster may answer later than the clients of a hurried load would wait. */
 const patienceMs = 500;
 
 export function createInterpreter(options: InterpreterOptions): Interpreter {
   const { workload, generator, clock, rng } = options;
-  const { clients, clientsMax, durationMs, ratePerSecond, timeoutMs } = workload;
-  const workers = createWorkers({ ...options, timeoutMs });
+  const { clients, clientsMax, ratePerSecond, timeoutMs } = workload;
+  const durationMs = loadLimitMs(workload);
+  let hasWrites = false;
+  let servedNs = Number.NEGATIVE_INFINITY;
+  const observe: typeof generator.observe = (caller, invocation, completion) => {
+    const isWrite = !onlyLooks(invocation);
+    hasWrites ||= isWrite;
+    if (isWrite === hasWrites && isServed(completion)) servedNs = clock.now();
+    generator.observe(caller, invocation, completion);
+  };
+  const workers = createWorkers({ ...options, generator: { ...generator, observe }, timeoutMs });
   const threads = Array.from({ length: clients }, workers.add);
   let phase: Phase | null = null;
   let droppedArrivals = 0;
@@ -60,6 +77,23 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
     onAnswer: ClosedLoopOptions["onAnswer"] = () => undefined,
   ): void {
     phase = runClosedLoop({ workers, threads, clock, draw, onAnswer, onEnd });
+  }
+
+  /** Runs the workload's operations again after the load, until `isEnough` accepts a completion. */
+  function resume(
+    isEnough: (...completed: Parameters<ClosedLoopOptions["onAnswer"]>) => boolean,
+    onEnd: () => void,
+  ): void {
+    let isDone = false;
+    workers.waitAtLeast(patienceMs);
+    generator.replaceBlocked();
+    const draw = (worker: Worker) => (isDone ? undefined : generator.next(worker));
+    loop(onEnd, draw, (invocation, completion) => {
+      if (isDone) return;
+      // It may have taken a lock that nobody gives back.
+      if (completion.type === "info") generator.replaceBlocked();
+      isDone = isEnough(invocation, completion);
+    });
   }
 
   return {
@@ -76,24 +110,28 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
       phase = runOpenLoop({ ...open, rng, onDropped, onEnd });
     },
     stop: () => phase?.stop(),
-    runUntilWritten: (onWritten, onEnd) => {
-      let hasWritten = false;
-      workers.waitAtLeast(patienceMs);
-      generator.replaceBlocked();
-      const draw = (worker: Worker) => (hasWritten ? undefined : generator.next(worker));
-      loop(onEnd, draw, (invocation, { type }) => {
-        if (hasWritten) return;
-        // It may have taken a lock that nobody gives back.
-        if (type === "info") generator.replaceBlocked();
-        if (type !== "ok" || onlyLooks(invocation)) return;
-        hasWritten = true;
-        onWritten();
+    runUntilWritten: (onWritten, onEnd) =>
+      resume((invocation, { type }) => {
+        const isWritten = type === "ok" && !onlyLooks(invocation);
+        if (isWritten) onWritten();
+        return isWritten;
+      }, onEnd),
+    runUntilServed: ({ sinceNs, withinMs }, onEnd) => {
+      const fromNs = Math.max(sinceNs, clock.now() - recentNs);
+      const wasServed = (): boolean => servedNs >= fromNs;
+      if (wasServed()) {
+        onEnd(true);
+        return;
+      }
+      const deadline = clock.setTimer(withinMs, () => phase?.stop());
+      resume(wasServed, () => {
+        deadline.cancel();
+        onEnd(wasServed());
       });
     },
-    runFinalReads: (onEnd) => {
-      const endNs = clock.now() + drainMsMax * 1e6;
-      const reads = createFinalReads(generator.finalReads(), () => clock.now() > endNs);
-      loop(onEnd, reads.next, reads.observe);
+    runFinalReads: (withinMs, onEnd) => {
+      const reads = generator.finalReads();
+      phase = runFinalReads({ workers, threads, clock, reads, timeoutMs, withinMs, onEnd });
     },
     counts: () => ({ ...workers.counts(), droppedArrivals }),
     close: workers.close,

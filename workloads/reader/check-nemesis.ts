@@ -1,4 +1,6 @@
+import type { Observation } from "../../nemesis/fault.ts";
 import type { Range } from "../../nemesis/plan/nemesis-spec.ts";
+import { namesLeader } from "../../nemesis/plan/sequence.ts";
 import { nodeParameters, roles } from "../../nemesis/targets/roles.ts";
 import { leaderNames, selectors } from "../../nemesis/targets/select-nodes.ts";
 import { type Finding, type Path, unexpected } from "../yaml/finding.ts";
@@ -27,6 +29,7 @@ export function* checkNemesis(written: unknown, context: NemesisContext): Genera
   for (const [at, fault] of listIn(faults).entries()) {
     yield* checkFault(mappingIn(fault), ["faults", at], context);
   }
+  yield* checkSequential(written);
   const steps = listIn(script).map(mappingIn);
   const { nodes } = context;
   const late = steps.findIndex(({ at }) => at !== undefined);
@@ -44,6 +47,35 @@ export function* checkNemesis(written: unknown, context: NemesisContext): Genera
     const message =
       "every: only a script that goes step by step is played again; each of faults has an every of its own";
     yield { path: ["every"], message };
+  }
+}
+
+function* checkSequential(written: Mapping): Generator<Finding> {
+  const isSequential = written["sequential"] === true;
+  for (const key of isSequential ? ["overlap", "swarm", "script"] : []) {
+    if ((written[key] ?? false) === false) continue;
+    yield { path: [key], message: `${key}: cannot be combined with sequential`, at: "key" };
+  }
+  for (const [at, fault] of listIn(written["faults"]).map(mappingIn).entries()) {
+    const wrong = (key: string, message: string): Finding => ({
+      path: ["faults", at, key],
+      message: `${key}: ${message}`,
+      at: "key",
+    });
+    if (isSequential && fault["every"] !== undefined) {
+      yield wrong(
+        "every",
+        "a sequential schedule runs its faults in order; set duration to repeat them",
+      );
+    }
+    if (fault["until"] === undefined) continue;
+    if (!isSequential) yield wrong("until", "needs sequential: true");
+    else if (!namesLeader({ parameters: fault as Observation })) {
+      yield wrong(
+        "until",
+        "only a fault on the leader, such as nodes: leader, can cause a failover",
+      );
+    }
   }
 }
 

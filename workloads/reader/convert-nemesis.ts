@@ -15,7 +15,9 @@ import { lastingKey } from "./nemesis-schema.ts";
 import type { Registries } from "./registries.ts";
 
 /** A `nemesis:` mapping, or a schedule's file, after the schema accepted it. */
-export type WrittenNemesis = Partial<Pick<NemesisSpec, "overlap" | "atlas" | "swarm">> & {
+export type WrittenNemesis = Partial<
+  Pick<NemesisSpec, "overlap" | "sequential" | "atlas" | "swarm">
+> & {
   readonly quiet?: { readonly first?: string; readonly last?: string };
   readonly faults?: readonly WrittenFault[];
   readonly script?: readonly WrittenMoment<ScriptStep>[] | readonly WrittenStep[];
@@ -41,6 +43,7 @@ export function parseNemesis(written: WrittenNemesis): NemesisSpec {
       lastMs: parseDurationMs(quiet.last ?? "0s"),
     },
     overlap,
+    ...(written.sequential && { sequential: true }),
     ...(atlas && { atlas }),
     ...(swarm && { swarm }),
     faults: faults.map(parseFault),
@@ -78,11 +81,12 @@ function parseStep({ until, after = "0s", fault, heal, id, ...parameters }: Writ
   };
 }
 
-function parseFault({ fault, every, ...written }: WrittenFault): FaultSpec {
+function parseFault({ fault, every, until, ...written }: WrittenFault): FaultSpec {
   const { [lastingKey(fault)]: lasting, ...parameters } = written;
   return {
     fault,
     ...(every !== undefined && { everyMs: parseDurationRange(String(every)) }),
+    ...(until === "failover" && { until }),
     forMs: parseDurationRange(String(lasting)),
     parameters: parseParameter(parameters) as Observation,
   };
@@ -122,13 +126,14 @@ function formatStep({ until, afterMs, act }: Step, faults: Registries["faults"])
 }
 
 function formatFault(
-  { fault, everyMs, forMs, parameters }: FaultSpec,
+  { fault, everyMs, until, forMs, parameters }: FaultSpec,
   schemas?: Readonly<Record<string, object>>,
 ): object {
   return {
     fault,
     ...formatParameters(parameters, schemas),
     every: everyMs && formatDurationRange(everyMs),
+    until,
     [lastingKey(fault)]: formatDurationRange(forMs),
   };
 }

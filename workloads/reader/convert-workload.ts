@@ -22,7 +22,7 @@ type WrittenLoad = {
   readonly clients: number;
   readonly clientsMax?: number;
   readonly route: Route;
-  readonly duration: string;
+  readonly duration?: string;
   readonly rate?: string;
   readonly timeout: string;
 };
@@ -40,11 +40,17 @@ export function parseWorkload(
     written,
     loadKeys,
   );
+  const { operationMs, recoveryMs } = subject?.timeouts ?? {};
   const after = withDefaults<WrittenAfter>(written.after, afterKeys);
-  const durationMs = parseDurationMs(duration);
-  const check = written.check.map((one) =>
-    parseCheck(one, { known: checkers.get(one.checker)?.options ?? {}, durationMs }),
-  );
+  const durationMs =
+    duration === undefined ? defaultDurationMs(nemesis) : parseDurationMs(duration);
+  const endsWithSchedule = duration === undefined && nemesis.sequential === true;
+  const check = written.check.map((one) => {
+    const known = checkers.get(one.checker)?.options ?? {};
+    const isRecovery = one.checker === "recovery" && recoveryMs !== undefined;
+    const filled = isRecovery ? { within: formatDuration(recoveryMs), ...one } : one;
+    return parseCheck(filled, { known, durationMs: endsWithSchedule ? Number.NaN : durationMs });
+  });
   const own = written.model === undefined ? {} : { model: written.model };
   const model = modelOf({ ...own, check });
   return {
@@ -57,8 +63,9 @@ export function parseWorkload(
     clientsMax: clientsMax ?? clients * 10,
     route,
     durationMs,
+    ...(endsWithSchedule && { endsWithSchedule }),
     ...(rate === undefined ? {} : { ratePerSecond: parseRate(rate) }),
-    timeoutMs: parseDurationMs(timeout),
+    timeoutMs: (written.timeout === undefined && operationMs) || parseDurationMs(timeout),
     ...own,
     keys: withDefaults<Workload["keys"]>(written.keys, storeKeys),
     operations: written.operations.map((operation) =>
@@ -77,7 +84,12 @@ export function parseWorkload(
   };
 }
 
-/** A check as a checker is told it: durations in milliseconds. */
+/** One minute, or as long as the schedule of an earlier run needs. */
+function defaultDurationMs({ script = [] }: NemesisSpec): number {
+  return Math.max(60_000, ...script.map(({ atMs }) => Math.ceil(atMs) + 2000));
+}
+
+/** A check as a checker is told it: durations in milliseconds. `durationMs` is NaN where the length of the load varies. */
 export function parseCheck(
   { checker, ...written }: WrittenCheck,
   { known, durationMs }: { readonly known: object; readonly durationMs: number },
@@ -90,16 +102,25 @@ export function parseCheck(
   });
   const options: CheckSpec["options"] = Object.fromEntries(entries);
   // A rate is one of the load: what is read after it does not count.
-  const isOfRate = "rateAtLeastPerSecond" in options;
+  const isOfRate = "rateAtLeastPerSecond" in options && !Number.isNaN(durationMs);
   return { checker, options: isOfRate ? { overMs: durationMs, ...options } : options };
 }
 
 /** `workload.yaml` of a run: every default written out. Loads to the same `Workload` again. */
 export function formatWorkload(workload: Workload, registries: Pick<Registries, "faults">): string {
-  const { durationMs, ratePerSecond, timeoutMs, nemesis, after, check, ...asWritten } = workload;
+  const {
+    durationMs,
+    endsWithSchedule,
+    ratePerSecond,
+    timeoutMs,
+    nemesis,
+    after,
+    check,
+    ...asWritten
+  } = workload;
   return stringify({
     ...asWritten,
-    duration: formatDuration(durationMs),
+    duration: endsWithSchedule ? undefined : formatDuration(durationMs),
     rate: ratePerSecond && `${ratePerSecond}/s`,
     timeout: formatDuration(timeoutMs),
     nemesis: formatNemesis(nemesis, registries),

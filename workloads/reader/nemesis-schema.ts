@@ -32,6 +32,11 @@ export function nemesisSchema({ faults }: Pick<Registries, "faults">): Schema {
       boolean,
       "Whether faults of different entries may be active at once. Default false.",
     ),
+    sequential: key(
+      boolean,
+      "Whether the faults run in order, each when the system has recovered from the previous one. " +
+        "Without a duration, the load ends after the last fault. Default false.",
+    ),
     swarm: key(
       boolean,
       "Whether every run draws from its seed which entries it leaves out, how fast the others " +
@@ -91,6 +96,10 @@ function faultSchema({ name, parameters, required }: Fault): Schema {
       fault: { const: name },
       ...parameters,
       every,
+      until: key(
+        oneOf(["failover"]),
+        `With sequential: heal after a failover, or after ${lasting}.`,
+      ),
       [lasting]: key(durationRange, "How long an instance lasts."),
     },
   };

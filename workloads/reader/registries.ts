@@ -14,7 +14,7 @@ export type RegisteredSubject = Pick<
   | "protocol"
   | "transactionKeysMax"
 > &
-  Partial<Pick<Shipped, "schedules" | "writtenOrders">>;
+  Partial<Pick<Shipped, "schedules" | "writtenOrders" | "timeouts">>;
 
 /** What there is, by name: everything a workload file may refer to. */
 export type Registries = {

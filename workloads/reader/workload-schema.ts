@@ -27,7 +27,10 @@ export const loadKeys: KeySchemas = {
     "The node a client asks first.",
     "pinned",
   ),
-  duration: key(duration, "How long the clients run, at most 24h."),
+  duration: key(
+    duration,
+    "How long the clients run, at most 24h. Default: as long as a sequential schedule needs, otherwise 60s.",
+  ),
   rate: key(rate, "Operations a second, whatever the answers (open loop). Default: closed loop."),
   timeout: key(duration, "Bound of one operation, resends included.", "1s"),
 };
@@ -133,7 +136,7 @@ export function workloadSchema(registries: Registries): Schema {
   const title = "a workload: a mapping with at least name, subject, duration, operations and check";
   return {
     $schema: "http://json-schema.org/draft-07/schema#",
-    ...mapping(title, keys, "name", "subject", "duration", "operations", "check"),
+    ...mapping(title, keys, "name", "subject", "operations", "check"),
     allOf: [...subjects.values()].map(subjectOptions),
     definitions: { nemesis: nemesisSchema(registries) },
   };

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { lastWords } from "../../../reports/explanation/nodes/last-words.ts";
 import { suiteOfRun } from "../../../reports/exports/suite.ts";
 import type { RunResult } from "../../../reports/result.ts";
-import { whyNot } from "../../run/plan-run.ts";
+import { exercisedLines } from "../../../reports/wording/exercised.ts";
 import type { RunRequest } from "../../run/run-request.ts";
 import type { RunOutcome } from "../run-outcome.ts";
 import { tellGitHub } from "./github.ts";
@@ -17,19 +17,19 @@ export function announceRun(
   outcome: RunOutcome,
 ): void {
   for (const problem of result.environment) output.warn(`environment: ${problem}`);
-  for (const kind of result.skippedFaults) {
-    output.note(`skipped: ${kind}, ${whyNot(request.faults.get(kind), request)}`);
-  }
   output.verdict(result.verdict, result.sentence);
   for (const line of lastWords(result.checks)[0]?.lines ?? []) output.say(`  ${visible(line)}`);
   // Who has found something needs no advice on how to find more.
   if (result.vacuous.length > 0 && result.verdict !== "invalid") {
     for (const reason of result.vacuous) output.say(`  vacuous: ${reason}`);
     const played = visiblePath(join(request.runDir, "workload.yaml"));
-    output.say(`  its keys are in ${played}: change them there, and run that file`);
+    output.say(`  to change a key of the workload, edit ${played} and run that file`);
   }
   for (const { checker, verdict, summary } of result.checks) {
     output.say(`  ${checker}: ${verdict}, ${visible(summary)}`);
+  }
+  for (const [label, text] of exercisedLines(result)) {
+    output.say(`  ${label.toLowerCase()}: ${visible(text)}`);
   }
   // Where there is none, `environment` says why.
   if (outcome.report !== null) output.say(`report  ${visiblePath(outcome.report)}`);

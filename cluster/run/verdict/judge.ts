@@ -16,6 +16,7 @@ import { checkOption } from "../../../workloads/check-option.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { voterNames } from "../node-names.ts";
 import type { Load } from "../run-request.ts";
+import { exercisedIn } from "./exercised.ts";
 import type { Judged } from "./judged.ts";
 import { vacuousReasons } from "./vacuous-reasons.ts";
 import { sayWhichCameFirst } from "./which-came-first.ts";
@@ -47,7 +48,10 @@ export function judge(options: {
   const { safeUntilNs } = expectationsOf(voterNames(workload), records);
   const isWhole = safeUntilNs === Number.POSITIVE_INFINITY;
   const promised = records.filter(({ injectedAt }) => (injectedAt ?? 0) < safeUntilNs);
+  const { exercised, vacuous: noFailover } = exercisedIn(workload, load);
   const reasons = vacuousReasons({
+    noFailover,
+    isSequential: workload.nemesis.sequential === true,
     ops: isWhole ? ops : ops.filter(({ time }) => time < safeUntilNs),
     records: promised,
     kinds: isWhole ? kindsAsked(workload, records) : kindsIn(promised),
@@ -99,7 +103,11 @@ export function judge(options: {
     nodes: load.nodes,
     ...known,
   };
-  return { ...pieces, sentence: sentenceFor(told) };
+  const skipped = [
+    ...unpromisedFaults.map((fault) => ({ fault, reason: "not in `survives` of the system file" })),
+    ...records.flatMap(({ fault, skipped: reason }) => (reason === null ? [] : { fault, reason })),
+  ];
+  return { ...pieces, exercised: { ...exercised, skipped }, sentence: sentenceFor(told) };
 }
 
 function provedNothing({ checker, verdict, summary }: CheckerResult): string[] {

@@ -9,6 +9,7 @@ export type Judged = Pick<
   | "arrivals"
   | "droppedArrivals"
   | "faults"
+  | "exercised"
   | "vacuous"
   | "unpromisedFaults"
   | "notJudged"

@@ -1,6 +1,6 @@
 import type { Op } from "porcupine-ts";
 import { hasConnectedMajority } from "../../../nemesis/verdict/connected-majority.ts";
-import type { FaultRecord } from "../../../nemesis/verdict/fault-records.ts";
+import { type FaultRecord, tooLate } from "../../../nemesis/verdict/fault-records.ts";
 import { lastingOf } from "../../../nemesis/verdict/survivable.ts";
 import { lastingKey } from "../../../workloads/reader/nemesis-schema.ts";
 import { formatDuration } from "../../../workloads/yaml/units.ts";
@@ -17,6 +17,10 @@ export type VacuousOptions = {
   readonly okAtLeast: number;
   /** How long a majority must have been connected before an answer is due. */
   readonly withinMs: number;
+  /** The reason, if the schedule waited for a failover and none happened. */
+  readonly noFailover?: readonly string[];
+  /** A sequential schedule judges its faults on the leader by the failover, not by the operations that succeed. */
+  readonly isSequential?: boolean;
 };
 
 const reads: ReadonlySet<string> = new Set(["get", "read"]);
@@ -29,8 +33,11 @@ export function vacuousReasons(options: VacuousOptions): string[] {
   const windows = windowsOf(options);
   const outages = outagesOf(options, windows);
   const run = { ...options, windows, outages, calls: pairCalls(options.ops) };
-  // What a fault did to the store says more than how little came of it; the first is told with the verdict.
+  // The first reason is printed with the verdict, so causes go before their consequences.
   const reasons = [
+    ...(failedWithoutFaults(run) ? tooFewOk(run) : []),
+    ...(options.noFailover ?? []),
+    ...neverBegun(run),
     ...neverEffective(run),
     ...notSeen(run),
     ...nobodyAsked(run),
@@ -50,6 +57,28 @@ type Run = VacuousOptions & {
   /** In the order of their invocations. */
   readonly calls: readonly Call[];
 };
+
+/** Whether all writes, or all reads, already failed before the first fault. Then no fault is the cause. */
+function failedWithoutFaults({ calls, windows }: Run): boolean {
+  const firstNs = Math.min(...windows.map(({ from }) => from));
+  return [true, false].some((isRead) => {
+    const early = calls.filter(({ f, at }) => at < firstNs && reads.has(f) === isRead);
+    return early.length >= okPerKindMin && early.every(({ okAt }) => okAt === null);
+  });
+}
+
+/** The kinds of fault for which the load was too short. */
+function kindsNeverBegun({ kinds, records }: Run): string[] {
+  return kinds.filter((kind) =>
+    records.every(({ fault, skipped }) => fault !== kind || skipped === tooLate),
+  );
+}
+
+function neverBegun(run: Run): string[] {
+  const kinds = kindsNeverBegun(run);
+  if (kinds.length === 0) return [];
+  return [`the load ended before any ${kinds.join(" or ")} began; set a longer \`duration\``];
+}
 
 /** Fewer changes succeeded than the workload asks for, or no read where it reads. */
 function tooFewOk({ calls, okAtLeast }: Run): string[] {
@@ -83,8 +112,10 @@ function moreOk(calls: readonly Call[]): string {
 }
 
 /** A kind of fault that the schedule has never took an effect that its probe saw. */
-function neverEffective({ kinds, records }: Run): string[] {
+function neverEffective(run: Run): string[] {
+  const { kinds, records } = run;
   return kinds.flatMap((kind) => {
+    if (kindsNeverBegun(run).includes(kind)) return [];
     const own = records.filter(({ fault }) => fault === kind);
     if (own.some(({ effective }) => effective === true)) return [];
     const failed = own.find(({ failure }) => failure !== undefined);
@@ -164,14 +195,16 @@ function nobodyAsked({ windows, calls }: Run): string[] {
  * Too few operations succeeded under a kind of fault. Asked where a window left a majority all along; what
  * succeeded in others, while they left one, counts too.
  */
-function tooFewUnderKind({ windows, outages, calls }: Run): string[] {
+function tooFewUnderKind({ windows, outages, calls, isSequential }: Run): string[] {
   // No fault is to blame where nothing ever succeeded.
   if (calls.every(({ okAt }) => okAt === null)) return [];
   return [...new Set(windows.map(({ record }) => record.fault))].flatMap((kind) => {
     const own = windows.filter(({ record }) => record.fault === kind);
     const isAsked = own.some(
-      ({ from, to }) =>
-        to - from >= askedFromNs && !outages.some((outage) => outage.from < to && from < outage.to),
+      ({ from, to, record: { targets, leader = "" } }) =>
+        !(isSequential === true && targets.includes(leader)) &&
+        to - from >= askedFromNs &&
+        !outages.some((outage) => outage.from < to && from < outage.to),
     );
     if (!isAsked) return [];
     const okCount = countIn(

@@ -23,6 +23,7 @@ const kinds = [
   "liveness",
   "recovery",
   "service",
+  "availability",
 ] as const;
 type Kind = (typeof kinds)[number];
 

@@ -2,6 +2,7 @@ import type { VNode } from "preact";
 import type { CheckerResult, FaultResult, RunResult } from "../../result.ts";
 import type { ViewModel } from "../../view-model.ts";
 import { formatCount, formatMoment, plural, withClients } from "../../wording/describe.ts";
+import { exercisedLines } from "../../wording/exercised.ts";
 import { CopyButton } from "../shared/copy-button.tsx";
 import { Figures } from "./figures.tsx";
 
@@ -37,25 +38,32 @@ export function NothingClaimed({ result }: { result: RunResult }): VNode | null 
   );
 }
 
+/** A verdict is worth only as much as the system was put through. */
+export function Exercised({ result }: { result: RunResult }): VNode | null {
+  const lines = exercisedLines(result);
+  if (lines.length === 0) return null;
+  return (
+    <section id="exercised" aria-labelledby="exercised-title">
+      <h2 id="exercised-title">What was exercised</h2>
+      <ul>
+        {lines.map(([label, text]) => (
+          <li key={text}>
+            <b>{label}:</b> {text}
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}
+
 export function Faults({ view }: { view: ViewModel }): VNode {
-  const { faults, skippedFaults, unpromisedFaults = [], environment } = view.result;
+  const { faults, environment } = view.result;
   const injected = faults.filter(({ skipped }) => skipped === null);
   const skipped = faults.filter((fault) => fault.skipped !== null);
   return (
     <section id="faults" aria-labelledby="faults-title">
       <h2 id="faults-title">Faults and their evidence</h2>
       {faults.length === 0 && <p class="hint">No fault was injected.</p>}
-      {skippedFaults.length > 0 && (
-        <p>
-          <b>Left out</b>, because the driver cannot do them: {skippedFaults.join(", ")}.
-        </p>
-      )}
-      {unpromisedFaults.length > 0 && (
-        <p>
-          <b>Left out</b>, because the system does not promise to survive them:{" "}
-          {unpromisedFaults.join(", ")}.
-        </p>
-      )}
       {injected.length > 0 && (
         <div class="scroll">
           <table>

@@ -2,9 +2,6 @@
 #
 #   npx whitewater run system.yaml
 #
-# A node that was killed may need half a minute until it is one of them again: where a run ends `vacuous` for that, leave
-# kills out with `survives: [pause, lose-messages, partition, slow-links]`.
-#
 # A write reads the version that it replaces in the same transaction, with a lock: `python3 client.py unlocked` leaves that out.
 system: mariadb
 summary: MariaDB with Galera, whose clients lock what they change
@@ -34,6 +31,9 @@ setup: |
     CREATE DATABASE IF NOT EXISTS own;
     CREATE TABLE IF NOT EXISTS own.kv (k VARCHAR(50) PRIMARY KEY, val VARCHAR(50), version INT)"
 version: mariadbd --version
+
+# After all nodes were killed, an operator has to bootstrap the cluster again.
+restartAll: false
 
 # What clients are promised: a write names the version that it replaces, and no two replace the same. Reads may be behind.
 model: versioned-kv

@@ -2,18 +2,23 @@ name: kvraft1
 summary: clerks work while leaders are cut off and servers are killed
 system: ./system.yaml
 clients: 12
-duration: 30s
 # Longer than a leader is cut off: then its clerks tell what became of what they asked it for.
 timeout: 6s
 keys: { count: 12, rotateAfterOps: 100 }
 operations: [{ f: get, weight: 2 }, { f: put, weight: 3, value: unique, version: last-seen }]
 nemesis:
-  quiet: { first: 1s, last: 4s }
+  sequential: true
+  quiet: { first: 1s, last: 2s }
   faults:
-    - { fault: partition, shape: deafen-leader, every: 5s..6s, for: 3s }
-    - { fault: kill, nodes: [leader, all], every: 9s..12s, restartAfter: 1s }
-    # An election may outlast the kill of a leader: here the clerks must go on meanwhile.
-    - { fault: kill, nodes: follower, every: 12s..15s, restartAfter: 1s }
-    - { fault: lose-messages, replies: 10%, every: 12s..15s, for: 2s }
+    # Several times, because a deposed leader's uncommitted entries are where most labs go wrong.
+    - { fault: partition, shape: deafen-leader, until: failover, for: 30s }
+    - { fault: kill, nodes: leader, until: failover, restartAfter: 30s }
+    - { fault: partition, shape: deafen-leader, until: failover, for: 30s }
+    - { fault: lose-messages, replies: 10%, for: 2s }
+    - { fault: partition, shape: deafen-leader, until: failover, for: 30s }
+    - { fault: kill, nodes: all, restartAfter: 1s }
+    - { fault: partition, shape: deafen-leader, until: failover, for: 30s }
+    - { fault: pause, nodes: leader, until: failover, for: 30s }
+    - { fault: partition, shape: deafen-leader, until: failover, for: 30s }
 after: { settle: 2s }
 check: [{ checker: linearizable, model: versioned-kv }, { checker: recovery }, { checker: stats }]

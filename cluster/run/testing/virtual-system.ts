@@ -1,0 +1,177 @@
+import { checkers, type Op } from "porcupine-ts";
+import { stringify } from "yaml";
+import { createFakeCluster, fiveNodes } from "../../../nemesis/testing/fake-cluster.ts";
+import { faultRecords } from "../../../nemesis/verdict/fault-records.ts";
+import { nemesisLine } from "../../../workloads/clients/recorder.ts";
+import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
+import type { ContainerPlan } from "../../interfaces/container.ts";
+import type { Control } from "../../interfaces/control.ts";
+import type { ClientEnv, NodeName } from "../../interfaces/node-env.ts";
+import type { Completion, Invocation, Subject } from "../../interfaces/subject.ts";
+import { loadRegistries } from "../../registry/registry.ts";
+import { defaultWorkload } from "../../systems/default-workload.ts";
+import type { System } from "../../systems/system.ts";
+import { systemSubject } from "../../systems/system-subject.ts";
+import { parseTimeouts } from "../../systems/timeouts.ts";
+import { createClientsAndNemesis } from "../clients-and-nemesis.ts";
+import { runPhases } from "../run-phases.ts";
+import type { Load } from "../run-request.ts";
+import { checkAvailability } from "../verdict/availability.ts";
+import { judge } from "../verdict/judge.ts";
+import type { Judged } from "../verdict/judged.ts";
+import { watchRoles } from "../watch-roles.ts";
+
+const registries = await loadRegistries();
+
+/** How a five-node store behaves. */
+export type Behavior = {
+  /** From the loss of the leader until the next node takes over. */
+  readonly failoverMs?: number;
+  /** `status`: nodes report their role. `node`: responses name their node. `nothing`: neither. */
+  readonly reveals?: "status" | "node" | "nothing";
+  /** Every node accepts writes. */
+  readonly isLeaderless?: boolean;
+  /** From a restart until the node passes its `ready` probe. */
+  readonly readyAfterMs?: number;
+  /** Whether this operation gets no response, at this time of the run. */
+  readonly hangs?: (operation: Invocation, nowMs: number) => boolean;
+  /** When the machine stalls. */
+  readonly stallAtMs?: number;
+};
+
+export type VirtualRun = Judged & Pick<Load, "records"> & { readonly durationMs: number };
+
+/** Runs the default workload of a system file in virtual time, with `keys` in place of the workload's own. */
+export function runVirtualSystem(
+  behavior: Behavior,
+  file: Partial<System> = {},
+  keys: object = {},
+): VirtualRun {
+  const { clock, control, subject, system } = createStore(behavior, file);
+  const workload = loadWorkload({
+    file: "own.yaml",
+    text: stringify({ ...defaultWorkload(system), ...keys }),
+    registries: { ...registries, subjects: new Map([["own", subject]]) },
+  });
+  const ops: Op[] = [];
+  const env = { clock } as Partial<ClientEnv> as ClientEnv;
+  const { faults } = registries;
+  const actors = createClientsAndNemesis({
+    play: { workload, model: system.model, subject, bug: null, faults, seed: 1, onProgress: null },
+    ...{ control, env, journal: { append: (op) => ops.push(op) } },
+  });
+  const record = (f: string, value: unknown) => actors.recorder.record(nemesisLine(f, value));
+  watchRoles({
+    ...{ nodes: fiveNodes, clock, onChange: (report) => record("role", report) },
+    status: (node, done) => subject.status(env, node, 500, done),
+  });
+  if (behavior.stallAtMs !== undefined) {
+    clock.setTimer(behavior.stallAtMs, () => record("stall", { ms: 2000 }));
+  }
+  let isDone = false;
+  const phases = { actors, workload, clock, isOver: () => false, onProgress: null };
+  runPhases({ ...phases, demandLiveness: (done) => done() }, () => {
+    isDone = true;
+  });
+  while (!isDone && clock.now() < 3600e9) clock.run(100);
+  const records = faultRecords(ops);
+  const load = {
+    ops,
+    records,
+    nodes: fiveNodes,
+    schedule: "",
+    droppedArrivals: 0,
+    exits: [],
+    machine: {},
+  };
+  const recovery = workload.check.filter(({ checker }) => checker === "recovery");
+  const budget = { stepsMax: 1, configurationsMax: 1, shouldStop: () => false };
+  const checks = [
+    ...recovery.flatMap(({ checker, options }) => {
+      const result = checkers[checker]?.check(ops, options, budget);
+      return result === undefined ? [] : { ...result, checker, tookMs: 0 };
+    }),
+    ...checkAvailability(workload, load),
+  ];
+  const durationMs = clock.now() / 1e6;
+  const judged = judge({ workload, load, checks, durationMs, environment: [] });
+  return { ...judged, records, durationMs };
+}
+
+function createStore(behavior: Behavior, file: Partial<System>) {
+  const { failoverMs = 1000, reveals = "status", readyAfterMs = 0 } = behavior;
+  const cluster = createFakeCluster();
+  const { clock } = cluster;
+  const nowMs = (): number => clock.now() / 1e6;
+  /** Until when a node is stopped, or not ready. */
+  const stoppedUntil = new Map<NodeName, number>();
+  const isUp = (node: NodeName): boolean => nowMs() >= (stoppedUntil.get(node) ?? 0);
+  let isolated: readonly NodeName[] = [];
+  let leader = "n1";
+  let heardMs = 0;
+  const elect = (): void => {
+    const able = fiveNodes.filter((node) => isUp(node) && !isolated.includes(node));
+    if (able.includes(leader) || able.length === 0) heardMs = nowMs();
+    else if (nowMs() - heardMs >= failoverMs) leader = able[0] ?? leader;
+    clock.setTimer(100, elect);
+  };
+  elect();
+  const stopping =
+    (call: Control["kill"], forMs: number): Control["kill"] =>
+    (node, done) => {
+      if (forMs === Infinity || stoppedUntil.get(node) === Infinity) {
+        stoppedUntil.set(node, nowMs() + forMs);
+      }
+      call(node, done);
+    };
+  const control: Control = {
+    ...cluster.control,
+    kill: stopping(cluster.control.kill, Infinity),
+    pause: stopping(cluster.control.pause, Infinity),
+    start: stopping(cluster.control.start, readyAfterMs),
+    resume: stopping(cluster.control.resume, 0),
+    cut: (links, done) => {
+      isolated = fiveNodes.filter((node) => links.filter(({ from }) => from === node).length > 2);
+      cluster.control.cut(links, done);
+    },
+    join: (links, done) => {
+      isolated = [];
+      cluster.control.join(links, done);
+    },
+    isReady: (node, done) => done(isUp(node)),
+  };
+  const system = {
+    ...{ name: "own", summary: "", model: "register", models: ["register"], checkOptions: {} },
+    ...{ promise: "linearizable", survives: null, hasFailover: true, allowsRestartAll: true },
+    ...{ nodesDefault: 5, nodeCounts: [5], timeouts: parseTimeouts(), leader: null },
+    software: { containers: {} as ContainerPlan },
+    client: {
+      kind: "program",
+      command: "",
+      folder: ".",
+      operations: ["read", "write"],
+      isShared: false,
+    },
+    ...file,
+  } as Partial<System> as System;
+  const subject: Subject = {
+    ...systemSubject(system),
+    openClient: (_model, { thread, timeoutMs }) => ({
+      close: () => undefined,
+      invoke: (operation, done) => {
+        const node = behavior.isLeaderless === true ? (fiveNodes[thread % 5] ?? "") : leader;
+        const isServed = isUp(node) && behavior.hangs?.(operation, nowMs()) !== true;
+        const ok: Completion = { type: "ok", ...(reveals !== "nothing" && { node }) };
+        if (isServed) clock.setTimer(200, () => done(ok));
+        else clock.setTimer(timeoutMs, () => done({ type: "info", error: "timeout" }));
+      },
+    }),
+    status: (_env, node, _timeoutMs, done) =>
+      cluster.status(node, (probe) => {
+        const role = node === leader ? "leader" : "follower";
+        const status = reveals === "status" && isUp(node) ? ({ role } as const) : {};
+        done(probe.kind === "answers" ? { ...probe, status } : probe);
+      }),
+  };
+  return { clock, control, subject, system };
+}

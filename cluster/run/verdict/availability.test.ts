@@ -1,0 +1,75 @@
+import t from "tap";
+import type { System } from "../../systems/system.ts";
+import { type Behavior, runVirtualSystem } from "../testing/virtual-system.ts";
+
+/** Twenty seconds without faults; the final reads start at 25 s. */
+function run(behavior: Behavior, keys: object = {}, file: Partial<System> = {}) {
+  const check = [{ checker: "stats" }];
+  const base = { duration: "20s", keys: { count: 4 }, nemesis: { faults: [] }, check };
+  const result = runVirtualSystem(behavior, file, { ...base, ...keys });
+  return { ...result, check: result.checks.at(-1) };
+}
+
+t.test("a system that stops responding is unavailable, also without faults", async (t) => {
+  const { verdict, sentence } = run({ hangs: (_, nowMs) => nowMs > 10_000 });
+
+  t.equal(verdict, "invalid");
+  t.match(
+    sentence,
+    /^Unavailable: the system served no requests for 10s.*all 4 final reads failed/,
+  );
+});
+
+t.test("so is one that serves only reads, or has no final reads", async (t) => {
+  const readOnly = run({ hangs: ({ f }, nowMs) => f === "write" && nowMs > 10_000 });
+  const unread = run({ hangs: (_, nowMs) => nowMs > 10_000 }, { after: { readEveryKey: false } });
+
+  t.match(readOnly, { verdict: "invalid", sentence: /served no writes for 10s/ });
+  t.match(unread, { verdict: "invalid", sentence: /served no requests for 10s/ });
+});
+
+t.test("a system that stops after the load has not shown its data", async (t) => {
+  const allKeys = run({ hangs: (_, nowMs) => nowMs > 22_000 });
+  const oneKey = run({ hangs: ({ key }, nowMs) => key === "k1" && nowMs > 22_000 });
+
+  t.match(allKeys, { verdict: "invalid", sentence: /all 4 final reads failed for 10s/ });
+  t.match(oneKey, { verdict: "invalid", sentence: /1 of 4 final reads failed for 10s/ });
+});
+
+t.test("service that returns within the limit is enough", async (t) => {
+  for (const [fromMs, untilMs] of [
+    [15_000, 28_000],
+    [24_000, 32_000],
+  ] as const) {
+    const { verdict, check } = run({ hangs: (_, nowMs) => nowMs > fromMs && nowMs < untilMs });
+
+    t.equal(verdict, "valid");
+    t.match(check, { checker: "availability", stats: { finalReads: { total: 4, failed: 0 } } });
+  }
+});
+
+t.test("the limit is that of the recovery check", async (t) => {
+  const hangs = (_: unknown, nowMs: number): boolean => nowMs > 15_000 && nowMs < 40_000;
+
+  t.equal(run({ hangs }).verdict, "invalid");
+  t.equal(run({ hangs }, { check: [{ checker: "recovery", within: "25s" }] }).verdict, "valid");
+});
+
+t.test("the system is not blamed for a machine that stalled", async (t) => {
+  const hangs = (_: unknown, nowMs: number): boolean => nowMs > 10_000;
+
+  t.equal(run({ hangs, stallAtMs: 25_000 }).verdict, "unknown");
+  t.equal(run({ hangs, stallAtMs: 5000 }).verdict, "invalid", "an earlier stall is no excuse");
+});
+
+t.test("nor for a client that never got a response", async (t) => {
+  const check = [{ checker: "stats", okAtLeast: 0 }];
+
+  t.equal(run({ hangs: () => true }, { check }).verdict, "vacuous");
+});
+
+t.test("a schedule that owes no liveness is exempt", async (t) => {
+  const nemesis = { atlas: "beyond", faults: [] };
+
+  t.same(run({ hangs: (_, nowMs) => nowMs > 15_000 }, { nemesis }).checks, []);
+});

@@ -1,0 +1,104 @@
+import { type Anomaly, isServed, type Op, stallsIn } from "porcupine-ts";
+import type { FaultRecord } from "../../../nemesis/verdict/fault-records.ts";
+import { expectationsOf } from "../../../nemesis/verdict/survivable.ts";
+import type { CheckerResult } from "../../../reports/result.ts";
+import { formatMoment, plural } from "../../../reports/wording/describe.ts";
+import type { FinalReadsOutcome } from "../../../workloads/clients/final-reads.ts";
+import type { Workload } from "../../../workloads/workload.ts";
+import { formatDuration } from "../../../workloads/yaml/units.ts";
+import { voterNames } from "../node-names.ts";
+import type { Load } from "../run-request.ts";
+
+/** The value of the history line `availability`, the last line of a run that owes service at its end. */
+export type EndOfRun = {
+  /** When the load had ended and every fault was healed, in nanoseconds. */
+  readonly healedAt: number;
+  readonly withinMs: number;
+  /** Whether the workload's operations were served after that. Null: the `liveness` check covers this. */
+  readonly isServing: boolean | null;
+  /** Null: the workload has no final reads. */
+  readonly reads: FinalReadsOutcome | null;
+};
+
+/** Whether the system must serve requests once these faults are healed. */
+export function owesService(workload: Workload, records: readonly FaultRecord[]): boolean {
+  const lost = new Set(records.flatMap(({ effect }) => effect.retired ?? []));
+  return (
+    workload.nemesis.atlas !== "beyond" &&
+    expectationsOf(voterNames(workload), records).liveness &&
+    // Every client may be pinned to a node that is gone for good.
+    lost.size < workload.clients
+  );
+}
+
+/** Checks that the system served requests at the end. Empty for a run that owes no service, or was interrupted. */
+export function checkAvailability(workload: Workload, load: Load): CheckerResult[] {
+  const line = load.ops.findLast(({ process, f }) => process === "nemesis" && f === "availability");
+  if (line === undefined) {
+    if (!load.exits.some(({ isEnvironment }) => isEnvironment)) return [];
+    return [result("unknown", "the environment ended the run before the final reads")];
+  }
+  const end = line.value as EndOfRun;
+  const stats = { withinMs: end.withinMs, finalReads: end.reads };
+  const problem = problemOf(end);
+  if (problem === null) return [{ ...result("valid", successOf(end)), stats }];
+  const served = load.ops.findLast((op) => op.process !== "nemesis" && isServed(op));
+  // Without a single response, the client or its timeout is the likelier cause.
+  if (served === undefined) return [{ ...result("vacuous", "no request was ever served"), stats }];
+  const excuse = excuseOf(load, end);
+  if (excuse !== null) return [{ ...result("unknown", `${problem}, but ${excuse}`), stats }];
+  const last = `the last successful response came at ${formatMoment(served.time)}`;
+  const summary = `Unavailable: ${problem}; ${last}${adviceOf(workload, load)}`;
+  const anomaly: Anomaly = {
+    kind: "stuck",
+    since: end.healedAt,
+    time: line.time,
+    related: invocationOf(load.ops, served),
+    expected: `service within ${formatDuration(end.withinMs)} after the load ended and all faults were healed`,
+    observed: problem,
+    detail: { kind: "silence" },
+  };
+  return [{ ...result("invalid", summary), anomalies: [anomaly], stats }];
+}
+
+function problemOf({ healedAt, withinMs, isServing, reads }: EndOfRun): string | null {
+  const limit = formatDuration(withinMs);
+  const { total = 0, failed = 0 } = reads ?? {};
+  const since = `the load had ended and no fault was active from ${formatMoment(healedAt)}`;
+  const unread = `${failed === total ? "all" : `${failed} of`} ${plural(total, "final read")} failed`;
+  if (isServing !== false) return failed === 0 ? null : `${unread} for ${limit}, although ${since}`;
+  const what = total > failed ? "writes" : "requests";
+  return `the system served no ${what} for ${limit}, although ${since}${failed === 0 ? "" : `; ${unread}`}`;
+}
+
+function successOf({ reads }: EndOfRun): string {
+  const serving = "the system served requests at the end";
+  return reads === null
+    ? serving
+    : `${serving}, and ${plural(reads.total, "final read")} succeeded`;
+}
+
+/** Why the system may not be to blame. */
+function excuseOf({ ops, records }: Load, { healedAt }: EndOfRun): string | null {
+  if (stallsIn(ops).some(({ toNs }) => toNs >= healedAt)) return "this machine stalled meanwhile";
+  const unhealed = records.find(
+    ({ injectedAt, healedAt, healed, effect }) =>
+      injectedAt !== null && (healedAt === null || (healed === false && effect.cut !== undefined)),
+  );
+  return unhealed === undefined ? null : `${unhealed.id} could not be healed`;
+}
+
+function adviceOf({ nemesis }: Workload, { records, nodes }: Load): string {
+  const wasStopped = nodes.length > 1 && records.at(-1)?.effect.down?.length === nodes.length;
+  if (nemesis.sequential !== true || !wasStopped) return "";
+  return "; if the system needs an operator after all nodes were killed, set `restartAll: false` in the system file";
+}
+
+function invocationOf(ops: readonly Op[], { process, index }: Op): number[] {
+  const invocation = ops.findLast((op) => op.process === process && op.index < index);
+  return invocation === undefined ? [] : [invocation.index];
+}
+
+function result(verdict: CheckerResult["verdict"], summary: string): CheckerResult {
+  return { checker: "availability", verdict, summary, anomalies: [], tookMs: 0 };
+}

@@ -1,0 +1,80 @@
+import {
+  failoverLimitMs,
+  failoverNeedsMs,
+  hasRoomForFailover,
+} from "../../../nemesis/plan/sequence.ts";
+import type { FaultRecord } from "../../../nemesis/verdict/fault-records.ts";
+import { Leadership } from "../../../nemesis/verdict/leadership.ts";
+import type { Exercised } from "../../../reports/result.ts";
+import { loadLimitMs, type Workload } from "../../../workloads/workload.ts";
+import { formatDuration } from "../../../workloads/yaml/units.ts";
+import type { Load } from "../run-request.ts";
+
+/** What the run put the system through, and why the run is vacuous if it waited for a failover in vain. */
+export function exercisedIn(
+  workload: Workload,
+  load: Load,
+): { readonly exercised: Omit<Exercised, "skipped">; readonly vacuous: readonly string[] } {
+  const { ops, records, nodes } = load;
+  const leadership = new Leadership(nodes.length);
+  for (const op of ops) leadership.push(op);
+  const restarted = records.flatMap(({ effect: { down }, effective, healed }) =>
+    down !== undefined && effective === true && healed === true ? [down] : [],
+  );
+  const needsMs = tooShortForFailover(workload);
+  const exercised = {
+    leader: leadership.source,
+    failovers: leadership.knowsLeader ? leadership.failovers : [],
+    restarts: restarted.flat().length,
+    fullRestarts: restarted.filter(({ length }) => length === nodes.length).length,
+    ...(needsMs !== null && { failoverNeedsMs: needsMs }),
+  };
+  const limitMs = failoverLimitMs(workload.nemesis);
+  if (limitMs === null || nodes.length === 1 || needsMs !== null) return { exercised, vacuous: [] };
+  const problem = missedFailover(leadership, load, limitMs);
+  const advice =
+    `if the system needs more time, raise \`timeouts.failover\` in the system file (now ${formatDuration(limitMs)}); ` +
+    "if it has no automatic failover, set `failover: false`";
+  return {
+    exercised,
+    vacuous: problem === null ? [] : [`no failover happened: ${problem}; ${advice}`],
+  };
+}
+
+/** The duration that a failover needs, if the workload waits for one and is shorter than that; otherwise null. */
+export function tooShortForFailover(workload: Workload): number | null {
+  const { nemesis, nodes } = workload;
+  if (failoverLimitMs(nemesis) === null || nodes === 1) return null;
+  return hasRoomForFailover(nemesis, loadLimitMs(workload)) ? null : failoverNeedsMs(nemesis);
+}
+
+function missedFailover(leadership: Leadership, load: Load, limitMs: number): string | null {
+  const held = load.records.filter(
+    (record) => record.effective === true && heldNs(record) >= limitMs * 1e6,
+  );
+  const [first] = held;
+  if (first === undefined || leadership.source === "several") return null;
+  if (leadership.knowsLeader) {
+    if (leadership.failovers.length > 0) return null;
+    return `no other node took over and served writes during ${held.map(describe).join(", ")}`;
+  }
+  // Without a known leader, a missing failover only shows as an outage that lasts as long as the fault.
+  const outage = held.find((record) => !wasWritten(load, record));
+  return outage === undefined ? null : `no write succeeded during ${describe(outage)}`;
+}
+
+function heldNs({ injectedAt, healBeganAt }: FaultRecord): number {
+  return (healBeganAt ?? 0) - (injectedAt ?? Number.POSITIVE_INFINITY);
+}
+
+/** Whether a write succeeded in the second half of the fault. */
+function wasWritten({ ops, nodes }: Load, record: FaultRecord): boolean {
+  const untilNs = record.healBeganAt ?? 0;
+  const leadership = new Leadership(nodes.length);
+  for (const op of ops) if (op.time < untilNs) leadership.push(op);
+  return leadership.hasWrittenSince(untilNs - heldNs(record) / 2);
+}
+
+function describe({ id, targets }: FaultRecord): string {
+  return `${id} of ${targets.join(" and ")}`;
+}

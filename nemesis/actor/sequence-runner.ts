@@ -1,0 +1,225 @@
+import type { Clock, NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
+import type { Rng } from "../../cluster/interfaces/rng.ts";
+import type { FaultSpec, NemesisSpec, Range } from "../plan/nemesis-spec.ts";
+import { countOneMore } from "../plan/retry-planner.ts";
+import { hasRoomForFailover, namesLeader } from "../plan/sequence.ts";
+import { tooLate } from "../verdict/fault-records.ts";
+import type { Leadership } from "../verdict/leadership.ts";
+import type { FaultRun } from "./fault-run.ts";
+
+const pollMs = 100;
+/** The healthy time between two faults. */
+const gapMs: Range = { from: 1500, to: 2500 };
+/** A fault lasts this much longer after the failover, so that clients use the old and the new leader side by side. */
+const overlapMs: Range = { from: 2000, to: 4000 };
+/** Where no failover can be observed, a write this long after the injection takes its place. */
+const blindHoldMs = 4000;
+/** A shorter fault is not worth starting. */
+const holdMsMin = 1000;
+/** A fault whose effect was not seen is tried this often in total. */
+const attemptsMax = 3;
+
+export type SequenceOptions = {
+  readonly spec: NemesisSpec;
+  /** The length of the load. Infinite: the load ends when the sequence has run once. */
+  readonly durationMs: number;
+  /** How long to wait for the system to recover before the next fault starts anyway. */
+  readonly recoveryMs: number;
+  readonly nodes: readonly NodeName[];
+  readonly clock: Clock;
+  readonly rng: Rng;
+  readonly leadership: Leadership;
+  /**
+   * Starts a fault. `target` takes the place of the leader in its parameters, and `leader` is who is known to
+   * lead. Null if the fault was skipped.
+   */
+  readonly begin: (
+    id: string,
+    entry: FaultSpec,
+    nodes: { readonly target: NodeName | null; readonly leader: NodeName | null },
+  ) => FaultRun | null;
+  readonly skip: (id: string, entry: FaultSpec, reason: string) => void;
+  readonly onEnd: () => void;
+  readonly onProgress: ((line: string) => void) | null;
+};
+
+/** One fault to inject. `node` is set where the leader is unknown and each node is targeted in turn. */
+type Turn = { readonly entry: FaultSpec; readonly node?: NodeName; readonly attempt: number };
+
+/**
+ * Runs the faults of a `sequential` schedule in order. Each fault starts when the system has recovered from the
+ * previous one, so the schedule adapts to the speed of the system.
+ */
+export class SequenceRunner {
+  readonly #options: SequenceOptions;
+  readonly #endMs: number;
+  readonly #counts = new Map<string, number>();
+  #turns: Turn[] = [];
+  #pass = 0;
+  #timer: Timer | null = null;
+
+  constructor(options: SequenceOptions) {
+    this.#options = options;
+    this.#endMs = this.#nowMs() + options.durationMs - options.spec.quiet.lastMs;
+  }
+
+  start(): void {
+    const { firstMs } = this.#options.spec.quiet;
+    if (this.#options.spec.faults.length === 0) this.#after(0, () => this.#finishPass());
+    else this.#startPass(firstMs);
+  }
+
+  /** Starts no more faults. The caller heals the one that is active. */
+  stop(): void {
+    this.#timer?.cancel();
+    const turns = this.#turns.splice(0);
+    if (this.#pass > 1) return;
+    for (const entry of new Set(turns.map(({ entry }) => entry))) {
+      this.#options.skip(this.#idOf(entry), entry, tooLate);
+    }
+  }
+
+  #startPass(delayMs: number): void {
+    this.#pass += 1;
+    this.#turns = this.#options.spec.faults.map((entry) => ({ entry, attempt: 1 }));
+    this.#next(delayMs);
+  }
+
+  #finishPass(): void {
+    const { spec, durationMs, onEnd } = this.#options;
+    if (Number.isFinite(durationMs)) {
+      if (spec.faults.length > 0) this.#startPass(this.#draw(gapMs));
+      return;
+    }
+    // Clients keep working while the system recovers, so that the `recovery` check sees how long it takes.
+    this.#untilRecovered(0, () => this.#after(spec.quiet.lastMs, onEnd));
+  }
+
+  #next(delayMs: number): void {
+    if (this.#turns.length === 0) {
+      this.#finishPass();
+      return;
+    }
+    this.#untilRecovered(Math.min(delayMs, this.#shareMs() / 3), () => {
+      if (this.#endMs - this.#nowMs() >= holdMsMin) this.#inject();
+    });
+  }
+
+  /** Waits until writes succeed again and the nodes agree on one leader, or for the recovery limit. */
+  #untilRecovered(delayMs: number, done: () => void): void {
+    const { leadership, clock, recoveryMs } = this.#options;
+    const sinceNs = clock.now();
+    const untilMs = Math.min(this.#nowMs() + recoveryMs, this.#endMs);
+    const isRecovered = (): boolean =>
+      leadership.hasWrittenSince(sinceNs) &&
+      (!leadership.knowsLeader || leadership.leaderAt(clock.now()) !== null);
+    const isDue = (): boolean => isRecovered() || this.#nowMs() >= untilMs;
+    this.#until(isDue, () => this.#after(delayMs, () => this.#until(isDue, done)));
+  }
+
+  #inject(): void {
+    const { leadership, clock, nodes, begin } = this.#options;
+    const leader = leadership.leaderAt(clock.now());
+    const [first] = this.#turns;
+    if (first === undefined) return;
+    if (leader === null && first.node === undefined && namesLeader(first.entry)) {
+      this.#turns.splice(0, 1, ...nodes.map((node) => ({ ...first, node })));
+    }
+    const limitMs = this.#limitMs(first.entry);
+    const turn = this.#turns.shift() ?? first;
+    const run = begin(this.#idOf(turn.entry), turn.entry, { target: turn.node ?? leader, leader });
+    const next = (): void => this.#next(this.#draw(gapMs));
+    if (run === null) {
+      this.#after(pollMs, next);
+      return;
+    }
+    const retryOrNext = (): void => {
+      if (!run.isEffective && turn.attempt < attemptsMax) {
+        this.#turns.unshift({ ...turn, attempt: turn.attempt + 1 });
+      }
+      next();
+    };
+    this.#until(
+      () => run.injectedNs !== null || run.phase === "finished",
+      () => this.#hold(run, turn, limitMs, retryOrNext),
+    );
+  }
+
+  /** Keeps the fault active for `limitMs`, or until shortly after the failover. `done` when it is healed. */
+  #hold(run: FaultRun, { entry }: Turn, limitMs: number, done: () => void): void {
+    const { leadership, onProgress } = this.#options;
+    const sinceNs = run.injectedNs ?? 0;
+    const waits = entry.until === "failover" && run.phase === "active";
+    const what = leadership.knowsLeader ? "a failover" : "writes to continue";
+    if (waits) onProgress?.(`${run.id}: waiting up to ${Math.round(limitMs / 1000)} s for ${what}`);
+    const hasTakenOver = (): boolean => waits && this.#hasTakenOver(run, sinceNs);
+    const isOver = (): boolean =>
+      run.phase !== "active" || this.#nowMs() >= sinceNs / 1e6 + limitMs || hasTakenOver();
+    this.#until(isOver, () => {
+      const longerMs = Math.min(this.#draw(overlapMs), this.#shareMs() / 2);
+      this.#after(hasTakenOver() ? longerMs : 0, () => {
+        run.end();
+        this.#until(() => run.phase === "finished", done);
+      });
+    });
+  }
+
+  #hasTakenOver({ instance: { targets, effect } }: FaultRun, sinceNs: number): boolean {
+    const { leadership, clock, nodes } = this.#options;
+    const [target] = targets;
+    if (nodes.length === 1) return true;
+    if (leadership.knowsLeader) {
+      const { failovers } = leadership;
+      if (failovers.some(({ to, at }) => at > sinceNs && !targets.includes(to))) return true;
+      // If the fault missed the leader, no failover is coming.
+      const leader = leadership.leaderAt(clock.now());
+      if (leader === null || targets.includes(leader)) return false;
+    }
+    // An isolated leader may keep acknowledging writes, and these responses do not say who sent them.
+    if (leadership.source === "unknown" && effect.cut !== undefined) return false;
+    return leadership.hasWrittenSince(sinceNs + blindHoldMs * 1e6, target);
+  }
+
+  /** The first failover gets all the time that it needs. Otherwise the faults share what is left of the load. */
+  #limitMs(entry: FaultSpec): number {
+    const { spec, durationMs, leadership } = this.#options;
+    const wantedMs = Math.min(this.#draw(entry.forMs), this.#endMs - this.#nowMs());
+    const isFirstFailover =
+      entry.until === "failover" &&
+      leadership.knowsLeader &&
+      leadership.failovers.length === 0 &&
+      hasRoomForFailover(spec, durationMs);
+    if (isFirstFailover) return wantedMs;
+    return Math.min(wantedMs, Math.max(holdMsMin, (this.#shareMs() * 2) / 3));
+  }
+
+  /** The time for each fault that has not had its turn yet. After the first pass there is no hurry. */
+  #shareMs(): number {
+    const { leadership, nodes } = this.#options;
+    const isInTurn = ({ entry, node }: Turn): boolean =>
+      !leadership.knowsLeader && node === undefined && namesLeader(entry);
+    const count = this.#turns.reduce((sum, turn) => sum + (isInTurn(turn) ? nodes.length : 1), 0);
+    return Math.max(0, this.#endMs - this.#nowMs()) / (this.#pass > 1 ? 1 : Math.max(1, count));
+  }
+
+  #idOf({ fault }: FaultSpec): string {
+    return `${fault}-${countOneMore(this.#counts, fault)}`;
+  }
+
+  #until(isMet: () => boolean, done: () => void): void {
+    if (isMet()) done();
+    else this.#after(pollMs, () => this.#until(isMet, done));
+  }
+
+  #after(delayMs: number, call: () => void): void {
+    this.#timer = this.#options.clock.setTimer(delayMs, call);
+  }
+
+  #draw({ from, to }: Range): number {
+    return this.#options.rng.int(Math.round(from), Math.round(to));
+  }
+
+  #nowMs(): number {
+    return this.#options.clock.now() / 1e6;
+  }
+}

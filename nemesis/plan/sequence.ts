@@ -1,0 +1,29 @@
+import { leaderNames } from "../targets/select-nodes.ts";
+import type { FaultSpec, NemesisSpec } from "./nemesis-spec.ts";
+
+const leaderWords = [
+  "leader",
+  ...leaderNames,
+  "isolate-leader",
+  "deafen-leader",
+  "leader-in-minority",
+];
+
+/** Whether the fault is aimed at the leader. */
+export function namesLeader({ parameters }: Pick<FaultSpec, "parameters">): boolean {
+  return Object.values(parameters).some((value) => leaderWords.some((word) => word === value));
+}
+
+/** How long the schedule waits for a failover; null if none of its faults does. */
+export function failoverLimitMs({ faults }: NemesisSpec): number | null {
+  return faults.find(({ until }) => until === "failover")?.forMs.to ?? null;
+}
+
+/** The shortest load in which one fault can wait for a failover for the whole limit. */
+export function failoverNeedsMs(spec: NemesisSpec): number {
+  return spec.quiet.firstMs + (failoverLimitMs(spec) ?? 0) + spec.quiet.lastMs;
+}
+
+export function hasRoomForFailover(spec: NemesisSpec, durationMs: number): boolean {
+  return durationMs >= failoverNeedsMs(spec);
+}

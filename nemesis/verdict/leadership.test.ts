@@ -1,0 +1,70 @@
+import type { Op } from "porcupine-ts";
+import t from "tap";
+import { Leadership } from "./leadership.ts";
+
+/** Steps are 100 ms apart: `n1 leader 2` (a role and its term), `write n1`, `write`, `fault`, `stop all`, `wait`. */
+function follow(...steps: string[]): Leadership {
+  const leadership = new Leadership(3);
+  let time = 0;
+  const push = (op: Partial<Op>): void => leadership.push({ index: 0, time, ...op } as Op);
+  for (const [first, second, term] of steps.map((step) => step.split(" "))) {
+    time += first === "wait" ? 2e9 : 1e8;
+    if (first === "write") {
+      push({ process: 0, type: "invoke", f: "write" });
+      push({ process: 0, type: "ok", f: "write", ...(second !== undefined && { node: second }) });
+    } else if (first === "fault" || first === "stop") {
+      const effect = first === "stop" ? { down: ["n1", "n2", "n3"] } : {};
+      push({ process: "nemesis", f: "inject", value: { effect } });
+    } else if (first !== "wait") {
+      const value = {
+        node: first,
+        role: second,
+        ...(term !== undefined && { term: Number(term) }),
+      };
+      push({ process: "nemesis", f: "role", value });
+    }
+  }
+  return leadership;
+}
+
+const failovers = ({ failovers }: Leadership): string[] =>
+  failovers.map(({ from, to }) => `${from}>${to}`);
+const reported = ["n1 leader", "n2 follower", "write", "fault"];
+const inferred = [...new Array<string>(10).fill("write n1"), "fault"];
+
+t.test("a new leader counts once it has served a write", async (t) => {
+  t.same(failovers(follow(...reported, "n2 leader")), []);
+  t.same(failovers(follow(...reported, "n2 leader", "write n1")), [], "not the old leader's");
+  t.same(failovers(follow(...reported, "n2 leader", "n2 follower", "write")), []);
+  t.same(failovers(follow(...reported, "n2 leader", "write n2")), ["n1>n2"]);
+});
+
+t.test("a deposed leader that repeats its claim has not taken over", async (t) => {
+  const leadership = follow(...reported, "n1 unknown", "n2 leader", "write", "n1 leader", "write");
+
+  t.same(failovers(leadership), ["n1>n2"]);
+  t.equal(leadership.leaderAt(0), null, "two nodes claim to lead");
+});
+
+t.test("the highest term decides between two claims", async (t) => {
+  t.equal(follow("n1 leader 1", "write", "fault", "n2 leader 2").leaderAt(0), "n2");
+});
+
+t.test("the election after a full stop is no failover", async (t) => {
+  t.same(failovers(follow(...reported, "stop all", "n1 unknown", "n2 leader", "write")), []);
+  t.same(failovers(follow(...inferred, "stop all", "wait", "write n2")), []);
+});
+
+t.test("two nodes that accept writes side by side are one failover", async (t) => {
+  const both = ["write n2", "write n1", "write n2", "write n1", "write n2"];
+
+  t.same(failovers(follow(...inferred, ...both)), ["n1>n2"]);
+});
+
+t.test("the time before the first fault shows how the leader is known", async (t) => {
+  t.equal(follow(...reported).source, "reported");
+  t.equal(follow(...inferred).source, "inferred");
+  t.equal(follow("write n1", "write n2").source, "several");
+  t.equal(follow("n1 leader", "n2 leader", "write").source, "several");
+  t.equal(follow("write n1", "fault", "write n1").source, "unknown");
+});

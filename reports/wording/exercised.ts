@@ -1,0 +1,50 @@
+import type { Exercised, RunResult } from "../result.ts";
+import { formatCount, formatMoment, plural } from "./describe.ts";
+
+const failoversShownMax = 6;
+
+type Line = readonly [label: string, text: string];
+
+/** What a run exercised, as labelled lines for the terminal, the page and Markdown. */
+export function exercisedLines(result: RunResult): Line[] {
+  const { exercised, nodes } = result;
+  if (exercised === undefined) return leftOutOfOlderRun(result);
+  const { restarts, fullRestarts, skipped, failoverNeedsMs } = exercised;
+  const short = failoverNeedsMs === undefined ? "" : `; ${tooShortNote(failoverNeedsMs)}`;
+  const full = fullRestarts === 0 ? "never" : fullRestarts === 1 ? "once" : `${fullRestarts} times`;
+  const all = nodes.length === 1 || restarts === 0 ? "" : ` (all nodes at once: ${full})`;
+  const reasons = [...new Set(skipped.map(({ reason }) => reason))].map((why) => {
+    const faults = skipped.filter(({ reason }) => reason === why).map(({ fault }) => fault);
+    return ["Skipped", `${[...new Set(faults)].join(", ")}: ${why}`] as const;
+  });
+  return [
+    ...(nodes.length === 1 ? [] : [["Failovers", describeFailovers(exercised) + short] as const]),
+    ["Restarts", restarts === 0 ? "none" : `${plural(restarts, "node restart")}${all}`],
+    ...reasons,
+  ];
+}
+
+function leftOutOfOlderRun({ skippedFaults, unpromisedFaults = [] }: RunResult): Line[] {
+  const line = (faults: readonly string[], reason: string): Line[] =>
+    faults.length === 0 ? [] : [["Skipped", `${faults.join(", ")}: ${reason}`]];
+  return [
+    ...line(skippedFaults, "not supported by the driver"),
+    ...line(unpromisedFaults, "not in `survives` of the system file"),
+  ];
+}
+
+export function tooShortNote(needsMs: number): string {
+  return `the duration leaves no room to wait for a failover, which needs at least ${Math.ceil(needsMs / 1000)}s`;
+}
+
+function describeFailovers({ leader, failovers }: Exercised): string {
+  if (leader === "several") return "not observable, because several nodes accept writes";
+  if (leader === "unknown") return "not observable, because the leader is not known";
+  if (failovers.length === 0) return "none observed";
+  const shown = failovers
+    .slice(0, failoversShownMax)
+    .map(({ from, to, at }) => `${from} → ${to} at ${formatMoment(at, 1)}`);
+  const more = failovers.length > shown.length ? ", …" : "";
+  const how = leader === "inferred" ? "inferred from writes" : "observed";
+  return `${formatCount(failovers.length)} ${how} (${shown.join(", ")}${more})`;
+}
