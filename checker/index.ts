@@ -29,6 +29,7 @@ export { defineNondeterministic } from "./contracts/define-nondeterministic.ts";
 export type { Explanation, LookAhead, Model } from "./contracts/model.ts";
 export { refuseForeign } from "./contracts/refuse-foreign.ts";
 export { type Story, type StoryCell, type StoryEvent, storyOf } from "./contracts/story.ts";
+export type { Total, Totals } from "./contracts/totals.ts";
 export type { Verdict } from "./contracts/verdict.ts";
 export { mergeVerdicts } from "./contracts/verdict.ts";
 export type { Format } from "./formats/detect-format.ts";

@@ -56,6 +56,25 @@ export function* checkAppends(file: FileHistory, duplicates: Set<Mutation>): Gen
   }
 }
 
+/**
+ * Acknowledged records that are missing from every replica in the reads that started after index `lastMutation`. A
+ * record that is torn or corrupt, or that one replica still holds, is not counted.
+ */
+export function countLostRecords({ appends, reads }: FileHistory, lastMutation: number): number {
+  const final = reads
+    .filter(({ call }) => call.index > lastMutation)
+    .flatMap(({ regions }) => regions);
+  return appends.filter(({ offset, text }) => {
+    const found = final
+      .filter((region) => covers(region, offset))
+      .map((region) => textAt(region, offset, text.length));
+    const isMissing = (one: string) => one !== text && harmOf(one, text) === "lost-write";
+    return (
+      found.length > 0 && found.every(isMissing) && !final.some(({ data }) => data.includes(text))
+    );
+  }).length;
+}
+
 /** Whether the read asked for a range of text that does not reach this offset. */
 function isBeyondRange({ read, region }: Place, offset: number): boolean {
   return (
@@ -120,6 +139,15 @@ function harmOf(found: string, text: string): Damage["kind"] {
 }
 
 function stray(place: Place, offset: number): Damage {
+  const failed = place.file.failed.find(
+    ({ call, text }) =>
+      call.index < place.read.end.index && textAt(place.region, offset, text.length) === text,
+  );
+  if (failed !== undefined) {
+    const why = `which is a read of a failed write: its append by process ${failed.call.process} was recorded as failed`;
+    const { length } = failed.text;
+    return { ...place, kind: "corrupt-data", offset, length, due: undefined, failed, why };
+  }
   const [found = ""] = textAt(place.region, offset, shownMax).split(padding);
   const isPiece = place.file.appends.some(
     ({ text }) => found !== text && harmOf(found, text) === "torn-record",

@@ -19,6 +19,8 @@ export type Damage = {
   readonly length: number;
   /** What belongs there, if anything is known to. */
   readonly due: Mutation | undefined;
+  /** The append that wrote what is there, if it was recorded as failed. */
+  readonly failed?: Mutation;
   /** To follow what it holds. */
   readonly why: string;
 };
@@ -27,7 +29,9 @@ export type Damage = {
 const around = 2;
 
 /** With the replicas side by side. */
-export function anomalyOf({ kind, file, read, region, offset, length, due, why }: Damage): Anomaly {
+export function anomalyOf(damage: Damage): Anomaly {
+  const { kind, file, read, region, offset, length, due, failed, why } = damage;
+  const write = due ?? failed;
   const { key = "the file", index } = read.call;
   const replicas = read.regions.filter((one) => covers(one, offset));
   const near = file.appends
@@ -62,7 +66,7 @@ export function anomalyOf({ kind, file, read, region, offset, length, due, why }
       .map(ofRecord),
   ];
   return {
-    ...{ kind, key, operation: index, related: due === undefined ? [] : [due.call.index] },
+    ...{ kind, key, operation: index, related: write === undefined ? [] : [write.call.index] },
     reason: `${region.replica} has ${/^\.*$/.test(found) ? "nothing" : JSON.stringify(found.slice(0, 60))} at offset ${offset} of ${key}, ${why}`,
     story: {
       title: `The replicas of ${key}, side by side; a dot is padding`,

@@ -31,6 +31,8 @@ export type FileHistory = {
   readonly appends: readonly Mutation[];
   readonly writes: readonly Mutation[];
   readonly reads: readonly Read[];
+  /** Appends that were recorded as failed. They only serve to explain damage. */
+  readonly failed: readonly Mutation[];
 };
 
 /** What stands where nothing was written. */
@@ -39,7 +41,17 @@ export const padding = ".";
 /** Throws a `HistoryError` for a value of another form. */
 export function filesOf(exchanges: readonly Exchange[]): FileHistory[] {
   const possible = exchanges.filter(({ end }) => end?.type !== "fail");
-  return [...groupBy(possible, ({ call }) => call.key).values()].map((own) => {
+  const failedAppends = groupBy(
+    exchanges.filter(
+      ({ call, end }) =>
+        end?.type === "fail" &&
+        call.f === "append" &&
+        typeof call.value === "string" &&
+        call.value !== "",
+    ),
+    ({ call }) => call.key,
+  );
+  return [...groupBy(possible, ({ call }) => call.key)].map(([key, own]) => {
     const of = (f: string): Exchange[] => own.filter(({ call }) => call.f.startsWith(f));
     const [appends, writes] = [of("append").map(mutationOf), of("write").map(mutationOf)];
     if (writes[0] !== undefined && appends.length > 0)
@@ -50,7 +62,7 @@ export function filesOf(exchanges: readonly Exchange[]): FileHistory[] {
     const reads = of("read").flatMap(({ call, end }) =>
       end?.type === "ok" ? { call, end, regions: regionsOf(end) } : [],
     );
-    return { appends, writes, reads };
+    return { appends, writes, reads, failed: (failedAppends.get(key) ?? []).map(mutationOf) };
   });
 }
 

@@ -48,6 +48,7 @@ function checkOperations(operations: Operations, options: CheckOptions, _: Budge
     judged: sum("judged"),
     wrong: findings.count,
     widest: judges.reduce((widest, judged) => Math.max(widest, judged.widest), 0),
+    ...findings.totals(),
   };
   const [first] = findings.anomalies;
   if (first !== undefined) {
@@ -171,13 +172,15 @@ class Judge {
   }
 
   #report(row: number, related: number, expected: string): void {
-    this.#findings.add(() =>
-      anomalyAt(this.#operations, row, {
-        kind: "wrong-count",
-        related: [related],
-        expected,
-        observed: describeRow(this.#operations, row),
-      }),
+    this.#findings.add(
+      () =>
+        anomalyAt(this.#operations, row, {
+          kind: "wrong-count",
+          related: [related],
+          expected,
+          observed: describeRow(this.#operations, row),
+        }),
+      this.#operations.key[row],
     );
   }
 

@@ -37,6 +37,13 @@ t.test("a record of unknown outcome may stand anywhere, one that failed nowhere"
   t.equal(found(append("<one>", 0), { ...append("<two>", 0), type: "fail" }, seen), "corrupt-data");
 });
 
+t.test("a record whose append was recorded as failed is named with that append", async (t) => {
+  const failed: Turn = { ...append("<two>", 0), type: "fail" };
+  t.match(check(append("<one>", 0), failed, read("<one><two>")).anomalies, [
+    { related: [2], reason: /"<two>" at offset 5 .* process 1 was recorded as failed/ },
+  ]);
+});
+
 t.test("records need no marks between them, and a range may cut them", async (t) => {
   const done = [append("ab", 0), append("cd", 2), append("abc", 4)];
   t.match(check(...done, read("abcdabc")), { verdict: "valid", stats: { duplicates: 0 } });

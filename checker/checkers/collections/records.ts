@@ -4,7 +4,7 @@ import { refuseForeignLines } from "../../contracts/refuse-foreign.ts";
 import { exchangesOf } from "../../history/exchanges.ts";
 import type { Op } from "../../history/history.ts";
 import { operationsOf } from "../../history/operations-of.ts";
-import { checkAppends } from "../../records/appends.ts";
+import { checkAppends, countLostRecords } from "../../records/appends.ts";
 import { anomalyOf, type Damage } from "../../records/damage.ts";
 import { filesOf, type Mutation } from "../../records/files.ts";
 import { namesIn, namespace } from "../../records/namespace.ts";
@@ -31,6 +31,8 @@ function check(ops: readonly Op[], _: CheckOptions, budget: Budget): CheckResult
   refuseForeignLines(checker, ops);
   const duplicates = new Set<Mutation>();
   const damages: Damage[] = [];
+  const findings = new Findings();
+  const lastMutation = ops.findLast(({ f }) => f === "append" || f === "write")?.index ?? -1;
   let mutations = 0;
   for (const file of filesOf(exchanges)) {
     const found = [
@@ -38,15 +40,17 @@ function check(ops: readonly Op[], _: CheckOptions, budget: Budget): CheckResult
     ];
     // Every later read finds it again: one that has the other replicas too shows most.
     const best = found.find(({ read }) => read.regions.length > 1) ?? found[0];
-    if (best !== undefined) damages.push(best);
+    if (best !== undefined) {
+      damages.push(best);
+      findings.addLostWrites(countLostRecords(file, lastMutation), best.read.call.key);
+    }
     const lastRead = file.reads.findLast(({ regions }) => regions.length > 0)?.call.index ?? -1;
     mutations += [...file.appends, ...file.writes].filter(({ done }) => done < lastRead).length;
   }
-  const findings = new Findings();
   for (const damage of damages.sort((a, b) => a.read.end.index - b.read.end.index))
-    findings.add(() => anomalyOf(damage));
+    findings.add(() => anomalyOf(damage), damage.read.call.key);
   const { count, anomalies } = findings;
-  const stats = { mutations, duplicates: duplicates.size };
+  const stats = { mutations, duplicates: duplicates.size, ...findings.totals() };
   if (count > 0)
     return {
       verdict: "invalid",

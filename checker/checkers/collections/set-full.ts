@@ -70,7 +70,8 @@ function checkOperations(operations: Operations, options: CheckOptions, _: Budge
     classify(operations, set, { counts, staleMs, findings, isStrict });
   }
   const { acknowledged, stable, lost, stale, duplicated, phantom } = counts;
-  const stats = { ...counts, staleMs: quantilesOf(staleMs) };
+  const totals = findings.totals(counts.neverRead === 0);
+  const stats = { ...counts, staleMs: quantilesOf(staleMs), ...totals };
   const wrong = `${lost} lost, ${stale} stale, ${duplicated} duplicated, ${phantom} phantom`;
   const [first] = findings.anomalies;
   if (first !== undefined) {
@@ -112,6 +113,7 @@ function classify(operations: Operations, set: SetTimeline, tally: Tally): void 
     else if (absent < 0) counts.stable++;
     if (absent < 0) continue;
     const isLost = present < 0 || (returned[present] ?? never) < (call[absent] ?? 0);
+    if (isLost && isAcknowledged) findings.addLostWrites(1, operations.key[absent]);
     if (isLost) counts.lost++;
     else {
       counts.stable++;
@@ -119,13 +121,15 @@ function classify(operations: Operations, set: SetTimeline, tally: Tally): void 
       staleMs.push(((callTime[absent] ?? NaN) - (returnTime[known] ?? NaN)) / nsPerMs);
       if (!isStrict) continue;
     }
-    findings.add(() =>
-      anomalyAt(operations, absent, {
-        kind: isLost ? "lost-write" : "stale-read",
-        related: isLost ? [set.firstAdd[element] ?? -1, known] : [known, present],
-        expected: `${set.elements.text(element)}, known before (${describeRow(operations, known)})`,
-        observed: describeRow(operations, absent),
-      }),
+    findings.add(
+      () =>
+        anomalyAt(operations, absent, {
+          kind: isLost ? "lost-write" : "stale-read",
+          related: isLost ? [set.firstAdd[element] ?? -1, known] : [known, present],
+          expected: `${set.elements.text(element)}, known before (${describeRow(operations, known)})`,
+          observed: describeRow(operations, absent),
+        }),
+      operations.key[absent],
     );
   }
 }

@@ -70,7 +70,7 @@ function checkOperations(operations: Operations, options: CheckOptions, _: Budge
   const { judged, lost, stale, duplicated, phantom, recovered, acknowledged } = counts;
   const wrong = `${lost} lost, ${stale} stale, ${duplicated} duplicated, ${phantom} phantom`;
   const [first] = findings.anomalies;
-  const stats = { ...counts };
+  const stats = { ...counts, ...findings.totals(judged === acknowledged) };
   if (first !== undefined) {
     const summary = `of ${plural(acknowledged, "acknowledged element")}: ${wrong}; op ${first.operation}: expected ${first.expected}`;
     return { verdict: "invalid", summary, anomalies: findings.anomalies, stats };
@@ -112,13 +112,16 @@ function judge(operations: Operations, { set, reads, findings, counts }: Subject
     const isLost = absent > present;
     if (isLost) counts.lost++;
     else counts.stale++;
-    findings.add(() =>
-      anomalyAt(operations, absent, {
-        kind: isLost ? "lost-write" : "stale-read",
-        related: isLost ? [add] : [add, present],
-        expected: `${set.elements.text(element)}, which was acknowledged before (${describeRow(operations, add)})`,
-        observed: describeRow(operations, absent),
-      }),
+    if (isLost) findings.addLostWrites(1, operations.key[add]);
+    findings.add(
+      () =>
+        anomalyAt(operations, absent, {
+          kind: isLost ? "lost-write" : "stale-read",
+          related: isLost ? [add] : [add, present],
+          expected: `${set.elements.text(element)}, which was acknowledged before (${describeRow(operations, add)})`,
+          observed: describeRow(operations, absent),
+        }),
+      operations.key[absent],
     );
   }
   counts.finalReads += reads.length;

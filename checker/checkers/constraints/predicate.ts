@@ -37,13 +37,14 @@ function checkOperations(operations: Operations): CheckResult {
       continue;
     }
     const reason = `process ${process[first]} and process ${process[row]} each found no row of ${keys[own] ?? "the key"}, and both inserted one`;
-    findings.add(() =>
-      anomalyAt(operations, row, { kind: "write-skew", related: [first], reason }),
+    findings.add(
+      () => anomalyAt(operations, row, { kind: "write-skew", related: [first], reason }),
+      own,
     );
   }
   const { anomalies } = findings;
   const contested = [...winners.keys()].filter((won) => refused.has(won)).length;
-  const stats = { keys: winners.size, contested, surplus: findings.count };
+  const stats = { keys: winners.size, contested, surplus: findings.count, ...findings.totals() };
   if (findings.count > 0) {
     const summary = `${plural(findings.count, "insert")} too many: ${anomalies[0]?.reason}`;
     return { verdict: "invalid", summary, anomalies, stats };

@@ -1,19 +1,41 @@
 import { isSameJson } from "../../base/json.ts";
 import type { Anomaly } from "../../contracts/anomaly.ts";
+import type { Totals } from "../../contracts/totals.ts";
 import { type Operations, operationAt } from "../../history/operations.ts";
 
 /** Anomalies that a result lists; all are counted. */
 const anomaliesMax = 20;
 
+/** The name of a key, or its id in `Operations.keys`. A checker uses one of the two throughout. */
+type Key = string | number | undefined;
+
 /** What a checker found wrong: how often each thing, and the first of them in full. */
 export class Findings {
   readonly anomalies: Anomaly[] = [];
   count: number = 0;
+  readonly #keys = new Set<Key>();
+  readonly #keysWithLoss = new Set<Key>();
+  #lostWrites = 0;
 
-  /** Counts one more; `describe` is asked only while there is room. */
-  add(describe: () => Anomaly): void {
+  /** Counts one more; `describe` is asked only while there is room. `key` is needed for `totals`. */
+  add(describe: () => Anomaly, key?: Key): void {
     this.count++;
+    this.#keys.add(key);
     if (this.anomalies.length < anomaliesMax) this.anomalies.push(describe());
+  }
+
+  addLostWrites(count: number, key: Key): void {
+    this.#lostWrites += count;
+    if (count > 0) this.#keysWithLoss.add(key);
+  }
+
+  /** Fields to spread into `stats`; empty without an anomaly. `isLossExact`: every acknowledged write was verified. */
+  totals(isLossExact = false): { readonly totals?: Totals } {
+    if (this.count === 0) return {};
+    const keys = { count: this.#keys.size, isExact: true };
+    const count = this.#lostWrites;
+    const lostWrites = { count, keys: this.#keysWithLoss.size, isExact: isLossExact };
+    return { totals: count === 0 ? { keys } : { keys, lostWrites } };
   }
 }
 

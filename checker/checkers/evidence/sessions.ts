@@ -37,6 +37,10 @@ export class SessionFindings {
     return this.#findings.anomalies;
   }
 
+  totals(): ReturnType<Findings["totals"]> {
+    return this.#findings.totals();
+  }
+
   /** The operation `row` is older than `before` of the same process; `missing`: an element it lacks. */
   add(guarantee: Guarantee, row: number, before: number, missing?: string): void {
     this.broken[guarantee]++;
@@ -49,7 +53,7 @@ export class SessionFindings {
         expected: `${what} before (${guarantee.replaceAll("-", " ")}: ${earlier})`,
         observed: describeRow(this.#operations, row),
       });
-    });
+    }, this.#operations.key[row]);
   }
 }
 

@@ -150,13 +150,15 @@ export class Impossible {
         ? `${name} no more often than it was added`
         : (expectedOfPhantom(this.#operations, row, this.#set.elements.value(element)) ??
           `nothing had added ${name} before that${add < 0 ? "" : " returned"}`);
-    this.#findings.add(() =>
-      anomalyAt(this.#operations, row, {
-        kind,
-        related: [add],
-        expected,
-        observed: describeRow(this.#operations, row),
-      }),
+    this.#findings.add(
+      () =>
+        anomalyAt(this.#operations, row, {
+          kind,
+          related: [add],
+          expected,
+          observed: describeRow(this.#operations, row),
+        }),
+      this.#operations.key[row],
     );
   }
 }

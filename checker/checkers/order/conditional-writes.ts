@@ -41,17 +41,19 @@ function checkOperations(operations: Operations, _: CheckOptions, __: Budget): C
         replacedBy.set(replaced, row);
         continue;
       }
-      findings.add(() =>
-        anomalyAt(operations, row, {
-          kind: "duplicate-version",
-          related: [first],
-          expected: `${replaced} to be replaced once (${describeRow(operations, first)})`,
-          observed: describeRow(operations, row),
-        }),
+      findings.add(
+        () =>
+          anomalyAt(operations, row, {
+            kind: "duplicate-version",
+            related: [first],
+            expected: `${replaced} to be replaced once (${describeRow(operations, first)})`,
+            observed: describeRow(operations, row),
+          }),
+        timeline.key,
       );
     }
   }
-  const stats = { judged, twice: findings.count };
+  const stats = { judged, twice: findings.count, ...findings.totals() };
   const [first] = findings.anomalies;
   if (first !== undefined) {
     const summary = `${findings.count} of ${plural(judged, "conditional write")} replaced what another had replaced: op ${first.operation}: expected ${first.expected}; ${first.observed}`;

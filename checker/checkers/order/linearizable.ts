@@ -6,11 +6,13 @@ import { nothingToJudge } from "../../contracts/nothing-to-judge.ts";
 import { refuseForeignRows } from "../../contracts/refuse-foreign.ts";
 import type { Operations } from "../../history/operations.ts";
 import { operationsOf } from "../../history/operations-of.ts";
+import { countTotals } from "../../linearizability/count-totals.ts";
 import { decide } from "../../linearizability/decide.ts";
 import { explainInvalid } from "../../linearizability/explain-invalid.ts";
 import { unexplained } from "../../linearizability/minimal-core/unexplained.ts";
 import { progressOf, tellProgress } from "../../linearizability/progress.ts";
 import { models } from "../../models.ts";
+import { settledReads } from "../evidence/settled-reads.ts";
 
 /**
  * Whether the operations of a history can be put in an order that respects real time and that a
@@ -60,7 +62,10 @@ export function checkLinearizable(
     const certain = { verdict: "invalid", anomalies: [bare], stats } as const;
     budget.onInvalid?.({ ...certain, summary: summaryOf(bare) });
     const anomaly = explainInvalid(model, operations, decision, budget);
-    return { ...certain, summary: summaryOf(anomaly), anomalies: [anomaly] };
+    const evidence = { refuted: decision.rows, isFinal: settledReads(operations, 0) };
+    const totals = countTotals(model, operations, evidence, budget);
+    const summary = summaryOf(anomaly);
+    return { ...certain, summary, anomalies: [anomaly], stats: { ...stats, totals } };
   }
   if (decision.verdict === "unknown") {
     const progress = progressOf(model, operations, decision);

@@ -54,7 +54,7 @@ function checkOperations(operations: Operations, _: CheckOptions, __: Budget): C
     }
   }
   const { compared, broken, anomalies } = findings;
-  const stats = { compared, broken };
+  const stats = { compared, broken, ...findings.totals() };
   const [first] = anomalies;
   if (first !== undefined) {
     const counts = Object.entries(broken).filter(([, count]) => count > 0);

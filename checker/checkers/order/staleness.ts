@@ -2,6 +2,7 @@ import { plural } from "../../base/plural.ts";
 import type { Anomaly } from "../../contracts/anomaly.ts";
 import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { refuseForeignFunctions } from "../../contracts/refuse-foreign.ts";
+import type { Totals } from "../../contracts/totals.ts";
 import type { Operations } from "../../history/operations.ts";
 import { operationsOf } from "../../history/operations-of.ts";
 import { anomalyAt, describeRow } from "../evidence/findings.ts";
@@ -92,13 +93,15 @@ function checkOperations(operations: Operations, options: CheckOptions, _: Budge
   const told = tell(stats);
   if (beyond.length > 0) {
     const bounds = describeBounds(versionsMax, withinMs);
+    const keys = new Set(beyond.map(({ row }) => operations.key[row]));
+    const totals: Totals = { keys: { count: keys.size, isExact: true } };
     return {
       verdict: "invalid",
       summary: `${plural(beyond.length, "read was", "reads were")} staler than ${bounds}: ${told}`,
       anomalies: worstFirst(beyond)
         .slice(0, anomaliesMax)
         .map((read) => describe(operations, read)),
-      stats,
+      stats: { ...stats, totals },
     };
   }
   const isBounded = versionsMax !== null || withinMs !== null;

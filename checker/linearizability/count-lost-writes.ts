@@ -1,0 +1,120 @@
+import { canonicalJson, fieldsOf, isSameJson } from "../base/json.ts";
+import type { Total } from "../contracts/totals.ts";
+import type { Operation } from "../history/operation.ts";
+import type { Operations } from "../history/operations.ts";
+import { toList } from "./decide.ts";
+
+/** `writes` may have taken effect. `state` is the result of the final read, or null if the key was absent. */
+type Counter = (writes: readonly Operation[], state: unknown) => Total;
+
+const counters: Readonly<Record<string, Counter>> = {
+  "append-list": missingElements,
+  set: missingElements,
+  "versioned-kv": missingVersions,
+  register: revertedWrites,
+  "cas-register": revertedWrites,
+  kv: (writes, state) =>
+    writes.some(({ f }) => f === "append")
+      ? missingTexts(writes, String(state ?? ""))
+      : revertedWrites(writes, state === "" ? null : state, ""),
+};
+
+const noneProven: Total = { count: 0, isExact: false };
+
+/**
+ * Counts the acknowledged writes of one key that its final read proves lost. `rows` are in call order.
+ *
+ * Only a read after the last write of the whole history counts as final. An earlier read that lacks a write may just
+ * be stale.
+ */
+export function countLostWrites(
+  model: string,
+  operations: Operations,
+  rows: Int32Array,
+  isFinal: (row: number) => boolean,
+): Total {
+  const reads = toList(operations, rows.filter(isFinal)).filter(
+    ({ outcome, error }) => outcome === "ok" || error === "ErrNoKey",
+  );
+  const last = reads.at(-1);
+  if (last === undefined) return noneProven;
+  const state = last.output ?? null;
+  const isDisputed = reads.some(
+    (read) => read.return > last.call && !isSameJson(read.output ?? null, state),
+  );
+  if (isDisputed) return noneProven;
+  const writes = toList(operations, rows).filter(
+    (one) => !isRead(one) && one.outcome !== "refused",
+  );
+  return counters[model]?.(writes, state) ?? noneProven;
+}
+
+function isRead({ f }: Operation): boolean {
+  return f === "read" || f === "get";
+}
+
+function isAcknowledged({ outcome }: Operation): boolean {
+  return outcome === "ok";
+}
+
+/** A write with an unknown outcome may take effect at any later time. */
+function settledAt(write: Operation): number {
+  return isAcknowledged(write) ? write.return : Infinity;
+}
+
+function missingElements(writes: readonly Operation[], state: unknown): Total {
+  const present = new Map<string, number>();
+  for (const element of Array.isArray(state) ? state : []) {
+    const text = canonicalJson(element);
+    present.set(text, (present.get(text) ?? 0) + 1);
+  }
+  let count = 0;
+  for (const { f, input } of writes.filter(isAcknowledged)) {
+    const text = canonicalJson(input ?? null);
+    const copies = present.get(text) ?? 0;
+    if (copies === 0) count++;
+    else if (f === "append") present.set(text, copies - 1);
+  }
+  return { count, isExact: true };
+}
+
+/**
+ * Every put that survives raises the version by one, so the final version limits how many survived. Comparing the puts
+ * of each version instead would count a put that was applied at the wrong version as lost.
+ */
+function missingVersions(writes: readonly Operation[], state: unknown): Total {
+  const final = Number(fieldsOf(state)["version"] ?? 0);
+  const versionOf = ({ input }: Operation): number => Number(fieldsOf(input)["version"]);
+  const acknowledged = writes.filter(isAcknowledged).map(versionOf);
+  const byUnknownPuts = new Set(writes.map(versionOf).filter((version) => version < final));
+  for (const version of acknowledged) byUnknownPuts.delete(version);
+  const survivors = final - byUnknownPuts.size;
+  return { count: Math.max(0, acknowledged.length - survivors), isExact: false };
+}
+
+/** Writes that started after the final value was written. A loss that was later overwritten leaves no trace. */
+function revertedWrites(
+  writes: readonly Operation[],
+  state: unknown,
+  initial: unknown = null,
+): Total {
+  const value = state ?? initial;
+  const sources = writes.filter(({ f, input }) =>
+    isSameJson(f === "cas" && Array.isArray(input) ? input[1] : (input ?? null), value),
+  );
+  if (sources.length === 0 && state !== null) return noneProven;
+  const writtenBy = sources.reduce((latest, write) => Math.max(latest, settledAt(write)), -1);
+  const lost = writes.filter((write) => isAcknowledged(write) && write.call > writtenBy);
+  return { count: lost.length, isExact: false };
+}
+
+/** Appends that no put can have overwritten, and that the final string lacks. */
+function missingTexts(writes: readonly Operation[], state: string): Total {
+  const puts = writes.filter(({ f }) => f === "put");
+  const lastPut = puts.reduce((latest, put) => Math.max(latest, settledAt(put)), -1);
+  const lost = writes.filter(
+    (write) =>
+      isAcknowledged(write) && write.call > lastPut && !state.includes(String(write.input)),
+  );
+  return { count: lost.length, isExact: false };
+}
