@@ -24,6 +24,8 @@ export type ViewModel = {
   readonly laneCount: number;
   readonly series: Series;
   readonly evidence: Evidence;
+  /** How many bytes of its log the page omits, for each node whose log is too long. */
+  readonly omittedLogBytes: Readonly<Record<string, number>>;
 };
 
 /** Pure: the same files give the same view. The operations travel beside it, in their table. */
@@ -40,10 +42,19 @@ export function viewModel(files: RunFiles): ViewModel {
     operationsDuring: Object.fromEntries(
       bands.map(({ id, from, to }) => [id, invokedBetween(table, from, to)]),
     ),
-    nodes: nodeLanes(result.nodes, trace, bands, endNs, result.checks, livesOf(around.traces)),
+    nodes: nodeLanes(
+      result.nodes,
+      trace,
+      bands,
+      endNs,
+      result.checks,
+      livesOf(around.traces),
+      files.reportedRoles,
+    ),
     laneCount: table.laneCount,
     series: seriesOf(table, endNs),
     evidence: evidenceOf(files),
+    omittedLogBytes: files.omittedLogBytes ?? {},
   };
 }
 
@@ -58,6 +69,7 @@ export function factsOf(files: RunFiles, endNs: number = endOf(files)): RunFacts
       endNs,
     }),
     traces: trace,
+    reportedRoles: files.reportedRoles,
     clockErrorNs: result.clockErrorNs ?? 0,
     lines: Object.fromEntries(
       Object.entries(around.traces).map(([node, { window }]) => [node, window]),

@@ -73,7 +73,8 @@ export const classes: Readonly<
   },
   "dirty-read": {
     title: "Dirty read",
-    meaning: "A read returned the value of a write that the store had refused.",
+    meaning:
+      "A read returned the value of a write that was recorded as failed. Either the system applied a write that it rejected, or the client reported an unknown outcome as a failure.",
   },
   "split-brain": {
     title: "Split brain",

@@ -1,5 +1,6 @@
 import type { Anomaly } from "porcupine-ts";
 import { type FaultBand, heldDuring, type NodeEffect } from "../nodes/fault-bands.ts";
+import { reportedRoleClause } from "../nodes/reported-roles.ts";
 import type { PairedOperation } from "../operations/operation.ts";
 import type { Copies } from "../operations/request-copies.ts";
 import type { CheckerResult } from "../result.ts";
@@ -105,6 +106,9 @@ export function tellAnomaly(check: CheckerResult, anomaly: Anomaly, facts: RunFa
     gap,
     misled === null ? broke : "",
     fault?.effect === null ? activeClause(fault.band, duringBand(fault.band)) : "",
+    serving === null && near !== null
+      ? reportedRoleClause(facts.reportedRoles, node, near.call)
+      : "",
   ];
   const rule =
     ruleOfMistake(finding, facts.copies) ??

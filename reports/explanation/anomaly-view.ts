@@ -109,9 +109,12 @@ export function focuses(checks: readonly CheckerResult[], facts: RunFacts): Focu
   const leading = leadingCheck(checks);
   const ordered = checks.filter((check) => check !== leading);
   if (leading !== undefined) ordered.unshift(leading);
-  return ordered
+  const found = ordered
     .flatMap((check) => variedFirst(check.anomalies).map((anomaly) => ({ check, anomaly })))
-    .filter(({ anomaly }) => anomaly.kind !== "too-little")
+    .filter(({ anomaly }) => anomaly.kind !== "too-little");
+  // Crashes follow the first anomaly, so that no limit on the number of anomalies hides them.
+  const crashes = found.filter(({ anomaly }) => anomaly.kind === "gave-up");
+  return [...new Set([...found.slice(0, 1), ...crashes, ...found])]
     .slice(0, anomaliesMax)
     .map(({ check, anomaly }) => focusOn(check, anomaly, facts));
 }
@@ -134,7 +137,7 @@ function focusOn(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Focus
   return {
     checker: check.checker,
     class: told.class,
-    ...(anomaly.isolation === undefined ? classes[told.class] : headOf(anomaly.isolation)),
+    ...(anomaly.isolation === undefined ? headOfClass(told.class) : headOf(anomaly.isolation)),
     cycle: anomaly.isolation?.cycle ?? [],
     story: anomaly.story ?? null,
     lastLines: lastWordsOf(check, anomaly),
@@ -171,6 +174,13 @@ function focusOn(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Focus
     records: recordsUpTo(check, anomaly, facts),
     ...windowOf(shown),
   };
+}
+
+/** Outside of transactions, the only dirty read is the read of a failed write. */
+function headOfClass(name: AnomalyClass): Pick<Focus, "title" | "meaning"> {
+  return name === "dirty-read"
+    ? { ...classes[name], title: "Read of a failed write" }
+    : classes[name];
 }
 
 function focusOperation(

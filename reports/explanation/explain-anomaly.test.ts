@@ -122,7 +122,7 @@ t.test("versions", async (t) => {
       "the value of a refused put",
       "dirty-read",
       [first, put(1, 2, "b", 1, { outcome: "fail", error: "ErrVersion" }), get(2, 3, "b", 2)],
-      /client 1's put k1 = b at version 1 was refused \(ErrVersion\) by n1 at 2\.01 s$/,
+      /client 1's put k1 = b at version 1 was recorded as failed \(ErrVersion\) on n1 at 2\.01 s$/,
     ],
     [
       "the value of a refused put, at a version that another put had made",
@@ -132,7 +132,7 @@ t.test("versions", async (t) => {
         put(1, 2, "b", 0, { outcome: "fail", error: "ErrVersion" }),
         get(2, 3, "b", 1, { node: "n2" }),
       ],
-      /client 2 read k1 = b .* but client 1's put k1 = b at version 0 was refused \(ErrVersion\) by n1 at 2\.01 s; that version was made a by client 0's put, acknowledged by n1 at 1\.01 s$/,
+      /client 2 read k1 = b .* but client 1's put k1 = b at version 0 was recorded as failed \(ErrVersion\) on n1 at 2\.01 s; that version was made a by client 0's put, acknowledged by n1 at 1\.01 s$/,
     ],
     [
       "one version with two values, from two nodes",
@@ -229,7 +229,7 @@ t.test("lists", async (t) => {
     [
       "dirty-read",
       [append(0, 1, "a", { outcome: "fail", error: "not-leader" }), read(2, 3, ["a"])],
-      /client 0's append of it was refused/,
+      /client 0's append of it was recorded as failed/,
     ],
     [
       "lost-write",

@@ -12,7 +12,7 @@ import { explainStuck, lastServed } from "./nodes/explain-stuck.ts";
 import { explainAnswer } from "./values/explain-answer.ts";
 import { explainList } from "./values/explain-list.ts";
 import { explainVersions } from "./values/explain-versions.ts";
-import { withRefusal } from "./values/taken-for-refusal.ts";
+import { withFailedWrite } from "./values/taken-for-refusal.ts";
 
 /** The first that knows what to say; `explainAny` always does. */
 const explainers: readonly ((one: Case) => Omit<Finding, "culprit"> | null)[] = [
@@ -50,7 +50,7 @@ export function explainAnomaly(
   }
   for (const explain of explainers) {
     const told = explain(one);
-    if (told !== null) return withRefusal({ ...told, culprit: one.culprit }, lookup);
+    if (told !== null) return withFailedWrite({ ...told, culprit: one.culprit }, lookup);
   }
-  return withRefusal({ ...explainAny(one), culprit: one.culprit }, lookup);
+  return withFailedWrite({ ...explainAny(one), culprit: one.culprit }, lookup);
 }

@@ -173,6 +173,12 @@ export function named(operation: PairedOperation): string {
   return `${who(operation)}'s ${f}${place}${value}`;
 }
 
+/** `was recorded as failed (timeout) on n2 at 12.38 s`. */
+export function failureOf(write: PairedOperation, read: PairedOperation): string {
+  const node = write.node === null ? "" : ` on ${write.node}`;
+  return `was recorded as failed (${write.error ?? "no reason given"})${node} at ${momentOf(write, read)}`;
+}
+
 /** What became of an operation, for a clause: `was acknowledged by n2 at 12.38 s`. */
 export function outcomeOf(operation: PairedOperation, rival?: PairedOperation): string {
   const at = momentOf(operation, rival);

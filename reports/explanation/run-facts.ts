@@ -1,4 +1,5 @@
 import type { FaultBand } from "../nodes/fault-bands.ts";
+import type { ReportedRoles } from "../nodes/reported-roles.ts";
 import type { Copies } from "../operations/request-copies.ts";
 import type { Finding, Lookup } from "./finding.ts";
 import type { InsideAnomaly } from "./nodes/broken-invariant.ts";
@@ -12,6 +13,7 @@ export type RunFacts = {
   readonly bands: readonly FaultBand[];
   /** Empty where no node left a trace. */
   readonly traces: Traces;
+  readonly reportedRoles?: ReportedRoles | undefined;
   /** How far times in the traces may be off from those of operations, nanoseconds; absent: not at all. */
   readonly clockErrorNs?: number;
   /** All that nodes traced around the anomalies; absent where that was not read. */

@@ -1,6 +1,7 @@
 import type { Anomaly, Op } from "porcupine-ts";
 import { faultBands } from "../nodes/fault-bands.ts";
 import { asFelt, type Lives } from "../nodes/fault-holds.ts";
+import { reportedRoles } from "../nodes/reported-roles.ts";
 import type { OperationTable } from "../operations/operation-table.ts";
 import { type Copies, copiesIn } from "../operations/request-copies.ts";
 import { tableOf } from "../operations/table-builder.ts";
@@ -10,8 +11,10 @@ import { anomalyKeys, dataSoundIn, insideOf, raftHeldIn, tellAnomaly } from "./a
 import { lookupOf } from "./finding.ts";
 import { missingTraces } from "./missing-evidence.ts";
 import { isInside } from "./nodes/broken-invariant.ts";
+import { type Crash, crashesOf, describeCrash } from "./nodes/crashes.ts";
 import type { Traces } from "./nodes/serving-role.ts";
 import type { RunFacts } from "./run-facts.ts";
+import { keysClause, lostWritesClause } from "./totals.ts";
 
 /** What the sentence is built from: a result without its sentence, and the history. */
 export type SentencePieces = ResultPieces & {
@@ -45,6 +48,7 @@ export function sentenceFor(pieces: SentencePieces): string {
       lookup: lookupOf(table),
       bands: asFelt(faultBands(faults, endNs), { table, lives, endNs }),
       traces,
+      reportedRoles: reportedRoles(ops),
       clockErrorNs: pieces.clockErrorNs ?? 0,
       nodes,
       missing: missingTraces(nodes, traces),
@@ -145,16 +149,33 @@ function unknownReason(pieces: ResultPieces): string {
   return `${withoutStop(pieces.environment[0] ?? "no check came to a verdict")}.`;
 }
 
+/** The number of lost writes, then one example, then the rest of the finding. No length limit drops a crash. */
+function invalidSentence({ checks }: ResultPieces, facts: () => RunFacts): string {
+  const check = leadingCheck(checks);
+  if (check === undefined) return "A check failed.";
+  const clauses = [
+    lostWritesClause(checks),
+    withoutStop(exampleOf(check, facts)),
+    keysClause(checks),
+    otherCrashes(checks).map(describeCrash).join(", "),
+  ];
+  return `${clauses.filter((clause) => clause !== "").join("; ")}.`;
+}
+
 /**
  * The anomaly that says most: what clients were told goes before what broke inside, and that before what
  * did not happen.
  */
-function invalidSentence(pieces: ResultPieces, facts: () => RunFacts): string {
-  const check = leadingCheck(pieces.checks);
-  if (check === undefined) return "A check failed.";
+function exampleOf(check: CheckerResult, facts: () => RunFacts): string {
   const [anomaly] = check.anomalies;
-  if (anomaly === undefined) return `${withoutRepeats(withoutStop(withClients(check.summary)))}.`;
+  if (anomaly === undefined) return withoutRepeats(withoutStop(withClients(check.summary)));
   return tellAnomaly(check, anomaly, facts()).sentence;
+}
+
+/** The crashes that the example in the sentence does not describe. */
+export function otherCrashes(checks: readonly CheckerResult[]): Crash[] {
+  const isExample = leadingCheck(checks)?.anomalies[0]?.kind === "gave-up";
+  return crashesOf(checks).slice(isExample ? 1 : 0);
 }
 
 /** Which of the checks that found something the run is told by. */

@@ -1,3 +1,5 @@
+import { describeCrash } from "../explanation/nodes/crashes.ts";
+import { otherCrashes } from "../explanation/run-sentence.ts";
 import type { RunResult } from "../result.ts";
 import type { RunFiles } from "../run-files.ts";
 import { type ViewModel, viewModel } from "../view-model.ts";
@@ -54,6 +56,16 @@ function endOfClause(text: string): number {
   return end;
 }
 
+/** A crash is visible at the top, whichever anomaly the headline describes. */
+function crashLines({ checks }: RunResult): string {
+  return otherCrashes(checks)
+    .map((crash) => {
+      const [what, why] = [describeCrash(crash), crash.reason].map(printable).map(escapeHtml);
+      return `\n<p class="crash"><b>${what}:</b> ${why}</p>`;
+    })
+    .join("");
+}
+
 function header(result: RunResult, { evidence }: ViewModel): string {
   const { ok, fail, info } = result.operations;
   const facts = [
@@ -67,7 +79,7 @@ function header(result: RunResult, { evidence }: ViewModel): string {
   const mark = `<span class="mark" aria-hidden="true">${verdictMarks[result.verdict]}</span>`;
   return `<header class="verdict ${result.verdict}">
 <p class="badge">${mark} ${result.verdict}</p>
-<h1>${headline(result)}</h1>
+<h1>${headline(result)}</h1>${crashLines(result)}
 <ul class="facts">${facts.map((fact) => `<li>${escapeHtml(fact)}</li>`).join("")}</ul>${evidence.history === null ? "" : `\n<p class="incomplete">${escapeHtml(evidence.history)}</p>`}
 </header>`;
 }

@@ -2,6 +2,7 @@ import type { CheckerResult, TraceLine } from "../result.ts";
 import type { TimeWindow } from "./anomaly-windows.ts";
 import { type FaultBand, heldDuring, type NodeEffect } from "./fault-bands.ts";
 import type { Lives } from "./fault-holds.ts";
+import type { ReportedRole, ReportedRoles } from "./reported-roles.ts";
 
 /** What a node was over time, for one row of the timeline. */
 export type NodeLane = {
@@ -17,7 +18,7 @@ export type NodeLane = {
 export type RoleSpan = {
   readonly from: number;
   readonly to: number;
-  /** `leader`, `follower`, `candidate`, or whatever the subject calls it. */
+  /** `leader`, `follower`, `candidate`, or whatever the subject calls it. `unknown`: it did not respond. */
   readonly role: string;
   readonly term: number | null;
 };
@@ -31,7 +32,7 @@ export type StateSpan = {
   readonly fault: string;
 };
 
-/** One lane a node: roles from its trace, states from what the faults did to it. */
+/** One lane a node: roles from its trace or else from its status reports, states from what the faults did to it. */
 export function nodeLanes(
   nodes: readonly string[],
   trace: Readonly<Record<string, readonly TraceLine[]>>,
@@ -39,34 +40,41 @@ export function nodeLanes(
   endNs: number,
   checks: readonly CheckerResult[] = [],
   lives: Lives = {},
+  reported: ReportedRoles = new Map(),
 ): NodeLane[] {
   return nodes.map((node) => {
     const lines = trace[node] ?? [];
     const asked = statesOf(node, bands, endNs);
     const known = [...asked, ...unasked(lives[node] ?? [], asked)];
-    const exitAt = lastExitOf(node, checks, lines);
+    const reports = reported.get(node) ?? [];
+    const seenAt = [
+      ...lines.map(({ mono }) => mono),
+      ...reports.filter(({ role }) => role !== "unknown").map(({ at }) => at),
+    ];
+    const exitAt = lastExitOf(node, checks, seenAt);
     const retiredAt = known.find(({ state }) => state === "retired")?.from ?? null;
     const goneFrom = exitAt ?? retiredAt;
     // What was done to a node that is gone was done to nobody.
     const states = goneFrom === null ? known : known.filter(({ from }) => from <= goneFrom);
     const ended = exitAt === null ? states : endedAt(exitAt, states, endNs);
-    const roles = rolesOf(lines, ended, endNs);
+    const traced = rolesOf(lines, ended, endNs);
+    const roles = traced.length > 0 ? traced : reportedSpans(reports, ended, endNs);
     return { node, roles, states: ended, goneFrom, commits: commitsOf(lines) };
   });
 }
 
-/** When a node ended by itself, if it traced nothing after that. */
+/** When a node ended by itself, if it gave no sign of life after that. */
 function lastExitOf(
   node: string,
   checks: readonly CheckerResult[],
-  lines: readonly TraceLine[],
+  seenAt: readonly number[],
 ): number | null {
   const exits = checks
     .flatMap(({ anomalies }) => anomalies)
     .filter(({ kind, nodes }) => kind === "gave-up" && nodes?.includes(node))
     .map(({ time }) => time ?? Infinity);
   const at = Math.max(...exits);
-  return Number.isFinite(at) && !lines.some(({ mono }) => mono > at) ? at : null;
+  return Number.isFinite(at) && !seenAt.some((seen) => seen > at) ? at : null;
 }
 
 function statesOf(node: string, bands: readonly FaultBand[], endNs: number): StateSpan[] {
@@ -131,6 +139,30 @@ function rolesOf(
     else spans.push(span);
   }
   return spans;
+}
+
+/** Sampling notices a kill late and may miss a quick restart, so the times when the node was down are cut out. */
+function reportedSpans(
+  reports: readonly ReportedRole[],
+  states: readonly StateSpan[],
+  endNs: number,
+): RoleSpan[] {
+  const downs = states.filter(({ state }) => endsRole.has(state)).sort((a, b) => a.from - b.from);
+  return reports.flatMap(({ at, role, term }, position) => {
+    const to = Math.min(reports[position + 1]?.at ?? endNs, endNs);
+    const spans: RoleSpan[] = [];
+    let from = at;
+    for (const down of downs.filter((one) => one.from < to && one.to > at)) {
+      spans.push({ from, to: down.from, role, term });
+      from = Math.max(from, down.to);
+    }
+    return [...spans, { from, to, role, term }].filter((span) => span.from < span.to);
+  });
+}
+
+/** What a role is called in a lane. */
+export function roleName({ role }: Pick<RoleSpan, "role">): string {
+  return role === "unknown" ? "no response" : role;
 }
 
 function roleOf(line: TraceLine): string {

@@ -9,6 +9,7 @@ import type { TakeLine } from "./byte-lines.ts";
 import { eachLine } from "./file-lines.ts";
 import { LogScan } from "./log-lines.ts";
 import { joinMessages, MessageScan, noMessages } from "./messages.ts";
+import { type ReportedRoles, reportedRoles } from "./reported-roles.ts";
 import { TraceScan } from "./trace-scan.ts";
 
 /** Reads `trace/`, `messages/` and `logs/` of a run's folder; all of them are optional. */
@@ -40,6 +41,22 @@ export async function readInside(
 /** The trace of each node, as far as it tells of the node as a whole; none where the nodes left no trace. */
 export async function readTraces(folder: string): Promise<Around["traces"]> {
   return readEach(join(folder, "trace"), ".jsonl", (file) => scanned(file, new TraceScan([], 1)));
+}
+
+const roleMark = Buffer.from('"f":"role"');
+
+/** The roles in a history file. Only the few lines that may hold one are parsed. */
+export async function readReportedRoles(history: string): Promise<ReportedRoles> {
+  const lines: unknown[] = [];
+  await eachLine(history, (bytes, from, end) => {
+    if (!bytes.subarray(from, end).includes(roleMark)) return;
+    try {
+      lines.push(JSON.parse(bytes.toString("utf8", from, end)));
+    } catch {
+      // A recorder that was killed leaves an incomplete last line.
+    }
+  });
+  return reportedRoles(lines);
 }
 
 type LineScan<T> = { readonly take: TakeLine; readonly result: () => T };

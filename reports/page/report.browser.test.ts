@@ -122,7 +122,14 @@ t.test(
     const around = { ...files.around, traces: {}, logs: {} };
     const operations = { ...files.result.operations, info: 9999 };
     const result = { ...files.result, operations };
-    const { page, troubles } = await open({ ...files, result, logs: {}, around }, { width: 390 });
+    const { page, troubles } = await open(
+      { ...files, result, logs: {}, omittedLogBytes: { n2: 5000 }, around },
+      { width: 390 },
+    );
+    t.match(
+      await page.textContent("#logs"),
+      /Log of n2 clipped: 5,000 bytes omitted.*logs\/n2\.log/,
+    );
     t.match(await page.textContent("header .incomplete"), /history is cut short/);
     t.match(await page.textContent("#logs .incomplete"), /no traces of the nodes.*no logs/);
     await page.locator(".log-rows tr").first().waitFor();

@@ -156,11 +156,16 @@ t.test("torn trace lines are left out, and only the last part of a long log is r
   const trace = `${JSON.stringify(kept)}\n{"mono":6,"kind":"append"}\n{"mono":7,"ki`;
   await writeFile(join(folder, "trace", "n1.jsonl"), trace);
   await writeFile(join(folder, "logs", "n1.log"), `${"x".repeat(300 * 1024)}the end`);
+  const line = `${"é".repeat(49)}.\n`;
+  await writeFile(join(folder, "logs", "n2.log"), `clipped by the driver\n${line.repeat(3000)}`);
 
-  const { logs, trace: read } = await readRun(folder);
+  const { logs, omittedLogBytes, trace: read } = await readRun(folder);
 
   t.same(read["n1"], [kept]);
-  t.match(logs["n1"], /^… \d+ bytes before this are in logs\/n1\.log\nx+the end$/);
+  t.match(logs["n1"], /^\[45,063 bytes are omitted here\. See logs\/n1\.log .*\]\nx+the end$/);
+  const notice = "[37,900 bytes are omitted here. See logs/n2.log in the run's folder.]";
+  t.ok(logs["n2"] === `clipped by the driver\n${notice}\n${line.repeat(2621)}`, "whole lines");
+  t.same(omittedLogBytes, { n1: 45_063, n2: 37_900 });
   t.ok((logs["n1"]?.length ?? 0) < 260 * 1024);
 });
 

@@ -1,6 +1,6 @@
 import { existsSync, statSync } from "node:fs";
-import { mkdir, open, readdir, readFile, stat } from "node:fs/promises";
-import { basename, dirname, join, resolve } from "node:path";
+import { mkdir, readdir, readFile, stat } from "node:fs/promises";
+import { dirname, join, resolve } from "node:path";
 import { misfit } from "../campaign/files/parse-result.ts";
 import { isRecord } from "../campaign/files/shapes.ts";
 import { hasCode, ReportError } from "../errors.ts";
@@ -9,7 +9,8 @@ import { classified } from "../explanation/classify.ts";
 import { historyGap, missingTraces } from "../explanation/missing-evidence.ts";
 import { sentenceOf } from "../explanation/run-sentence.ts";
 import { renderReport } from "../html/render-run.ts";
-import { readEach, readInside } from "../nodes/read-recordings.ts";
+import { readLogs } from "../nodes/read-logs.ts";
+import { readInside, readReportedRoles } from "../nodes/read-recordings.ts";
 import { readTable } from "../operations/read-table.ts";
 import { readCopies } from "../operations/request-copies.ts";
 import type { RunResult } from "../result.ts";
@@ -21,7 +22,6 @@ import { writeWhole } from "./write-whole.ts";
 
 // The folder that a run leaves: what is in it, and how it is read again.
 
-const logBytesMax = 256 * 1024;
 /**
  * Makes the folder of a run and returns its absolute path: `out` itself, or RUN in `runs` (default: `runsFolder()`),
  * and RUN-2, RUN-3, ... for those that begin in the same second. Throws `E_OUT_NOT_EMPTY` rather than mix two runs.
@@ -136,12 +136,15 @@ export async function readRun(runDir: string, written?: RunResult): Promise<RunF
   await expectHistory(folder, history);
   const table = await readTable(history);
   const copies = await readCopies(history, anomalyKeys(result.checks));
+  const inside = await readInside(folder, result, table);
+  const hasTraces = Object.values(inside.trace).some((lines) => lines.length > 0);
   return {
     result,
     table,
     ...(copies.size === 0 ? {} : { copies }),
-    logs: await readEach(join(folder, "logs"), ".log", readTail),
-    ...(await readInside(folder, result, table)),
+    ...(await readLogs(folder)),
+    ...inside,
+    ...(hasTraces ? {} : { reportedRoles: await readReportedRoles(history) }),
   };
 }
 
@@ -185,22 +188,4 @@ async function whatItIs(folder: string): Promise<string> {
 function notARun(folder: string, reason: string, cause?: unknown): ReportError {
   const message = `expected the folder of a finished run at ${folder}, but ${reason}`;
   return new ReportError("E_RUN_DIR", message, { folder }, { cause });
-}
-
-async function readTail(file: string): Promise<string> {
-  const handle = await open(file);
-  try {
-    const { size } = await handle.stat();
-    const start = Math.max(0, size - logBytesMax);
-    const { buffer, bytesRead } = await handle.read({
-      buffer: Buffer.alloc(size - start),
-      position: start,
-    });
-    const text = buffer.toString("utf8", 0, bytesRead);
-    return start === 0
-      ? text
-      : `… ${start} bytes before this are in logs/${basename(file)}\n${text}`;
-  } finally {
-    await handle.close();
-  }
 }

@@ -11,6 +11,7 @@ import {
 import { detailOf } from "../anomaly-detail.ts";
 import type { LockMistake } from "../finding.ts";
 import { endOf, type Finding, isBefore, nodeOf } from "../finding.ts";
+import { valueWritten } from "../values/value-written.ts";
 import { knownOf } from "../values/versions.ts";
 
 /** A piece of an answer; `isDifferent`: the other side does not have it there. */
@@ -48,6 +49,18 @@ export function comparisonOf(finding: Finding): Comparison | null {
     observed: { title: "Observed", pieces: pieces.observed, by: toldTo(culprit) },
   });
   const list = listOf(culprit);
+  if (kind === "dirty-read") {
+    const value = formatValue(valueWritten(rival));
+    const observed =
+      list === null
+        ? [{ text: value, isDifferent: true }]
+        : windows(list, [list.indexOf(value)], (place) => list[place] === value);
+    const expected = [{ text: `not ${value}`, isDifferent: true }];
+    return sides(
+      { expected, observed },
+      `client ${rival.process}'s ${rival.f} was recorded as failed`,
+    );
+  }
   if (list !== null) {
     const pieces = lists(list, rival, kind);
     return kind === "split-brain"

@@ -32,6 +32,7 @@ export function coreLabel(
   const isSource =
     (operation.index === source?.index && mistake === undefined) ||
     (seen !== undefined && writtenVersion(operation) === seen);
+  if (isSource && operation.outcome === "fail") return "recorded as failed";
   return isSource ? "wrote what was read" : did(operation, copies);
 }
 
@@ -63,7 +64,7 @@ function culpritLabel(
     case "torn-read":
       return `${own}, of another write`;
     case "dirty-read":
-      return "read what was refused";
+      return "read the failed write";
     case "phantom":
       return phantomLabel(operation, rival);
     case "broken-lock":
@@ -108,7 +109,7 @@ function rivalLabel(
     case "duplicate":
       return "the one request for it";
     case "dirty-read":
-      return "was refused";
+      return "recorded as failed";
     case "stuck":
       return "the last that was acknowledged";
     case "lost-write":

@@ -4,6 +4,7 @@ import {
   type Case,
   endOf,
   type Finding,
+  failureOf,
   fromNode,
   isBefore,
   momentOf,
@@ -92,7 +93,7 @@ function unheardOf(one: Case, list: readonly string[]): Told | null {
   const why =
     rival === null
       ? `nobody had ${isList ? "appended" : "added"} that by then`
-      : `${who(rival)}'s ${rival.f} of it ${outcomeOf(rival, culprit)}`;
+      : `${who(rival)}'s ${rival.f} of it ${failureOf(rival, culprit)}`;
   return {
     class: rival === null ? "phantom" : "dirty-read",
     text: `${readOf(culprit, rival ?? undefined)} holds ${shown(element)}, but ${why}`,

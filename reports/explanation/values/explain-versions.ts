@@ -4,6 +4,7 @@ import { asVersioned, formatValue, isRead } from "../../wording/describe.ts";
 import {
   type Case,
   type Finding,
+  failureOf,
   fromNode,
   isBefore,
   momentOf,
@@ -105,7 +106,7 @@ function refusedValue(
   return {
     class: "dirty-read",
     text:
-      `${readClaim(culprit, writer)}, but ${named(writer)} ${outcomeOf(writer, culprit)}; ` +
+      `${readClaim(culprit, writer)}, but ${named(writer)} ${failureOf(writer, culprit)}; ` +
       `${other} at ${momentOf(rival, culprit)}`,
     rival: writer,
   };
@@ -151,7 +152,7 @@ function phantom(one: Case, version: number): Told | null {
     if (fitting.length !== 1 || put?.outcome !== "fail") return null;
     return {
       class: "dirty-read",
-      text: `${claim}, but ${named(put)} ${outcomeOf(put, culprit)}`,
+      text: `${claim}, but ${named(put)} ${failureOf(put, culprit)}`,
       rival: put,
     };
   }

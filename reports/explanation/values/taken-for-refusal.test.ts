@@ -1,6 +1,9 @@
 import { checkers, type Op } from "porcupine-ts";
 import t from "tap";
+import { tableOf } from "../../operations/table-builder.ts";
 import { pieces, second } from "../../testing/sentence-pieces.ts";
+import { syntheticRun } from "../../testing/synthetic-run.ts";
+import { viewModel } from "../../view-model.ts";
 import { sentenceFor } from "../run-sentence.ts";
 
 const answer = "500 leadership lost while committing log";
@@ -21,15 +24,48 @@ function history(calls: readonly Call[]): Op[] {
   });
 }
 
-function told(name: string, model: string, calls: readonly Call[]): string {
+function checked(name: string, model: string, calls: readonly Call[]) {
   const checker = checkers[name as keyof typeof checkers];
   const budget = { stepsMax: 1e6, configurationsMax: 1e6, shouldStop: () => false };
   const ops = history(calls);
   if (checker === undefined) throw new RangeError(`no checker ${name}`);
   const result = checker.check(ops, { model }, budget);
   const checks = [{ ...result, checker: name, tookMs: 1 }];
-  return sentenceFor({ ...pieces, faults: [], ops, checks });
+  return { ops, checks };
 }
+
+function told(name: string, model: string, calls: readonly Call[]): string {
+  return sentenceFor({ ...pieces, faults: [], ...checked(name, model, calls) });
+}
+
+t.test("the picture of the anomaly shows the failed write", async (t) => {
+  const run = syntheticRun({ verdict: "invalid", operations: 100 });
+  const shown = (model: string, ...calls: Call[]) => {
+    const { ops, checks } = checked("linearizable", model, calls);
+    const [focus] = viewModel({
+      ...run,
+      table: tableOf(ops),
+      result: { ...run.result, checks },
+    }).focuses;
+    const write = focus?.operations.find(({ outcome }) => outcome === "fail");
+    return { ...focus, write: `${write?.part}: ${write?.label}` };
+  };
+  const expected = { title: "Read of a failed write", write: "related: recorded as failed" };
+  t.match(shown("register", ["write", 1], ["write", 7, answer], ["read", 7]), expected);
+  t.match(shown("cas-register", ["write", 1], ["write", 7, answer], ["cas", [7, 8]]), expected);
+  t.match(shown("append-list", ["append", 7, answer], ["read", [7]]), {
+    ...expected,
+    comparison: {
+      expected: { pieces: [{ text: "not 7" }] },
+      observed: { pieces: [{ text: "7" }] },
+    },
+  });
+  t.match(
+    shown("register", ["write", 7], ["write", 1], ["write", 7, "rejected"], ["read", 7]),
+    { class: "stale-read", write: expected.write, sentence: /may be a read of a failed write/ },
+    "an earlier write of the same value may explain the read too",
+  );
+});
 
 t.test(
   "a value that was read although its write was taken for refused: the answer is quoted",
@@ -95,7 +131,8 @@ t.test(
       ],
     ];
     for (const [checker, model, calls] of stories) {
-      const expected = /v2.*, but client \d's .* was refused \(500 leadership lost .*\) by n2 at/;
+      const expected =
+        /^Read of a failed write: .*v2.*, but client \d's .* was recorded as failed \(500 leadership lost .*\) on n2 at/;
       t.match(told(checker, model, calls), expected, model);
     }
   },

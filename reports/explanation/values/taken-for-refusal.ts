@@ -3,11 +3,11 @@ import { asVersioned, formatMoment, formatValue, isRead } from "../../wording/de
 import {
   endOf,
   type Finding,
+  failureOf,
   fromNode,
   type Lookup,
   momentOf,
   named,
-  outcomeOf,
   readClaim,
 } from "../finding.ts";
 import { valueWritten } from "./value-written.ts";
@@ -17,19 +17,38 @@ const ambiguous =
   /^(?!not sent).*(\b40003\b|\b504\b|leadership lost|time(d )?-?out|ambiguous|unknown|after_append|write ?concern)/is;
 
 /**
- * What nobody can have written, told by the write that was taken for refused and whose value was seen all the same. Any
- * other finding as it is.
+ * Names the read of a value whose write was recorded as failed, and adds that write to the finding. Any other finding
+ * is returned as it is.
  */
-export function withRefusal(finding: Finding, lookup: Lookup): Finding {
-  const { class: kind, culprit } = finding;
-  if (culprit === null || (kind !== "phantom" && kind !== "unordered")) return finding;
-  const write = refusedBefore(culprit, lookup).find((one) => shows(culprit, valueWritten(one)));
+export function withFailedWrite(finding: Finding, lookup: Lookup): Finding {
+  const { class: kind, culprit, text } = finding;
+  if (kind === "dirty-read") return { ...finding, text: `Read of a failed write: ${text}` };
+  if (culprit === null || !mayReadFailedWrite.has(kind)) return finding;
+  const write = refusedBefore(culprit, lookup).findLast((one) => shows(culprit, one));
   if (write === undefined) return finding;
-  const claim = isRead(culprit)
-    ? readClaim(culprit, write)
-    : `${named(culprit)} gave ${formatValue(culprit.output)}${fromNode(culprit)} at ${momentOf(culprit, write)}`;
-  const text = `${claim}, but ${named(write)} ${outcomeOf(write, culprit)}`;
-  return { ...finding, class: "dirty-read", text, rival: write };
+  const failure = `${named(write)} ${failureOf(write, culprit)}`;
+  const isString = typeof valueWritten(write) === "string";
+  if (kind === "phantom" || (kind === "unordered" && isString && culprit.f !== "cas")) {
+    const dirty = `${claimOf(culprit, write)}, but ${failure}`;
+    return withFailedWrite({ ...finding, class: "dirty-read", text: dirty, rival: write }, lookup);
+  }
+  // The value has other writers too, or it is a number that may repeat. The failed write is only one explanation.
+  if (Array.isArray(culprit.output) || asVersioned(culprit.output) !== null) return finding;
+  const hint = `this may be a read of a failed write: ${failure}`;
+  return { ...finding, text: `${text}; ${hint}`, source: write };
+}
+
+const mayReadFailedWrite: ReadonlySet<Finding["class"]> = new Set([
+  "phantom",
+  "unordered",
+  "stale-read",
+  "non-monotonic-read",
+]);
+
+function claimOf(culprit: PairedOperation, write: PairedOperation): string {
+  if (isRead(culprit)) return readClaim(culprit, write);
+  const seen = formatValue(valueSeen(culprit));
+  return `${named(culprit)} ${culprit.f === "cas" ? "matched" : "gave"} ${seen}${fromNode(culprit)} at ${momentOf(culprit, write)}`;
 }
 
 /**
@@ -83,9 +102,17 @@ function refusedBefore(culprit: PairedOperation, lookup: Lookup): readonly Paire
     );
 }
 
-/** Numbers are added up, so that one that was read says nothing of a single write. */
-function shows({ output, outcome }: PairedOperation, value: unknown): boolean {
-  if (outcome !== "ok" || typeof value !== "string") return false;
-  if (Array.isArray(output)) return output.includes(value);
-  return (asVersioned(output)?.value ?? output) === value;
+/** A successful compare-and-set saw the value that it expected. */
+function valueSeen({ f, input, output }: PairedOperation): unknown {
+  if (f === "cas" && Array.isArray(input)) return input[0];
+  return asVersioned(output)?.value ?? output;
+}
+
+function shows(culprit: PairedOperation, write: PairedOperation): boolean {
+  const [seen, value] = [valueSeen(culprit), valueWritten(write)];
+  if (culprit.outcome !== "ok" || (typeof value !== "string" && typeof value !== "number"))
+    return false;
+  if (Array.isArray(seen)) return seen.includes(value);
+  // A counter returns a sum, which says nothing about a single add.
+  return write.f !== "add" && seen === value;
 }

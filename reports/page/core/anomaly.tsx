@@ -52,7 +52,15 @@ export function AnomalySection(props: Props): VNode | null {
         </p>
       )}
       {!isToldByRule(focus) && <Against focus={focus} />}
-      {focus.lastLines.length > 0 && <pre class="last-lines">{focus.lastLines.join("\n")}</pre>}
+      {focus.lastLines.length > 0 && (
+        <>
+          <p class="hint">
+            The last {plural(focus.lastLines.length, "line")} of the node's log. The whole file is
+            in logs/ in the run's folder.
+          </p>
+          <pre class="last-lines">{focus.lastLines.join("\n")}</pre>
+        </>
+      )}
       {focus.story !== null && <StoryTable story={focus.story} />}
       <CoreDrawing
         focus={focus}

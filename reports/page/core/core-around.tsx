@@ -1,6 +1,6 @@
 import type { VNode } from "preact";
 import { type FaultBand, formatTimes, heldFrom } from "../../nodes/fault-bands.ts";
-import type { NodeLane, StateSpan } from "../../nodes/node-lanes.ts";
+import { type NodeLane, roleName, type StateSpan } from "../../nodes/node-lanes.ts";
 import { formatMoment, formatTook } from "../../wording/describe.ts";
 import { percent, stretch } from "./core-place.ts";
 import { isSeen, placeOn, type Stretch } from "./core-scale.ts";
@@ -66,9 +66,13 @@ export function NodeRow({ lane, bands, scale }: NodeProps): VNode {
             key={from}
             class={`role ${role}`}
             style={stretch(scale, from, to)}
-            title={`${role}, term ${term}`}
+            title={`${roleName({ role })}${term === null ? "" : `, term ${term}`}`}
           >
-            <b>{role === "single" ? "the only node" : `${role} · term ${term}`}</b>
+            <b>
+              {role === "single"
+                ? "the only node"
+                : `${roleName({ role })}${term === null ? "" : ` · term ${term}`}`}
+            </b>
           </i>
         ))}
         {states.map((span, place) => (

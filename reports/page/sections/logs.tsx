@@ -18,7 +18,7 @@ export function Logs({ view, inside }: Props): VNode {
         <p class="incomplete">{view.evidence.inside.join(" ")}</p>
       )}
       {view.focuses.length > 0 && <Story view={view} inside={inside} />}
-      <FullLogs names={view.result.nodes} />
+      <FullLogs view={view} />
     </section>
   );
 }
@@ -166,13 +166,13 @@ function clockText({ nodes }: Inside, hasTraces: boolean): string {
     ...[...groups].map(([text, names]) => `Log lines of ${names.join(", ")}: ${text}.`),
     ...omitted.map(
       ({ node, eventsOmitted, log }) =>
-        `${node} has ${formatCount(eventsOmitted + log.omitted)} more lines in trace/ and logs/.`,
+        `${formatCount(eventsOmitted + log.omitted)} lines of ${node} are omitted here. See trace/ and logs/ in the run's folder.`,
     ),
   ].join(" ");
 }
 
 /** The last part of each log, read when the page has settled; a place for each node is there before. */
-function FullLogs({ names }: { readonly names: readonly string[] }): VNode {
+function FullLogs({ view }: Pick<Props, "view">): VNode {
   const [logs, setLogs] = useState<Readonly<Record<string, string>> | null>(null);
   useEffect(() => {
     part("logs").then(
@@ -180,19 +180,26 @@ function FullLogs({ names }: { readonly names: readonly string[] }): VNode {
       () => setLogs({}),
     );
   }, []);
-  const all = [...new Set([...names, ...Object.keys(logs ?? {})])];
+  const all = [...new Set([...view.result.nodes, ...Object.keys(logs ?? {})])];
   return (
     <>
       {all.map((node) => (
         <details key={node}>
           <summary>
-            Whole log of {node} <small>{logs === null ? "" : sizeOf(logs[node])}</small>
+            Log of {node}{" "}
+            <small>{clippedText(view, node) ?? (logs === null ? "" : sizeOf(logs[node]))}</small>
           </summary>
           <pre>{logs?.[node]}</pre>
         </details>
       ))}
     </>
   );
+}
+
+function clippedText({ omittedLogBytes }: ViewModel, node: string): string | null {
+  const bytes = omittedLogBytes[node];
+  if (typeof bytes !== "number") return null;
+  return `clipped: ${plural(bytes, "byte")} omitted. The whole file is logs/${node}.log in the run's folder.`;
 }
 
 function sizeOf(log: string | undefined): string {

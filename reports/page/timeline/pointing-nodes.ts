@@ -1,4 +1,4 @@
-import type { NodeLane } from "../../nodes/node-lanes.ts";
+import { type NodeLane, roleName } from "../../nodes/node-lanes.ts";
 import { type Inside, insideLines } from "../../nodes/recordings.ts";
 import { formatMoment } from "../../wording/describe.ts";
 
@@ -7,7 +7,9 @@ export function nodeLines(lane: NodeLane, inside: Inside | null, at: number): st
   const role = lane.roles.findLast(({ from, to }) => from <= at && at <= to);
   const states = lane.states.filter(({ from, to }) => from <= at && at <= to);
   const now =
-    role === undefined ? [] : [`${role.role}${role.term === null ? "" : `, term ${role.term}`}`];
+    role === undefined
+      ? []
+      : [`${roleName(role)}${role.term === null ? "" : `, term ${role.term}`}`];
   const during = states.map(({ state, fault }) => (fault === "" ? state : `${state} (${fault})`));
   return [lane.node, ...now, ...insideLines(inside, lane.node, at), ...during, formatMoment(at, 3)];
 }

@@ -1,4 +1,9 @@
-import type { NodeLane, RoleSpan, StateSpan } from "../../../nodes/node-lanes.ts";
+import {
+  type NodeLane,
+  type RoleSpan,
+  roleName,
+  type StateSpan,
+} from "../../../nodes/node-lanes.ts";
 import { type Row, toX } from "../model/layout.ts";
 import type { Scene } from "../model/scene.ts";
 import { type Box, cross, dashes, hatch } from "./draw-marks.ts";
@@ -39,7 +44,7 @@ export function drawNodeWords(context: CanvasRenderingContext2D, scene: Scene): 
     for (const span of roles) {
       const colour = colourOf(span);
       const ink = colour === "leader" ? palette.panel : palette.ink;
-      const { role, term } = span;
+      const [role, { term }] = [roleName(span), span];
       const texts = term === null ? [role] : [`${role} · term ${term}`, role];
       words.put(texts, { ...boxOf(span), y, ink, plate: palette[colour] });
     }
@@ -69,7 +74,8 @@ function spansIn({ viewport, width }: Scene, row: Row, lane: NodeLane) {
   return { roles: lane.roles.filter(isSeen), states: lane.states.filter(isSeen), boxOf };
 }
 
-function colourOf({ role }: RoleSpan): "leader" | "candidate" | "follower" {
+function colourOf({ role }: RoleSpan): "leader" | "candidate" | "follower" | "panel" {
+  if (role === "unknown") return "panel";
   return role === "leader" || role === "candidate" ? role : "follower";
 }
 

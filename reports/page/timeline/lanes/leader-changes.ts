@@ -10,17 +10,29 @@ export type LeaderChange = {
   readonly label: string;
 };
 
-/** In time order. A leader that goes on in the same term (traced twice) is no change. */
+/**
+ * In time order. A leader that goes on in the same term (traced twice) is no change. Neither is a leader
+ * that responds again after a silence, unless another node took over meanwhile.
+ */
 export function leaderChanges(lanes: readonly NodeLane[]): LeaderChange[] {
   const changes: LeaderChange[] = [];
+  const afterSilence = new Set<LeaderChange>();
   for (const { node, roles } of lanes) {
     for (const [position, { role, term, from }] of roles.entries()) {
       if (role !== "leader") continue;
       const before = roles[position - 1];
       if (before?.role === "leader" && before.term === term && before.to === from) continue;
       const label = `${node} leads${term === null ? "" : `, term ${term}`}`;
-      changes.push({ at: from, node, term, label });
+      const change = { at: from, node, term, label };
+      changes.push(change);
+      if (before?.role === "unknown") afterSilence.add(change);
     }
   }
-  return changes.sort((a, b) => a.at - b.at);
+  changes.sort((a, b) => a.at - b.at);
+  return changes.filter((change, position) => {
+    const previous = changes[position - 1];
+    return (
+      !afterSilence.has(change) || previous?.node !== change.node || previous.term !== change.term
+    );
+  });
 }

@@ -1,0 +1,23 @@
+import type { CheckerResult } from "../../result.ts";
+import { formatMoment } from "../../wording/describe.ts";
+import { detailOf } from "../anomaly-detail.ts";
+
+/** A process of the system under test exited although no fault stopped it. `at` is in nanoseconds. */
+export type Crash = { readonly node: string; readonly at: number; readonly reason: string };
+
+/** The first crash of each node. */
+export function crashesOf(checks: readonly CheckerResult[]): Crash[] {
+  const crashes = new Map<string, Crash>();
+  for (const anomaly of checks.flatMap(({ anomalies }) => anomalies)) {
+    const { nodes: [node] = [], time: at = 0 } = anomaly;
+    const detail = detailOf(anomaly);
+    if (detail?.kind !== "exit" || node === undefined || crashes.has(node)) continue;
+    crashes.set(node, { node, at, reason: detail.reason });
+  }
+  return [...crashes.values()];
+}
+
+/** `n2 crashed at 12.30 s`. */
+export function describeCrash({ node, at }: Crash): string {
+  return `${node} crashed at ${formatMoment(at)}`;
+}

@@ -1,0 +1,34 @@
+import type { Totals } from "porcupine-ts";
+import type { CheckerResult } from "../result.ts";
+import { plural } from "../wording/describe.ts";
+
+type Counted = Pick<CheckerResult, "verdict" | "stats">;
+
+/** `271 acknowledged writes lost on 8 keys`; empty if no check proved a loss. */
+export function lostWritesClause(checks: readonly Counted[]): string {
+  const lost = largest(checks, "lostWrites");
+  if (lost === undefined) return "";
+  const keys = lost.count === 1 ? "" : ` on ${plural(lost.keys, "key")}`;
+  return `${lost.isExact ? "" : "At least "}${plural(lost.count, "acknowledged write")} lost${keys}`;
+}
+
+/** `anomalies were found on 5 keys`; empty unless they affect more keys than the example or the lost writes do. */
+export function keysClause(checks: readonly Counted[]): string {
+  const keys = largest(checks, "keys");
+  if (keys === undefined || keys.count <= (largest(checks, "lostWrites")?.keys ?? 1)) return "";
+  return `anomalies were found on ${keys.isExact ? "" : "at least "}${plural(keys.count, "key")}`;
+}
+
+/** Several checks may count the same writes or keys, so their totals cannot be added. */
+function largest<Name extends keyof Totals>(
+  checks: readonly Counted[],
+  name: Name,
+): Totals[Name] | undefined {
+  return checks
+    .flatMap(({ verdict, stats }) => {
+      // Results of earlier versions have no totals.
+      const total = (stats?.["totals"] as Partial<Totals> | undefined)?.[name];
+      return verdict === "invalid" && typeof total?.count === "number" ? [total] : [];
+    })
+    .sort((a, b) => b.count - a.count)[0];
+}

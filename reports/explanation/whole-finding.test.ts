@@ -1,0 +1,82 @@
+import type { Anomaly, Totals } from "porcupine-ts";
+import t from "tap";
+import { formatRunMarkdown } from "../exports/run-markdown.ts";
+import { renderReport } from "../html/render-run.ts";
+import type { CheckerResult } from "../result.ts";
+import { check, pieces, second } from "../testing/sentence-pieces.ts";
+import { syntheticRun } from "../testing/synthetic-run.ts";
+import { viewModel } from "../view-model.ts";
+import { sentenceFor } from "./run-sentence.ts";
+
+const stale: Anomaly = { kind: "stale-read", key: "k3", operation: 2, related: [0] };
+const example = sentenceFor(pieces).slice(0, -1);
+
+function sentence(...totals: Totals[]): string {
+  const checks = totals.map((one) => ({ ...check(stale), stats: { totals: one } }));
+  return sentenceFor({ ...pieces, checks });
+}
+
+const keys = (count: number, isExact = true) => ({ count, isExact });
+
+t.test("the number of lost writes comes before the example", async (t) => {
+  const lostWrites = { count: 1271, keys: 8, isExact: true };
+  const expected = `1,271 acknowledged writes lost on 8 keys; ${example}.`;
+  t.equal(sentence({ keys: keys(8), lostWrites }), expected);
+  t.equal(
+    sentence(
+      { keys: keys(2), lostWrites: { ...lostWrites, count: 3 } },
+      { keys: keys(8), lostWrites },
+    ),
+    expected,
+    "two checks that count the same writes are not added up",
+  );
+  t.equal(
+    sentence({ keys: keys(3), lostWrites: { count: 1, keys: 1, isExact: false } }),
+    `At least 1 acknowledged write lost; ${example}; anomalies were found on 3 keys.`,
+  );
+});
+
+t.test("other anomalies are counted by key", async (t) => {
+  t.equal(sentence({ keys: keys(1) }), `${example}.`);
+  t.equal(
+    sentence({ keys: keys(5, false) }),
+    `${example}; anomalies were found on at least 5 keys.`,
+  );
+});
+
+const exits: CheckerResult = {
+  ...check(stale),
+  checker: "exits",
+  anomalies: ["n3", "n3", "n1"].map((node, position) => ({
+    ...{ kind: "gave-up", related: [], nodes: [node], time: (13 + position) * second },
+    observed: `${node} ended by itself: <panic ${position}>`,
+  })),
+};
+
+t.test("the sentence names every node that crashed", async (t) => {
+  t.equal(
+    sentenceFor({ ...pieces, checks: [check(stale), exits] }),
+    `${example}; n3 crashed at 13.00 s, n1 crashed at 15.00 s.`,
+  );
+  t.match(
+    sentenceFor({ ...pieces, faults: [], checks: [exits] }),
+    /^At 13\.00 s n3 ended by itself: <panic 0>; n1 crashed at 15\.00 s\.$/,
+  );
+});
+
+t.test("many other anomalies do not hide a crash", async (t) => {
+  const run = syntheticRun({ verdict: "invalid", operations: 200 });
+  const many = run.result.checks.map((one) => ({
+    ...one,
+    anomalies: one.anomalies.flatMap((anomaly) =>
+      Array.from({ length: 25 }, () => ({ ...anomaly })),
+    ),
+  }));
+  const files = { ...run, result: { ...run.result, checks: [...many, exits] } };
+  const view = viewModel(files);
+  const [header] = /<header.*<\/header>/s.exec(await renderReport(files, view)) ?? [];
+  t.match(header, "<b>n3 crashed at 13.00 s:</b> &lt;panic 0&gt;");
+  t.match(header, "<b>n1 crashed at 15.00 s:</b> &lt;panic 2&gt;");
+  t.equal(view.focuses[1]?.class, "gave-up");
+  t.match(formatRunMarkdown(files.result, view), "A node gave up");
+});
