@@ -64,7 +64,8 @@ export function systemSubject(system: System): Subject {
       runs.get(env.addresses)?.end();
       runs.delete(env.addresses);
     },
-    checkFirst: (env, nodes, signal) => checkSystem({ system, env, nodes, signal }),
+    checkFirst: (env, nodes, signal) =>
+      checkSystem({ system, env, nodes, signal, clients: clientsOf(env) }),
     status: (env, node, timeoutMs, done) => {
       clientsOf(env)
         .status(node, timeoutMs)
@@ -91,18 +92,28 @@ export async function checkSystem(options: {
   readonly env: ClientEnv;
   readonly nodes: readonly NodeName[];
   readonly signal: AbortSignal;
+  /** The clients of a run, whose processes stay alive for the load. Absent: the check starts and ends its own. */
+  readonly clients?: RunClients;
   readonly onStep?: NonNullable<FirstCheck["onStep"]>;
 }): Promise<void> {
   const { system, env, nodes } = options;
-  const clients = new RunClients(system, env);
-  const timeoutMs = operationLimitMs(system);
+  const clients = options.clients ?? new RunClients(system, env);
+  const userAt = (home: NodeName): ProgramUser => ({
+    name: `client-${nodes.indexOf(home)}`,
+    number: clients.reserveNumber(),
+    home,
+  });
+  clients.launch(nodes.map(userAt));
+  const startedByMs = performance.now() + system.timeouts.startMs;
   const ask: FirstCheck["ask"] = (home, invocation) =>
     new Promise<Answered>((resolve, reject) => {
       let said = "";
-      const number = nodes.indexOf(home);
-      const place = { name: `client-${number}`, number, home, route: "pinned", timeoutMs } as const;
+      const user = userAt(home);
+      const startMs = clients.isStarting(user) ? startedByMs - performance.now() : 0;
       const client = clients.open({
-        ...place,
+        ...user,
+        route: "pinned",
+        timeoutMs: Math.max(operationLimitMs(system), startMs),
         onAnswer: (outcome) => {
           said = outcome.kind === "answer" ? summaryOf(outcome) : outcome.error;
         },
@@ -122,6 +133,6 @@ export async function checkSystem(options: {
       await checkFirst({ ...options, system: { ...system, model }, ask });
   } finally {
     options.signal.removeEventListener("abort", end);
-    end();
+    if (options.clients === undefined) end();
   }
 }

@@ -1,9 +1,12 @@
 import { appendFileSync, mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { ClusterError } from "../../interfaces/errors.ts";
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
 import { hideSecrets } from "../../interfaces/secrets.ts";
+import { durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
 import type { SystemClient } from "../system.ts";
 import { type ProgramAnswer, ProgramProcess } from "./program-process.ts";
+import { ProgramSpares } from "./program-spares.ts";
 
 export type ProgramClient = Extract<SystemClient, { readonly kind: "program" }>;
 
@@ -14,36 +17,64 @@ export type ProgramPlace = {
   readonly launcher: readonly string[];
   /** Where what they write to standard error is kept, a file for each; undefined: nowhere. */
   readonly logFolder: string | undefined;
+  /** How long a process may take to start. */
+  readonly startMs: number;
 };
 
 /** Who asks. */
 export type ProgramUser = {
   /** Has a process of its own, and a log of this name, where the program is not shared. */
   readonly name: string;
-  /** Tells it from all others where it is. */
+  /** Tells it from all others where it is. Negative for a user that sends only `status`. */
   readonly number: number;
   /** The node that it asks first. */
   readonly home: NodeName;
 };
 
-/** Many start at once, each with a runtime of its own. */
-const startedWithinMs = 15_000;
+/** A process that is known to run gets this long to respond to `status`. A shared one that stays silent is hung. */
+const silenceMaxMs = 10_000;
 /** Of what one client program writes to standard error, this much is kept. */
 const logLengthMax = 2 ** 20;
 /** So many processes that end without a word are no accident. */
 const muteMax = 10;
+/** Far above the number of any client of the load, and still a 32-bit integer. */
+const firstReservedNumber = 1_000_000_000;
+
+const notSent: ProgramAnswer = {
+  type: "fail",
+  error: "not sent: the client program is still starting",
+};
+
+/** Since when a shared process has not responded, and how many responses it had written by then. */
+type Silence = {
+  readonly program: ProgramProcess;
+  readonly responses: number;
+  readonly sinceMs: number;
+};
 
 /**
- * The client programs of one run: a process for each user, or one for all where it is shared. One that has ended is
- * replaced at the next operation.
+ * The client programs of one run: a process for each user, or one for all if the program is shared. A process that
+ * exits or hangs is replaced.
+ *
+ * After `start`, operations go only to processes that have responded to `status`. Before that, and for a program that
+ * never responds to `status`, nothing shows that a process is ready, so operations go to it at once.
  */
 export class ClientPrograms {
   readonly #client: ProgramClient;
   readonly #place: ProgramPlace;
   readonly #running = new Map<string, ProgramProcess>();
+  /** By home node, which is in the environment of a process. A shared program has one entry. */
+  readonly #spares = new Map<string, ProgramSpares>();
   readonly #logs = new Map<string, (text: string) => void>();
+  /** Null until `start` has found out. */
+  #respondsToStatus: boolean | null = null;
+  #slowestStartMs = 0;
+  #silence: Silence | null = null;
+  #reservedNumber = firstReservedNumber;
   #stray: string | null = null;
   #muteCount = 0;
+  #hasUnknownNode = false;
+  #hasEnded = false;
 
   constructor(client: ProgramClient, place: ProgramPlace) {
     this.#client = client;
@@ -58,63 +89,208 @@ export class ClientPrograms {
     return `${fate ?? "it ended"}; so did ${muteMax} others before they had answered anything`;
   }
 
+  /** A client number that nobody else in this run has. */
+  reserveNumber(): number {
+    return this.#reservedNumber++;
+  }
+
+  /** Starts the processes of these users, and does not wait for them. */
+  launch(users: readonly ProgramUser[]): void {
+    for (const user of users) this.#processOf(user);
+  }
+
+  /**
+   * Resolves when the processes of these users and the spares are ready, and rejects after `startMs`. The result is
+   * false for a program that does not respond to `status`.
+   */
+  async start(users: readonly ProgramUser[]): Promise<boolean> {
+    const homes = new Map<ProgramProcess, NodeName>();
+    for (const user of users) {
+      const program = this.#processOf(user);
+      if (program !== null && !homes.has(program)) homes.set(program, user.home);
+    }
+    // Only a process that has responded before can show that the program ignores `status`, or exits on it.
+    const known = [...homes].filter(([program]) => program.responses > 0);
+    const fresh = [...homes].filter(([program]) => program.responses === 0);
+    const responded = known.map(([program, home]) => this.#probe(program, home, silenceMaxMs));
+    this.#respondsToStatus = (await Promise.all(responded)).every(Boolean);
+    if (!this.#respondsToStatus) {
+      this.launch(users);
+      return false;
+    }
+    await Promise.all([
+      ...fresh.map(async ([program, home]) => {
+        if (await this.#probe(program, home, this.#place.startMs)) this.#noteStart(program);
+      }),
+      ...[...new Set(homes.values())].map((home) => this.#sparesOf(home).fill()),
+    ]);
+    const { startMs } = this.#place;
+    const late = fresh.filter(([{ responses, fate }]) => responses === 0 && fate === null);
+    if (late.length === 0) return true;
+    throw new ClusterError(
+      "E_NODE_UNHEALTHY",
+      `${late.length} of ${homes.size} client processes did not respond within ` +
+        `${durationText(startMs)} of their start. Use fewer clients, or ${raiseTimeout("start", startMs)}.`,
+    );
+  }
+
+  isStarting(user: ProgramUser): boolean {
+    const program = this.#running.get(this.#slotOf(user));
+    return program?.fate !== null || program.responses === 0;
+  }
+
+  /** Waits until the user has a process that is ready, for at most `waitMs`. Null if there is nothing to wait for. */
+  untilReady(user: ProgramUser, waitMs: number): Promise<void> | null {
+    if (this.#processOf(user) !== null || this.#hasEnded) return null;
+    return this.#sparesOf(user.home).wait(
+      this.#slotOf(user),
+      waitMs,
+      () => this.#processOf(user) !== null,
+    );
+  }
+
+  /** Calls `done` once, and never before this method returns. */
   ask(
     user: ProgramUser,
     call: Readonly<Record<string, unknown>>,
     timeoutMs: number,
     done: (answer: ProgramAnswer) => void,
   ): void {
-    const { number: client, home } = user;
-    const whose = this.#client.isShared ? { client, address: this.#addressOf(home) } : {};
-    this.#processOf(user).ask({ ...whose, ...call }, timeoutMs, done);
-  }
-
-  /** Any answer shows that a program takes operations, also that it does not know this one. */
-  async start(users: readonly ProgramUser[]): Promise<void> {
-    const asked = this.#client.isShared ? users.slice(0, 1) : users;
-    await Promise.all(
-      asked.map(
-        (user) =>
-          new Promise((resolve) => {
-            this.ask(user, { f: "status" }, startedWithinMs, resolve);
-          }),
-      ),
-    );
+    const program = this.#processOf(user);
+    if (program === null) {
+      queueMicrotask(() => done(notSent));
+      return;
+    }
+    const before = program.responses;
+    program.ask({ ...this.#senderOf(user), ...call }, timeoutMs, (answer) => {
+      if (program.responses > before) {
+        this.#muteCount = 0;
+        if (before === 0) this.#noteStart(program);
+      } else if (program.fate === null) this.#onSilence(program, user.home);
+      done(this.#withKnownNode(answer, program));
+    });
   }
 
   /** The user asks no more. A process of its own is left to who follows under its name. */
-  leave({ number: client }: ProgramUser): void {
-    if (this.#client.isShared) this.#running.get("")?.tell({ client, f: "close" });
+  leave({ number }: ProgramUser): void {
+    if (this.#client.isShared) this.#running.get("")?.close(number);
   }
 
   end(): void {
+    this.#hasEnded = true;
+    for (const spares of this.#spares.values()) spares.end();
     for (const program of this.#running.values()) program.end("was closed");
   }
 
-  #processOf({ name, home }: ProgramUser): ProgramProcess {
-    const { isShared, command } = this.#client;
-    const slot = isShared ? "" : name;
-    const running = this.#running.get(slot);
-    if (running !== undefined) {
-      if (running.fate === null) return running;
-      this.#muteCount = running.hasAnswered ? 0 : this.#muteCount + 1;
+  #noteStart({ ageMs }: ProgramProcess): void {
+    this.#slowestStartMs = Math.max(this.#slowestStartMs, ageMs);
+  }
+
+  /** A request has timed out, and the process has not responded to anything since that request was sent. */
+  #onSilence(program: ProgramProcess, home: NodeName): void {
+    const isStarting = program.responses === 0 && program.ageMs < this.#place.startMs;
+    if (isStarting) return;
+    if (!this.#client.isShared || this.#isHung(program, home))
+      program.end("gave no answer in time");
+  }
+
+  /** One blocked operation says nothing about a shared process. It is hung only if it also ignores later requests. */
+  #isHung(program: ProgramProcess, home: NodeName): boolean {
+    const { responses } = program;
+    const silence = this.#silence;
+    if (silence?.program === program && silence.responses === responses) {
+      return performance.now() - silence.sinceMs >= silenceMaxMs;
     }
+    this.#silence = { program, responses, sinceMs: performance.now() };
+    if (this.#respondsToStatus !== false) void this.#probe(program, home, silenceMaxMs);
+    return false;
+  }
+
+  /** Any response will do, including an error that says that the program does not know `status`. */
+  async #probe(program: ProgramProcess, home: NodeName, timeoutMs: number): Promise<boolean> {
+    const number = this.reserveNumber();
+    const call = { ...this.#senderOf({ number, home }), f: "status" };
+    const hasResponded = await program.probe(call, timeoutMs);
+    if (this.#client.isShared) program.close(number);
+    return hasResponded;
+  }
+
+  #senderOf({ number, home }: Omit<ProgramUser, "name">): Readonly<Record<string, unknown>> {
+    return this.#client.isShared ? { client: number, address: this.#addressOf(home) } : {};
+  }
+
+  #slotOf({ name }: ProgramUser): string {
+    return this.#client.isShared ? "" : name;
+  }
+
+  /** Null if the user needs a new process and none is ready. */
+  #processOf(user: ProgramUser): ProgramProcess | null {
+    const slot = this.#slotOf(user);
+    const running = this.#running.get(slot);
+    if (running?.fate === null) return running;
+    if (this.#hasEnded) return null;
+    const log = this.#logOf(slot || "clients");
+    const next = this.#respondsToStatus
+      ? this.#sparesOf(user.home).take()
+      : this.#spawn(user.home, log, user.number >= 0 || this.#client.isShared);
+    if (next === null) return null;
+    if (running?.responses === 0 && user.number >= 0) this.#muteCount += 1;
+    next.log = log;
+    this.#running.set(slot, next);
+    return next;
+  }
+
+  #sparesOf(home: NodeName): ProgramSpares {
+    const { isShared } = this.#client;
+    const key = isShared ? "" : home;
+    const spares =
+      this.#spares.get(key) ??
+      new ProgramSpares({
+        // A second copy of a shared program might compete with the first for a port or a file.
+        count: isShared ? 0 : 1,
+        expectedMs: () => this.#slowestStartMs,
+        startMs: this.#place.startMs,
+        spawn: () => this.#spawn(home, this.#logOf(isShared ? "clients" : `spare-${home}`), true),
+        probe: (program, timeoutMs) => this.#probe(program, home, timeoutMs),
+      });
+    this.#spares.set(key, spares);
+    return spares;
+  }
+
+  /** `status` is optional, so a process that gets nothing else cannot show a problem with the program. */
+  #spawn(home: NodeName, log: (text: string) => void, getsOperations: boolean): ProgramProcess {
+    const { isShared, command, folder } = this.#client;
     const { nodes, launcher } = this.#place;
     const own = isShared ? {} : { NODE: home, ADDRESS: this.#addressOf(home) };
-    const log = this.#logOf(isShared ? "clients" : name);
-    const started = new ProgramProcess({
+    return new ProgramProcess({
       command,
       launcher,
-      folder: this.#client.folder,
+      folder,
       env: { ...own, ADDRESSES: nodes.map((node) => this.#addressOf(node)).join(",") },
       log,
       onProblem: (sentence) => {
-        this.#stray ??= sentence;
-        log(`${sentence}\n`);
+        if (getsOperations) this.#stray ??= sentence;
       },
     });
-    this.#running.set(slot, started);
-    return started;
+  }
+
+  /** A program may name a node, or give its address. Anything else is dropped, because the report draws each node. */
+  #withKnownNode(answer: ProgramAnswer, program: ProgramProcess): ProgramAnswer {
+    const { nodes } = this.#place;
+    if (answer.node === undefined || nodes.includes(answer.node)) return answer;
+    const { node: named, ...rest } = answer;
+    const node = nodes.find(
+      (name) => named === this.#addressOf(name) || named.replace(/:\d+$/, "") === name,
+    );
+    if (node !== undefined) return { ...rest, node };
+    if (!this.#hasUnknownNode) {
+      program.log(
+        `Whitewater ignores the unknown node ${JSON.stringify(named.slice(0, 80))} in a response. ` +
+          `Use one of ${nodes.join(", ")}, or an address from ADDRESSES.\n`,
+      );
+    }
+    this.#hasUnknownNode = true;
+    return rest;
   }
 
   #addressOf(node: NodeName): string {

@@ -3,6 +3,12 @@ import type { ClientPrograms, ProgramUser } from "./client-programs.ts";
 import type { VersionNumbers } from "./version-numbers.ts";
 import { isVersioned, putByToken, type Versioned, withNumber } from "./versioned-operations.ts";
 
+/**
+ * How long an operation waits for a replacement process before it fails unsent. The wait does not count toward the
+ * timeout, which would get the new process killed. It is below the second after which a worker gives up on its client.
+ */
+const readyWithinMs = 800;
+
 /** Has a program of the user's do the operations, one at a time. */
 export function openProgramClient(options: {
   readonly programs: ClientPrograms;
@@ -15,6 +21,8 @@ export function openProgramClient(options: {
   let isClosed = false;
 
   async function complete({ f, key, value }: Invocation): Promise<Completion> {
+    const waiting = programs.untilReady(user, readyWithinMs);
+    if (waiting !== null) await waiting;
     const untilMs = performance.now() + timeoutMs;
     const ask = (name: string, values: Readonly<Record<string, unknown>>): Promise<Completion> =>
       new Promise((resolve) => {

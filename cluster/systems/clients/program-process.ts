@@ -27,8 +27,6 @@ export type ProgramStart = {
   readonly onProblem: (sentence: string) => void;
 };
 
-/** One that has answered nothing yet may still be starting: a runtime takes its time on a busy machine. */
-const startsWithinMs = 30_000;
 /** Its last words may be read so long after its end, where something it left keeps its output open. */
 const lastWordsMs = 500;
 const shownMax = 80;
@@ -48,6 +46,8 @@ process.on("exit", () => groups.forEach(killGroup));
  * that it started ends with it.
  */
 export class ProgramProcess {
+  /** Receives its standard error. A spare gets another log when it replaces a process. */
+  log: (text: string) => void;
   readonly #start: ProgramStart;
   /** The command, as it is named in sentences. */
   readonly #name: string;
@@ -57,6 +57,8 @@ export class ProgramProcess {
   readonly #events: unknown[] = [];
   #lastId = 0;
   #answers = 0;
+  /** How many `close` messages may still get a reply that has no id. */
+  #closes = 0;
   /** What it wrote since its last answer: the beginning of a line, and the size of all. */
   #line: string[] = [];
   #unansweredLength = 0;
@@ -69,6 +71,7 @@ export class ProgramProcess {
 
   constructor(start: ProgramStart) {
     this.#start = start;
+    this.log = start.log;
     this.#name = `\`${hideSecrets(start.command.trim())}\``;
     const { command, launcher, folder, env } = start;
     this.#child = spawn("sh", ["-c", endWithParent, "sh", ...launcher, "sh", "-c", command], {
@@ -93,30 +96,51 @@ export class ProgramProcess {
     return this.#end;
   }
 
-  get hasAnswered(): boolean {
-    return this.#answers > 0;
+  /** How many responses it has written, including late ones. */
+  get responses(): number {
+    return this.#answers;
   }
 
-  /**
-   * `done` once, within `timeoutMs`: what has no answer then is `info`. A process that has answered nobody since it
-   * was asked hangs, and is ended.
-   */
+  get ageMs(): number {
+    return performance.now() - this.#startedMs;
+  }
+
+  /** Calls `done` once, within `timeoutMs`. A request without a response by then is `info`. */
   ask(
     call: Readonly<Record<string, unknown>>,
     timeoutMs: number,
     done: (answer: ProgramAnswer) => void,
   ): void {
-    this.#lastId += 1;
-    const id = this.#lastId;
-    const answersBefore = this.#answers;
+    this.#request(call, timeoutMs, (answer) =>
+      done(this.#events.length === 0 ? answer : { ...answer, events: this.#events.splice(0) }),
+    );
+  }
+
+  /** Whether the process responds to anything before this request ends. Its events are kept for the next operation. */
+  probe(call: Readonly<Record<string, unknown>>, timeoutMs: number): Promise<boolean> {
+    if (this.#end !== null) return Promise.resolve(false);
+    const before = this.#answers;
+    return new Promise((resolve) => {
+      this.#request(call, timeoutMs, () => resolve(this.#answers > before));
+    });
+  }
+
+  /** Tells a shared process that a client has finished. A reply is allowed, and ignored. */
+  close(client: number): void {
+    this.#closes += 1;
+    this.#send({ client, f: "close" });
+  }
+
+  #request(
+    call: Readonly<Record<string, unknown>>,
+    timeoutMs: number,
+    done: (answer: ProgramAnswer) => void,
+  ): void {
+    const id = this.#send(call);
     const expire = (): void => {
-      if (!this.#calls.has(id)) return;
-      const isStarting =
-        this.#answers === 0 && performance.now() - this.#startedMs < startsWithinMs;
       const mute = `${this.#name} has answered nothing yet`;
       const why = this.#stray ?? (this.#answers === 0 ? mute : null);
       this.#settle(id, { type: "info", error: why === null ? "timeout" : `timeout; ${why}` });
-      if (this.#answers === answersBefore && !isStarting) this.end("gave no answer in time");
     };
     // An answer may have come while this process stood still: what lies there is read first.
     const timer = setTimeout(() => setImmediate(expire), timeoutMs);
@@ -124,12 +148,12 @@ export class ProgramProcess {
       clearTimeout(timer);
       done(answer);
     });
-    this.tell({ id, ...call });
   }
 
-  /** Something that wants no answer. */
-  tell(message: Readonly<Record<string, unknown>>): void {
-    this.#child.stdin?.write(`${JSON.stringify(message)}\n`);
+  #send(message: Readonly<Record<string, unknown>>): number {
+    this.#lastId += 1;
+    this.#child.stdin?.write(`${JSON.stringify({ id: this.#lastId, ...message })}\n`);
+    return this.#lastId;
   }
 
   /** Ends it with all that it started; operations in flight are `info`, for this reason. */
@@ -159,7 +183,7 @@ export class ProgramProcess {
       clearTimeout(timer);
       const how = signal === null ? `ended with exit code ${code}` : `was ended by ${signal}`;
       if (this.#missing !== null && this.#answers === 0) {
-        this.#start.onProblem(`${this.#name} ${how}: ${this.#missing}`);
+        this.#report(`${this.#name} ${how}: ${this.#missing}`);
       }
       this.end(this.#lastError === "" ? how : `${how}: ${this.#lastError}`);
     };
@@ -170,7 +194,7 @@ export class ProgramProcess {
   #settle(id: number, answer: ProgramAnswer): void {
     const done = this.#calls.get(id);
     this.#calls.delete(id);
-    done?.(this.#events.length === 0 ? answer : { ...answer, events: this.#events.splice(0) });
+    done?.(answer);
   }
 
   #read(text: string): void {
@@ -189,9 +213,14 @@ export class ProgramProcess {
   }
 
   #take(line: string): void {
-    const answer = parseLine(line);
-    if (answer !== null && "event" in answer) {
-      this.#events.push(answer.event);
+    const fields = parseObject(line);
+    if (fields !== null && fields["id"] === undefined && fields["event"] !== undefined) {
+      this.#events.push(fields["event"]);
+      return;
+    }
+    const answer = fields && answerIn(fields);
+    if (answer === null && fields !== null && this.#isCloseReply(fields)) {
+      this.#closes -= 1;
       return;
     }
     if (answer === null || answer.id > this.#lastId) {
@@ -204,7 +233,7 @@ export class ProgramProcess {
       this.#stray =
         `${this.#name} wrote ${shown}, which is no answer: standard output is for JSON lines ` +
         `such as {"id":7,"type":"ok"}, all else belongs on standard error`;
-      this.#start.onProblem(this.#stray);
+      this.#report(this.#stray);
       return;
     }
     this.#answers += 1;
@@ -216,8 +245,18 @@ export class ProgramProcess {
     this.#settle(answer.id, answer);
   }
 
+  /** A reply to `close` may be any JSON object that does not name a pending request. */
+  #isCloseReply({ id }: Fields): boolean {
+    return this.#closes > 0 && !(typeof id === "number" && this.#calls.has(id));
+  }
+
+  #report(problem: string): void {
+    this.log(`${problem}\n`);
+    this.#start.onProblem(problem);
+  }
+
   #hear(text: string): void {
-    this.#start.log(text);
+    this.log(text);
     const { launcher } = this.#start;
     for (const line of this.#missing === null ? text.split("\n") : []) {
       const remedy = missingLibrary(line, launcher.length > 0);
@@ -228,18 +267,19 @@ export class ProgramProcess {
   }
 }
 
-function parseLine(
-  line: string,
-): (ProgramAnswer & { readonly id: number }) | { readonly event: unknown } | null {
-  let parsed: unknown;
+type Fields = Readonly<Record<string, unknown>>;
+
+function parseObject(line: string): Fields | null {
   try {
-    parsed = JSON.parse(line);
+    const parsed: unknown = JSON.parse(line);
+    return typeof parsed === "object" ? (parsed as Fields | null) : null;
   } catch {
     return null;
   }
-  if (typeof parsed !== "object" || parsed === null) return null;
-  const { id, type, value, error, node, event } = parsed as Readonly<Record<string, unknown>>;
-  if (id === undefined && event !== undefined) return { event };
+}
+
+function answerIn(fields: Fields): (ProgramAnswer & { readonly id: number }) | null {
+  const { id, type, value, error, node } = fields;
   if (typeof id !== "number" || (type !== "ok" && type !== "fail" && type !== "info")) return null;
   return {
     id,

@@ -1,6 +1,6 @@
 import type { NodeName } from "../../interfaces/node-env.ts";
 import type { NodeStatus } from "../../interfaces/subject.ts";
-import type { ClientPrograms } from "./client-programs.ts";
+import type { ClientPrograms, ProgramUser } from "./client-programs.ts";
 import type { ProgramAnswer } from "./program-process.ts";
 
 /** So many answers that tell nothing, and no other before them: the program does not know the operation. */
@@ -23,6 +23,15 @@ export class ProgramStatus {
     this.#nodes = nodes;
   }
 
+  /** Forgets the errors and timeouts from the time when the nodes and the processes were starting. */
+  reset(): void {
+    this.#unhelpful = Math.min(this.#unhelpful, 0);
+  }
+
+  get users(): readonly ProgramUser[] {
+    return this.#nodes.map((node) => this.#userOf(node));
+  }
+
   /** Nothing where the program tells nothing, or not within `timeoutMs`. */
   async of(node: NodeName, timeoutMs: number): Promise<NodeStatus> {
     if (this.#unhelpful >= unhelpfulMax) return {};
@@ -35,18 +44,22 @@ export class ProgramStatus {
     return Promise.race([asking, late]).finally(() => clearTimeout(timer));
   }
 
-  #ask(node: NodeName): Promise<NodeStatus> {
+  #userOf(node: NodeName): ProgramUser {
     // Numbers of clients count from 0.
-    const user = { name: `status-${node}`, number: -1 - this.#nodes.indexOf(node), home: node };
-    return new Promise((resolve) => {
-      this.#programs.ask(user, { f: "status" }, answersWithinMs, (answer) => {
-        this.#asking.delete(node);
-        const status = statusIn(answer);
-        if (status !== null) this.#unhelpful = Number.NEGATIVE_INFINITY;
-        else this.#unhelpful += 1;
-        resolve(status ?? {});
-      });
+    return { name: `status-${node}`, number: -1 - this.#nodes.indexOf(node), home: node };
+  }
+
+  async #ask(node: NodeName): Promise<NodeStatus> {
+    const user = this.#userOf(node);
+    await this.#programs.untilReady(user, answersWithinMs);
+    const answer = await new Promise<ProgramAnswer>((resolve) => {
+      this.#programs.ask(user, { f: "status" }, answersWithinMs, resolve);
     });
+    this.#asking.delete(node);
+    const status = statusIn(answer);
+    if (status !== null) this.#unhelpful = Number.NEGATIVE_INFINITY;
+    else this.#unhelpful += 1;
+    return status ?? {};
   }
 }
 

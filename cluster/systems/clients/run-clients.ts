@@ -59,6 +59,7 @@ export class RunClients {
             nodes: this.#nodes,
             logFolder,
             launcher,
+            startMs: system.timeouts.startMs,
           });
     this.#keyPrefix = "running" in system.software ? `whitewater-${randomUUID()}-` : "";
     this.#status = this.#programs && new ProgramStatus(this.#programs, this.#nodes);
@@ -88,9 +89,26 @@ export class RunClients {
     return openHttpClient(this.#system, client, { ...place, ...shared });
   }
 
-  /** Resolves when the client programs of these users have answered something, or are given up. */
+  /** A client number that no client of the load has, and that is never given out again. */
+  reserveNumber(): number {
+    return this.#programs?.reserveNumber() ?? 0;
+  }
+
+  /** Starts the client programs of these users, and does not wait for them. */
+  launch(users: readonly ProgramUser[]): void {
+    this.#programs?.launch(users);
+  }
+
+  /** Whether the user has a client program that has not responded yet. */
+  isStarting(user: ProgramUser): boolean {
+    return this.#programs?.isStarting(user) ?? false;
+  }
+
+  /** Resolves when the client programs of these users, those for `status` and the spares are ready. */
   async start(users: readonly ProgramUser[]): Promise<void> {
-    await this.#programs?.start(users);
+    const status = this.#system.leader === null ? this.#status : null;
+    const respondsToStatus = await this.#programs?.start([...users, ...(status?.users ?? [])]);
+    if (respondsToStatus === true) status?.reset();
   }
 
   /** Whether a node serves, and what it, or the client program, says of it. */
