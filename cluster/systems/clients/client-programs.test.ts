@@ -27,6 +27,7 @@ const program = (onStatus: string, onClose: string): string => `
     else if (f === "close") { ${onClose} }
     else if (key === "block") return;
     else if (key === "freeze") nap(Infinity);
+    else if (key === "slow") { while (!existsSync("resume")) nap(20); say({}); }
     else if (key === "exit") process.exit(1);
     else if (key === "pid") say({ value: process.pid });
     else if (key.startsWith("node=")) say({ node: key.slice(5), value: { value: null, version: 0 } });
@@ -75,6 +76,7 @@ function setUp(
     firstCheck: async () => subject.checkFirst?.(env, nodes, new AbortController().signal),
     start: async (count: number) => subject.startClients?.(env, nodes, count),
     hold: () => writeFileSync(join(folder, "hold"), ""),
+    resume: () => writeFileSync(join(folder, "resume"), ""),
     release: () => rmSync(join(folder, "hold")),
     requests: (): Request[] => lines("requests").map((line) => JSON.parse(line)),
     /** Waits for a replacement, if one is starting. */
@@ -121,6 +123,20 @@ t.test(
     t.notOk(requests().some(({ key }) => key === "unsent"));
   },
 );
+
+t.test("a blocked process stays in use if it responds before a replacement is ready", async (t) => {
+  const { start, read, hold, resume, pid, requests } = setUp(t);
+  await start(1);
+  hold();
+  await read("exit");
+  const last = await pid();
+
+  t.match(await read("slow", { timeoutMs: 20 }), { type: "info" });
+  t.match(await read("unsent"), { type: "fail", error: /^not sent/ });
+  resume();
+  t.equal(await pid(), last);
+  t.notOk(requests().some(({ key }) => key === "unsent"));
+});
 
 t.test("a program that does not start within timeouts.start is an error", async (t) => {
   const { start, hold } = setUp(t, { start: "50ms" });

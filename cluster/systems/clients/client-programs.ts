@@ -39,6 +39,8 @@ const logLengthMax = 2 ** 20;
 const muteMax = 10;
 /** Far above the number of any client of the load, and still a 32-bit integer. */
 const firstReservedNumber = 1_000_000_000;
+const startSlackMs = 5_000;
+const hung = "gave no answer in time";
 
 const notSent: ProgramAnswer = {
   type: "fail",
@@ -66,6 +68,8 @@ export class ClientPrograms {
   /** By home node, which is in the environment of a process. A shared program has one entry. */
   readonly #spares = new Map<string, ProgramSpares>();
   readonly #logs = new Map<string, (text: string) => void>();
+  /** How many responses a process had written when an operation timed out. It is blocked until it writes another. */
+  readonly #blockedAt = new WeakMap<ProgramProcess, number>();
   /** Null until `start` has found out. */
   #respondsToStatus: boolean | null = null;
   #slowestStartMs = 0;
@@ -166,7 +170,7 @@ export class ClientPrograms {
       if (program.responses > before) {
         this.#muteCount = 0;
         if (before === 0) this.#noteStart(program);
-      } else if (program.fate === null) this.#onSilence(program, user.home);
+      } else if (program.fate === null) this.#onSilence(program, user);
       done(this.#withKnownNode(answer, program));
     });
   }
@@ -187,11 +191,27 @@ export class ClientPrograms {
   }
 
   /** A request has timed out, and the process has not responded to anything since that request was sent. */
-  #onSilence(program: ProgramProcess, home: NodeName): void {
-    const isStarting = program.responses === 0 && program.ageMs < this.#place.startMs;
-    if (isStarting) return;
-    if (!this.#client.isShared || this.#isHung(program, home))
-      program.end("gave no answer in time");
+  #onSilence(program: ProgramProcess, user: ProgramUser): void {
+    const { isShared } = this.#client;
+    if (program.responses === 0 && program.ageMs < this.#place.startMs) return;
+    if (!isShared && this.#respondsToStatus) void this.#replaceBlocked(program, user);
+    else if (!isShared || this.#isHung(program, user.home)) program.end(hung);
+  }
+
+  /**
+   * A blocked process gets no more operations, but lives until a replacement is ready. If it responds before that, it
+   * stays in use. Otherwise a pause would leave a slow program without any process when the node resumes.
+   */
+  async #replaceBlocked(program: ProgramProcess, user: ProgramUser): Promise<void> {
+    this.#blockedAt.set(program, program.responses);
+    const { responses } = program;
+    await this.untilReady(user, this.#startLimitMs());
+    if (program.responses === responses) program.end(hung);
+  }
+
+  /** A generous estimate of how long a replacement needs to start. */
+  #startLimitMs(): number {
+    return 2 * this.#slowestStartMs + startSlackMs;
   }
 
   /** One blocked operation says nothing about a shared process. It is hung only if it also ignores later requests. */
@@ -227,7 +247,8 @@ export class ClientPrograms {
   #processOf(user: ProgramUser): ProgramProcess | null {
     const slot = this.#slotOf(user);
     const running = this.#running.get(slot);
-    if (running?.fate === null) return running;
+    if (running?.fate === null && this.#blockedAt.get(running) !== running.responses)
+      return running;
     if (this.#hasEnded) return null;
     const log = this.#logOf(slot || "clients");
     const next = this.#respondsToStatus
@@ -235,6 +256,7 @@ export class ClientPrograms {
       : this.#spawn(user.home, log, user.number >= 0 || this.#client.isShared);
     if (next === null) return null;
     if (running?.responses === 0 && user.number >= 0) this.#muteCount += 1;
+    if (running?.fate === null) running.end(hung);
     next.log = log;
     this.#running.set(slot, next);
     return next;
@@ -248,7 +270,7 @@ export class ClientPrograms {
       new ProgramSpares({
         // A second copy of a shared program might compete with the first for a port or a file.
         count: isShared ? 0 : 1,
-        expectedMs: () => this.#slowestStartMs,
+        expectedMs: () => this.#startLimitMs(),
         startMs: this.#place.startMs,
         spawn: () => this.#spawn(home, this.#logOf(isShared ? "clients" : `spare-${home}`), true),
         probe: (program, timeoutMs) => this.#probe(program, home, timeoutMs),

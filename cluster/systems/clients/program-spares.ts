@@ -3,7 +3,7 @@ import type { ProgramProcess } from "./program-process.ts";
 export type SparesOptions = {
   /** How many processes to keep ready when nobody is waiting for one. */
   readonly count: number;
-  /** The longest time that a process of this program has needed to start. */
+  /** How long a process of this program is expected to need at most. */
   readonly expectedMs: () => number;
   /** The longest time that a process may need. */
   readonly startMs: number;
@@ -20,7 +20,6 @@ type Waiter = {
 
 /** An open-loop workload can ask for a hundred processes at once, and starting them all would starve the nodes. */
 const startingMax = 4;
-const startSlackMs = 5_000;
 /** A program that exits while its node is down must not be restarted in a tight loop. */
 const retryAfterMs = 500;
 
@@ -90,7 +89,7 @@ export class ProgramSpares {
     const program = spawn();
     this.#starting.add(program);
     // The probe may be blocked for good by a fault, so the first attempts do not get all of `startMs`.
-    const limitMs = (2 * expectedMs() + startSlackMs) * 2 ** this.#timeouts;
+    const limitMs = expectedMs() * 2 ** this.#timeouts;
     const isReady = await probe(program, Math.min(limitMs, startMs));
     this.#starting.delete(program);
     if (isReady) {
