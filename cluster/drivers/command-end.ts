@@ -1,4 +1,5 @@
 import type { NodeName } from "../interfaces/node-env.ts";
+import { plainText } from "../interfaces/plain-text.ts";
 
 /** How long a command of a system file may take before it is stopped. */
 export const commandWithinMs = 30_000;
@@ -30,7 +31,14 @@ export function commandError(
   if (code === 0) return null;
   const stopped = `had not ended after ${withinMs / 1000} s and was stopped`;
   const end = isStopped ? stopped : code === null ? "could not be run" : `ended with ${code}`;
-  const lines = said.trim().split(/\s*\n\s*/);
-  const told = lines.slice(-linesToldMax).join(" | ");
+  const told = lastLinesOf(said);
   return new Error(`${place}: ${name} of ${node} ${end}${told === "" ? "" : `: ${told}`}`);
+}
+
+/** The end of a command's output, on one line. */
+export function lastLinesOf(output: string): string {
+  const lines = plainText(output)
+    .trim()
+    .split(/\s*\n\s*/);
+  return lines.slice(-linesToldMax).join(" | ");
 }

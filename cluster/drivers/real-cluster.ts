@@ -1,18 +1,18 @@
-import { mkdir, writeFile } from "node:fs/promises";
-import { join } from "node:path";
-import type { BootOptions, Cluster, KeptNode } from "../interfaces/control.ts";
+import type { BootOptions, Cluster, Control, KeptNode } from "../interfaces/control.ts";
 import { ClusterError } from "../interfaces/errors.ts";
 import type { ProcessExit } from "../interfaces/exits.ts";
 import type { Address, NodeName } from "../interfaces/node-env.ts";
-import type { NodeFile } from "../interfaces/node-launch.ts";
+import { createReadyCheck, type ReadyAccess } from "./check-ready.ts";
 import { createHttpRequester } from "./http-requester.ts";
+import { createNodeOutput, type NodeOutput } from "./node-output.ts";
 import { startClientProxy } from "./proxy/client-proxy.ts";
 import { createRealControl, finish, type RealLinks } from "./real-control.ts";
 import { RealCrashes } from "./real-crashes.ts";
 import type { RealNode } from "./real-node.ts";
+import { type FileSource, saveFiles } from "./save-files.ts";
 
 /** A container beside the nodes. */
-export type Beside = Pick<RealNode, "read"> & {
+export type Beside = FileSource & {
   /** Null while it runs, or has ended with 0; else a clause on how it has failed. */
   findFailure(): Promise<string | null>;
 };
@@ -27,6 +27,8 @@ export type RealCluster = {
   readonly runOrder?: (node: NodeName, order: string) => Promise<void>;
   /** Where nodes answer clients. */
   readonly clients: Readonly<Record<NodeName, Address>>;
+  /** Absent: an HTTP probe goes to `clients`, and no command can be run. */
+  readonly ready?: ReadyAccess;
   /** As of `Cluster`. */
   readonly clientLauncher?: readonly string[];
   readonly provenance: Readonly<Record<string, string>>;
@@ -39,8 +41,13 @@ export type RealCluster = {
 export type Creation = {
   /** How to remove what was created so far; done last first. */
   readonly cleanUps: (() => unknown)[];
+  /** How to close our connections to the nodes. Also done when the nodes are left running. */
+  readonly detachers: (() => unknown)[];
   /** To be called with every end of a node's process that nobody asked for. */
   readonly onExit: (exit: ProcessExit) => void;
+  /** Whose logs are saved, by name. A driver adds each before it starts it, so that a failed boot has logs too. */
+  readonly sources: Map<string, FileSource>;
+  readonly watchOutput: NodeOutput["watch"];
 };
 
 /** Boots what `create` creates, and removes it at `down`, or at once when something fails. */
@@ -51,13 +58,19 @@ export async function bootCluster(
 ): Promise<Cluster> {
   const { needs, seed, signal } = boot;
   const protocol = "programFile" in boot ? "http" : "any";
-  const cleanUps: Creation["cleanUps"] = [];
+  const detachers: Creation["detachers"] = [];
+  const cleanUps: Creation["cleanUps"] = [() => removeAll(detachers.splice(0))];
   const exits: ProcessExit[] = [];
   const crashes = new RealCrashes();
+  const sources: Creation["sources"] = new Map();
+  const output = createNodeOutput(boot);
   let down: Promise<void> | null = null;
   try {
     const cluster = await create({
       cleanUps,
+      detachers,
+      sources,
+      watchOutput: output.watch,
       onExit: (exit) => crashes.count(exit) || exits.push(exit),
     });
     const { nodes, links, clients, clientLauncher = [], provenance, runOrder } = cluster;
@@ -68,11 +81,15 @@ export async function bootCluster(
     const addresses = proxy?.addresses ?? clients;
     const requester = createHttpRequester(addresses);
     const direct = createHttpRequester(clients);
-    const ofClients = [requester.close, direct.close, ...(proxy === null ? [] : [proxy.close])];
-    cleanUps.push(() => removeAll(ofClients));
+    detachers.push(requester.close, direct.close, ...(proxy === null ? [] : [proxy.close]));
+    const control = createRealControl({ nodes, links, proxy });
+    const { control: readyControl, ...ready } = readinessOf(boot, cluster, output, detachers);
+    // Once more at the end of the list, so that the clients disconnect before the nodes are removed.
+    cleanUps.push(() => removeAll(detachers.splice(0)));
     signal.throwIfAborted();
     return {
-      control: crashes.addTo(createRealControl({ nodes, links, proxy }), direct),
+      control: { ...crashes.addTo(control, direct), ...readyControl },
+      ...ready,
       ...(runOrder !== undefined && {
         runOrder: (node, order, done) => finish(runOrder(node, order), done),
       }),
@@ -82,15 +99,12 @@ export async function bootCluster(
       provenance,
       unexpectedExits: () => exits.splice(0),
       pids: () => pidsOf(nodes),
-      collect: async (folder) => {
-        const all = [...nodes, ...(cluster.beside ?? [])];
-        await Promise.all(all.map(([name, node]) => saveFiles(folder, name, node)));
-      },
+      collect: (folder) => saveFiles(folder, sources),
       failingBeside: () => findFailing(cluster.beside ?? new Map()),
       clockErrorNs: cluster.clockErrorNs ?? (() => 0),
       keep: async () => {
         const kept = await cluster.keep();
-        await removeAll(ofClients);
+        await removeAll(detachers.splice(0));
         return kept;
       },
       down: () => {
@@ -99,17 +113,54 @@ export async function bootCluster(
       },
     };
   } catch (error) {
-    const left = await removeAll(cleanUps).then(
-      () => null,
-      (reason: unknown) => reason,
-    );
-    const cause = left === null ? error : new AggregateError([error, left], String(error));
-    if (signal.aborted) {
-      const message = "interrupted while the cluster booted";
-      throw new ClusterError("E_INTERRUPTED", message, {}, { cause });
-    }
-    throw left === null ? explain(error) : cause;
+    if (boot.runDir !== undefined) await saveFiles(boot.runDir, sources);
+    throw await undoBoot(error, { cleanUps, signal, explain });
   }
+}
+
+/** Removes what a failed boot has created, and gives the error to report. */
+async function undoBoot(
+  error: unknown,
+  {
+    cleanUps,
+    signal,
+    explain,
+  }: Pick<Creation, "cleanUps"> & {
+    readonly signal: AbortSignal;
+    readonly explain: (error: unknown) => unknown;
+  },
+): Promise<unknown> {
+  const left = await removeAll(cleanUps).then(
+    () => null,
+    (reason: unknown) => reason,
+  );
+  const cause = left === null ? error : new AggregateError([error, left], String(error));
+  if (!signal.aborted) return left === null ? explain(error) : cause;
+  const message = "interrupted while the cluster booted";
+  // The signal's own error says nothing more.
+  return new ClusterError("E_INTERRUPTED", message, {}, cause === signal.reason ? {} : { cause });
+}
+
+/** The `ready` probe as the cluster and its control offer it. Adds the end of checks in flight to `detachers`. */
+function readinessOf(
+  { ready: probe, onDetail }: BootOptions,
+  { ready, clients }: RealCluster,
+  { hasMatched }: NodeOutput,
+  detachers: Creation["detachers"],
+): Pick<Cluster, "checkReady"> & { readonly control?: Pick<Control, "isReady"> } {
+  if (probe === undefined) return {};
+  const over = new AbortController();
+  detachers.push(() => over.abort());
+  const access = ready ?? { addresses: clients };
+  const checkReady = createReadyCheck(probe, {
+    ...access,
+    hasMatched,
+    onDetail,
+    signal: over.signal,
+  });
+  const isReady: Control["isReady"] = (node, done) =>
+    void checkReady(node).then((result) => done(result.isReady));
+  return { checkReady, control: { isReady } };
 }
 
 async function findFailing(beside: ReadonlyMap<string, Beside>): Promise<string[]> {
@@ -142,30 +193,4 @@ export function pidsOf(nodes: ReadonlyMap<NodeName, RealNode>): ReadonlyMap<Node
     if (pid !== null) pids.set(name, pid);
   }
   return pids;
-}
-
-const logBytesMax = 8 * 2 ** 20;
-const traceBytesMax = 32 * 2 ** 20;
-
-/** Writes `logs/NODE.log`, `trace/NODE.jsonl` and `messages/NODE.jsonl`: the last of each. */
-async function saveFiles(
-  runDir: string,
-  name: string,
-  node: Pick<RealNode, "read">,
-): Promise<void> {
-  const save = async (to: string, files: readonly NodeFile[], bytesMax: number): Promise<void> => {
-    const path = join(runDir, to);
-    try {
-      await mkdir(join(path, ".."), { recursive: true });
-      const ends = Buffer.concat(await Promise.all(files.map((file) => node.read(file, bytesMax))));
-      // A store that is not ours records nothing of this kind.
-      if (ends.length > 0 || to.startsWith("logs")) await writeFile(path, ends);
-    } catch (error) {
-      // What was found out must not be lost because a log could not be had: the reason takes its place.
-      await writeFile(`${path}.error`, `${String(error)}\n`).catch(() => {});
-    }
-  };
-  await save(`logs/${name}.log`, ["log"], logBytesMax);
-  await save(`trace/${name}.jsonl`, ["trace"], traceBytesMax);
-  await save(`messages/${name}.jsonl`, ["olderMessages", "messages"], traceBytesMax);
 }

@@ -2,7 +2,9 @@ import type { ContainerPlan } from "./container.ts";
 import type { ProcessExit } from "./exits.ts";
 import type { Address, NodeName, Requester } from "./node-env.ts";
 import type { BugModule, NodeOptions } from "./program.ts";
+import type { Readiness, ReadyProbe } from "./ready.ts";
 import type { RunningCluster } from "./running.ts";
+import type { Timeouts } from "./timeouts.ts";
 
 /** What drivers can do to a cluster, each some of it; the simulator all. */
 export const allCapabilities = [
@@ -258,6 +260,8 @@ export type Cluster = {
   readonly control: Control;
   /** Absent: no system file describes the nodes. */
   readonly runOrder?: RunOrder;
+  /** Like `Control.isReady`, with the reason. Never rejects. */
+  readonly checkReady?: (node: NodeName) => Promise<Readiness>;
   /** How clients reach the nodes: programs of ours through the requester, */
   readonly requester: Requester;
   /** and all others at these addresses. */
@@ -317,6 +321,13 @@ type BootFacts = {
   readonly seed: number;
   /** Progress, one short line each. */
   readonly onProgress: (line: string) => void;
+  /** Receives the nodes' output, setup attempts and readiness results, line by line. Absent without `--verbose`. */
+  readonly onDetail?: (line: string) => void;
+  /** Where a failed boot saves the nodes' logs, as `Cluster.collect` does. Absent: they are not saved. */
+  readonly runDir?: string;
+  /** The limits of the system file; absent: the defaults. */
+  readonly timeouts?: Timeouts;
+  readonly ready?: ReadyProbe;
   /** Aborted on Ctrl-C: boot stops and cleans up. */
   readonly signal: AbortSignal;
 };

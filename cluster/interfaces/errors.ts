@@ -52,3 +52,21 @@ export class InputError extends Error {
   override readonly name = "InputError";
   readonly code = "E_INPUT";
 }
+
+/**
+ * Reports a failure after Ctrl-C as the interruption that caused it. `during` completes "interrupted ...". Without
+ * this, an aborted signal's own error would look like an internal error.
+ */
+export async function interruptible<Result>(
+  signal: AbortSignal,
+  during: string,
+  work: () => Promise<Result>,
+): Promise<Result> {
+  try {
+    const result = await work();
+    if (!signal.aborted) return result;
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  }
+  throw new ClusterError("E_INTERRUPTED", `interrupted ${during}`);
+}

@@ -1,5 +1,6 @@
 import { constants } from "node:os";
 import type { NodeName } from "./node-env.ts";
+import { plainText } from "./plain-text.ts";
 
 /** An end of a node's program that no fault asked for. */
 export type Exit = {
@@ -72,7 +73,7 @@ export function processExit({
   /** The kernel has ended it for want of memory. */
   readonly isOutOfMemory?: boolean;
 }): ProcessExit {
-  const lines = log
+  const lines = plainText(log)
     .split("\n")
     .map((line) => line.trimEnd().replaceAll("\t", "  ").slice(0, lineCharsMax));
   const { code, signal } = ending;

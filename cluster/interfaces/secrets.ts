@@ -14,6 +14,8 @@ export function addSecret(value: string): void {
   const inJson = JSON.stringify(value).slice(1, -1);
   const inBase64 = Buffer.from(value).toString("base64").replace(/=+$/, "");
   for (const form of [value, inJson, encodeURIComponent(value), inBase64]) hidden.add(form);
+  // Live output is printed line by line, so it never holds the whole of a key that has several lines.
+  if (value.includes("\n")) for (const line of value.split("\n")) addSecret(line.trim());
 }
 
 export function hideSecrets(text: string): string {

@@ -2,6 +2,7 @@ import type { ForeignSoftware } from "./control.ts";
 import type { ClientEnv, NodeName, Request } from "./node-env.ts";
 import type { Bug, BugFamily, NodeOptions, NodeProgram } from "./program.ts";
 import type { Protocol } from "./protocol.ts";
+import type { ReadyProbe } from "./ready.ts";
 import type { Timeouts } from "./timeouts.ts";
 import type { CheckTraces } from "./trace-check.ts";
 
@@ -179,6 +180,7 @@ export type Shipped = ForeignSoftware & {
   readonly timeouts: Timeouts;
   /** Whether the default schedule may kill all nodes at once. */
   readonly allowsRestartAll: boolean;
+  readonly ready?: ReadyProbe;
   /** The system file, with what it extends: kept with each run. */
   readonly systemText: string;
   /** Where a workload finds it: the copy beside a run's files, or, where it needs other files, the original. */

@@ -1,6 +1,6 @@
 /** The `timeouts` of a system file, in milliseconds. */
 export type Timeouts = {
-  /** From the start of the nodes until all of them are ready. */
+  /** For each wait at the start: Compose dependencies, ports, the `ready` probe, a leader, and the first check. */
   readonly startMs: number;
   /** For each `setup` command. */
   readonly setupMs: number;
@@ -23,3 +23,6 @@ export function raiseTimeout(key: "start" | "setup" | "restart" | "operation", m
 export function durationText(ms: number): string {
   return ms % 1000 === 0 ? `${ms / 1000}s` : `${ms}ms`;
 }
+
+/** Compose services often wait for each other's health checks, which run only every 30 s by default. */
+export const defaultStartMs = { plain: 60_000, compose: 120_000 } as const;

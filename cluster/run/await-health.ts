@@ -5,6 +5,7 @@ import type { ProcessExit } from "../interfaces/exits.ts";
 import type { ClientEnv, NodeName } from "../interfaces/node-env.ts";
 import { isShipped, type StatusProbe, type Subject } from "../interfaces/subject.ts";
 import { durationText, raiseTimeout } from "../interfaces/timeouts.ts";
+import { awaitReady } from "./await-ready.ts";
 import { endedEarly } from "./ended-early.ts";
 
 const pollMs = 40;
@@ -54,7 +55,9 @@ export function awaitHealth(
 }
 
 /**
- * `awaitHealth` of a booted cluster. Resolves with no exit, or with those of nodes that ended by themselves
+ * Waits for the `ready` probe of a booted cluster, and then for `awaitHealth`.
+ *
+ * Resolves with no exit, or with those of nodes that ended by themselves
  * while it started: that is the subject's doing. Of a system that is not ours, only its file may be wrong: that
  * throws. Throws a `ClusterError` when the machine ended one, when nothing happens in time, and when the signal is
  * aborted.
@@ -80,12 +83,13 @@ export async function untilHealthy(options: {
     return new ClusterError("E_INTERRUPTED", "interrupted while nodes started");
   };
   const { nodes } = cluster.control;
-  const error = await new Promise<ClusterError | null>((resolve) =>
-    awaitHealth(
-      { nodes, subject, env, withinMs, probeMs, giveUp, isOurs: timeouts === null },
-      resolve,
-    ),
-  );
+  const health = { nodes, subject, env, withinMs, probeMs, giveUp, isOurs: timeouts === null };
+  const { checkReady: check } = cluster;
+  const place = isShipped(subject) ? subject.ready?.place : undefined;
+  const unready =
+    check && place !== undefined ? await awaitReady({ ...health, check, place }) : null;
+  const error =
+    unready ?? (await new Promise<ClusterError | null>((resolve) => awaitHealth(health, resolve)));
   if (isShipped(subject)) {
     const last = exits.at(-1);
     if (error !== null && last !== undefined && !signal.aborted) throw endedEarly(last);

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Cluster } from "../interfaces/control.ts";
-import { ClusterError } from "../interfaces/errors.ts";
+import { ClusterError, interruptible } from "../interfaces/errors.ts";
 import type { ProcessExit } from "../interfaces/exits.ts";
 
 const lookEveryMs = 100;
@@ -15,7 +15,10 @@ export function endedEarly({ node, reason, lastLines }: ProcessExit): ClusterErr
   return new ClusterError("E_NODE_EXITED", [message, ...lastLines].join("\n  "), { node });
 }
 
-/** Does work that needs all nodes. Rejects with `endedEarly` as soon as one ends, unless it is started again. */
+/**
+ * Runs the first check, which needs all nodes. Rejects with `endedEarly` as soon as one ends, unless it is started
+ * again, and with E_INTERRUPTED once `signal` is aborted.
+ */
 export async function whileAllLive(
   cluster: Pick<Cluster, "unexpectedExits">,
   signal: AbortSignal,
@@ -31,7 +34,7 @@ export async function whileAllLive(
     }
   })();
   try {
-    await Promise.race([working, watching]);
+    await interruptible(signal, "during the first check", () => Promise.race([working, watching]));
   } finally {
     over.abort();
     await Promise.allSettled([working, watching]);

@@ -9,7 +9,7 @@ import type { CheckerResult, RunResult } from "../../reports/result.ts";
 import type { RunFiles } from "../../reports/run-files.ts";
 import { writeReport, writeResult } from "../../reports/store/run-folder.ts";
 import { formatWorkload } from "../../workloads/reader/convert-workload.ts";
-import type { Cluster, Driver, Software } from "../interfaces/control.ts";
+import type { BootOptions, Cluster, Driver, Software } from "../interfaces/control.ts";
 import { ClusterError } from "../interfaces/errors.ts";
 import { createHostClock } from "../interfaces/host-clock.ts";
 import type { ClientEnv } from "../interfaces/node-env.ts";
@@ -23,6 +23,7 @@ import { nodeNames } from "./node-names.ts";
 import { resultOf } from "./result-of.ts";
 import { type Driven, headerOf, type Load, type RunRequest } from "./run-request.ts";
 import { checkAvailability } from "./verdict/availability.ts";
+import { withSavedLogs } from "./saved-logs.ts";
 import { checkProtocol } from "./verdict/check-protocol.ts";
 import { judge } from "./verdict/judge.ts";
 import { namedMoments } from "./verdict/named-moments.ts";
@@ -48,7 +49,11 @@ export async function runLifecycle(request: RunRequest): Promise<RunResult> {
 
   const { driver } = request;
   const driven =
-    "boot" in driver ? await withCluster(request, driver) : await driver.drive(request);
+    "boot" in driver
+      ? await withCluster(request, driver).catch((error: unknown) =>
+          Promise.reject(withSavedLogs(error, runDir)),
+        )
+      : await driver.drive(request);
   const { load } = driven;
 
   onProgress(`checking ${load.ops.length} lines of history`);
@@ -199,6 +204,7 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<Driven>
     subject: subject.name,
     nodes: nodeNames(workload.nodes),
     ...softwareOf(request),
+    runDir: request.runDir,
     needs: request.needs,
     originNs,
     seed: request.seed,
@@ -253,9 +259,17 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<Driven>
 }
 
 /** What runs on the nodes. A bug of the client is planted where the client is opened. */
-function softwareOf({ subject, workload, bug }: RunRequest): Software {
-  if ("containers" in subject) return { containers: subject.containers };
-  if ("running" in subject) return { running: subject.running };
+function softwareOf({
+  subject,
+  workload,
+  bug,
+}: RunRequest): Software & Pick<BootOptions, "timeouts" | "ready"> {
+  if (isShipped(subject)) {
+    const { timeouts, ready } = subject;
+    const nodes =
+      "containers" in subject ? { containers: subject.containers } : { running: subject.running };
+    return { ...nodes, timeouts, ...(ready !== undefined && { ready }) };
+  }
   const planted = bug === null || bug.openClient !== null ? {} : { bug };
   return { programFile: subject.programFile, options: workload.options, ...planted };
 }

@@ -16,6 +16,7 @@ import { compileText, type Text, TextError } from "./compile-text.ts";
 import type { Compose } from "./compose/read-compose.ts";
 import { parseGuarantees } from "./guarantees.ts";
 import { filledTexts, localValues, placeValues } from "./place-values.ts";
+import { convertReady } from "./ready.ts";
 import { addressesOf, runningPlaces } from "./running-nodes.ts";
 import { splitWords } from "./split-words.ts";
 import type {
@@ -78,22 +79,25 @@ export function convertSystem(
   const { nodes = 3, fail = [], elsewhere = [], leader, auth } = written;
   const places = runningPlaces(written);
   const models = [written.model].flat();
+  const software =
+    places === null
+      ? { containers: convert.containers(written, compose) }
+      : { running: convert.running(places, written) };
+  const tls = convert.tls(written, compose);
   return {
     name: written.system,
     summary: written.summary ?? "",
     file,
     nodesDefault: typeof nodes === "number" ? nodes : nodes.length,
     nodeCounts: typeof nodes === "number" ? [1, 2, 3, 4, 5, 6, 7] : [nodes.length],
-    software:
-      places === null
-        ? { containers: convert.containers(written, compose) }
-        : { running: convert.running(places, written) },
+    software,
     model: models[0] ?? "",
     models,
     ...parseGuarantees(written),
-    timeouts: parseTimeouts(written.timeouts),
+    timeouts: parseTimeouts(written.timeouts, compose !== null),
+    ready: convertReady(written, { software, tls, placeOf, tell, compile: convert }),
     client: convert.client(written),
-    tls: convert.tls(written, compose),
+    tls,
     fail: convert.patterns(fail, "fail"),
     elsewhere: convert.patterns(elsewhere, "elsewhere"),
     leader: leader === undefined ? null : convert.leader(leader),
@@ -166,7 +170,7 @@ class Converter {
       containerOf,
       setup: (place) =>
         steps.map((text, at) => ({
-          place: this.#placeOf(["setup", at]),
+          place: this.#placeOf(Array.isArray(written.setup) ? ["setup", at] : ["setup"]),
           script: String(text(placeValues(place, port))),
           withinMs: parseTimeouts(written.timeouts).setupMs,
         })),
@@ -209,7 +213,7 @@ class Converter {
   /** Scripts that are run when a schedule says so; `values`: what their texts may use. */
   commands<Target>(
     sources: Readonly<Record<string, string>> | undefined,
-    key: "orders" | "commands",
+    key: "orders" | "commands" | "ready",
     values: (target: Target) => Readonly<Record<string, unknown>>,
   ): Readonly<Record<string, WrittenCommand<Target>>> {
     const entries = Object.entries(sources ?? {}).map(([name, source]) => {

@@ -19,6 +19,7 @@ import { checkRequests } from "./check-requests.ts";
 import { checkCompose } from "./compose/check-compose.ts";
 import { type Compose, readCompose } from "./compose/read-compose.ts";
 import { convertSystem } from "./convert-system.ts";
+import { checkReady } from "./ready.ts";
 import { checkRunningNodes, runningPlaces } from "./running-nodes.ts";
 import type { System, SystemPart } from "./system.ts";
 import { systemSchema } from "./system-schema.ts";
@@ -54,6 +55,7 @@ export function readSystem(
     ...checkRequests(written),
     ...checkPromise(written),
     ...checkTimeouts(written.timeouts),
+    ...checkReady(written),
     ...checkLocal(written),
     ...checkRunningNodes(written),
   ];
@@ -140,8 +142,11 @@ function readExtended(path: string, depth: number): YamlSource & { files: readon
   const { extends: name, ...part } = value;
   const base = readExtended(resolve(dirname(path), name), depth - 1);
   const own = { system: basename(path, extname(path)), ...part };
+  // A probe replaces the inherited one, which may be of another kind.
+  const inherited =
+    "ready" in part && isMapping(base.value) ? { ...base.value, ready: false } : base.value;
   return {
-    value: overlay(base.value, own),
+    value: overlay(inherited, own),
     problems: base.problems,
     files: [path, ...base.files],
     locate: (finding) => (has(part, finding.path) ? source : base).locate(finding),

@@ -1,6 +1,7 @@
 import { imageForms, imageSchema } from "../../workloads/reader/image.ts";
 import { transactionModels } from "../../workloads/transaction-models.ts";
 import {
+  duration,
   integer,
   type KeySchemas,
   kebabCase,
@@ -11,6 +12,7 @@ import {
   sentence,
 } from "../../workloads/yaml/schema.ts";
 import { guaranteeKeys } from "./guarantees.ts";
+import { readyTimeoutDefault } from "./ready.ts";
 import { timeoutsSchema } from "./timeouts.ts";
 
 const text: Schema = { title: "a text", type: "string" };
@@ -63,6 +65,24 @@ const auth = mapping(
   "http",
   "token",
 );
+
+const probe = mapping("a mapping with command, http or log", {
+  command: key(text, "Runs with sh in each node. The node is ready when it exits with code 0."),
+  log: key(
+    text,
+    "A regular expression. The node is ready once it has printed a matching line since its latest start.",
+  ),
+  ...http,
+  port: key(integer(1, 65_535), "The port for http. Default: the port for clients."),
+  ok: key(
+    text,
+    "Whether the response means that the node is ready. Default: any status from 200 to 299.",
+  ),
+  timeout: key(duration, "For one command or request.", readyTimeoutDefault),
+});
+
+/** Not `anyOf`, which would hide the mistake inside a mapping. */
+const ready: Schema = { if: { const: false }, else: probe };
 
 /** One, or a list of which the first that can be had is taken. */
 const images: Schema = {
@@ -181,7 +201,11 @@ export function systemSchema(
     port: key(integer(1, 65_535), "Where clients ask."),
     setup: key(
       { title: "a command, or a list of commands", anyOf: [text, { type: "array", items: text }] },
-      "For sh in the first node, once all ports answer; each is repeated until it ends with 0, for 60 s at most.",
+      "Run with sh in the first node. Each is repeated until it exits with code 0, for at most timeouts.setup.",
+    ),
+    ready: key(
+      ready,
+      "Checks that a node is ready, after setup and after each restart. false drops an inherited probe.",
     ),
     restart: key(
       oneOf(["always"]),

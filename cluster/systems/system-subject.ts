@@ -1,6 +1,7 @@
 import { type ModelName, models } from "../../workloads/models.ts";
 import { InputError } from "../interfaces/errors.ts";
 import type { ClientEnv, NodeName } from "../interfaces/node-env.ts";
+import { plainText } from "../interfaces/plain-text.ts";
 import { ordersAmong } from "../interfaces/running.ts";
 import type { StatusProbe, Subject } from "../interfaces/subject.ts";
 import type { ProgramUser } from "./clients/client-programs.ts";
@@ -46,6 +47,7 @@ export function systemSubject(system: System): Subject {
     schedules: defaultSchedules(system),
     timeouts: system.timeouts,
     allowsRestartAll: system.allowsRestartAll,
+    ...(system.ready !== null && { ready: system.ready }),
     systemText: system.text,
     systemPath: system.needsFiles ? system.file : "./system.yaml",
     keepFiles: async (runDir, otherImage) => {
@@ -115,15 +117,16 @@ export async function checkSystem(options: {
         route: "pinned",
         timeoutMs: Math.max(operationLimitMs(system), startMs),
         onAnswer: (outcome) => {
-          said = outcome.kind === "answer" ? summaryOf(outcome) : outcome.error;
+          said = plainText(outcome.kind === "answer" ? summaryOf(outcome) : outcome.error);
         },
       });
-      client.invoke(invocation, (completion) => {
+      client.invoke(invocation, ({ error, ...rest }) => {
         client.close();
+        const completion = { ...rest, ...(error !== undefined && { error: plainText(error) }) };
         const { problem } = clients;
-        const isTimeout = completion.error?.startsWith("timeout") === true;
+        const isTimeout = error?.startsWith("timeout") === true;
         if (problem === null) resolve({ completion, said, isTimeout });
-        else reject(new InputError(`${system.placeOf(["client"])}: client: ${problem}`));
+        else reject(new InputError(`${system.placeOf(["client"])}: client: ${plainText(problem)}`));
       });
     });
   const end = (): void => clients.end();

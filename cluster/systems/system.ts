@@ -1,6 +1,7 @@
 import type { Promised } from "../../workloads/models.ts";
 import type { Path } from "../../workloads/yaml/finding.ts";
 import type { ForeignSoftware } from "../interfaces/control.ts";
+import type { ReadyProbe } from "../interfaces/ready.ts";
 import type { Timeouts } from "../interfaces/timeouts.ts";
 import type { Tls } from "./clients/tls.ts";
 import type { Text } from "./compile-text.ts";
@@ -107,6 +108,8 @@ export type System = {
   /** Whether the default schedule may kill all nodes at once. */
   readonly allowsRestartAll: boolean;
   readonly timeouts: Timeouts;
+  /** Null: a node is ready as soon as it responds. */
+  readonly ready: ReadyProbe | null;
   readonly client: SystemClient;
   /** Null: requests go in the clear. */
   readonly tls: Tls | null;

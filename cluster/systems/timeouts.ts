@@ -1,17 +1,21 @@
-import { type Finding, unexpected } from "../../workloads/yaml/finding.ts";
+import { type Finding, type Path, unexpected } from "../../workloads/yaml/finding.ts";
 import { duration, key, mapping, type Schema, withDefaults } from "../../workloads/yaml/schema.ts";
 import { parseDurationMs } from "../../workloads/yaml/units.ts";
-import type { Timeouts } from "../interfaces/timeouts.ts";
+import { defaultStartMs, durationText, type Timeouts } from "../interfaces/timeouts.ts";
 
-type WithDefault = Record<"start" | "setup" | "restart" | "failover", string>;
+type WithDefault = Record<"setup" | "restart" | "failover", string>;
 
 export type WrittenTimeouts = Readonly<
-  Partial<WithDefault & Record<"operation" | "recovery", string>>
+  Partial<WithDefault & Record<"start" | "operation" | "recovery", string>>
 >;
 
 const keys = {
-  start: key(duration, "From the start of the nodes until all of them are ready.", "60s"),
-  setup: key(duration, "For each setup command.", "60s"),
+  start: key(
+    duration,
+    "For each wait at the start: Compose dependencies, ports, the ready probe, a leader, and the first check. " +
+      `Default ${durationText(defaultStartMs.plain)}, or ${durationText(defaultStartMs.compose)} with compose.`,
+  ),
+  setup: key(duration, "For each setup command, once the ports are open.", "60s"),
   restart: key(duration, "From the restart of a killed node until it is ready again.", "60s"),
   failover: key(
     duration,
@@ -31,11 +35,14 @@ export const timeoutsSchema: Schema = mapping(
   keys,
 );
 
-export function parseTimeouts(written: WrittenTimeouts = {}): Timeouts {
-  const { start, setup, restart, failover } = withDefaults<WithDefault>(written, keys);
-  const { operation, recovery } = written;
+export function parseTimeouts(written: WrittenTimeouts = {}, isCompose = false): Timeouts {
+  const { setup, restart, failover } = withDefaults<WithDefault>(written, keys);
+  const { start, operation, recovery } = written;
   return {
-    startMs: parseDurationMs(start),
+    startMs:
+      start === undefined
+        ? defaultStartMs[isCompose ? "compose" : "plain"]
+        : parseDurationMs(start),
     setupMs: parseDurationMs(setup),
     restartMs: parseDurationMs(restart),
     failoverMs: parseDurationMs(failover),
@@ -48,8 +55,10 @@ export function parseTimeouts(written: WrittenTimeouts = {}): Timeouts {
 const longestMs = 24 * 3_600_000;
 
 export function* checkTimeouts(written: WrittenTimeouts = {}): Generator<Finding> {
-  for (const [name, text] of Object.entries(written)) {
-    const ms = parseDurationMs(text);
-    if (ms < 1 || ms > longestMs) yield unexpected(["timeouts", name], "1ms to 24h", text);
-  }
+  for (const [name, text] of Object.entries(written)) yield* checkLimit(["timeouts", name], text);
+}
+
+export function* checkLimit(path: Path, text: string): Generator<Finding> {
+  const ms = parseDurationMs(text);
+  if (ms < 1 || ms > longestMs) yield unexpected(path, "1ms to 24h", text);
 }

@@ -23,6 +23,15 @@ export type WrittenProgram = {
   readonly outstanding?: number;
 };
 
+/** Has exactly one of `command`, `http` and `log`. */
+export type WrittenReady = Omit<WrittenRequest, "tcp"> & {
+  readonly command?: string;
+  readonly log?: string;
+  readonly port?: number;
+  readonly ok?: string;
+  readonly timeout?: string;
+};
+
 /** A system file that fits its schema. */
 export type WrittenSystem = {
   readonly system: string;
@@ -42,6 +51,7 @@ export type WrittenSystem = {
   readonly commands?: Readonly<Record<string, string>>;
   readonly orders?: Readonly<Record<string, string>>;
   readonly setup?: string | readonly string[];
+  readonly ready?: WrittenReady | false;
   readonly restart?: "always";
   readonly leader?: WrittenRequest & { readonly leads: string; readonly term?: string };
   readonly model: string | readonly string[];

@@ -1,18 +1,29 @@
 import type { Command } from "commander";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
-import type { KeptNode } from "../../interfaces/control.ts";
+import type { Driver, KeptNode } from "../../interfaces/control.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { RunRequest } from "../../run/run-request.ts";
+import { findSavedLogs } from "../../run/saved-logs.ts";
 import { playRun, removalOf } from "../play-run.ts";
 import { prepareRun, type RunFlags } from "../prepare-run.ts";
 import { announceRun } from "../terminal/announce-run.ts";
-import { formatError } from "../terminal/errors.ts";
+import { formatError, logsLine } from "../terminal/errors.ts";
 import { exitCodes, runExitCode } from "../terminal/exit-code.ts";
 import { watchInterrupts } from "../terminal/interrupt.ts";
-import { createOutput, type Output, quietFlag, visiblePath } from "../terminal/output.ts";
+import {
+  createOutput,
+  type Output,
+  quietFlag,
+  verboseFlag,
+  visiblePath,
+} from "../terminal/output.ts";
 
 /** Flags of `run`, as typed. */
-type SpokenFlags = RunFlags & { readonly quiet?: boolean; readonly json?: boolean };
+type SpokenFlags = RunFlags & {
+  readonly quiet?: boolean;
+  readonly verbose?: boolean;
+  readonly json?: boolean;
+};
 
 /** What followed `--keep` may have been meant for the argument. */
 type TypedFlags = Omit<SpokenFlags, "keep"> & { readonly keep?: true | string };
@@ -50,6 +61,7 @@ export function declareRun(command: Command): void {
     )
     .option("--skip-unsupported", "leave out faults that the driver cannot do, and say so")
     .option(...quietFlag)
+    .option(...verboseFlag)
     .option("--json", "one JSON value on stdout")
     .addHelpText("after", "\nExample:\n  whitewater run kv-contended --seed 7")
     .action(async (argument: string | undefined, { keep, ...flags }: TypedFlags) => {
@@ -72,6 +84,7 @@ export async function runCommand(
   const output = createOutput({
     json: flags.json === true,
     quiet: flags.quiet === true,
+    verbose: flags.verbose === true,
     ...process,
   });
   const interrupt = watchInterrupts(output.warn);
@@ -80,12 +93,14 @@ export async function runCommand(
       ...{ soft: interrupt.soft, hard: interrupt.hard },
       ...{ onProgress: output.progress, onNote: output.note },
     });
-    const request = amend(prepared);
+    const request = withDetails(amend(prepared), output);
     output.note(`seed ${request.seed}, run ${visiblePath(request.runDir)}`);
     const { result, outcome } = await playRun(request, flags, (nodes) =>
       tellKept(output, request.run, nodes),
     );
     announceRun(output, request, result, outcome);
+    const logs = findSavedLogs(request.runDir);
+    if (logs !== null) output.say(logsLine(logs));
     // A checker that was given up still works in its thread: nobody waits for it.
     if (interrupt.hard.aborted) process.exit(runExitCode(result));
     return runExitCode(result);
@@ -97,6 +112,14 @@ export async function runCommand(
   } finally {
     interrupt.dispose();
   }
+}
+
+/** Lets the driver print the nodes' output and the setup attempts, with `--verbose`. */
+function withDetails(request: RunRequest, { detail: onDetail }: Output): RunRequest {
+  const { driver } = request;
+  if (onDetail === undefined || !("boot" in driver)) return request;
+  const boot: Driver["boot"] = (options) => driver.boot({ ...options, onDetail });
+  return { ...request, driver: { ...driver, boot } };
 }
 
 function tellKept(output: Output, run: string, nodes: readonly KeptNode[]): void {

@@ -1,62 +1,118 @@
-import type { Command } from "commander";
+import { rmdir } from "node:fs/promises";
+import { join } from "node:path";
+import { type Command, Option } from "commander";
+import { createRunDir } from "../../../reports/store/run-folder.ts";
+import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { dockerDriver } from "../../drivers/docker/docker-driver.ts";
-import { runningDriver } from "../../drivers/running/running-driver.ts";
+import { processDriver } from "../../drivers/process/process-driver.ts";
+import type { Driver } from "../../interfaces/control.ts";
 import { createHostClock } from "../../interfaces/host-clock.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { untilHealthy } from "../../run/await-health.ts";
 import { whileAllLive } from "../../run/ended-early.ts";
 import { nodeNames } from "../../run/node-names.ts";
 import { timestamp } from "../../run/run-id.ts";
+import { findSavedLogs, withSavedLogs } from "../../run/saved-logs.ts";
 import { readSystem } from "../../systems/read-system.ts";
+import type { System } from "../../systems/system.ts";
 import { checkSystem, systemSubject } from "../../systems/system-subject.ts";
+import { driverOfRunning } from "../choose-driver.ts";
+import { formatError, logsLine } from "../terminal/errors.ts";
+import { exitCodes } from "../terminal/exit-code.ts";
 import { watchInterrupts } from "../terminal/interrupt.ts";
-import { createOutput } from "../terminal/output.ts";
+import { createOutput, type Output, verboseFlag } from "../terminal/output.ts";
 import { QuestionLog } from "../terminal/question-log.ts";
+
+type TryFlags = { readonly driver?: string; readonly out?: string; readonly verbose?: boolean };
+
+type Trial = {
+  readonly run: string;
+  readonly runDir: string;
+  readonly output: Output;
+  readonly signal: AbortSignal;
+};
 
 export function declareTry(command: Command): void {
   command
     .argument("<system>", "a system file")
+    .addOption(
+      new Option("--driver <name>", "where the nodes run (default: docker)").choices([
+        "docker",
+        "process",
+      ]),
+    )
+    .option("--out <folder>", `where the logs are saved (default: ${runsFolder()}/try-TIME)`)
+    .option(...verboseFlag)
     .addHelpText(
       "after",
       `
-Boots the system once, does each operation of its model, shows question and answer, and compares them with
-the model. Nothing is broken, nothing is judged, and nothing is left behind.
+Starts the system, runs each operation of its model, prints the requests and responses, and checks them against
+the model. No fault is injected. The nodes are removed afterwards, and their logs are saved.
 
 Example:
-  whitewater try system.yaml`,
+  whitewater try system.yaml --verbose`,
     )
-    .action(async (file: string) => {
-      process.exitCode = await tryCommand(file);
+    .action(async (file: string, flags: TryFlags) => {
+      process.exitCode = await tryCommand(file, flags);
     });
 }
 
-async function tryCommand(file: string): Promise<number> {
-  const output = createOutput({ json: false, ...process });
+async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<number> {
+  const output = createOutput({ json: false, verbose: flags.verbose === true, ...process });
   const { models } = await loadRegistries();
   const system = readSystem(file, models, output.note);
-  const subject = systemSubject(system);
+  const driver = await driverOf(system, flags);
+  const run = `try-${timestamp(new Date())}`;
+  const runDir = await createRunDir({ run, ...(out !== undefined && { out }) });
   const interrupt = watchInterrupts(output.warn, {
-    first: "interrupted: letting go of the nodes",
+    first: "interrupted: saving the logs and removing the nodes",
     second: "still removing them",
     further: "still removing them",
   });
-  const signal = interrupt.soft;
+  try {
+    await trySystem(system, driver, { run, runDir, output, signal: interrupt.soft });
+    const logs = findSavedLogs(runDir);
+    if (logs !== null) output.say(logsLine(logs));
+    output.say(`every operation does what ${system.model} says; next: whitewater run ${file}`);
+    return exitCodes.valid;
+  } catch (error) {
+    if (!interrupt.soft.aborted) throw withSavedLogs(error, runDir);
+    output.warn(formatError(withSavedLogs(error, runDir)));
+    return exitCodes.interrupted;
+  } finally {
+    interrupt.dispose();
+    // Only an empty folder is removed: no node was started, or the cluster is not ours.
+    if (out === undefined) await rmdir(runDir).catch(() => undefined);
+  }
+}
+
+async function driverOf(
+  { name, software }: System,
+  { driver = "auto" }: TryFlags,
+): Promise<Driver> {
+  if ("running" in software) return driverOfRunning({ name, ...software }, { driver });
+  return driver === "process" ? processDriver() : dockerDriver();
+}
+
+async function trySystem(system: System, driver: Driver, trial: Trial): Promise<void> {
+  const { run, runDir, output, signal } = trial;
+  const { software, timeouts, ready } = system;
+  const subject = systemSubject(system);
   const originNs = Number(process.hrtime.bigint());
-  const { software } = system;
-  const driver = "running" in software ? runningDriver(software.running) : dockerDriver();
   const cluster = await driver.boot({
-    run: `try-${timestamp(new Date())}`,
-    subject: system.name,
+    ...{ run, runDir, originNs, signal, timeouts },
     ...software,
+    ...(ready !== null && { ready }),
+    ...(output.detail !== undefined && { onDetail: output.detail }),
+    subject: system.name,
     nodes: nodeNames(system.nodesDefault),
     needs: new Set(),
-    originNs,
     seed: 0,
     onProgress: output.progress,
-    signal,
   });
   const { requester, addresses, clientLauncher = [], control } = cluster;
-  const env = { clock: createHostClock(originNs), requester, addresses, clientLauncher };
+  const logFolder = join(runDir, "logs");
+  const env = { clock: createHostClock(originNs), requester, addresses, clientLauncher, logFolder };
   const questions = new QuestionLog(output.say);
   try {
     output.progress("waiting until every node answers");
@@ -70,12 +126,10 @@ async function tryCommand(file: string): Promise<number> {
         onStep: (...step) => questions.hear(...step),
       }).finally(() => questions.end());
     await whileAllLive(cluster, signal, check);
-    output.say(`every operation does what ${system.model} says; next: whitewater run ${file}`);
-    return 0;
   } finally {
     subject.endClients?.(env);
-    output.progress("letting go of the nodes");
+    output.progress("saving the logs and taking the cluster down");
+    await cluster.collect(runDir);
     await cluster.down();
-    interrupt.dispose();
   }
 }

@@ -1,5 +1,5 @@
 import { exitCodes } from "./exit-code.ts";
-import { visible } from "./output.ts";
+import { visible, visiblePath } from "./output.ts";
 
 /** By name: an error that comes from another thread has lost its class. */
 const exitCodeOfName: ReadonlyMap<string, number> = new Map([
@@ -34,7 +34,13 @@ export function errorExitCode(error: unknown): number {
 
 /** What a person reads: one line, or with the stack where the fault is ours. */
 export function formatError(error: unknown): string {
-  return visible(textOf(error));
+  const folder = error instanceof Error && "logFolder" in error ? error.logFolder : null;
+  return visible(textOf(error)) + (typeof folder === "string" ? `\n${logsLine(folder)}` : "");
+}
+
+/** Aligned with the `report` and `repeat` lines of a run. */
+export function logsLine(folder: string): string {
+  return `logs    ${visiblePath(folder)}`;
 }
 
 function textOf(error: unknown): string {

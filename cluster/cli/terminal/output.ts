@@ -7,6 +7,8 @@ import { hideSecrets } from "../../interfaces/secrets.ts";
 export type Output = {
   /** What goes on right now: one rewritten line on a terminal, plain lines otherwise. */
   progress(line: string): void;
+  /** A line for debugging, on stderr. Absent without `--verbose`, so that nothing is collected for it. */
+  readonly detail?: (line: string) => void;
   /** A line that stays, on stderr. */
   note(line: string): void;
   /** The same, of what went wrong or was interrupted: said with `--quiet` too. */
@@ -49,10 +51,13 @@ const hidden = /(?!\n)[\p{Cc}\u200e\u200f\u202a-\u202e\u2066-\u2069]/gu;
 export function createOutput(options: {
   readonly json: boolean;
   readonly quiet?: boolean;
+  /** Every progress line stays, with the time since the start. */
+  readonly verbose?: boolean;
   readonly stdout: Stream;
   readonly stderr: Stream;
 }): Output {
-  const { quiet = false, stdout, stderr } = options;
+  const { quiet = false, verbose = false, stdout, stderr } = options;
+  const startMs = performance.now();
   let isLineOpen = false;
 
   function closeLine(): void {
@@ -63,6 +68,10 @@ export function createOutput(options: {
   function warn(line: string): void {
     closeLine();
     stderr.write(`${visible(line)}\n`);
+  }
+
+  function detail(line: string): void {
+    warn(`[${((performance.now() - startMs) / 1000).toFixed(1)}s] ${line}`);
   }
 
   function print(line: string): void {
@@ -76,7 +85,9 @@ export function createOutput(options: {
   }
 
   return {
+    ...(verbose && { detail }),
     progress: (line) => {
+      if (verbose) return detail(line);
       if (quiet) return;
       if (stderr.isTTY !== true) {
         stderr.write(`${visible(line)}\n`);
@@ -105,3 +116,9 @@ export function createOutput(options: {
 
 /** Of a command that ends with a verdict. */
 export const quietFlag = ["-q, --quiet", "the line with the verdict only"] as const;
+
+/** For a command that starts nodes. */
+export const verboseFlag = [
+  "--verbose",
+  "print the nodes' output, each setup attempt and all progress to stderr",
+] as const;

@@ -1,6 +1,7 @@
 import type { NodeName } from "../../interfaces/node-env.ts";
 import type { Invocation } from "../../interfaces/subject.ts";
 import type { Answered } from "../../systems/first-check/check-first.ts";
+import { visible } from "./output.ts";
 
 type Asked = { readonly text: string; readonly sinceMs: number; count: number };
 type Last = { readonly question: string; readonly shown: string; readonly answer: string };
@@ -33,7 +34,7 @@ export class QuestionLog {
     // A script that begins anew leads up to the question that stopped it.
     if (!isSame && this.#told.has(shown)) return;
     if (!isSame) this.end();
-    this.#last = { question, shown, answer: answerOf(answered) };
+    this.#last = { question, shown, answer: visible(answerOf(answered)) };
   }
 
   /** Tells the last one, too. */

@@ -1,6 +1,9 @@
 import { randomBytes } from "node:crypto";
 import type { Surroundings } from "../../interfaces/container.ts";
 import type { BootOptions, Driver } from "../../interfaces/control.ts";
+import { interruptible } from "../../interfaces/errors.ts";
+import type { ProcessExit } from "../../interfaces/exits.ts";
+import { defaultStartMs } from "../../interfaces/timeouts.ts";
 import { bundleModule } from "../bundle-program.ts";
 import { bootCluster, type Creation, type RealCluster } from "../real-cluster.ts";
 import { memberOf, shapingCapabilities } from "../real-control.ts";
@@ -42,16 +45,22 @@ export function dockerDriver(
       const problems = new Map<string, string>();
       // All else works wherever there are containers.
       for (const need of ["shape-links", "foreign-clock"] as const) {
-        const problem = needs.has(need) ? await findMachineProblem(need, choice, progress) : null;
+        if (!needs.has(need)) continue;
+        const problem = await interruptible(
+          progress.signal,
+          "while checking which faults work on this machine",
+          () => findMachineProblem(need, choice, progress),
+        );
         if (problem !== null) problems.set(need, problem);
       }
       return dockerDriver(choice, problems);
     },
-    async getImages(containers, progress) {
-      const engine = await requireEngine();
-      const base = await ensureNodeImage(engine, choice, progress);
-      await ensureSystemImages(engine, containers, { base, ...progress });
-    },
+    getImages: (containers, progress) =>
+      interruptible(progress.signal, "while getting the images", async () => {
+        const engine = await requireEngine();
+        const base = await ensureNodeImage(engine, choice, progress);
+        await ensureSystemImages(engine, containers, { base, ...progress });
+      }),
     boot: (options) =>
       bootCluster(
         options,
@@ -64,9 +73,10 @@ export function dockerDriver(
 async function createContainers(
   boot: BootOptions,
   choice: ImageChoice,
-  { cleanUps, onExit }: Creation,
+  creation: Creation,
 ): Promise<RealCluster> {
-  const { signal, needs, nodes, originNs, onProgress } = boot;
+  const { cleanUps } = creation;
+  const { signal, needs, nodes, originNs, onProgress, ready } = boot;
   const engine = await requireEngine();
   await removeLeftovers(engine, onProgress);
   const agent = await bundleModule("./docker/agent/agent-main");
@@ -91,6 +101,7 @@ async function createContainers(
     agentCode: agent.code,
     nodeCode: software.code,
     port: software.port,
+    ...(ready?.kind === "http" && ready.port !== null && { readyPort: ready.port }),
     ...wantsOf(boot),
     surroundings: surroundingsOf(boot),
   };
@@ -108,15 +119,14 @@ async function createContainers(
   );
   signal.throwIfAborted();
 
-  const isRestarted = "containers" in boot && boot.containers.isRestarted;
-  const containers = new Map(
-    pods.map((pod) => [pod.node, createNodeContainer(pod, { onExit, isRestarted })]),
-  );
-  const [clients, others] = await Promise.all([
-    findClientAddresses(pods, { boot: id, port: software.port, engine: engine.endpoint }),
-    startContainers(engine, plan, { pods, nodes: containers, isRestarted, images, signal }),
-  ]);
-  const told = await software.settle(pods);
+  const { containers, clients, others, told } = await startPods(engine, plan, {
+    boot,
+    pods,
+    software,
+    images,
+    creation,
+  });
+  const { runReady } = software;
   const podOf = new Map(pods.map((pod) => [pod.node, pod]));
   const { Version: engineVersion } = await engine.version();
   const throughProxy = needs.has("lose-messages") ? ", through a proxy that loses messages" : "";
@@ -127,6 +137,12 @@ async function createContainers(
     links: createPodLinks(podOf),
     runOrder: (node, order) => software.runOrder(memberOf(podOf, node), order),
     clients: clients.addresses,
+    ready: {
+      addresses: clients.ready,
+      ...(runReady !== undefined && {
+        run: (node, probe) => runReady(memberOf(podOf, node), probe),
+      }),
+    },
     clientLauncher: await startClientContainer(engine, plan, { boot, holders, images }),
     keep: () => keepPods(engine, { holders, containers, clients: clients.addresses }),
     provenance: {
@@ -139,6 +155,50 @@ async function createContainers(
       clients: `${clients.described}${throughProxy}`,
     },
   };
+}
+
+/** Starts the nodes and the containers next to them, and runs the setup. */
+async function startPods(
+  engine: Engine,
+  plan: PodPlan,
+  {
+    boot,
+    pods,
+    software,
+    images,
+    creation,
+  }: {
+    readonly boot: BootOptions;
+    readonly pods: readonly Pod[];
+    readonly software: PodSoftware;
+    readonly images: SystemImages;
+    readonly creation: Creation;
+  },
+) {
+  const isRestarted = "containers" in boot && boot.containers.isRestarted;
+  let hasEnded = false;
+  const onExit = (exit: ProcessExit): void => {
+    hasEnded ||= exit.isStartedAgain !== true;
+    creation.onExit(exit);
+  };
+  const { watchOutput } = creation;
+  const containers = new Map(
+    pods.map((pod) => [pod.node, createNodeContainer(pod, { onExit, isRestarted, watchOutput })]),
+  );
+  const limits = { signal: boot.signal, startMs: boot.timeouts?.startMs ?? defaultStartMs.plain };
+  const [clients, others] = await Promise.all([
+    findClientAddresses(pods, { ...plan, engine: engine.endpoint }),
+    startContainers(engine, plan, {
+      pods,
+      nodes: containers,
+      isRestarted,
+      images,
+      limits,
+      creation,
+    }),
+  ]);
+  const setup = { ...boot, ...limits, clients: clients.addresses, hasNodeEnded: () => hasEnded };
+  return { containers, clients, others, told: await software.settle(pods, setup) };
 }
 
 async function softwareOf(

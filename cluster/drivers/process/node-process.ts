@@ -4,8 +4,10 @@ import type { LocalProgram } from "../../interfaces/container.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { type ProcessExit, processExit } from "../../interfaces/exits.ts";
 import { type NodeCommand, type NodeLaunch, nodeFiles } from "../../interfaces/node-launch.ts";
+import type { WatchOutput } from "../node-output.ts";
 import { readTail } from "../read-tail.ts";
 import { type RealNode, terminateWithinMs } from "../real-node.ts";
+import { followFile } from "./follow-file.ts";
 
 export type NodeProcess = RealNode & {
   /** Whether it could answer now. */
@@ -27,6 +29,7 @@ export function createNodeProcess({
   program,
   onChange,
   onExit,
+  watchOutput,
 }: {
   readonly launch: Pick<NodeLaunch, "node" | "originNs" | "folder">;
   readonly program: LocalProgram;
@@ -34,6 +37,7 @@ export function createNodeProcess({
   readonly onChange: () => void;
   /** It ended, and nobody had asked for that. */
   readonly onExit: (exit: ProcessExit) => void;
+  readonly watchOutput: WatchOutput | null;
 }): NodeProcess {
   const { node, originNs } = launch;
   const files = nodeFiles(launch.folder);
@@ -42,9 +46,11 @@ export function createNodeProcess({
 
   async function start(): Promise<void> {
     if (current !== null) return;
+    const unfollow = watchOutput && followFile(files.log, watchOutput(node));
     const child = spawnNode(program, files.log);
     const { pid } = child;
     if (pid === undefined) {
+      unfollow?.();
       const { cause } = await child;
       const message = `the process of ${node} could not be started: ${String(cause)}`;
       throw new ClusterError("E_NODE_EXITED", message, { node }, { cause });
@@ -54,6 +60,7 @@ export function createNodeProcess({
     current = incarnation;
     child.on("exit", async (code, signal) => {
       current = null;
+      unfollow?.();
       onChange();
       if (incarnation.isKilled) return;
       const atNs = Number(process.hrtime.bigint()) - originNs;

@@ -27,7 +27,7 @@ export function processDriver(): Driver {
 
 async function createProcesses(
   boot: BootOptions,
-  { cleanUps, onExit }: Creation,
+  { cleanUps, onExit, sources, watchOutput }: Creation,
 ): Promise<RealCluster> {
   const { nodes, originNs, signal } = boot;
   await removeDeadWorkspaces();
@@ -64,10 +64,15 @@ async function createProcesses(
     const onChange = (): void => {
       proxy.guard([...pidsOf(processes).values()]).catch(() => undefined);
     };
-    processes.set(
-      node,
-      createNodeProcess({ launch, program: programOf(launch), onChange, onExit }),
-    );
+    const created = createNodeProcess({
+      launch,
+      program: programOf(launch),
+      onChange,
+      onExit,
+      watchOutput,
+    });
+    processes.set(node, created);
+    sources.set(node, created);
   }
   await Promise.all([...processes.values()].map((each) => each.start()));
   boot.onProgress(`${nodes.length} nodes started as processes on 127.0.0.1`);

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { WrittenCommand } from "../../interfaces/container.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
-import { hideSecrets } from "../../interfaces/secrets.ts";
+import { raiseTimeout } from "../../interfaces/timeouts.ts";
 import { type CommandEnd, commandError, commandWithinMs } from "../command-end.ts";
 
 /** Runs a command of a system file on this machine. Rejects when it does not end with 0, or not in time. */
@@ -20,9 +20,12 @@ export async function runCommand(
   const output = await open(file, "a");
   try {
     const end = await runShell(script(node), output.fd, withinMs);
-    const said = hideSecrets(await readFile(file, "utf8"));
+    const said = await readFile(file, "utf8");
     const error = commandError({ place, name, node, withinMs }, { ...end, said });
-    if (error !== null) throw error;
+    if (error === null) return;
+    if (end.isStopped && name === "start")
+      error.message += `; ${raiseTimeout("restart", withinMs)}`;
+    throw error;
   } finally {
     await output.close();
     await rm(folder, { recursive: true, force: true });

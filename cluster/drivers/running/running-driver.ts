@@ -24,11 +24,18 @@ export function runningDriver(running: RunningCluster): Driver {
         options,
         async ({ cleanUps }) => {
           const names = Object.keys(addresses);
-          const nodes = new Map(names.map((name) => [name, nodeThatRuns(name, commands)]));
+          const nodes = new Map(
+            names.map((name) => [name, nodeThatRuns(name, commands, options.timeouts?.restartMs)]),
+          );
           cleanUps.push(...[...nodes.values()].map(({ mend }) => mend));
           const places = Object.values(addresses).map(({ host, port }) => `${host}:${port}`);
           options.onProgress(`nodes that run already: ${places.join(", ")}`);
-          return connect(running, nodes);
+          const port = options.ready?.kind === "http" ? options.ready.port : null;
+          const probed = Object.entries(addresses).map(([node, at]) => [
+            node,
+            { ...at, port: port ?? at.port },
+          ]);
+          return { ...connect(running, nodes), ready: { addresses: Object.fromEntries(probed) } };
         },
         (error) => error,
       ),
@@ -39,10 +46,11 @@ async function runNamed(
   node: NodeName,
   name: string,
   commands: RunningCluster["commands"],
+  withinMs?: number,
 ): Promise<void> {
   const command = commands[name];
   if (command === undefined) throw new Error(`the system file has no command to ${name} nodes`);
-  await runCommand(node, name, command);
+  await runCommand(node, name, command, withinMs);
 }
 
 type MendedNode = RealNode & {
@@ -72,14 +80,19 @@ function connect(
   };
 }
 
-function nodeThatRuns(node: NodeName, commands: RunningCluster["commands"]): MendedNode {
+function nodeThatRuns(
+  node: NodeName,
+  commands: RunningCluster["commands"],
+  restartMs: number | undefined,
+): MendedNode {
   let isDown = false;
   let isPaused = false;
 
   const run = (command: NodeCommand): Promise<void> => runNamed(node, command, commands);
 
   const start = async (): Promise<void> => {
-    if (isDown) await run("start");
+    // A service manager may return only when the node is up.
+    if (isDown) await runNamed(node, "start", commands, restartMs);
     isDown = false;
   };
   const resume = async (): Promise<void> => {

@@ -1,4 +1,5 @@
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
+import { plainText } from "../../interfaces/plain-text.ts";
 import type { StatusProbe } from "../../interfaces/subject.ts";
 import type { RequestText, System } from "../system.ts";
 import type { Connections } from "./connections.ts";
@@ -58,7 +59,7 @@ export async function askWhoLeads(
     const term = Number(leader.term?.(seen) ?? Number.NaN);
     return { kind: "answers", status: { role, ...(Number.isFinite(term) ? { term } : {}) } };
   } catch {
-    const unread = `${status ?? ""} ${text.slice(0, unreadCharsMax)}`.trim();
+    const unread = `${status ?? ""} ${plainText(text).slice(0, unreadCharsMax)}`.trim();
     return { kind: "silent", unread, place: system.placeOf(["leader"]) };
   }
 }

@@ -7,6 +7,7 @@ import { projectRoot } from "../../interfaces/project.ts";
 import { readSystem } from "../read-system.ts";
 import { checkSystem } from "../system-subject.ts";
 import { type Answer, etagOperations, etagStore, listen } from "../testing/etag-store.ts";
+import { checkFirst } from "./check-first.ts";
 
 const head = "system: s\nimage: s\nport: 1\nmodel: versioned-kv\n";
 
@@ -122,4 +123,19 @@ operations:
     const steps = await check(t, read, store, register);
     t.match(steps.at(-1), /read .* ok/, read);
   }
+});
+
+t.test("a system that serves nothing in time names the limits to raise", async (t) => {
+  const limits = `${head}timeouts: { start: 1ms, operation: 3s }\n`;
+  const file = join(t.testdir({ "system.yaml": limits + etagOperations }), "system.yaml");
+  const system = readSystem(file, new Map(Object.entries(models)));
+  const completion = { type: "info", error: "timeout" } as const;
+  const ask = async () => ({ completion, said: "", isTimeout: true });
+  await t.rejects(
+    checkFirst({ system, nodes: ["n1"], ask, signal: new AbortController().signal }),
+    {
+      code: "E_NODE_UNHEALTHY",
+      message: /raise timeouts.start \(now 1ms\).\n.*more than 3s, raise timeouts.operation/,
+    },
+  );
 });

@@ -1,3 +1,4 @@
+import { plainText } from "../../../interfaces/plain-text.ts";
 import { hideSecretBytes } from "../../../interfaces/secrets.ts";
 import type { Engine } from "./engine.ts";
 
@@ -11,6 +12,14 @@ export async function readContainerLog(
 ): Promise<Buffer> {
   const all = { stdout: true, stderr: true, follow: false } as const;
   return hideSecretBytes(joinLogFrames(await container.logs({ ...all, ...options })));
+}
+
+/** The last lines of a container's output, for quoting in a message. */
+export async function readLastLines(
+  container: ReturnType<Engine["getContainer"]>,
+  tail: number,
+): Promise<string> {
+  return plainText((await readContainerLog(container, { tail })).toString()).trim();
 }
 
 const headerBytes = 8;

@@ -52,3 +52,9 @@ t.test("what keeps links from being slow is told", await requireDocker(), async 
   t.ok(driver?.capabilities.has("kill"));
   t.match(driver?.missing?.get("shape-links"), /perl.*; the engine's kernel needs/);
 });
+
+t.test("Ctrl-C during the check is an interruption", await requireDocker(), async (t) => {
+  const progress = { signal: AbortSignal.abort(), onProgress: () => undefined };
+  const checking = async () => dockerDriver().onThisMachine?.(new Set(["shape-links"]), progress);
+  await t.rejects(checking, { code: "E_INTERRUPTED" });
+});

@@ -1,5 +1,5 @@
 import { PassThrough } from "node:stream";
-import { hideSecrets } from "../../../interfaces/secrets.ts";
+import { plainText } from "../../../interfaces/plain-text.ts";
 import type { Engine } from "./engine.ts";
 import { statusOf } from "./engine-error.ts";
 
@@ -21,7 +21,7 @@ const chunksMax = 1_000;
 
 /**
  * Runs a script with `sh` in a container, as its user, `args` as `$1` and so on. It is killed, with what it started, when
- * it has not ended in time.
+ * it has not ended in time or `signal` is aborted.
  */
 export async function runScript(
   container: Container,
@@ -29,7 +29,12 @@ export async function runScript(
   {
     args = [],
     withinMs = 30_000,
-  }: { readonly args?: readonly string[]; readonly withinMs?: number } = {},
+    signal,
+  }: {
+    readonly args?: readonly string[];
+    readonly withinMs?: number;
+    readonly signal?: AbortSignal;
+  } = {},
 ): Promise<ScriptEnd> {
   // An engine can start a command and not end it: the shell tells its number first, and keeps it. One stream keeps
   // what it writes in order.
@@ -38,18 +43,23 @@ export async function runScript(
   if (started === null) return { code: null, said: "the container is not up", isStopped: false };
   const { exec, stream, output } = started;
   let isStopped = false;
-  let timer = setTimeout(() => {
+  const stop = (): void => {
+    if (isStopped) return;
     isStopped = true;
+    clearTimeout(timer);
     timer = setTimeout(() => stream.destroy(), endWithinMs);
     const pid = /^\d+/.exec(output.join(""))?.[0] ?? "";
     // All that it started is of its group, unless it left it.
     const killing = ["sh", "-c", "kill -KILL -$0 || kill -KILL $0", pid];
     // Where it cannot be killed its end is not waited for.
     void start(container, killing).catch(() => undefined);
-  }, withinMs);
+  };
+  let timer = setTimeout(stop, signal?.aborted === true ? 0 : withinMs);
+  signal?.addEventListener("abort", stop);
   await started.ended;
+  signal?.removeEventListener("abort", stop);
   clearTimeout(timer);
-  const said = hideSecrets(
+  const said = plainText(
     output
       .join("")
       .replace(/^\d+\n/, "")

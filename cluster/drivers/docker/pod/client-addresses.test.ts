@@ -22,18 +22,22 @@ function podWith(published: Pod["published"]): Pod {
 t.test("clients take the published port when its pod answers there", async (t) => {
   const agent = await speakingPort(t, boot);
 
-  const { addresses } = await findClientAddresses([podWith({ client: 5, agent })], {
-    boot,
-    port: 7000,
-    engine,
-  });
+  const { addresses, ready } = await findClientAddresses(
+    [podWith({ client: 5, ready: 6, agent })],
+    {
+      boot,
+      port: 7000,
+      engine,
+    },
+  );
 
   t.same(addresses, { n1: { host: "127.0.0.1", port: 5 } });
+  t.same(ready, { n1: { host: "127.0.0.1", port: 6 } });
 });
 
 t.test("a boot whose nodes cannot be reached says so, and where it looked", async (t) => {
   const agent = await speakingPort(t, "somebody else");
-  const pods = [podWith({ client: 5, agent })];
+  const pods = [podWith({ client: 5, ready: 6, agent })];
 
   await t.rejects(findClientAddresses(pods, { boot, port: 7000, engine }), {
     code: "E_DOCKER",

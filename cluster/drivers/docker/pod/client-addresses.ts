@@ -7,12 +7,19 @@ import type { Pod } from "./pod.ts";
 
 export type ClientAddresses = {
   readonly addresses: Readonly<Record<NodeName, Address>>;
+  /** Where an HTTP `ready` probe reaches each node. */
+  readonly ready: Readonly<Record<NodeName, Address>>;
   /** How that is, for people. */
   readonly described: string;
 };
 
 /** One way to a pod: to its node for clients, and to its agent. */
-type Way = { readonly node: NodeName; readonly client: Address; readonly agent: Address };
+type Way = {
+  readonly node: NodeName;
+  readonly client: Address;
+  readonly ready: Address;
+  readonly agent: Address;
+};
 
 /** A network that leads nowhere may be silent; a busy machine answers late. */
 const routedWithinMs = 1_000;
@@ -31,24 +38,37 @@ export async function findClientAddresses(
   {
     boot,
     port,
+    readyPort = port,
     engine,
-  }: { readonly boot: string; readonly port: number; readonly engine: Endpoint },
+  }: {
+    readonly boot: string;
+    readonly port: number;
+    readonly readyPort?: number;
+    readonly engine: Endpoint;
+  },
 ): Promise<ClientAddresses> {
   const engineHost = remoteHost(engine) ?? "127.0.0.1";
   const routed = pods.map(({ node, address: host }): Way => {
-    return { node, client: { host, port }, agent: { host, port: agentPort } };
+    return {
+      node,
+      client: { host, port },
+      ready: { host, port: readyPort },
+      agent: { host, port: agentPort },
+    };
   });
   const published = pods.flatMap(({ node, published: ports }): Way[] => {
     const at = (port: number): Address => ({ host: engineHost, port });
-    return ports === null ? [] : [{ node, client: at(ports.client), agent: at(ports.agent) }];
+    return ports === null
+      ? []
+      : [{ node, client: at(ports.client), ready: at(ports.ready), agent: at(ports.agent) }];
   });
   const isOnlyWay = published.length === 0;
   if (await leadToAgents(routed, boot, isOnlyWay ? answerWithinMs : routedWithinMs)) {
-    return { addresses: clientsOf(routed), described: "pod addresses" };
+    return { ...addressesOf(routed), described: "pod addresses" };
   }
   if (!isOnlyWay && (await leadToAgents(published, boot, answerWithinMs))) {
     const described = `ports published on ${engineHost} (this machine does not route to pod addresses)`;
-    return { addresses: clientsOf(published), described };
+    return { ...addressesOf(published), described };
   }
   const tried = [routed, published].flatMap(([way]) => (way === undefined ? [] : [way.agent]));
   throw new ClusterError(
@@ -58,8 +78,11 @@ export async function findClientAddresses(
   );
 }
 
-function clientsOf(ways: readonly Way[]): ClientAddresses["addresses"] {
-  return Object.fromEntries(ways.map(({ node, client }) => [node, client]));
+function addressesOf(ways: readonly Way[]): Omit<ClientAddresses, "described"> {
+  return {
+    addresses: Object.fromEntries(ways.map(({ node, client }) => [node, client])),
+    ready: Object.fromEntries(ways.map(({ node, ready }) => [node, ready])),
+  };
 }
 
 function textOf({ host, port }: Address): string {

@@ -5,15 +5,15 @@ import { gunzip } from "node:zlib";
 import type { ProcessExit } from "../../../interfaces/exits.ts";
 import { type NodeFile, nodeFiles } from "../../../interfaces/node-launch.ts";
 import { createTurns } from "../../in-turn.ts";
-import { wholeLines } from "../../read-tail.ts";
+import type { WatchOutput } from "../../node-output.ts";
 import { type RealNode, terminateWithinMs } from "../../real-node.ts";
 import { podFiles } from "../agent/agent-protocol.ts";
-import { readContainerLog } from "../engine/container-log.ts";
 import { engineError, statusOf } from "../engine/engine-error.ts";
-import { runScript } from "../engine/run-script.ts";
 import { createContainerClock } from "./container-clock.ts";
+import { followContainer } from "./follow-container.ts";
 import { freezeContainer } from "./freeze-container.ts";
 import type { Pod } from "./pod.ts";
+import { readLogs } from "./read-logs.ts";
 import { untilExit } from "./until-exit.ts";
 
 const readWithinMs = 120_000;
@@ -33,10 +33,12 @@ export function createNodeContainer(
   {
     onExit,
     isRestarted,
+    watchOutput,
   }: {
     readonly onExit: (exit: ProcessExit) => void;
     /** Started again when it ends by itself. */
     readonly isRestarted: boolean;
+    readonly watchOutput: WatchOutput | null;
   },
 ): NodeContainer {
   const { container } = pod;
@@ -44,6 +46,7 @@ export function createNodeContainer(
   const inTurn = createTurns();
   let life: Life | null = null;
   let pid: number | null = null;
+  let unfollow: (() => void) | null = null;
   const left = new AbortController();
 
   async function watch(watched: Life): Promise<void> {
@@ -77,6 +80,7 @@ export function createNodeContainer(
     const call = container.kill({ signal: "SIGKILL" });
     await reach(pod, { aim: (state) => !state.Running, what: "killed", call });
     await life.ended;
+    unfollow?.();
     life = null;
   }
 
@@ -92,6 +96,10 @@ export function createNodeContainer(
 
   async function start(): Promise<void> {
     await clock.beforeStart();
+    if (watchOutput !== null && !(await container.inspect()).State.Running) {
+      unfollow?.();
+      unfollow = await followContainer(container, watchOutput(pod.node));
+    }
     const call = container.start();
     const isNew = await reach(pod, { aim: (state) => state.Running, what: "started", call });
     if (isNew) {
@@ -102,58 +110,52 @@ export function createNodeContainer(
     pid = await findPid(pod);
   }
 
-  async function pause(): Promise<void> {
-    const call = freezeContainer(() => container.pause());
-    await reach(pod, { aim: (state) => state.Paused, what: "paused", call });
-  }
-
-  async function resume(): Promise<void> {
-    const call = container.unpause();
-    await reach(pod, { aim: (state) => !state.Paused, what: "resumed", call });
-  }
-
   return {
     kill: () => inTurn(kill),
     terminate: () => inTurn(terminate),
     start: () => inTurn(start),
-    pause: () => inTurn(pause),
-    resume: () => inTurn(resume),
+    pause: () => inTurn(() => pause(pod)),
+    resume: () => inTurn(() => resume(pod)),
     setClock: (setting) => inTurn(() => clock.set(setting)),
     ...(pod.turnsClocks && { readClock: () => pod.agent.ask("wall", {}) }),
     pid: () => pid,
     leave: () =>
       inTurn(async () => {
         left.abort();
-        const { Name: name, State: state } = await container.inspect();
-        const look = state.Running
-          ? `docker exec -it ${name.slice(1)} sh`
-          : `docker logs ${name.slice(1)}`;
-        return { isUp: state.Running, look };
+        unfollow?.();
+        return howToReach(pod);
       }),
     read: (file, bytesMax) => readNodeFile(pod, file, bytesMax),
   };
 }
 
+async function pause(pod: Pod): Promise<void> {
+  const call = freezeContainer(() => pod.container.pause());
+  await reach(pod, { aim: (state) => state.Paused, what: "paused", call });
+}
+
+async function resume(pod: Pod): Promise<void> {
+  const call = pod.container.unpause();
+  await reach(pod, { aim: (state) => !state.Paused, what: "resumed", call });
+}
+
+async function howToReach({ container }: Pod): ReturnType<NodeContainer["leave"]> {
+  const { Name: name, State: state } = await container.inspect();
+  const look = state.Running
+    ? `docker exec -it ${name.slice(1)} sh`
+    : `docker logs ${name.slice(1)}`;
+  return { isUp: state.Running, look };
+}
+
 async function readNodeFile(pod: Pod, file: NodeFile, bytesMax: number): Promise<Buffer> {
-  if (file === "log") {
-    const printed = await readContainerLog(pod.container);
-    const files = pod.logs.map((pattern) => readLogs(pod, pattern));
-    const bytes = Buffer.concat([printed, ...(await Promise.all(files))]);
-    return wholeLines(bytes.subarray(-bytesMax), bytes.length > bytesMax);
-  }
+  // Docker limits its size, and whoever saves it clips it.
+  if (file === "log") return readLogs(pod.container, pod.logs);
   // Through the agent, which lives while its node is dead. A long trace takes a busy machine a while.
   const path = nodeFiles(podFiles.node)[file];
   const packed = await pod.agent.ask("read", { file: path, bytesMax }, readWithinMs);
   // Up to the last line, whose time is past by now.
   await pod.clock.ask();
   return pod.clock.correct(await promisify(gunzip)(Buffer.from(packed, "base64")));
-}
-
-/** The ends of files that the store writes itself; of a node that is down, only that it is. */
-async function readLogs({ container }: Pod, pattern: string): Promise<Buffer> {
-  const script = 'for file in $1; do echo "==> $file"; tail -c 1000000 "$file"; done';
-  const { said } = await runScript(container, script, { args: [pattern] });
-  return Buffer.from(`${said}\n`);
 }
 
 /** What the engine says, if this machine has such a process and it is the container's. */

@@ -1,6 +1,9 @@
+import type { CommandProbe } from "../../../interfaces/ready.ts";
+import type { CommandEnd } from "../../command-end.ts";
 import type { Engine } from "../engine/engine.ts";
 import type { EngineClock } from "./engine-clock.ts";
 import type { Holder, Pod, PodPlan } from "./pod.ts";
+import type { SetupOptions } from "./run-setup.ts";
 
 export type Container = ReturnType<Engine["getContainer"]>;
 
@@ -24,6 +27,8 @@ export type PodSoftware = {
   ): Promise<Container>;
   /** As `RunOrder` says. */
   runOrder(pod: Pod, order: string): Promise<void>;
+  /** Runs the command of a `ready` probe. Absent: the nodes have no such probe. */
+  readonly runReady?: (pod: Pod, probe: CommandProbe) => Promise<CommandEnd>;
   /** Done once all containers run: what is still to be set up, and more of the provenance. */
-  settle(pods: readonly Pod[]): Promise<Readonly<Record<string, string>>>;
+  settle(pods: readonly Pod[], options: SetupOptions): Promise<Readonly<Record<string, string>>>;
 };

@@ -26,6 +26,8 @@ export type PodPlan = {
   readonly nodeCode: Uint8Array | null;
   /** Where nodes answer clients. */
   readonly port: number;
+  /** The port of an HTTP `ready` probe; absent: `port`. */
+  readonly readyPort?: number;
   /** Whether the agent must be able to drop packets. */
   readonly wantsFirewall: boolean;
   /** Whether it must be able to delay and lose some. */
@@ -42,7 +44,11 @@ export type Holder = {
   /** In the boot's network; the engine gives it when the container starts. */
   readonly address: string;
   /** The ports of the engine's machine that lead to the pod's; null when none are published. */
-  readonly published: { readonly client: number; readonly agent: number } | null;
+  readonly published: {
+    readonly client: number;
+    readonly agent: number;
+    readonly ready: number;
+  } | null;
   readonly agent: Agent;
   readonly containerId: string;
 };
@@ -91,7 +97,7 @@ export async function startHolder(engine: Engine, plan: PodPlan, node: string): 
     return {
       node,
       address: settings.Networks[plan.network]?.IPAddress ?? "",
-      published: plan.publishOn === null ? null : publishedPorts(settings.Ports, plan.port),
+      published: plan.publishOn === null ? null : publishedPorts(settings.Ports, plan),
       agent,
       containerId: holder.id,
     };
@@ -111,16 +117,19 @@ export async function startHolder(engine: Engine, plan: PodPlan, node: string): 
 
 function publishedPorts(
   ports: Docker.ContainerInspectInfo["NetworkSettings"]["Ports"],
-  clientPort: number,
+  { port: clientPort, readyPort = clientPort }: PodPlan,
 ) {
   const portOf = (port: number): number => Number(ports[`${port}/tcp`]?.[0]?.HostPort ?? 0);
-  return { client: portOf(clientPort), agent: portOf(agentPort) };
+  return { client: portOf(clientPort), agent: portOf(agentPort), ready: portOf(readyPort) };
 }
 
 /** Owns address, network namespace, published port and rules; runs the agent. */
 function createHolder(engine: Engine, plan: PodPlan, node: string) {
   const name = volumeOf(plan, node);
-  const ports = plan.publishOn === null ? [] : [`${plan.port}/tcp`, `${agentPort}/tcp`];
+  const ports =
+    plan.publishOn === null
+      ? []
+      : [plan.port, plan.readyPort ?? plan.port, agentPort].map((port) => `${port}/tcp`);
   const { [node]: place } = plan.surroundings.places;
   const endpoint = {
     Aliases: [node, ...(place?.aliases ?? [])],

@@ -1,13 +1,15 @@
 import type { NodeName } from "../../../interfaces/node-env.ts";
-import type { Beside } from "../../real-cluster.ts";
+import type { Beside, Creation } from "../../real-cluster.ts";
 import { memberOf } from "../../real-control.ts";
-import { readContainerLog } from "../engine/container-log.ts";
+import { readLastLines } from "../engine/container-log.ts";
 import type { Engine } from "../engine/engine.ts";
 import type { SystemImages } from "../engine/system-image.ts";
 import { createDescribed } from "./create-described.ts";
+import { followContainer } from "./follow-container.ts";
 import type { NodeContainer } from "./node-container.ts";
 import type { Pod, PodPlan } from "./pod.ts";
-import { type Startable, startInOrder } from "./start-in-order.ts";
+import { readLogs } from "./read-logs.ts";
+import { type Startable, type StartLimits, startInOrder } from "./start-in-order.ts";
 
 /** Starts the nodes and what runs beside them, in the order that these need. Gives the latter. */
 export async function startContainers(
@@ -18,27 +20,30 @@ export async function startContainers(
     nodes,
     isRestarted,
     images,
-    signal,
+    limits,
+    creation,
   }: {
     readonly pods: readonly Pod[];
     readonly nodes: ReadonlyMap<NodeName, NodeContainer>;
     /** Of the nodes. */
     readonly isRestarted: boolean;
     readonly images: SystemImages;
-    readonly signal: AbortSignal;
+    readonly limits: StartLimits;
+    readonly creation: Creation;
   },
 ): Promise<ReadonlyMap<string, Beside>> {
-  const others = await createBeside(engine, plan, images);
+  const others = await createBeside(engine, plan, images, creation);
   const own = pods.map(({ node, container }) => {
     return [node, { container, isRestarted, start: async () => nodes.get(node)?.start() }] as const;
   });
   const all = new Map([...own, ...others]);
-  await startInOrder(all, plan.surroundings.startsAfter, signal);
   const beside = [...others].map(([name, { container }]) => {
     const read = async (file: string): Promise<Buffer> =>
-      file === "log" ? readContainerLog(container) : Buffer.alloc(0);
+      file === "log" ? readLogs(container, []) : Buffer.alloc(0);
     return [name, { read, findFailure: () => findFailure(container) }] as const;
   });
+  for (const [name, source] of [...nodes, ...beside]) creation.sources.set(name, source);
+  await startInOrder(all, plan.surroundings.startsAfter, limits);
   return new Map(beside);
 }
 
@@ -50,7 +55,7 @@ async function findFailure(container: Startable["container"]): Promise<string | 
   const isLooping =
     state.Running && isYoung && restarts > 1 && HostConfig.RestartPolicy?.Name === "on-failure";
   if (state.ExitCode === 0 && !isLooping) return null;
-  const log = (await readContainerLog(container, { tail: 1 })).toString().trim();
+  const log = await readLastLines(container, 1);
   return `keeps failing${log === "" ? "" : ` (${log})`}`;
 }
 
@@ -62,6 +67,7 @@ async function createBeside(
   engine: Engine,
   plan: PodPlan,
   images: SystemImages,
+  { watchOutput, detachers }: Creation,
 ): Promise<ReadonlyMap<string, Startable>> {
   const { beside, places } = plan.surroundings;
   const created = beside.map(async ({ name, container: described, restarts }) => {
@@ -83,7 +89,11 @@ async function createBeside(
         },
       },
     });
-    return [name, { container, isRestarted: true, start: () => container.start() }] as const;
+    const start = async (): Promise<void> => {
+      if (watchOutput !== null) detachers.push(await followContainer(container, watchOutput(name)));
+      await container.start();
+    };
+    return [name, { container, isRestarted: true, start }] as const;
   });
   // What is still being created when a clean-up begins would be missed by it.
   await Promise.allSettled(created);

@@ -2,6 +2,8 @@ import t from "tap";
 import type { Container } from "./pod-software.ts";
 import { startInOrder } from "./start-in-order.ts";
 
+const { signal } = new AbortController();
+
 t.test("whoever waits for a node that has ended for good is not kept waiting", async (t) => {
   const container = {
     inspect: async () => ({ State: { Status: "exited", ExitCode: 3, Running: false } }),
@@ -17,9 +19,27 @@ t.test("whoever waits for a node that has ended for good is not kept waiting", a
     ["n2", startable("n2")],
   ]);
   const startsAfter = { n2: [{ name: "n1", until: "healthy" }] } as const;
-  await t.rejects(startInOrder(containers, startsAfter, new AbortController().signal), {
+  await t.rejects(startInOrder(containers, startsAfter, { startMs: 60_000, signal }), {
     code: "E_NODE_UNHEALTHY",
     message: "n1 ended with 3, and n2 waits for it; its last lines: no token",
   });
   t.same(started, ["n1"]);
 });
+
+t.test(
+  "a dependency that stays unhealthy names timeouts.start, and is quoted without colors",
+  async (t) => {
+    const container = {
+      inspect: async () => ({
+        State: { Status: "running", Running: true, Health: { Status: "starting" } },
+      }),
+      logs: async () => Buffer.from("\u0001\0\0\0\0\0\0\u000c\u001b[31mloading"),
+    } as unknown as Container;
+    const startable = { container, isRestarted: false, start: async () => undefined };
+    const containers = new Map(["n1", "n2"].map((name) => [name, startable]));
+    const startsAfter = { n2: [{ name: "n1", until: "healthy" }] } as const;
+    await t.rejects(startInOrder(containers, startsAfter, { startMs: 1, signal }), {
+      message: /^n1 was not healthy within 1ms, .*: loading\n.*raise timeouts\.start \(now 1ms\)/,
+    });
+  },
+);

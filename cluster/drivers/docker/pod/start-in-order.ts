@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { StartsAfter, Surroundings } from "../../../interfaces/container.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
-import { readContainerLog } from "../engine/container-log.ts";
+import { durationText, raiseTimeout } from "../../../interfaces/timeouts.ts";
+import { readLastLines } from "../engine/container-log.ts";
 import type { Container } from "./pod-software.ts";
 
 /** A container that was never started, and how it is. */
@@ -12,7 +13,9 @@ export type Startable = {
   readonly isRestarted: boolean;
 };
 
-const reachedWithinMs = 120_000;
+/** `startMs` is `timeouts.start`, the limit of each wait. */
+export type StartLimits = { readonly startMs: number; readonly signal: AbortSignal };
+
 const pauseMs = 250;
 const linesTold = 5;
 
@@ -20,7 +23,7 @@ const linesTold = 5;
 export async function startInOrder(
   containers: ReadonlyMap<string, Startable>,
   startsAfter: Surroundings["startsAfter"],
-  signal: AbortSignal,
+  limits: StartLimits,
 ): Promise<void> {
   const starts = new Map<string, Promise<unknown>>();
   const startOnce = (name: string): Promise<unknown> => {
@@ -34,7 +37,7 @@ export async function startInOrder(
       waits.map(async (wait) => {
         await startOnce(wait.name);
         const other = containers.get(wait.name);
-        if (other !== undefined) await untilReached(other, { ...wait, waiting: name, signal });
+        if (other !== undefined) await untilReached(other, { ...wait, ...limits, waiting: name });
       }),
     );
     await containers.get(name)?.start();
@@ -50,10 +53,11 @@ async function untilReached(
     until,
     waiting,
     signal,
-  }: StartsAfter & { readonly waiting: string; readonly signal: AbortSignal },
+    startMs,
+  }: StartsAfter & StartLimits & { readonly waiting: string },
 ): Promise<void> {
   if (until === "started") return;
-  const endMs = performance.now() + reachedWithinMs;
+  const endMs = performance.now() + startMs;
   for (;;) {
     signal.throwIfAborted();
     const { State: state } = await container.inspect();
@@ -65,12 +69,13 @@ async function untilReached(
     if (isReached) return;
     const hasEnded = state.Status === "exited" && !isRestarted;
     if (hasEnded || performance.now() > endMs) {
-      const log = (await readContainerLog(container, { tail: linesTold })).toString().trim();
+      const log = await readLastLines(container, linesTold);
       const aim = until === "ended" ? "did not end with 0" : "was not healthy";
       const how = hasEnded
         ? `ended with ${state.ExitCode}`
-        : `${aim} within ${reachedWithinMs / 1000} s`;
-      const message = `${name} ${how}, and ${waiting} waits for it; its last lines: ${log}`;
+        : `${aim} within ${durationText(startMs)}`;
+      const advice = hasEnded ? "" : `\n  If it needs longer, ${raiseTimeout("start", startMs)}.`;
+      const message = `${name} ${how}, and ${waiting} waits for it; its last lines: ${log}${advice}`;
       throw new ClusterError("E_NODE_UNHEALTHY", message, { node: name });
     }
     await sleep(pauseMs);

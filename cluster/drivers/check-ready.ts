@@ -1,0 +1,63 @@
+import type { BootOptions } from "../interfaces/control.ts";
+import type { Address, NodeName } from "../interfaces/node-env.ts";
+import { plainText } from "../interfaces/plain-text.ts";
+import type { CommandProbe, Readiness, ReadyProbe } from "../interfaces/ready.ts";
+import { durationText } from "../interfaces/timeouts.ts";
+import { type CommandEnd, lastLinesOf } from "./command-end.ts";
+import type { NodeOutput } from "./node-output.ts";
+
+/** How a driver lets a probe reach its nodes. */
+export type ReadyAccess = {
+  /** Where an HTTP probe goes. These addresses bypass the proxy that loses messages. */
+  readonly addresses: Readonly<Record<NodeName, Address>>;
+  /** Runs a command probe in a node. Absent: the driver cannot. */
+  readonly run?: (node: NodeName, probe: CommandProbe) => Promise<CommandEnd>;
+};
+
+type Means = ReadyAccess &
+  Pick<NodeOutput, "hasMatched"> & {
+    readonly onDetail: BootOptions["onDetail"];
+    /** Aborted when the cluster is taken down. */
+    readonly signal: AbortSignal;
+  };
+
+const reasonCharsMax = 500;
+
+/** Gives a function that runs the probe once on a node. It never rejects: an error is a reason for not being ready. */
+export function createReadyCheck(
+  probe: ReadyProbe,
+  means: Means,
+): (node: NodeName) => Promise<Readiness> {
+  const reported = new Map<NodeName, string>();
+  return async (node) => {
+    const found = await checkOnce(probe, node, means).catch((error: unknown) =>
+      notReady(error instanceof Error ? error.message : String(error)),
+    );
+    const result = found.isReady
+      ? found
+      : notReady(plainText(found.reason).replace(/\s+/g, " ").slice(0, reasonCharsMax));
+    const line = result.isReady ? `${node} is ready` : `${node} is not ready: ${result.reason}`;
+    if (reported.get(node) !== line && !means.signal.aborted) means.onDetail?.(line);
+    reported.set(node, line);
+    return result;
+  };
+}
+
+async function checkOnce(probe: ReadyProbe, node: NodeName, means: Means): Promise<Readiness> {
+  if (probe.kind === "http") return probe.check(node, means.addresses, means.signal);
+  if (probe.kind === "log") {
+    if (means.hasMatched(node)) return { isReady: true };
+    return notReady(`no line of its output matches ${probe.pattern}`);
+  }
+  if (means.run === undefined) return notReady("this driver cannot run a command in a node");
+  const { code, isStopped, said } = await means.run(node, probe);
+  if (code === 0 && !isStopped) return { isReady: true };
+  const limit = `did not finish within ready.timeout (now ${durationText(probe.withinMs)})`;
+  const how = isStopped ? limit : code === null ? "could not be run" : `exited with code ${code}`;
+  const output = lastLinesOf(said);
+  return notReady(`the command ${how}${output === "" ? "" : `: ${output}`}`);
+}
+
+function notReady(reason: string): Readiness {
+  return { isReady: false, reason };
+}

@@ -1,0 +1,26 @@
+import type { Duplex } from "node:stream";
+import { Writable } from "node:stream";
+import type { OutputSink } from "../../node-output.ts";
+import type { Container } from "./pod-software.ts";
+
+/**
+ * Passes on what a stopped container prints after its next start, until it stops again. The function that it gives
+ * stops following earlier.
+ */
+export async function followContainer(container: Container, sink: OutputSink): Promise<() => void> {
+  const wanted = { stream: true, hijack: true, stdout: true, stderr: true };
+  const stream = (await container.attach(wanted)) as Duplex;
+  const both = new Writable({
+    write(bytes: Buffer, _encoding, done) {
+      sink.write(bytes);
+      done();
+    },
+  });
+  container.modem.demuxStream(stream, both, both);
+  const stop = (): void => {
+    stream.destroy();
+    sink.end();
+  };
+  for (const event of ["end", "close", "error"]) stream.on(event, stop);
+  return stop;
+}

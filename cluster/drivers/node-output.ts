@@ -1,0 +1,67 @@
+import { StringDecoder } from "node:string_decoder";
+import { stripVTControlCharacters } from "node:util";
+import type { BootOptions } from "../interfaces/control.ts";
+import { hideSecrets } from "../interfaces/secrets.ts";
+
+/** Receives what one process prints, from its start to its end. */
+export type OutputSink = {
+  write(bytes: Buffer): void;
+  /** The process has ended. Idempotent. */
+  end(): void;
+};
+
+/** Called at every start of a node, or of a container next to the nodes. */
+export type WatchOutput = (name: string) => OutputSink;
+
+export type NodeOutput = {
+  /** Null when neither `--verbose` nor a log probe needs the output. */
+  readonly watch: WatchOutput | null;
+  /** Whether the node's current process has printed a line that matches the log probe. */
+  hasMatched(name: string): boolean;
+};
+
+/** The rest of a longer line is dropped, so output without line ends cannot fill the memory. */
+const lineCharsMax = 2 ** 16;
+
+/** Splits the nodes' live output into lines, for `--verbose` and for the log probe. */
+export function createNodeOutput({
+  ready,
+  onDetail,
+}: Pick<BootOptions, "ready" | "onDetail">): NodeOutput {
+  const pattern = ready?.kind === "log" ? ready.pattern : null;
+  const processes = new Map<string, { isMatched: boolean; isEnded: boolean }>();
+
+  const watch: WatchOutput = (name) => {
+    // Each start has its own state, so late output of an earlier process cannot make this one ready.
+    const state = { isMatched: false, isEnded: false };
+    processes.set(name, state);
+    const decoder = new StringDecoder();
+    let partial = "";
+    const take = (raw: string): void => {
+      const line = stripVTControlCharacters(raw).replace(/\r$/, "");
+      state.isMatched ||= pattern?.test(line) === true;
+      onDetail?.(`${name} | ${hideSecrets(line).replaceAll("\t", "  ")}`);
+    };
+    return {
+      write(bytes) {
+        if (state.isMatched && onDetail === undefined) return;
+        const lines = (partial + decoder.write(bytes)).split("\n");
+        partial = (lines.pop() ?? "").slice(0, lineCharsMax);
+        for (const line of lines) take(line);
+      },
+      end() {
+        state.isEnded = true;
+        if (partial !== "") take(partial);
+        partial = "";
+      },
+    };
+  };
+
+  return {
+    watch: pattern === null && onDetail === undefined ? null : watch,
+    hasMatched(name) {
+      const state = processes.get(name);
+      return state?.isMatched === true && !state.isEnded;
+    },
+  };
+}

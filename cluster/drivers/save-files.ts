@@ -1,0 +1,60 @@
+import { mkdir, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import type { NodeFile } from "../interfaces/node-launch.ts";
+import { hideSecretBytes } from "../interfaces/secrets.ts";
+import { wholeLines } from "./read-tail.ts";
+import type { RealNode } from "./real-node.ts";
+
+/** A node, or a container next to the nodes. */
+export type FileSource = Pick<RealNode, "read">;
+
+const logBytesMax = 8 * 2 ** 20;
+const traceBytesMax = 32 * 2 ** 20;
+
+/** The first line of a log that is incomplete. */
+export function clipNotice(what: string): Buffer {
+  return Buffer.from(`[whitewater] This log is clipped: ${what}.\n`);
+}
+
+/** Writes the end of each source's `logs/NAME.log`, `trace/NAME.jsonl` and `messages/NAME.jsonl`. Never throws. */
+export async function saveFiles(
+  runDir: string,
+  sources: ReadonlyMap<string, FileSource>,
+): Promise<void> {
+  await Promise.all(
+    [...sources].map(async ([name, source]) => {
+      const traces = async (...files: NodeFile[]): Promise<Buffer | null> => {
+        const ends = await Promise.all(files.map((file) => source.read(file, traceBytesMax)));
+        // A store that is not ours records nothing of this kind.
+        return ends.some(({ length }) => length > 0) ? Buffer.concat(ends) : null;
+      };
+      await save(join(runDir, "logs", `${name}.log`), () => readLog(source));
+      await save(join(runDir, "trace", `${name}.jsonl`), () => traces("trace"));
+      await save(join(runDir, "messages", `${name}.jsonl`), () =>
+        traces("olderMessages", "messages"),
+      );
+    }),
+  );
+}
+
+async function readLog(source: FileSource): Promise<Buffer> {
+  // Reading more than is kept shows whether anything is left out.
+  const log = hideSecretBytes(await source.read("log", 2 * logBytesMax));
+  if (log.length <= logBytesMax) return log;
+  const notice = clipNotice(`only its last ${logBytesMax / 2 ** 20} MiB were saved`);
+  return Buffer.concat([notice, wholeLines(log.subarray(-logBytesMax), true)]);
+}
+
+async function save(path: string, read: () => Promise<Buffer | null>): Promise<void> {
+  const write = async (to: string, content: Buffer | string): Promise<void> => {
+    await mkdir(dirname(to), { recursive: true });
+    await writeFile(to, content);
+  };
+  try {
+    const bytes = await read();
+    if (bytes !== null) await write(path, bytes);
+  } catch (error) {
+    // What was found out must not be lost because a log could not be had: the reason takes its place.
+    await write(`${path}.error`, `${String(error)}\n`).catch(() => {});
+  }
+}

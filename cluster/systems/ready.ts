@@ -1,0 +1,146 @@
+import type { Finding, Path } from "../../workloads/yaml/finding.ts";
+import { unexpected } from "../../workloads/yaml/finding.ts";
+import { parseDurationMs } from "../../workloads/yaml/units.ts";
+import type { NodePlace, WrittenCommand } from "../interfaces/container.ts";
+import type { Readiness, ReadyProbe } from "../interfaces/ready.ts";
+import { durationText } from "../interfaces/timeouts.ts";
+import { Connections } from "./clients/connections.ts";
+import type { TextOutcome } from "./clients/exchange-text.ts";
+import { fillRequest, parseBody } from "./clients/http-messages.ts";
+import { askedValues, type PlaceValues, placeValues } from "./place-values.ts";
+import { runningPlaces } from "./running-nodes.ts";
+import type { RequestOperation, System } from "./system.ts";
+import { checkLimit } from "./timeouts.ts";
+import type { WrittenOperation, WrittenSystem } from "./written-system.ts";
+
+export const readyTimeoutDefault = "10s";
+
+const kinds = ["command", "http", "log"] as const;
+
+/** The rules for `ready` that its schema cannot express. */
+export function* checkReady(written: WrittenSystem): Generator<Finding> {
+  const { ready, local } = written;
+  if (ready === undefined || ready === false) return;
+  const problem = (key: string, text: string): Finding => {
+    return { path: ["ready", key], message: `ready.${key}: ${text}`, at: "key" };
+  };
+  const given = kinds.filter((kind) => ready[kind] !== undefined);
+  const [kind] = given;
+  if (kind === undefined || given.length > 1) {
+    const message = `ready: expected exactly one of command, http and log, got ${given.join(" and ") || "none"}`;
+    yield { path: ["ready"], message, at: "key" };
+    return;
+  }
+  if (ready[kind]?.trim() === "") yield problem(kind, "must not be empty");
+  for (const key of ["port", "headers", "body", "ok"] as const) {
+    if (kind !== "http" && ready[key] !== undefined)
+      yield problem(key, "applies only to ready.http");
+  }
+  if (ready.timeout !== undefined) {
+    if (kind === "log") yield problem("timeout", "applies only to ready.command and ready.http");
+    else yield* checkLimit(["ready", "timeout"], ready.timeout);
+  }
+  if (runningPlaces(written) !== null) {
+    if (kind === "http") return;
+    const why =
+      "Whitewater cannot run commands in the nodes of an existing cluster or read their logs";
+    yield problem(kind, `${why}; use ready.http, or write ready: false to drop an inherited probe`);
+  } else if (local !== undefined && kind === "command") {
+    yield problem(kind, "needs containers; use ready.http or ready.log, or remove local");
+  } else if (local !== undefined && ready.port !== undefined) {
+    yield problem(
+      "port",
+      "needs containers, because a local process has only one port; remove ready.port or local",
+    );
+  }
+}
+
+/** Compiles parts of a system file, and reports their mistakes. */
+type Compiler = {
+  operation(written: WrittenOperation, path: Path): RequestOperation;
+  commands(
+    sources: Readonly<Record<string, string>>,
+    key: "ready",
+    values: (place: NodePlace) => PlaceValues,
+  ): Readonly<Record<string, WrittenCommand<NodePlace>>>;
+};
+
+type Context = Pick<System, "software" | "tls" | "placeOf"> & {
+  readonly compile: Compiler;
+  readonly tell: (finding: Finding) => void;
+};
+
+/** Null when the file has no probe, or its probe has a mistake. */
+export function convertReady({ ready, port }: WrittenSystem, context: Context): ReadyProbe | null {
+  if (ready === undefined || ready === false) return null;
+  const { compile, placeOf, tell } = context;
+  const { command, log, timeout = readyTimeoutDefault } = ready;
+  const common = { place: placeOf(["ready"]), withinMs: parseDurationMs(timeout) };
+  if (log !== undefined) {
+    try {
+      return { ...common, kind: "log", pattern: new RegExp(log) };
+    } catch (error) {
+      const reason = error instanceof Error ? error.message : String(error);
+      tell(unexpected(["ready", "log"], `a regular expression (${reason})`, log));
+      return null;
+    }
+  }
+  if (command !== undefined) {
+    const values = (place: NodePlace): PlaceValues => placeValues(place, port);
+    const [compiled] = Object.values(compile.commands({ command }, "ready", values));
+    return compiled === undefined ? null : { ...common, kind: "command", script: compiled.script };
+  }
+  const check = httpCheck(compile.operation(ready, ["ready"]), common.withinMs, context);
+  return { ...common, kind: "http", port: ready.port ?? null, check };
+}
+
+function httpCheck(
+  request: RequestOperation,
+  withinMs: number,
+  system: Pick<System, "software" | "tls">,
+): Extract<ReadyProbe, { kind: "http" }>["check"] {
+  return async (node, addresses, signal) => {
+    const address = addresses[node];
+    if (address === undefined) throw new RangeError(`no node ${node}`);
+    const values = askedValues(system, addresses)[node] ?? {};
+    // A new connection each time: one that was opened before a restart would fail once.
+    const connections = new Connections(system.tls);
+    const close = (): void => connections.close();
+    signal.addEventListener("abort", close);
+    try {
+      const question = fillRequest(request, {}, values);
+      const outcome = await connections.exchange(node, address, question, withinMs);
+      return readinessOf(outcome, request, values, withinMs);
+    } finally {
+      signal.removeEventListener("abort", close);
+      close();
+    }
+  };
+}
+
+function readinessOf(
+  outcome: TextOutcome,
+  { ok }: RequestOperation,
+  values: PlaceValues,
+  withinMs: number,
+): Readiness {
+  if (outcome.kind !== "answer") {
+    const reason = outcome.error.startsWith("timeout")
+      ? `no response came within ready.timeout (now ${durationText(withinMs)})`
+      : `the request failed: ${outcome.error}`;
+    return { isReady: false, reason };
+  }
+  const { status, headers, text } = outcome;
+  const response = `the response was ${status} ${text}`.trim();
+  if (ok === null) {
+    const isSuccess = status !== null && status >= 200 && status < 300;
+    return isSuccess ? { isReady: true } : { isReady: false, reason: response };
+  }
+  try {
+    const isReady = Boolean(ok({ ...values, status, headers, body: parseBody(text) }));
+    return isReady ? { isReady } : { isReady, reason: `ready.ok was false; ${response}` };
+  } catch (error) {
+    const thrown = error instanceof Error ? error.message : String(error);
+    return { isReady: false, reason: `ready.ok threw an error (${thrown}); ${response}` };
+  }
+}
