@@ -117,7 +117,7 @@ export async function checkSystem(options: {
         route: "pinned",
         timeoutMs: Math.max(operationLimitMs(system), startMs),
         onAnswer: (outcome) => {
-          said = plainText(outcome.kind === "answer" ? summaryOf(outcome) : outcome.error);
+          said = outcome.kind === "answer" ? summaryOf(outcome) : outcome.error;
         },
       });
       client.invoke(invocation, ({ error, ...rest }) => {

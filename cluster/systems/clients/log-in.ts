@@ -1,3 +1,4 @@
+import { plainText } from "../../interfaces/plain-text.ts";
 import { addSecret, hideSecrets } from "../../interfaces/secrets.ts";
 import type { LogInQuestion } from "../system.ts";
 import type { Question } from "./connections.ts";
@@ -45,7 +46,7 @@ export class LogIn {
     const outcome = await ask(fillRequest(this.#question, {}, values));
     if (outcome.kind !== "answer") return refuse(outcome.error);
     const { status, headers, text } = outcome;
-    const said = `${status} ${hideSecrets(text)}`.trim().slice(0, 200);
+    const said = `${status} ${plainText(text)}`.trim().slice(0, 200);
     if (status === null || status >= 300) return refuse(said);
     const token = this.#question.token({ ...values, status, headers, body: parseBody(text) });
     if (typeof token !== "string" || token === "") {

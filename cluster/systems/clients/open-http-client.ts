@@ -1,4 +1,5 @@
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
+import { plainText } from "../../interfaces/plain-text.ts";
 import { hideSecrets } from "../../interfaces/secrets.ts";
 import type { Client, Completion, Invocation, Route } from "../../interfaces/subject.ts";
 import { askedValues } from "../place-values.ts";
@@ -193,6 +194,6 @@ function isSuccess(status: number | null): boolean {
 }
 
 export function summaryOf({ status, text }: Answer): string {
-  const line = hideSecrets(text).trim().replaceAll(/\s+/g, " ");
+  const line = plainText(text).trim().replaceAll(/\s+/g, " ");
   return `${status ?? ""} ${line.length > 200 ? `${line.slice(0, 200)}...` : line}`.trim();
 }
