@@ -61,6 +61,8 @@ t.test("the final version limits how many puts survived", async (t) => {
     "a put with an unknown outcome made the last version",
   );
   t.equal(lost("versioned-kv", ...three, put("x", 1), get("x", 4)), undefined, "applied late");
+  t.equal(lost("versioned-kv", put("a", 0), get("a", 0)), undefined, "only the version is wrong");
+  t.same(lost("versioned-kv", ...three, { f: "get", type: "fail", error: "ErrNoKey" }), atLeast(3));
 });
 
 t.test("a register lost the writes that started after its final value was written", async (t) => {

@@ -80,11 +80,16 @@ function missingElements(writes: readonly Operation[], state: unknown): Total {
 
 /**
  * Every put that survives raises the version by one, so the final version limits how many survived. Comparing the puts
- * of each version instead would count a put that was applied at the wrong version as lost.
+ * version by version would count a put that was applied at the wrong version as lost.
  */
 function missingVersions(writes: readonly Operation[], state: unknown): Total {
   const final = Number(fieldsOf(state)["version"] ?? 0);
   const versionOf = ({ input }: Operation): number => Number(fieldsOf(input)["version"]);
+  const value = fieldsOf(state)["value"] ?? null;
+  const isAbsent = final === 0 && value === null;
+  const hasSource = writes.some((put) => isSameJson(put.input, { value, version: final - 1 }));
+  // If the system numbers its versions wrongly, they prove no loss.
+  if (!isAbsent && !hasSource) return noneProven;
   const acknowledged = writes.filter(isAcknowledged).map(versionOf);
   const byUnknownPuts = new Set(writes.map(versionOf).filter((version) => version < final));
   for (const version of acknowledged) byUnknownPuts.delete(version);
