@@ -18,6 +18,7 @@ import { findSnapshots } from "../lab/find-snapshots.ts";
 import { checkGo } from "../lab/go-tool.ts";
 import { type Lab, labs } from "../lab/labs.ts";
 import { findChangedFiles } from "../lab/replaced-files.ts";
+import { stopAtClerkRestart } from "../lab/stop-at-clerk-restart.ts";
 import { tryLab } from "../lab/try-lab.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
 import { createOutput, type Output, quietFlag, visible, visiblePath } from "../terminal/output.ts";
@@ -98,8 +99,9 @@ async function labCommand(path: string, flags: LabFlags): Promise<number> {
   const isInside = !/^\.\.([\\/]|$)/.test(relative(course.folder, process.cwd()));
   const runs = isInside ? join(cache, "runs") : runsFolder();
   const out = flags.out ?? (await createRunDir({ run: `lab-${timestamp(new Date())}`, runs }));
-  const code = await runCommand(join(into, "workload.yaml"), { ...flags, out }, (request) => ({
-    ...request,
+  const restart = new AbortController();
+  const amend = (request: RunRequest): RunRequest => ({
+    ...stopAtClerkRestart(request, restart),
     repeat: repeatOf(path, lab, flags, request),
     findExits: findClerkEnd,
     notJudged: [
@@ -108,10 +110,15 @@ async function labCommand(path: string, flags: LabFlags): Promise<number> {
       ),
       ...(changed.length > 0 ? [`your changes to ${changed.join(", ")} were not tested`] : []),
     ],
-  })).finally(async () => {
+  });
+  const workload = join(into, "workload.yaml");
+  const runCode = await runCommand(workload, { ...flags, out }, amend).finally(async () => {
     // It is empty when the run was refused.
     if (flags.out === undefined) await rmdir(out).catch(() => undefined);
   });
+  // A restart of the clerks stops the run as Ctrl-C does, but the user did not interrupt it.
+  const isStopped = restart.signal.aborted && runCode === exitCodes.interrupted;
+  const code = isStopped ? exitCodes.unknown : runCode;
   const flood = await findFlood(out);
   if (flood === null) return code;
   output.warn(flood);

@@ -1,4 +1,5 @@
 import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -17,6 +18,7 @@ const probes = `package kvraft
 import (
 	"fmt"
 	"sync/atomic"
+	"time"
 
 	"6.5840/kvsrv1/rpc"
 )
@@ -34,6 +36,9 @@ func (ck *Clerk) probe(key string) string {
 				return server
 			}
 		}
+	case "slow":
+		time.Sleep(time.Second)
+		return "done"
 	case "block":
 		select {}
 	case "block MakeClerk":
@@ -97,9 +102,13 @@ t.test("the clerk process", requireGo, async (t) => {
         stdin.write(`${JSON.stringify({ id, client, f, key, address })}\n`);
       });
   };
-  for (const index of ["1", "2", "3"]) serve(index);
+  const servers = ["1", "2", "3"].map(serve);
   const ask = startClerks();
   const read = async (client: number, key: string) => (await ask(client, "get", key)).value?.value;
+
+  await t.test("waits for a slow clerk while there is only one client", async (t) => {
+    t.match(await ask(0, "get", "slow", addresses[2]), { type: "ok" });
+  });
 
   await t.test("passes the servers in order, so clerks can follow leader hints", async (t) => {
     for (const client of [0, 1, 2]) {
@@ -142,5 +151,11 @@ t.test("the clerk process", requireGo, async (t) => {
     void ask(50, "get", "k0");
     t.match(await ask(-1, "status"), { type: /^(ok|fail)$/ });
     t.match(await ask(50, "close"), { type: "ok" });
+  });
+
+  await t.test("sends nothing after a restart, even if the servers restarted too", async (t) => {
+    await Promise.all(servers.map((server) => server.kill("SIGKILL") && once(server, "exit")));
+    serve("2");
+    t.match(await startClerks()(0, "put", "k"), { type: "fail", error: "ErrClerksRestarted" });
   });
 });

@@ -1,19 +1,16 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Op } from "porcupine-ts";
-import { type ProcessExit, processExit } from "../../interfaces/exits.ts";
+import { endingOf, type ProcessExit, processExit } from "../../interfaces/exits.ts";
 
 /** How operations are answered whose clerks are gone. */
 const ended = /`\.\/lab clerks` ended with exit code (\d+)/;
 
-/**
- * The last time that clerks ended by themselves during a run, if they did. New clerks go on in their place, so nothing
- * else of a run tells it.
- */
+/** The exit of the clerk process during a run, if there was one. Only the operations that were in flight record it. */
 export async function findClerkEnd(runDir: string, ops: readonly Op[]): Promise<ProcessExit[]> {
   const last = ops.findLast(({ error }) => ended.test(error ?? ""));
   if (last === undefined) return [];
   const log = await readFile(join(runDir, "logs", "clients.log"), "utf8").catch(() => "");
-  const ending = { code: Number(ended.exec(last.error ?? "")?.[1]), signal: null };
+  const ending = endingOf(Number(ended.exec(last.error ?? "")?.[1]));
   return [processExit({ node: "a clerk", atNs: last.time, ending, log })];
 }

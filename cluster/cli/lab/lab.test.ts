@@ -10,6 +10,7 @@ import { findSnapshots } from "./find-snapshots.ts";
 import { checkGo } from "./go-tool.ts";
 import { labs } from "./labs.ts";
 import { contentOf } from "./testing/content-of.ts";
+import { writeCounterIdLab } from "./testing/correct-variants.ts";
 import { requireGo } from "./testing/require-go.ts";
 import { useOwnCache } from "./testing/use-own-cache.ts";
 import { writeLab, writeOldLab } from "./testing/write-lab.ts";
@@ -123,6 +124,15 @@ t.test(
     }
   },
 );
+
+t.test("clerks may take their ids from a package-level counter", requireGo, async (t) => {
+  const folder = t.testdir({ src: {} });
+  writeCounterIdLab(join(folder, "src"));
+  const { verdict, sentence } = await playUntilProven(async () =>
+    JSON.parse((await lab(folder, "src", "--lab", "kvsrv", ...shortly, "--json")).stdout),
+  );
+  t.equal(verdict, "valid", sentence);
+});
 
 t.test("a lab without a leader, and one that ends by itself, are told apart", async (t) => {
   const folder = t.testdir();

@@ -57,6 +57,7 @@ func serveAlone(startServer interface{}, me int, addresses []string, folder stri
 		log.Fatal(err)
 	}
 	start(startServer, server, me, endsOf(addresses), persister)
+	server.Add(&WhitewaterClerks{folder: folder})
 	select {}
 }
 

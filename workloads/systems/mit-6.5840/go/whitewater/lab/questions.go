@@ -67,7 +67,8 @@ func answerQuestions(makeClerk interface{}, addresses []string) {
 				own = newSession(makeClerk, addresses)
 				sessions[asked.Client] = own
 			}
-			isPatient := len(addresses) == 1 || asked.Address != addresses[len(addresses)-1]
+			// The check before the load has one client at a time, and must not fail because a clerk is slow.
+			isPatient := len(sessions) == 1 || len(addresses) == 1 || asked.Address != addresses[len(addresses)-1]
 			go func() { tell(asked, own.do(asked, isPatient)) }()
 		}
 	}

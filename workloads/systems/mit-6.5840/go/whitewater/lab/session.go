@@ -9,9 +9,15 @@ import (
 // became of what they asked it for. Those whose home is the last node go on elsewhere, through new clerks.
 const impatientAfter = 800 * time.Millisecond
 
+// While this many clerks are working on an operation, every client waits, so that an outage does not pile up clerks.
+const runningMax = 64
+
+var running int32
+
 // A session is the clerk of one client. The clerk is created by the first operation, because MakeClerk may block.
 type session struct {
 	makeClerk interface{}
+	addresses []string
 	network   *clerkNetwork
 	clerk     *clerk
 	isBusy    int32
@@ -19,7 +25,7 @@ type session struct {
 
 // The new session is reserved for its first operation.
 func newSession(makeClerk interface{}, addresses []string) *session {
-	return &session{makeClerk: makeClerk, network: newClerkNetwork(addresses), isBusy: 1}
+	return &session{makeClerk: makeClerk, addresses: addresses, network: newClerkNetwork(addresses), isBusy: 1}
 }
 
 // Returns false if the clerk is still working on an earlier operation, or was abandoned during one.
@@ -29,16 +35,25 @@ func (own *session) reserve() bool {
 
 // Runs one operation on a reserved session. For a patient client it returns when the clerk does, which may be never.
 func (own *session) do(asked question, isPatient bool) answer {
-	var tooLate <-chan time.Time
+	if !registerProcess(own.addresses) {
+		// Clients retry at once after a failure, which would fill the history.
+		time.Sleep(100 * time.Millisecond)
+		return answer{Type: "fail", Error: errClerksRestarted}
+	}
 	if own.clerk == nil {
-		// A new clerk may need a while to find the leader, so every client waits for its first operation.
 		made := newClerk(own.makeClerk, own.network)
 		own.clerk = &made
-	} else if !isPatient {
+	}
+	var tooLate <-chan time.Time
+	if !isPatient && atomic.LoadInt32(&running) < runningMax {
 		tooLate = time.After(impatientAfter)
 	}
 	done := make(chan answer, 1)
-	go func() { done <- own.clerk.do(asked) }()
+	atomic.AddInt32(&running, 1)
+	go func() {
+		defer atomic.AddInt32(&running, -1)
+		done <- own.clerk.do(asked)
+	}()
 	select {
 	case told := <-done:
 		atomic.StoreInt32(&own.isBusy, 0)
