@@ -21,7 +21,14 @@ import { findChangedFiles } from "../lab/replaced-files.ts";
 import { stopAtClerkRestart } from "../lab/stop-at-clerk-restart.ts";
 import { tryLab } from "../lab/try-lab.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
-import { createOutput, type Output, quietFlag, visible, visiblePath } from "../terminal/output.ts";
+import {
+  createOutput,
+  type Output,
+  quietFlag,
+  verboseFlag,
+  visible,
+  visiblePath,
+} from "../terminal/output.ts";
 import { runCommand } from "./run.ts";
 
 type LabFlags = {
@@ -35,6 +42,7 @@ type LabFlags = {
   readonly seed?: string;
   readonly out?: string;
   readonly quiet?: boolean;
+  readonly verbose?: boolean;
   readonly json?: boolean;
 };
 
@@ -52,10 +60,14 @@ export function declareLab(command: Command): void {
         .default("auto"),
     )
     .option("--nemesis <schedule>", "what breaks: a name in nemesis/schedules/, or a file")
-    .option("--duration <time>", "length of the load (default: 30s)")
+    .option(
+      "--duration <time>",
+      "limit for the load (default: until all faults have run; 30s for one server)",
+    )
     .option("--seed <number>", "decides everything that is drawn (default: a new one)")
     .option("--out <folder>", "where the run goes")
     .option(...quietFlag)
+    .option(...verboseFlag)
     .option("--json", "one JSON value on stdout")
     .addHelpText(
       "after",
@@ -77,6 +89,7 @@ async function labCommand(path: string, flags: LabFlags): Promise<number> {
   const output = createOutput({
     json: flags.json === true,
     quiet: flags.quiet === true,
+    verbose: flags.verbose === true,
     ...process,
   });
   const course = findLabs(path, flags.lab);

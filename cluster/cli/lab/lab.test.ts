@@ -13,7 +13,7 @@ import { contentOf } from "./testing/content-of.ts";
 import { writeCounterIdLab } from "./testing/correct-variants.ts";
 import { requireGo } from "./testing/require-go.ts";
 import { useOwnCache } from "./testing/use-own-cache.ts";
-import { writeLab, writeOldLab } from "./testing/write-lab.ts";
+import { editLab, writeLab, writeOldLab } from "./testing/write-lab.ts";
 import { tryLab } from "./try-lab.ts";
 
 useOwnCache(t.testdir());
@@ -128,10 +128,14 @@ t.test(
 t.test("clerks may take their ids from a package-level counter", requireGo, async (t) => {
   const folder = t.testdir({ src: {} });
   writeCounterIdLab(join(folder, "src"));
-  const { verdict, sentence } = await playUntilProven(async () =>
-    JSON.parse((await lab(folder, "src", "--lab", "kvsrv", ...shortly, "--json")).stdout),
-  );
+  editLab(join(folder, "src"), "kvsrv/server.go", "\treturn &KV", 'println("up")\nreturn &KV');
+  const { verdict, sentence, stderr } = await playUntilProven(async () => {
+    const flags = ["--lab", "kvsrv", ...shortly, "--json", "--verbose"];
+    const { stdout, stderr } = await lab(folder, "src", ...flags);
+    return { ...JSON.parse(stdout), stderr };
+  });
   t.equal(verdict, "valid", sentence);
+  t.match(stderr, /n1\W+up$/m, "--verbose prints the output of the servers");
 });
 
 t.test("a lab without a leader, and one that ends by itself, are told apart", async (t) => {
