@@ -41,12 +41,13 @@ t.test(
 );
 
 t.test("a loss comes before redeliveries, and names no option", async (t) => {
-  const { anomalies, summary } = check({}, enqueue("a", "b"), dequeue("a", "a"), empty);
+  const { anomalies, summary, stats } = check({}, enqueue("a", "b"), dequeue("a", "a"), empty);
   t.same(
     anomalies.map(({ kind }) => kind),
     ["lost-write", "duplicate"],
   );
   t.notMatch(summary, "set `");
+  t.match(stats, { totals: { lostWrites: { count: 1, keys: 1, isExact: true } } });
 });
 
 t.test("each interrupted dequeue explains one message that came late", async (t) => {

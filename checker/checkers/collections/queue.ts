@@ -87,7 +87,7 @@ function checkOperations(operations: Operations, options: CheckOptions, _: Budge
     if (rules.isFifo) judge.judgeOrder(timeline);
   }
   const { lost, duplicated, phantom, hidden, overtaken, taken, unaccounted, remaining } = counts;
-  const stats = { ...counts };
+  const stats = { ...counts, ...findings.totals(unaccounted === 0 && remaining === 0) };
   // A redelivery must not push a lost message out of the headline.
   const anomalies = [...findings.anomalies, ...permitted.anomalies];
   const [first] = anomalies;
@@ -197,13 +197,16 @@ class Judge {
     this.#counts.lost += missing.length - excused;
     if (missing.length === excused) return;
     const who = excused === 0 ? "" : `, or ${excused} of ${missing.length} such elements at most`;
+    // Only a final drain proves the loss of a message that a consumer may still hold.
+    const isProven = (element: number): boolean =>
+      (returned[enqueuedBy[element] ?? -1] ?? never) < (call[final] ?? -1);
+    const proven = Math.max(missing.filter(isProven).length - excused, 0);
+    this.#findings.addLostWrites(proven, this.#operations.key[proof]);
     for (const element of missing) {
       const put = enqueuedBy[element] ?? -1;
       const expected = `${this.#text(element)} to be taken before the queue was empty (${this.#describe(put)})${who}`;
-      // Only a final drain proves the loss of a message that a consumer may still hold.
-      const isProven = (returned[put] ?? never) < (call[final] ?? -1);
       const what = `the queue was reported empty before ${this.#text(element)} was delivered, and was not drained afterwards`;
-      const allowed = isProven ? undefined : { what, permission: redelivery };
+      const allowed = isProven(element) ? undefined : { what, permission: redelivery };
       this.#report("lost-write", proof, { related: [put], expected }, allowed);
     }
   }
@@ -348,7 +351,7 @@ class Judge {
     const operations = this.#operations;
     const describe = () =>
       anomalyAt(operations, row, { kind, related, expected, observed: this.#describe(row) });
-    if (allowed === undefined) this.#findings.add(describe);
+    if (allowed === undefined) this.#findings.add(describe, operations.key[row]);
     else {
       const rows = [...related, row];
       this.#permitted.add(() => withPermission(operations, describe(), { ...allowed, rows }));
