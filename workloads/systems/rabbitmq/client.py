@@ -16,12 +16,14 @@ import os
 import signal
 import socket
 import sys
+import time
 
 import pika
 
 HOST, PORT = os.environ["ADDRESS"].rsplit(":", 1)
 # Below Whitewater's operation timeout of 1 s, so that a blocked dequeue is reported as "fail" and not as unknown.
 TIMEOUT_S = 0.8
+RETRY_S = 0.5
 PERSISTENT = pika.BasicProperties(delivery_mode=2)
 
 connection = channel = None
@@ -74,6 +76,7 @@ for line in sys.stdin:
     call = json.loads(line)
     response, tag, may_have_happened = {"type": "fail", "error": "unsupported"}, None, False
     if call["f"] in ("enqueue", "dequeue"):
+        began = time.monotonic()
         try:
             signal.setitimer(signal.ITIMER_REAL, TIMEOUT_S)
             try:
@@ -85,6 +88,8 @@ for line in sys.stdin:
         except (Exception, Timeout) as error:
             response, tag = {"type": "info" if may_have_happened else "fail", "error": repr(error)}, None
             disconnect()
+            # Reconnecting in a tight loop would take the CPU from a node that is booting.
+            time.sleep(max(0, began + RETRY_S - time.monotonic()))
     print(json.dumps({"id": call["id"], "node": os.environ["NODE"], **response}), flush=True)
     if tag is not None:
         try:

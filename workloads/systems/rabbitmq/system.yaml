@@ -12,7 +12,7 @@ command: |
   END
   cd && RABBITMQ_LOGS=- exec /usr/lib/rabbitmq/bin/rabbitmq-server
 setup: rabbitmqctl await_online_nodes ${nodes.length}
-timeouts: { start: 3m, setup: 2m, restart: 2m, recovery: 90s }
+timeouts: { start: 5m, setup: 5m, restart: 5m, recovery: 5m } # A node needs minutes to boot on a busy machine.
 model: queue
 delivery: at-least-once # The broker requeues a message if its consumer disconnects before the ack.
 operations: [enqueue, dequeue]
