@@ -55,7 +55,7 @@ t.test("an HTTP probe passes on a 2xx status, or when its ok is true", async (t)
   t.same(await check("http: GET /"), { isReady: false, reason: "the response was 503 warming up" });
   t.same(await check('http: GET /, ok: "${status === 503}"'), { isReady: true });
   t.match(await check(`http: GET /n1, ok: "\${body.state === 'down'}"`), {
-    reason: /ok was false/,
+    reason: /ok was not true/,
   });
   t.match(await check('http: GET /n1, ok: "${body.a.b}"'), { reason: /ok threw an error/ });
   t.match(await check("http: GET /hang, timeout: 20ms"), { reason: /ready.timeout \(now 20ms\)/ });

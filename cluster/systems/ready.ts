@@ -137,8 +137,8 @@ function readinessOf(
     return isSuccess ? { isReady: true } : { isReady: false, reason: response };
   }
   try {
-    const isReady = Boolean(ok({ ...values, status, headers, body: parseBody(text) }));
-    return isReady ? { isReady } : { isReady, reason: `ready.ok was false; ${response}` };
+    const isReady = ok({ ...values, status, headers, body: parseBody(text) }) === true;
+    return isReady ? { isReady } : { isReady, reason: `ready.ok was not true; ${response}` };
   } catch (error) {
     const thrown = error instanceof Error ? error.message : String(error);
     return { isReady: false, reason: `ready.ok threw an error (${thrown}); ${response}` };
