@@ -114,3 +114,14 @@ t.test("what has no meaning for nodes that run already is refused", async (t) =>
     t.notOk(existsSync(join(folder, "run")), file);
   }
 });
+
+t.test("an HTTP probe gates the start of a run on an existing cluster", async (t) => {
+  const { port } = await startStore();
+  // Nothing listens on the port for clients, so this response comes from the probe's own port.
+  const probe = `ready: { http: GET /whitewater, port: ${port}, ok: "\${body === 'up'}" }`;
+  const folder = t.testdir({ "staging.yaml": system(1, `${probe}\ntimeouts: { start: 1ms }`) });
+  await t.rejects(run(join(folder, "staging.yaml"), { ...options, out: join(folder, "run") }), {
+    code: "E_NODE_UNHEALTHY",
+    message: /n1: ready.ok was not true; the response was 200 "of somebody else"\n.*timeouts.start/,
+  });
+});
