@@ -88,6 +88,8 @@ t.test("a kill is not named where the history does not show that it took anythin
     [40, "n2", "read", null],
   ];
   t.notMatch(told(lost, [{ ...kill, effective: null }]), /killed/, "nobody saw it down");
+  const earlier = { ...isolated, injectedAt: 2 * second, healedAt: 5 * second };
+  t.notMatch(told(lost, [earlier, kill]), /killed/, "an earlier partition may have caused it");
 });
 
 t.test("where a client does not tell who answered, a kill of all nodes is named", async (t) => {

@@ -1,4 +1,4 @@
-import { heldDuring } from "../../nodes/fault-bands.ts";
+import { type FaultBand, heldDuring } from "../../nodes/fault-bands.ts";
 import { holdsWithinNs } from "../../nodes/fault-holds.ts";
 import type { PairedOperation } from "../../operations/operation.ts";
 import { formatMoment, isRead } from "../../wording/describe.ts";
@@ -36,9 +36,18 @@ export function lostAtKill(
     const [effect] = effects;
     if (band.kind !== "kill" || band.effective !== true) continue;
     if (effect === undefined || effects.includes(undefined)) continue;
-    if (lastNs <= band.from + holdsWithinNs && call >= band.to) return { band, effect };
+    if (lastNs > band.from + holdsWithinNs || call < band.to) continue;
+    // The data may have been lost at an earlier failover, long before a read showed it.
+    const isFirst = !bands.some(
+      (other) => other.from < band.from && other.to > lastNs && mayCauseFailover(other),
+    );
+    return isFirst ? { band, effect } : null;
   }
   return null;
+}
+
+function mayCauseFailover({ effective, touched }: FaultBand): boolean {
+  return effective === true && touched.some(({ state }) => ["cut", "paused", "down"].includes(state));
 }
 
 /** What "no such key" says of a key. */
