@@ -222,7 +222,16 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<Driven>
       onProgress("doing each operation once, before the first fault");
       const { checkFirst } = subject;
       await whileAllLive(cluster, signal, (live) => checkFirst(env, cluster.control.nodes, live));
-      await subject.startClients?.(env, cluster.control.nodes, workload.clients);
+      await whileAllLive(cluster, signal, async (live) => {
+        // Ending the clients also ends the wait for a program that starts slowly.
+        const end = (): void => subject.endClients?.(env);
+        live.addEventListener("abort", end, { once: true });
+        try {
+          await subject.startClients?.(env, cluster.control.nodes, workload.clients);
+        } finally {
+          live.removeEventListener("abort", end);
+        }
+      });
     }
     // Time 0 of all that is told and drawn: before that an image may have been built for minutes.
     const isUp = exits.length === 0;

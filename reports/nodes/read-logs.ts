@@ -1,5 +1,6 @@
 import { type FileHandle, open } from "node:fs/promises";
 import { basename, join } from "node:path";
+import { stripVTControlCharacters } from "node:util";
 import type { RunFiles } from "../run-files.ts";
 import { formatCount } from "../wording/describe.ts";
 import { readEach } from "./read-recordings.ts";
@@ -15,7 +16,9 @@ export async function readLogs(
   const logs = Object.entries(await readEach(join(folder, "logs"), ".log", readLog));
   const clipped = logs.filter(([, { omitted }]) => omitted > 0);
   return {
-    logs: Object.fromEntries(logs.map(([node, { text }]) => [node, text])),
+    logs: Object.fromEntries(
+      logs.map(([node, { text }]) => [node, stripVTControlCharacters(text)]),
+    ),
     ...(clipped.length > 0 && {
       omittedLogBytes: Object.fromEntries(clipped.map(([node, { omitted }]) => [node, omitted])),
     }),

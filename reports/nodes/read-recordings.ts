@@ -1,5 +1,6 @@
 import { readdir } from "node:fs/promises";
 import { basename, join } from "node:path";
+import { stripVTControlCharacters } from "node:util";
 import { hasCode } from "../errors.ts";
 import type { OperationTable } from "../operations/operation-table.ts";
 import type { RunResult } from "../result.ts";
@@ -28,9 +29,11 @@ export async function readInside(
     return { trace, around: { traces, windows, messages: noMessages, logs: {} } };
   }
   const startedMs = Date.parse(result.startedAt);
-  const logs = await readEach(join(folder, "logs"), ".log", (file) => {
+  const logs = await readEach(join(folder, "logs"), ".log", async (file) => {
     const wall = traces[basename(file, ".log")]?.wall ?? { at: [], value: [] };
-    return scanned(file, new LogScan(windows, { wall, startedMs }));
+    const log = await scanned(file, new LogScan(windows, { wall, startedMs }));
+    const lines = log.lines.map(({ at, text }) => ({ at, text: stripVTControlCharacters(text) }));
+    return { ...log, lines };
   });
   const messages = await readEach(join(folder, "messages"), ".jsonl", (file) =>
     scanned(file, new MessageScan(windows)),

@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { hideSecrets } from "../../interfaces/secrets.ts";
+import { plainText } from "../../interfaces/plain-text.ts";
 import { answerBytesMax } from "./exchange-text.ts";
 import { missingLibrary } from "./missing-library.ts";
 
@@ -72,7 +72,7 @@ export class ProgramProcess {
   constructor(start: ProgramStart) {
     this.#start = start;
     this.log = start.log;
-    this.#name = `\`${hideSecrets(start.command.trim())}\``;
+    this.#name = `\`${plainText(start.command.trim())}\``;
     const { command, launcher, folder, env } = start;
     this.#child = spawn("sh", ["-c", endWithParent, "sh", ...launcher, "sh", "-c", command], {
       cwd: folder,
@@ -228,7 +228,7 @@ export class ProgramProcess {
       if (this.#strayLines > strayLinesMax)
         this.end(`wrote ${strayLinesMax} lines without an answer among them`);
       if (this.#stray !== null) return;
-      const said = hideSecrets(line);
+      const said = plainText(line);
       const shown = JSON.stringify(said.length > shownMax ? `${said.slice(0, shownMax)}...` : said);
       this.#stray =
         `${this.#name} wrote ${shown}, which is no answer: standard output is for JSON lines ` +
@@ -260,10 +260,10 @@ export class ProgramProcess {
     const { launcher } = this.#start;
     for (const line of this.#missing === null ? text.split("\n") : []) {
       const remedy = missingLibrary(line, launcher.length > 0);
-      if (remedy !== null) this.#missing = `${hideSecrets(line.trim()).slice(0, 200)}; ${remedy}`;
+      if (remedy !== null) this.#missing = `${plainText(line.trim()).slice(0, 200)}; ${remedy}`;
     }
     const last = text.trimEnd().split("\n").at(-1)?.trim() ?? "";
-    if (last !== "") this.#lastError = hideSecrets(last).slice(0, 200);
+    if (last !== "") this.#lastError = plainText(last).slice(0, 200);
   }
 }
 
@@ -287,7 +287,7 @@ function answerIn(fields: Fields): (ProgramAnswer & { readonly id: number }) | n
     ...(value === undefined ? {} : { value }),
     ...(error === undefined || error === null
       ? {}
-      : { error: hideSecrets(String(error)).slice(0, 500) }),
+      : { error: plainText(String(error)).slice(0, 500) }),
     ...(typeof node === "string" ? { node } : {}),
   };
 }

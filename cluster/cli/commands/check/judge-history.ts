@@ -5,6 +5,7 @@ import {
   type FileFacts,
   type ReadingProgress,
 } from "porcupine-ts/node";
+import { keysClause, lostWritesClause } from "../../../../reports/explanation/totals.ts";
 import { plural } from "../../../../reports/wording/describe.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 import { type Output, visible } from "../../terminal/output.ts";
@@ -56,6 +57,9 @@ export async function judgeHistory(
   });
   const tell = (text: string): void => output.say(visible(text));
   output.verdict(result.verdict, `${prefix}${result.summary} (${Math.round(checkMs)} ms)`);
+  for (const total of [lostWritesClause([result]), keysClause([result])]) {
+    if (total !== "") tell(`  ${total}`);
+  }
   if (isExplained) explanationOf(result).forEach(tell);
   else result.anomalies.flatMap(briefly).forEach(tell);
   const json = checkJson({ file: name, checker, result, checkMs, ...checked });
