@@ -90,6 +90,8 @@ export type Judgement = {
    * it to act on (a crash point that was never reached, a shape that no frame met).
    */
   readonly effective: boolean | null;
+  /** Present if the fault met none of the system's traffic: what was missing, in a few words. */
+  readonly missed?: string;
   /** Nothing of it was left after heal. */
   readonly healed: boolean;
   /** One sentence for the report: what was seen before, during and after. Asked for at the end only. */

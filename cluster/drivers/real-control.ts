@@ -51,6 +51,7 @@ export function createRealControl({
   /** Null when the schedule loses no messages. */
   readonly proxy: ClientProxy | null;
 }): Control {
+  const count = proxy?.count;
   return {
     ...simulationOnly,
     ...(links.shaping === undefined ? { capabilities } : shapingControl(links.shaping)),
@@ -70,6 +71,9 @@ export function createRealControl({
       else if (isNone) process.nextTick(done, null);
       else process.nextTick(done, new Error("booted without the proxy that loses messages"));
     },
+    ...(count !== undefined && {
+      clientTraffic: (node, done) => void count(node).then((traffic) => done(null, traffic), done),
+    }),
     probeLinks: (probed, done) =>
       void links.probe(probed).then(
         (states) => done(null, states),

@@ -53,6 +53,9 @@ export type ClockSetting = { readonly offsetMs: number; readonly rate: number };
 /** Chances, in thousandths, that a client's request or the reply to it is lost (0..1000). */
 export type MessageLoss = { readonly requestsPermille: number; readonly repliesPermille: number };
 
+/** Requests that reached the proxy in front of a node since the boot, and how many of them lost a message. */
+export type ClientTraffic = { readonly requests: number; readonly lost: number };
+
 /** What a link does to frames. Chances in thousandths; delays are added to the usual one. */
 export type LinkShape = {
   readonly lossPermille: number;
@@ -195,6 +198,11 @@ export type Control = {
   ) => void;
   /** Loses messages between clients and this node, as labrpc does. Zeros heal. */
   loseMessages(node: NodeName, loss: MessageLoss, done: Done): void;
+  /** Present for a system file, whose clients may reach the nodes without passing the proxy. */
+  readonly clientTraffic?: (
+    node: NodeName,
+    done: (error: Error | null, traffic?: ClientTraffic) => void,
+  ) => void;
   /** Null heals. Sets the whole shape of these links: the caller composes. */
   shapeLinks(links: readonly Link[], shape: LinkShape | null, done: Done): void;
   /** Breaks the connections of these links once: frames on their way are lost. */

@@ -150,3 +150,18 @@ t.test("advice starts with errors that occur without any fault", async (t) => {
 
   t.match(vacuous[0], /^only 0 mutations were acknowledged.*"timeout"/);
 });
+
+t.test("lost messages do not count if the clients bypass the proxy", async (t) => {
+  const byDefault = runVirtualSystem({ bypassesProxy: true });
+  const faults = [{ fault: "lose-messages", replies: "50%", every: "10s", for: "5s" }];
+  const asked = runVirtualSystem({ bypassesProxy: true }, {}, { nemesis: { faults } });
+
+  t.equal(byDefault.verdict, "valid");
+  t.notMatch(byDefault.sentence, "lose-messages");
+  t.match(byDefault.exercised?.skipped[0], {
+    fault: "lose-messages",
+    reason: /^no client request/,
+  });
+  t.equal(asked.verdict, "vacuous");
+  t.match(asked.vacuous[0], /^lose-messages had no effect: no client request passed/);
+});

@@ -58,6 +58,7 @@ export async function runLoadPhase(options: LoadOptions): Promise<Load> {
     nodes: isShipped(request.subject) ? cluster.control.nodes : [],
     clock: options.env.clock,
     status: (node, done) => request.subject.status(options.env, node, statusTimeoutMs, done),
+    isPaused: () => actors.nemesis.needsQuiet(),
     onChange: (report) => actors.recorder.record(nemesisLine("role", report)),
   });
   let machine = {};

@@ -65,6 +65,7 @@ export async function runLifecycle(request: RunRequest): Promise<RunResult> {
     ...{ workload, load, checks, durationMs, environment, clockErrorNs },
     unpromisedFaults: isShipped(request.subject) ? request.subject.unpromisedFaults : [],
     notJudged: request.notJudged ?? [],
+    isInterrupted: request.soft.aborted,
     ...traces,
   });
   const result = await resultOf(request, {

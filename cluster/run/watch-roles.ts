@@ -13,6 +13,8 @@ export function watchRoles(options: {
   readonly nodes: readonly NodeName[];
   readonly clock: Clock;
   readonly status: (node: NodeName, done: (probe: StatusProbe) => void) => void;
+  /** While this is true, no request is sent. */
+  readonly isPaused: () => boolean;
   readonly onChange: (report: RoleReport) => void;
 }): { stop(): void } {
   const { nodes, clock, status, onChange } = options;
@@ -29,6 +31,16 @@ export function watchRoles(options: {
   }
 
   function poll(node: NodeName, misses: number): void {
+    const again = (next: number): void => {
+      timers.set(
+        node,
+        clock.setTimer(everyMs, () => poll(node, next)),
+      );
+    };
+    if (options.isPaused()) {
+      again(misses);
+      return;
+    }
     status(node, (probe) => {
       if (isStopped) return;
       const { role, term } = probe.kind === "answers" ? probe.status : {};
@@ -39,11 +51,7 @@ export function watchRoles(options: {
         report({ node, role: "unknown" });
       if (probe.kind === "answers" && role === undefined) roleless += 1;
       if (reported.size === 0 && roleless >= rolelessMax * nodes.length) return;
-      const next = role === undefined ? misses + 1 : 0;
-      timers.set(
-        node,
-        clock.setTimer(everyMs, () => poll(node, next)),
-      );
+      again(role === undefined ? misses + 1 : 0);
     });
   }
 

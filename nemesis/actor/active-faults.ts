@@ -50,6 +50,10 @@ export class ActiveFaults {
     return effects;
   }
 
+  isUnproven(fault: string): boolean {
+    return [...this.#runs].some((run) => run.fault === fault && run.isUnproven);
+  }
+
   /** Kills that are healed, but whose nodes do not respond yet. */
   restarting(): FaultRun[] {
     return [...this.#runs].filter(

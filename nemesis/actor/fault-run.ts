@@ -75,6 +75,11 @@ export class FaultRun {
     this.#proof = new EffectProof(options);
   }
 
+  /** Whether it is active, and no look has seen its effect yet. */
+  get isUnproven(): boolean {
+    return this.phase === "active" && !this.#isSeen;
+  }
+
   start(): void {
     const { atNs } = this.#options;
     if (atNs === null) this.#lookBefore(1);
@@ -280,6 +285,7 @@ export class FaultRun {
     this.#options.emit("judge", {
       id: this.id,
       effective: failure === null ? effective : false,
+      ...(judged.missed !== undefined && !isUnseen && { missed: judged.missed }),
       healed: isOver,
       evidence: failure === null ? evidence : `not injected, ${failure.message}; ${evidence}`,
       looks: { ...this.#proof.looks },

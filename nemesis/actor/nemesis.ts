@@ -8,6 +8,7 @@ import type { NemesisSpec } from "../plan/nemesis-spec.ts";
 import { planFaults } from "../plan/plan-faults.ts";
 import type { PlannedFault } from "../plan/planned-fault.ts";
 import { RetryPlanner } from "../plan/retry-planner.ts";
+import { withoutLeader } from "../plan/sequence.ts";
 import { varySchedule } from "../plan/vary-schedule.ts";
 import { askLeader, type Known, viewCluster, wholeView } from "../probes/view-cluster.ts";
 import { hasConnectedMajority } from "../verdict/connected-majority.ts";
@@ -63,6 +64,8 @@ export type Nemesis = {
   stop(done: () => void): void;
   /** Nobody can reach the nodes any more: what cannot be healed at the first try is given up. */
   giveUpHealing(): void;
+  /** Whether a fault is waiting for client traffic as its proof. Requests of our own would then be mistaken for it. */
+  needsQuiet(): boolean;
   /** When the last fault was healed, in nanoseconds of the clock. */
   healedNs(): number;
   /** What happened so far; times in nanoseconds since the nemesis started. */
@@ -131,6 +134,10 @@ class Actor implements Nemesis {
     this.#isGivenUp = true;
   }
 
+  needsQuiet(): boolean {
+    return this.#active.isUnproven("lose-messages");
+  }
+
   healedNs(): number {
     return this.#healedNs;
   }
@@ -185,7 +192,8 @@ class Actor implements Nemesis {
     const drawn = fault.resolve(wholeView(this.#known, target), parameters, rng.fork(id));
     const instance = typeof drawn === "string" ? drawn : this.#complete(fault, drawn);
     if (typeof instance !== "string") {
-      return this.#begin({ ...planned, what: { kind, instance, leader } }, fault, instance);
+      const named = target === leader ? instance : withoutLeader(instance);
+      return this.#begin({ ...planned, what: { kind, instance: named, leader } }, fault, named);
     }
     this.#emit("skip", { id, fault: name, reason: instance });
     return null;

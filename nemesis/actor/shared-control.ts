@@ -29,7 +29,7 @@ export function createSharedControl(control: Control): SharedControl {
   const inTurn = createTurns();
   const nodeCalls = shareNodes(control, inTurn);
   const linkCalls = shareLinks(control, inTurn);
-  const { nodes, capabilities, probeLinks, counters, readClock, isReady } = control;
+  const { nodes, capabilities, probeLinks, counters, readClock, isReady, clientTraffic } = control;
   return {
     forInstance: (id) => ({
       nodes,
@@ -38,6 +38,7 @@ export function createSharedControl(control: Control): SharedControl {
       counters,
       ...(readClock !== undefined && { readClock }),
       ...(isReady !== undefined && { isReady }),
+      ...(clientTraffic !== undefined && { clientTraffic }),
       ...nodeCalls(id),
       ...linkCalls(id),
     }),
@@ -45,7 +46,14 @@ export function createSharedControl(control: Control): SharedControl {
 }
 
 type LinkCalls = Pick<Control, "cut" | "join" | "shapeLinks" | "resetLinks">;
-type Shared = "nodes" | "capabilities" | "probeLinks" | "counters" | "readClock" | "isReady";
+type Shared =
+  | "nodes"
+  | "capabilities"
+  | "probeLinks"
+  | "counters"
+  | "readClock"
+  | "isReady"
+  | "clientTraffic";
 type NodeCalls = Omit<Control, keyof LinkCalls | Shared>;
 
 /**

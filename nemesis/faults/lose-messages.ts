@@ -1,6 +1,7 @@
 import { forEach } from "../../cluster/interfaces/callbacks.ts";
 import type { Done } from "../../cluster/interfaces/control.ts";
 import type { Fault, Observation } from "../fault.ts";
+import { judgeClientTraffic, probeClientTraffic } from "../probes/client-traffic-probe.ts";
 import { drawNumber, permilleSchema, shareSchema } from "../targets/draw-numbers.ts";
 import { drawNodes, nodesSchema } from "../targets/select-nodes.ts";
 
@@ -54,7 +55,12 @@ export const fault: Fault = {
     forEach(targets, (node, next) => control.loseMessages(node, none, next), done);
   },
 
-  probe({ status }, { targets }, done) {
+  probe({ control, status }, { targets }, done) {
+    // The clients of a system may bypass the proxy, so losing our own probes would prove nothing.
+    if (control.clientTraffic !== undefined) {
+      probeClientTraffic(control.clientTraffic, targets, done);
+      return;
+    }
     const asked = targets.slice(0, askedMax);
     const unanswered = new Map(asked.map((node) => [node, 0]));
     const requests = asked.flatMap((node) => new Array<string>(burst).fill(node));
@@ -66,7 +72,9 @@ export const fault: Fault = {
     forEach(requests, ask, () => done(null, Object.fromEntries(unanswered)));
   },
 
-  judge({ detail }, looks) {
+  judge({ targets, detail }, looks) {
+    const ofClients = judgeClientTraffic(targets, looks);
+    if (ofClients !== null) return ofClients;
     const permille = Number(detail["requestsPermille"]) + Number(detail["repliesPermille"]);
     const isHeavy = permille >= 900;
     const before = countLost(looks.before);

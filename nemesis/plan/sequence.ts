@@ -1,3 +1,4 @@
+import type { Instance } from "../fault.ts";
 import { leaderNames } from "../targets/select-nodes.ts";
 import type { FaultSpec, NemesisSpec } from "./nemesis-spec.ts";
 
@@ -12,6 +13,13 @@ const leaderWords = [
 /** Whether the fault is aimed at the leader. */
 export function namesLeader({ parameters }: Pick<FaultSpec, "parameters">): boolean {
   return Object.values(parameters).some((value) => leaderWords.some((word) => word === value));
+}
+
+/** An instance on a node that is not known to lead must not be reported as one on the leader. */
+export function withoutLeader(instance: Instance): Instance {
+  const { detail } = instance;
+  if (detail["shape"] !== "isolate-leader") return instance;
+  return { ...instance, detail: { ...detail, shape: "isolate" } };
 }
 
 /** How long the schedule waits for a failover; null if none of its faults does. */

@@ -28,6 +28,8 @@ export type FaultRecord = {
   readonly healed: boolean | null;
   /** What went wrong when it was injected; absent when nothing did. */
   readonly failure?: string;
+  /** Present if the fault met none of the system's traffic: what was missing. */
+  readonly missed?: string;
   /** One sentence: what the probes saw. */
   readonly evidence: string;
   readonly looks: Partial<Looks>;
@@ -45,7 +47,7 @@ export const tooLate = "the run ended before it began";
  * - `injected` `{ id, error? }`: it is done, or failed (then the heal follows at once).
  * - `heal` `{ id, lateNs? }` and `healed` `{ id, error? }`: the heal begins, so much later than it was
  *   due, is complete.
- * - `judge` `{ id, effective, healed, evidence, looks }`: last line of an instance.
+ * - `judge` `{ id, effective, missed?, healed, evidence, looks }`: last line of an instance.
  * - `skip` `{ id, fault, reason }`: the only line of an instance that found no target.
  * - `quorum` `{ majority }`: from here on a connected majority is there or is not. Lost at the
  *   moment an injection begins, regained when a heal is complete; there at the start.

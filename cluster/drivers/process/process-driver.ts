@@ -84,6 +84,15 @@ async function createProcesses(
     return answer === "silence" && memberOf(processes, link.to).isRunning() ? "cut" : "unknown";
   }
 
+  /** Our probes pass through the proxies in any case, so they would confirm a cut that the nodes go around. */
+  async function cut(links: readonly Link[]): Promise<unknown> {
+    if (isOurs || (await proxy.isUsed())) return proxy.cut(links);
+    throw new Error(
+      "the nodes have sent nothing over the links that can be cut; " +
+        "pass `addresses` to them in `local` of the system file, or use Docker",
+    );
+  }
+
   async function keep(): Promise<KeptNode[]> {
     const socket = keptSocket(workspace);
     await proxy.stay(socket);
@@ -99,7 +108,7 @@ async function createProcesses(
   return {
     keep,
     nodes: processes,
-    links: { ...proxy, probe: (links) => Promise.all(links.map(stateOf)) },
+    links: { ...proxy, cut, probe: (links) => Promise.all(links.map(stateOf)) },
     clients: Object.fromEntries(nodes.map((node, at) => [node, addressAt(at)])),
     provenance: {
       driver: "process",

@@ -6,7 +6,7 @@ import {
   type ServerResponse,
 } from "node:http";
 import type { Server } from "node:net";
-import type { MessageLoss } from "../../interfaces/control.ts";
+import type { ClientTraffic, MessageLoss } from "../../interfaces/control.ts";
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
 import { createRng, type Rng } from "../../interfaces/rng.ts";
 import type { ClientProxyCommand } from "./client-proxy.ts";
@@ -15,23 +15,35 @@ import { createStreamProxy, type Fate } from "./stream-proxy.ts";
 
 const noLoss: MessageLoss = { requestsPermille: 0, repliesPermille: 0 };
 const losses = new Map<NodeName, MessageLoss>();
+const traffic = new Map<NodeName, ClientTraffic>();
 const toNodes = new Agent({ keepAlive: true });
 
 serveCommands<ClientProxyCommand>((command) => {
+  if (command.kind === "count") return trafficOf(command.node);
   if (command.kind === "lose") {
     losses.set(command.node, command.loss);
     return null;
   }
   const { seed, targets, protocol } = command;
   const rng = createRng(seed);
-  const createProxy = protocol === "http" ? createHttpProxy : createStreamProxy;
   return listenOnLoopback(
     Object.entries(targets).map(([node, target]) => [
       node,
-      createProxy(target, fateOf(node, rng.fork(node))),
+      protocol === "http"
+        ? createHttpProxy(target, fateOf(node, rng.fork(node)))
+        : createStreamProxy(target, fateOf(node, rng.fork(node)), (fate) => count(node, fate)),
     ]),
   );
 });
+
+function trafficOf(node: NodeName): ClientTraffic {
+  return traffic.get(node) ?? { requests: 0, lost: 0 };
+}
+
+function count(node: NodeName, { isRequestLost, isReplyLost }: Fate): void {
+  const { requests, lost } = trafficOf(node);
+  traffic.set(node, { requests: requests + 1, lost: lost + Number(isRequestLost || isReplyLost) });
+}
 
 /** Both are drawn for every request, so that one fate does not move the next request's draws. */
 function fateOf(node: NodeName, rng: Rng): () => Fate {

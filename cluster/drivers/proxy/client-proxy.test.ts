@@ -12,6 +12,7 @@ type Proxied = {
   /** Requests that reached the node. */
   readonly arrived: () => number;
   readonly stopNode: () => void;
+  count(): Promise<unknown> | undefined;
 };
 
 async function startProxied(
@@ -41,6 +42,7 @@ async function startProxied(
   });
   return {
     arrived: () => arrived,
+    count: () => proxy.count?.("n1"),
     stopNode,
     ask: (timeoutMs = 5000) =>
       new Promise((resolve) =>
@@ -79,7 +81,7 @@ t.test("a lost request never reaches the node, a lost reply does", async (t) => 
 t.test(
   "of any protocol requests and replies are lost, on connections that are used again",
   async (t) => {
-    const { ask, lose, arrived } = await startProxied(t, 1, "any");
+    const { ask, lose, arrived, count } = await startProxied(t, 1, "any");
     t.equal((await ask()).kind, "response");
 
     await lose({ requestsPermille: 1000, repliesPermille: 0 });
@@ -92,6 +94,7 @@ t.test(
 
     await lose({ requestsPermille: 0, repliesPermille: 0 });
     t.equal((await ask()).kind, "response", "zeros heal");
+    t.same(await count(), { requests: 4, lost: 2 });
   },
 );
 
@@ -164,6 +167,7 @@ t.test("who only says goodbye loses that too, and learns whether the node is the
   t.equal(await goodbye(50), "silence");
   await proxy.lose("n1", { requestsPermille: 0, repliesPermille: 1000 });
   t.equal(await goodbye(), "ECONNRESET");
+  t.same(await proxy.count?.("n1"), { requests: 0, lost: 0 }, "a port probe is no client traffic");
   await proxy.lose("n1", { requestsPermille: 0, repliesPermille: 0 });
   await new Promise((resolve) => node.close(resolve));
   t.equal(await goodbye(), "ECONNRESET", "nobody is there");

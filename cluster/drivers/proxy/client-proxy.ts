@@ -1,9 +1,10 @@
-import type { MessageLoss } from "../../interfaces/control.ts";
+import type { ClientTraffic, MessageLoss } from "../../interfaces/control.ts";
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
 import { startProxyProcess } from "./proxy-process.ts";
 
 export type ClientProxyCommand =
   | ({ readonly kind: "start" } & ClientProxyOptions)
+  | { readonly kind: "count"; readonly node: NodeName }
   | { readonly kind: "lose"; readonly node: NodeName; readonly loss: MessageLoss };
 
 type Targets = Readonly<Record<NodeName, Address>>;
@@ -20,6 +21,8 @@ export type ClientProxy = {
   readonly addresses: Targets;
   /** From now on; requests that are on their way keep the fate they drew. Zeros heal. */
   lose(node: NodeName, loss: MessageLoss): Promise<unknown>;
+  /** Absent for the protocol `http`, which only the clients of built-in subjects use. */
+  readonly count?: (node: NodeName) => Promise<ClientTraffic>;
   close(): Promise<void>;
 };
 
@@ -36,5 +39,11 @@ export async function startClientProxy(options: ClientProxyOptions): Promise<Cli
     "./proxy/client-proxy-main",
     { kind: "start", ...options },
   );
-  return { addresses, close, lose: (node, loss) => ask({ kind: "lose", node, loss }) };
+  const count = (node: NodeName) => ask({ kind: "count", node }) as Promise<ClientTraffic>;
+  return {
+    addresses,
+    close,
+    lose: (node, loss) => ask({ kind: "lose", node, loss }),
+    ...(options.protocol === "any" && { count }),
+  };
 }

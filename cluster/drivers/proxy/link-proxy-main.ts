@@ -16,6 +16,7 @@ type Direction = {
 const directions = new Map<string, Direction>();
 let guarded: readonly number[] = [];
 let stays = false;
+let isUsed = false;
 
 serveCommands<LinkProxyCommand>((command) => {
   switch (command.kind) {
@@ -23,6 +24,8 @@ serveCommands<LinkProxyCommand>((command) => {
       return listenOnLoopback(
         command.links.map((link) => [linkKey(link), createProxy(link, command.isTwoWay)]),
       );
+    case "used":
+      return isUsed;
     case "guard":
       guarded = command.pids;
       return null;
@@ -92,6 +95,9 @@ function createProxy({ from, to, target }: LinkTarget, isTwoWay: boolean): Serve
       return;
     }
     const far = connect({ host: target.host, port: target.port, noDelay: true });
+    near.once("data", () => {
+      isUsed = true;
+    });
     copy(near, far, forth);
     copy(far, near, back);
   });

@@ -25,8 +25,10 @@ t.test(
       await proxy.close();
     });
 
+    t.equal(await proxy.isUsed(), false, "a connection without data is a probe");
     asker.write("question");
     t.equal(String(await once(asked, "data")), "question");
+    t.equal(await proxy.isUsed(), true);
     asked.write("answer");
     const answer = once(asker, "data").then(String);
     t.equal(await Promise.race([answer, setTimeout(200, "silence")]), "silence");

@@ -8,6 +8,7 @@ export type LinkTarget = Link & { readonly target: Address };
 export type LinkProxyCommand =
   | { readonly kind: "start"; readonly links: readonly LinkTarget[]; readonly isTwoWay: boolean }
   | { readonly kind: "cut" | "join"; readonly links: readonly Link[] }
+  | { readonly kind: "used" }
   | { readonly kind: "guard"; readonly pids: readonly number[] }
   | { readonly kind: "stay"; readonly socket: string };
 
@@ -17,6 +18,8 @@ export type LinkProxy = {
   /** Frames of these directions stop at once; connections stay, and nobody is told. */
   cut(links: readonly Link[]): Promise<unknown>;
   join(links: readonly Link[]): Promise<unknown>;
+  /** Whether any data has passed over any link. */
+  isUsed(): Promise<boolean>;
   /**
    * Processes that the proxy kills when its parent is gone: a frozen one cannot see to it itself.
    */
@@ -49,6 +52,7 @@ export async function startLinkProxy(
     },
     cut: (cut) => ask({ kind: "cut", links: cut }),
     join: (joined) => ask({ kind: "join", links: joined }),
+    isUsed: async () => (await ask({ kind: "used" })) === true,
     guard: (pids) => ask({ kind: "guard", pids }),
     stay: async (socket) => {
       await ask({ kind: "stay", socket });

@@ -15,15 +15,21 @@ const lookEveryMs = 50;
  * A lost request is swallowed, with all that follows on its connection. A lost reply breaks the connection when it
  * comes, so that the request was carried out. While a node refuses connections, so does the proxy: then its clients
  * know that nothing was sent, all but the one that found out.
+ *
+ * `onRequest` is called for each request that has data, which leaves out probes of the port.
  */
-export function createStreamProxy({ host, port }: Address, drawFate: () => Fate): Server {
+export function createStreamProxy(
+  { host, port }: Address,
+  drawFate: () => Fate,
+  onRequest: (fate: Fate) => void = () => undefined,
+): Server {
   const options = { noDelay: true, allowHalfOpen: true, pauseOnConnect: true };
   const server = createServer(options, (client) => {
     const node = connect({ host, port, noDelay: true, allowHalfOpen: true });
     node.once("error", ({ code }: NodeJS.ErrnoException) => {
       if (code === "ECONNREFUSED") refuseUntilBack(server, { host, port });
     });
-    join(client, node, drawFate);
+    join(client, node, drawFate, onRequest);
     client.resume();
   });
   return server;
@@ -41,15 +47,20 @@ function refuseUntilBack(server: Server, { host, port }: Address): void {
     socket.once("error", lookAgain);
     socket.once("connect", () => {
       socket.destroy();
-      // Somebody else may hold the port for a moment.
-      server.once("error", lookAgain);
-      server.listen(own.port, own.address, () => server.off("error", lookAgain));
+      server.listen(own.port, own.address);
     });
   };
+  // Somebody else may hold the port for a moment.
+  server.on("error", lookAgain).once("listening", () => server.off("error", lookAgain));
   lookAgain();
 }
 
-function join(client: Socket, node: Socket, drawFate: () => Fate): void {
+function join(
+  client: Socket,
+  node: Socket,
+  drawFate: () => Fate,
+  onRequest: (fate: Fate) => void,
+): void {
   let fate: Fate = { isRequestLost: false, isReplyLost: false };
   let isClientsTurn = true;
   let hasClientSpoken = false;
@@ -65,7 +76,9 @@ function join(client: Socket, node: Socket, drawFate: () => Fate): void {
   }
 
   client.on("data", (chunk) => {
+    const isNewRequest = isClientsTurn;
     hear();
+    if (isNewRequest) onRequest(fate);
     if (!fate.isRequestLost) node.write(chunk);
   });
   client.on("end", () => {

@@ -35,6 +35,8 @@ export type Behavior = {
   readonly readyAfterMs?: number;
   /** Whether this operation gets no response, at this time of the run. */
   readonly hangs?: (operation: Invocation, nowMs: number) => boolean;
+  /** The clients reach the nodes without passing the proxy. */
+  readonly bypassesProxy?: boolean;
   /** When the machine stalls. */
   readonly stallAtMs?: number;
 };
@@ -62,6 +64,7 @@ export function runVirtualSystem(
   });
   const record = (f: string, value: unknown) => actors.recorder.record(nemesisLine(f, value));
   watchRoles({
+    isPaused: () => actors.nemesis.needsQuiet(),
     ...{ nodes: fiveNodes, clock, onChange: (report) => record("role", report) },
     status: (node, done) => subject.status(env, node, 500, done),
   });
@@ -139,6 +142,9 @@ function createStore(behavior: Behavior, file: Partial<System>) {
       cluster.control.join(links, done);
     },
     isReady: (node, done) => done(isUp(node)),
+    ...(behavior.bypassesProxy === true && {
+      clientTraffic: (_node, done) => done(null, { requests: 0, lost: 0 }),
+    }),
   };
   const system = {
     ...{ name: "own", summary: "", model: "register", models: ["register"], checkOptions: {} },

@@ -32,6 +32,7 @@ export function judge(options: {
   /** Faults that the subject does not promise to survive; absent: there are none. */
   readonly unpromisedFaults?: readonly string[];
   readonly notJudged?: readonly string[];
+  readonly isInterrupted?: boolean;
   /** Traces of the nodes, for the sentence of an anomaly; absent: it names no role. */
   readonly traces?: RunFiles["trace"];
   /** When each node was up, for the same. */
@@ -59,7 +60,9 @@ export function judge(options: {
     okAtLeast: checkOption(workload, "stats", "okAtLeast", 100),
     withinMs: checkOption(workload, "recovery", "withinMs", 10_000),
   });
-  const vacuous = reasons.length > 0 ? reasons : checks.flatMap(provedNothing);
+  const causes = reasons.length > 0 ? reasons : checks.flatMap(provedNothing);
+  const isCutShort = options.isInterrupted === true && causes.length > 0;
+  const vacuous = isCutShort ? ["the run was interrupted before it had tested enough"] : causes;
   const played = faultKinds(workload.nemesis);
   const unpromisedFaults = (options.unpromisedFaults ?? []).filter(
     (kind) => !played.includes(kind),
@@ -105,7 +108,9 @@ export function judge(options: {
   };
   const skipped = [
     ...unpromisedFaults.map((fault) => ({ fault, reason: "not in `survives` of the system file" })),
-    ...records.flatMap(({ fault, skipped: reason }) => (reason === null ? [] : { fault, reason })),
+    ...records.flatMap(({ fault, skipped, missed: reason = skipped }) =>
+      reason === null ? [] : { fault, reason },
+    ),
   ];
   return { ...pieces, exercised: { ...exercised, skipped }, sentence: sentenceFor(told) };
 }

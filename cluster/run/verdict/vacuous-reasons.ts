@@ -118,6 +118,8 @@ function neverEffective(run: Run): string[] {
     if (kindsNeverBegun(run).includes(kind)) return [];
     const own = records.filter(({ fault }) => fault === kind);
     if (own.some(({ effective }) => effective === true)) return [];
+    const idle = own.find(({ missed }) => missed !== undefined);
+    if (idle !== undefined) return missedTraffic(run, idle);
     const failed = own.find(({ failure }) => failure !== undefined);
     if (failed !== undefined) return [notInjected(failed)];
     const armed = kind === "crash" ? own.find(({ skipped }) => skipped === null) : undefined;
@@ -135,6 +137,15 @@ function neverEffective(run: Run): string[] {
       : `a longer \`duration\` gives it more chances${skipped.length > 0 ? ", unless that stays so" : ""}`;
     return [`no ${kind} took an effect that was seen${why}; ${remedy}`];
   });
+}
+
+/** A sequential schedule adapts to the system, so it lists such a fault as skipped if another one took effect. */
+function missedTraffic({ records, isSequential }: Run, { fault, missed }: FaultRecord): string[] {
+  if (isSequential === true && records.some(({ effective }) => effective === true)) return [];
+  return [
+    `${fault} had no effect: ${missed}; aim it at nodes that the clients use, ` +
+      "and connect a client program to `ADDRESS` or `ADDRESSES`, not to nodes that its driver discovers",
+  ];
 }
 
 /** A fault was injected, its probe saw nothing, and no other fault at the time explains that. */

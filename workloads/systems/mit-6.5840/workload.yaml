@@ -21,4 +21,4 @@ nemesis:
     - { fault: pause, nodes: leader, until: failover, for: 30s }
     - { fault: partition, shape: deafen-leader, until: failover, for: 30s }
 after: { settle: 2s }
-check: [{ checker: linearizable, model: versioned-kv }, { checker: recovery }, { checker: stats }]
+check: [{ checker: linearizable, model: versioned-kv }, { checker: recovery, within: 30s }, { checker: stats }]
