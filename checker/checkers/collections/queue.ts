@@ -5,9 +5,13 @@ import { never, type Operations, outcomes } from "../../history/operations.ts";
 import { operationsOf } from "../../history/operations-of.ts";
 import { anomalyAt, describeRow, Findings } from "../evidence/findings.ts";
 import { expectedOfPhantom } from "../evidence/phantoms.ts";
+import {
+  InterruptedDequeues,
+  type Permission,
+  withPermission,
+} from "../evidence/queue-redelivery.ts";
 import { QueueTimeline, queueColumns } from "../evidence/queues.ts";
 import { sweep, type Timeline, timelines } from "../evidence/timelines.ts";
-import { InterruptedDequeues, type Permission, withPermission } from "./queue-redelivery.ts";
 
 /**
  * A queue: `enqueue` of an element, `dequeue` of one (or `fail` with `empty`), `drain` of all that are

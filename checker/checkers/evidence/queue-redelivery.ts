@@ -1,7 +1,7 @@
 import type { Anomaly } from "../../contracts/anomaly.ts";
 import type { Operations } from "../../history/operations.ts";
-import { describeRow } from "../evidence/findings.ts";
-import type { Timeline } from "../evidence/timelines.ts";
+import { describeRow } from "./findings.ts";
+import type { Timeline } from "./timelines.ts";
 
 /** The option that makes an anomaly legal. It is a key of a system file, and an option of the checker. */
 export type Permission = "delivery: at-least-once" | "order: any";
