@@ -77,7 +77,8 @@ t.test("no failover is expected if no permitted fault can cause one", async (t) 
   const run = runVirtualSystem({ failoverMs: Infinity }, { survives: ["lose-messages"] });
 
   t.equal(run.verdict, "valid", run.sentence);
-  t.same(injected(run), [`lose-messages ${all}`]);
+  t.same([...new Set(injected(run))], [`lose-messages ${all}`]);
+  t.ok(run.durationMs > 35_000, "a short schedule repeats");
 });
 
 t.test("a duration that is too short for a failover still gives each fault a turn", async (t) => {
@@ -106,8 +107,11 @@ t.test("a long duration repeats the schedule", async (t) => {
 t.test("faults that had no turn are one reason, and are listed as skipped", async (t) => {
   const { vacuous, exercised } = runVirtualSystem({}, {}, { duration: "7s" });
 
-  t.match(vacuous[0], /^the load ended before any pause or lose-messages or slow-links began/);
-  t.match(exercised?.skipped[0], { fault: "pause", reason: "the run ended before it began" });
+  t.match(vacuous[0], /^the load ended before any lose-messages or slow-links began/);
+  t.match(exercised?.skipped[0], {
+    fault: "lose-messages",
+    reason: "the run ended before it began",
+  });
 });
 
 t.test("a slow restart delays the next fault, and does not count against recovery", async (t) => {

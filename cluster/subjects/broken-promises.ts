@@ -37,7 +37,8 @@ export function resultOfWatch<Name extends string>(
 
 /** When the nemesis last did anything to the nodes, in nanoseconds. */
 export function healedAt(ops: readonly Op[]): number {
-  return ops.findLast(({ process, f }) => process === "nemesis" && f !== "liveness")?.time ?? 0;
+  const isFinalCheck = (f: string): boolean => f === "liveness" || f === "availability";
+  return ops.findLast(({ process, f }) => process === "nemesis" && !isFinalCheck(f))?.time ?? 0;
 }
 
 /** What a client asked with this invocation, and what it was told. */

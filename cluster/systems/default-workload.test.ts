@@ -85,7 +85,7 @@ t.test("the schedule has each kind of fault, and no faults of links for one node
 
 t.test("the load ends with the default schedule, and lasts a minute under another", async (t) => {
   t.equal(workloadOf({}).endsWithSchedule, true);
-  t.match(workloadOf({}, { duration: "9s" }), { durationMs: 9000, endsWithSchedule: undefined });
+  t.match(workloadOf({}, { duration: "1s" }), { durationMs: 1000, endsWithSchedule: undefined });
   t.match(workloadOf({}, { nemesis: "none" }), { durationMs: 60_000, endsWithSchedule: undefined });
 });
 

@@ -71,7 +71,6 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
     operations: operations.filter(({ f }) => known.includes(f)),
     nemesis: {
       sequential: true,
-      quiet: { first: "2s", last: "2s" },
       faults: scheduleOf(system).filter(({ fault }) => !unpromised.includes(fault)),
     },
     // Reading the system refuses a promise that nothing can check.

@@ -2,7 +2,7 @@ import type { Clock, NodeName, Timer } from "../../cluster/interfaces/node-env.t
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { FaultSpec, NemesisSpec, Range } from "../plan/nemesis-spec.ts";
 import { countOneMore } from "../plan/retry-planner.ts";
-import { hasRoomForFailover, namesLeader } from "../plan/sequence.ts";
+import { hasRoomForFailover, namesLeader, quietOf } from "../plan/sequence.ts";
 import { tooLate } from "../verdict/fault-records.ts";
 import type { Leadership } from "../verdict/leadership.ts";
 import type { FaultRun } from "./fault-run.ts";
@@ -14,6 +14,8 @@ const gapMs: Range = { from: 1500, to: 2500 };
 const overlapMs: Range = { from: 2000, to: 4000 };
 /** Where no failover can be observed, a write this long after the injection takes its place. */
 const blindHoldMs = 4000;
+/** A schedule with few faults repeats for this long, because a few seconds of load would prove little. */
+const loadMsMin = 30_000;
 /** A shorter fault is not worth starting. */
 const holdMsMin = 1000;
 /** A fault whose effect was not seen is tried this often in total. */
@@ -52,6 +54,7 @@ type Turn = { readonly entry: FaultSpec; readonly node?: NodeName; readonly atte
  */
 export class SequenceRunner {
   readonly #options: SequenceOptions;
+  readonly #startMs: number;
   readonly #endMs: number;
   readonly #counts = new Map<string, number>();
   #turns: Turn[] = [];
@@ -60,13 +63,15 @@ export class SequenceRunner {
 
   constructor(options: SequenceOptions) {
     this.#options = options;
-    this.#endMs = this.#nowMs() + options.durationMs - options.spec.quiet.lastMs;
+    this.#startMs = this.#nowMs();
+    this.#endMs = this.#startMs + options.durationMs - options.spec.quiet.lastMs;
   }
 
   start(): void {
-    const { firstMs } = this.#options.spec.quiet;
-    if (this.#options.spec.faults.length === 0) this.#after(0, () => this.#finishPass());
-    else this.#startPass(firstMs);
+    const { spec } = this.#options;
+    const { firstMs } = spec.quiet;
+    // A short load may shorten the default, but not what the schedule asks for.
+    this.#after(firstMs, () => this.#startPass(quietOf(spec).firstMs - firstMs));
   }
 
   /** Starts no more faults. The caller heals the one that is active. */
@@ -87,12 +92,13 @@ export class SequenceRunner {
 
   #finishPass(): void {
     const { spec, durationMs, onEnd } = this.#options;
-    if (Number.isFinite(durationMs)) {
-      if (spec.faults.length > 0) this.#startPass(this.#draw(gapMs));
-      return;
-    }
+    const isTimed = Number.isFinite(durationMs);
+    const shortMs = this.#startMs + loadMsMin - this.#nowMs();
+    if (spec.faults.length > 0 && (isTimed || shortMs > 0)) this.#startPass(this.#draw(gapMs));
     // Clients keep working while the system recovers, so that the `recovery` check sees how long it takes.
-    this.#untilRecovered(0, () => this.#after(spec.quiet.lastMs, onEnd));
+    else if (!isTimed) {
+      this.#untilRecovered(0, () => this.#after(Math.max(shortMs, quietOf(spec).lastMs), onEnd));
+    }
   }
 
   #next(delayMs: number): void {

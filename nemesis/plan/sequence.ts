@@ -27,9 +27,15 @@ export function failoverLimitMs({ faults }: NemesisSpec): number | null {
   return faults.find(({ until }) => until === "failover")?.forMs.to ?? null;
 }
 
+/** The fault-free time at each end of the load. At the start it shows who leads, and at the end how the system recovers. */
+export function quietOf({ quiet }: NemesisSpec): NemesisSpec["quiet"] {
+  return { firstMs: Math.max(quiet.firstMs, 2000), lastMs: Math.max(quiet.lastMs, 2000) };
+}
+
 /** The shortest load in which one fault can wait for a failover for the whole limit. */
 export function failoverNeedsMs(spec: NemesisSpec): number {
-  return spec.quiet.firstMs + (failoverLimitMs(spec) ?? 0) + spec.quiet.lastMs;
+  const { firstMs, lastMs } = quietOf(spec);
+  return firstMs + (failoverLimitMs(spec) ?? 0) + lastMs;
 }
 
 export function hasRoomForFailover(spec: NemesisSpec, durationMs: number): boolean {

@@ -116,7 +116,7 @@ const cases: readonly {
     name: "a kind that never came",
     records: [{}],
     kinds: ["kill", "pause"],
-    reasons: [/^no pause took an effect that was seen; a longer `duration` gives it more chances$/],
+    reasons: [/^the load ended before any pause began; set a longer `duration`$/],
   },
   {
     name: "a kind that was always skipped",

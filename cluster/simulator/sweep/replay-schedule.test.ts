@@ -59,7 +59,7 @@ t.test("a script that took no effect proves nothing, like a schedule that is dra
 
   t.equal(vacuous.length, 2);
   t.match(vacuous, [
+    "the load ended before any kill began",
     "no partition took an effect that was seen (skipped: its effect names no links to cut)",
-    "no kill took an effect that was seen",
   ]);
 });

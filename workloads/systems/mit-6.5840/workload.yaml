@@ -8,7 +8,6 @@ keys: { count: 12, rotateAfterOps: 100 }
 operations: [{ f: get, weight: 2 }, { f: put, weight: 3, value: unique, version: last-seen }]
 nemesis:
   sequential: true
-  quiet: { first: 1s, last: 2s }
   faults:
     # Several times, because a deposed leader's uncommitted entries are where most labs go wrong.
     - { fault: partition, shape: deafen-leader, until: failover, for: 30s }
