@@ -9,7 +9,7 @@ export type FileKind = "workload" | "campaign" | "schedule" | "system";
 const kinds = {
   workload: {
     keys: "subject options clients clientsMax route rate timeout keys nemesis after check",
-    needs: "name, subject, duration, operations and check",
+    needs: "name, subject, operations and check",
     command: "whitewater run FILE",
   },
   campaign: {
@@ -18,12 +18,12 @@ const kinds = {
     command: "whitewater campaign FILE",
   },
   schedule: {
-    keys: "faults script every quiet overlap swarm atlas",
+    keys: "faults script every quiet overlap sequential swarm atlas",
     needs: "faults or script",
     command: "whitewater run WORKLOAD --nemesis FILE",
   },
   system: {
-    keys: "image compose ignore extends command local consistency auth commands orders user env files port setup restart leader promise survives headers tls client fail elsewhere logs version",
+    keys: "image compose ignore extends command local consistency auth commands orders user env files port setup restart leader promise delivery order survives failover restartAll timeouts ready headers tls client fail elsewhere logs version",
     needs: "system, image, port, model and operations",
     command: "whitewater run FILE",
   },

@@ -144,9 +144,9 @@ const mistakes: readonly { name: string; from: string; to: string; says: string 
   },
   {
     name: "missing key",
-    from: "duration: 10s\n",
-    to: "",
-    says: "w.yaml:1:1: missing key duration: expected a duration such as 60s",
+    from: "name: ",
+    to: "summary: ",
+    says: "w.yaml:1:1: missing key name: expected a name in kebab-case",
   },
   {
     name: "unknown subject",
@@ -328,7 +328,23 @@ const nemesisMistakes: readonly { nemesis: string; says: string }[] = [
   },
   {
     nemesis: "{ faults: [{ fault: kill, nodes: all, for: 3s }] }",
-    says: "w.yaml:6:48: unknown key for: expected one of fault, nodes, signal, every, restartAfter",
+    says: "w.yaml:6:48: unknown key for: expected one of fault, nodes, signal, every, until, restartAfter",
+  },
+  {
+    nemesis: "{ faults: [{ fault: pause, nodes: leader, until: failover, for: 3s }] }",
+    says: "until: needs sequential: true",
+  },
+  {
+    nemesis: "{ sequential: true, faults: [{ fault: pause, until: failover, for: 3s }] }",
+    says: "until: only a fault on the leader, such as nodes: leader, can cause a failover",
+  },
+  {
+    nemesis: "{ sequential: true, faults: [{ fault: pause, every: 5s, for: 3s }] }",
+    says: "every: a sequential schedule runs its faults in order; set duration to repeat them",
+  },
+  {
+    nemesis: "{ sequential: true, overlap: true, faults: [] }",
+    says: "overlap: cannot be combined with sequential",
   },
   {
     nemesis: "{ faults: [{ fault: pause, nodes: leeder, for: 3s }] }",
