@@ -25,3 +25,17 @@ t.test("the sides of a partition are a shape or groups of nodes that there are",
   t.match(messages({ shape: "halves", groups: [["n1"], ["n2"]] }), [/got both/]);
   t.match(messages({ groups: [["n1"], ["n2", "n9"]] }), [/expected one of n1, n2, n3, got "n9"/]);
 });
+
+t.test("only a fault on the leader in a sequential schedule waits for a failover", async (t) => {
+  const messages = (schedule: object, given: object): string[] => {
+    const faults = [{ fault: "pause", for: "3s", ...given }];
+    const context = { nodes: ["n1", "n2"], faults: new Map(), durationMs: undefined };
+    return [...checkNemesis({ ...schedule, faults }, context)].map(({ message }) => message);
+  };
+  const sequential = true;
+  t.same(messages({ sequential }, { nodes: "leader", until: "failover" }), []);
+  t.same(messages({}, { nodes: "leader", until: "failover" }), ["until: needs sequential: true"]);
+  t.match(messages({ sequential }, { until: "failover" }), [/^until: only a fault on the leader/]);
+  t.match(messages({ sequential }, { every: "5s" }), [/^every: a sequential schedule/]);
+  t.match(messages({ sequential, overlap: true }, {}), [/^overlap: cannot be combined/]);
+});

@@ -331,22 +331,6 @@ const nemesisMistakes: readonly { nemesis: string; says: string }[] = [
     says: "w.yaml:6:48: unknown key for: expected one of fault, nodes, signal, every, until, restartAfter",
   },
   {
-    nemesis: "{ faults: [{ fault: pause, nodes: leader, until: failover, for: 3s }] }",
-    says: "until: needs sequential: true",
-  },
-  {
-    nemesis: "{ sequential: true, faults: [{ fault: pause, until: failover, for: 3s }] }",
-    says: "until: only a fault on the leader, such as nodes: leader, can cause a failover",
-  },
-  {
-    nemesis: "{ sequential: true, faults: [{ fault: pause, every: 5s, for: 3s }] }",
-    says: "every: a sequential schedule runs its faults in order; set duration to repeat them",
-  },
-  {
-    nemesis: "{ sequential: true, overlap: true, faults: [] }",
-    says: "overlap: cannot be combined with sequential",
-  },
-  {
     nemesis: "{ faults: [{ fault: pause, nodes: leeder, for: 3s }] }",
     says: 'w.yaml:6:44: nodes: expected one of leader, .*, got "leeder"; did you mean leader',
   },
