@@ -27,7 +27,7 @@ export function failoverLimitMs({ faults }: NemesisSpec): number | null {
   return faults.find(({ until }) => until === "failover")?.forMs.to ?? null;
 }
 
-/** The fault-free time at each end of the load. At the start it shows who leads, and at the end how the system recovers. */
+/** The fault-free time at each end of the load. At the start it shows the leader, and at the end how the system recovers. */
 export function quietOf({ quiet }: NemesisSpec): NemesisSpec["quiet"] {
   return { firstMs: Math.max(quiet.firstMs, 2000), lastMs: Math.max(quiet.lastMs, 2000) };
 }

@@ -28,7 +28,7 @@ const silentNs = 1e9;
 const writesToInferMin = 10;
 
 /**
- * Follows a history line by line and works out who leads. The nemesis asks it during the run, and the verdict
+ * Follows a history line by line and works out which node is the leader. The nemesis asks it during the run, and the verdict
  * asks it afterwards, so both count the same failovers.
  */
 export class Leadership {

@@ -22,8 +22,8 @@ export function announceRun(
   // Who has found something needs no advice on how to find more.
   if (result.vacuous.length > 0 && result.verdict !== "invalid") {
     for (const reason of result.vacuous) output.say(`  vacuous: ${reason}`);
-    const played = visiblePath(join(request.runDir, "workload.yaml"));
-    output.say(`  to change a key of the workload, edit ${played} and run that file`);
+    const file = visiblePath(join(request.runDir, "workload.yaml"));
+    output.say(`  to change a key of the workload, edit ${file} and run that file`);
   }
   for (const { checker, verdict, summary } of result.checks) {
     output.say(`  ${checker}: ${verdict}, ${visible(summary)}`);

@@ -10,7 +10,7 @@ import { loadLimitMs, type Workload } from "../../../workloads/workload.ts";
 import { formatDuration } from "../../../workloads/yaml/units.ts";
 import type { Load } from "../run-request.ts";
 
-/** What the run put the system through, and why the run is vacuous if it waited for a failover in vain. */
+/** What the run put the system through, and why the run is vacuous if an expected failover did not happen. */
 export function exercisedIn(
   workload: Workload,
   load: Load,
