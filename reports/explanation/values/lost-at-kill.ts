@@ -47,7 +47,9 @@ export function lostAtKill(
 }
 
 function mayCauseFailover({ effective, touched }: FaultBand): boolean {
-  return effective === true && touched.some(({ state }) => ["cut", "paused", "down"].includes(state));
+  return (
+    effective === true && touched.some(({ state }) => ["cut", "paused", "down"].includes(state))
+  );
 }
 
 /** What "no such key" says of a key. */
