@@ -1,9 +1,9 @@
 import { statfs } from "node:fs/promises";
-import { freemem } from "node:os";
 import { extname } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Command } from "commander";
 import { dockerDriver } from "../../drivers/docker/docker-driver.ts";
+import { type Capacity, machineCapacity } from "../../drivers/machine-capacity.ts";
 import type { Capability, Driver } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { timestamp } from "../../run/run-id.ts";
@@ -65,11 +65,11 @@ async function doctorCommand(output: Output): Promise<number> {
         ? null
         : "start one, or point DOCKER_HOST at it; until then nodes are local processes, and system files cannot run",
   };
-  const findings = [engine, lookAtMemory(), await lookAtDisk()];
   const driver =
     reason === null
       ? docker
       : (await import("../../drivers/process/process-driver.ts")).processDriver();
+  const findings = [engine, lookAtMemory(await machineCapacity(driver.name)), await lookAtDisk()];
   findings.push(...(await lookAtFaults(driver, output)));
   for (const { name, works, found, advice } of findings) {
     output.say(`${works ? "ok     " : "missing"}  ${name}: ${found}`);
@@ -80,10 +80,12 @@ async function doctorCommand(output: Output): Promise<number> {
   return works ? exitCodes.valid : exitCodes.environment;
 }
 
-function lookAtMemory(): Finding {
-  const works = freemem() >= memoryMin;
-  const advice = works ? null : "end what takes it, or run fewer nodes: --nodes 3";
-  return { name: "memory", works, found: `${inGib(freemem())} free here`, advice };
+function lookAtMemory({ freeBytes, source }: Capacity): Finding {
+  const works = freeBytes >= memoryMin;
+  const where = { free: "free here", total: "in total", engine: "in total on the Docker host" };
+  const remedy = source === "engine" ? "give Docker more memory" : "close other programs";
+  const advice = works ? null : `${remedy}, or run fewer nodes: --nodes 3`;
+  return { name: "memory", works, found: `${inGib(freeBytes)} ${where[source]}`, advice };
 }
 
 async function lookAtDisk(): Promise<Finding> {
