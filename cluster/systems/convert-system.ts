@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { imageSource, type WrittenImage } from "../../workloads/reader/image.ts";
+import { nodesMax } from "../../workloads/reader/registries.ts";
 import type { Finding, Path } from "../../workloads/yaml/finding.ts";
 import type {
   ContainerPlan,
@@ -89,7 +90,10 @@ export function convertSystem(
     summary: written.summary ?? "",
     file,
     nodesDefault: typeof nodes === "number" ? nodes : nodes.length,
-    nodeCounts: typeof nodes === "number" ? [1, 2, 3, 4, 5, 6, 7] : [nodes.length],
+    nodeCounts:
+      typeof nodes === "number"
+        ? Array.from({ length: nodesMax }, (_, at) => at + 1)
+        : [nodes.length],
     software,
     model: models[0] ?? "",
     models,

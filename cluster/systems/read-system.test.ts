@@ -225,3 +225,13 @@ t.test("nodes may be services of a Compose file", async (t) => {
   );
   t.throws(() => read(t, files, "plain.yaml"), /:3:1: ignore: it is for a Compose file/);
 });
+
+t.test("a system has up to 15 nodes, and the error names that limit", async (t) => {
+  const withNodes = (nodes: string): System => read(t, { "system.yaml": `${etcd}nodes: ${nodes}` });
+  const system = withNodes("15");
+  t.equal(system.nodesDefault, 15);
+  t.ok(system.nodeCounts.includes(9));
+  t.throws(() => withNodes("16"), /nodes: expected a number from 1 to 15, .*got 16/);
+  const addresses = Array.from({ length: 16 }, (_, at) => `http://127.0.0.1:${2000 + at}`);
+  t.throws(() => withNodes(`[${addresses}]`), /nodes: expected .* a list of at most 15 /);
+});

@@ -1,4 +1,5 @@
 import { imageForms, imageSchema } from "../../workloads/reader/image.ts";
+import { nodesMax } from "../../workloads/reader/registries.ts";
 import { transactionModels } from "../../workloads/transaction-models.ts";
 import {
   duration,
@@ -104,9 +105,8 @@ const tls = mapping("certificates, in PEM", {
 });
 
 const nodes: Schema = {
-  title:
-    "a number from 1 to 7, a list of addresses such as http://10.0.0.1:2379, or of services of the Compose file",
-  anyOf: [integer(1, 7), { type: "array", minItems: 1, maxItems: 7, items: text }],
+  title: `a number from 1 to ${nodesMax}, or a list of at most ${nodesMax} Compose services or addresses such as http://10.0.0.1:2379`,
+  anyOf: [integer(1, nodesMax), { type: "array", minItems: 1, maxItems: nodesMax, items: text }],
 };
 
 /** By names that a schedule can tell from selectors and durations. */

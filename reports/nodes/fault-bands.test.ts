@@ -170,3 +170,13 @@ t.test(
     t.equal(laneOf(back)?.goneFrom, null);
   },
 );
+
+t.test("nodes are listed by number, so n10 comes after n2", async (t) => {
+  const cut = ["n10", "n2", "n15"].map((to) => ({ from: "n1", to }));
+  const [band] = faultBands([{ ...base, effect: { cut } }], 1000);
+  t.same(
+    band?.touched.map(({ node }) => node),
+    ["n1", "n2", "n10", "n15"],
+  );
+  t.equal(band?.touched[0]?.clause, "could not reach n2, n10, n15");
+});

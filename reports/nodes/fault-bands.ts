@@ -1,6 +1,7 @@
 import type { FaultResult, LinkResult } from "../result.ts";
 import { formatMoment, formatValue } from "../wording/describe.ts";
 import type { TimeWindow } from "./anomaly-windows.ts";
+import { compareNodes } from "./node-order.ts";
 
 /** One instance of a fault as a stretch of the time axis. */
 export type FaultBand = {
@@ -155,7 +156,7 @@ function ends(links: readonly LinkResult[] = []): string[] {
 /** A node is isolated when it lost all others that any cut link mentions; else losses are named. */
 function cutNodes(links: readonly LinkResult[]): NodeEffect[] {
   const all = new Set(links.flatMap((link) => [link.from, link.to]));
-  return [...all].sort().map((node) => {
+  return [...all].sort(compareNodes).map((node) => {
     const hears = others(links.filter((link) => link.to === node).map((link) => link.from));
     const reaches = others(links.filter((link) => link.from === node).map((link) => link.to));
     const both = hears.filter((other) => reaches.includes(other));
@@ -169,7 +170,7 @@ function cutNodes(links: readonly LinkResult[]): NodeEffect[] {
 }
 
 function others(nodes: readonly string[]): string[] {
-  return [...new Set(nodes)].sort();
+  return [...new Set(nodes)].sort(compareNodes);
 }
 
 function touch(node: string, state: NodeEffect["state"], clause: string): NodeEffect {

@@ -10,6 +10,7 @@ import type { TakeLine } from "./byte-lines.ts";
 import { eachLine } from "./file-lines.ts";
 import { LogScan } from "./log-lines.ts";
 import { joinMessages, MessageScan, noMessages } from "./messages.ts";
+import { compareNodes } from "./node-order.ts";
 import { type ReportedRoles, reportedRoles } from "./reported-roles.ts";
 import { TraceScan } from "./trace-scan.ts";
 
@@ -87,7 +88,7 @@ export async function readEach<T>(
   });
   const found: [string, T][] = [];
   const files = entries.filter((entry) => !entry.isDirectory()).map(({ name }) => name);
-  for (const file of files.filter((name) => name.endsWith(extension)).sort()) {
+  for (const file of files.filter((name) => name.endsWith(extension)).sort(compareNodes)) {
     found.push([basename(file, extension), await read(join(folder, file))]);
   }
   return Object.fromEntries(found);

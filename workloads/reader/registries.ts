@@ -31,5 +31,5 @@ export type Registries = {
   readonly systemFiles?: ReadonlyMap<string, string>;
 };
 
-/** Of any subject. */
-export const nodesMax = 7;
+/** The largest cluster. A system file may use any size up to this; built-in subjects list their own sizes. */
+export const nodesMax = 15;

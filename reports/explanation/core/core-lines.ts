@@ -1,3 +1,4 @@
+import { compareNodes } from "../../nodes/node-order.ts";
 import { type Copy, isElsewhere } from "../../operations/request-copies.ts";
 import { formatMoment } from "../../wording/describe.ts";
 import type { Holding } from "../locks/lock-holding.ts";
@@ -85,7 +86,7 @@ function together(copies: readonly Copy[]): CoreLine[] {
   const answers = [...new Set(copies.map(({ answer }) => answer))];
   return answers.map((answer) => {
     const group = copies.filter((copy) => copy.answer === answer);
-    const nodes = [...new Set(group.map(({ to }) => to))].sort().join(", ");
+    const nodes = [...new Set(group.map(({ to }) => to))].sort(compareNodes).join(", ");
     return {
       text: `${group.length} × ${answer} (${nodes})`,
       isDecisive: false,

@@ -203,7 +203,8 @@ const dashes: readonly number[][] = [[], [6, 3], [2, 3], [8, 3, 2, 3], [12, 3], 
 function nodeLine(node: string, place: number, palette: Palette): uPlot.Series {
   const { ok, info, fail, ink, fault } = palette;
   const colours = [ok, info, fault("partition"), fault("pause"), fail, fault("clock"), ink];
-  const dash = dashes[place % dashes.length] ?? [];
+  // When the colours repeat, the dashes shift, so that every node has its own combination.
+  const dash = dashes[(place + Math.floor(place / colours.length)) % dashes.length] ?? [];
   const stroke = colours[place % colours.length] ?? ink;
   return { label: node, stroke, width: 1.5, ...(dash.length > 0 && { dash }) };
 }
