@@ -1,4 +1,5 @@
 import { closeSync, openSync, readdirSync, readFileSync, readSync, writeSync } from "node:fs";
+import { findFunction } from "./vdso.ts";
 
 /**
  * The three functions of the vDSO that tell the wall clock, as calls of the kernel with an offset added. They serve all
@@ -30,7 +31,7 @@ const lies = [
   },
 ].map((lie) => ({ ...lie, code: Buffer.from(lie.code, "hex") }));
 
-type Lie = (typeof lies)[number] & { readonly from: number; readonly to: number };
+type Lie = (typeof lies)[number] & { readonly from: number };
 
 /** A stop takes hold of all threads within this time, unless the process is frozen. */
 const stopWithinMs = 20;
@@ -46,10 +47,13 @@ export class ProcessClock {
     this.#memory = openSync(`/proc/${pid}/mem`, "r+");
     try {
       const [elf, start] = readVdso(pid, this.#memory);
-      this.#lies = lies.map((lie) => ({ ...lie, ...placeOf(elf, start, lie) }));
+      this.#lies = lies.map((lie) => ({
+        ...lie,
+        from: start + findFunction(elf, lie.name, sizeOf(lie)),
+      }));
       // A process that was forked has what its parent had.
       const isTurned = this.#lies.every(({ code, from }) => isAt(elf, code, from - start));
-      if (!isTurned) whileStopped(pid, this.#lies, () => this.#replace());
+      if (!isTurned) whileStopped(pid, [start, start + elf.length], () => this.#replace());
     } catch (error) {
       this.close();
       throw error;
@@ -83,44 +87,28 @@ export class ProcessClock {
   }
 
   #replace(): void {
-    for (const { code, from, offsetAt, perMs } of this.#lies) {
-      const whole = Buffer.alloc(perMs === null ? code.length : offsetAt + 16);
-      code.copy(whole);
-      writeSync(this.#memory, whole, 0, whole.length, from);
+    for (const lie of this.#lies) {
+      const whole = Buffer.alloc(sizeOf(lie));
+      lie.code.copy(whole);
+      writeSync(this.#memory, whole, 0, whole.length, lie.from);
     }
   }
 }
 
-function readVdso(pid: number, memory: number): readonly [elf: Buffer, start: number] {
+export function readVdso(pid: number, memory: number): readonly [elf: Buffer, start: number] {
   const maps = readFileSync(`/proc/${pid}/maps`, "utf8");
   const [start, end] = (/^([0-9a-f]+-[0-9a-f]+) [^\n]*\[vdso\]$/m.exec(maps)?.[1] ?? "")
     .split("-")
     .map((address) => Number.parseInt(address, 16));
-  if (start === undefined || end === undefined) throw new Error("it has no vDSO");
+  if (start === undefined || end === undefined) throw new Error("the kernel provides no vDSO");
   const elf = Buffer.alloc(end - start);
   readSync(memory, elf, 0, elf.length, start);
   return [elf, start];
 }
 
-/** Where the function is in the process. Throws when there is none, or no room in it. */
-function placeOf(
-  elf: Buffer,
-  start: number,
-  { name: wanted, code, offsetAt, perMs }: (typeof lies)[number],
-): Pick<Lie, "from" | "to"> {
-  const word = (at: number): number => Number(elf.readBigUInt64LE(at));
-  const headers = Array.from({ length: elf.readUInt16LE(60) }, (_, at) => word(40) + at * 64);
-  const table = headers.find((header) => elf.readUInt32LE(header + 4) === 11) ?? 0;
-  const names = word((headers[elf.readUInt32LE(table + 40)] ?? 0) + 24);
-  const needed = perMs === null ? code.length : offsetAt + 16;
-  for (let at = word(table + 24); at < word(table + 24) + word(table + 32); at += 24) {
-    const name = names + elf.readUInt32LE(at);
-    if (elf.toString("latin1", name, elf.indexOf(0, name)) !== wanted) continue;
-    const [from, size] = [word(at + 8), word(at + 16)];
-    if (size < needed) throw new Error(`${wanted} of the kernel's vDSO has ${size} bytes only`);
-    return { from: start + from, to: start + from + size };
-  }
-  throw new Error(`the kernel's vDSO has no ${wanted}`);
+/** The bytes that a replacement takes, including its offset. */
+function sizeOf({ code, offsetAt, perMs }: (typeof lies)[number]): number {
+  return perMs === null ? code.length : offsetAt + 16;
 }
 
 /** But for the offset of `time`, which is in its code. */
@@ -128,8 +116,15 @@ function isAt(elf: Buffer, code: Buffer, at: number): boolean {
   return code.compare(elf, at, at + 9, 0, 9) === 0;
 }
 
-/** Calls `replace` while no thread of the process is in any of these functions. Throws when that does not come about. */
-function whileStopped(pid: number, functions: readonly Lie[], replace: () => void): void {
+/**
+ * Calls `replace` while no thread of the process is in the vDSO, and throws otherwise. The whole vDSO counts, because a
+ * thread in a helper function would return into replaced code.
+ */
+function whileStopped(
+  pid: number,
+  [from, to]: readonly [number, number],
+  replace: () => void,
+): void {
   const threads = (): string[] =>
     readdirSync(`/proc/${pid}/task`).map((thread) => `/proc/${pid}/task/${thread}`);
   const isStopped = (thread: string): boolean =>
@@ -144,7 +139,7 @@ function whileStopped(pid: number, functions: readonly Lie[], replace: () => voi
     }
     for (const thread of threads()) {
       const at = Number(readFileSync(`${thread}/syscall`, "latin1").trim().split(" ").at(-1));
-      const isInside = functions.some(({ from, to }) => at >= from && at < to);
+      const isInside = at >= from && at < to;
       if (isInside || Number.isNaN(at)) throw new Error("it is reading its clock");
     }
     replace();

@@ -8,7 +8,9 @@ const wrongByMs = 3_600_000;
 const tell = "process.stdin.on('data', () => process.stdout.write(String(Date.now())))";
 
 async function tryClocks(): Promise<void> {
-  if (process.arch !== "x64") throw new Error(`its processor is ${process.arch}`);
+  if (process.arch !== "x64") {
+    throw new Error(`the Docker host's processor is ${process.arch}, and only x86-64 is supported`);
+  }
   const program = spawn(process.execPath, ["-e", tell], { stdio: ["pipe", "pipe", "ignore"] });
   const ask = async (): Promise<number> => {
     program.stdin.write("?");
@@ -27,8 +29,10 @@ async function tryClocks(): Promise<void> {
 
 tryClocks().then(
   () => process.exit(0),
-  ({ message }: Error) => {
-    process.stderr.write(message);
+  ({ message, code = "" }: NodeJS.ErrnoException) => {
+    const isDenied = ["EACCES", "EPERM", "EIO"].includes(code);
+    const cause = "the kernel does not let root write to the memory of other processes";
+    process.stderr.write(isDenied ? `${cause} (${message})` : message);
     process.exitCode = 1;
     process.stderr.end(() => process.exit());
   },

@@ -36,7 +36,7 @@ const trials: Readonly<Record<"shape-links" | "foreign-clock", Trial>> = {
     module: "./docker/agent/try-clocks",
     capabilities: clockCapabilities,
     question: "whether the clock of any program can be wrong",
-    needs: "it takes an x86-64 kernel that lets root write into the memory of other programs",
+    needs: "clock faults on this system need a Docker host with another kernel or processor",
   },
 };
 
