@@ -1,16 +1,10 @@
+import type { ImageBuild } from "./image-build.ts";
 import type { NodeName } from "./node-env.ts";
 
 /** Where an image comes from. `platform`: `linux/amd64` or the like; absent: that of the engine. */
 export type ImageSource =
   | { readonly name: string; readonly platform?: string }
-  /** Absolute path of a folder with a Dockerfile, by that name if no other is told. */
-  | {
-      readonly build: string;
-      readonly dockerfile?: string;
-      readonly target?: string;
-      readonly platform?: string;
-      readonly args?: Readonly<Record<string, string>>;
-    }
+  | ImageBuild
   /** Debian's, installed on a minimal system. */
   | { readonly packages: readonly string[] };
 
@@ -35,7 +29,10 @@ export type ContainerSettings = {
   /** Folders on disks of their own, which go with the run, by absolute path in the container. */
   readonly disks?: Readonly<Record<string, Disk>>;
   readonly copies?: readonly FileCopy[];
-  /** Absolute paths of folders in memory. */
+  /** Mode and owner of `files`, by path. Default: 0644, owned by root. */
+  readonly fileAccess?: Readonly<Record<string, FileAccess>>;
+  readonly ulimits?: readonly Ulimit[];
+  /** Folders in memory, as for `docker run --tmpfs`: `/path` or `/path:size=1m,exec`. */
   readonly inMemory?: readonly string[];
   /** Beyond the engine's own, such as `IPC_LOCK`. */
   readonly capabilities?: readonly string[];
@@ -47,11 +44,23 @@ export type ContainerSettings = {
   readonly hasInit?: boolean;
 };
 
+export type FileAccess = { readonly mode: number; readonly uid: number; readonly gid: number };
+
+/** A resource limit such as `nofile`. -1 means unlimited. */
+export type Ulimit = {
+  readonly name: string;
+  readonly soft: number;
+  readonly hard: number;
+  /** Where it is written: `compose.yaml:12:7`. */
+  readonly place: string;
+};
+
 /** Those of one name are one disk, which containers share. */
 export type Disk = {
   readonly name: string;
   /** At first; else it has what the image has there. */
   readonly isEmpty: boolean;
+  readonly isReadOnly?: boolean;
 };
 
 /** A file or folder of this machine that a container gets a copy of, with owners and modes. Both paths are absolute. */
@@ -62,12 +71,17 @@ export type FileCopy = {
   readonly files: readonly string[] | null;
 };
 
-/** A command that ends with 0 in a healthy container. */
+/** A command that exits with code 0 in a healthy container. Absent fields keep the image's values. */
 export type HealthCheck = {
-  readonly command: readonly string[] | { readonly script: string };
-  readonly everyMs: number;
-  readonly withinMs: number;
-  readonly retries: number;
+  /** Null turns off the image's check. */
+  readonly command?: readonly string[] | { readonly script: string } | null;
+  readonly everyMs?: number;
+  readonly withinMs?: number;
+  readonly retries?: number;
+  /** Failures in this time after the start do not count. */
+  readonly startPeriodMs?: number;
+  /** Replaces `everyMs` during the start period. */
+  readonly startEveryMs?: number;
 };
 
 /** How a container is found in the network of the run, beside its own name. */
@@ -84,6 +98,8 @@ export type NetworkPlace = {
 export type StartsAfter = {
   readonly name: string;
   readonly until: "started" | "healthy" | "ended";
+  /** The waiting container also starts if this one never gets there. */
+  readonly isOptional?: boolean;
 };
 
 /** A container beside the nodes that no fault touches: what they need, or a step that founds the cluster. */
@@ -99,6 +115,9 @@ export type SideContainer = {
 export type Surroundings = {
   /** Null: one that the engine picks. */
   readonly subnet: string | null;
+  /** The part of `subnet` from which the engine assigns addresses. */
+  readonly ipRange?: string;
+  readonly gateway?: string;
   readonly beside: readonly SideContainer[];
   /** By the name of a node or of a container beside them. */
   readonly places: Readonly<Record<string, NetworkPlace>>;

@@ -1,3 +1,4 @@
+import type { Surroundings } from "../../../interfaces/container.ts";
 import type { Labels } from "../run-labels.ts";
 import { remoteHost } from "../settings/find-endpoint.ts";
 import type { Engine } from "./engine.ts";
@@ -18,14 +19,15 @@ export async function createNetwork(
     name,
     labels,
     subnet,
-  }: {
+    ipRange,
+    gateway,
+  }: Pick<Surroundings, "subnet" | "ipRange" | "gateway"> & {
     readonly name: string;
     readonly labels: Labels;
-    /** Null: the engine picks one. */
-    readonly subnet: string | null;
   },
 ): Promise<string | null> {
-  const range = subnet === null ? {} : { IPAM: { Config: [{ Subnet: subnet }] } };
+  const within = { ...(ipRange && { IPRange: ipRange }), ...(gateway && { Gateway: gateway }) };
+  const range = subnet === null ? {} : { IPAM: { Config: [{ Subnet: subnet, ...within }] } };
   try {
     await engine.createNetwork({ Name: name, Driver: "bridge", Labels: labels, ...range });
   } catch (error) {

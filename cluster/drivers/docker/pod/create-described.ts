@@ -4,12 +4,16 @@ import { basename, dirname } from "node:path";
 import type Docker from "dockerode";
 import { type Headers, pack as packFiles } from "tar-fs";
 import { type Pack, pack } from "tar-stream";
-import type { FileCopy, NodeContainer } from "../../../interfaces/container.ts";
+import type { FileCopy, HealthCheck, NodeContainer } from "../../../interfaces/container.ts";
 import type { Engine } from "../engine/engine.ts";
 import { engineError } from "../engine/engine-error.ts";
 import type { Labels } from "../run-labels.ts";
+import { grantUlimits } from "./grant-ulimits.ts";
 import { type PodPlan, volumeOf } from "./pod.ts";
 import type { Container } from "./pod-software.ts";
+
+/** Docker's default for `start_interval`. */
+const defaultStartEveryMs = 5_000;
 
 /** Creates a container that is not ours as it is described, with the files that it needs; not started. */
 export async function createDescribed(
@@ -19,34 +23,40 @@ export async function createDescribed(
     name,
     labels = {},
     image,
+    platform,
     described,
     network: { HostConfig: host, ...network },
   }: {
     readonly name: string;
     readonly labels?: Labels;
     readonly image: string;
+    readonly platform?: string | undefined;
     readonly described: NodeContainer;
     readonly network: Docker.ContainerCreateOptions;
   },
 ): Promise<Container> {
   const { HostConfig: settings, ...what } = optionsOf(described, plan);
+  const { health, ulimits = [] } = described;
+  const granted = await grantUlimits(engine, plan, ulimits);
   const container = await engine.createContainer({
     name: volumeOf(plan, name),
     Image: image,
+    ...(platform !== undefined && { platform }),
     Labels: { ...plan.labels, ...labels },
     ...what,
+    ...(health !== undefined && { Healthcheck: await healthOptions(engine, health) }),
     ...network,
     HostConfig: {
       LogConfig: { Type: "json-file", Config: { "max-size": "8m", "max-file": "2" } },
       RestartPolicy: { Name: "no" },
+      ...(granted.length > 0 && { Ulimits: granted }),
       ...settings,
       ...host,
     },
   });
   try {
     for (const copy of described.copies ?? []) await send(container, packCopy(copy));
-    const files = Object.entries(described.files);
-    if (files.length > 0) await send(container, packContents(files));
+    if (Object.keys(described.files).length > 0) await send(container, packContents(described));
   } catch (error) {
     throw engineError(`files could not be copied into ${name}`, error);
   }
@@ -63,7 +73,7 @@ function optionsOf(
   { command, user, env, ...settings }: NodeContainer,
   plan: PodPlan,
 ): Docker.ContainerCreateOptions {
-  const { entrypoint, workingFolder, health, capabilities = [], inMemory = [] } = settings;
+  const { entrypoint, workingFolder, capabilities = [], inMemory = [] } = settings;
   const { memoryBytes, sharedMemoryBytes, cpus, hasInit } = settings;
   const isScript = command !== null && "script" in command;
   return {
@@ -72,11 +82,10 @@ function optionsOf(
     ...(isScript ? { Entrypoint: ["sh", "-c", command.script], Cmd: [] } : {}),
     ...(command === null || isScript ? {} : { Cmd: [...command] }),
     ...(workingFolder === undefined ? {} : { WorkingDir: workingFolder }),
-    ...(health === undefined ? {} : { Healthcheck: healthOptions(health) }),
     Env: Object.entries(env).map(([name, value]) => `${name}=${value}`),
     HostConfig: {
       Mounts: mountsOf(settings, plan),
-      Tmpfs: Object.fromEntries(inMemory.map((path) => [path, ""])),
+      Tmpfs: Object.fromEntries(inMemory.map(splitTmpfs)),
       CapAdd: [...capabilities],
       ...(hasInit === undefined ? {} : { Init: hasInit }),
       ...(memoryBytes === undefined ? {} : { Memory: memoryBytes }),
@@ -91,12 +100,13 @@ function mountsOf(
   { disks = {} }: Pick<NodeContainer, "disks">,
   plan: PodPlan,
 ): Docker.MountSettings[] {
-  return Object.entries(disks).map(([path, { name, isEmpty }]) => {
+  return Object.entries(disks).map(([path, { name, isEmpty, isReadOnly = false }]) => {
     const id = createHash("sha256").update(name).digest("hex").slice(0, 12);
     return {
       Type: "volume",
       Source: volumeOf(plan, `disk-${id}`),
       Target: path,
+      ReadOnly: isReadOnly,
       VolumeOptions: {
         NoCopy: isEmpty,
         Labels: { ...plan.labels },
@@ -106,22 +116,48 @@ function mountsOf(
   });
 }
 
-function healthOptions({
-  command,
-  everyMs,
-  withinMs,
-  retries,
-}: NonNullable<NodeContainer["health"]>): NonNullable<
-  Docker.ContainerCreateOptions["Healthcheck"]
-> {
-  const test = "script" in command ? ["CMD-SHELL", command.script] : ["CMD", ...command];
-  return { Test: test, Interval: everyMs * 1e6, Timeout: withinMs * 1e6, Retries: retries };
+function splitTmpfs(entry: string): [path: string, options: string] {
+  const [path = "", ...options] = entry.split(":");
+  return [path, options.join(":")];
 }
 
-function packContents(files: readonly (readonly [path: string, bytes: Uint8Array])[]): Pack {
+/** The engine reads 0 and an empty test as "keep the image's value". */
+async function healthOptions(engine: Engine, health: HealthCheck): Promise<Docker.HealthConfig> {
+  const { command, everyMs = 0, withinMs = 0, retries = 0, startPeriodMs = 0 } = health;
+  if (command === null) return { Test: ["NONE"] };
+  const nanoseconds = (ms: number): number => Math.round(ms * 1e6);
+  const options = {
+    Test: testOf(command),
+    Interval: nanoseconds(everyMs),
+    Timeout: nanoseconds(withinMs),
+    Retries: retries,
+    StartPeriod: nanoseconds(startPeriodMs),
+  };
+  const startEveryMs = health.startEveryMs || (startPeriodMs > 0 ? defaultStartEveryMs : 0);
+  if (startEveryMs === 0) return options;
+  if (startPeriodMs > 0 && (await hasStartInterval(engine))) {
+    return { ...options, StartInterval: nanoseconds(startEveryMs) };
+  }
+  // The engine would ignore the start interval, and run the first check only after a whole interval.
+  return { ...options, Interval: nanoseconds(Math.min(startEveryMs, everyMs || startEveryMs)) };
+}
+
+function testOf(command: NonNullable<HealthCheck["command"]> | undefined): string[] {
+  if (command === undefined) return [];
+  return "script" in command ? ["CMD-SHELL", command.script] : ["CMD", ...command];
+}
+
+/** API 1.44 (Docker 25) added it. */
+async function hasStartInterval(engine: Engine): Promise<boolean> {
+  const [major = 0, minor = 0] = (await engine.version()).ApiVersion.split(".").map(Number);
+  return major > 1 || minor >= 44;
+}
+
+function packContents({ files, fileAccess = {} }: NodeContainer): Pack {
   const archive = pack();
-  for (const [path, bytes] of files) {
-    archive.entry({ name: path.replace(/^\/+/, ""), mode: 0o644 }, Buffer.from(bytes));
+  for (const [path, bytes] of Object.entries(files)) {
+    const header = { name: path.replace(/^\/+/, ""), mode: 0o644, ...fileAccess[path] };
+    archive.entry(header, Buffer.from(bytes));
   }
   archive.finalize();
   return archive;

@@ -43,3 +43,27 @@ t.test(
     });
   },
 );
+
+t.test("a container starts without an optional dependency that fails", async (t) => {
+  const container = {
+    inspect: async () => ({
+      State: { Status: "running", Running: true, ExitCode: 0, Health: { Status: "unhealthy" } },
+    }),
+    logs: async () => Buffer.alloc(0),
+  } as unknown as Container;
+  const started: string[] = [];
+  const containers = new Map(
+    ["metrics", "n1"].map((name) => [
+      name,
+      { container, isRestarted: true, start: async () => started.push(name) },
+    ]),
+  );
+  const warnings: string[] = [];
+  await startInOrder(
+    containers,
+    { n1: [{ name: "metrics", until: "healthy", isOptional: true }] },
+    { startMs: 1_000, signal, onLeftOut: (warning) => warnings.push(warning) },
+  );
+  t.same(started, ["metrics", "n1"]);
+  t.match(warnings, [/^n1 starts without its optional dependency metrics/]);
+});

@@ -14,7 +14,12 @@ export type Startable = {
 };
 
 /** `startMs` is `timeouts.start`, the limit of each wait. */
-export type StartLimits = { readonly startMs: number; readonly signal: AbortSignal };
+export type StartLimits = {
+  readonly startMs: number;
+  readonly signal: AbortSignal;
+  /** Reports an optional dependency that failed. */
+  readonly onLeftOut?: (message: string) => void;
+};
 
 const pauseMs = 250;
 const linesTold = 5;
@@ -54,6 +59,8 @@ async function untilReached(
     waiting,
     signal,
     startMs,
+    isOptional = false,
+    onLeftOut,
   }: StartsAfter & StartLimits & { readonly waiting: string },
 ): Promise<void> {
   if (until === "started") return;
@@ -68,7 +75,14 @@ async function untilReached(
           state.Running && (state.Health === undefined || state.Health.Status === "healthy");
     if (isReached) return;
     const hasEnded = state.Status === "exited" && !isRestarted;
-    if (hasEnded || performance.now() > endMs) {
+    const isLate = performance.now() > endMs;
+    const hasFailed = state.ExitCode !== 0 || state.Health?.Status === "unhealthy";
+    if (isOptional && (hasEnded || hasFailed || isLate)) {
+      const failure = until === "ended" ? "did not exit with code 0" : "did not become healthy";
+      onLeftOut?.(`${waiting} starts without its optional dependency ${name}, which ${failure}`);
+      return;
+    }
+    if (hasEnded || isLate) {
       const log = await readLastLines(container, linesTold);
       const aim = until === "ended" ? "did not end with 0" : "was not healthy";
       const how = hasEnded
