@@ -11,6 +11,7 @@ import {
   visit,
 } from "yaml";
 import type { Finding, Path } from "./finding.ts";
+import { findDeepText, findDeepValue } from "./nesting.ts";
 import { oddSpace } from "./odd-space.ts";
 import type { Problem } from "./workload-error.ts";
 
@@ -31,8 +32,13 @@ export function parseYamlSource(
 ): YamlSource {
   // A carriage return alone ends a line, says YAML; the parser does not know that.
   const text = written.replace(/\r(?!\n)/g, "\n");
+  const deep = findDeepText(text);
   const lines = new LineCounter();
-  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, merge });
+  const document = parseDocument(text.slice(0, deep?.offset), {
+    lineCounter: lines,
+    prettyErrors: false,
+    merge,
+  });
 
   function problem(offset: number, message: string): Problem {
     const { line, col } = lines.linePos(offset);
@@ -61,7 +67,7 @@ export function parseYamlSource(
     return offset;
   }
 
-  const odd = oddSpace(document, text);
+  const odd = deep ?? oddSpace(document, text) ?? findDeepValue(document);
   const problems =
     odd === null
       ? document.errors.map(({ code, pos, message }) =>
