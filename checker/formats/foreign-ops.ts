@@ -3,6 +3,7 @@ import { toOp } from "../history/op-codec.ts";
 import { nameOf, type OpFields } from "./op-fields.ts";
 import { OpKeys } from "./op-keys.ts";
 import { errorOf } from "./op-lines.ts";
+import { Processes } from "./processes.ts";
 
 /** Whether a first line is an op in the place of our header: somebody else recorded the file. */
 export function isForeign(fields: OpFields): boolean {
@@ -14,6 +15,7 @@ export function isForeign(fields: OpFields): boolean {
  * mean to `OpLines`. Lines are counted anew, and one without a time, or with an earlier one, has that of the line before.
  */
 export class ForeignOps {
+  readonly processes: Processes = new Processes();
   readonly #keys = new OpKeys(null, new WeakSet());
   #index = 0;
   #time = 0;
@@ -26,10 +28,9 @@ export class ForeignOps {
     const common = { ...more, index: this.#index++, time, type, f };
     const [error, node] = [errorOf(cause), nameOf(place)];
     const ending = { ...(error !== "" && { error }), ...(node !== "" && { node }) };
-    const { process } = fields;
-    const isWord = typeof process === "string" && !/^\d/.test(process);
-    const own = isWord ? { process: "nemesis" } : this.#keyed(f, fields, type === "invoke", line);
-    const op = toOp({ ...common, ...ending, ...own }, line);
+    const process = this.processes.numberOf(fields["process"], type, line) ?? "nemesis";
+    const own = process === "nemesis" ? {} : this.#keyed(f, fields, type === "invoke", line);
+    const op = toOp({ ...common, ...ending, ...own, process }, line);
     this.#time = Math.max(this.#time, op.time);
     return { ...op, time: this.#time };
   }

@@ -59,10 +59,8 @@ export class JsonLinesReader implements HistoryReader {
       const message = `line 1: expected a header like {"whitewater":1,"run":...,"model":...}, got nothing`;
       throw new HistoryError(message, { line: 1 });
     }
-    const { skipped } = this.#foreign ?? this.#journal;
-    const nilReads = this.#foreign?.nilReads ?? 0;
-    const truncatedAtLine = this.#truncatedAtLine;
-    return { lines, skipped, nilReads, truncatedAtLine, integersMax: null };
+    const summary = this.#foreign?.summary ?? { skipped: this.#journal.skipped, nilReads: 0 };
+    return { lines, ...summary, truncatedAtLine: this.#truncatedAtLine, integersMax: null };
   }
 
   get #hasBegun(): boolean {

@@ -1,9 +1,11 @@
+import { HistoryError } from "../base/errors.ts";
 import { canonicalJson } from "../base/json.ts";
-import type { OperationSink } from "../history/operation-sink.ts";
+import type { OperationSink, ReadSummary } from "../history/operation-sink.ts";
 import { takeApart } from "../history/value-form.ts";
 import { Journal, lineTypes, refuse } from "./journal.ts";
 import { isCount, nameOf, type OpFields, shown } from "./op-fields.ts";
 import { type KeyPlace, OpKeys } from "./op-keys.ts";
+import { Processes, withClientNames } from "./processes.ts";
 
 /**
  * What an `ok` read of nil says: nothing, as Jepsen's models have it (`unknown`), or that nothing was there
@@ -26,13 +28,13 @@ const reads: ReadonlySet<string> = new Set(["read", "get"]);
  * Puts the lines of all formats that have Jepsen's fields into a journal, so that one history means the same in
  * each: `type`, `process`, `f`, and where they are known `value error time index key node`.
  *
- * Lines whose process is a word (`:nemesis`) are events without an operation. The order of lines counts, whatever their times say:
+ * Lines of the nemesis are events without an operation, see `Processes`. The order of lines counts, whatever their times say:
  * older histories have the wall clock there.
  */
 export class OpLines {
   nil: NilReading;
-  /** Reads of nil that were left out, as they tell nothing. */
-  nilReads = 0;
+  #nilReads = 0;
+  readonly #processes = new Processes();
   readonly #sink: OperationSink;
   readonly #journal: Journal;
   readonly #keys: OpKeys;
@@ -46,9 +48,14 @@ export class OpLines {
     this.nil = nil;
   }
 
-  /** Lines of the nemesis so far. */
-  get skipped(): number {
-    return this.#journal.skipped;
+  /** What was left out or renamed so far. */
+  get summary(): Pick<ReadSummary, "skipped" | "nilReads" | "clientNames"> {
+    const { skipped } = this.#journal;
+    return { skipped, nilReads: this.#nilReads, clientNames: this.#processes.names };
+  }
+
+  isClient(process: unknown, type: string, line: number): boolean {
+    return this.#processes.numberOf(process, type, line) !== null;
   }
 
   add(fields: OpFields, line: number): void {
@@ -58,15 +65,11 @@ export class OpLines {
     }
     const { event } = this.#journal;
     event.time = this.#timeOf(fields["time"], line);
-    const process = fields["process"];
-    if (typeof process === "string" && !/^\d/.test(process)) {
+    const process = this.#processes.numberOf(fields["process"], type, line);
+    if (process === null) {
       this.#journal.skip(line);
       return;
     }
-    if (!isCount(process)) {
-      refuse(line, `expected an integer from 0 or :nemesis as :process, got ${shown(process)}`);
-    }
-    if (process > int32Max) refuse(line, `expected a process up to ${int32Max}, got ${process}`);
     const f = nameOf(fields["f"]);
     if (f === "") refuse(line, `expected a keyword as :f, got ${shown(fields["f"])}`);
     event.index = this.#indexOf(fields["index"], line);
@@ -82,9 +85,16 @@ export class OpLines {
     const isNone = type === "invoke" && value === null;
     takeApart(isNone ? undefined : value, this.#sink.values, event);
     const isUnknown = type === "ok" && this.nil === "unknown" && !isKnown(value) && this.#isRead(f);
-    if (isUnknown) this.nilReads++;
-    // A read that failed has seen nothing and done nothing either.
-    this.#journal.add(lineTypes[isUnknown ? "fail" : type], line);
+    if (isUnknown) this.#nilReads++;
+    try {
+      // A read that failed has seen nothing and done nothing either.
+      this.#journal.add(lineTypes[isUnknown ? "fail" : type], line);
+    } catch (error) {
+      if (error instanceof HistoryError) {
+        error.message = withClientNames(error.message, this.#processes.names);
+      }
+      throw error;
+    }
   }
 
   #isRead(f: string): boolean {

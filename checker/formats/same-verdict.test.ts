@@ -167,3 +167,45 @@ for (const { title, ops, verdict, absent = verdict } of cases) {
     }
   });
 }
+
+t.test("a client with a name is a client in every third-party format", async (t) => {
+  type Line = readonly [process: string | number, type: string, f: string, value: number | null];
+  const text = (lines: readonly Line[], format: (line: Line) => string): string =>
+    `${lines.map(format).join("\n")}\n`;
+  const formatters: Record<string, (line: Line) => string> = {
+    jsonl: ([process, type, f, value]) => JSON.stringify({ process, type, f, value }),
+    edn: ([process, type, f, value]) =>
+      `{:process ${JSON.stringify(process)}, :type :${type}, :f :${f}, :value ${value ?? "nil"}}`,
+    log: ([process, type, f, value]) =>
+      `INFO  jepsen.util - ${process} :${type} :${f} ${value ?? "nil"}`,
+    "log with tabs": ([process, type, f, value]) =>
+      `INFO jepsen worker 1 - jepsen.print ${process}\t:${type}\t:${f}\t${value ?? "nil"}`,
+  };
+  const done = (process: Line[0], f: string, value: number): Line[] => [
+    [process, "invoke", f, f === "read" ? null : value],
+    [process, "ok", f, value],
+  ];
+  const events: Line[] = [
+    ["nemesis", "invoke", "start", null],
+    [":nemesis-2", "invoke", "start", null],
+    ["monitor", "info", "sample", 7],
+  ];
+  for (const [name, format] of Object.entries(formatters)) {
+    const verdict = (...lines: Line[]): string => verdictOf(text(lines, format), "register");
+    const writes = [...done(0, "write", 1), ...events, ...done("7f3a-b", "write", 2)];
+    t.equal(verdict(...writes, ...done(":api-1", "read", 1)), "invalid", `${name}: a stale read`);
+    t.equal(verdict(...writes, ...done(0, "read", 2)), "valid", `${name}: a named writer`);
+    t.throws(
+      () => verdict(...writes, ["api-1", "ok", "read", 1]),
+      /line 8: process api-1 completes what it never invoked/,
+      name,
+    );
+    t.throws(
+      () => verdict(...writes, ...done(1_000_001, "read", 2)),
+      /stands for the client/,
+      name,
+    );
+  }
+  const analysis = `${text(done(0, "write", 1), formatters["log"] ?? String)}INFO - :type :ok :f :read}\n`;
+  t.equal(verdictOf(analysis, "register"), "valid", "a map in the log is no operation");
+});

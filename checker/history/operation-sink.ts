@@ -71,6 +71,8 @@ export type ReadSummary = {
   readonly skipped: number;
   /** Reads of nil that tell nothing and are left out. */
   readonly nilReads?: number;
+  /** The names of the clients that have one, by the process number that stands for each. */
+  readonly clientNames?: Readonly<Record<number, string>>;
   /** The last line was cut off in mid-line and is left out. */
   readonly truncatedAtLine: number | null;
   /** Values are integers up to this one that stand for themselves (0 = null): the sink's table is empty. */

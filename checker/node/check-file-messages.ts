@@ -34,6 +34,8 @@ export type FileFacts = {
   readonly skipped: number;
   /** Reads of nil that tell nothing and are left out. */
   readonly nilReads?: number;
+  /** The names of the clients that have one, by the process number that stands for each. */
+  readonly clientNames?: Readonly<Record<number, string>>;
   readonly truncatedAtLine: number | null;
   readonly parseMs: number;
 };

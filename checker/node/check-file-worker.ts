@@ -10,6 +10,7 @@ import type { Model } from "../contracts/model.ts";
 import { nothingToJudge } from "../contracts/nothing-to-judge.ts";
 import { refuseForeign } from "../contracts/refuse-foreign.ts";
 import { detectFormat } from "../formats/detect-format.ts";
+import { type ClientNames, withClientNames } from "../formats/processes.ts";
 import type { Op } from "../history/history.ts";
 import { mapOps } from "../history/mapped-sink.ts";
 import { type Operations, operationAt } from "../history/operations.ts";
@@ -35,6 +36,7 @@ const input = workerData as FileWorkerInput;
 
 /** Of the file, once it was read. */
 let readFormat: string | null = null;
+let clientNames: ClientNames = {};
 
 /** A history that was read, and its check. */
 type Loaded = Omit<FileFacts, "parseMs"> & {
@@ -65,7 +67,7 @@ try {
 } catch (error) {
   if (!(error instanceof HistoryError)) throw error;
   const { message, details } = located(error);
-  say({ kind: "refused", message, details });
+  say({ kind: "refused", message: withClientNames(message, clientNames), details });
 }
 
 /** The error of an op with its line; what the reader refuses on the way to it is told instead. */
@@ -91,6 +93,7 @@ async function run(): Promise<void> {
   const { check, operations, ...loaded } = loadLarge(checker) ?? (await load(checker));
   const parseMs = performance.now() - start;
   readFormat = loaded.format;
+  clientNames = loaded.clientNames ?? {};
   const facts = { ...loaded, parseMs };
   say({ kind: "read", facts });
   const used = process.memoryUsage.rss() - rssBytes;
@@ -140,10 +143,11 @@ async function load(checker: Checker): Promise<Loaded> {
   }
   if (checkOperations === undefined) return loadJournal(checker);
   const read = readOperations(input.fd, input, sayReading);
-  const { operations, format, lines, skipped, nilReads = 0, truncatedAtLine } = read;
-  const model = modelFor(checker, read.model, format);
+  const { integersMax: _, operations, ...summary } = { nilReads: 0, ...read };
   return {
-    ...{ format, model, lines, skipped, nilReads, truncatedAtLine, operations },
+    ...summary,
+    model: modelFor(checker, read.model, read.format),
+    operations,
     operationCount: operations.count,
     check: (options, budget) =>
       operations.count === 0 ? nothingToJudge : checkOperations(operations, options, budget),
@@ -192,13 +196,15 @@ async function loadJournal(checker: Checker): Promise<Loaded> {
   const read: Op[] = [];
   for await (const some of reader.read(input.file)) for (const op of some) read.push(op);
   const { header, lines, truncatedAtLine } = reader;
+  ({ clientNames } = reader);
+  const skipped = read.filter(({ process }) => process === "nemesis").length;
   const ops = mapOps(read, input.functions);
   const paired = pairOperations(ops);
   const model = modelFor(checker, header?.model ?? null, "jsonl");
   const known = models[model ?? ""];
   if (known !== undefined) for (const operation of paired) refuseForeign(known, operation);
   return {
-    ...{ format: "jsonl", model, lines, skipped: 0, truncatedAtLine },
+    ...{ format: "jsonl", model, lines, skipped, truncatedAtLine, clientNames },
     operationCount: paired.length,
     operations: null,
     check: (options, budget) =>

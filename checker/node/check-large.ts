@@ -28,6 +28,7 @@ export type LargeHistory = {
   readonly lines: number | null;
   readonly skipped: number;
   readonly nilReads?: number;
+  readonly clientNames?: Readonly<Record<number, string>>;
   readonly truncatedAtLine: number | null;
 };
 
@@ -56,19 +57,19 @@ export function checkLarge(input: LargeInput): LargeHistory {
       onProgress?.(read);
       return shouldStop();
     });
-    const { lines, skipped, nilReads = 0, truncatedAtLine } = isWhole ? reader.end() : unread;
+    const { integersMax: _, ...summary } = isWhole ? reader.end() : unread;
     if (isWhole) sink.end();
     const stream = sink.stream ?? createStream();
     const isKnown = isWhole || stream.anomalies.length > 0;
     const result = isKnown ? stream.finish() : outOfTime(stream, read);
     const model = stream.model.name;
-    return { result, format: name, model, lines, skipped, nilReads, truncatedAtLine };
+    return { result, format: name, model, nilReads: 0, ...summary };
   } finally {
     source.close();
   }
 }
 
-const unread = { lines: null, skipped: 0, nilReads: 0, truncatedAtLine: null };
+const unread = { lines: null, skipped: 0, truncatedAtLine: null, integersMax: null };
 
 function outOfTime(stream: HistoryStream, { bytes, fileBytes }: ReadingProgress): CheckResult {
   const { operations, underWay } = stream;

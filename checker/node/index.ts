@@ -1,3 +1,4 @@
+export { withClientNames } from "../formats/processes.ts";
 export type { CheckedFile, CheckFileInput } from "./check-file.ts";
 export { checkFile } from "./check-file.ts";
 export type { FileFacts, ReadingProgress, TimedOperation } from "./check-file-messages.ts";

@@ -13,10 +13,11 @@ export function loadTransactions(
   onProgress: (progress: ReadingProgress) => void,
 ): Omit<FileFacts, "parseMs"> & { readonly check: (options: CheckOptions) => CheckResult } {
   const builder = new TransactionsBuilder();
-  const { format, lines, skipped, truncatedAtLine } = readInto(fd, reading, builder, onProgress);
+  const { integersMax: _, ...summary } = readInto(fd, reading, builder, onProgress);
   const transactions = builder.finish();
   return {
-    ...{ format, lines, skipped, truncatedAtLine, operationCount: transactions.count },
+    ...summary,
+    operationCount: transactions.count,
     model: transactions.keyKind,
     check: (options) =>
       transactions.count === 0

@@ -2,6 +2,7 @@ import { HistoryError } from "../base/errors.ts";
 import { isWholeJson, textOfUtf8 } from "../base/utf8.ts";
 import { ForeignOps, isForeign } from "../formats/foreign-ops.ts";
 import { Lines, nextLine, textEnd } from "../formats/lines.ts";
+import type { ClientNames } from "../formats/processes.ts";
 import type { HistoryHeader, Op } from "../history/history.ts";
 import { parseHeader, parseObject, parseOp } from "../history/op-codec.ts";
 import { uncompressed } from "./refuse-file.ts";
@@ -18,6 +19,10 @@ export class OpReader {
   #foreign: ForeignOps | null = null;
   #ops: Op[] = [];
   readonly #lines = new Lines((bytes, from, to) => this.#take(bytes, from, to));
+
+  get clientNames(): ClientNames {
+    return this.#foreign?.processes.names ?? {};
+  }
 
   /** Lines so far, header and empty ones included. */
   get lines(): number {

@@ -49,6 +49,8 @@ export type StreamedHistory = {
   readonly skipped: number;
   /** Reads of nil that tell nothing and are left out. */
   readonly nilReads?: number;
+  /** The names of the clients that have one, by the process number that stands for each. */
+  readonly clientNames?: Readonly<Record<number, string>>;
   readonly truncatedAtLine: number | null;
 };
 
@@ -103,10 +105,9 @@ async function readAll(handle: FileHandle, input: StreamHistoryInput): Promise<S
       ...nowhere,
     };
   }
-  const { lines, skipped, nilReads = 0, truncatedAtLine } = reader.end();
+  const { integersMax: _, ...facts } = { nilReads: 0, ...reader.end() };
   sink.end();
   const stream = sink.stream ?? createStream();
-  const facts = { lines, skipped, nilReads, truncatedAtLine };
   return { result: stream.finish(), format: format.name, model: stream.model.name, ...facts };
 }
 

@@ -52,9 +52,8 @@ export class EdnReader implements HistoryReader {
 
   end(): ReadSummary {
     this.#forms.end();
-    const { nilReads, skipped } = this.#lines;
     const { lines } = this.#forms;
-    return { lines, skipped, nilReads, truncatedAtLine: null, integersMax: null };
+    return { lines, ...this.#lines.summary, truncatedAtLine: null, integersMax: null };
   }
 
   #parse(bytes: Uint8Array, from: number, to: number, line: number): OpFields {

@@ -8,8 +8,12 @@ import type { OpFields } from "../op-fields.ts";
 import { OpLines, type OpLinesOptions } from "../op-lines.ts";
 import { EdnParser } from "./edn-parser.ts";
 
-/** Process, type, f and the rest, behind whatever the logger wrote before. */
-const pattern = /(?:^|\s)(\d+|:nemesis)\s+:(invoke|ok|fail|info)\s+:([^\s:]\S*)(?:\s(.*))?$/s;
+/**
+ * Process, type, f and the rest, behind whatever the logger wrote before. A client's name must start the line, follow
+ * the logger's `- ` or `: `, or end with a tab, because the analysis at the end of a log prints maps such as `{:type :ok :f :read}`.
+ */
+const pattern =
+  /(?:(?:^|\s)(\d+|:nemesis)|(?:^|[-:]\s|\s(?=\S+\t))(?!:type\s)"?(:?\w[\w.:@/-]*)"?)\s+:(invoke|ok|fail|info)\s+:([^\s:]\S*)(?:\s(.*))?$/s;
 /** An operation stands near the start of its line. */
 const searchedMax = 4096;
 
@@ -60,9 +64,9 @@ export class JepsenLogReader implements HistoryReader {
       const message = `line ${lines}: the log ends, and none of its lines was an operation`;
       throw new HistoryError(message, { line: lines });
     }
-    const skipped = this.#skipped + this.#operations.skipped;
-    const { nilReads } = this.#operations;
-    return { lines, skipped, nilReads, truncatedAtLine: null, integersMax: null };
+    const { summary } = this.#operations;
+    const skipped = this.#skipped + summary.skipped;
+    return { ...summary, lines, skipped, truncatedAtLine: null, integersMax: null };
   }
 
   #take(bytes: Uint8Array, from: number, to: number): void {
@@ -71,17 +75,16 @@ export class JepsenLogReader implements HistoryReader {
       this.#skipped++;
       return;
     }
-    const [, process = "", type, f, rest = ""] = pattern.exec(text) ?? [];
-    const isNemesis = process.startsWith(":");
-    const fields: OpFields = isNemesis
-      ? {}
-      : this.#valueAndError(type, rest, excerpt(bytes, from, to));
+    const [, number, name, type = "", f, rest = ""] = pattern.exec(text) ?? [];
+    const written = number ?? name ?? "";
+    const process = /^\d+$/.test(written) ? Number(written) : written;
+    // What the nemesis logs need not be EDN.
+    const fields: OpFields = this.#operations.isClient(process, type, this.#lines.line)
+      ? this.#valueAndError(type, rest, excerpt(bytes, from, to))
+      : {};
     // A replacement in the place of what is no UTF-8 could make two values one; in an error it does not matter.
     if (JSON.stringify(fields["value"])?.includes("\ufffd")) textOfUtf8(bytes.subarray(from, to));
-    this.#operations.add(
-      { process: isNemesis ? process : Number(process), type, f, ...fields },
-      this.#lines.line,
-    );
+    this.#operations.add({ process, type, f, ...fields }, this.#lines.line);
   }
 
   #valueAndError(type: string | undefined, rest: string, line: string): OpFields {

@@ -1,0 +1,54 @@
+import { refuse } from "./journal.ts";
+import { isCount, nameOf, shown } from "./op-fields.ts";
+
+/** The names of clients, by the process number that stands for each in results. */
+export type ClientNames = Readonly<Record<number, string>>;
+
+const int32Max = 2 ** 31 - 1;
+/** Far above the numbers that recorders give out, so that named and numbered clients can share a history. */
+const firstNamed = 1_000_001;
+/** `nemesis`, and `nemesis-2` or `nemesis_clock` where a test has several. */
+const nemesisName = /^nemesis(?![a-z])/i;
+
+/** Maps the `process` field of third-party histories to process numbers. A name such as `"api-1"` is a client. */
+export class Processes {
+  readonly names: Record<number, string> = {};
+  readonly #numbers = new Map<string, number>();
+  #next = firstNamed;
+
+  /**
+   * Returns null for a line that belongs to no operation: a line of the nemesis, or an `info` line of a name that has
+   * never invoked anything. Throws `HistoryError` with the line.
+   */
+  numberOf(process: unknown, type: string, line: number): number | null {
+    if (isCount(process)) return process < firstNamed ? process : this.#high(process, line);
+    const name = nameOf(process);
+    if (name === "") {
+      refuse(line, `expected an integer from 0 or a name as :process, got ${shown(process)}`);
+    }
+    const known = this.#numbers.get(name);
+    if (known !== undefined) return known;
+    if (type === "info" || nemesisName.test(name)) return null;
+    const number = this.#next++;
+    if (number > int32Max) refuse(line, `no process number is left for the client ${shown(name)}`);
+    this.#numbers.set(name, number);
+    this.names[number] = name;
+    return number;
+  }
+
+  #high(process: number, line: number): number {
+    if (process > int32Max) refuse(line, `expected a process up to ${int32Max}, got ${process}`);
+    const name = this.names[process];
+    if (name !== undefined) {
+      const advice = "use either names or numbers for all clients";
+      refuse(line, `the number ${process} already stands for the client ${shown(name)}: ${advice}`);
+    }
+    this.#next = Math.max(this.#next, process + 1);
+    return process;
+  }
+}
+
+/** Replaces `process 1000001` by `process api-1` in a text for people. */
+export function withClientNames(text: string, names: ClientNames = {}): string {
+  return text.replace(/(?<=\b[Pp]rocess )\d{7,}\b/g, (number) => names[Number(number)] ?? number);
+}
