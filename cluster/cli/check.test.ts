@@ -57,6 +57,64 @@ t.test("a run's folder is judged by the model of its result", async (t) => {
   t.match(JSON.parse(stdout), { verdict: "valid", model: "register", history: run });
 });
 
+t.test("a history with fewer operations than result.json records is never valid", async (t) => {
+  const stale = [
+    ...calls,
+    ...calls.map((line) => line.replace('"write","value":1', '"read","value":2')),
+  ].map((line, index) => JSON.stringify({ ...JSON.parse(line), index, time: index }));
+  const runOf = (lines: readonly string[], ok: number, end = "\n") => ({
+    "history.jsonl": `${header}${lines.join("\n")}${end}`,
+    "result.json": JSON.stringify({ operations: { ok, fail: 0, info: 0 } }),
+  });
+  const runs = t.testdir({
+    whole: runOf(calls, 1),
+    cut: runOf(calls, 2),
+    torn: runOf([...calls, '{"index":2,"ti'], 2, ""),
+    open: runOf(calls.slice(0, 1), 1),
+    empty: { ...runOf([], 1), "history.jsonl": "" },
+    stale: runOf(stale, 3),
+  });
+  const names = ["whole", "cut", "cut/history.jsonl", "torn", "open", "empty", "stale"];
+
+  const all = await runCli(
+    "check",
+    ...names.map((name) => join(runs, name)),
+    ...register,
+    "--json",
+  );
+  const followed = await runCli("check", join(runs, "cut"), ...register, "--follow");
+
+  const missing = (missingLines: number) => ({ verdict: "unknown", stats: { missingLines } });
+  t.match(JSON.parse(all.stdout).histories, [
+    { verdict: "valid" },
+    ...[2, 2, 2, 1, 2].map(missing),
+    { verdict: "invalid", stats: { missingLines: 2 } },
+  ]);
+  t.equal(followed.code, 2);
+  t.match(followed.stdout, "result.json records 2 operations");
+});
+
+t.test("clients with names are checked, and reported by name", async (t) => {
+  const lines = [
+    ["seeder", "add", 1, 1],
+    ["api-1", "read", null, []],
+  ].flatMap(([process, f, argument, value]) => [
+    JSON.stringify({ process, type: "invoke", f, value: argument }),
+    JSON.stringify({ process, type: "ok", f, value }),
+  ]);
+  const file = join(t.testdir({ named: `${lines.join("\n")}\n` }), "named");
+
+  const [text, json] = await Promise.all([
+    runCli("check", file, "--model", "set", "--explain"),
+    runCli("check", file, "--checker", "stats", "--json"),
+  ]);
+
+  t.equal(text.code, 1);
+  t.match(text.stdout, "process api-1: read");
+  const { operationCount, clientNames } = JSON.parse(json.stdout);
+  t.same([operationCount, Object.values(clientNames)], [2, ["seeder", "api-1"]]);
+});
+
 t.test("and by the isolation level of its workload, unless another one is asked for", async (t) => {
   const skew = ["x", "y"].flatMap((key, process) => {
     const value = [

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { beginWith, type FunctionMap, formats, models } from "porcupine-ts";
-import { streamHistory } from "porcupine-ts/node";
+import { streamHistory, withClientNames } from "porcupine-ts/node";
 import { plural } from "../../../../reports/wording/describe.ts";
 import { findByName } from "../../../run/find-by-name.ts";
 import { describeAnomaly } from "../../../run/live-check.ts";
@@ -10,6 +10,8 @@ import { exitCodes, worstExitCode } from "../../terminal/exit-code.ts";
 import { type InterruptWords, watchInterrupts } from "../../terminal/interrupt.ts";
 import { createOutput } from "../../terminal/output.ts";
 import { checkJson } from "./check-json.ts";
+import { notesOnReading } from "./describe-reading.ts";
+import { accountForTruncation } from "./incomplete-history.ts";
 
 const words: InterruptWords = {
   first: "interrupted: judging what was read",
@@ -48,7 +50,7 @@ export async function followHistory(options: {
   let shownMs = Number.NEGATIVE_INFINITY;
   try {
     const resultFile = join(dirname(resolve(file)), "result.json");
-    const { result, ...facts } = await streamHistory({
+    const { result: streamed, ...facts } = await streamHistory({
       file,
       nil: options.nil,
       ...(format === undefined ? {} : { format }),
@@ -64,10 +66,12 @@ export async function followHistory(options: {
         output.progress(`${plural(operations, "operation")} so far`);
       },
     });
-    const { truncatedAtLine } = facts;
-    if (truncatedAtLine !== null) output.note(`line ${truncatedAtLine} is torn, it is left out`);
+    notesOnReading(facts).forEach(output.note);
+    const isEarly = interrupt.soft.aborted;
+    const read = { file, checker: "linearizable", facts: isEarly ? null : facts };
+    const result = accountForTruncation(streamed, read);
     const { verdict, summary, anomalies, stats } = result;
-    output.verdict(verdict, summary);
+    output.verdict(verdict, withClientNames(summary, facts.clientNames));
     const operationCount = Number(stats?.["operations"] ?? 0);
     output.json(
       checkJson({
@@ -77,7 +81,6 @@ export async function followHistory(options: {
         peakRssBytes: Math.max(0, process.resourceUsage().maxRSS * 1024 - rssBytes),
       }),
     );
-    const isEarly = interrupt.soft.aborted;
     return worstExitCode([exitCodes[verdict], ...(isEarly ? [exitCodes.interrupted] : [])]);
   } catch (error) {
     if (!interrupt.soft.aborted) throw error;

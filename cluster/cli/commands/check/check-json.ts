@@ -1,5 +1,5 @@
 import type { CheckResult } from "porcupine-ts";
-import type { FileFacts } from "porcupine-ts/node";
+import { type FileFacts, withClientNames } from "porcupine-ts/node";
 
 /** What is known of a check, whichever way it was made; null for what that way does not tell. */
 type Checked = {
@@ -32,13 +32,15 @@ export function checkJson({
     peakRssMb: rounded(peakRssBytes / 2 ** 20),
     engine: stats["engine"] ?? null,
     core,
-    reason: anomalies[0]?.reason ?? summary,
+    reason: withClientNames(anomalies[0]?.reason ?? summary, facts?.clientNames),
     history: file,
     format: facts?.format ?? null,
     checker,
     model: facts?.model ?? null,
     lines: facts?.lines ?? null,
     skippedLines: facts?.skipped ?? null,
+    nilReads: facts?.nilReads ?? 0,
+    clientNames: facts?.clientNames ?? {},
     truncatedAtLine: facts?.truncatedAtLine ?? null,
     progress: progress ?? null,
     // Of transactions: the weakest isolation levels that fall, and the strongest that are left.

@@ -4,6 +4,7 @@ import {
   checkFile,
   type FileFacts,
   type ReadingProgress,
+  withClientNames,
 } from "porcupine-ts/node";
 import { keysClause, lostWritesClause } from "../../../../reports/explanation/totals.ts";
 import { plural } from "../../../../reports/wording/describe.ts";
@@ -11,7 +12,9 @@ import { InputError } from "../../../interfaces/errors.ts";
 import { type Output, visible } from "../../terminal/output.ts";
 import { checkJson } from "./check-json.ts";
 import { type ChosenChecker, checkerOf } from "./choose-checker.ts";
+import { notesOnReading } from "./describe-reading.ts";
 import { briefly, explanationOf } from "./explanation.ts";
+import { accountForTruncation } from "./incomplete-history.ts";
 import { openHistory } from "./open-history.ts";
 import { optionsOfRun } from "./options-of-run.ts";
 
@@ -46,7 +49,8 @@ export async function judgeHistory(
         onReading: (progress) => tellReading(output, prefix, progress),
         onRead: (facts) => tellFacts(output, prefix, facts, checker),
       });
-      return { ...judged, checker };
+      const result = accountForTruncation(judged.result, { file, checker, facts: judged.facts });
+      return { ...judged, result, checker };
     } catch (error) {
       // It was read from elsewhere, which nobody needs to know.
       if (error instanceof Error) error.message = error.message.replaceAll(file, name);
@@ -55,8 +59,9 @@ export async function judgeHistory(
       close();
     }
   });
-  const tell = (text: string): void => output.say(visible(text));
-  output.verdict(result.verdict, `${prefix}${result.summary} (${Math.round(checkMs)} ms)`);
+  const named = (text: string): string => withClientNames(text, checked.facts?.clientNames);
+  const tell = (text: string): void => output.say(visible(named(text)));
+  output.verdict(result.verdict, `${prefix}${named(result.summary)} (${Math.round(checkMs)} ms)`);
   for (const total of [lostWritesClause([result]), keysClause([result])]) {
     if (total !== "") tell(`  ${total}`);
   }
@@ -88,15 +93,8 @@ function tellReading(
 }
 
 function tellFacts(output: Output, prefix: string, facts: FileFacts, checker: string): void {
-  const { operationCount, lines, skipped, nilReads = 0, truncatedAtLine, format } = facts;
-  if (truncatedAtLine !== null) {
-    const torn = `line ${truncatedAtLine} is torn: the run was cut short, what is before it counts`;
-    output.note(`${prefix}${torn}`);
-  }
-  if (nilReads > 0) {
-    const left = `${plural(nilReads, "read")} of nil left out, as nil tells nothing there`;
-    output.note(`${prefix}${left}; where it means that nothing was found: --nil absent`);
-  }
+  const { operationCount, lines, skipped, format } = facts;
+  for (const note of notesOnReading(facts)) output.note(`${prefix}${note}`);
   const others =
     skipped === 0 ? "" : ` (${skipped} ${skipped === 1 ? "tells" : "tell"} of no operation)`;
   const all = lines === null ? "the first lines" : plural(lines, "line");

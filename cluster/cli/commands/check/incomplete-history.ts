@@ -1,0 +1,43 @@
+import { readFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import type { CheckResult } from "porcupine-ts";
+import type { FileFacts } from "porcupine-ts/node";
+import { formatCount, plural } from "../../../../reports/wording/describe.ts";
+
+type ReadLines = Pick<FileFacts, "lines" | "skipped" | "truncatedAtLine">;
+
+/** No later operation can undo what these find. Other checkers may mistake a missing end for lost data. */
+const soundOnPrefix: ReadonlySet<string> = new Set(["linearizable", "transactions"]);
+
+/** Turns the result into `unknown` if the run's `result.json` records more operations than its history holds. */
+export function accountForTruncation(
+  result: CheckResult,
+  { file, checker, facts }: { file: string; checker: string; facts: ReadLines | null },
+): CheckResult {
+  const recorded = recordedOperations(file);
+  if (facts === null || facts.lines === null || recorded === 0) return result;
+  // The header, the nemesis and a torn line are no part of an operation. Each operation has two lines.
+  const other = 1 + facts.skipped + (facts.truncatedAtLine === null ? 0 : 1);
+  const found = Math.max(0, facts.lines - other);
+  if (found >= 2 * recorded) return result;
+  const gap =
+    `history.jsonl is truncated: result.json records ${plural(recorded, "operation")}, ` +
+    `but the file has only ${formatCount(found)} of their ${formatCount(2 * recorded)} lines`;
+  const stats = { ...result.stats, missingLines: 2 * recorded - found };
+  if (result.verdict === "invalid" && soundOnPrefix.has(checker)) {
+    return { ...result, stats, summary: `${result.summary}; ${gap}` };
+  }
+  const summary = `${gap}. Restore the complete file, or repeat the run`;
+  return { verdict: "unknown", summary, anomalies: [], stats };
+}
+
+/** Returns 0 for a file that is not the history of a finished run. */
+function recordedOperations(file: string): number {
+  if (basename(file) !== "history.jsonl") return 0;
+  try {
+    const { operations } = JSON.parse(readFileSync(join(dirname(file), "result.json"), "utf8"));
+    return operations.ok + operations.fail + operations.info || 0;
+  } catch {
+    return 0;
+  }
+}
