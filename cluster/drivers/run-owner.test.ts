@@ -1,3 +1,6 @@
+import childProcess from "node:child_process";
+import { once } from "node:events";
+import { syncBuiltinESMExports } from "node:module";
 import t from "tap";
 import { currentOwner, judgeOwner, type Owner, processStartTime } from "./run-owner.ts";
 
@@ -45,10 +48,43 @@ t.test("without a boot id of its own a process judges no owner", async (t) => {
   t.equal(judgeOwner(self, { ...self, bootId: "" }, startTimeOf), "undecidable");
 });
 
-const skip = process.platform === "linux" ? false : "start times of processes come from /proc";
+const skip = ["linux", "darwin"].includes(process.platform) ? false : "needs Linux or macOS";
 
 t.test("this process is alive", { skip }, async (t) => {
   const own = currentOwner();
   t.equal(judgeOwner(own, own, processStartTime), "alive");
   t.equal(processStartTime(2 ** 22 + 1), null, "beyond the largest pid");
+});
+
+t.test("on macOS, owners are identified with ioreg, sysctl and ps", { skip }, async (t) => {
+  const { spawn, spawnSync } = childProcess;
+  const outputs = new Map([
+    ["/usr/sbin/ioreg", '  "model" = <"Mac15,6">\n  "IOPlatformUUID" = "MAC-1"\n'],
+    ["/usr/sbin/sysctl", "BOOT-1\n"],
+  ]);
+  // `ps` is real: it takes the same options on Linux.
+  const value = (program: string, args: string[], options: object) =>
+    outputs.has(program)
+      ? { status: 0, stdout: outputs.get(program) }
+      : spawnSync(program, args, options);
+  t.teardown(syncBuiltinESMExports);
+  t.intercept(childProcess, "spawnSync", { value });
+  t.intercept(process, "platform", { value: "darwin" });
+  syncBuiltinESMExports();
+  const child = spawn("sleep", ["600"]);
+  t.teardown(() => void child.kill());
+  const own = currentOwner();
+  const pid = child.pid ?? 0;
+  const other = { ...own, pid, startTime: processStartTime(pid) ?? "" };
+  const judge = (owner: Owner): string => judgeOwner(owner, own, processStartTime);
+
+  t.match(own, { machine: /^MAC-1\//, bootId: "BOOT-1", startTime: /\d\d:\d\d:\d\d \d{4}$/ });
+  t.equal(judge(other), "alive");
+  t.equal(judge({ ...other, startTime: "Thu Jan 1 00:00:00 1970" }), "gone", "a reused pid");
+  outputs.set("/bin/ps", "");
+  t.equal(judge(other), "undecidable", "ps fails");
+  outputs.delete("/bin/ps");
+  child.kill();
+  await once(child, "exit");
+  t.equal(judge(other), "gone");
 });

@@ -1,3 +1,4 @@
+import { spawnSync } from "node:child_process";
 import { readFileSync, readlinkSync } from "node:fs";
 import { hostname } from "node:os";
 
@@ -8,14 +9,15 @@ export type Owner = {
   readonly bootId: string;
   readonly pidNamespace: string;
   readonly pid: number;
-  /** Ticks since boot at which it started: tells it from a later process with the same pid. */
+  /** When it started, in a form that depends on the platform. Distinguishes it from a later process with its pid. */
   readonly startTime: string;
 };
 
 /**
  * Whether the owner still runs, as far as `self`, a process that runs now, can tell.
  *
- * `startTimeOf` gives the start time of a process of `self`'s pid namespace, null when there is none.
+ * `startTimeOf` gives the start time of a process of `self`'s pid namespace, null when there is no such process,
+ * and an empty string when it cannot be read.
  */
 export function judgeOwner(
   owner: Owner,
@@ -30,30 +32,71 @@ export function judgeOwner(
     return isSameMachine ? "gone" : "undecidable";
   }
   if (owner.pidNamespace === "" || owner.pidNamespace !== self.pidNamespace) return "undecidable";
-  return startTimeOf(owner.pid) === owner.startTime ? "alive" : "gone";
+  const startTime = startTimeOf(owner.pid);
+  if (startTime === "") return "undecidable";
+  return startTime === owner.startTime ? "alive" : "gone";
 }
 
 /** This process as an owner. */
 export function currentOwner(): Owner {
-  const machineId = readText("/etc/machine-id");
+  const { machineId, ...boot } = process.platform === "darwin" ? identifyMac() : identifyLinux();
   return {
     // Container images may carry one machine id to many hosts: the host's name tells those apart.
     machine: machineId === "" ? "" : `${machineId}/${hostname()}`,
-    bootId: readText("/proc/sys/kernel/random/boot_id"),
-    pidNamespace: readNamespace(),
+    ...boot,
     pid: process.pid,
     startTime: processStartTime(process.pid) ?? "",
   };
 }
 
+type Identity = Pick<Owner, "bootId" | "pidNamespace"> & { readonly machineId: string };
+
+function identifyLinux(): Identity {
+  return {
+    machineId: readText("/etc/machine-id"),
+    bootId: readText("/proc/sys/kernel/random/boot_id"),
+    pidNamespace: readNamespace(),
+  };
+}
+
+function identifyMac(): Identity {
+  const hardware = outputOf("/usr/sbin/ioreg", "-rd1", "-c", "IOPlatformExpertDevice");
+  return {
+    machineId: /"IOPlatformUUID" = "([^"]+)"/.exec(hardware)?.[1] ?? "",
+    bootId: outputOf("/usr/sbin/sysctl", "-n", "kern.bootsessionuuid"),
+    pidNamespace: "darwin", // macOS has only one.
+  };
+}
+
 /** Null when there is no such process, or only its entry in the process table is left (a zombie). */
 export function processStartTime(pid: number): string | null {
+  if (process.platform === "darwin") return startTimeFromPs(pid);
   const stat = readText(`/proc/${pid}/stat`);
   // The command's name, in parentheses, may itself hold spaces and parentheses.
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
   const [state] = fields;
   if (state === undefined || state === "" || state === "Z" || state === "X") return null;
   return fields[19] ?? null;
+}
+
+function startTimeFromPs(pid: number): string | null {
+  const line = outputOf("/bin/ps", "-o", "stat=", "-o", "lstart=", "-p", String(pid));
+  const [state = "", ...startTime] = line.split(/\s+/);
+  if (state !== "") return state.startsWith("Z") ? null : startTime.join(" ");
+  // A failed `ps` must not make a live run look abandoned, so the kernel has to confirm.
+  try {
+    process.kill(pid, 0);
+    return "";
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === "ESRCH" ? null : "";
+  }
+}
+
+/** Empty when the program fails. The fixed locale and time zone make dates comparable between runs. */
+function outputOf(program: string, ...args: string[]): string {
+  const env = { LC_ALL: "C", TZ: "UTC0" };
+  const { status, stdout } = spawnSync(program, args, { env, encoding: "utf8", timeout: 5000 });
+  return status === 0 ? stdout.trim() : "";
 }
 
 function readText(file: string): string {
