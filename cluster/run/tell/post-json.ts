@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 const answerWithinMs = 10_000;
+const redirectsMax = 5;
 
 /**
  * Posts a value, and tries again after each of `waitsMs` when no answer came, or one that asks for patience (429) or
@@ -24,23 +25,49 @@ async function post(
   value: unknown,
   signal: AbortSignal,
 ): Promise<{ readonly refusal: string | null; readonly isFinal: boolean }> {
-  const { url, authorization } = withoutLogin(address);
   try {
-    const { ok, status, body } = await fetch(url, {
-      method: "POST",
-      headers: { "content-type": "application/json", ...authorization },
-      body: JSON.stringify(value),
-      signal: AbortSignal.any([signal, AbortSignal.timeout(answerWithinMs)]),
-    });
-    await body?.cancel();
+    const limit = AbortSignal.any([signal, AbortSignal.timeout(answerWithinMs)]);
+    const { ok, status } = await send(address, JSON.stringify(value), limit);
+    if (status >= 300 && status < 400) {
+      return { refusal: `it redirected with status ${status}: use the final URL`, isFinal: true };
+    }
     const isFinal = status < 500 && status !== 429;
     return { refusal: ok ? null : `it answered with status ${status}`, isFinal };
   } catch (error) {
     // The message of some errors has the address in it.
     const { name, cause } = error as Error;
     const code = (cause as { readonly code?: string } | undefined)?.code ?? name;
-    return { refusal: `no answer (${code})`, isFinal: false };
+    return { refusal: `no answer (${code})${proxyAdvice(address)}`, isFinal: false };
   }
+}
+
+/** Follows only 307 and 308. After other redirects, `fetch` would send a GET without the body. */
+async function send(address: URL, body: string, signal: AbortSignal): Promise<Response> {
+  let { url, authorization } = withoutLogin(address);
+  for (let redirects = 0; ; redirects++) {
+    const headers = { "content-type": "application/json", ...authorization };
+    const response = await fetch(url, {
+      method: "POST",
+      headers,
+      body,
+      signal,
+      redirect: "manual",
+    });
+    await response.body?.cancel();
+    const location = response.headers.get("location");
+    const keepsBody = response.status === 307 || response.status === 308;
+    if (!keepsBody || location === null || redirects === redirectsMax) return response;
+    const next = new URL(location, url);
+    if (!/^https?:$/.test(next.protocol)) return response;
+    if (next.origin !== url.origin) authorization = {};
+    url = next;
+  }
+}
+
+function proxyAdvice({ protocol }: URL): string {
+  const name = protocol === "https:" ? "HTTPS_PROXY" : "HTTP_PROXY";
+  if (!process.env[name] && !process.env[name.toLowerCase()]) return "";
+  return `; Node.js uses ${name} only with NODE_USE_ENV_PROXY=1, in versions 22.21, 24 and later`;
 }
 
 /** `fetch` refuses addresses with a name and a password. */

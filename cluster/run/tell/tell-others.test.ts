@@ -5,6 +5,7 @@ import type { CampaignResult } from "../../../reports/campaign/campaign.ts";
 import { nightOf } from "../../../reports/campaign/night.ts";
 import { syntheticCampaign } from "../../../reports/testing/synthetic-campaign.ts";
 import { fillAddresses } from "./fill-addresses.ts";
+import { postJson } from "./post-json.ts";
 import { tellOthers } from "./tell-others.ts";
 
 type Heard = { path: string; headers: IncomingHttpHeaders; body: unknown };
@@ -12,20 +13,22 @@ type Heard = { path: string; headers: IncomingHttpHeaders; body: unknown };
 /** A server that keeps what it hears, and answers with these in turn, then with 200. */
 async function listen(t: Test, ...statuses: number[]) {
   const heard: Heard[] = [];
+  const redirect = { location: "/moved" };
   const server = createServer(async (request, response) => {
     let text = "";
     for await (const chunk of request) text += chunk;
     const { url = "", headers } = request;
-    heard.push({ path: url, headers, body: JSON.parse(text) });
-    response.writeHead(statuses.shift() ?? 200).end("OK");
+    heard.push({ path: url, headers, body: JSON.parse(text || "null") });
+    response.writeHead(statuses.shift() ?? 200, redirect).end("OK");
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const { port } = server.address() as AddressInfo;
   const close = (): void => void server.close();
   t.teardown(close);
-  return { heard, host: `127.0.0.1:${port}`, close };
+  return { heard, host: `127.0.0.1:${port}`, close, redirect };
 }
 
+const { signal } = new AbortController();
 const first = syntheticCampaign({ startedAt: "2026-12-01T12:00:00.000Z", seeds: 1 });
 const second = { ...first, startedAt: "2026-12-02T12:00:00.000Z" };
 
@@ -37,7 +40,6 @@ async function tell(
   const onWarning = (line: string): number => warnings.push(line);
   const filled = fillAddresses(addresses, { SECRET: secret }, onWarning);
   const played = { result, earlier: earlier.map((one) => nightOf(one, "../")) };
-  const { signal } = new AbortController();
   await tellOthers(filled, played, { signal, onWarning, waitsMs: [1, 1] });
   return warnings;
 }
@@ -112,4 +114,41 @@ t.test("a campaign that proved nothing calls no ping", async (t) => {
     t.match(await tell({ ping: `http://${host}/` }, { result }), [/ping was not called/]);
   }
   t.same(heard, []);
+});
+
+t.test("a redirect counts as delivered only if it keeps the request body", async (t) => {
+  const post = (host: string): Promise<void> =>
+    postJson(new URL(`http://${host}/`), { a: 1 }, { signal, waitsMs: [1] });
+  for (const status of [301, 302, 303]) {
+    const { heard, host } = await listen(t, status);
+    await t.rejects(post(host), new RegExp(`status ${status}.*final URL`));
+    t.equal(heard.length, 1);
+  }
+  for (const status of [307, 308]) {
+    const { heard, host } = await listen(t, status);
+    await post(host);
+    t.match(heard[1], { path: "/moved", body: { a: 1 } });
+  }
+  const loop = await listen(t, ...Array.from({ length: 30 }, () => 307));
+  await t.rejects(post(loop.host), /status 307.*final URL/);
+});
+
+t.test("a redirect to another origin does not receive the credentials", async (t) => {
+  const target = await listen(t);
+  const origin = await listen(t, 308);
+  origin.redirect.location = `http://${target.host}/`;
+  await postJson(new URL(`http://me:secret@${origin.host}/`), { a: 1 }, { signal });
+  t.ok(origin.heard[0]?.headers.authorization);
+  t.match(target.heard, [{ body: { a: 1 }, headers: { authorization: undefined } }]);
+});
+
+t.test("a failed request mentions a proxy that Node.js ignores", async (t) => {
+  const { host, close } = await listen(t);
+  close();
+  const post = (): Promise<void> =>
+    postJson(new URL(`https://${host}/`), {}, { signal, waitsMs: [] });
+  t.intercept(process, "env", { value: { HTTPS_PROXY: `http://${host}` } });
+  await t.rejects(post(), /HTTPS_PROXY.*NODE_USE_ENV_PROXY=1/);
+  delete process.env["HTTPS_PROXY"];
+  await t.rejects(post(), /\(ECONNREFUSED\)$/);
 });
