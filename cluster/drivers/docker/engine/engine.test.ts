@@ -1,28 +1,11 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { createServer, type RequestListener } from "node:http";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import t, { type Test } from "tap";
+import t from "tap";
+import { serveEngine } from "../testing/serve-engine.ts";
 import { setEnvironment } from "../testing/set-environment.ts";
 import { openEngine, requireEngine, unavailable } from "./engine.ts";
 import { engineError } from "./engine-error.ts";
 import type { Patience } from "./notice-silence.ts";
-
-/** Stands for an engine, and makes it the one that is used. */
-async function serveEngine(t: Test, onCall: RequestListener): Promise<void> {
-  // The path of a socket has at most 107 bytes.
-  const folder = await mkdtemp(join(tmpdir(), "engine-"));
-  const socket = join(folder, "engine.sock");
-  const server = createServer(onCall);
-  await new Promise<void>((resolve) => server.listen(socket, resolve));
-  t.teardown(() => {
-    server.closeAllConnections();
-    server.close();
-    return rm(folder, { recursive: true });
-  });
-  setEnvironment(t, { DOCKER_HOST: `unix://${socket}` });
-}
 
 const impatient: Patience = {
   answerWithinMs: 2_000,

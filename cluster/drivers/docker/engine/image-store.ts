@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from "node:util";
+import type { ImageInspectInfo, RegistryConfig } from "dockerode";
 import { findLogin } from "../settings/find-login.ts";
 import { findProxies } from "../settings/find-proxies.ts";
 import type { Engine } from "./engine.ts";
@@ -12,26 +13,55 @@ const architectures = new Map([
   ["i386", "386"],
 ]);
 
-/** The content id of an image that the engine has, or null; `platform`: only one that is made for this. */
+type ImageInfo = Pick<ImageInspectInfo, "Os" | "Architecture">;
+
+/** The id of an image that the engine has, or null. With `platform`, the image must have that variant. */
 export async function findImage(
   engine: Engine,
   name: string,
   platform = "",
 ): Promise<string | null> {
   try {
-    const { Id, Os, Architecture } = await engine.getImage(name).inspect();
-    const asked = platform.toLowerCase().split("/", 2);
-    const fits = asked.every((part) =>
-      ["", Os, Architecture].includes(architectures.get(part) ?? part),
-    );
-    return fits ? Id : null;
+    const image = await engine.getImage(name).inspect();
+    const asked = platform.toLowerCase().split("/");
+    const parts = asked.map((part) => architectures.get(part) ?? part);
+    const fits = ({ Os, Architecture }: ImageInfo): boolean =>
+      parts.slice(0, 2).every((part) => ["", Os, Architecture].includes(part));
+    // The id of a variant is the digest of its manifest, from which the engine cannot create a container.
+    return fits(image) || fits(await inspectVariant(engine, name, parts)) ? image.Id : null;
   } catch (error) {
     if (statusOf(error) === 404) return null;
     throw error;
   }
 }
 
-type ProgressLine = { readonly stream?: string; readonly error?: string };
+/**
+ * The containerd image store keeps several variants under one name, and describes the native one by default. Engines
+ * before API 1.49 ignore the parameter. dockerode's `inspect` sends no query.
+ */
+function inspectVariant(
+  engine: Engine,
+  name: string,
+  parts: readonly string[],
+): Promise<ImageInfo> {
+  const [os, architecture, variant] = parts.length === 1 ? ["linux", ...parts] : parts;
+  const call = {
+    path: `/images/${name}/json?`,
+    method: "GET",
+    options: { platform: { os, architecture, variant } },
+    statusCodes: { 200: true },
+  };
+  return new Promise((resolve, reject) => {
+    engine.modem.dial(call, (error, info) => (error ? reject(error) : resolve(info as ImageInfo)));
+  });
+}
+
+type ProgressLine = {
+  readonly stream?: string;
+  readonly errorDetail?: { readonly message?: string };
+  /** Deprecated since API 1.48. */
+  readonly error?: string;
+};
 
 /** Reads the engine's progress to its end; rejects with the error that it reports on the way. */
 export function untilFinished(engine: Engine, stream: NodeJS.ReadableStream): Promise<void> {
@@ -46,8 +76,9 @@ export function untilFinished(engine: Engine, stream: NodeJS.ReadableStream): Pr
 
 /** Of a command in a build the engine repeats the text and tells the status; why it failed, it said before. */
 function failureIn(lines: readonly ProgressLine[]): Error | null {
-  const error = lines.find((line) => line.error !== undefined)?.error;
-  if (error === undefined) return null;
+  const failed = lines.find((line) => (line.errorDetail ?? line.error) !== undefined);
+  if (failed === undefined) return null;
+  const error = failed.errorDetail?.message ?? failed.error ?? "the engine gave no reason";
   const status = /returned a non-zero code: (\d+)$/.exec(error)?.[1];
   if (status === undefined) return new Error(error);
   const said = lines.map(({ stream = "" }) => stripVTControlCharacters(stream).trim());
@@ -55,7 +86,7 @@ function failureIn(lines: readonly ProgressLine[]): Error | null {
   return new Error(`a command ended with status ${status}: ${last.join(" | ")}`);
 }
 
-/** Builds and names an image; its commands know the user's proxies. Gives its content id. */
+/** Builds and tags an image through the engine's API, which uses the legacy builder. Returns its id. */
 export async function buildImage(
   engine: Engine,
   context: NodeJS.ReadableStream,
@@ -70,6 +101,9 @@ export async function buildImage(
     readonly dockerfile?: string;
     readonly target?: string;
     readonly platform?: string;
+    readonly networkmode?: string;
+    /** Credentials for `FROM`, by registry. */
+    readonly registryconfig?: RegistryConfig;
     readonly signal: AbortSignal;
   },
 ): Promise<string> {
@@ -81,6 +115,11 @@ export async function buildImage(
     abortSignal: signal,
   });
   await untilFinished(engine, stream);
+  return requireBuilt(engine, name);
+}
+
+/** The id of an image whose build has succeeded. */
+export async function requireBuilt(engine: Engine, name: string): Promise<string> {
   const id = await findImage(engine, name);
   if (id === null) throw new Error("the engine built nothing");
   return id;

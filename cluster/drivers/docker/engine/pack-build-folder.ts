@@ -3,12 +3,18 @@ import { join, normalize } from "node:path";
 import dockerignore from "@balena/dockerignore";
 import { decodeText } from "porcupine-ts";
 import { pack } from "tar-fs";
+import { pack as packEntries } from "tar-stream";
 
 /**
  * What `docker build` sends of a folder: all but what its `.dockerignore` names. dockerode holds those patterns against
  * absolute paths, where they match nothing. Throws what listing a folder throws.
  */
-export function packBuildFolder(folder: string, dockerfile = "Dockerfile"): NodeJS.ReadableStream {
+export function packBuildFolder(
+  folder: string,
+  dockerfile = "Dockerfile",
+  /** Added to the archive as `dockerfile`. */
+  dockerfileText?: string,
+): NodeJS.ReadableStream {
   const file = join(folder, ".dockerignore");
   const patterns = existsSync(file) ? decodeText(readFileSync(file)).split(/\r?\n/) : [];
   // The engine needs these two, and leaves them out by itself.
@@ -27,6 +33,9 @@ export function packBuildFolder(folder: string, dockerfile = "Dockerfile"): Node
       if (entry.isDirectory() && (isSent || mayHoldException(path))) yield* entriesOf(path);
     }
   }
+  const entries = [...entriesOf(".")];
+  const archive = packEntries();
+  if (dockerfileText !== undefined) archive.entry({ name: dockerfile }, dockerfileText);
   // Not strict: sockets and pipes are left out.
-  return pack(folder, { entries: [...entriesOf(".")], ignore: () => true, strict: false });
+  return pack(folder, { pack: archive, entries, ignore: () => true, strict: false });
 }

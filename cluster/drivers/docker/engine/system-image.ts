@@ -4,13 +4,18 @@ import { pack } from "tar-stream";
 import type { ContainerPlan, ImageSource } from "../../../interfaces/container.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
 import { plannedImages } from "../../../interfaces/planned-images.ts";
+import { buildFolder } from "./build-folder.ts";
 import type { Engine } from "./engine.ts";
 import { reasonOf } from "./engine-error.ts";
 import { buildImage, findImage, pullImage } from "./image-store.ts";
 import type { NodeImage, Progress } from "./node-image.ts";
-import { packBuildFolder } from "./pack-build-folder.ts";
 
-type SystemImage = { readonly id: string; readonly name: string };
+type SystemImage = {
+  readonly id: string;
+  readonly name: string;
+  /** The variant that the source asked for. Containers must be created with it. */
+  readonly platform?: string;
+};
 
 /** By who runs them. `digest`: by which its registry has it; the id of one that was built here. */
 export type SystemImages = ReadonlyMap<string, SystemImage & { readonly digest: string }>;
@@ -40,26 +45,47 @@ export async function ensureSystemImages(
   return new Map(images);
 }
 
-/** The first image that can be had, with what kept the others away. */
+/** The first available image that the engine runs natively. An image for another architecture is the last resort. */
 async function ensureFirst(
   engine: Engine,
   sources: readonly ImageSource[],
   context: Progress & { readonly base: NodeImage },
 ): Promise<SystemImage> {
   const reasons: string[] = [];
+  let foreign: SystemImage | null = null;
   for (const source of sources) {
     try {
-      return await ensureOne(engine, source, context);
+      const image = await ensureOne(engine, source, context);
+      if ("platform" in source && source.platform) return { ...image, platform: source.platform };
+      const mismatch = await findMismatch(engine, image.id);
+      if (mismatch === null) return image;
+      foreign ??= image;
+      reasons.push(`${describe(source)}: ${mismatch}`);
     } catch (error) {
       context.signal.throwIfAborted();
       reasons.push(`${describe(source)}: ${reasonOf(error)}`);
-      context.onProgress(`image ${reasons.at(-1)}`);
     }
+    context.onProgress(`image ${reasons.at(-1)}`);
+  }
+  if (foreign !== null) {
+    context.onProgress(
+      `using ${foreign.name} because no native image is available. It runs slowly under emulation, ` +
+        'or fails with "exec format error" if the engine has no emulator.',
+    );
+    return foreign;
   }
   throw new ClusterError(
     "E_IMAGE_MISSING",
     `no image of the system can be had: ${reasons.join("; ")}`,
   );
+}
+
+/** Why the engine cannot run an image natively. Null if it can, or if the image names no architecture. */
+async function findMismatch(engine: Engine, id: string): Promise<string | null> {
+  const { Architecture: built } = await engine.getImage(id).inspect();
+  const { Arch: native } = await engine.version();
+  if (!built || built === native || (built === "386" && native === "amd64")) return null;
+  return `it is built for ${built}, but the engine runs on ${native}`;
 }
 
 function describe(source: ImageSource): string {
@@ -81,8 +107,7 @@ async function ensureOne(
     const isPlain = Object.keys(options).length === 0;
     const name = `whitewater-system:${hashOf(isPlain ? build : JSON.stringify(source))}`;
     onProgress(`building ${build}`);
-    const folder = packBuildFolder(build, options.dockerfile);
-    return { id: await buildImage(engine, folder, { name, signal, ...options }), name };
+    return { id: await buildFolder(engine, source, { name, signal, onProgress }), name };
   }
   const { name, platform } = source;
   const present = await findImage(engine, name, platform);

@@ -39,6 +39,7 @@ export function shippedSoftware(
         name: holder.node,
         labels: { [nodeLabel]: holder.node },
         image: imageOf(holder.node).id,
+        platform: imageOf(holder.node).platform,
         described: containers.containerOf(placeOf(holder)),
         network: {
           HostConfig: {

@@ -1,4 +1,4 @@
-import type { AuthConfig } from "dockerode";
+import type { AuthConfig, RegistryConfig } from "dockerode";
 import { readDockerConfig } from "./docker-config.ts";
 
 /** What Docker Hub is called among the log-ins. */
@@ -11,11 +11,22 @@ const helperWithinMs = 10_000;
  * The user's log-in to the registry of an image, from `docker login`; null when there is none. `tell`
  * hears why one could not be had: the image may be public all the same.
  */
-export async function findLogin(
-  image: string,
-  tell: (line: string) => void,
-): Promise<AuthConfig | null> {
-  const registry = registryOf(image);
+export function findLogin(image: string, tell: (line: string) => void): Promise<AuthConfig | null> {
+  return loginTo(registryOf(image), tell);
+}
+
+/** All of the user's credentials, by registry. A build needs them because its `FROM` lines may name any registry. */
+export async function findLogins(tell: (line: string) => void): Promise<RegistryConfig> {
+  // `docker login` lists a registry under `auths` even when a helper stores the password.
+  const { auths = {}, credHelpers = {} } = readDockerConfig();
+  const logins = Object.keys({ ...auths, ...credHelpers }).map(async (registry) => {
+    const login = await loginTo(registry, tell);
+    return login === null ? [] : [[registry, login]];
+  });
+  return Object.fromEntries((await Promise.all(logins)).flat());
+}
+
+async function loginTo(registry: string, tell: (line: string) => void): Promise<AuthConfig | null> {
   const { auths = {}, credsStore, credHelpers = {} } = readDockerConfig();
   const helper = credHelpers[registry] ?? credsStore;
   if (helper) return askHelper(`docker-credential-${helper}`, registry, tell);

@@ -1,0 +1,139 @@
+import { resolve } from "node:path";
+import type { ImageBuild } from "../../../interfaces/image-build.ts";
+import { plainText } from "../../../interfaces/plain-text.ts";
+import { findLogins } from "../settings/find-login.ts";
+import { findProxies } from "../settings/find-proxies.ts";
+import type { Engine } from "./engine.ts";
+import { reasonOf } from "./engine-error.ts";
+import { buildImage, requireBuilt } from "./image-store.ts";
+import type { Progress } from "./node-image.ts";
+import { packBuildFolder } from "./pack-build-folder.ts";
+
+type Job = Progress & { readonly name: string };
+
+/** What `docker build` prints when it cannot use BuildKit, and why that is. */
+const withoutBuildKit: readonly (readonly [printed: RegExp, reason: string])[] = [
+  [/buildx component is missing/, "the docker command has no buildx plugin"],
+  [/buildkit not supported by daemon/, "the engine does not support it"],
+  [/\/library\/sha256:[\da-f]{64}/, "it does not accept an image id after FROM"],
+];
+/** How the legacy builder rejects syntax that only BuildKit knows. */
+const needsBuildKit = /requires BuildKit|failed to parse platform|unknown (?:flag|instruction)/i;
+const inlineName = ".whitewater.Dockerfile";
+const errorLinesMax = 6;
+
+/**
+ * Builds a user's Dockerfile and returns the image id. It uses BuildKit, as `docker build` and Compose do. BuildKit needs
+ * a session that only the `docker` command provides, so without that command the engine's own builder is used.
+ */
+export async function buildFolder(engine: Engine, source: ImageBuild, job: Job): Promise<string> {
+  const obstacle = (await findObstacle(engine)) ?? (await runDockerBuild(engine, source, job));
+  if (obstacle === null) return requireBuilt(engine, job.name);
+
+  const { build, dockerfileInline, network, secrets = {}, contexts = {}, ...options } = source;
+  const advice =
+    `BuildKit is not used because ${obstacle}. Make \`docker buildx build\` work for this Dockerfile, ` +
+    "or build the image yourself and name it in `image`";
+  if (Object.keys({ ...secrets, ...contexts }).length > 0) {
+    throw new Error(`build secrets and additional contexts require BuildKit. ${advice}`);
+  }
+  job.onProgress(`building without BuildKit because ${obstacle}`);
+  const dockerfile =
+    dockerfileInline === undefined ? (options.dockerfile ?? "Dockerfile") : inlineName;
+  const registryconfig = await findLogins(job.onProgress);
+  try {
+    return await buildImage(engine, packBuildFolder(build, dockerfile, dockerfileInline), {
+      ...options,
+      ...(network !== undefined && { networkmode: network }),
+      ...{ dockerfile, registryconfig, name: job.name, signal: job.signal },
+    });
+  } catch (error) {
+    if (!needsBuildKit.test(reasonOf(error))) throw error;
+    const reason = reasonOf(error).replace(/\. Refer to .*/s, "");
+    throw new Error(`${reason}. ${advice}`, { cause: error });
+  }
+}
+
+async function findObstacle(engine: Engine): Promise<string | null> {
+  if (/^(?:0|false)$/i.test(process.env["DOCKER_BUILDKIT"] ?? "")) return "DOCKER_BUILDKIT is 0";
+  // Podman's own builder knows BuildKit's syntax, and buildx would leave a builder container behind.
+  const { Components: components = [] } = await engine.version();
+  return components.some(({ Name }) => /podman/i.test(Name)) ? "the engine is Podman" : null;
+}
+
+/** Null when the image is built. Otherwise the reason why BuildKit is not available. Throws if the build fails. */
+async function runDockerBuild(
+  engine: Engine,
+  source: ImageBuild,
+  { name, signal }: Job,
+): Promise<string | null> {
+  const { address, namedBy } = engine.endpoint;
+  const { flags, env } = optionsOf(source, address);
+  const { execa } = await import("execa");
+  const over = new AbortController();
+  const build = execa(
+    "docker",
+    ["build", "--progress=plain", `--tag=${name}`, ...flags, source.build],
+    {
+      env: {
+        ...env,
+        ...(namedBy === "" && { DOCKER_HOST: address }),
+        DOCKER_BUILDKIT: "1",
+        // Another builder would not put the image into the engine.
+        BUILDX_BUILDER: undefined,
+        // Attestations would give an unchanged image a new id in every run.
+        BUILDX_NO_DEFAULT_ATTESTATIONS: "1",
+      },
+      input: source.dockerfileInline ?? "",
+      cancelSignal: AbortSignal.any([signal, over.signal]),
+      reject: false,
+    },
+  );
+  const { failed, code, exitCode, stderr } = await engine
+    .whileAnswering(build)
+    .finally(() => over.abort());
+  signal.throwIfAborted();
+  if (!failed) return null;
+  if (code === "ENOENT") return "the docker command is not installed";
+  const obstacle = withoutBuildKit.find(([printed]) => printed.test(stderr))?.[1];
+  if (obstacle !== undefined) return obstacle;
+  // Never execa's message: it repeats the arguments, which may hold passwords.
+  throw new Error(`docker build failed (${code ?? `exit code ${exitCode}`}): ${causeIn(stderr)}`);
+}
+
+function optionsOf(source: ImageBuild, address: string) {
+  const { build, dockerfile, dockerfileInline, target, platform, network } = source;
+  const { args = {}, secrets = {}, contexts = {} } = source;
+  // Secret values go through the environment, because other users can read a command line.
+  const env: Record<string, string> = {};
+  const secretFlags = Object.entries(secrets).map(([id, secret], index) => {
+    const variable = `WHITEWATER_BUILD_SECRET_${index}`;
+    if ("value" in secret) env[variable] = secret.value;
+    const fields = [`id=${id}`, "file" in secret ? `src=${secret.file}` : `env=${variable}`];
+    return `--secret=${fields.map((field) => `"${field.replaceAll('"', '""')}"`).join(",")}`;
+  });
+  const file = dockerfileInline === undefined ? dockerfile && resolve(build, dockerfile) : "-";
+  const flags = [
+    ...Object.entries({ file, target, platform, network }).flatMap(([flag, value]) =>
+      value ? [`--${flag}=${value}`] : [],
+    ),
+    ...Object.entries({ ...findProxies(address), ...args }).map(([key, value]) =>
+      process.env[key] === value ? `--build-arg=${key}` : `--build-arg=${key}=${value}`,
+    ),
+    ...Object.entries(contexts).map(([key, place]) => `--build-context=${key}=${place}`),
+    ...secretFlags,
+  ];
+  return { flags, env };
+}
+
+/** BuildKit ends with the output of the failed step, an excerpt of the Dockerfile, and the error. */
+function causeIn(stderr: string): string {
+  const noise = /^(?:#\d+ |-+$|\d+ \|(?! >>>)|View build details|$)/;
+  const lines = stderr.split("\n").map((line) => plainText(line).trim());
+  // Docker 20.10 repeats the output of the failed step with its number.
+  const summary = lines.slice(Math.max(lines.indexOf("------"), 0));
+  const relevant = summary
+    .map((line) => line.replace(/^#\d+ [\d.]+ /, ""))
+    .filter((line) => !noise.test(line));
+  return relevant.slice(-errorLinesMax).join(" | ");
+}

@@ -1,0 +1,175 @@
+import { chmodSync, readFileSync } from "node:fs";
+import type { IncomingMessage } from "node:http";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import t, { type Test } from "tap";
+import type { ContainerPlan, ImageSource } from "../../../interfaces/container.ts";
+import type { ImageBuild } from "../../../interfaces/image-build.ts";
+import { theNodes } from "../../../interfaces/planned-images.ts";
+import { memberOf } from "../../real-control.ts";
+import { serveEngine } from "../testing/serve-engine.ts";
+import { openEngine } from "./engine.ts";
+import { ensureSystemImages } from "./system-image.ts";
+
+type Mock = {
+  /** The architectures of each image. Images that Whitewater builds always exist. */
+  readonly images?: Readonly<Record<string, readonly string[]>>;
+  /** The progress line with which a build or a pull ends. */
+  readonly progress?: object;
+  readonly isPodman?: boolean;
+  /** The body of a shell script that acts as the docker command. Absent: there is no such command. */
+  readonly docker?: string;
+  readonly config?: object;
+};
+
+/** Like the containerd image store: the native variant by default, and the id of its manifest for a requested one. */
+function inspect({ images = {} }: Mock, { pathname, searchParams }: URL): object | null {
+  const name = pathname.slice("/images/".length, -"/json".length).replace(/^id-/, "");
+  const variants = name.startsWith("whitewater-system:") ? ["arm64"] : (images[name] ?? []);
+  const asked = JSON.parse(searchParams.get("platform") ?? "null")?.architecture;
+  const found = variants.find((variant) => variant === (asked ?? "arm64"));
+  const architecture = asked === undefined ? (found ?? variants[0]) : found;
+  if (architecture === undefined) return null;
+  return { Id: asked ? "manifest" : `id-${name}`, Os: "linux", Architecture: architecture };
+}
+
+/** An arm64 engine. */
+async function mockEngine(t: Test, mock: Mock) {
+  const folder = t.testdir({
+    "config.json": JSON.stringify(mock.config ?? {}),
+    context: { Dockerfile: "FROM private.example/base\n" },
+    ...(mock.docker !== undefined && { docker: `#!/bin/sh\nPATH=/usr/bin:/bin\n${mock.docker}` }),
+  });
+  if (mock.docker !== undefined) chmodSync(join(folder, "docker"), 0o755);
+  const builds: { url: URL; headers: IncomingMessage["headers"]; archive: string }[] = [];
+  async function respond(request: IncomingMessage): Promise<object | null> {
+    const url = new URL(request.url ?? "", "http://engine");
+    const archive = await text(request);
+    if (url.pathname === "/build") builds.push({ url, headers: request.headers, archive });
+    if (request.method === "POST") return mock.progress ?? { stream: "done" };
+    if (url.pathname !== "/version") return inspect(mock, url);
+    return { Arch: "arm64", Components: [{ Name: mock.isPodman ? "Podman Engine" : "Engine" }] };
+  }
+  await serveEngine(
+    t,
+    async (request, response) => {
+      const body = await respond(request);
+      response.writeHead(body === null ? 404 : 200).end(`${JSON.stringify(body ?? {})}\n`);
+    },
+    { PATH: folder, DOCKER_CONFIG: folder, DOCKER_BUILDKIT: "" },
+  );
+  const progress: string[] = [];
+  async function get(...images: readonly (ImageSource | ImageBuild)[]) {
+    const plan = { images, client: null } as unknown as ContainerPlan;
+    const found = await ensureSystemImages(openEngine(), plan, {
+      base: { id: "base", name: "base", base: "base" },
+      signal: new AbortController().signal,
+      onProgress: (line) => void progress.push(line),
+    });
+    return memberOf(found, theNodes);
+  }
+  return { get, builds, progress, folder, build: join(folder, "context") };
+}
+
+t.test("an image for another architecture is used only as the last resort", async (t) => {
+  const { get, progress } = await mockEngine(t, { images: { old: ["amd64"], new: ["arm64"] } });
+
+  t.match(await get({ name: "old" }, { name: "new" }), { id: "id-new" });
+  t.match(await get({ name: "old" }, { packages: ["etcd"] }), { name: /^whitewater-system:/ });
+  t.match(progress[0], /old: it is built for amd64, but the engine runs on arm64/);
+
+  t.match(await get({ name: "old" }, { name: "missing" }), { id: "id-old" });
+  t.match(progress.at(-1), /^using old .* emulation/);
+  t.match(await get({ name: "old", platform: "linux/amd64" }, { name: "new" }), { id: "id-old" });
+});
+
+t.test("`platform` finds its variant next to the native one", async (t) => {
+  const { get, progress } = await mockEngine(t, { images: { mysql: ["arm64", "amd64"] } });
+
+  for (const platform of ["linux/amd64", "linux/x86_64", "amd64"]) {
+    t.match(await get({ name: "mysql", platform }), { id: "id-mysql", platform });
+  }
+  t.same(progress, [], "nothing is pulled");
+  await t.rejects(get({ name: "mysql", platform: "linux/s390x" }), { code: "E_IMAGE_MISSING" });
+});
+
+t.test("a failure that is only in `errorDetail` does not pass with the old image", async (t) => {
+  const { get, build } = await mockEngine(t, { progress: { errorDetail: { message: "broken" } } });
+
+  await t.rejects(get({ build }), { code: "E_IMAGE_MISSING", message: /context: broken$/ });
+  await t.rejects(get({ name: "missing" }), { message: /missing: broken$/ });
+});
+
+t.test("a Dockerfile is built by the docker command, with all options", async (t) => {
+  const docker = `cd "$DOCKER_CONFIG"; printf '%s\\n' "$@" >args; cat >input
+echo "$DOCKER_BUILDKIT $WHITEWATER_BUILD_SECRET_1" >env`;
+  const { get, build, builds, folder } = await mockEngine(t, { docker });
+  const read = (file: string): string => readFileSync(join(folder, file), "utf8").trim();
+
+  const { name } = await get({
+    ...{ build, dockerfileInline: "FROM scratch", target: "last", platform: "linux/arm64" },
+    ...{ network: "none", args: { A: "$(b) c" }, contexts: { shared: "/shared" } },
+    secrets: { key: { file: "/a,b" }, token: { value: "hidden" } },
+  });
+
+  t.same(read("args").split("\n"), [
+    ...["build", "--progress=plain", `--tag=${name}`, "--file=-", "--target=last"],
+    ...["--platform=linux/arm64", "--network=none", "--build-arg=A=$(b) c"],
+    "--build-context=shared=/shared",
+    '--secret="id=key","src=/a,b"',
+    '--secret="id=token","env=WHITEWATER_BUILD_SECRET_1"',
+    build,
+  ]);
+  t.same([read("input"), read("env")], ["FROM scratch", "1 hidden"]);
+  await get({ build, dockerfile: "other/Dockerfile" });
+  t.ok(read("args").includes(`--file=${build}/other/Dockerfile\n`));
+  t.same(builds, [], "the legacy builder is not used");
+});
+
+t.test("a failed `docker build` reports its cause and not its arguments", async (t) => {
+  const docker = `printf '#4 DONE\\n------\\n > [2/2] RUN make:\\n0.2 no rule\\n------\\nERROR: failed\\n' >&2; exit 1`;
+  const { get, build, builds } = await mockEngine(t, { docker });
+
+  await t.rejects(get({ build, args: { PASSWORD: "hidden" } }), {
+    code: "E_IMAGE_MISSING",
+    message:
+      /context: docker build failed \(exit code 1\): > \[2\/2\] RUN make: \| 0.2 no rule \| ERROR: failed$/,
+  });
+  t.same(builds, []);
+});
+
+const withoutBuildKit: Readonly<Record<string, Mock>> = {
+  "no docker command": {},
+  "no buildx": {
+    docker: "echo 'BuildKit is enabled but the buildx component is missing' >&2; exit 1",
+  },
+  Podman: { isPodman: true, docker: "exit 1" },
+};
+for (const [name, mock] of Object.entries(withoutBuildKit)) {
+  t.test(`${name}: the engine builds, with the user's registry credentials`, async (t) => {
+    const config = { auths: { "private.example": { auth: btoa("me:word") } } };
+    const { get, build, builds } = await mockEngine(t, { ...mock, config });
+
+    await get({ build, dockerfileInline: "FROM inline", network: "none" });
+
+    const [{ url, headers, archive }] = builds as [(typeof builds)[number]];
+    t.match(JSON.parse(atob(String(headers["x-registry-config"]))), {
+      "private.example": { username: "me", password: "word" },
+    });
+    t.equal(url.searchParams.get("networkmode"), "none");
+    t.ok(archive.startsWith(`${url.searchParams.get("dockerfile")}\0`));
+    t.match(archive, "FROM inline");
+    await t.rejects(get({ build, secrets: { a: { value: "b" } } }), /require BuildKit/);
+  });
+}
+
+t.test("a Dockerfile that the legacy builder rejects gets advice", async (t) => {
+  const message =
+    "the --mount option requires BuildKit. Refer to https://docs.docker.com/go/buildkit/";
+  const { get, build } = await mockEngine(t, { progress: { errorDetail: { message } } });
+
+  await t.rejects(get({ build }), {
+    message:
+      /requires BuildKit\. .* the docker command is not installed\. .* build the image yourself/,
+  });
+});
