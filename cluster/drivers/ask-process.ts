@@ -1,4 +1,5 @@
 import { EventEmitter, once } from "node:events";
+import { createInterface, type Interface } from "node:readline";
 
 /** What one process asks another to do; answers may overtake one another. */
 export type Question<Command> = { readonly id: number; readonly command: Command };
@@ -54,4 +55,13 @@ export async function answerTo<Command>(
   } catch (error) {
     return { id, error: String(error) };
   }
+}
+
+/** Reads one JSON request per line from standard input, and writes one response per line to standard output. */
+export function serveLines<Command>(obey: (command: Command) => unknown): Interface {
+  return createInterface({ input: process.stdin }).on("line", async (line) => {
+    // Podman forwards the body of the attach request before the first line.
+    const question = JSON.parse(line.slice(line.indexOf('{"id":'))) as Question<Command>;
+    process.stdout.write(`${JSON.stringify(await answerTo(question, obey))}\n`);
+  });
 }

@@ -1,11 +1,12 @@
 import type { BootOptions, Cluster, Control, KeptNode } from "../interfaces/control.ts";
 import { ClusterError } from "../interfaces/errors.ts";
 import type { ProcessExit } from "../interfaces/exits.ts";
-import type { Address, NodeName } from "../interfaces/node-env.ts";
+import type { Address, ClientLauncher, NodeName } from "../interfaces/node-env.ts";
 import { createReadyCheck, type ReadyAccess } from "./check-ready.ts";
 import { createHttpRequester } from "./http-requester.ts";
 import { createNodeOutput, type NodeOutput } from "./node-output.ts";
-import { startClientProxy } from "./proxy/client-proxy.ts";
+import { type ClientProxy, startClientProxy } from "./proxy/client-proxy.ts";
+import type { StartProxy } from "./proxy/proxy-process.ts";
 import { createRealControl, finish, type RealLinks } from "./real-control.ts";
 import { RealCrashes } from "./real-crashes.ts";
 import type { RealNode } from "./real-node.ts";
@@ -16,6 +17,9 @@ export type Beside = FileSource & {
   /** Null while it runs, or has ended with 0; else a clause on how it has failed. */
   findFailure(): Promise<string | null>;
 };
+
+/** The container of the client programs. It cannot reach this machine's loopback, so its proxy runs next to it. */
+export type ClientContainer = ClientLauncher & { readonly startProxy: StartProxy };
 
 /** What a driver creates; the rest is the same for all. */
 export type RealCluster = {
@@ -29,8 +33,8 @@ export type RealCluster = {
   readonly clients: Readonly<Record<NodeName, Address>>;
   /** Absent: an HTTP probe goes to `clients`, and no command can be run. */
   readonly ready?: ReadyAccess;
-  /** As of `Cluster`. */
-  readonly clientLauncher?: readonly string[];
+  /** Absent or null: client programs run on this machine. */
+  readonly clientContainer?: ClientContainer | null;
   readonly provenance: Readonly<Record<string, string>>;
   /** As `Cluster.clockErrorNs` says; absent: never. */
   readonly clockErrorNs?: () => number;
@@ -56,8 +60,7 @@ export async function bootCluster(
   create: (creation: Creation) => Promise<RealCluster>,
   explain: (error: unknown) => unknown,
 ): Promise<Cluster> {
-  const { needs, seed, signal } = boot;
-  const protocol = "programFile" in boot ? "http" : "any";
+  const { signal } = boot;
   const detachers: Creation["detachers"] = [];
   const cleanUps: Creation["cleanUps"] = [() => removeAll(detachers.splice(0))];
   const exits: ProcessExit[] = [];
@@ -73,12 +76,9 @@ export async function bootCluster(
       watchOutput: output.watch,
       onExit: (exit) => crashes.count(exit) || exits.push(exit),
     });
-    const { nodes, links, clients, clientLauncher = [], provenance, runOrder } = cluster;
+    const { nodes, links, clients, provenance, runOrder } = cluster;
     signal.throwIfAborted();
-    const proxy = needs.has("lose-messages")
-      ? await startClientProxy({ targets: clients, seed, protocol })
-      : null;
-    const addresses = proxy?.addresses ?? clients;
+    const { proxy, addresses, ...launcher } = await routeClients(boot, cluster);
     const requester = createHttpRequester(addresses);
     const direct = createHttpRequester(clients);
     detachers.push(requester.close, direct.close, ...(proxy === null ? [] : [proxy.close]));
@@ -95,7 +95,7 @@ export async function bootCluster(
       }),
       requester,
       addresses,
-      clientLauncher,
+      ...launcher,
       provenance,
       unexpectedExits: () => exits.splice(0),
       pids: () => pidsOf(nodes),
@@ -116,6 +116,21 @@ export async function bootCluster(
     if (boot.runDir !== undefined) await saveFiles(boot.runDir, sources);
     throw await undoBoot(error, { cleanUps, signal, explain });
   }
+}
+
+/** Where clients reach the nodes. If messages are to be lost, this starts the proxy where the clients run. */
+async function routeClients(
+  boot: BootOptions,
+  { clients, clientContainer: container = null }: RealCluster,
+): Promise<Pick<Cluster, "addresses" | "clientLauncher"> & { readonly proxy: ClientProxy | null }> {
+  const targets = container?.addresses ?? clients;
+  const protocol = "programFile" in boot ? "http" : "any";
+  const proxy = boot.needs.has("lose-messages")
+    ? await startClientProxy({ targets, seed: boot.seed, protocol }, container?.startProxy)
+    : null;
+  const addresses = proxy?.addresses ?? targets;
+  if (container === null) return { proxy, addresses };
+  return { proxy, addresses: clients, clientLauncher: { launch: container.launch, addresses } };
 }
 
 /** Removes what a failed boot has created, and gives the error to report. */

@@ -1,6 +1,6 @@
 import type { ContainerPlan } from "./container.ts";
 import type { ProcessExit } from "./exits.ts";
-import type { Address, NodeName, Requester } from "./node-env.ts";
+import type { Address, ClientLauncher, NodeName, Requester } from "./node-env.ts";
 import type { BugModule, NodeOptions } from "./program.ts";
 import type { Readiness, ReadyProbe } from "./ready.ts";
 import type { RunningCluster } from "./running.ts";
@@ -274,8 +274,8 @@ export type Cluster = {
   readonly requester: Requester;
   /** and all others at these addresses. */
   readonly addresses: Readonly<Record<NodeName, Address>>;
-  /** Words before the command of a client program, where that has a container of its own. */
-  readonly clientLauncher?: readonly string[];
+  /** Absent: client programs run on this machine. */
+  readonly clientLauncher?: ClientLauncher;
   /** Facts for `result.json`: image digest, base, how clients reach nodes, ... */
   readonly provenance: Readonly<Record<string, string>>;
   /** Exits nobody asked for, those since the last call. */

@@ -5,10 +5,17 @@
  * one never fire.
  */
 
+import type { LaunchProgram } from "./client-launcher.ts";
+
 /** Name of a member of the cluster: `n1`, `n2`, ... */
 export type NodeName = string;
 
-export type Address = { readonly host: string; readonly port: number };
+export type Address = {
+  readonly host: string;
+  readonly port: number;
+  /** Set when a forwarder accepts connections for the node: how long it takes to pass on that the node closed one. */
+  readonly forwarderMs?: number;
+};
 
 /** A value that JSON can carry. Frames and bodies are never changed after they are handed over. */
 export type Json =
@@ -137,14 +144,21 @@ export type Requester = {
   ): void;
 };
 
+/** Runs client programs in a container. */
+export type ClientLauncher = {
+  readonly launch: LaunchProgram;
+  /** Where programs in that container reach the nodes. */
+  readonly addresses: Readonly<Record<NodeName, Address>>;
+};
+
 /** Everything a clerk may use. */
 export type ClientEnv = {
   readonly clock: Clock;
   readonly requester: Requester;
   /** Where nodes answer, for clients that do not speak to them through `requester`; absent in a simulation. */
   readonly addresses?: Readonly<Record<NodeName, Address>>;
-  /** Words before the command of a client that is a program. */
-  readonly clientLauncher?: readonly string[];
+  /** Absent: client programs run on this machine. */
+  readonly clientLauncher?: ClientLauncher | undefined;
   /** Where clients that are programs keep what they say beside their answers. */
   readonly logFolder?: string;
 };

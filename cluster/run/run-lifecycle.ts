@@ -212,7 +212,7 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<Driven>
     onProgress,
     signal: request.soft,
   });
-  const { requester, addresses, clientLauncher = [] } = cluster;
+  const { requester, addresses, clientLauncher } = cluster;
   const logFolder = join(request.runDir, "logs");
   const env = { clock: createHostClock(originNs), requester, addresses, clientLauncher, logFolder };
   try {

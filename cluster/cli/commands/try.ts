@@ -110,7 +110,7 @@ async function trySystem(system: System, driver: Driver, trial: Trial): Promise<
     seed: 0,
     onProgress: output.progress,
   });
-  const { requester, addresses, clientLauncher = [], control } = cluster;
+  const { requester, addresses, clientLauncher, control } = cluster;
   const logFolder = join(runDir, "logs");
   const env = { clock: createHostClock(originNs), requester, addresses, clientLauncher, logFolder };
   const questions = new QuestionLog(output.say);

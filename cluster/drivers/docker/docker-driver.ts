@@ -76,7 +76,7 @@ async function createContainers(
   creation: Creation,
 ): Promise<RealCluster> {
   const { cleanUps } = creation;
-  const { signal, needs, nodes, originNs, onProgress, ready } = boot;
+  const { signal, nodes, originNs, onProgress, ready } = boot;
   const engine = await requireEngine();
   await removeLeftovers(engine, onProgress);
   const agent = await bundleModule("./docker/agent/agent-main");
@@ -92,6 +92,7 @@ async function createContainers(
   const network = `whitewater-${id}`;
   const labels = { [runLabel]: boot.run, [bootLabel]: id, ...ownerLabels(currentOwner()) };
   const publishOn = await createNetwork(engine, { name: network, labels, ...surroundingsOf(boot) });
+  const leftOut = trackLeftOut(onProgress);
   const plan = {
     boot: id,
     network,
@@ -104,6 +105,7 @@ async function createContainers(
     ...(ready?.kind === "http" && ready.port !== null && { readyPort: ready.port }),
     ...wantsOf(boot),
     surroundings: surroundingsOf(boot),
+    onLeftOut: leftOut.add,
   };
   const holders = await allSettled(nodes.map((node) => startHolder(engine, plan, node)));
   cleanUps.push(...holders.map(({ agent }) => agent.close));
@@ -119,17 +121,12 @@ async function createContainers(
   );
   signal.throwIfAborted();
 
-  const { containers, clients, others, told } = await startPods(engine, plan, {
-    boot,
-    pods,
-    software,
-    images,
-    creation,
-  });
+  const parts = { boot, pods, software, images, creation };
+  const { containers, clients, others, told } = await startPods(engine, plan, parts);
+  const clientContainer = await startClientContainer(engine, plan, { boot, holders, images });
   const { runReady } = software;
   const podOf = new Map(pods.map((pod) => [pod.node, pod]));
   const { Version: engineVersion } = await engine.version();
-  const throughProxy = needs.has("lose-messages") ? ", through a proxy that loses messages" : "";
   return {
     nodes: containers,
     beside: others,
@@ -143,7 +140,7 @@ async function createContainers(
         run: (node, probe) => runReady(memberOf(podOf, node), probe),
       }),
     },
-    clientLauncher: await startClientContainer(engine, plan, { boot, holders, images }),
+    clientContainer,
     keep: () => keepPods(engine, { holders, containers, clients: clients.addresses }),
     provenance: {
       driver: "docker",
@@ -152,9 +149,27 @@ async function createContainers(
       base: image.base,
       ...software.provenance,
       ...told,
-      clients: `${clients.described}${throughProxy}`,
+      ...leftOut.provenance(),
+      clients: describeClients(boot, clients.described),
     },
   };
+}
+
+function trackLeftOut(onProgress: BootOptions["onProgress"]) {
+  const messages = new Set<string>();
+  return {
+    add(message: string): void {
+      if (!messages.has(message)) onProgress(`warning: ${message}`);
+      messages.add(message);
+    },
+    provenance: () => (messages.size === 0 ? {} : { "left out": [...messages].join("; ") }),
+  };
+}
+
+function describeClients(boot: BootOptions, fromHere: string): string {
+  const isInContainer = "containers" in boot && boot.containers.client !== null;
+  const route = isInContainer ? "pod addresses, from a container" : fromHere;
+  return boot.needs.has("lose-messages") ? `${route}, through a proxy that loses messages` : route;
 }
 
 /** Starts the nodes and the containers next to them, and runs the setup. */

@@ -6,7 +6,7 @@ export type Labels = Readonly<Record<string, string>>;
 export const runLabel = "whitewater.run";
 /** Tells two boots of runs with the same name apart. */
 export const bootLabel = "whitewater.boot";
-/** Only on the containers of nodes, which depend on those of their holders. */
+/** On containers that use another container's network namespace: nodes, and the proxy of client programs. */
 export const nodeLabel = "whitewater.node";
 
 const keptEnding = "-kept";

@@ -1,6 +1,6 @@
 import type { ClientTraffic, MessageLoss } from "../../interfaces/control.ts";
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
-import { startProxyProcess } from "./proxy-process.ts";
+import { type StartProxy, startProxyProcess } from "./proxy-process.ts";
 
 export type ClientProxyCommand =
   | ({ readonly kind: "start" } & ClientProxyOptions)
@@ -34,14 +34,22 @@ export type ClientProxy = {
  * connection is reset when the reply comes, as nobody can tell where it ends. A node that refuses the
  * connection looks like a reset to the client, because the proxy had accepted already.
  */
-export async function startClientProxy(options: ClientProxyOptions): Promise<ClientProxy> {
-  const { addresses, ask, close } = await startProxyProcess<ClientProxyCommand>(
-    "./proxy/client-proxy-main",
-    { kind: "start", ...options },
-  );
+export async function startClientProxy(
+  options: ClientProxyOptions,
+  start: StartProxy = startProxyProcess,
+): Promise<ClientProxy> {
+  const { addresses, ask, close } = await start<ClientProxyCommand>("./proxy/client-proxy-main", {
+    kind: "start",
+    ...options,
+  });
   const count = (node: NodeName) => ask({ kind: "count", node }) as Promise<ClientTraffic>;
+  // A forwarder behind the proxy is as slow as without it.
+  const proxied = Object.entries(addresses).map(([node, own]) => [
+    node,
+    { ...options.targets[node], ...own },
+  ]);
   return {
-    addresses,
+    addresses: Object.fromEntries(proxied),
     close,
     lose: (node, loss) => ask({ kind: "lose", node, loss }),
     ...(options.protocol === "any" && { count }),

@@ -15,6 +15,12 @@ export type ProxyProcess<Command> = Pick<Asker<Command>, "ask"> & {
   leave(): void;
 };
 
+/** Runs the module at `path` as a proxy, and sends it its first command. */
+export type StartProxy = <Command extends { readonly kind: string }>(
+  path: string,
+  start: Command,
+) => Promise<Omit<ProxyProcess<Command>, "leave">>;
+
 const exitWithinMs = 1000;
 
 /**

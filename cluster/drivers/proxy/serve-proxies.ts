@@ -1,13 +1,18 @@
 import { once } from "node:events";
 import type { AddressInfo, Server } from "node:net";
 import type { Address } from "../../interfaces/node-env.ts";
-import { answerTo, type Question } from "../ask-process.ts";
+import { answerTo, type Question, serveLines } from "../ask-process.ts";
 
 /** What the process of a proxy runs: obeys the one that started it until that is gone, then `onGone`. */
 export function serveCommands<Command>(
   obey: (command: Command) => unknown,
   onGone = (): void => process.exit(0),
 ): void {
+  if (process.send === undefined) {
+    // In a container there is no IPC channel.
+    serveLines(obey).on("close", onGone);
+    return;
+  }
   process.on("message", async (question) => {
     const answer = await answerTo(question as Question<Command>, obey);
     // A parent that is gone hears no answer; that it is gone is told by `disconnect`.

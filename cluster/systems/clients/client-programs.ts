@@ -1,5 +1,6 @@
 import { appendFileSync, mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
+import type { LaunchProgram } from "../../interfaces/client-launcher.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
 import { hideSecrets } from "../../interfaces/secrets.ts";
@@ -13,8 +14,8 @@ export type ProgramClient = Extract<SystemClient, { readonly kind: "program" }>;
 export type ProgramPlace = {
   readonly addresses: Readonly<Record<NodeName, Address>>;
   readonly nodes: readonly NodeName[];
-  /** Words before the command; none: it runs on this machine. */
-  readonly launcher: readonly string[];
+  /** Runs programs in a container. Absent: they run on this machine. */
+  readonly launch?: LaunchProgram | undefined;
   /** Where what they write to standard error is kept, a file for each; undefined: nowhere. */
   readonly logFolder: string | undefined;
   /** How long a process may take to start. */
@@ -282,11 +283,11 @@ export class ClientPrograms {
   /** `status` is optional, so a process that gets nothing else cannot show a problem with the program. */
   #spawn(home: NodeName, log: (text: string) => void, getsOperations: boolean): ProgramProcess {
     const { isShared, command, folder } = this.#client;
-    const { nodes, launcher } = this.#place;
+    const { nodes, launch } = this.#place;
     const own = isShared ? {} : { NODE: home, ADDRESS: this.#addressOf(home) };
     return new ProgramProcess({
       command,
-      launcher,
+      launch,
       folder,
       env: { ...own, ADDRESSES: nodes.map((node) => this.#addressOf(node)).join(",") },
       log,

@@ -161,7 +161,7 @@ t.test("a program ends with the run, even one that is killed", async (t) => {
       import { ProgramProcess } from ${JSON.stringify(module)};
       const command = "echo $$ >&2; sleep 1000; true";
       const hear = (text: string) => console.log(text.trim());
-      new ProgramProcess({ command, launcher: [], folder: ".", env: {}, log: hear, onStray: hear });`,
+      new ProgramProcess({ command, folder: ".", env: {}, log: hear, onStray: hear });`,
   });
   const run = spawn(process.execPath, ["--import=tsx", join(folder, "run.ts")], {
     stdio: ["ignore", "pipe", "inherit"],

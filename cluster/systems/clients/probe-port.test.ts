@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import t, { type Test } from "tap";
+import { startClientProxy } from "../../drivers/proxy/client-proxy.ts";
 import { createStreamProxy } from "../../drivers/proxy/stream-proxy.ts";
 import type { Address } from "../../interfaces/node-env.ts";
 import { probePort } from "./probe-port.ts";
@@ -51,4 +52,16 @@ t.test("a reset from a server that dies during the probe does not count as up", 
     socket.resetAndDestroy();
   });
   t.equal(await probePort(await listen(t, server), patientMs), "refused");
+});
+
+t.test("a dead node behind a slow forwarder does not count as up", async (t) => {
+  const forwarder = createServer({ allowHalfOpen: true }, (socket) => {
+    setTimeout(() => socket.end(), 40);
+  });
+  const address = { ...(await listen(t, forwarder)), forwarderMs: 1_000 };
+  t.equal(await probePort(address, patientMs), "refused");
+
+  const proxy = await startClientProxy({ targets: { n1: address }, seed: 1, protocol: "any" });
+  t.teardown(proxy.close);
+  t.equal(await probePort(proxy.addresses["n1"] as Address, patientMs), "refused", "proxied");
 });

@@ -2,8 +2,10 @@ import { connect } from "node:net";
 import type { Address } from "../../interfaces/node-env.ts";
 import type { StatusProbe } from "../../interfaces/subject.ts";
 
-/** A forwarder takes connections for a node that is gone, and ends them by itself, before this. */
+/** A forwarder accepts connections for a dead node and then closes them. One on this machine takes less than this. */
 const forwarderEndsWithinMs = 20;
+/** A slower forwarder gets this multiple of the time that was measured for it. */
+const forwarderMargin = 3;
 
 /**
  * Whether a server is up, whatever its protocol. A running server closes or resets a connection that the client has
@@ -21,9 +23,12 @@ export async function probePort(address: Address, timeoutMs: number): Promise<St
 
 /** `reset`: the server reset the connection after the client had closed it. */
 function connectAndClose(
-  { host, port }: Address,
+  { host, port, forwarderMs = 0 }: Address,
   timeoutMs: number,
 ): Promise<StatusProbe["kind"] | "reset"> {
+  // Half of the time is left for a running server to respond.
+  const slowMs = Math.min(forwarderMargin * forwarderMs, timeoutMs / 2);
+  const closeAfterMs = Math.max(forwarderEndsWithinMs, slowMs);
   return new Promise((resolve) => {
     const socket = connect({ host, port, allowHalfOpen: true });
     let ending: NodeJS.Timeout | null = null;
@@ -35,7 +40,7 @@ function connectAndClose(
     };
     const overdue = setTimeout(() => settle("silent"), timeoutMs);
     socket.on("connect", () => {
-      ending = setTimeout(() => socket.end(), forwarderEndsWithinMs);
+      ending = setTimeout(() => socket.end(), closeAfterMs);
     });
     // Some speak first.
     socket.on("data", () => settle("answers"));

@@ -1,6 +1,7 @@
-import { type ChildProcess, spawn } from "node:child_process";
+import type { LaunchedProgram, LaunchProgram } from "../../interfaces/client-launcher.ts";
 import { plainText } from "../../interfaces/plain-text.ts";
 import { answerBytesMax } from "./exchange-text.ts";
+import { launchLocally } from "./launch-locally.ts";
 import { missingLibrary } from "./missing-library.ts";
 
 /** What a program said of one operation. */
@@ -17,8 +18,8 @@ export type ProgramAnswer = {
 export type ProgramStart = {
   /** For `sh`. */
   readonly command: string;
-  /** Words before `sh`, which run it elsewhere. */
-  readonly launcher: readonly string[];
+  /** Runs it in a container. Absent: it runs on this machine, in `folder`. */
+  readonly launch?: LaunchProgram | undefined;
   readonly folder: string;
   readonly env: Readonly<Record<string, string>>;
   /** Hears what it writes to standard error. */
@@ -27,23 +28,13 @@ export type ProgramStart = {
   readonly onProblem: (sentence: string) => void;
 };
 
-/** Its last words may be read so long after its end, where something it left keeps its output open. */
-const lastWordsMs = 500;
 const shownMax = 80;
 /** Between two answers. */
 const strayLinesMax = 10_000;
 
-/** Waits beside the program until nobody holds the other end of 3: this process is gone, however that happened. */
-const endWithParent = '(read _ <&3; kill -KILL 0) >/dev/null 2>&1 & exec 3<&-; "$@"';
-
-/** Groups of processes that run; what is left of them ends with this process. */
-const groups = new Set<number>();
-process.on("exit", () => groups.forEach(killGroup));
-
 /**
  * A client program: gets operations as JSON lines on its standard input and answers each with one on its standard
- * output. It runs in a process group of its own, so that Ctrl-C does not end it under its operations, and so that all
- * that it started ends with it.
+ * output.
  */
 export class ProgramProcess {
   /** Receives its standard error. A spare gets another log when it replaces a process. */
@@ -51,7 +42,7 @@ export class ProgramProcess {
   readonly #start: ProgramStart;
   /** The command, as it is named in sentences. */
   readonly #name: string;
-  readonly #child: ChildProcess;
+  readonly #child: LaunchedProgram;
   readonly #startedMs = performance.now();
   readonly #calls = new Map<number, (answer: ProgramAnswer) => void>();
   readonly #events: unknown[] = [];
@@ -73,22 +64,20 @@ export class ProgramProcess {
     this.#start = start;
     this.log = start.log;
     this.#name = `\`${plainText(start.command.trim())}\``;
-    const { command, launcher, folder, env } = start;
-    this.#child = spawn("sh", ["-c", endWithParent, "sh", ...launcher, "sh", "-c", command], {
-      cwd: folder,
-      detached: true,
-      // Python would keep what is printed without `flush` until there is more of it.
-      env: { ...process.env, PYTHONUNBUFFERED: "1", ...env },
-      stdio: ["pipe", "pipe", "pipe", "pipe"],
-    });
-    const { pid, stdin, stdout, stderr } = this.#child;
-    if (pid !== undefined) groups.add(pid);
-    // Told by its end.
-    stdin?.on("error", () => undefined);
-    stdout?.setEncoding("utf8").on("data", (text: string) => this.#read(text));
-    stderr?.setEncoding("utf8").on("data", (text: string) => this.#hear(text));
-    this.#child.on("error", ({ message }) => this.end(`could not be started: ${message}`));
-    this.#child.on("exit", (code, signal) => this.#onExit(code, signal));
+    const { command, folder, launch = launchLocally(folder) } = start;
+    // Python would keep what is printed without `flush` until there is more of it.
+    const env = { PYTHONUNBUFFERED: "1", ...start.env };
+    this.#child = launch(
+      { command, env },
+      {
+        onStdout: (text) => this.#read(text),
+        onStderr: (text) => this.#hear(text),
+        onExit: () => {
+          this.#end ??= "has ended";
+        },
+        onEnd: (how) => this.#onEnd(how),
+      },
+    );
   }
 
   /** How it ended, or why it was ended, in a sentence; null while it takes operations. */
@@ -152,43 +141,25 @@ export class ProgramProcess {
 
   #send(message: Readonly<Record<string, unknown>>): number {
     this.#lastId += 1;
-    this.#child.stdin?.write(`${JSON.stringify({ id: this.#lastId, ...message })}\n`);
+    this.#child.write(`${JSON.stringify({ id: this.#lastId, ...message })}\n`);
     return this.#lastId;
   }
 
   /** Ends it with all that it started; operations in flight are `info`, for this reason. */
   end(why: string): void {
-    if (this.#end === null) this.#kill();
+    this.#child.kill();
     const fate = `${this.#name} ${why}`;
     this.#end = fate;
-    for (const stream of this.#child.stdio) stream?.destroy();
     for (const id of [...this.#calls.keys()]) {
       this.#settle(id, { type: "info", error: fate });
     }
   }
 
-  #kill(): void {
-    const { pid } = this.#child;
-    if (pid === undefined) return;
-    groups.delete(pid);
-    killGroup(pid);
-  }
-
-  /** What it forked ends at once; what it said last is still read. */
-  #onExit(code: number | null, signal: NodeJS.Signals | null): void {
-    if (this.#end !== null) return;
-    this.#kill();
-    this.#end = "has ended";
-    const tell = (): void => {
-      clearTimeout(timer);
-      const how = signal === null ? `ended with exit code ${code}` : `was ended by ${signal}`;
-      if (this.#missing !== null && this.#answers === 0) {
-        this.#report(`${this.#name} ${how}: ${this.#missing}`);
-      }
-      this.end(this.#lastError === "" ? how : `${how}: ${this.#lastError}`);
-    };
-    const timer = setTimeout(tell, lastWordsMs);
-    this.#child.once("close", tell);
+  #onEnd(how: string): void {
+    if (this.#missing !== null && this.#answers === 0) {
+      this.#report(`${this.#name} ${how}: ${this.#missing}`);
+    }
+    this.end(this.#lastError === "" ? how : `${how}: ${this.#lastError}`);
   }
 
   #settle(id: number, answer: ProgramAnswer): void {
@@ -257,9 +228,8 @@ export class ProgramProcess {
 
   #hear(text: string): void {
     this.log(text);
-    const { launcher } = this.#start;
     for (const line of this.#missing === null ? text.split("\n") : []) {
-      const remedy = missingLibrary(line, launcher.length > 0);
+      const remedy = missingLibrary(line, this.#start.launch !== undefined);
       if (remedy !== null) this.#missing = `${plainText(line.trim()).slice(0, 200)}; ${remedy}`;
     }
     const last = text.trimEnd().split("\n").at(-1)?.trim() ?? "";
@@ -290,12 +260,4 @@ function answerIn(fields: Fields): (ProgramAnswer & { readonly id: number }) | n
       : { error: plainText(String(error)).slice(0, 500) }),
     ...(typeof node === "string" ? { node } : {}),
   };
-}
-
-function killGroup(pid: number): void {
-  try {
-    process.kill(-pid, "SIGKILL");
-  } catch {
-    // Nobody of it is left.
-  }
 }

@@ -42,7 +42,7 @@ export class RunClients {
   /** A cluster that ran before us holds keys of others, and of earlier runs. */
   readonly #keyPrefix: string;
 
-  constructor(system: System, { addresses, logFolder, clientLauncher: launcher = [] }: ClientEnv) {
+  constructor(system: System, { addresses, logFolder, clientLauncher }: ClientEnv) {
     if (addresses === undefined) throw new RangeError("a system needs nodes that have addresses");
     const { client } = system;
     this.#system = system;
@@ -55,10 +55,10 @@ export class RunClients {
       client.kind === "http"
         ? null
         : new ClientPrograms(client, {
-            addresses,
+            addresses: clientLauncher?.addresses ?? addresses,
             nodes: this.#nodes,
             logFolder,
-            launcher,
+            launch: clientLauncher?.launch,
             startMs: system.timeouts.startMs,
           });
     this.#keyPrefix = "running" in system.software ? `whitewater-${randomUUID()}-` : "";

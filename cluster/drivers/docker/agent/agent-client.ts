@@ -1,7 +1,7 @@
 import { createInterface } from "node:readline";
 import { type Duplex, PassThrough } from "node:stream";
 import { ClusterError } from "../../../interfaces/errors.ts";
-import { createAsker } from "../../ask-process.ts";
+import { type Asker, createAsker } from "../../ask-process.ts";
 import type { Engine } from "../engine/engine.ts";
 import type { AgentCalls, AgentCommand, AgentKind } from "./agent-protocol.ts";
 
@@ -16,18 +16,32 @@ export type Agent = {
   close(): void;
 };
 
-/** `stream` is that of a container without a terminal, attached with input and output. */
 export function openAgent(
   engine: Engine,
   { node, stream }: { readonly node: string; readonly stream: NodeJS.ReadWriteStream },
 ): Agent {
+  const { ask, close } = askOverStream<AgentCommand>(
+    engine,
+    stream,
+    (what) => new ClusterError("E_AGENT", `the agent of ${node}'s pod ${what}`, { node }),
+  );
+  return {
+    ask: (kind, args, withinMs) =>
+      ask({ kind, args }, withinMs) as ReturnType<AgentCalls[typeof kind]>,
+    close,
+  };
+}
+
+/** Sends commands as JSON lines. `stream` is that of a container without a terminal, attached with input and output. */
+export function askOverStream<Command extends { readonly kind: string }>(
+  engine: Engine,
+  stream: NodeJS.ReadWriteStream,
+  errorOf: (what: string) => Error,
+): Pick<Asker<Command>, "ask"> & { readonly close: () => void } {
   const complaints: string[] = [];
-  const { ask, onAnswer, onGone } = createAsker<AgentCommand>(
+  const { ask, onAnswer, onGone } = createAsker<Command>(
     (question) => stream.write(`${JSON.stringify(question)}\n`),
-    (what) => {
-      const words = complaints.length === 0 ? "" : `: ${complaints.join(" | ")}`;
-      return new ClusterError("E_AGENT", `the agent of ${node}'s pod ${what}${words}`, { node });
-    },
+    (what) => errorOf(complaints.length === 0 ? what : `${what}: ${complaints.join(" | ")}`),
   );
   const output = new PassThrough();
   const errors = new PassThrough();
@@ -40,8 +54,7 @@ export function openAgent(
   for (const event of ["end", "close", "error"]) stream.on(event, () => onGone("is gone"));
 
   return {
-    ask: (kind, args, withinMs) =>
-      engine.whileAnswering(ask({ kind, args }, withinMs)) as ReturnType<AgentCalls[typeof kind]>,
+    ask: (command, withinMs) => engine.whileAnswering(ask(command, withinMs)),
     close() {
       onGone("was closed");
       // The engine would keep its half open as long as the container runs, and with it this process.

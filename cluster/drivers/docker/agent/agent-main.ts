@@ -1,10 +1,9 @@
 import { once } from "node:events";
 import { rename, writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
-import { createInterface } from "node:readline";
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
-import { answerTo, type Question } from "../../ask-process.ts";
+import { serveLines } from "../../ask-process.ts";
 import { createTurns } from "../../in-turn.ts";
 import { readTail } from "../../read-tail.ts";
 import { type AgentCalls, type AgentCommand, agentPort, podFiles } from "./agent-protocol.ts";
@@ -62,14 +61,7 @@ const calls: AgentCalls = {
   },
 };
 
-const lines = createInterface({ input: process.stdin });
-lines.on("line", async (line) => {
-  // Podman hands on the body of the call that attached us, before the first question.
-  const text = line.slice(line.indexOf('{"id":'));
-  const question = JSON.parse(text) as Question<AgentCommand>;
-  const answer = await answerTo(question, ({ kind, args }) => calls[kind](args as never));
-  process.stdout.write(`${JSON.stringify(answer)}\n`);
-});
+const lines = serveLines<AgentCommand>(({ kind, args }) => calls[kind](args as never));
 lines.on("close", () => {
   if (endsWithInput) process.exit(0);
 });

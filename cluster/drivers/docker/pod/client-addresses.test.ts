@@ -1,7 +1,11 @@
 import { type AddressInfo, createServer } from "node:net";
+import type { Duplex } from "node:stream";
 import t, { type Test } from "tap";
+import { agentPort } from "../agent/agent-protocol.ts";
+import { openEngine } from "../engine/engine.ts";
+import { serveEngine } from "../testing/serve-engine.ts";
 import { findClientAddresses } from "./client-addresses.ts";
-import type { Pod } from "./pod.ts";
+import { type Pod, type PodPlan, startHolder } from "./pod.ts";
 
 const boot = "1234abcd";
 const engine = { address: "unix:///var/run/docker.sock", namedBy: "", tls: null };
@@ -31,7 +35,7 @@ t.test("clients take the published port when its pod answers there", async (t) =
     },
   );
 
-  t.same(addresses, { n1: { host: "127.0.0.1", port: 5 } });
+  t.match(addresses, { n1: { host: "127.0.0.1", port: 5, forwarderMs: Number } });
   t.same(ready, { n1: { host: "127.0.0.1", port: 6 } });
 });
 
@@ -45,4 +49,43 @@ t.test("a boot whose nodes cannot be reached says so, and where it looked", asyn
       `cannot reach them at 127\\.0\\.0\\.99:\\d+ or 127\\.0\\.0\\.1:${agent}: run`,
     ),
   });
+});
+
+/** Responds to the first request of the attach stream, as a pod's agent does. */
+function attachAgent(socket: Duplex): void {
+  socket.write("HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n");
+  socket.on("end", () => socket.end());
+  socket.on("data", (chunk: Buffer) => {
+    if (!chunk.includes('"hello"')) return;
+    const response = '{"id":1}\n';
+    socket.write(Buffer.from([1, 0, 0, 0, 0, 0, 0, response.length]));
+    socket.write(response);
+  });
+}
+
+t.test("a pod waits for published ports that the engine reports late", async (t) => {
+  const on = (port: number) => [{ HostIp: "127.0.0.1", HostPort: String(port) }];
+  const reports = [
+    null,
+    { "7000/tcp": [], [`${agentPort}/tcp`]: null },
+    { "7000/tcp": on(5), [`${agentPort}/tcp`]: on(0) },
+    { "7000/tcp": on(5), [`${agentPort}/tcp`]: on(6) },
+  ];
+  const server = await serveEngine(t, ({ url = "" }, response) => {
+    if (url.endsWith("/start")) return response.writeHead(204).end();
+    const ports = url.endsWith("/json") ? reports.shift() : null;
+    return response.end(
+      JSON.stringify({ Id: "c", NetworkSettings: { Networks: {}, Ports: ports } }),
+    );
+  });
+  server.on("upgrade", (_request, socket) => attachAgent(socket));
+  const plan = {
+    ...{ boot, port: 7000, publishOn: "127.0.0.1", surroundings: { places: {} } },
+    ...{ agentCode: new Uint8Array(), nodeCode: null },
+  } as PodPlan;
+
+  const { agent, published } = await startHolder(openEngine(), plan, "n1");
+  agent.close();
+
+  t.same(published, { client: 5, ready: 5, agent: 6 });
 });

@@ -62,13 +62,15 @@ export async function findClientAddresses(
       ? []
       : [{ node, client: at(ports.client), ready: at(ports.ready), agent: at(ports.agent) }];
   });
-  const isOnlyWay = published.length === 0;
-  if (await leadToAgents(routed, boot, isOnlyWay ? answerWithinMs : routedWithinMs)) {
+  const isOnlyWay = published.length < pods.length;
+  if ((await timeAgents(routed, boot, isOnlyWay ? answerWithinMs : routedWithinMs)) !== null) {
     return { ...addressesOf(routed), described: "pod addresses" };
   }
-  if (!isOnlyWay && (await leadToAgents(published, boot, answerWithinMs))) {
+  const forwarderMs = isOnlyWay ? null : await timeAgents(published, boot, answerWithinMs);
+  if (forwarderMs !== null) {
+    const ways = published.map((way) => ({ ...way, client: { ...way.client, forwarderMs } }));
     const described = `ports published on ${engineHost} (this machine does not route to pod addresses)`;
-    return { ...addressesOf(published), described };
+    return { ...addressesOf(ways), described };
   }
   const tried = [routed, published].flatMap(([way]) => (way === undefined ? [] : [way.agent]));
   throw new ClusterError(
@@ -89,13 +91,18 @@ function textOf({ host, port }: Address): string {
   return `${host}:${port}`;
 }
 
-async function leadToAgents(
+/** How long the fastest agent took to respond and close its connection. Null unless all of them respond. */
+async function timeAgents(
   ways: readonly Way[],
   boot: string,
   withinMs: number,
-): Promise<boolean> {
-  const said = await Promise.all(ways.map(({ agent }) => hear(agent, withinMs)));
-  return said.every((text) => text === boot);
+): Promise<number | null> {
+  const startMs = performance.now();
+  const timed = ways.map(async ({ agent }) =>
+    (await hear(agent, withinMs)) === boot ? performance.now() - startMs : Number.NaN,
+  );
+  const fastestMs = Math.min(...(await Promise.all(timed)));
+  return Number.isNaN(fastestMs) ? null : Math.ceil(fastestMs);
 }
 
 /** What is said there until the connection ends; empty when there is none. */

@@ -1,27 +1,23 @@
+import { existsSync, readdirSync, statSync } from "node:fs";
+import { join } from "node:path";
+import type Docker from "dockerode";
 import type { BootOptions } from "../../../interfaces/control.ts";
 import { theClients } from "../../../interfaces/planned-images.ts";
+import type { ClientContainer } from "../../real-cluster.ts";
 import { memberOf } from "../../real-control.ts";
 import type { Engine } from "../engine/engine.ts";
-import { engineError } from "../engine/engine-error.ts";
+import { accepting, engineError, statusOf } from "../engine/engine-error.ts";
+import { runScript } from "../engine/run-script.ts";
 import type { SystemImages } from "../engine/system-image.ts";
-import type { Holder, PodPlan } from "./pod.ts";
-
-/** What a client program may be told. */
-const variables = ["NODE", "ADDRESS", "ADDRESSES", "PYTHONUNBUFFERED"];
-
-/**
- * Runs the words after it. The engine goes on with a command whose caller was ended, and only closes its input: what is
- * left of it then, hung or forked, is ended a moment later. (What it runs has a process group of its own.)
- */
-const endWithInput =
-  "pipe=/tmp/.client-$$; [ -p $pipe ] || mkfifo $pipe; exec 3<&0; " +
-  "(cat <&3 >$pipe; sleep 1; kill -KILL 0) >/dev/null 2>&1 & " +
-  '"$@" <$pipe 3<&- & wait $!';
+import { createDescribed } from "./create-described.ts";
+import { launchInContainer } from "./launch-in-container.ts";
+import { type Holder, type PodPlan, volumeOf } from "./pod.ts";
+import type { Container } from "./pod-software.ts";
+import { proxyInContainer } from "./proxy-container.ts";
 
 /**
- * Starts a container for client programs whose language this machine need not have, and gives the words that run a
- * command in it. It shares the network of the engine's machine, so that addresses are those of other clients, and
- * finds nodes by name too. It goes with the boot. No words where client programs run on this machine.
+ * Starts the container of client programs that have an image. It is on the run's network, so it reaches the nodes by
+ * address and by name wherever the engine runs. Null if client programs run on this machine.
  */
 export async function startClientContainer(
   engine: Engine,
@@ -31,31 +27,82 @@ export async function startClientContainer(
     readonly holders: readonly Holder[];
     readonly images: SystemImages;
   },
-): Promise<readonly string[]> {
+): Promise<ClientContainer | null> {
   const { boot, holders, images } = options;
   const client = "containers" in boot ? boot.containers.client : null;
-  if (client === null) return [];
+  if (client === null) return null;
   const { folder } = client;
-  try {
-    const container = await engine.createContainer({
-      name: `whitewater-${plan.boot}-clients`,
-      Image: memberOf(images, theClients).id,
-      Labels: plan.labels,
-      Entrypoint: ["sh", "-c", "while :; do sleep 3600; done"],
-      Cmd: [],
-      HostConfig: {
-        NetworkMode: "host",
-        ExtraHosts: holders.map(({ node, address }) => `${node}:${address}`),
-        Mounts: [{ Type: "bind", Source: folder, Target: folder, ReadOnly: true }],
-        // Buries what ended programs leave.
-        Init: true,
+  // A Windows path cannot be used in the container.
+  const target = folder.startsWith("/") ? folder : "/whitewater-client";
+  const { id: image, platform } = memberOf(images, theClients);
+
+  async function start(mounts: Docker.MountSettings[], files: string[] | null): Promise<Container> {
+    const container = await createDescribed(engine, plan, {
+      ...{ name: "clients", image, platform },
+      described: {
+        command: { script: "while :; do sleep 3600; done" },
+        ...{ user: null, env: {}, files: {}, hasInit: true },
+        copies: files === null ? [] : [{ from: folder, to: target, files }],
+      },
+      network: {
+        HostConfig: {
+          NetworkMode: plan.network,
+          ExtraHosts: holders.map(({ node, address }) => `${node}:${address}`),
+          Mounts: mounts,
+        },
       },
     });
     await container.start();
-    const told = variables.flatMap((name) => ["--env", name]);
-    const run = ["docker", "exec", "--interactive", "--workdir", folder, ...told, container.id];
-    return [...run, "sh", "-c", endWithInput, "sh"];
+    return container;
+  }
+
+  /** A mount costs nothing however large the folder is, but the engine may lack the folder, or have another at its path. */
+  async function startWithMount(): Promise<Container | null> {
+    const isEngineHere = plan.publishOn === "127.0.0.1";
+    if (!isEngineHere) return null;
+    try {
+      const mount = { Type: "bind", Source: folder, Target: target, ReadOnly: true } as const;
+      const container = await start([mount], null);
+      if (await seesFolder(container, target, folder)) return container;
+    } catch (error) {
+      if (statusOf(error) === null) throw error;
+    }
+    const failed = engine.getContainer(volumeOf(plan, "clients"));
+    await accepting([404], failed.remove({ force: true, v: true }));
+    return null;
+  }
+
+  async function startWithCopy(): Promise<Container> {
+    boot.onProgress(`copying ${folder} to the client container because the engine cannot mount it`);
+    return start([], [...filesIn(folder, ".")]);
+  }
+
+  try {
+    const container = (await startWithMount()) ?? (await startWithCopy());
+    const addresses = holders.map(({ node, address: host }) => [node, { host, port: plan.port }]);
+    return {
+      addresses: Object.fromEntries(addresses),
+      launch: launchInContainer(container, target),
+      startProxy: proxyInContainer(engine, plan, container.id),
+    };
   } catch (error) {
     throw engineError("the container of the client programs could not be started", error);
+  }
+}
+
+/** Whether the container can read `target`, which SELinux may forbid, and finds this machine's `folder` there. */
+async function seesFolder(container: Container, target: string, folder: string): Promise<boolean> {
+  const script = 'ls "$1" >/dev/null && stat -c %Y "$1"';
+  const { code, said } = await runScript(container, script, { args: [target] });
+  return code === 0 && Number(said) === Math.floor(statSync(folder).mtimeMs / 1000);
+}
+
+/** Leaves out Git's data and stored runs, which are large and of no use to a client. */
+function* filesIn(folder: string, inside: string): Generator<string> {
+  for (const entry of readdirSync(join(folder, inside), { withFileTypes: true })) {
+    const path = join(inside, entry.name);
+    if (entry.isFile() || entry.isSymbolicLink()) yield path;
+    if (!entry.isDirectory() || entry.name === ".git") continue;
+    if (!existsSync(join(folder, path, "history.jsonl"))) yield* filesIn(folder, path);
   }
 }

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import type Docker from "dockerode";
 import { type Pack, pack } from "tar-stream";
 import type { Surroundings } from "../../../interfaces/container.ts";
@@ -36,6 +37,8 @@ export type PodPlan = {
   /** Whether the agent sets clocks wrong in the memory of programs: those of nodes that bring their own software. */
   readonly turnsClocks: boolean;
   readonly surroundings: Surroundings;
+  /** Reports something that the system's files ask for and this run goes without. */
+  readonly onLeftOut: (message: string) => void;
 };
 
 /** A running container that holds a node's place in the network, with its agent. */
@@ -97,7 +100,7 @@ export async function startHolder(engine: Engine, plan: PodPlan, node: string): 
     return {
       node,
       address: settings.Networks[plan.network]?.IPAddress ?? "",
-      published: plan.publishOn === null ? null : publishedPorts(settings.Ports, plan),
+      published: plan.publishOn === null ? null : await waitForPorts(holder, settings.Ports, plan),
       agent,
       containerId: holder.id,
     };
@@ -115,12 +118,32 @@ export async function startHolder(engine: Engine, plan: PodPlan, node: string): 
   }
 }
 
-function publishedPorts(
-  ports: Docker.ContainerInspectInfo["NetworkSettings"]["Ports"],
+const portsWithinMs = 15_000;
+const portsEveryMs = 50;
+
+/**
+ * Docker Desktop reports published ports some time after the container has started. Null if they never appear: the
+ * pod may still be reachable by its address.
+ */
+async function waitForPorts(
+  holder: Docker.Container,
+  first: Docker.ContainerInspectInfo["NetworkSettings"]["Ports"] | null,
   { port: clientPort, readyPort = clientPort }: PodPlan,
-) {
-  const portOf = (port: number): number => Number(ports[`${port}/tcp`]?.[0]?.HostPort ?? 0);
-  return { client: portOf(clientPort), agent: portOf(agentPort), ready: portOf(readyPort) };
+): Promise<Holder["published"]> {
+  let ports = first;
+  const portOf = (port: number): number => Number(ports?.[`${port}/tcp`]?.[0]?.HostPort ?? 0);
+  const untilMs = performance.now() + portsWithinMs;
+  while (performance.now() < untilMs) {
+    const found = {
+      client: portOf(clientPort),
+      agent: portOf(agentPort),
+      ready: portOf(readyPort),
+    };
+    if (Object.values(found).every((port) => port > 0)) return found;
+    await sleep(portsEveryMs);
+    ports = (await holder.inspect()).NetworkSettings.Ports;
+  }
+  return null;
 }
 
 /** Owns address, network namespace, published port and rules; runs the agent. */

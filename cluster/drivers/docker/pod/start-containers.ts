@@ -43,7 +43,7 @@ export async function startContainers(
     return [name, { read, findFailure: () => findFailure(container) }] as const;
   });
   for (const [name, source] of [...nodes, ...beside]) creation.sources.set(name, source);
-  await startInOrder(all, plan.surroundings.startsAfter, limits);
+  await startInOrder(all, plan.surroundings.startsAfter, { ...limits, onLeftOut: plan.onLeftOut });
   return new Map(beside);
 }
 
@@ -76,6 +76,7 @@ async function createBeside(
     const container = await createDescribed(engine, plan, {
       name: `beside-${name}`,
       image: memberOf(images, name).id,
+      platform: memberOf(images, name).platform,
       described,
       network: {
         Hostname: hostname,

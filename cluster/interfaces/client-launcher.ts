@@ -1,0 +1,22 @@
+/** Receives what a client program does. No method is called before the launch has returned. */
+export type ProgramListener = {
+  onStdout(text: string): void;
+  onStderr(text: string): void;
+  /** The program takes no more input. Some of its output may still arrive. */
+  onExit(): void;
+  /** Called last. `how` continues a sentence about the program, such as "ended with exit code 1". */
+  onEnd(how: string): void;
+};
+
+export type LaunchedProgram = {
+  /** Writes to its standard input. */
+  write(text: string): void;
+  /** Kills the program and everything that it started, and stops reading its output. Idempotent. */
+  kill(): void;
+};
+
+/** Starts `command` with `sh`. Never throws: a failure to start is reported to `onEnd`. */
+export type LaunchProgram = (
+  program: { readonly command: string; readonly env: Readonly<Record<string, string>> },
+  listener: ProgramListener,
+) => LaunchedProgram;
