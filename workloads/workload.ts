@@ -36,7 +36,7 @@ export type Workload = {
   readonly route: Route;
   /** With `endsWithSchedule`, only an estimate for planning. */
   readonly durationMs: number;
-  /** The file sets no `duration`, and the load ends when its sequential schedule has run once. */
+  /** The file sets no `duration`, and the load ends when its sequential schedule has run once, or at the `end` of its script. */
   readonly endsWithSchedule?: true;
   /** Operations a second in the open loop; absent = closed loop. */
   readonly ratePerSecond?: number;

@@ -1,3 +1,4 @@
+import type { Requests } from "../../nemesis/actor/exact-replay.ts";
 import { type Nemesis, startNemesis } from "../../nemesis/actor/nemesis.ts";
 import type { Fault } from "../../nemesis/fault.ts";
 import { Leadership } from "../../nemesis/verdict/leadership.ts";
@@ -56,9 +57,11 @@ export function createClientsAndNemesis(options: {
   readonly env: ClientEnv;
   /** What the nemesis asks nodes through; absent: what clients do. */
   readonly nemesisEnv?: ClientEnv;
+  /** In the simulator: what one fault sends its requests through. */
+  readonly openFaultEnv?: (draws: string | undefined) => ClientEnv & { draws: () => string };
   readonly journal: Journal;
 }): ClientsAndNemesis {
-  const { play, control, env, nemesisEnv = env, journal } = options;
+  const { play, control, env, nemesisEnv = env, openFaultEnv, journal } = options;
   const { workload, model, subject, seed } = play;
   const openClient = play.bug?.openClient ?? subject.openClient;
   const rng = createRng(seed);
@@ -107,16 +110,29 @@ export function createClientsAndNemesis(options: {
     control,
     voters: voterNames(workload),
     clock: env.clock,
-    status: (node, done) => subject.status(nemesisEnv, node, probeTimeoutMs, done),
-    order: (node, order, done) => {
-      if (subject.order !== null) subject.order(nemesisEnv, node, order, orderTimeoutMs, done);
-      else done({ kind: "refused", reason: "the subject takes no orders" });
+    ...requestsOf(subject, nemesisEnv, options.runOrder),
+    simulated: openFaultEnv && {
+      seed,
+      open: (draws) => {
+        const own = openFaultEnv(draws);
+        return { ...requestsOf(subject, own), draws: own.draws };
+      },
     },
-    runOrder: (subject.protocol === undefined && options.runOrder) || postOrders(nemesisEnv),
     record: ({ f, value }) => recorder.record(nemesisLine(f, value)),
     onProgress: play.onProgress,
   });
   return { interpreter, nemesis, recorder, recoveryMs, failure };
+}
+
+function requestsOf(subject: Play["subject"], env: ClientEnv, runOrder?: RunOrder): Requests {
+  return {
+    status: (node, done) => subject.status(env, node, probeTimeoutMs, done),
+    order: (node, order, done) => {
+      if (subject.order !== null) subject.order(env, node, order, orderTimeoutMs, done);
+      else done({ kind: "refused", reason: "the subject takes no orders" });
+    },
+    runOrder: (subject.protocol === undefined && runOrder) || postOrders(env),
+  };
 }
 
 function alsoTo(leadership: Leadership, journal: Journal): Journal {

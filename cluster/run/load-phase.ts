@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import type { HistoryHeader } from "porcupine-ts";
 import { readHistory } from "porcupine-ts/node";
-import { formatSchedule, scriptOf } from "../../nemesis/plan/format-schedule.ts";
+import { formatSchedule } from "../../nemesis/plan/format-schedule.ts";
 import { faultRecords } from "../../nemesis/verdict/fault-records.ts";
 import { checkOption } from "../../workloads/check-option.ts";
 import { nemesisLine } from "../../workloads/clients/recorder.ts";
@@ -80,7 +80,7 @@ export async function runLoadPhase(options: LoadOptions): Promise<Load> {
     ops,
     records: faultRecords(ops),
     nodes: cluster.control.nodes,
-    schedule: formatSchedule(scriptOf(actors.nemesis.records()), request.workload.nemesis),
+    schedule: actors.nemesis.schedule(),
     droppedArrivals: actors.interpreter.counts().droppedArrivals,
     exits: [...exits, ...cluster.unexpectedExits()],
     machine,

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import type { Op } from "porcupine-ts";
-import { formatSchedule, scriptOf } from "../../nemesis/plan/format-schedule.ts";
 import { type FaultRecord, faultRecords } from "../../nemesis/verdict/fault-records.ts";
 import type { Lives } from "../../reports/nodes/fault-holds.ts";
 import { checkOption } from "../../workloads/check-option.ts";
@@ -171,6 +170,7 @@ function play(simulation: Simulation, world: World, ops: Op[]): Played {
     control,
     env,
     nemesisEnv: world.nemesisEnv,
+    openFaultEnv: world.openFaultEnv,
     journal: {
       append: (op) => {
         ops.push(op);
@@ -209,9 +209,7 @@ function play(simulation: Simulation, world: World, ops: Op[]): Played {
   assert(isDone, "a simulated run ends");
   actors.interpreter.close();
   const { ok, droppedArrivals } = actors.interpreter.counts();
-  const schedule = simulation.keepsTrace
-    ? formatSchedule(scriptOf(actors.nemesis.records()), workload.nemesis)
-    : "";
+  const schedule = simulation.keepsTrace ? actors.nemesis.schedule() : "";
   return { schedule, droppedArrivals, okOps: ok };
 }
 

@@ -1,5 +1,5 @@
 import { collect } from "../../cluster/interfaces/callbacks.ts";
-import type { NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
+import type { Clock, NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
 import type { Instance, Observation } from "../fault.ts";
 import { EffectProof, type ProofOptions } from "../probes/effect-proof.ts";
 import { disturbs, isHidden, withoutGone } from "../probes/visible-part.ts";
@@ -25,6 +25,8 @@ export type FaultRunOptions = ProofOptions & {
   readonly id: string;
   /** When it is injected, in nanoseconds of the clock; null: as soon as it was looked at; `told`: by `begin`. */
   readonly atNs: number | null | "told";
+  /** Whether it is probed before its injection even while another fault hides its targets. */
+  readonly probesHidden?: boolean;
   /** Who led when its targets were chosen, where that is to be told. */
   readonly leader?: NodeName;
   /** When the heal begins; infinite: only by `end` or `heal`. */
@@ -37,6 +39,12 @@ export type FaultRunOptions = ProofOptions & {
   /** After every change of `phase`. */
   readonly onPhase: (run: FaultRun) => void;
 };
+
+/** Calls at this time of the clock, or at once if the time has passed. */
+export function atMoment(clock: Clock, ns: number, call: () => void): Timer {
+  // Half a nanosecond less: a clock of whole ones rounds up, and milliseconds are no whole ones.
+  return clock.setTimer(Math.max(0, ns - clock.now() - 0.5) / 1e6, call);
+}
 
 /** One instance of a fault: when it is looked at, injected, healed and judged. */
 export class FaultRun {
@@ -78,6 +86,11 @@ export class FaultRun {
   /** Whether it is active, and no look has seen its effect yet. */
   get isUnproven(): boolean {
     return this.phase === "active" && !this.#isSeen;
+  }
+
+  /** Whether a step of a script has healed it. */
+  get isToldToHeal(): boolean {
+    return this.#isToldToHeal;
   }
 
   start(): void {
@@ -148,7 +161,7 @@ export class FaultRun {
   #lookAhead(): void {
     if (this.phase !== "looking") return;
     const { clock } = this.#options.context;
-    if (isHidden(this.instance, this.#options.others())) {
+    if (this.#options.probesHidden !== true && isHidden(this.instance, this.#options.others())) {
       clock.setTimer(hiddenMs, () => this.#lookAhead());
       return;
     }
@@ -293,11 +306,8 @@ export class FaultRun {
     this.#enter("finished");
   }
 
-  /** At this moment of the clock, or at once when it has passed. */
   #at(ns: number, call: () => void): Timer {
-    const { clock } = this.#options.context;
-    // Half a nanosecond less: a clock of whole ones rounds up, and milliseconds are no whole ones.
-    return clock.setTimer(Math.max(0, ns - clock.now() - 0.5) / 1e6, call);
+    return atMoment(this.#options.context.clock, ns, call);
   }
 
   #isPast(deadlineNs: number): boolean {

@@ -1,10 +1,10 @@
-import type { Control, RunOrder } from "../../cluster/interfaces/control.ts";
-import type { Clock, NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
+import type { NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
-import { createAdmin, type SendOrder } from "../admin/admin.ts";
+import { createAdmin } from "../admin/admin.ts";
 import { type Effect, marked } from "../effect.ts";
-import type { ClusterView, Fault, FaultContext, Instance, Observation } from "../fault.ts";
-import type { NemesisSpec } from "../plan/nemesis-spec.ts";
+import type { ClusterView, Fault, Instance, Observation } from "../fault.ts";
+import { formatSchedule } from "../plan/format-schedule.ts";
+import type { NemesisSpec, SimulatorTiming } from "../plan/nemesis-spec.ts";
 import { planFaults } from "../plan/plan-faults.ts";
 import type { PlannedFault } from "../plan/planned-fault.ts";
 import { RetryPlanner } from "../plan/retry-planner.ts";
@@ -13,10 +13,12 @@ import { varySchedule } from "../plan/vary-schedule.ts";
 import { askLeader, type Known, viewCluster, wholeView } from "../probes/view-cluster.ts";
 import { hasConnectedMajority } from "../verdict/connected-majority.ts";
 import { type FaultRecord, faultRecords, type NemesisLine } from "../verdict/fault-records.ts";
-import type { Leadership } from "../verdict/leadership.ts";
 import { whyNotRestarted, whyNotSurvivable } from "../verdict/survivable.ts";
 import { ActiveFaults } from "./active-faults.ts";
-import { againMs, FaultRun } from "./fault-run.ts";
+import { recordedScript, replaySteps, type Started } from "./exact-replay.ts";
+import { againMs, atMoment, FaultRun } from "./fault-run.ts";
+import type { NemesisOptions } from "./nemesis-options.ts";
+import { progressText } from "./progress-text.ts";
 import { SequenceRunner } from "./sequence-runner.ts";
 import { createSharedControl, type SharedControl } from "./shared-control.ts";
 import { type Asked, StepsPlayer } from "./steps-player.ts";
@@ -27,34 +29,7 @@ const patienceMs = 1000;
 const lookAheadMs = 1000;
 /** A restart that takes longer than this no longer holds up every other fault. */
 const slowRestartMs = 10_000;
-
-export type NemesisOptions = {
-  readonly spec: NemesisSpec;
-  /** Length of the run from now on. Infinite: a sequential schedule ends it. */
-  readonly durationMs: number;
-  /** The `timeouts.restart` of a system file. With it, a killed node counts as down until it is ready again. */
-  readonly restartMs?: number | undefined;
-  /** What a sequential schedule needs in addition. */
-  readonly sequence?: {
-    readonly leadership: Leadership;
-    readonly recoveryMs: number;
-    /** Ends the load. */
-    readonly onEnd: () => void;
-  };
-  readonly rng: Rng;
-  readonly faults: ReadonlyMap<string, Fault>;
-  readonly control: Control;
-  /** Who votes when all is well; all nodes when absent. */
-  readonly voters?: readonly NodeName[];
-  readonly clock: Clock;
-  readonly status: FaultContext["status"];
-  readonly order: SendOrder;
-  readonly runOrder: RunOrder;
-  /** Into the history, which adds `index` and `time`. */
-  readonly record: (line: NemesisLine) => void;
-  /** One short line each; null when nobody watches. */
-  readonly onProgress: ((line: string) => void) | null;
-};
+const startOf = { draw: "probe", turn: "probe", play: "time", told: "step" } as const;
 
 export type Nemesis = {
   /**
@@ -70,6 +45,8 @@ export type Nemesis = {
   healedNs(): number;
   /** What happened so far; times in nanoseconds since the nemesis started. */
   records(): FaultRecord[];
+  /** The same as the text of `schedule.yaml`. */
+  schedule(): string;
 };
 
 type Draw = Extract<PlannedFault["what"], { readonly kind: "draw" }>;
@@ -93,7 +70,10 @@ class Actor implements Nemesis {
   /** Whom to call when everything is healed. */
   readonly #stopped: (() => void)[] = [];
   /** Of a script that goes step by step, or of a sequential schedule. */
-  readonly #player: StepsPlayer | SequenceRunner | null;
+  readonly #player: { stop(): void } | null;
+  readonly #started = new Map<string, Started>();
+  /** When the schedule ended the load. */
+  #endMs: number | undefined;
   #healedNs = 0;
   #isStopping = false;
   #isGivenUp = false;
@@ -114,10 +94,15 @@ class Actor implements Nemesis {
     const plan = planFaults({ ...options, spec: this.#spec });
     this.#retries = new RetryPlanner(plan, options.durationMs - this.#spec.quiet.lastMs);
     for (const planned of plan) {
+      const attempt = (): void => this.#attempt(planned);
+      const timing = this.#timingOf(planned);
       const aheadMs = planned.what.kind === "play" ? lookAheadMs : 0;
-      this.#later(Math.max(0, planned.fromMs - aheadMs), () => this.#attempt(planned));
+      if (timing === undefined) this.#later(Math.max(0, planned.fromMs - aheadMs), attempt);
+      else this.#at(planned.fromMs - timing.aheadNs / 1e6, attempt);
     }
-    this.#player = this.#playSteps() ?? this.#runSequence();
+    const { endMs } = this.#spec;
+    if (endMs !== undefined && !Number.isFinite(options.durationMs)) this.#at(endMs, this.#endLoad);
+    this.#player = this.#playSteps() ?? this.#runSequence() ?? this.#replaySteps();
   }
 
   stop(done: () => void): void {
@@ -146,6 +131,22 @@ class Actor implements Nemesis {
     return faultRecords(this.#lines);
   }
 
+  schedule(): string {
+    const ended = this.#endMs === undefined ? {} : { endMs: this.#endMs };
+    const swarm = this.#options.spec.swarm === true;
+    return formatSchedule(recordedScript(this.#lines, this.#started), { swarm, ...ended });
+  }
+
+  readonly #endLoad = (): void => {
+    this.#endMs = this.#nowMs();
+    this.#options.sequence?.onEnd();
+  };
+
+  #timingOf({ what }: PlannedFault): SimulatorTiming | undefined {
+    const timing = what.kind === "play" ? what.timing : undefined;
+    return timing?.seed === this.#options.simulated?.seed ? timing : undefined;
+  }
+
   #playSteps(): StepsPlayer | null {
     const { steps, everyMs, quiet } = this.#spec;
     if (steps === undefined) return null;
@@ -166,13 +167,20 @@ class Actor implements Nemesis {
     return player;
   }
 
+  #replaySteps(): { stop(): void } | null {
+    const { clock, simulated, spec } = this.#options;
+    if (spec.script === undefined || simulated === undefined) return null;
+    const run = { seed: simulated.seed, startedNs: this.#startedNs, started: this.#started };
+    return replaySteps({ ...run, script: spec.script, clock });
+  }
+
   #runSequence(): SequenceRunner | null {
     const { clock, durationMs, sequence, onProgress } = this.#options;
     if (this.#spec.sequential !== true || sequence === undefined) return null;
     const rng = this.#options.rng.fork("sequence");
     const runner = new SequenceRunner({
       ...{ ...sequence, spec: this.#spec, durationMs, nodes: this.#known.nodes, clock, rng },
-      onProgress,
+      ...{ onProgress, onEnd: this.#endLoad },
       begin: (id, entry, nodes) => this.#prepare("turn", { id, ...entry, ...nodes }, rng),
       skip: (id, { fault }, reason) => this.#emit("skip", { id, fault, reason }),
     });
@@ -286,21 +294,28 @@ class Actor implements Nemesis {
   #begin(planned: PlannedFault, fault: Fault, instance: Instance): FaultRun {
     const { id, what } = planned;
     const fromNs = this.#startedNs + Math.round(planned.fromMs * 1e6);
-    const { clock, status } = this.#options;
+    const { clock, simulated } = this.#options;
+    const timing = this.#timingOf(planned);
+    const start = timing?.start ?? startOf[what.kind];
+    const untilMs = timing?.heal === "step" ? Number.POSITIVE_INFINITY : planned.untilMs;
+    const own = simulated?.open(timing?.draws);
+    const requests = own ?? this.#options;
+    const { status } = requests;
     const run: FaultRun = new FaultRun({
       id,
       fault,
       instance,
       ...("leader" in what && what.leader !== null && { leader: what.leader }),
       restartMs: this.#options.restartMs,
-      atNs: { draw: null, turn: null, play: fromNs, told: "told" as const }[what.kind],
-      untilNs: this.#startedNs + Math.round(planned.untilMs * 1e6),
+      atNs: start === "step" ? "told" : what.kind === "play" ? fromNs : null,
+      probesHidden: start === "probe",
+      untilNs: this.#startedNs + Math.round(untilMs * 1e6),
       isGivenUp: () => this.#isGivenUp,
       context: {
         control: this.#sharedControl.forInstance(id),
         clock,
         status,
-        admin: createAdmin(this.#known, this.#options, this.#options),
+        admin: createAdmin(this.#known, { status, clock }, requests),
       },
       others: () => this.#active.othersThan(run),
       gone: () => this.#active.goneBut(id),
@@ -310,6 +325,10 @@ class Actor implements Nemesis {
         else this.#onEffect(run);
       },
     });
+    if (simulated !== undefined && own !== undefined) {
+      const startedNs = clock.now() - this.#startedNs;
+      this.#started.set(id, { run, seed: simulated.seed, start, startedNs, draws: own.draws });
+    }
     this.#active.add(run);
     run.start();
     return run;
@@ -363,25 +382,13 @@ class Actor implements Nemesis {
     this.#timers.add(timer);
   }
 
+  /** As `#later`, to the nanosecond. `atMs` counts from the start of the nemesis. */
+  #at(atMs: number, call: () => void): void {
+    this.#timers.add(atMoment(this.#options.clock, this.#startedNs + Math.round(atMs * 1e6), call));
+  }
+
   /** Since the nemesis started. */
   #nowMs(): number {
     return (this.#options.clock.now() - this.#startedNs) / 1e6;
-  }
-}
-
-/** What a person who watches wants to know of it. */
-function progressText({ f, value }: NemesisLine): string | null {
-  const { id, targets, detail, reason, evidence } = value;
-  switch (f) {
-    case "inject":
-      return `${id}: ${String(targets)} ${JSON.stringify(detail)}`;
-    case "healed":
-      return `${id}: healed`;
-    case "judge":
-      return value["healed"] === false ? `${id} outlived its heal: ${evidence}` : null;
-    case "skip":
-      return `${id}: skipped, ${reason}`;
-    default:
-      return null;
   }
 }

@@ -24,9 +24,14 @@ export function scriptOf(records: readonly FaultRecord[]): ScriptStep[] {
  */
 export function formatSchedule(
   script: readonly ScriptStep[],
-  { swarm }: Pick<NemesisSpec, "swarm">,
+  { swarm, endMs }: Pick<NemesisSpec, "swarm" | "endMs">,
 ): string {
   const steps = script.map(({ atMs, ...step }) => ({ at: `${atMs}ms`, ...step }));
-  const nemesis = { ...(swarm === true && { swarm }), script: steps };
-  return stringify(nemesis, { flowCollectionPadding: true, lineWidth: 100 });
+  const end = endMs === undefined ? {} : { end: `${endMs}ms` };
+  const nemesis = { ...(swarm === true && { swarm }), ...end, script: steps };
+  return stringify(nemesis, {
+    aliasDuplicateObjects: false,
+    flowCollectionPadding: true,
+    lineWidth: 100,
+  });
 }

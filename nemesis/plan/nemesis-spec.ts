@@ -27,6 +27,20 @@ type Injection = {
   readonly fault: string;
   /** Its effect need not be said where the fault knows it (`Fault.effectOf`). */
   readonly instance: Pick<Instance, "targets"> & Partial<Instance>;
+  readonly simulator?: SimulatorTiming;
+};
+
+/** What a simulated run records of a fault. Only the simulator reads it, and only with the same seed. */
+export type SimulatorTiming = {
+  readonly seed: number;
+  /** What triggered the injection: the end of the first probes, a fixed time, or a step of a script. */
+  readonly start: "probe" | "time" | "step";
+  /** How long before the injection the probes began. */
+  readonly aheadNs: number;
+  /** Present if a step of a script healed the fault, without waiting for a probe. */
+  readonly heal?: "step";
+  /** Which random numbers its requests used, as ranges of positions in the stream. */
+  readonly draws: string;
 };
 
 type Heal = Pick<Injection, "atMs" | "id"> & { readonly action: "heal" };
@@ -64,6 +78,8 @@ export type NemesisSpec = {
   readonly swarm?: boolean;
   /** A script instead of `faults`, by moments: what a run did, to be played again. */
   readonly script?: readonly ScriptStep[];
+  /** With `script`: when the load ends if the workload sets no duration, milliseconds. */
+  readonly endMs?: number;
   /** One around roles, step by step. */
   readonly steps?: readonly Step[];
   /** From one playing of the steps to the next, milliseconds. Absent: once. */

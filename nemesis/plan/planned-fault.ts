@@ -1,6 +1,7 @@
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Instance, Observation } from "../fault.ts";
+import type { SimulatorTiming } from "./nemesis-spec.ts";
 
 /** One instance of a fault before it has begun: when it comes and goes. */
 export type PlannedFault = {
@@ -17,7 +18,7 @@ export type PlannedFault = {
    */
   readonly what:
     | { readonly kind: "draw"; readonly parameters: Observation; readonly rng: Rng }
-    | { readonly kind: "play"; readonly instance: Instance }
+    | { readonly kind: "play"; readonly instance: Instance; readonly timing?: SimulatorTiming }
     | {
         readonly kind: "told" | "turn";
         readonly instance: Instance;

@@ -3,14 +3,17 @@ import type { PlannedFault } from "./planned-fault.ts";
 
 /** A script is played as it stands; what it never heals is healed at the end of the run. */
 export function replaySchedule(script: readonly ScriptStep[], durationMs: number): PlannedFault[] {
+  const heals = new Map<string, number>();
+  for (const { action, id, atMs } of script) {
+    if (action === "heal" && !heals.has(id)) heals.set(id, atMs);
+  }
   return script
     .flatMap((step) => {
       if (step.action !== "inject") return [];
-      const { id, fault, atMs } = step;
-      const heal = script.find((other) => other.action === "heal" && other.id === id);
+      const { id, fault, atMs, simulator: timing } = step;
       const instance = { detail: {}, effect: {}, ...step.instance };
-      const what = { kind: "play", instance } as const;
-      return [{ id, fault, fromMs: atMs, untilMs: heal?.atMs ?? durationMs, what }];
+      const what = { kind: "play", instance, ...(timing && { timing }) } as const;
+      return [{ id, fault, fromMs: atMs, untilMs: heals.get(id) ?? durationMs, what }];
     })
     .sort((one, other) => one.fromMs - other.fromMs);
 }

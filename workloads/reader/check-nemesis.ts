@@ -43,6 +43,9 @@ export function* checkNemesis(written: unknown, context: NemesisContext): Genera
       "expected steps that all say at, or none of them: a script goes by moments or step by step";
     yield { path: ["script", late, "at"], message };
   } else if (nodes !== undefined) yield* checkScript(listIn(script), { ...context, nodes });
+  if (written["end"] !== undefined && (script === undefined || (late === -1 && steps.length > 0))) {
+    yield { path: ["end"], message: "end: needs a script whose steps have at", at: "key" };
+  }
   if (written["every"] !== undefined && (script === undefined || late !== -1)) {
     const message =
       "every: only a script that goes step by step is played again; each of faults has an every of its own";

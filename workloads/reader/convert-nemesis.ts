@@ -22,6 +22,7 @@ export type WrittenNemesis = Partial<
   readonly faults?: readonly WrittenFault[];
   readonly script?: readonly WrittenMoment<ScriptStep>[] | readonly WrittenStep[];
   readonly every?: string;
+  readonly end?: string;
 };
 type WrittenMoment<Step> = Step extends ScriptStep
   ? Omit<Step, "atMs"> & { readonly at: string }
@@ -48,6 +49,7 @@ export function parseNemesis(written: WrittenNemesis): NemesisSpec {
     ...(swarm && { swarm }),
     faults: faults.map(parseFault),
     ...(every !== undefined && { everyMs: parseDurationRange(every) }),
+    ...(written.end !== undefined && { endMs: parseExactMs(written.end) }),
     ...(script &&
       (isByMoments(script)
         ? { script: script.map(parseMoment) }
@@ -96,11 +98,12 @@ export function formatNemesis(
   nemesis: NemesisSpec,
   { faults }: Pick<Registries, "faults">,
 ): object {
-  const { quiet, script, steps, everyMs, faults: entries, ...asWritten } = nemesis;
+  const { quiet, script, steps, everyMs, endMs, faults: entries, ...asWritten } = nemesis;
   return {
     quiet: { first: formatDuration(quiet.firstMs), last: formatDuration(quiet.lastMs) },
     ...asWritten,
     ...(everyMs && { every: formatDurationRange(everyMs) }),
+    ...(endMs !== undefined && { end: formatDuration(endMs) }),
     ...(script && {
       script: script.map(({ atMs, ...step }) => ({ at: formatDuration(atMs), ...step })),
     }),

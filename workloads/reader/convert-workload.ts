@@ -44,7 +44,8 @@ export function parseWorkload(
   const after = withDefaults<WrittenAfter>(written.after, afterKeys);
   const durationMs =
     duration === undefined ? defaultDurationMs(nemesis) : parseDurationMs(duration);
-  const endsWithSchedule = duration === undefined && nemesis.sequential === true;
+  const endsWithSchedule =
+    duration === undefined && (nemesis.sequential === true || nemesis.endMs !== undefined);
   const check = written.check.map((one) => {
     const known = checkers.get(one.checker)?.options ?? {};
     const isRecovery = one.checker === "recovery" && recoveryMs !== undefined;
@@ -85,8 +86,9 @@ export function parseWorkload(
 }
 
 /** One minute, or as long as the schedule of an earlier run needs. */
-function defaultDurationMs({ script = [] }: NemesisSpec): number {
-  return Math.max(60_000, ...script.map(({ atMs }) => Math.ceil(atMs) + 2000));
+function defaultDurationMs({ script = [], endMs }: NemesisSpec): number {
+  if (endMs !== undefined) return Math.ceil(endMs);
+  return script.reduce((ms, { atMs }) => Math.max(ms, Math.ceil(atMs) + 2000), 60_000);
 }
 
 /** A check as a checker is told it: durations in milliseconds. `durationMs` is NaN where the length of the load varies. */

@@ -66,6 +66,10 @@ export function nemesisSchema({ faults }: Pick<Registries, "faults">): Schema {
       durationRange,
       "From one playing of a script of steps to the next one's. Default: it is played once.",
     ),
+    end: key(
+      duration,
+      "In a run's schedule.yaml: when the load ends if the workload sets no duration.",
+    ),
     script: {
       title: "a list of steps",
       description:
@@ -151,6 +155,18 @@ function orShortCrash(fault: Fault | undefined, beside: KeySchemas, other: Schem
   };
 }
 
+const simulatorTiming = mapping(
+  "a mapping with seed, start, aheadNs and draws",
+  {
+    seed: { type: "integer", minimum: 0 },
+    start: oneOf(["probe", "time", "step"]),
+    aheadNs: { type: "integer", minimum: 0 },
+    heal: oneOf(["step"]),
+    draws: { title: "ranges such as 12-19 40-41", type: "string", pattern: "^[0-9 -]*$" },
+  },
+  ...["seed", "start", "aheadNs", "draws"],
+);
+
 function momentSchema(faults: Iterable<string>): Schema {
   const keys = {
     at: key(duration, "Since the run began."),
@@ -158,6 +174,7 @@ function momentSchema(faults: Iterable<string>): Schema {
     id: { title: "an id such as partition-1", type: "string", minLength: 1 },
     fault: oneOf(faults),
     instance: { title: "a mapping with targets, detail and effect", type: "object" },
+    simulator: key(simulatorTiming, "Written by a simulated run, so that its replay is exact."),
   };
   const { title } = keys.instance;
   return {

@@ -7,13 +7,12 @@ import type {
   Response,
   Timer,
 } from "../../interfaces/node-env.ts";
-import type { Rng } from "../../interfaces/rng.ts";
 import type { BackgroundFaults } from "./background-faults.ts";
 import { addCall } from "./clocks.ts";
 import type { Engine } from "./engine.ts";
 import type { SimEvent } from "./event-queue.ts";
 import type { PendingRequest } from "./pending-requests.ts";
-import { between, isDrawn } from "./random-draws.ts";
+import { between, isDrawn, type Source } from "./random-draws.ts";
 import type { Incarnation, SimNode } from "./sim-node.ts";
 
 /** How clients reach the nodes: no cut or link fault stands between them, only lost messages do. */
@@ -21,7 +20,7 @@ export class SimClients implements Requester {
   readonly engine: Engine;
   readonly codecs: boolean;
   readonly #nodes: ReadonlyMap<NodeName, SimNode>;
-  readonly #rng: Rng;
+  readonly #rng: Source;
   readonly #background: BackgroundFaults["clients"];
   readonly #spare: Exchange[] = [];
 
@@ -29,7 +28,7 @@ export class SimClients implements Requester {
     engine: Engine,
     nodes: ReadonlyMap<NodeName, SimNode>,
     options: {
-      readonly rng: Rng;
+      readonly rng: Source;
       readonly background: BackgroundFaults["clients"];
       readonly codecs: boolean;
     },

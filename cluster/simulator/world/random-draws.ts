@@ -4,17 +4,20 @@
  */
 import type { Rng } from "../../interfaces/rng.ts";
 
+/** Where the random bits come from. */
+export type Source = Pick<Rng, "uint32">;
+
 /** An integer in `0..span-1`, for spans up to 2^32. */
-export function below(rng: Rng, span: number): number {
+export function below(rng: Source, span: number): number {
   return Math.floor((rng.uint32() * span) / 0x1_0000_0000);
 }
 
 /** An integer in `min..max`, bounds included. */
-export function between(rng: Rng, min: number, max: number): number {
+export function between(rng: Source, min: number, max: number): number {
   return min + below(rng, max - min + 1);
 }
 
 /** True in so many of a thousand cases. */
-export function isDrawn(rng: Rng, permille: number): boolean {
+export function isDrawn(rng: Source, permille: number): boolean {
   return permille > 0 && below(rng, 1000) < permille;
 }

@@ -21,8 +21,9 @@ import { createRecordImage } from "./disk/record-image.ts";
 import type { Engine } from "./engine.ts";
 import { EventQueue } from "./event-queue.ts";
 import { freezePorts } from "./freeze-ports.ts";
+import { NemesisDraws } from "./nemesis-draws.ts";
 import { SimNetwork } from "./network.ts";
-import { between } from "./random-draws.ts";
+import { between, type Source } from "./random-draws.ts";
 import { ended, type Incarnation, SimNode } from "./sim-node.ts";
 
 export type WorldOptions<Rules> = {
@@ -60,6 +61,8 @@ export type World = {
   readonly clientEnv: ClientEnv;
   /** For the nemesis: its requests are drawn apart, so that one look more changes nothing for clients. */
   readonly nemesisEnv: ClientEnv;
+  /** The same for one fault. It records the random numbers that it uses, and uses `draws` again in a replay. */
+  openFaultEnv(draws: string | undefined): ClientEnv & { readonly draws: () => string };
   /** What the world has done to this node so far. */
   counters(node: NodeName): Counters;
   /** What the node's wall clock says: under a clock fault a lie. */
@@ -78,6 +81,7 @@ class SimWorld<Rules> implements World {
   readonly control: Control;
   readonly clientEnv: ClientEnv;
   readonly nemesisEnv: ClientEnv;
+  readonly openFaultEnv: World["openFaultEnv"];
   readonly #options: WorldOptions<Rules>;
   readonly #config: NodeConfig;
   readonly #engine: Engine;
@@ -107,14 +111,17 @@ class SimWorld<Rules> implements World {
       start: (node) => this.#start(node),
     });
     const clock = trueClock(engine);
-    const openRequester = (label: string): SimClients =>
-      new SimClients(engine, nodes, {
-        rng: this.#rng.fork(label),
-        background: background.clients,
-        codecs,
-      });
-    this.clientEnv = { clock, requester: openRequester("clients") };
-    this.nemesisEnv = { clock, requester: openRequester("nemesis") };
+    const openEnv = (rng: Source): ClientEnv => ({
+      clock,
+      requester: new SimClients(engine, nodes, { rng, background: background.clients, codecs }),
+    });
+    const nemesisDraws = new NemesisDraws(this.#rng.fork("nemesis"));
+    this.clientEnv = openEnv(this.#rng.fork("clients"));
+    this.nemesisEnv = openEnv(nemesisDraws);
+    this.openFaultEnv = (draws) => {
+      const source = nemesisDraws.open(draws);
+      return { ...openEnv(source), draws: source.positions };
+    };
     for (const node of nodes.values()) this.#start(node);
   }
 

@@ -16,6 +16,8 @@ export function onPersisted(view: ClusterView, node: NodeView, record: Persisted
   // A disk keeps the order: a vote of an earlier term was written before, or together with this.
   const { unsavedVotes: unsaved } = node;
   for (let vote = unsaved[0]; vote !== undefined && vote.term <= durableTerm; vote = unsaved[0]) {
+    // This write began before the vote was cast. A later write holds the vote.
+    if (vote.term === durableTerm && votedFor === null) break;
     if (vote.term < durableTerm) onDurableVote(view, node, vote.term, vote.votedFor);
     unsaved.shift();
   }

@@ -1,4 +1,16 @@
+import type { Story } from "../../testing/story.ts";
 import { type Case, settled } from "./case.ts";
+
+/** n2 votes for n1, and then an earlier write becomes durable, which holds term 1 without the vote. */
+function votedDuringWrite(story: Story): Story {
+  return story
+    .role("n1", "candidate", 1)
+    .vote("n1", "n1")
+    .persisted("n1")
+    .role("n2", "follower", 1)
+    .vote("n2", "n1")
+    .say("n2", { kind: "persisted", term: 1, index: 0, durableTerm: 1, votedFor: null });
+}
 
 export const elections: readonly Case[] = [
   {
@@ -28,6 +40,18 @@ export const elections: readonly Case[] = [
         .role("n1", "leader", 1, "n1"),
     says: /^n1 became leader of term 1 while only n1 of 3 nodes had its vote/,
     near: (story) => story.elect("n1", 1, ["n2"]),
+  },
+  {
+    invariant: "election-majority",
+    name: "a vote that is cast while its term is being written",
+    broken: (story) => votedDuringWrite(story).role("n1", "leader", 1, "n1"),
+    says: /^n1 became leader of term 1 while only n1 of 3 nodes had its vote/,
+    // The next write holds the vote and a later term, so no record shows the vote itself on disk.
+    near: (story) =>
+      votedDuringWrite(story)
+        .role("n2", "follower", 2)
+        .persisted("n2")
+        .role("n1", "leader", 1, "n1"),
   },
   {
     invariant: "one-vote",
