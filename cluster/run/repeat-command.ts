@@ -1,4 +1,5 @@
 import { isInCheckout } from "../../reports/store/runs-folder.ts";
+import { pasteable } from "../../reports/wording/pasteable.ts";
 import { shellWord } from "./shell-word.ts";
 
 /** Flags that decide what a run is; repeated in the command that repeats it. */
@@ -36,7 +37,7 @@ export function repeatCommand(options: {
 
 /** The words of a command of ours as a user types them into a POSIX shell, in the folder where they are. */
 export function typedCommand(...words: readonly string[]): string {
-  return [...launcher(), ...words].map(shellWord).join(" ");
+  return pasteable([...launcher(), ...words].map(shellWord).join(" "));
 }
 
 /** npx finds a checkout around the user and what is installed; who started a checkout from elsewhere does so again. */

@@ -7,7 +7,16 @@ import type { Night } from "../campaign/night.ts";
 import { nightNews } from "../campaign/night-news.ts";
 import { classes } from "../explanation/anomaly-classes.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";
-import { type Block, code, compose, heading, paragraph, strong, table, text } from "./markdown.ts";
+import {
+  type Block,
+  compose,
+  heading,
+  paragraph,
+  shellInCell,
+  strong,
+  table,
+  text,
+} from "./markdown.ts";
 import { type Case, suiteOfCampaign } from "./suite.ts";
 
 const sentenceMax = 300;
@@ -57,7 +66,7 @@ function group(outcome: Outcome, cases: readonly Case[]): Block[][] {
       const { repeat } = one.properties;
       const cells = [one.group, one.name, ...(isFound ? [title] : [])].map(text);
       cells.push(text(one.message.slice(0, sentenceMax)));
-      if (isFound) cells.push(repeat === undefined ? text("–") : code(repeat));
+      if (isFound) cells.push(repeat === undefined ? text("–") : shellInCell(repeat));
       return cells;
     });
     const title = at === 0 ? [heading(2, text(`${marks[outcome]} ${outcome}`))] : [];

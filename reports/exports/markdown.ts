@@ -7,6 +7,7 @@ import type {
 } from "mdast";
 import { gfmTableToMarkdown } from "mdast-util-gfm-table";
 import { toMarkdown } from "mdast-util-to-markdown";
+import { pasteable } from "../wording/pasteable.ts";
 
 // The few pieces of Markdown that the twins are made of. What came from a history goes through `text`
 // or `code`, and the library escapes it.
@@ -22,7 +23,7 @@ export function text(value: string): PhrasingContent {
 }
 
 export function code(value: string): PhrasingContent {
-  return { type: "inlineCode", value: printable(value).replace(/`/g, "'") || " " };
+  return { type: "inlineCode", value: printable(value) || " " };
 }
 
 export function strong(value: string): PhrasingContent {
@@ -41,8 +42,17 @@ export function quote(...children: PhrasingContent[]): Block {
   return { type: "blockquote", children: [paragraph(...children)] };
 }
 
+const commandMax = 2000;
+
+/** A command to paste. Half a command is worse than none, so one that is too long is left out. */
 export function shell(command: string): Block {
-  return { type: "code", lang: "sh", value: command };
+  if (command.length > commandMax) return paragraph(text("The command is in result.json."));
+  return { type: "code", lang: "sh", value: pasteable(command) };
+}
+
+/** The same for a table cell, where `|` would end the cell. */
+export function shellInCell(command: string): PhrasingContent {
+  return command.length > commandMax ? text("see result.json") : code(pasteable(command, "|"));
 }
 
 /** Lines as they were written, without what a terminal or a browser would obey. */

@@ -58,7 +58,7 @@ export function runBlocks(result: RunResult, { focuses, evidence, bands }: ViewM
   return {
     verdict: verdict(result),
     limits: [...reasons(result), ...gaps(evidence)],
-    repeat: [heading(2, text("Repeat")), shell(oneLine(result.repeat))],
+    repeat: [heading(2, text("Repeat")), shell(result.repeat)],
     anomalies: [
       ...groups
         .slice(0, anomaliesMax)
@@ -185,8 +185,4 @@ function environment({ run, provenance }: RunResult): Block[] {
   const facts = Object.entries({ run, ...provenance }).slice(0, 60);
   const rows = facts.map(([name, value]) => [text(short(name)), code(short(value))]);
   return [heading(2, text("Environment")), table([["fact", "value"].map(text), ...rows])];
-}
-
-function oneLine(command: string): string {
-  return short(command.replace(/\p{Cc}+/gu, " "), 2000);
 }

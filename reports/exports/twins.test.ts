@@ -1,4 +1,6 @@
+import { readdirSync } from "node:fs";
 import { validateStrict } from "ctrf";
+import { execa } from "execa";
 import t from "tap";
 import type { CampaignResult, CampaignRun } from "../campaign/campaign.ts";
 import { digestOf, type RunDigest } from "../campaign/files/digest.ts";
@@ -100,6 +102,28 @@ t.test("Markdown from a history neither formats, nor links, nor notifies", async
   // biome-ignore lint/suspicious/noControlCharactersInRegex: that there is none is what is asserted.
   t.notMatch(one, /\u001b/);
   t.equal(one.split("\n").filter((line) => line.includes("bold")).length, 1, "one line a row");
+});
+
+t.test("a pasted reproduce command has its original arguments and runs nothing else", async (t) => {
+  const cwd = t.testdir();
+  const name = "a`$(touch X)`b\\|c\n\u001b[31m\u202e";
+  const repeat = `printf %s '${name}'`;
+  const files = syntheticRun({ operations: 20, verdict: "valid" });
+  const digest = {
+    ...syntheticCampaign({ startedAt: "2026-11-22T01:00:00.000Z", seeds: 1 }).runs[0]?.digest,
+    repeat,
+  } as RunDigest;
+  const ofRun = markdownOf({ ...files, result: { ...files.result, repeat } });
+  const ofCampaign = formatCampaignMarkdown(campaign([{ ...run, digest }]));
+
+  const fenced = /^```sh\n(.*)\n```$/m.exec(ofRun)?.[1];
+  const inCell = /\| ``([^|]*)`` \|$/m.exec(ofCampaign)?.[1];
+
+  for (const command of [fenced, inCell]) {
+    t.equal((await execa("bash", ["-c", String(command)], { cwd })).stdout, name);
+    await execa("sh", ["-c", String(command)], { cwd });
+  }
+  t.same(readdirSync(cwd), []);
 });
 
 t.test("a campaign's summary names the worst first, and keeps to its bytes", async (t) => {

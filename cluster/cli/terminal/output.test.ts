@@ -93,3 +93,18 @@ t.test("no line of a text becomes a workflow command of GitHub", async (t) => {
   createOutput({ json: false, stdout, stderr: sink(false) }).say("a\n::error::b");
   t.equal(stdout.text, "a\\u000a::error::b\n");
 });
+
+t.test("no way of printing passes an escape code to the terminal", async (t) => {
+  const hostile = "a\u001b]0;title\u0007\u009b2J\u202e";
+  for (const json of [false, true]) {
+    const stream = sink(false);
+    const output = createOutput({ json, stdout: stream, stderr: stream });
+
+    for (const print of [output.say, output.note, output.warn, output.progress]) print(hostile);
+    output.verdict("valid", hostile);
+    output.json(hostile);
+
+    t.notMatch(stream.text.replaceAll("\n", ""), /[\p{Cc}\u202e]/u);
+    if (json) t.equal(JSON.parse(stream.text.trimEnd().split("\n").at(-1) ?? ""), hostile);
+  }
+});

@@ -76,7 +76,7 @@ export function createOutput(options: {
 
   function print(line: string): void {
     closeLine();
-    if (!options.json) stdout.write(`${hideSecrets(line).replace(commandLine, lineEnd)}\n`);
+    if (!options.json) stdout.write(`${line}\n`);
   }
 
   function paint(verdict: Verdict): string {
@@ -105,11 +105,12 @@ export function createOutput(options: {
       print(`${paint(verdict)}: ${visible(quiet ? first : sentence)}`);
     },
     say: (line) => {
-      if (!quiet) print(line);
+      if (!quiet) print(visible(line));
     },
     json: (value) => {
       closeLine();
-      if (options.json) stdout.write(`${JSON.stringify(value)}\n`);
+      // JSON.stringify leaves DEL and the C1 controls as they are, and terminals obey those too.
+      if (options.json) stdout.write(`${JSON.stringify(value).replace(hidden, writtenOut)}\n`);
     },
   };
 }
