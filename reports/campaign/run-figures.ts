@@ -6,7 +6,10 @@ import type { RunDigest } from "./files/digest.ts";
 export type Figure = {
   /** What nights remember it by: it stays. */
   readonly id: "p50" | "p99" | "gone" | "served";
+  /** Part of `campaign --json`, so it stays too. */
   readonly name: string;
+  /** What is measured in one run, for people. */
+  readonly label: string;
   readonly unit: "ms" | "/s";
   readonly isMoreBetter: boolean;
   readonly read: (digest: RunDigest) => number | undefined;
@@ -15,18 +18,22 @@ export type Figure = {
 export const figures: readonly Figure[] = [
   {
     ...{ id: "p50", name: "latency, median", unit: "ms", isMoreBetter: false },
+    label: "p50 latency",
     read: ({ latencyMs }) => latencyMs?.p50,
   },
   {
     ...{ id: "p99", name: "latency, 99 %", unit: "ms", isMoreBetter: false },
+    label: "p99 latency",
     read: ({ latencyMs }) => latencyMs?.p99,
   },
   {
     ...{ id: "gone", name: "longest time without service", unit: "ms", isMoreBetter: false },
+    label: "longest time without service",
     read: ({ goneMs }) => goneMs,
   },
   {
     ...{ id: "served", name: "operations served", unit: "/s", isMoreBetter: true },
+    label: "throughput in a typical second",
     read: ({ okPerSecond }) => okPerSecond?.p50,
   },
 ];

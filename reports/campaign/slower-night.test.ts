@@ -38,7 +38,7 @@ function changes(result: CampaignResult, earlier: readonly CampaignResult[] = be
 t.test("a night that is slower than nights differ is told on top of its page", async (t) => {
   t.match(
     changes(night(11, { latency: 2 })),
-    /Slower than in the nights before: raft-kv, latency, 99 % \([12]\.\d times as long\)\./,
+    /Slower than in the nights before: raft-kv, p99 latency \(median across runs [12]\.\d times as long\)\./,
   );
   t.match(changes(night(11, { gone: 3 })), /: raft-kv, longest time without service \(/);
 });

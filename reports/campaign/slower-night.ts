@@ -19,7 +19,7 @@ const shortestMs = { p50: 0.1, p99: 0.1, gone: 100, served: 0 };
 export type Slowdown = {
   /** What was tested, in whatever image. */
   readonly subject: string;
-  readonly figure: Figure["name"];
+  readonly figure: Figure["label"];
   /** By which it takes longer, over all its cells. */
   readonly ratio: number;
 };
@@ -33,10 +33,10 @@ export function slowdowns(all: readonly Played[]): Slowdown[] {
   if (tonight === undefined || runsIn(tonight) < median(before.map(runsIn)) / 2) return [];
   const slower = figures.filter(({ isMoreBetter }) => !isMoreBetter);
   return [...new Set(tonight.cells.map(testedIn))].flatMap((subject) =>
-    slower.flatMap(({ id, name }) => {
+    slower.flatMap(({ id, label }) => {
       const levels = (night: Played) => levelsOf(night, subject, id);
       const ratio = beyondNoise(levels(tonight), before.map(levels));
-      return ratio < noticedRatio ? [] : [{ subject, figure: name, ratio }];
+      return ratio < noticedRatio ? [] : [{ subject, figure: label, ratio }];
     }),
   );
 }
@@ -47,13 +47,16 @@ function runsIn({ counts: { skipped: _, ...played } }: Played): number {
 
 const shownMax = 3;
 
-/** `Slower than in the nights before: raft-kv, latency, 99 % (1.8 times as long).` Empty where nothing is. */
+/** `Slower than in the nights before: raft-kv, p99 latency (median across runs 1.8 times as long).` Empty where nothing is. */
 export function slowdownsInWords(found: readonly Slowdown[]): string[] {
   if (found.length === 0) return [];
   const shown = [...found]
     .sort((a, b) => b.ratio - a.ratio)
     .slice(0, shownMax)
-    .map((one) => `${one.subject}, ${one.figure} (${one.ratio.toFixed(1)} times as long)`);
+    .map(
+      (one) =>
+        `${one.subject}, ${one.figure} (median across runs ${one.ratio.toFixed(1)} times as long)`,
+    );
   const more = found.length - shown.length;
   return [
     `Slower than in the nights before: ${shown.join("; ")}${more > 0 ? `; and ${more} more` : ""}.`,

@@ -44,13 +44,20 @@ t.test("a difference in every pair is told, what goes up and down is chance", as
     figures: [
       { name: "latency, median", higher: 6, lower: 6, worth: "chance" },
       { name: "latency, 99 %", higher: 0, lower: 0, worth: "chance" },
-      { name: "longest time without service", old: 1200, next: 4006, worth: "worse" },
+      {
+        name: "longest time without service",
+        old: 1200,
+        next: 4006,
+        worst: { old: 1500, next: 4012 },
+        pairs: 12,
+        worth: "worse",
+      },
       { name: "operations served", worth: "chance" },
     ],
   });
   t.equal(
     comparison && comparisonInWords(comparison),
-    "2.4 against 2.3, 12 pairs of runs. Worse: longest time without service 4,010 ms instead of 1,200 ms. Chance explains every other difference.",
+    "2.4 against 2.3, 12 pairs of runs in 1 cell. Worse: longest time without service 4,010 ms instead of 1,200 ms (median across runs). No other difference in performance is statistically significant.",
   );
 });
 
@@ -63,7 +70,7 @@ t.test("a difference that nobody would notice is neither better nor worse", asyn
   const [comparison] = compareBuilds({ runs });
 
   t.match(comparison?.figures, [{ worth: "slight" }, { worth: "worse" }]);
-  t.match(comparison && comparisonInWords(comparison), /every other difference of 1 % or more\.$/);
+  t.match(comparison && comparisonInWords(comparison), /No other difference of 1 % or more/);
 });
 
 t.test("three runs never show that a build is better or worse", async (t) => {
@@ -78,7 +85,8 @@ t.test("three runs never show that a build is better or worse", async (t) => {
   t.ok(comparison?.figures.every(({ worth }) => worth === "few"));
   t.equal(
     comparison && comparisonInWords(comparison),
-    "2.4 against 2.3, 3 pairs of runs. Too few to tell a difference from chance: that takes 9 pairs at least.",
+    "2.4 against 2.3, 3 pairs of runs in 1 cell. Violations whose rates do not differ significantly: store, contradiction between clients, old answers in 0 of 3 runs of 2.4 and 3 of 3 runs of 2.3. Comparing performance takes at least 9 pairs.",
+    "a violation is named although its rate proves nothing",
   );
 });
 

@@ -12,6 +12,8 @@ export type BuildComparison = {
   readonly next: string;
   /** Runs that both have had. */
   readonly pairs: number;
+  /** Combinations of workload and schedule that the runs come from. */
+  readonly cells: number;
   readonly figures: readonly ComparedFigure[];
   readonly findings: readonly ComparedFinding[];
 };
@@ -22,12 +24,17 @@ export type BuildComparison = {
  */
 export type Worth = "better" | "worse" | "slight" | "chance" | "few";
 
-/** `old`, `next`: medians of the pairs. */
+/** `old`, `next`: the median across the paired runs of each build. */
 export type ComparedFigure = {
   readonly name: string;
+  readonly label: string;
   readonly unit: "ms" | "/s";
   readonly old: number;
   readonly next: number;
+  /** The value of the worst run, which a median can hide. */
+  readonly worst: { readonly old: number; readonly next: number };
+  /** Pairs in which both runs have this figure. */
+  readonly pairs: number;
   /** Pairs in which the next build has more, and less. */
   readonly higher: number;
   readonly lower: number;
@@ -75,6 +82,9 @@ export function compareBuilds({
       const pairs = pairsOf(sides);
       return {
         ...{ old, next, pairs: pairs.length, findings: compareFindings(sides) },
+        cells: new Set(
+          [...sides.old, ...sides.next].map((run) => cellKey(withoutBuild(cellName(run)))),
+        ).size,
         figures: figures.flatMap((figure) => compareFigure(figure, pairs) ?? []),
       };
     });
@@ -114,7 +124,7 @@ function pairsOf({ old, next }: Sides): Pair[] {
 
 /** Null where no pair has it. */
 function compareFigure(
-  { read, isMoreBetter, name, unit }: Figure,
+  { read, isMoreBetter, name, label, unit }: Figure,
   pairs: readonly Pair[],
 ): ComparedFigure | null {
   const values = pairs.flatMap((pair) => {
@@ -131,8 +141,14 @@ function compareFigure(
   ];
   const isSlight = Math.abs(next - old) < noticedShare * old;
   const beyond = isSlight ? "slight" : trend > 0 === isMoreBetter ? "better" : "worse";
+  const worstOf = (side: "old" | "next"): number =>
+    values
+      .map((pair) => pair[side])
+      .reduce((a, b) => (isMoreBetter ? Math.min(a, b) : Math.max(a, b)));
   return {
-    ...{ name, unit, old, next },
+    ...{ name, label, unit, old, next },
+    worst: { old: worstOf("old"), next: worstOf("next") },
+    pairs: values.length,
     higher: changes.filter((change) => change > 0).length,
     lower: changes.filter((change) => change < 0).length,
     worth: trend !== 0 ? beyond : values.length < pairsMin ? "few" : "chance",

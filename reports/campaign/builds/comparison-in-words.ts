@@ -6,6 +6,7 @@ import {
   type ComparedFigure,
   type ComparedFinding,
   compareBuilds,
+  type Worth,
 } from "./compare-builds.ts";
 
 const shownMax = 3;
@@ -20,36 +21,40 @@ export function buildsInWords(campaign: Pick<CampaignResult, "planned" | "runs">
   ];
 }
 
-/** `store:2.4 against store:2.3, 20 pairs of runs. Worse: latency, 99 %: 31 ms instead of 12 ms. Chance explains ...`. */
+/** `store:2.4 against store:2.3, 20 pairs of runs in 2 cells. Worse: ...`. Every finding is named, significant or not. */
 export function comparisonInWords(comparison: BuildComparison): string {
-  const { old, next, pairs, figures, findings } = comparison;
-  const told = (worth: "worse" | "better"): string[] => {
+  const { old, next, pairs, cells, figures, findings } = comparison;
+  const listed = (title: string, worth: Worth): string[] => {
+    const found = findings.filter((one) => one.worth === worth);
+    const more = found.length - shownMax;
     const parts = [
-      ...findings.filter((one) => one.worth === worth).map(findingInWords),
-      ...figures.filter((one) => one.worth === worth).map(figureInWords),
+      ...found.slice(0, shownMax).map((finding) => findingInWords(finding, comparison)),
+      ...(more > 0 ? [plural(more, "more finding")] : []),
+      ...figures.filter((one) => one.worth === worth && worth !== "chance").map(figureInWords),
     ];
-    return parts.length === 0
-      ? []
-      : [`${worth === "worse" ? "Worse" : "Better"}: ${parts.join("; ")}.`];
+    return parts.length === 0 ? [] : [`${title}: ${parts.join("; ")}.`];
   };
-  const differences = [...told("worse"), ...told("better")];
-  const isAny = differences.length > 0;
-  const isSlight = figures.some(({ worth }) => worth === "slight");
-  const rest =
+  const other = figures.some(({ worth }) => worth === "worse" || worth === "better")
+    ? "other "
+    : "";
+  const size = figures.some(({ worth }) => worth === "slight") ? " of 1 % or more" : "";
+  return [
+    `${next} against ${old}, ${plural(pairs, "pair")} of runs in ${plural(cells, "cell")}.`,
+    ...listed("Worse", "worse"),
+    ...listed("Better", "better"),
+    ...listed("Violations whose rates do not differ significantly", "chance"),
     pairs < pairsMin
-      ? `Too few to tell ${isAny ? "other differences" : "a difference"} from chance: that takes ${pairsMin} pairs at least.`
-      : `Chance explains every ${isAny ? "other " : ""}difference${isSlight ? " of 1 % or more" : ""}.`;
-  return [`${next} against ${old}, ${plural(pairs, "pair")} of runs.`, ...differences, rest].join(
-    " ",
-  );
+      ? `Comparing performance takes at least ${pairsMin} pairs.`
+      : `No ${other}difference${size} in performance is statistically significant.`,
+  ].join(" ");
 }
 
-function findingInWords({ name, old, next }: ComparedFinding): string {
-  return `${name} in ${formatShareOf(next)} instead of ${formatShareOf(old)}`;
+function findingInWords({ name, old, next }: ComparedFinding, builds: BuildComparison): string {
+  return `${name} in ${formatShareOf(next)} of ${builds.next} and ${formatShareOf(old)} of ${builds.old}`;
 }
 
-function figureInWords({ name, old, next, unit }: ComparedFigure): string {
-  return `${name} ${formatFigure(next, unit)} instead of ${formatFigure(old, unit)}`;
+function figureInWords({ label, old, next, unit }: ComparedFigure): string {
+  return `${label} ${formatFigure(next, unit)} instead of ${formatFigure(old, unit)} (median across runs)`;
 }
 
 /** `3 of 20 runs`. */

@@ -119,6 +119,9 @@ function CellHistory({ nights }: { nights: readonly Night[] }): VNode {
           </tbody>
         </table>
       </div>
+      <p class="hint">
+        Each entry shows the worst outcome: the runs that had it / all runs of the cell.
+      </p>
     </details>
   );
 }

@@ -25,6 +25,11 @@ export function BuildsSection(props: {
         <details key={`${comparison.old} ${comparison.next}`} open={comparisons.length === 1}>
           <summary>{comparisonInWords(comparison)}</summary>
           <ComparisonTable comparison={comparison} />
+          <p class="hint">
+            A finding's rate counts the valid and invalid runs of each build in this campaign, in{" "}
+            {comparison.cells === 1 ? "1 cell" : `all ${comparison.cells} cells`}. One violation is
+            a defect, whatever its rate.
+          </p>
         </details>
       ))}
     </section>
@@ -41,7 +46,7 @@ function ComparisonTable({ comparison }: { comparison: BuildComparison }): VNode
             <th />
             <th class="number">{old}</th>
             <th class="number">{next}</th>
-            <th>What the difference is worth</th>
+            <th>Significance</th>
           </tr>
         </thead>
         <tbody>
@@ -51,18 +56,19 @@ function ComparisonTable({ comparison }: { comparison: BuildComparison }): VNode
               <td class="number">{formatShareOf(finding.old)}</td>
               <td class="number">{formatShareOf(finding.next)}</td>
               <td>
-                <WorthMark worth={finding.worth} />: <small>{seenIn(finding, comparison)}</small>
+                <FindingMark finding={finding} comparison={comparison} />
               </td>
             </tr>
           ))}
           {figures.map((figure) => (
             <tr key={figure.name}>
-              <th scope="row">{figure.name}</th>
-              <td class="number">{formatFigure(figure.old, figure.unit)}</td>
-              <td class="number">{formatFigure(figure.next, figure.unit)}</td>
+              <th scope="row">
+                {figure.label} <small>median across {plural(figure.pairs, "run")}</small>
+              </th>
+              <FigureCell figure={figure} side="old" />
+              <FigureCell figure={figure} side="next" />
               <td>
-                <WorthMark worth={figure.worth} />:{" "}
-                <small>{directionOf(figure, comparison.pairs)}</small>
+                <WorthMark worth={figure.worth} />: <small>{directionOf(figure)}</small>
               </td>
             </tr>
           ))}
@@ -76,21 +82,49 @@ const worths: Readonly<Record<Worth, { readonly words: string; readonly tone: st
   worse: { words: "worse", tone: "tone invalid" },
   better: { words: "better", tone: "tone valid" },
   slight: { words: "below 1 %", tone: "hint" },
-  chance: { words: "chance explains it", tone: "hint" },
-  few: { words: "too few pairs to tell", tone: "hint" },
+  chance: { words: "not significant", tone: "hint" },
+  few: { words: "too few pairs", tone: "hint" },
 };
 
 function WorthMark({ worth }: { worth: Worth }): VNode {
   return <span class={worths[worth].tone}>{worths[worth].words}</span>;
 }
 
-function directionOf({ higher, lower }: ComparedFigure, pairs: number): string {
+function FigureCell({ figure, side }: { figure: ComparedFigure; side: "old" | "next" }): VNode {
+  return (
+    <td class="number">
+      {formatFigure(figure[side], figure.unit)}
+      <br />
+      <small>worst run {formatFigure(figure.worst[side], figure.unit)}</small>
+    </td>
+  );
+}
+
+function FindingMark(props: { finding: ComparedFinding; comparison: BuildComparison }): VNode {
+  const { finding, comparison } = props;
+  const where = seenIn(finding, comparison);
+  if (finding.worth !== "chance") {
+    return (
+      <>
+        <WorthMark worth={finding.worth} />: <small>{where}</small>
+      </>
+    );
+  }
+  return (
+    <>
+      <span class="tone invalid">{where}</span>:{" "}
+      <small>the difference in rate is not statistically significant</small>
+    </>
+  );
+}
+
+function directionOf({ higher, lower, pairs }: ComparedFigure): string {
   if (higher === 0 && lower === 0) return "the same in each pair";
   const [most, direction] = higher >= lower ? [higher, "higher"] : [lower, "lower"];
   return `${direction} in ${most} of ${plural(pairs, "pair")}`;
 }
 
 function seenIn({ old, next }: ComparedFinding, builds: BuildComparison): string {
-  if (old.seen > 0 && next.seen > 0) return "in both";
-  return `only in ${next.seen > 0 ? builds.next : builds.old}`;
+  if (old.seen > 0 && next.seen > 0) return "seen in both";
+  return `seen only in ${next.seen > 0 ? builds.next : builds.old}`;
 }

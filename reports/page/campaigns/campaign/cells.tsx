@@ -64,7 +64,7 @@ function FlakyRow(props: {
         <CellLink cell={cell} onChoose={onChoose} />
       </th>
       <td class="number">
-        {cell.invalid} of {cell.decided}
+        {cell.invalid} of {plural(cell.decided, "run")}
       </td>
       <td>
         <span class="interval" aria-hidden="true">
@@ -100,8 +100,8 @@ export function SlowSection(props: {
             <tr>
               <th>Cell</th>
               <th class="number">Runs</th>
-              <th class="number">Median</th>
-              <th class="number">Longest</th>
+              <th class="number">Median duration</th>
+              <th class="number">Longest duration</th>
             </tr>
           </thead>
           <tbody>

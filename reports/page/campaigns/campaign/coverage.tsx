@@ -15,7 +15,7 @@ export function CoverageSection({ grid }: { grid: CoverageGrid }): VNode | null 
         <small>
           {grid.never === 0
             ? "every fault met every role in every phase"
-            : `${grid.never} of ${grid.reachable} never happened`}
+            : `${grid.never} of ${grid.reachable} combinations never happened`}
         </small>
       </h2>
       <div class="scroll">

@@ -2,7 +2,7 @@ import type { VNode } from "preact";
 import { isSeen, rateOf, type SeenAt } from "../../../campaign/findings/findings-over.ts";
 import type { NotedFinding } from "../../../campaign/findings/notes.ts";
 import { type AnomalyClass, classes } from "../../../explanation/anomaly-classes.ts";
-import { formatCount } from "../../../wording/describe.ts";
+import { formatCount, plural } from "../../../wording/describe.ts";
 import { StateTag, titleOfFinding } from "../finding-marks.tsx";
 import { fileHref, formatDay } from "../format.ts";
 
@@ -27,9 +27,9 @@ export function FindingsSection(props: {
             <tr>
               <th>Finding</th>
               <th>Subject</th>
-              <th class="number">Runs</th>
-              <th class="number">Rate</th>
-              <th class="number">Nights</th>
+              <th class="number">Runs in this campaign</th>
+              <th class="number">Rate where it occurs</th>
+              <th class="number">Campaigns</th>
               <th>First seen</th>
               <th>Last seen</th>
             </tr>
@@ -59,6 +59,11 @@ export function FindingsSection(props: {
           </tbody>
         </table>
       </div>
+      <p class="hint">
+        The rate counts only the cells (workload, schedule and build) in which the finding has
+        occurred, over all campaigns since then. It leaves out runs that decided nothing or found
+        something else.
+      </p>
     </section>
   );
 }
@@ -108,10 +113,12 @@ function looksOf({ classes: shown, beside, first, last }: NotedFinding): string[
 function Rate({ finding }: { finding: NotedFinding }): VNode {
   const { seen, runs } = rateOf(finding);
   return (
-    <span title="of the runs that could have shown it, since it was first seen">
+    <span>
       {Math.round((100 * seen) / Math.max(1, runs))} %<br />
       <small>
-        {formatCount(seen)} of {formatCount(runs)}
+        {formatCount(seen)} of {plural(runs, "run")}
+        <br />
+        in {plural(Object.keys(finding.cells).length, "cell")}
       </small>
     </span>
   );
