@@ -98,7 +98,7 @@ export function convertSystem(
     model: models[0] ?? "",
     models,
     ...parseGuarantees(written),
-    timeouts: parseTimeouts(written.timeouts, compose !== null),
+    timeouts: parseTimeouts(written.timeouts, compose),
     ready: convertReady(written, { software, tls, placeOf, tell, compile: convert }),
     client: convert.client(written),
     tls,

@@ -45,7 +45,7 @@ export function readSystem(
   onWarning?: OnWarning,
   kept?: System["variables"],
 ): System {
-  const source = readExtended(path, extendsMax);
+  const source = readExtended(path);
   throwIfAny(source.problems);
   throwIfAny(findSchemaProblems(source.value, schemaOf(source.value, models)).map(source.locate));
   const written = source.value as WrittenSystem;
@@ -130,7 +130,10 @@ function* namedFolders({
 }
 
 /** A file laid over the one that it extends; a mistake is told where its value was written. */
-function readExtended(path: string, depth: number): YamlSource & { files: readonly string[] } {
+export function readExtended(
+  path: string,
+  depth: number = extendsMax,
+): YamlSource & { files: readonly string[] } {
   const source = { ...parseYamlSource(path, readText(path)), files: [path] };
   const { value } = source;
   if (source.problems.length > 0 || !isMapping(value) || typeof value["extends"] !== "string")

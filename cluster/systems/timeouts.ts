@@ -13,7 +13,7 @@ const keys = {
   start: key(
     duration,
     "For each wait at the start: Compose dependencies, ports, the ready probe, a leader, and the first check. " +
-      `Default ${durationText(defaultStartMs.plain)}, or ${durationText(defaultStartMs.compose)} with compose.`,
+      `Default ${durationText(defaultStartMs.plain)}, or ${durationText(defaultStartMs.compose)} with compose (more if a health check allows more).`,
   ),
   setup: key(duration, "For each setup command, once the ports are open.", "60s"),
   restart: key(duration, "From the restart of a killed node until it is ready again.", "60s"),
@@ -35,14 +35,18 @@ export const timeoutsSchema: Schema = mapping(
   keys,
 );
 
-export function parseTimeouts(written: WrittenTimeouts = {}, isCompose = false): Timeouts {
+export function parseTimeouts(
+  written: WrittenTimeouts = {},
+  compose: { readonly healthyWithinMs: number } | null = null,
+): Timeouts {
   const { setup, restart, failover } = withDefaults<WithDefault>(written, keys);
   const { start, operation, recovery } = written;
+  const startDefaultMs =
+    compose === null
+      ? defaultStartMs.plain
+      : Math.min(longestMs, Math.max(defaultStartMs.compose, Math.ceil(compose.healthyWithinMs)));
   return {
-    startMs:
-      start === undefined
-        ? defaultStartMs[isCompose ? "compose" : "plain"]
-        : parseDurationMs(start),
+    startMs: start === undefined ? startDefaultMs : parseDurationMs(start),
     setupMs: parseDurationMs(setup),
     restartMs: parseDurationMs(restart),
     failoverMs: parseDurationMs(failover),

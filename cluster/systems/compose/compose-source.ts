@@ -1,24 +1,25 @@
 import { existsSync, readFileSync } from "node:fs";
+import { homedir } from "node:os";
 import { basename, dirname, join, resolve, sep } from "node:path";
 import type { Path } from "../../../workloads/yaml/finding.ts";
 import type { Problem } from "../../../workloads/yaml/workload-error.ts";
-import {
-  isMapping,
-  type Mapping,
-  mappingIn,
-  parseYamlSource,
-} from "../../../workloads/yaml/yaml-source.ts";
+import { isMapping, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import type { SystemPart } from "../system.ts";
+import { parseComposeYaml, UnquotedDate } from "./compose-yaml.ts";
 import { fillVariables, VariableError, type Variables } from "./fill-variables.ts";
 import { readEnvFile } from "./read-env-file.ts";
+import { readBytes } from "./units.ts";
+
+/** Null: the name has no value. */
+type Pairs = Readonly<Record<string, string | null>>;
+
+/** The paths in a service at which Compose converts a string, such as the value of a variable, to a boolean. */
+const booleanPath =
+  /^(init|privileged|use_api_socket|healthcheck\.disable|volumes\.\d+\.(read_only|volume\.nocopy)|(env_file|depends_on)\..+\.required)$/;
 
 /** A Compose file, its variables filled in where it is read, and what is to be told of it. */
 export class ComposeSource {
   readonly folder: string;
-  /** Mistakes: with any of them the file is of no use. */
-  readonly problems: Problem[] = [];
-  /** What is done in another way than Compose does it. */
-  readonly notes: Problem[] = [];
   /** The file, and what was read or is to be copied for it. */
   readonly parts: SystemPart[];
   /** The variables that were asked for, and had a value. */
@@ -26,50 +27,109 @@ export class ComposeSource {
   /** Whether it is the copy that a run has kept. */
   readonly isKept: boolean;
   readonly #root: Mapping;
-  readonly #locate: ReturnType<typeof parseYamlSource>["locate"];
-  readonly #variables: Variables;
+  readonly #locate: ReturnType<typeof parseComposeYaml>["locate"];
+  readonly #problems: Problem[] = [];
+  readonly #notes: Problem[] = [];
+  #lookUp: Variables;
 
   /** `kept`: the variables as the run had them whose copy this is. */
   constructor(file: string, text: string, kept?: ReadonlyMap<string, string>) {
-    const source = parseYamlSource(file, text, { merge: true });
+    const source = parseComposeYaml(file, text);
     this.folder = dirname(resolve(file));
     this.parts = [{ path: resolve(file), holds: "yaml" }];
     this.isKept = kept !== undefined;
     this.#root = mappingIn(source.value);
     this.#locate = source.locate;
-    this.problems.push(...source.problems);
-    const lookUp: Variables = kept === undefined ? this.#readVariables() : (name) => kept.get(name);
-    this.#variables = (name) => {
-      if (name === "PWD") return this.folder;
-      const value = lookUp(name);
-      if (value !== undefined) this.used.set(name, value);
-      return value;
-    };
+    this.#lookUp = kept === undefined ? this.#readVariables() : (name) => kept.get(name);
+    if (kept === undefined) this.#addProjectName();
+  }
+
+  /** Mistakes: with any of them the file is of no use. */
+  get problems(): Problem[] {
+    return oncePerMessage(this.#problems);
+  }
+
+  /** What is done in another way than Compose does it. */
+  get notes(): Problem[] {
+    return oncePerMessage(this.#notes);
   }
 
   refuse(path: Path, message: string): void {
-    this.problems.push(this.#locate({ path, message, at: "key" }));
+    this.#problems.push(this.#locate({ path, message, at: "key" }));
   }
 
-  /** Once, however many services it is true of. */
   note(path: Path, message: string): void {
-    if (this.notes.some((note) => note.message === message)) return;
-    this.notes.push(this.#locate({ path, message, at: "key" }));
+    this.#notes.push(this.#locate({ path, message, at: "key" }));
+  }
+
+  noteUnused(path: Path): void {
+    const inService = path[0] === "services" ? path.slice(2) : path;
+    const key = inService.filter((step) => typeof step === "string").join(".");
+    this.note(path, `${key} is not applied`);
+  }
+
+  /** Reports each key of a mapping that the caller does not use, unless it has the value that a run has anyway. */
+  noteOtherKeys(path: Path, used: readonly string[], defaults: Mapping = {}): void {
+    for (const key of this.names(...path)) {
+      if (used.includes(key) || this.peek(...path, key) === defaults[key]) continue;
+      this.noteUnused([...path, key]);
+    }
+  }
+
+  /** If `work` finds a problem, its problems and notes are discarded, and `onProblem` gets the first problem. */
+  attempt<Result>(work: () => Result, onProblem: (problem: Problem) => void): Result | null {
+    const [problems, notes] = [this.#problems.length, this.#notes.length];
+    const result = work();
+    const [problem] = this.#problems.splice(problems);
+    if (problem === undefined) return result;
+    this.#notes.splice(notes);
+    onProblem(problem);
+    return null;
+  }
+
+  /** `compose.yaml:12:7` */
+  placeOf(path: Path): string {
+    const { file, line, column } = this.#locate({ path, message: "", at: "key" });
+    return `${file}:${line}:${column}`;
+  }
+
+  /** The absolute path of a file or folder that the Compose file names. */
+  resolve(name: string): string {
+    return resolve(this.folder, name.replace(/^~(?=\/|$)/, homedir));
+  }
+
+  bytes(size: unknown, path: Path): number {
+    const bytes = readBytes(size);
+    if (bytes === null)
+      this.refuse(path, `${path.at(-1)}: expected a size such as 512m, got ${size}`);
+    return bytes ?? 0;
   }
 
   /** The names in a part of the file, without extensions (`x-...`). */
   names(...path: Path): string[] {
-    return Object.keys(mappingIn(this.#at(path))).filter((name) => !name.startsWith("x-"));
+    return Object.keys(mappingIn(this.peek(...path))).filter((name) => !name.startsWith("x-"));
   }
 
   /** A part of the file with its variables filled in; those without a value are told. */
   read(...path: Path): unknown {
-    return this.#fill(this.#at(path), path);
+    return this.#fill(this.peek(...path), path);
   }
 
   /** A variable of the user's environment or of `.env`. */
   variable(name: string): string | undefined {
-    return this.#variables(name);
+    if (name === "PWD") return this.folder;
+    const value = this.#lookUp(name);
+    if (value !== undefined) this.used.set(name, value);
+    return value;
+  }
+
+  /** A name without a value takes the value of that variable, or is left out. */
+  withValues(pairs: Pairs): Readonly<Record<string, string>> {
+    const filled = Object.entries(pairs).map(([name, value]) => [
+      name,
+      value ?? this.variable(name),
+    ]);
+    return Object.fromEntries(filled.filter(([, value]) => value !== undefined));
   }
 
   /** What is named from the root or from home belongs to the machine, and a copy of it would not be found. */
@@ -82,7 +142,7 @@ export class ComposeSource {
   readNamed(name: string, path: Path, part: Pick<SystemPart, "holds">): Buffer | null {
     this.addPart(name, part);
     try {
-      return readFileSync(resolve(this.folder, name));
+      return readFileSync(this.resolve(name));
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
       this.refuse(
@@ -93,25 +153,41 @@ export class ComposeSource {
     }
   }
 
-  readVariables(
-    name: string,
-    { path, isRequired }: { readonly path: Path; readonly isRequired: boolean },
-  ): ReadonlyMap<string, string> {
-    if (!isRequired && !existsSync(resolve(this.folder, name))) return new Map();
-    const bytes = this.readNamed(name, path, { holds: "variables" });
-    if (bytes === null) return new Map();
-    return this.#trying(() => readEnvFile(bytes.toString(), this.#variables), path) ?? new Map();
-  }
-
-  #at(path: Path): unknown {
+  /** A part of the file as it is written, without filling in variables. */
+  peek(...path: Path): unknown {
     return path.reduce<unknown>((value, step) => {
       return typeof value === "object" && value !== null ? (value as Mapping)[step] : undefined;
     }, this.#root);
   }
 
+  /** Reports a `VariableError` of `work` at `path`, and then returns null. */
+  trying<Result>(work: () => Result, path: Path): Result | null {
+    try {
+      return work();
+    } catch (error) {
+      if (!(error instanceof VariableError)) throw error;
+      const lacksFile = /in \.env /.test(error.message) && !existsSync(join(this.folder, ".env"));
+      const message = `${error.message}${lacksFile ? " (there is none)" : ""}`;
+      this.#problems.push(this.#locate({ path, message }));
+      return null;
+    }
+  }
+
   #fill(value: unknown, path: Path): unknown {
+    if (value instanceof UnquotedDate) {
+      const message =
+        "an unquoted date is passed as it is written, but Compose reformats it: quote it";
+      this.note(path, message);
+      return value.text;
+    }
     if (typeof value === "string") {
-      return this.#trying(() => fillVariables(value, this.#variables), path) ?? "";
+      const text = this.trying(() => fillVariables(value, (name) => this.variable(name)), path);
+      const isBoolean = path[0] === "services" && booleanPath.test(path.slice(2).join("."));
+      if (!isBoolean) return text ?? "";
+      if (text !== null && !/^(true|false|y|yes|n|no|on|off)$/i.test(text)) {
+        this.refuse(path, `${path.at(-1)}: expected true or false, got "${text}"`);
+      }
+      return /^(true|y|yes|on)$/i.test(text ?? "");
     }
     if (Array.isArray(value)) return value.map((part, at) => this.#fill(part, [...path, at]));
     if (!isMapping(value)) return value;
@@ -120,32 +196,53 @@ export class ComposeSource {
     );
   }
 
-  #trying<Result>(work: () => Result, path: Path): Result | null {
-    try {
-      return work();
-    } catch (error) {
-      if (!(error instanceof VariableError)) throw error;
-      const lacksFile = /in \.env /.test(error.message) && !existsSync(join(this.folder, ".env"));
-      const message = `${error.message}${lacksFile ? " (there is none)" : ""}`;
-      // Once, however many services use it.
-      if (!this.problems.some((problem) => problem.message === message))
-        this.problems.push(this.#locate({ path, message }));
-      return null;
-    }
-  }
-
   /** What the environment has goes before `.env`. */
   #readVariables(): Variables {
-    const name = basename(this.folder)
-      .toLowerCase()
-      .replaceAll(/[^a-z0-9_-]/g, "");
     const outside: Variables = (name) => process.env[name];
     const file = join(this.folder, ".env");
-    const written = this.#trying(
+    const written = this.trying(
       () => readEnvFile(existsSync(file) ? readFileSync(file, "utf8") : "", outside),
       [],
     );
-    const variables = new Map([["COMPOSE_PROJECT_NAME", name], ...(written ?? [])]);
-    return (name) => outside(name) ?? variables.get(name);
+    return (name) => outside(name) ?? written?.get(name);
   }
+
+  /** The variable takes precedence over the file's `name`, and that over the name of the folder. */
+  #addProjectName(): void {
+    const others = this.#lookUp;
+    const written = String(this.peek("name") ?? "");
+    const named = (): string | null => this.trying(() => fillVariables(written, others), ["name"]);
+    // Only on demand: an unset variable in a name that nothing uses does no harm.
+    this.#lookUp = (name) =>
+      name === "COMPOSE_PROJECT_NAME"
+        ? (others(name) || named() || basename(this.folder))
+            .toLowerCase()
+            .replaceAll(/[^a-z0-9_-]/g, "")
+            .replace(/^[_-]+/, "")
+        : others(name);
+  }
+}
+
+/** A list of `NAME=VALUE`, or a mapping. */
+export function pairsOf(written: unknown): Pairs {
+  const pairs = Array.isArray(written)
+    ? written.map((pair) => /^([^=]*)(?:=([\s\S]*))?$/.exec(String(pair))?.slice(1) ?? [])
+    : Object.entries(mappingIn(written));
+  return Object.fromEntries(
+    pairs.map(([name, value]) => [name, value == null ? null : String(value)]),
+  );
+}
+
+/** Many services repeat the same key. Its message is reported at the first line, and lists the other lines. */
+function oncePerMessage(all: readonly Problem[]): Problem[] {
+  const byMessage = new Map<string, Problem[]>();
+  for (const one of all.toSorted((a, b) => a.line - b.line)) {
+    byMessage.set(one.message, [...(byMessage.get(one.message) ?? []), one]);
+  }
+  return [...byMessage.values()].flatMap((same) => {
+    const [, ...lines] = new Set(same.map(({ line }) => line));
+    const also =
+      lines.length === 0 ? "" : ` (also line${lines.length > 1 ? "s" : ""} ${lines.join(", ")})`;
+    return same.slice(0, 1).map((first) => ({ ...first, message: first.message + also }));
+  });
 }

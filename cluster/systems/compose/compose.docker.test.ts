@@ -16,6 +16,10 @@ const file = "/data/keys.json";
 const keys = existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {};
 if (keys.old) process.exit(4);
 if (!readFileSync("/etc/resolv.conf", "utf8").includes("search ring.test")) process.exit(5);
+const key = require("node:fs").statSync("/run/secrets/key");
+if (key.uid !== 999 || (key.mode & 0o777) !== 0o400) process.exit(6);
+if (!/processes +4321 /.test(readFileSync("/proc/self/limits", "utf8"))) process.exit(7);
+if (!/ .run tmpfs .*size=1024k/.test(readFileSync("/proc/mounts", "utf8"))) process.exit(8);
 createServer(async (request, response) => {
   let body = "";
   for await (const chunk of request) body += chunk;
@@ -60,11 +64,22 @@ const composeFile = (image: string): string => `services:
     entrypoint: [node]
     command: /etc/store/main.cjs
     volumes: ["./program:/etc/store:ro", "./data:/data"]
-  second: { build: ./second, depends_on: [store], read_only: true }
+    tmpfs: ["/run:size=1m"]
+    # No machine grants this many open files.
+    ulimits: { nproc: 4321, nofile: 4000000000 }
+    healthcheck: { test: [CMD, /check], interval: 5m, start_period: 1m, start_interval: 200ms }
+    configs:
+      - { source: check, mode: 0755 }
+      - { source: check, target: /run/secrets/key, mode: 0400, uid: "999" }
+  second:
+    build: ./second
+    depends_on: { store: { condition: service_healthy } }
+    read_only: true
   init:
     image: ${image}
     command: [node, -e, "fetch('http://store:8080/found', { method: 'PUT' }).then((answer) => process.exit(answer.ok ? 0 : 1))"]
     depends_on: [store]
+configs: { check: { content: "#!/bin/sh\\n" } }
 `;
 
 const system = `system: founded
@@ -99,6 +114,9 @@ t.test(
     const flags = ["--nemesis", "none", "--duration", "1s"];
     const { stderr, seed, provenance } = await play("system.yaml", ...flags, "--out", "first");
     t.match(stderr, /\.\/data begins empty/);
+    t.match(provenance["left out"], /compose\.yaml:\d+:\d+: ulimits: nofile=\S+ is left out/);
+    t.equal(stderr.match(/nofile=\S+ is left out/g)?.length, 1);
+    t.equal(stderr.match(/read_only is not applied/g)?.length, 1);
     t.same(readdirSync(join(folder, "data")), ["keys.json"]);
     t.equal(readFileSync(join(folder, "data", "keys.json"), "utf8"), '{"old":true}');
 

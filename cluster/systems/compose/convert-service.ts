@@ -1,20 +1,21 @@
-import { resolve } from "node:path";
+import { existsSync } from "node:fs";
+import { posix } from "node:path";
 import type { Path } from "../../../workloads/yaml/finding.ts";
 import { findSchemaProblems } from "../../../workloads/yaml/schema-problems.ts";
-import { isMapping, listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
-import type {
-  ContainerSettings,
-  HealthCheck,
-  ImageSource,
-  NodeContainer,
-} from "../../interfaces/container.ts";
+import { isMapping, listIn, type Mapping } from "../../../workloads/yaml/yaml-source.ts";
+import type { ContainerSettings, ImageSource, NodeContainer } from "../../interfaces/container.ts";
 import { addSecret } from "../../interfaces/secrets.ts";
-import { splitWords } from "../split-words.ts";
 import { isSecretName } from "../system-secrets.ts";
-import type { ComposeSource } from "./compose-source.ts";
-import { readGranted, readMounts } from "./mounts.ts";
+import { imageOf } from "./build.ts";
+import { type ComposeSource, pairsOf } from "./compose-source.ts";
+import type { Variables } from "./fill-variables.ts";
+import { readGrantedFiles } from "./granted-files.ts";
+import { limitsOf } from "./limits.ts";
+import { readMounts } from "./mounts.ts";
+import { readEnvFile, readRawEnvFile } from "./read-env-file.ts";
+import { type Restart, restartOf } from "./restart.ts";
 import { idleKeys, refusedKeys, serviceSchema } from "./service-keys.ts";
-import { readBytes, readDuration } from "./units.ts";
+import { splitCommand } from "./split-command.ts";
 
 /** A service of a Compose file as a container; its network and its order are read elsewhere. */
 export type Service = {
@@ -23,13 +24,12 @@ export type Service = {
   readonly written: Mapping;
   readonly image: ImageSource;
   readonly container: NodeContainer;
-  readonly isRestarted: boolean;
+  readonly restart: Restart;
 };
 
 /** They would let a store change the packet rules of its node, or this machine. */
 const harmlessCapabilities =
-  /^(CAP_)?(IPC_LOCK|SYS_NICE|SYS_RESOURCE|SYS_PTRACE|NET_RAW|NET_BIND_SERVICE|CHOWN|DAC_OVERRIDE|FOWNER|FSETID|KILL|SETGID|SETUID|SETPCAP|SYS_CHROOT|AUDIT_WRITE|SETFCAP|MKNOD)$/;
-const healthTests = ["CMD-SHELL", "CMD", "NONE"];
+  /^(CAP_)?(IPC_LOCK|SYS_NICE|SYS_RESOURCE|SYS_PTRACE|NET_RAW|NET_BIND_SERVICE|CHOWN|DAC_OVERRIDE|FOWNER|FSETID|KILL|SETGID|SETUID|SETPCAP|SYS_CHROOT|AUDIT_WRITE|SETFCAP|MKNOD)$/i;
 
 /** Tells the source what is wrong with the service, which is of use only without any of it. */
 export function convertService(
@@ -38,22 +38,24 @@ export function convertService(
   ignored: readonly string[],
 ): Service {
   const path = ["services", name];
+  const all = source.names(...path).filter((key) => key !== "profiles" && !ignored.includes(key));
+  for (const key of all) if (idleKeys.includes(key)) source.noteUnused([...path, key]);
   // A variable without a value does no harm in what is left out.
-  const keys = source.names(...path).filter((key) => ![...ignored, ...idleKeys].includes(key));
+  const keys = all.filter((key) => !idleKeys.includes(key));
   const written = Object.fromEntries(keys.map((key) => [key, source.read(...path, key)]));
   for (const finding of findSchemaProblems(written, serviceSchema)) {
-    source.refuse([...path, ...finding.path], `${name}: ${finding.message}`);
+    source.refuse([...path, ...finding.path], finding.message);
   }
   for (const [key, why] of Object.entries(refusedKeys)) {
-    if (!written[key]) continue;
+    if (isEmpty(written[key])) continue;
     if (key === "extra_hosts" && isThisMachine(written[key])) {
       source.note([...path, key], `${key} is left out: nodes have no need of this machine`);
       continue;
     }
-    const advice = `to run ${name} without it, write \`ignore: [${key}]\` in the system file`;
+    const advice = `to run without it, write \`ignore: [${key}]\` in the system file`;
     source.refuse([...path, key], `${key}: ${why}; ${advice}`);
   }
-  const { restart = "no", user, working_dir: workingFolder, entrypoint, init, platform } = written;
+  const { user, working_dir: workingFolder, entrypoint, init, platform } = written;
   return {
     name,
     written,
@@ -61,20 +63,23 @@ export function convertService(
       ...imageOf(source, written, path),
       ...(platform ? { platform: String(platform) } : {}),
     },
-    isRestarted: !["no", "false"].includes(String(restart)),
+    restart: restartOf(source, written, path),
     container: {
       command: written["command"] == null ? null : wordsOf(written["command"]),
       user: user === undefined ? null : String(user),
       env: environmentOf(source, written, path),
-      files: filesOf(source, written, path),
+      ...storageOf(source, written, path),
       ...(entrypoint == null ? {} : { entrypoint: wordsOf(entrypoint) }),
       ...(init === undefined ? {} : { hasInit: init === true }),
       ...(workingFolder === undefined ? {} : { workingFolder: String(workingFolder) }),
-      ...mountsOf(source, written, path),
       ...limitsOf(source, written, path),
       ...capabilitiesOf(source, written, path),
     },
   };
+}
+
+function isEmpty(value: unknown): boolean {
+  return !value || (typeof value === "object" && Object.keys(value).length === 0);
 }
 
 /** `host.docker.internal` and the like: many files name it, and few stores ask there. */
@@ -84,122 +89,77 @@ function isThisMachine(hosts: unknown): boolean {
 }
 
 function wordsOf(written: unknown): string[] {
-  return Array.isArray(written) ? written.map(String) : splitWords(String(written));
+  return Array.isArray(written) ? written.map(String) : splitCommand(String(written));
 }
 
-/** What is built here is also meant where a service only names it. */
-function imageOf(
-  source: ComposeSource,
-  { image, build, extends: other }: Mapping,
-  path: Path,
-): ImageSource {
-  if (build !== undefined) return buildOf(source, build, [...path, "build"]);
-  const builder = source
-    .names("services")
-    .map((name) => ["services", name])
-    .filter((service) => source.names(...service).includes("build"))
-    .find((service) => fullName(source.read(...service, "image")) === fullName(image));
-  if (builder !== undefined && image !== undefined) {
-    return buildOf(source, source.read(...builder, "build"), [...builder, "build"]);
-  }
-  // What extends another is refused for that.
-  if (image === undefined && other === undefined)
-    source.refuse(path, `${path.at(-1)}: expected image or build`);
-  return { name: String(image) };
-}
-
-/** The same for all ways to write one image. */
-function fullName(image: unknown): string {
-  return String(image).replace(/^(docker\.io\/)?(library\/)?|:latest$/g, "");
-}
-
-function buildOf(source: ComposeSource, written: unknown, path: Path): ImageSource {
-  const {
-    context = ".",
-    dockerfile,
-    target,
-    args,
-  } = isMapping(written) ? written : { context: written };
-  if (/^(\w+:\/\/|git@)/.test(String(context))) {
-    source.refuse(path, `build: expected a folder, got ${context}`);
-  }
-  const build = resolve(source.folder, String(context));
-  return {
-    build,
-    ...(dockerfile === undefined ? {} : { dockerfile: String(dockerfile) }),
-    ...(target === undefined ? {} : { target: String(target) }),
-    ...(args === undefined ? {} : { args: pairsOf(source, args) }),
-  };
-}
-
-/** `NAME=VALUE`, or a mapping; a name alone has the value that it has in the user's environment, or none. */
-function pairsOf(source: ComposeSource, written: unknown): Readonly<Record<string, string>> {
-  const pairs = Array.isArray(written)
-    ? written.map((pair) => /^([^=]*)(?:=([\s\S]*))?$/.exec(String(pair))?.slice(1) ?? [])
-    : Object.entries(mappingIn(written));
-  return Object.fromEntries(
-    pairs.flatMap(([name, value]) => {
-      const known = value ?? source.variable(String(name));
-      return known === undefined ? [] : [[String(name), String(known)]];
-    }),
-  );
-}
-
+/** `environment` overrides the files, and a later file overrides an earlier one. */
 function environmentOf(
   source: ComposeSource,
   { environment, env_file: files = [] }: Mapping,
   path: Path,
 ): NodeContainer["env"] {
-  const fromFiles = [files].flat().flatMap((entry, at) => {
-    const { path: file, required = true } = isMapping(entry) ? entry : { path: entry };
+  const pairs = pairsOf(environment);
+  const own = source.withValues(pairs);
+  const ownByName = new Map(Object.entries(own));
+  const fromFiles = new Map<string, string>();
+  for (const [at, entry] of [files].flat().entries()) {
+    const { path: file, required = true, format } = isMapping(entry) ? entry : { path: entry };
     const place = [...path, "env_file", at];
-    return source.readVariables(String(file), { path: place, isRequired: required !== false });
-  });
-  const env = {
-    ...Object.fromEntries(fromFiles.flatMap((variables) => [...variables])),
-    ...pairsOf(source, environment),
-  };
+    if (format !== undefined && format !== "raw") {
+      source.refuse([...place, "format"], `format: expected raw, got ${format}`);
+    }
+    if (required === false && !existsSync(source.resolve(String(file)))) continue;
+    const text = source.readNamed(String(file), place, { holds: "variables" })?.toString() ?? "";
+    const lookUp: Variables = (name) => source.variable(name) ?? ownByName.get(name);
+    const read = format === "raw" ? readRawEnvFile : readEnvFile;
+    const variables = source.trying(() => read(text, lookUp, fromFiles), place);
+    for (const [name, value] of variables ?? []) fromFiles.set(name, value);
+  }
+  // A name without a value also removes what a file has set.
+  for (const name of Object.keys(pairs)) fromFiles.delete(name);
+  const env = { ...Object.fromEntries(fromFiles), ...own };
   for (const [name, value] of Object.entries(env)) if (isSecretName(name)) addSecret(value);
   return env;
 }
 
-function filesOf(source: ComposeSource, written: Mapping, path: Path): NodeContainer["files"] {
-  const granted = (kind: "configs" | "secrets") =>
-    readGranted(source, kind, { written: written[kind], path: [...path, kind] });
-  const secrets = granted("secrets");
-  for (const secret of Object.values(secrets)) addSecret(secret.toString().trim());
-  return { ...granted("configs"), ...secrets };
-}
-
-function mountsOf(
+/** Files are copied into a container before it starts, whereas Compose mounts them on top of its other mounts. */
+function storageOf(
   source: ComposeSource,
-  { volumes, tmpfs = [] }: Mapping,
+  written: Mapping,
   path: Path,
-): ContainerSettings {
-  const mounts = readMounts(source, volumes, [...path, "volumes"]);
-  const inMemory = [tmpfs].flat().map((entry) => String(entry).split(":")[0] ?? "");
-  return { ...mounts, inMemory: [...mounts.inMemory, ...inMemory] };
-}
-
-function limitsOf(source: ComposeSource, written: Mapping, path: Path): ContainerSettings {
-  const { resources, replicas = 1 } = mappingIn(written["deploy"]);
-  if (Number(replicas) !== 1) {
-    source.refuse([...path, "deploy", "replicas"], `replicas: ${refusedKeys["scale"]}`);
+): Pick<NodeContainer, "files"> & ContainerSettings {
+  const granted = readGrantedFiles(source, written, path);
+  const mounts = readMounts(source, written["volumes"], [...path, "volumes"]);
+  const inMemory = [...mounts.inMemory, ...[written["tmpfs"] ?? []].flat().map(String)];
+  const disks = { ...mounts.disks };
+  const mounted = [
+    ...Object.keys(disks),
+    ...inMemory.map((entry) => entry.replace(/\/?(:.*)?$/, "")),
+  ];
+  for (const file of [...Object.keys(granted.files), ...mounts.copies.map(({ to }) => to)]) {
+    const [folder] = mounted
+      .filter((folder) => `${file}/`.startsWith(`${folder}/`))
+      .sort((a, b) => b.length - a.length);
+    if (folder === undefined) continue;
+    const [disk, parent] = [disks[folder], posix.dirname(file)];
+    if (disk?.isReadOnly) {
+      disks[folder] = { ...disk, isReadOnly: false };
+      source.note(
+        [...path, "volumes"],
+        `volumes: ${folder} is writable, because ${file} is copied into it`,
+      );
+    } else if (disk === undefined && parent !== folder) {
+      // The tmpfs would hide the copy, as `tmpfs: /run` would hide /run/secrets.
+      disks[parent] = { name: `of ${path.join(" ")} ${parent}`, isEmpty: true };
+    } else if (disk === undefined) {
+      const key = "tmpfs" in written ? "tmpfs" : "volumes";
+      source.refuse(
+        [...path, key],
+        `the tmpfs ${folder} would hide ${file}: move the file to a subfolder`,
+      );
+    }
   }
-  const { cpus = written["cpus"], memory = written["mem_limit"] } = mappingIn(
-    mappingIn(resources)["limits"],
-  );
-  const bytes = (value: unknown): number => {
-    const read = readBytes(value);
-    if (read === null) source.refuse(path, `expected a size such as 512m, got ${value}`);
-    return read ?? 0;
-  };
-  const { shm_size: shared } = written;
-  return {
-    ...(cpus === undefined ? {} : { cpus: Number(cpus) }),
-    ...(memory === undefined ? {} : { memoryBytes: bytes(memory) }),
-    ...(shared === undefined ? {} : { sharedMemoryBytes: bytes(shared) }),
-  };
+  return { ...granted, ...mounts, disks, inMemory };
 }
 
 function capabilitiesOf(
@@ -214,36 +174,4 @@ function capabilitiesOf(
     source.note([...path, "cap_add"], message);
   }
   return { capabilities: capabilities.filter((name) => !refused.includes(name)) };
-}
-
-/** Null: the service has none that could be waited for. */
-export function healthOf(source: ComposeSource, { name, written }: Service): HealthCheck | null {
-  const {
-    test,
-    interval = "30s",
-    timeout = "30s",
-    retries = 3,
-    disable,
-  } = mappingIn(written["healthcheck"]);
-  if (test === undefined || disable === true) return null;
-  const words = Array.isArray(test) ? test.map(String) : ["CMD-SHELL", String(test)];
-  const [kind = "", ...rest] = words;
-  if (!healthTests.includes(kind)) {
-    const message = `test: expected a text, or a list that begins with CMD or CMD-SHELL, got ${kind}`;
-    source.refuse(["services", name, "healthcheck", "test"], message);
-  }
-  if (kind === "NONE") return null;
-  const duration = (key: string, value: unknown): number => {
-    const read = readDuration(value);
-    const place = ["services", name, "healthcheck", key];
-    if (read === null)
-      source.refuse(place, `${key}: expected a duration such as 10s, got ${value}`);
-    return read ?? 0;
-  };
-  return {
-    command: kind === "CMD" ? rest : { script: rest.join(" ") },
-    everyMs: duration("interval", interval),
-    withinMs: duration("timeout", timeout),
-    retries: Number(retries),
-  };
 }

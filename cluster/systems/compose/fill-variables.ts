@@ -38,10 +38,13 @@ export function fillVariables(text: string, lookUp: Variables): string {
 function endOfBraces(text: string, from: number): number {
   let depth = 1;
   for (let at = from; at < text.length; at++) {
-    if (text.startsWith("${", at)) depth++;
+    if (text[at] === "{") depth++;
     if (text[at] === "}") depth--;
     if (depth === 0) return at;
   }
+  // A default may contain an unmatched brace, as in ${OPEN:-{}.
+  const last = text.lastIndexOf("}");
+  if (last >= from) return last;
   throw new VariableError(`expected a } after \${${text.slice(from)}`);
 }
 

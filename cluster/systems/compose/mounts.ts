@@ -8,18 +8,20 @@ import {
   type Stats,
   statSync,
 } from "node:fs";
-import { homedir } from "node:os";
-import { extname, join, relative, resolve } from "node:path";
+import { extname, join, posix, relative } from "node:path";
 import type { Path } from "../../../workloads/yaml/finding.ts";
 import { listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import type { ContainerSettings, Disk, FileCopy } from "../../interfaces/container.ts";
 import type { ComposeSource } from "./compose-source.ts";
+import { readMode } from "./granted-files.ts";
 
 type Mount = {
   readonly type: string;
   readonly source: string;
   readonly target: string;
   readonly isReadOnly: boolean;
+  /** Those for its type, such as `nocopy` of a volume or `size` of a tmpfs. */
+  readonly options: Mapping;
 };
 export type Mounts = Required<Pick<ContainerSettings, "disks" | "copies" | "inMemory">>;
 
@@ -42,17 +44,19 @@ export function readMounts(source: ComposeSource, written: unknown, path: Path):
   const disks: Record<string, Disk> = {};
   const copies: FileCopy[] = [];
   const inMemory: string[] = [];
-  for (const [at, entry] of listIn(written).entries()) {
+  const mounts = listIn(written).map(readMount);
+  for (const [at, mount] of mounts.entries()) {
     const place = [...path, at];
-    const mount = readMount(entry);
     const { type, target } = mount;
-    if (type === "tmpfs") inMemory.push(target);
-    else if (type === "volume") {
-      disks[target] = { name: nameOfVolume(source, mount, place), isEmpty: false };
-    } else if (type === "bind") {
+    // The last mount of a target wins.
+    if (mounts.findLast((other) => other.target === target) !== mount) continue;
+    source.noteOtherKeys(place, ["type", "source", "target", "read_only", "consistency", type]);
+    if (type === "tmpfs") inMemory.push(tmpfsOf(source, mount, place));
+    else if (type === "volume") disks[target] = diskOf(source, mount, place);
+    else if (type === "bind") {
       const copy = copyOf(source, mount, place);
       // What is mounted hides what the image has there. A folder that can be written is shared by all who mount it.
-      const folder = resolve(source.folder, mount.source);
+      const folder = source.resolve(mount.source);
       const name = mount.isReadOnly ? place.join(" ") : `folder ${folder}`;
       if (copy?.isFolder !== false) disks[target] = { name, isEmpty: true };
       if (copy !== null) copies.push(copy);
@@ -62,25 +66,55 @@ export function readMounts(source: ComposeSource, written: unknown, path: Path):
 }
 
 function readMount(entry: unknown): Mount {
+  const clean = (target: unknown): string => posix.join(String(target), ".");
   if (typeof entry !== "string") {
-    const { type = "volume", source = "", target, read_only: isReadOnly } = mappingIn(entry);
-    const texts = { type: String(type), source: String(source), target: String(target) };
-    return { ...texts, isReadOnly: isReadOnly === true };
+    const written = mappingIn(entry);
+    const { type = "volume", source = "", target, read_only: isReadOnly } = written;
+    const texts = { type: String(type), source: String(source), target: clean(target) };
+    return { ...texts, isReadOnly: isReadOnly === true, options: mappingIn(written[texts.type]) };
   }
-  const [first = "", target, options = ""] = entry.split(":");
-  // A folder of the container alone is a volume without a name.
-  if (target === undefined) return { type: "volume", source: "", target: first, isReadOnly: false };
-  const type = /^[./~]/.test(first) ? "bind" : "volume";
-  return { type, source: first, target, isReadOnly: options.split(",").includes("ro") };
+  // A target alone is a volume without a name.
+  const [source = "", target, flags = ""] = entry.includes(":") ? entry.split(":") : ["", entry];
+  const has = (flag: string): boolean => flags.split(",").includes(flag);
+  return {
+    type: /^[./~]/.test(source) ? "bind" : "volume",
+    source,
+    target: clean(target),
+    isReadOnly: has("ro"),
+    options: { nocopy: has("nocopy") },
+  };
 }
 
-function nameOfVolume(source: ComposeSource, mount: Mount, place: Path): string {
-  if (mount.source === "") return `of ${place.join(" ")}`;
+function tmpfsOf(source: ComposeSource, mount: Mount, place: Path): string {
+  const { size, mode } = mount.options;
+  if (mode !== undefined && Number.isNaN(readMode(mode))) {
+    const message = `mode: expected an octal mode such as 01777, got ${mode}`;
+    source.refuse([...place, "tmpfs", "mode"], message);
+  }
+  const options = [
+    ...(mount.isReadOnly ? ["ro"] : []),
+    ...(size === undefined ? [] : [`size=${source.bytes(size, [...place, "tmpfs", "size"])}`]),
+    ...(mode === undefined ? [] : [`mode=${readMode(mode).toString(8)}`]),
+  ];
+  return options.length === 0 ? mount.target : `${mount.target}:${options.join(",")}`;
+}
+
+function diskOf(source: ComposeSource, mount: Mount, place: Path): Disk {
+  const { nocopy, subpath } = mount.options;
+  source.noteOtherKeys([...place, "volume"], ["nocopy", "subpath"]);
+  const access = { isEmpty: nocopy === true, ...(mount.isReadOnly && { isReadOnly: true }) };
+  if (mount.source === "") return { name: `of ${place.join(" ")}`, ...access };
   if (!source.names("volumes").includes(mount.source)) {
     const message = `volumes: expected ${mount.source} among the volumes of the file; a folder begins with ./`;
     source.refuse(place, message);
   }
-  return `volume ${mount.source}`;
+  source.noteOtherKeys(["volumes", mount.source], ["name"], { driver: "local", external: false });
+  if (!subpath) return { name: `volume ${mount.source}`, ...access };
+  // Docker requires the folder to exist in the volume, and every volume of a run starts empty.
+  const message =
+    "subpath gets a volume of its own, so a mount of the whole volume lacks its files";
+  source.note([...place, "volume", "subpath"], message);
+  return { name: `volume ${posix.join(mount.source, String(subpath), ".")}`, ...access };
 }
 
 /** Null: the folder is not there yet, and Compose would make it. */
@@ -89,7 +123,7 @@ function copyOf(
   mount: Mount,
   place: Path,
 ): (FileCopy & { readonly isFolder: boolean }) | null {
-  const named = resolve(source.folder, mount.source.replace(/^~(?=\/|$)/, homedir()));
+  const named = source.resolve(mount.source);
   const found = find(named);
   if (found === null) {
     // Compose would make a folder of it, also of a file that is missing.
@@ -187,32 +221,4 @@ function* filesIn(folder: string): Generator<string> {
     if (entry.isDirectory()) yield* filesIn(inside);
     else if (entry.isFile()) yield inside;
   }
-}
-
-/** `configs` and `secrets` of a service: files, by their paths in the container. */
-export function readGranted(
-  source: ComposeSource,
-  kind: "configs" | "secrets",
-  { written, path }: { readonly written: unknown; readonly path: Path },
-): Readonly<Record<string, Buffer>> {
-  const folder = kind === "configs" ? "/" : "/run/secrets/";
-  const files = listIn(written).map((entry, at) => {
-    const { source: name, target = name } = (
-      typeof entry === "string" ? { source: entry } : entry
-    ) as Mapping;
-    const to = String(target).startsWith("/") ? String(target) : `${folder}${target}`;
-    return [to, readOne(source, [kind, String(name)], [...path, at])] as const;
-  });
-  return Object.fromEntries(files);
-}
-
-function readOne(source: ComposeSource, path: Path, place: Path): Buffer {
-  const { file, content, environment } = mappingIn(source.read(...path));
-  const part = path[0] === "secrets" ? ({ holds: "secret" } as const) : {};
-  if (typeof file === "string")
-    return source.readNamed(file, [...path, "file"], part) ?? Buffer.alloc(0);
-  const text = typeof environment === "string" ? source.variable(environment) : content;
-  if (typeof text === "string") return Buffer.from(text);
-  source.refuse(place, `${path.join(".")}: expected file, content or environment with a value`);
-  return Buffer.alloc(0);
 }

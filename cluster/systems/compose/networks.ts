@@ -1,24 +1,30 @@
 import { isIPv4 } from "node:net";
+import { isDeepStrictEqual } from "node:util";
+import type { Path } from "../../../workloads/yaml/finding.ts";
 import { isMapping, listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import type { NetworkPlace, Surroundings } from "../../interfaces/container.ts";
 import type { ComposeSource } from "./compose-source.ts";
 import type { Service } from "./convert-service.ts";
 
+type Addressing = Pick<Surroundings, "subnet" | "ipRange" | "gateway">;
+/** An entry of a network's `ipam.config`. */
+type Pool = Addressing & { readonly subnet: string; readonly path: Path };
+
 /**
- * By which names and addresses containers find each other. A run has one network for all: that of a fixed address has the
- * range that the file gives it.
+ * The names and addresses by which containers find each other. A run has one network. It uses the file's subnet only if
+ * a service has a fixed address, because two runs with the same subnet cannot run in parallel.
  */
 export function readPlaces(
   source: ComposeSource,
   services: readonly Service[],
   nameOf: (service: string) => string,
-): Pick<Surroundings, "places" | "subnet"> {
+): Pick<Surroundings, "places"> & Addressing {
   const links = services.flatMap(({ written }) => listIn(written["links"]).map(String));
   const places = services.map(
     (service) => [nameOf(service.name), placeOf(service, links)] as const,
   );
   const owners = new Map<string, string>();
-  const ranges = new Set<string>();
+  const pools = new Map<string, Pool>();
   for (const { name, written } of services) {
     for (const { network, ip } of addressesOf(written)) {
       const path = ["services", name, "networks", network, "ipv4_address"];
@@ -26,24 +32,53 @@ export function readPlaces(
       if (owner !== undefined)
         source.refuse(path, `ipv4_address: ${name} has ${ip}, and so has ${owner}`);
       owners.set(ip, name);
-      const range = rangeOf(source, network);
-      if (range === null)
-        source.refuse(
-          path,
-          `ipv4_address: expected ipam.config with a subnet in networks.${network}`,
-        );
-      else {
-        ranges.add(range);
-        const problem = findAddressProblem(ip, range);
-        if (problem !== null) source.refuse(path, `ipv4_address: ${name} has ${ip}, ${problem}`);
+      const pool = poolOf(source, network, ip);
+      if (pool === undefined) {
+        const message = `ipv4_address: expected ipam.config with an IPv4 subnet in networks.${network}`;
+        source.refuse(path, message);
+        continue;
       }
+      pools.set(pool.subnet, pool);
+      const problem = findAddressProblem(ip, pool);
+      if (problem !== null) source.refuse(path, `ipv4_address: ${name} has ${ip}, ${problem}`);
     }
   }
-  if (ranges.size > 1) {
-    const message = `networks: expected fixed addresses in one network, got ${[...ranges].join(" and ")}`;
+  if (pools.size > 1) {
+    const message = `networks: expected fixed addresses in one network, got ${[...pools.keys()].join(" and ")}`;
     source.refuse(["networks"], message);
   }
-  return { places: Object.fromEntries(places), subnet: [...ranges][0] ?? null };
+  const [{ path, ...addressing } = { path: [], subnet: null }] = pools.values();
+  noteNetworks(source, services, path);
+  return { places: Object.fromEntries(places), ...addressing };
+}
+
+/** Reports what the run's single network lacks. `pool` is the path of the `ipam.config` entry that it uses. */
+function noteNetworks(source: ComposeSource, services: readonly Service[], pool: Path): void {
+  const used = new Set<string>();
+  for (const { name, written } of services) {
+    const { networks = ["default"] } = written;
+    for (const network of isMapping(networks) ? Object.keys(networks) : listIn(networks)) {
+      used.add(String(network));
+      const path = ["services", name, "networks", String(network)];
+      if (isMapping(networks)) source.noteOtherKeys(path, ["aliases", "ipv4_address"]);
+    }
+  }
+  if (used.size > 1) {
+    const message = `networks: ${[...used].join(", ")} become one network, in which all services reach each other`;
+    source.note(["networks"], message);
+  }
+  for (const network of used) {
+    const path = ["networks", network];
+    const defaults = { driver: "bridge", external: false, internal: false, enable_ipv6: false };
+    source.noteOtherKeys(path, ["name", "ipam"], defaults);
+    source.noteOtherKeys([...path, "ipam"], ["config"], { driver: "default" });
+    for (const at of listIn(source.peek(...path, "ipam", "config")).keys()) {
+      const entry = [...path, "ipam", "config", at];
+      if (isDeepStrictEqual(entry, pool)) {
+        source.noteOtherKeys(entry, ["subnet", "ip_range", "gateway"]);
+      } else source.note(entry, "subnet is not applied, because no ipv4_address is in it");
+    }
+  }
 }
 
 /** `links`: `service` or `service:alias`, as any service has them. */
@@ -70,19 +105,34 @@ function addressesOf({ networks }: Mapping): { readonly network: string; readonl
   });
 }
 
-function rangeOf(source: ComposeSource, network: string): string | null {
-  const ipam = mappingIn(source.read("networks", network, "ipam"));
-  const subnet = listIn(ipam["config"]).find(isMapping)?.["subnet"];
-  return subnet === undefined ? null : String(subnet);
+/** The IPv4 pool that contains the address, or otherwise the first one. */
+function poolOf(source: ComposeSource, network: string, ip: string): Pool | undefined {
+  const config = ["networks", network, "ipam", "config"];
+  const pools = listIn(source.read(...config)).flatMap((entry, at): Pool[] => {
+    const { subnet, ip_range: ipRange, gateway } = mappingIn(entry);
+    if (!isIPv4(String(subnet).replace(/\/\d+$/, ""))) return [];
+    const within = {
+      ...(ipRange === undefined ? {} : { ipRange: String(ipRange) }),
+      ...(gateway === undefined ? {} : { gateway: String(gateway) }),
+    };
+    return [{ path: [...config, at], subnet: String(subnet), ...within }];
+  });
+  return pools.find(({ subnet }) => offsetIn(subnet, ip) !== null) ?? pools[0];
 }
 
-function findAddressProblem(ip: string, range: string): string | null {
-  if (!isIPv4(ip)) return "which is no address";
-  const [first = "", bits] = range.split("/");
+/** Null if the address is not a host address of the subnet. */
+function offsetIn(subnet: string, ip: string): number | null {
+  const [first = "", bits] = subnet.split("/");
   const size = 2 ** (32 - Number(bits));
   const numberOf = (address: string): number =>
     address.split(".").reduce((sum, part) => sum * 256 + Number(part), 0);
-  const place = numberOf(ip) - Math.floor(numberOf(first) / size) * size;
-  if (place <= 0 || place >= size - 1) return `which is none of ${range}`;
-  return place === 1 ? `which is the gateway of ${range} in a run: give it another one` : null;
+  const offset = numberOf(ip) - Math.floor(numberOf(first) / size) * size;
+  return offset > 0 && offset < size - 1 ? offset : null;
+}
+
+function findAddressProblem(ip: string, { subnet, ipRange, gateway }: Pool): string | null {
+  if (!isIPv4(ip)) return "which is no address";
+  if (offsetIn(subnet, ip) === null) return `which is none of ${subnet}`;
+  const isGateway = gateway === undefined ? offsetIn(ipRange ?? subnet, ip) === 1 : gateway === ip;
+  return isGateway ? `which is the gateway of ${subnet} in a run: give it another one` : null;
 }

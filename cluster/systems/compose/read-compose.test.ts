@@ -82,10 +82,7 @@ networks: { ring: { driver: bridge } }
     beside: [],
   });
   t.equal(hideSecrets("it is correct-horse"), "it is ***");
-  t.match(compose.told, [
-    /^16: cap_add: NET_ADMIN is left out/,
-    /^14: not passed on to the nodes: ports$/,
-  ]);
+  t.match(compose.told, [/^14: ports is not applied$/, /^16: cap_add: NET_ADMIN is left out/]);
 });
 
 t.test("data begins empty, and configuration is copied", async (t) => {
@@ -153,9 +150,13 @@ secrets: { key: { file: ./store.conf } }
       ["/run/secrets/key", "port 1"],
     ],
   );
-  t.equal(notes.length, 1, "told once");
+  t.equal(notes.length, 2);
   t.match(notes, [
-    { line: 9, message: /\.\/data begins with what git has of it, .* read-only \(:ro\)/ },
+    {
+      line: 9,
+      message: /\.\/data begins with what git has of it, .* read-only \(:ro\) \(also line 11\)$/,
+    },
+    { line: 16, message: "volumes.logs.driver_opts is not applied" },
   ]);
 });
 
@@ -178,7 +179,7 @@ t.test("a folder that git does not have is copied where it holds configuration o
 t.test("a variable without a value is told once, and that there is no .env", async (t) => {
   const text = "services:\n  db1: { image: $MISSING_HERE }\n  db2: { image: $MISSING_HERE }\n";
   const { told } = read(t, { "compose.yaml": text });
-  t.match(told, [/^2: the variable MISSING_HERE .*\(there is none\)$/]);
+  t.match(told, [/^2: the variable MISSING_HERE .*\(there is none\) \(also line 3\)$/]);
   t.equal(told.length, 1);
 });
 
@@ -194,7 +195,7 @@ t.test("what would make the store another one is refused with its place", async 
     "volumes: [data:/data]": /^4: volumes: expected data among the volumes of the file/,
     "env_file: ./store.env": /^4: .*\.\/store\.env cannot be read/,
     "command: serve $MISSING_HERE": /^4: the variable MISSING_HERE has no value/,
-    "comand: serve": /^4: db1: unknown key comand: .* did you mean command\?/,
+    "comand: serve": /^4: unknown key comand: .* did you mean command\?/,
     "depends_on: [db1]": /^4: depends_on: db1 waits for itself/,
   };
   for (const [line, message] of Object.entries(cases)) {
@@ -241,8 +242,11 @@ t.test("what only tunes or confines a container is left out, and told once", asy
   const { containers, told } = read(t, { "compose.yaml": text }, { nodes: ["db1"] });
   t.equal(containers["n1"]?.hasInit, true);
   t.match(told, [
+    "5: read_only is not applied",
+    "6: sysctls is not applied",
+    "7: security_opt is not applied",
     /^8: extra_hosts is left out/,
-    /^9: not passed on to the nodes: develop, sysctls, security_opt, read_only$/,
+    "9: develop is not applied",
   ]);
 });
 
@@ -281,7 +285,7 @@ networks: { ring: ${network} }
     t.match(read(t, { "compose.yaml": fixed(ip, range) }).told, [message]);
   }
   const without = read(t, { "compose.yaml": fixed("10.99.0.3", "{ driver: bridge }") });
-  t.match(without.told, [/^2: .* expected ipam\.config/, /^3: /]);
+  t.match(without.told, [/^2: .* expected ipam\.config .*\(also line 3\)$/]);
 });
 
 t.test("other services run beside the nodes, but for those that cannot", async (t) => {

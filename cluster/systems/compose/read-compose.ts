@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { join, parse } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { type Problem, throwIfAny } from "../../../workloads/yaml/workload-error.ts";
+import { listIn, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import type {
   ContainerPlan,
   NodeContainer,
@@ -11,10 +12,12 @@ import type {
 } from "../../interfaces/container.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import type { System } from "../system.ts";
+import { chooseSideServices } from "./choose-services.ts";
 import { ComposeSource } from "./compose-source.ts";
-import { convertService, healthOf, type Service } from "./convert-service.ts";
+import { convertService, type Service } from "./convert-service.ts";
+import { healthOf, healthyWithinMs } from "./health.ts";
 import { readPlaces } from "./networks.ts";
-import { idleKeys } from "./service-keys.ts";
+import { areNodesRestarted, sideRestarts } from "./restart.ts";
 import { readStartsAfter } from "./starts-after.ts";
 
 /** The services of a Compose file that are the nodes of a system, and those beside them. */
@@ -22,6 +25,8 @@ export type Compose = Pick<System, "parts" | "variables"> & {
   readonly run: Pick<ContainerPlan, "images" | "ownImages">;
   readonly containers: Readonly<Record<NodeName, NodeContainer>>;
   readonly isRestarted: boolean;
+  /** The longest time that a health check allows a service to take. */
+  readonly healthyWithinMs: number;
   readonly surroundings: Surroundings;
   /** With any of them the rest is of no use. */
   readonly problems: readonly Problem[];
@@ -38,9 +43,10 @@ type Choice = {
   readonly kept?: System["variables"] | undefined;
 };
 
-/** Reads a Compose file. Throws a `WorkloadError` when it is no YAML. */
+/** Reads a Compose file. Throws a `WorkloadError` when it is not YAML, or needs `include`. */
 export function readCompose(file: string, text: string, { nodes, ignored, kept }: Choice): Compose {
   const source = new ComposeSource(file, text, kept);
+  checkTopLevel(source, ignored);
   throwIfAny(source.problems);
   const known = source.names("services");
   for (const name of nodes.filter((name) => !known.includes(name))) {
@@ -52,11 +58,7 @@ export function readCompose(file: string, text: string, { nodes, ignored, kept }
   const services = nodes
     .filter((name) => known.includes(name))
     .map((name) => convertService(source, name, ignored));
-  const beside = known
-    .filter((name) => !nodes.includes(name) && !ignored.includes(name))
-    // Compose starts them only when it is asked to.
-    .filter((name) => !source.names("services", name).includes("profiles"))
-    .flatMap((name) => convertBeside(source, name, ignored));
+  const beside = chooseSideServices(source, services, ignored);
   const all = [...services, ...beside];
   /** Of nodes, the names that they have in a run. */
   const nameOf = (name: string): string => {
@@ -75,19 +77,19 @@ export function readCompose(file: string, text: string, { nodes, ignored, kept }
       .flat()
       .flatMap(({ name, until }) => (until === "healthy" ? name : [])),
   );
-  /** Only where somebody waits for it: it would go on asking a node that is being tested. */
+  const checks = new Map(all.map((one) => [one, healthOf(source, one, waitedFor.has(one.name))]));
   const containerOf = (service: Service): NodeContainer => {
-    const health = waitedFor.has(service.name) ? healthOf(source, service) : null;
-    return health === null ? service.container : { ...service.container, health };
+    const health = checks.get(service);
+    return health == null ? service.container : { ...service.container, health };
   };
-  noteIdle(source, services);
   noteOverride(source, file);
   return {
     run: imagesOf(services, nameOf),
     containers: Object.fromEntries(
       services.map((service) => [nameOf(service.name), containerOf(service)]),
     ),
-    isRestarted: services.some(({ isRestarted }) => isRestarted),
+    isRestarted: areNodesRestarted(source, services),
+    healthyWithinMs: Math.max(0, ...[...checks.values()].map(healthyWithinMs)),
     surroundings: {
       ...readPlaces(source, all, nameOf),
       beside: beside.map(
@@ -95,7 +97,7 @@ export function readCompose(file: string, text: string, { nodes, ignored, kept }
           name: service.name,
           images: [service.image],
           container: containerOf(service),
-          restarts: service.isRestarted ? "always" : "on-failure",
+          restarts: sideRestarts(source, service),
         }),
       ),
       startsAfter: Object.fromEntries(
@@ -112,16 +114,6 @@ export function readCompose(file: string, text: string, { nodes, ignored, kept }
   };
 }
 
-/** None, and a note, where it cannot run as it is written: the nodes may do without it. */
-function convertBeside(source: ComposeSource, name: string, ignored: readonly string[]): Service[] {
-  const before = source.problems.length;
-  const service = convertService(source, name, ignored);
-  const [problem] = source.problems.splice(before);
-  if (problem === undefined) return [service];
-  source.note(["services", name], `${name} is left out: ${problem.message}`);
-  return [];
-}
-
 function imagesOf(
   [first, ...others]: readonly Service[],
   nameOf: (service: string) => NodeName,
@@ -136,16 +128,31 @@ function imagesOf(
   };
 }
 
-function noteIdle(source: ComposeSource, services: readonly Service[]): void {
-  const keys = new Set(services.flatMap(({ name }) => source.names("services", name)));
-  const used = idleKeys.filter((key) => keys.has(key));
-  const [key] = used;
-  if (key === undefined) return;
-  const first = services.find(({ name }) => source.names("services", name).includes(key));
-  source.note(
-    ["services", first?.name ?? "", key],
-    `not passed on to the nodes: ${used.join(", ")}`,
-  );
+function checkTopLevel(source: ComposeSource, ignored: readonly string[]): void {
+  const known = [
+    "version",
+    "name",
+    "include",
+    "services",
+    "networks",
+    "volumes",
+    "configs",
+    "secrets",
+  ];
+  source.noteOtherKeys([], [...known, ...ignored]);
+  for (const name of Object.keys(mappingIn(source.peek("services")))) {
+    if (!name.startsWith("x-") || ignored.includes(name)) continue;
+    source.note(["services", name], `${name} is left out: a name with x- marks an extension`);
+  }
+  if (listIn(source.peek("include")).length === 0 || ignored.includes("include")) return;
+  // A stored run may have gone without the included files, and must still run again.
+  if (source.isKept) source.noteUnused(["include"]);
+  else {
+    const message =
+      "include is not supported. Merge the files with `docker compose config -o merged.yaml` and use that file, " +
+      "or write `ignore: [include]` in the system file to run without the included services";
+    source.refuse(["include"], message);
+  }
 }
 
 /** Compose itself lays it over the file when it is told of neither. */

@@ -77,15 +77,17 @@ const obeyed: KeySchemas = {
   mem_limit: scalar,
   shm_size: scalar,
   cpus: scalar,
+  scale: scalar,
+  ulimits: { title: "a mapping", type: "object" },
   deploy: { title: "a mapping", type: "object" },
 };
 
 /** These say nothing about what the store does: they are for people, for other tools, or tune and confine a container. */
 export const idleKeys: readonly string[] = [
   ...["ports", "expose", "tty", "stdin_open", "logging", "labels", "label_file"],
-  ...["annotations", "attach", "develop", "profiles", "pull_policy", "mac_address"],
+  ...["annotations", "attach", "develop", "pull_policy", "mac_address"],
   ...["stop_grace_period", "stop_signal", "pre_stop", "dns", "dns_opt", "domainname"],
-  ...["ulimits", "sysctls", "mem_reservation", "memswap_limit", "mem_swappiness", "pids_limit"],
+  ...["sysctls", "mem_reservation", "memswap_limit", "mem_swappiness", "pids_limit"],
   ...["oom_score_adj", "oom_kill_disable", "blkio_config", "storage_opt", "driver_opts"],
   ...["cpu_count", "cpu_percent", "cpu_shares", "cpu_period", "cpu_quota", "cpuset"],
   ...["cpu_rt_runtime", "cpu_rt_period", "cgroup", "cgroup_parent", "runtime", "isolation"],
@@ -94,7 +96,6 @@ export const idleKeys: readonly string[] = [
 
 /** A store that has one of these would behave differently without it. What to do, by key. */
 export const refusedKeys: Readonly<Record<string, string>> = {
-  scale: "write a service for each node, so that `nodes` can name them",
   network_mode: "a node needs a network of its own, in which it can be cut off",
   privileged: "a privileged container can change this machine; `cap_add` gives what a store needs",
   use_api_socket: "with the engine's socket a container rules this machine",

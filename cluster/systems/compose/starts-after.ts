@@ -1,49 +1,75 @@
+import type { Path } from "../../../workloads/yaml/finding.ts";
 import { isMapping, listIn, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import type { StartsAfter } from "../../interfaces/container.ts";
 import type { ComposeSource } from "./compose-source.ts";
 import type { Service } from "./convert-service.ts";
 
-const conditions: Readonly<Record<string, StartsAfter["until"]>> = {
-  service_started: "started",
-  service_healthy: "healthy",
-  service_completed_successfully: "ended",
+const conditions: ReadonlyMap<string, StartsAfter["until"]> = new Map([
+  ["service_started", "started"],
+  ["service_healthy", "healthy"],
+  ["service_completed_successfully", "ended"],
+]);
+
+type Dependency = {
+  readonly name: string;
+  readonly condition: string;
+  readonly isOptional: boolean;
+  readonly path: Path;
 };
 
-/** `depends_on` of each service, by its name; services that are left out are not waited for. Circles are told. */
+/** From `depends_on`, and from `links`, which imply the same order. */
+export function dependenciesOf({ name: service, written }: Service): Dependency[] {
+  const { depends_on: others, links } = written;
+  const entries = isMapping(others)
+    ? Object.entries(others).map(([name, how]) => ({ name, how, steps: ["depends_on", name] }))
+    : listIn(others).map((name, at) => ({
+        name: String(name),
+        how: {},
+        steps: ["depends_on", at],
+      }));
+  const linked = listIn(links).map((link, at) => {
+    return { name: String(link).replace(/:.*/, ""), how: {}, steps: ["links", at] };
+  });
+  return [...entries, ...linked]
+    .filter(({ name }, at, all) => all.findIndex((other) => other.name === name) === at)
+    .map(({ name, how, steps }) => {
+      const { condition = "service_started", required } = mappingIn(how);
+      const path = ["services", service, ...steps];
+      return { name, condition: String(condition), isOptional: required === false, path };
+    });
+}
+
+/** What each service waits for, by its name. Reports cycles, and every dependency on a service that does not run. */
 export function readStartsAfter(
   source: ComposeSource,
   services: readonly Service[],
 ): ReadonlyMap<string, readonly StartsAfter[]> {
-  const known = new Set(services.map(({ name }) => name));
-  const waits = new Map(services.map((service) => [service.name, waitsOf(source, service)]));
-  for (const [name, own] of waits)
-    waits.set(
-      name,
-      own.filter((wait) => known.has(wait.name)),
-    );
-  for (const name of known) {
-    if (!reaches(waits, name, name)) continue;
-    source.refuse(["services", name, "depends_on"], `depends_on: ${name} waits for itself`);
+  const running = new Set(services.map(({ name }) => name));
+  const waitOf = ({ name, condition, isOptional, path }: Dependency): StartsAfter[] => {
+    const until = conditions.get(condition);
+    if (until === undefined) {
+      const message = `condition: expected ${[...conditions.keys()].join(" or ")}, got ${condition}`;
+      source.refuse([...path, "condition"], message);
+    }
+    if (running.has(name)) {
+      return [{ name, until: until ?? "started", ...(isOptional && { isOptional }) }];
+    }
+    const why = source.names("services").includes(name)
+      ? "is not started"
+      : "is not a service of this file";
+    source.note(path, `${path[2]}: the dependency on ${name} is dropped, because ${name} ${why}`);
+    return [];
+  };
+  const waits = new Map(
+    services.map((service) => [service.name, dependenciesOf(service).flatMap(waitOf)]),
+  );
+  for (const service of services) {
+    const { name } = service;
+    const first = dependenciesOf(service).find((other) => reaches(waits, other.name, name));
+    if (first !== undefined)
+      source.refuse(first.path, `${first.path[2]}: ${name} waits for itself`);
   }
   return waits;
-}
-
-function waitsOf(source: ComposeSource, { name, written }: Service): StartsAfter[] {
-  const { depends_on: others } = written;
-  if (!isMapping(others))
-    return listIn(others).map((other) => ({ name: String(other), until: "started" }));
-  return Object.entries(others).map(([other, how]) => {
-    const { condition = "service_started" } = mappingIn(how);
-    const { [String(condition)]: until } = conditions;
-    if (until === undefined) {
-      const path = ["services", name, "depends_on", other, "condition"];
-      source.refuse(
-        path,
-        `condition: expected ${Object.keys(conditions).join(" or ")}, got ${condition}`,
-      );
-    }
-    return { name: other, until: until ?? "started" };
-  });
 }
 
 function reaches(

@@ -1,9 +1,22 @@
-const bytesOf: Readonly<Record<string, number>> = { b: 1, k: 2 ** 10, m: 2 ** 20, g: 2 ** 30 };
-const msOf: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
+const bytesOf: Readonly<Record<string, number>> = {
+  b: 1,
+  k: 2 ** 10,
+  m: 2 ** 20,
+  g: 2 ** 30,
+  t: 2 ** 40,
+};
+const msOf: Readonly<Record<string, number>> = {
+  ns: 1e-6,
+  us: 1e-3,
+  ms: 1,
+  s: 1_000,
+  m: 60_000,
+  h: 3_600_000,
+};
 
 /** `512m`, `1.5gb`, `1024`; null for anything else. */
 export function readBytes(written: unknown): number | null {
-  const size = /^(?<number>\d+(\.\d+)?)\s*(?:(?<unit>[kmg])i?b?|b)?$/i.exec(String(written));
+  const size = /^(?<number>\d+(\.\d+)?)\s*(?:(?<unit>[kmgt])i?b?|b)?$/i.exec(String(written));
   if (size === null) return null;
   const { number, unit = "b" } = size.groups ?? {};
   return Math.round(Number(number) * (bytesOf[unit.toLowerCase()] ?? 1));
@@ -12,8 +25,8 @@ export function readBytes(written: unknown): number | null {
 /** `10s`, `1m30s`, `500ms`; null for anything else. */
 export function readDuration(written: unknown): number | null {
   const text = String(written);
-  if (!/^(\d+(\.\d+)?(ms|s|m|h))+$/.test(text)) return null;
-  const parts = text.matchAll(/(?<number>\d+(?:\.\d+)?)(?<unit>ms|s|m|h)/g);
+  if (!/^(\d+(\.\d+)?(ns|us|ms|s|m|h))+$|^0$/.test(text)) return null;
+  const parts = text.matchAll(/(?<number>\d+(?:\.\d+)?)(?<unit>ns|us|ms|s|m|h)/g);
   const inMs = ({ groups = {} }: RegExpExecArray): number =>
     Number(groups["number"]) * (msOf[groups["unit"] ?? ""] ?? 0);
   return [...parts].reduce((sum, part) => sum + inMs(part), 0);

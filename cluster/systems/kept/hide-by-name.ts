@@ -32,7 +32,8 @@ function hideValue(name: string, value: string): string {
 }
 
 function hideInYaml(text: string): string {
-  const document = parseDocument(text);
+  // With every scalar a string, `0755` and large integers are written back as they were.
+  const document = parseDocument(text, { schema: "failsafe" });
   let isChanged = false;
   const change = (node: unknown, hide: (value: string) => string): void => {
     const scalar = isAlias(node) ? node.resolve(document) : node;

@@ -4,7 +4,7 @@ import type { Engine } from "../engine/engine.ts";
 import { engineError, reasonOf } from "../engine/engine-error.ts";
 import type { PodPlan } from "./pod.ts";
 
-type Plan = Pick<PodPlan, "image" | "labels"> & { readonly onLeftOut?: (message: string) => void };
+type Plan = Pick<PodPlan, "image" | "labels" | "onLeftOut">;
 
 /** Each limit is tried, and reported, once per boot. */
 const trialsOfBoot = new WeakMap<Plan, Map<string, Promise<boolean>>>();
@@ -47,7 +47,7 @@ async function tryUlimit(engine: Engine, plan: Plan, ulimit: Ulimit): Promise<bo
     if (!/rlimit/i.test(reasonOf(error))) {
       throw engineError(`the ulimit ${describe(ulimit)} could not be tested`, error);
     }
-    plan.onLeftOut?.(
+    plan.onLeftOut(
       `${ulimit.place}: ulimits: ${describe(ulimit)} is left out, because Docker cannot grant it on this machine. ` +
         "If the system needs it, raise that limit for the Docker daemon",
     );

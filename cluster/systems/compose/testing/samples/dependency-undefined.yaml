@@ -1,0 +1,4 @@
+services:
+  db1:
+    image: store
+    depends_on: [nowhere] # warning

@@ -1,0 +1,8 @@
+# environment: SHADOWED=shell
+services:
+  db1:
+    image: store
+    env_file: [first.env, second.env]
+    environment:
+      INLINE: inline
+      REMOVED:

@@ -1,0 +1,4 @@
+services:
+  db1:
+    image: store
+    env_file: absent.env # error

@@ -1,0 +1,5 @@
+services:
+  db1:
+    image: store
+  db2:
+    extends: db1 # error

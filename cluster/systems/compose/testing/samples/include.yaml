@@ -1,0 +1,6 @@
+include: # error
+  - included.yaml
+services:
+  db1:
+    image: store
+    depends_on: [coordinator]

@@ -1,0 +1,6 @@
+services:
+  db1:
+    image: store
+    comand: serve # error
+volume: # warning
+  data:

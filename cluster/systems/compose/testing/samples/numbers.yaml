@@ -1,0 +1,24 @@
+services:
+  db1:
+    image: store
+    environment:
+      INT64: 9223372036854775807
+      UINT64: 18446744073709551615
+      NEGATIVE: -9007199254740993
+      HUGE: 99999999999999999999999
+      OCTAL: 0755
+      NOT_OCTAL: 089
+      NEW_OCTAL: 0o17
+      HEX: 0x1F
+      BINARY: 0b11
+      GROUPED: 1_000_000
+      SIGNED: +1
+      VERSION: 1.10
+      WHOLE: 1.0
+      EXPONENT: 1e3
+      LARGE: 1234567.5
+      SMALL: 0.00001
+      QUOTED: "0755"
+      TAGGED: !!str 1.10
+      ADDRESS: 10.0.0.1
+      CLOCK: 1:30

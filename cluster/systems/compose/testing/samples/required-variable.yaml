@@ -1,0 +1,4 @@
+services:
+  db1:
+    image: store
+    command: serve ${UNSET_TOKEN:?set a token} # error
