@@ -1,13 +1,19 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import {
+  existsSync,
+  mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
   realpathSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import t from "tap";
 import { parse } from "yaml";
 import { projectRoot } from "../interfaces/project.ts";
@@ -95,15 +101,59 @@ t.test("init ci writes a workflow, and tells what GitHub would not find", async 
     stdout: /cp \S*whitewater-\S+\.tgz \.[^\n]*\n {2}npm install --save-dev/,
   });
   const workflow = readFileSync(join(folder, ".github/workflows/whitewater.yml"), "utf8");
-  t.match(parse(workflow).jobs.run.steps.at(3).run, /^npx --no -- whitewater run workload\.yaml /);
+  t.match(parse(workflow).jobs.run.steps.at(3).run, /^exec \S+whitewater run workload\.yaml /);
 
   for (const [spec, says] of [
     ["file:../w-1.tgz", /cp \.\.\/w-1\.tgz \.[\s\S]* \.\/w-1\.tgz\n$/],
     ["file:tools/w-1.tgz", /next:\n {2}git add .* tools\/w-1\.tgz\n$/],
-    ["git+https://host/w.git", /next:\n {2}git add .* package-lock\.json\n$/],
+    ["git+https://host/w.git", /allow-git=root.* >> \.npmrc.*\n {2}git add .* \.npmrc\n$/],
+    ["https://host/w-1.tgz", /allow-remote=root/],
   ] as const) {
     const text = JSON.stringify({ devDependencies: { whitewater: spec } });
     writeFileSync(join(folder, "package.json"), text);
-    t.match((await cli("init", "ci", `${spec.length}.yml`)).stdout, says, spec);
+    t.match((await cli("init", "ci", `${encodeURIComponent(spec)}.yml`)).stdout, says, spec);
   }
 });
+
+const skip = process.platform === "linux" ? false : "needs flock and the env of GNU";
+
+t.test(
+  "SIGTERM to the command of a template stops the campaign gracefully",
+  { skip },
+  async (t) => {
+    /** The command as its scheduler starts it. Each scheduler signals only the first process. */
+    const commands: Record<string, (text: string) => string> = {
+      systemd: (text) => `exec ${/^ExecStart=(.*)/m.exec(text)?.[1]}`,
+      cron: (text) => /\* \* \* (.*)/.exec(text)?.[1] ?? "",
+      nightly: (text) => /run: (.* campaign campaign\.yaml)/.exec(text)?.[1] ?? "",
+    };
+    for (const [what, commandIn] of Object.entries(commands)) {
+      const cwd = join(folder, `stop ${what}`);
+      mkdirSync(join(cwd, "node_modules/.bin"), { recursive: true });
+      // The unit is written without the link, as in a checkout.
+      if (what !== "systemd") {
+        const launcher = join(projectRoot, "cluster/cli/whitewater.mjs");
+        symlinkSync(launcher, join(cwd, "node_modules/.bin/whitewater"));
+      }
+      const campaign = "{ name: long, summary: s, workloads: [quickstart], seeds: 1..300 }";
+      writeFileSync(join(cwd, "campaign.yaml"), campaign);
+      await startCli(["init", what, "template"], cwd).ended;
+      const command = commandIn(readFileSync(join(cwd, "template"), "utf8")).replace(/ -q$/, "");
+      const script = `${command} --driver sim --jobs 1 --out out`;
+      const child = spawn("env", ["-u", "NODE_OPTIONS", "sh", "-c", script], {
+        cwd,
+        detached: true,
+        stdio: "ignore",
+      });
+      const exited = once(child, "exit");
+      while (child.exitCode === null && !existsSync(join(cwd, "out/progress.jsonl")))
+        await sleep(20);
+
+      child.kill("SIGTERM");
+
+      const isGraceful = t.same(await exited, [130, null], what);
+      if (!isGraceful && child.pid !== undefined) process.kill(-child.pid, "SIGKILL");
+      t.notOk(existsSync(join(cwd, "out/now.json")), `${what}: the campaign has closed its record`);
+    }
+  },
+);

@@ -20,11 +20,27 @@ export function nextForGitHub(file: string, ...played: readonly string[]): strin
     `npm install --save-dev ${shellWord(copy)}`,
   ];
   const committed = [file, ...played, "package.json", "package-lock.json"];
+  const permission = isAddress ? permissionFor(spec) : null;
+  if (permission !== null) committed.push(".npmrc");
   return [
     ...missing(played),
     ...(isAddress || isHere ? [] : install),
+    ...(permission === null || isConfigured(permission)
+      ? []
+      : [`printf '\\n${permission}=root\\n' >> .npmrc  # npm 12 refuses this URL otherwise`]),
     `git add ${[...committed, ...(isAddress ? [] : [copy])].map(shellWord).join(" ")}`,
   ];
+}
+
+/** The setting that npm 12 needs to install from this address. Null for a version or an alias. */
+function permissionFor(spec: string): string | null {
+  if (spec.startsWith("npm:") || !spec.includes("/")) return null;
+  return /^https?:/.test(spec) && !/\.git(#|$)/.test(spec) ? "allow-remote" : "allow-git";
+}
+
+function isConfigured(setting: string): boolean {
+  const npmrc = existsSync(".npmrc") ? readFileSync(".npmrc", "utf8") : "";
+  return new RegExp(`^${setting}\\s*=\\s*(root|all)`, "m").test(npmrc);
 }
 
 /** What the package.json here says of where Whitewater comes from; empty where it says nothing. */

@@ -1,11 +1,14 @@
+import { existsSync } from "node:fs";
 import { userInfo } from "node:os";
-import { basename, dirname } from "node:path";
+import { basename, dirname, join } from "node:path";
+import { projectRoot } from "../../interfaces/project.ts";
 import { typedCommand } from "../../run/repeat-command.ts";
 import { shellWord } from "../../run/shell-word.ts";
 import { nextForGitHub } from "./next-for-github.ts";
 import { kebabCase, missing, type Template } from "./template.ts";
 
 const folder = "cluster/cli/templates";
+const installedCommand = "node_modules/.bin/whitewater";
 
 /** A campaign, and what plays it every night without anybody there. */
 export const unattendedTemplates: ReadonlyMap<string, Template> = new Map<string, Template>([
@@ -39,7 +42,7 @@ export const unattendedTemplates: ReadonlyMap<string, Template> = new Map<string
       sources: [`${folder}/whitewater.service`, `${folder}/whitewater.timer`],
       file: "whitewater.service",
       fill: (text) =>
-        placed(text, (path) => path.replaceAll("%", "%%")).replace(
+        placed(text, (path) => path.replaceAll("%", "%%"), unitWord).replace(
           "User=whitewater",
           `User=${userInfo().username}`,
         ),
@@ -91,9 +94,21 @@ export const unattendedTemplates: ReadonlyMap<string, Template> = new Map<string
 ]);
 
 /** With the folder in which it was written and the Node that wrote it: neither cron nor systemd would find them. */
-function placed(text: string, quote: (path: string) => string): string {
+function placed(text: string, quote: (path: string) => string, quoteCommand = quote): string {
   const path = "/usr/local/bin:/usr/bin:/bin";
   const bin = dirname(process.execPath);
   const full = path.split(":").includes(bin) ? path : `${bin}:${path}`;
-  return text.replaceAll("/srv/whitewater", () => quote(process.cwd())).replace(path, () => full);
+  // npm creates no link for a checkout or a global installation.
+  const command = existsSync(installedCommand)
+    ? installedCommand
+    : quoteCommand(join(projectRoot, "cluster/cli/whitewater.mjs"));
+  return text
+    .replaceAll("/srv/whitewater", () => quote(process.cwd()))
+    .replace(` ${installedCommand}`, () => ` ${command}`)
+    .replace(path, () => full);
+}
+
+/** One argument of `ExecStart`, in which systemd expands `%` and `$`. */
+function unitWord(word: string): string {
+  return JSON.stringify(word).replace(/[%$]/g, "$&$&");
 }

@@ -1,7 +1,8 @@
 # Plays campaign.yaml every night on four machines, each with a part of its runs, and keeps the pages.
-# To look at the parts as one campaign, download them and run: npx whitewater merge whitewater-*
+# To look at the parts as one campaign, download them and run: exec node cluster/cli/whitewater.mjs merge whitewater-*
 #
 # Whitewater is not on npm: package.json has to name it by what GitHub can reach, and package-lock.json has to be committed.
+# For a Git URL, npm 12 also needs allow-git=root in a committed .npmrc.
 name: whitewater nightly
 
 on:
@@ -24,24 +25,25 @@ jobs:
       # For `ping` in campaign.yaml. A check for each machine (.../whitewater-0 to -3), or the others would hide that one is silent.
       PING_URL: ${{ secrets.PING_URL }}-${{ strategy.job-index }}
     steps:
-      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
-      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+      - uses: actions/setup-node@48b55a011bda9f5d6aeb4c2d9c7362e8dae4041e # v6.4.0
         with: { node-version: 22, cache: npm }
-      - run: npm ci
+      - run: npm ci && echo "$PWD/node_modules/.bin" >> "$GITHUB_PATH"
       # What earlier nights found tells what is new, and which nights are missing.
-      - uses: actions/cache/restore@5a3ec84eff668545956fd18022155c47e93e2684 # v4.2.3
+      - uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
           path: whitewater-runs/*/campaign.json
           key: whitewater-${{ strategy.job-index }}-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: whitewater-${{ strategy.job-index }}-
       # A finding ends the job as failed, and so does a night that proved nothing. The step's summary has the report.
-      - run: npx --no -- whitewater campaign campaign.yaml --driver docker --shard "${{ matrix.part }}/4" --budget 5h --out "$NIGHT"
-      - uses: actions/cache/save@5a3ec84eff668545956fd18022155c47e93e2684 # v4.2.3
+      # With exec and without npx, Whitewater receives the signal when the job is cancelled.
+      - run: exec node_modules/.bin/whitewater campaign campaign.yaml --driver docker --shard "${{ matrix.part }}/4" --budget 5h --out "$NIGHT"
+      - uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         if: always()
         with:
           path: whitewater-runs/*/campaign.json
           key: whitewater-${{ strategy.job-index }}-${{ github.run_id }}-${{ github.run_attempt }}
-      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         if: always()
         with:
           name: whitewater-${{ strategy.job-index }}

@@ -1,13 +1,19 @@
 # Plays campaigns in a container, with the nodes beside it on the engine whose socket it is given:
 #
 #   docker build -f whitewater.Dockerfile -t whitewater-campaign .
-#   docker run --rm --init --pid host -v /var/run/docker.sock:/var/run/docker.sock \
+#   docker run --rm --init --pid host --stop-timeout 300 -v /var/run/docker.sock:/var/run/docker.sock \
 #     -v "$PWD/whitewater-runs:/campaign/whitewater-runs" whitewater-campaign campaign.yaml
 #
 # Whoever has that socket is root on the machine. With --pid host the next run sees that one was killed, and removes its nodes.
+# --stop-timeout gives Whitewater time to write the report and remove the nodes after `docker stop`.
 ARG BASE=node:22-bookworm-slim
 FROM ${BASE}
+# python3 runs the clients of the examples, and npm needs git for Git URLs. Add what your own client programs need.
+RUN apt-get update \
+  && apt-get install --yes --no-install-recommends ca-certificates git python3 \
+  && rm -rf /var/lib/apt/lists/*
 WORKDIR /campaign
+ENV PATH=/campaign/node_modules/.bin:$PATH
 # A .dockerignore with node_modules and whitewater-runs keeps this small.
 COPY . .
 RUN npm ci
