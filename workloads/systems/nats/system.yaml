@@ -2,8 +2,10 @@
 #
 #   npx whitewater run system.yaml
 #
-# A run finds that 2.9.10, Debian's release, accepts several writes that replace the same version:
+# Releases before 2.9.21 accept several writes that replace the same version:
 # https://github.com/nats-io/nats-server/issues/4320
+# The registry image below has the fix. Debian 12's package, 2.9.10, has the bug, so the verdict depends on which one
+# is available. `npx whitewater run nats/known/4320` uses 2.9.10 in both cases.
 # `python3 client.py direct` lets any server answer a read, as the clients of NATS do by default: such reads may be stale.
 system: nats
 summary: the key-value store of NATS JetStream, read through its leader

@@ -19,27 +19,39 @@ const endWithinMs = 5_000;
 /** Of what it writes these are kept, beside the first: up to 64 KiB each. */
 const chunksMax = 1_000;
 
+/** How the engine reports an image without a shell. */
+const noShell = /^OCI runtime exec failed: .*exec: "sh": executable file not found/;
+/** A program and arguments that a shell would only split at spaces. */
+const plainCommand = /^[\w./-]+(?: +[\w./:=,@+-]+)*$/;
+
+type Limits = { readonly withinMs?: number; readonly signal?: AbortSignal };
+
 /**
  * Runs a script with `sh` in a container, as its user, `args` as `$1` and so on. It is killed, with what it started, when
- * it has not ended in time or `signal` is aborted.
+ * it has not ended in time or `signal` is aborted. In an image without a shell, a plain command such as `etcd --version`
+ * runs directly. Such a command cannot be killed, so it is abandoned instead.
  */
 export async function runScript(
   container: Container,
   script: string,
-  {
-    args = [],
-    withinMs = 30_000,
-    signal,
-  }: {
-    readonly args?: readonly string[];
-    readonly withinMs?: number;
-    readonly signal?: AbortSignal;
-  } = {},
+  { args = [], ...limits }: Limits & { readonly args?: readonly string[] } = {},
 ): Promise<ScriptEnd> {
   // An engine can start a command and not end it: the shell tells its number first, and keeps it. One stream keeps
   // what it writes in order.
   const told = ["sh", "-c", 'echo $$; exec sh -c "$0" sh "$@" 2>&1', script, ...args];
-  const started = await start(container, told);
+  const end = await runCommand(container, told, limits);
+  const command = script.trim();
+  if (end.code === 0 || !noShell.test(end.said) || !plainCommand.test(command)) return end;
+  return runCommand(container, command.split(/ +/), limits);
+}
+
+async function runCommand(
+  container: Container,
+  command: readonly string[],
+  { withinMs = 30_000, signal }: Limits,
+): Promise<ScriptEnd> {
+  const printsPid = command[0] === "sh";
+  const started = await start(container, command);
   if (started === null) return { code: null, said: "the container is not up", isStopped: false };
   const { exec, stream, output } = started;
   let isStopped = false;
@@ -48,6 +60,9 @@ export async function runScript(
     isStopped = true;
     clearTimeout(timer);
     timer = setTimeout(() => stream.destroy(), endWithinMs);
+    if (printsPid) void started.printed.then(kill);
+  };
+  const kill = (): void => {
     const pid = /^\d+/.exec(output.join(""))?.[0] ?? "";
     // All that it started is of its group, unless it left it.
     const killing = ["sh", "-c", "kill -KILL -$0 || kill -KILL $0", pid];
@@ -59,12 +74,8 @@ export async function runScript(
   await started.ended;
   signal?.removeEventListener("abort", stop);
   clearTimeout(timer);
-  const said = plainText(
-    output
-      .join("")
-      .replace(/^\d+\n/, "")
-      .trim(),
-  );
+  const text = output.join("");
+  const said = plainText((printsPid ? text.replace(/^\d+\n/, "") : text).trim());
   const { ExitCode: code } = await exec.inspect();
   return { code, said, isStopped };
 }
@@ -89,5 +100,7 @@ async function start(container: Container, command: readonly string[]) {
     both.on("end", resolve);
     for (const event of ["end", "close", "error"]) stream.on(event, () => both.end());
   });
-  return { exec, stream, output, ended };
+  // On a busy machine, the time limit can pass before the shell has printed its pid.
+  const printed = new Promise<void>((resolve) => both.once("data", () => resolve()));
+  return { exec, stream, output, printed, ended };
 }

@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import t from "tap";
 import type { BootOptions } from "../../../interfaces/control.ts";
 import { dockerDriver } from "../docker-driver.ts";
@@ -63,6 +64,20 @@ t.test("orders of a system file run in the node's container", await requireDocke
     });
     const left = "cat /proc/[0-9]*/cmdline | tr '\\0' ' ' | grep -c 'sleep 123[4]'";
     t.match(await runScript(container, left), { said: "0", isStopped: false });
+
+    await t.test("without a shell, only a plain command runs", async (t) => {
+      const removal = await container.exec({
+        Cmd: ["rm", "/bin/sh"],
+        User: "0",
+        AttachStdout: true,
+      });
+      await once((await removal.start({ hijack: true })).resume(), "end");
+      t.match(await runScript(container, "etcd --version"), { code: 0, said: /^etcd Version: / });
+      t.match(await runScript(container, "echo 12"), { code: 0, said: /^12$/ });
+      t.match(await runScript(container, "echo $ROLE"), {
+        said: /"sh": executable file not found/,
+      });
+    });
   });
 
   await settled((done) => cluster.control.kill("n1", done));
