@@ -211,7 +211,7 @@ export const resultSchema: Schema = {
     sentence: { ...text, description: "The one sentence, for people." },
     workload: text,
     subject: text,
-    driver: { enum: ["docker", "process", "sim"] },
+    driver: { enum: ["docker", "process", "sim", "running"] },
     nodes: texts,
     options: {
       type: "object",
