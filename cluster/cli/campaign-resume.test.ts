@@ -1,4 +1,14 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import t, { type Test } from "tap";
@@ -48,8 +58,8 @@ t.test("a campaign that is killed twice and resumed ends with each run exactly o
 
   const { code, stdout, stderr } = await startCli([...typed, ...flags, "--json"], folder).ended;
 
-  t.equal(code, 0, stderr);
-  const { counts, runs } = JSON.parse(stdout);
+  const { counts, runs, nothingRan } = JSON.parse(stdout);
+  t.equal(code, nothingRan === "finished" ? 3 : 0, stderr);
   t.match(counts, { planned: 12, played: 12, notRun: 0, valid: 12 });
   t.same(seedsOf(runs), all);
   t.same(seedsOf(ledgerIn(folder)), all);
@@ -79,6 +89,7 @@ t.test(
       { played: 0, notRun: 12 },
       "all starts count together",
     );
+    t.equal(JSON.parse(again.stdout).nothingRan, "finished", "a spent budget ends a campaign");
     t.equal(rest.code, 0, rest.stderr);
     t.match(JSON.parse(rest.stdout).counts, { planned: 12, played: 12, notRun: 0 });
   },
@@ -99,7 +110,6 @@ t.test("nothing is overwritten where a campaign cannot begin or go on", async (t
   await refused(/must be new or empty/, "--out", "out");
   await refused(/another matrix/, "--out", "out", "--resume", "--seeds", "1..2");
   await refused(/a time in which a run can begin/, "--out", "new", "--budget", "0s");
-  await refused(/no campaign night in/, "--resume");
   t.equal(readFileSync(file, "utf8"), before);
   t.notOk(existsSync(join(folder, "new")));
 
@@ -141,4 +151,105 @@ t.test("--resume finds a campaign that began in the same second as another one",
 
   t.equal(code, 0, stderr);
   t.match(readFileSync(join(folder, out, "progress.jsonl"), "utf8"), '"seed":1');
+});
+
+/** The `ping` and `notify` keys of a campaign, and the requests that arrive there. */
+async function webhooks(t: Test) {
+  const heard: { path: string | undefined; body: unknown }[] = [];
+  const server = createServer(async (request, response) => {
+    let text = "";
+    for await (const chunk of request) text += chunk;
+    heard.push({ path: request.url, body: JSON.parse(text) });
+    response.end();
+  });
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  t.teardown(() => server.close());
+  const base = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const take = () => heard.splice(0).sort((a, b) => `${a.path}`.localeCompare(`${b.path}`));
+  return { keys: `ping: "${base}/ping", notify: { json: "${base}/json" }`, take };
+}
+
+async function resume(folder: string, ...more: string[]) {
+  const { code, stdout } = await startCli([...typed, "--resume", "--json", ...more], folder).ended;
+  return { code, ...JSON.parse(stdout || "{}") };
+}
+
+t.test("--resume never presents a finished campaign as a new pass", async (t) => {
+  const { keys, take } = await webhooks(t);
+  const folder = folderOf(t, `{ name: night, workloads: [puts], seeds: { count: 2 }, ${keys} }`);
+  // Without faults, no random seed can make a run vacuous.
+  writeFileSync(join(folder, "puts.yaml"), putsWorkload("2s").replace("nemesis: partitions\n", ""));
+
+  const first = await resume(folder);
+  t.match(first, { code: 0, counts: { valid: 2 } }, "with nothing to resume, a campaign starts");
+  t.equal(first.seeds, seedsOf(first.runs).join(".."));
+  t.equal(take().length, 2);
+
+  const out = join(folder, first.index, "..");
+  t.match(await resume(folder, "--out", out), {
+    code: 3,
+    verdict: "vacuous",
+    nothingRan: "finished",
+  });
+
+  truncateSync(join(out, "campaign.json"), 20);
+  rmSync(join(out, "index.html"));
+  const rebuilt = await resume(folder);
+  t.match(rebuilt, { code: 0, nothingRan: "rebuilt", index: first.index, seeds: first.seeds });
+  t.same(JSON.parse(readFileSync(join(out, "campaign.json"), "utf8")).runs, first.runs);
+  t.same(take(), [], "nothing ran, so nothing is sent");
+
+  const next = await resume(folder);
+  t.match(next, { code: 0, counts: { valid: 2 } });
+  t.not(next.index, first.index);
+  t.not(next.seeds, first.seeds);
+  t.equal(take().length, 2);
+});
+
+t.test("a finding wins over files that cannot be written, and --resume writes them", async (t) => {
+  const { keys, take } = await webhooks(t);
+  const folder = folderOf(
+    t,
+    `{ name: night, workloads: [puts], bugs: [M16], seeds: [2], ${keys} }`,
+  );
+  // A directory in the place of the temporary file makes every write fail, as a full disk does.
+  const obstacle = join(folder, "out/campaign.json.part");
+  for (const path of [obstacle, join(folder, "out/runs")]) mkdirSync(path, { recursive: true });
+
+  const full = await resume(folder, "--out", "out");
+
+  t.match(full, { code: 1, counts: { invalid: 1 }, index: null });
+  const body = {
+    verdict: "invalid",
+    news: [/^Error/, /--resume/],
+    findings: [{ repeat: /--seed 2/ }],
+  };
+  t.match(take()[0], { path: "/json", body });
+
+  rmSync(obstacle, { recursive: true });
+  const { report } = full.findings?.[0] ?? {};
+  rmSync(join(folder, report));
+  const rebuilt = await resume(folder, "--out", "out");
+  t.match(rebuilt, {
+    code: 1,
+    nothingRan: "rebuilt",
+    index: "out/index.html",
+    findings: [{ report }],
+  });
+  t.same(take(), []);
+});
+
+t.test("an interrupted campaign does not pass or ping", async (t) => {
+  const { keys, take } = await webhooks(t);
+  const folder = folderOf(t, `{ name: night, workloads: [puts], seeds: 1..2000, ${keys} }`);
+  const { child, ended, until } = startCli(typed, folder);
+  await until(/run 2 of 2000: /);
+  child.kill("SIGINT");
+
+  t.equal((await ended).code, 130);
+  const heard = take();
+  t.equal(heard.length, 1);
+  t.match(heard, [
+    { path: "/json", body: { verdict: /vacuous|unknown/, news: [/stopped early/] } },
+  ]);
 });

@@ -1,7 +1,7 @@
 import { Command, CommanderError } from "commander";
 import { projectVersion } from "../interfaces/project.ts";
 import { commands } from "./command-table.ts";
-import { exitCodes } from "./terminal/exit-code.ts";
+import { exitCodes, worstExitCode } from "./terminal/exit-code.ts";
 import { visible } from "./terminal/output.ts";
 
 const exitCodeHelp = `
@@ -27,10 +27,16 @@ export async function main(args: readonly string[]): Promise<void> {
     // The code of all of them takes ten times as long to load as Node does to start.
     if (args.includes(name)) (await load())(command);
   }
+  // A log file on a full disk must not crash the command, which would exit with the code for an anomaly.
+  let isOutputLost = false;
+  process.once("exit", (code) => {
+    if (isOutputLost) process.exitCode = worstExitCode([code, exitCodes.environment]);
+  });
   // `whitewater ... | head`: a reader that has enough is no anomaly.
   for (const stream of [process.stdout, process.stderr]) {
     stream.on("error", (error: NodeJS.ErrnoException) => {
-      if (error.code !== "EPIPE") throw error;
+      if (error.code === "ENOSPC" || error.code === "EDQUOT") isOutputLost = true;
+      else if (error.code !== "EPIPE") throw error;
     });
   }
   try {

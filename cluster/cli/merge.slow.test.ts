@@ -52,9 +52,13 @@ t.test("a campaign that two machines play is one again, with every run once", as
   t.match(stdout, /M1 against the correct build, 3 pairs of runs/);
   for (const { runDir } of found) t.ok(existsSync(join(cwd, "whole", runDir ?? "", "report.html")));
 
+  const half = await merge("part-1", "--out", "half", "--json");
+  t.not(half.code, 0);
+  t.match(JSON.parse(half.stdout).merged, { count: 2, missing: [2] });
+
   const twice = await merge("part-1", "part-1", "--out", "wrong");
   t.equal(twice.code, 64);
-  t.match(twice.stderr, /part-1 and part-1 both have seed \d of two-keys/);
+  t.match(twice.stderr, /part-1 and part-1 both contain shard 1\/2/);
   t.notOk(existsSync(join(cwd, "wrong")), "nothing is written");
 
   const beyond = await play("3/2", "wrong");

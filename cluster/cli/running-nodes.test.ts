@@ -5,6 +5,7 @@ import { join } from "node:path";
 import type { Readable } from "node:stream";
 import { execa } from "execa";
 import t from "tap";
+import { readResult } from "../../reports/store/run-folder.ts";
 import { startCli } from "../testing/cli.ts";
 import { run } from "./library.ts";
 
@@ -124,4 +125,27 @@ t.test("an HTTP probe gates the start of a run on an existing cluster", async (t
     code: "E_NODE_UNHEALTHY",
     message: /n1: ready.ok was not true; the response was 200 "of somebody else"\n.*timeouts.start/,
   });
+});
+
+t.test("a campaign targets an existing cluster, one run at a time", async (t) => {
+  const { port } = await startStore();
+  const folder = t.testdir({
+    "staging.yaml": system(port),
+    "calm.yaml": "faults: [{ fault: lose-messages, every: 400ms, for: 200ms }]\n",
+    "night.yaml":
+      "{ name: night, workloads: [staging.yaml], schedules: [calm], seeds: 1..2, duration: 1s }",
+  });
+  const campaign = (...args: string[]) =>
+    startCli(["campaign", "night.yaml", ...args], folder).ended;
+
+  const { stdout, stderr } = await campaign("--out", "out", "--json");
+
+  t.match(stderr, /run 1 of 2: (valid|vacuous).*run 2 of 2: staging staging/s);
+  const { runs } = JSON.parse(stdout);
+  t.match(
+    runs,
+    [1, 2].map((seed) => ({ seed, driver: "running", environment: undefined })),
+  );
+  t.match(await readResult(join(folder, "out", runs[0].runDir)), { driver: "running" });
+  t.match(await campaign("--jobs", "2"), { code: 64, stderr: /existing cluster/ });
 });

@@ -18,6 +18,31 @@ export type CampaignResult = {
   readonly runs: readonly CampaignRun[];
   /** Absent where the campaign has none, and until they were run. They are no part of `runs`. */
   readonly canaries?: readonly CanaryResult[];
+  /** The range that was chosen for `seeds: { count: N }`, in the form that `--seeds` accepts. */
+  readonly seeds?: string;
+  /** The campaign's `maxVacuous`, if its file sets one. */
+  readonly maxVacuousPercent?: number;
+  /** Why the campaign ended before its runs or its budget did. */
+  readonly stopped?: string;
+  /** Set by `--shard`. */
+  readonly shard?: Shard;
+  /** Set by `merge`. */
+  readonly merged?: MergedShards;
+};
+
+export type Shard = {
+  /** From 1 to `count`. */
+  readonly index: number;
+  readonly count: number;
+  /** Equal for all shards of one campaign. */
+  readonly fingerprint: string;
+};
+
+export type MergedShards = Omit<Shard, "index"> & {
+  /** Indexes of the shards that were not given. */
+  readonly missing: readonly number[];
+  /** Indexes of the shards that stopped early or were killed. */
+  readonly unfinished: readonly number[];
 };
 
 /** What people noted, by the name of the finding: `known, ticket 123`, `mended in v2.3`. */
@@ -101,14 +126,55 @@ export function outcomeOf(run: CampaignRun): Outcome {
   return run.environment === undefined ? run.verdict : "environment";
 }
 
-/**
- * The worst verdict of the runs that were done; `vacuous` when none was. With a canary missed nothing
- * but an anomaly counts: what else there was may have been missed as well.
- */
-export function campaignVerdict(result: Pick<CampaignResult, "runs" | "canaries">): Verdict {
+export const defaultMaxVacuousPercent = 20;
+
+/** The runs that proved nothing, and whether the campaign can pass with them. */
+export type VacuousRuns = {
+  readonly runs: readonly CampaignRun[];
+  /** The first run of each matrix cell in which every run was vacuous. */
+  readonly cells: readonly CampaignRun[];
+  /** All runs that were not skipped. */
+  readonly total: number;
+  readonly maxPercent: number;
+  readonly isOverShare: boolean;
+  readonly isTolerated: boolean;
+};
+
+export function vacuousRuns(
+  result: Pick<CampaignResult, "runs" | "maxVacuousPercent">,
+): VacuousRuns {
+  const { maxVacuousPercent: maxPercent = defaultMaxVacuousPercent } = result;
   const done = result.runs.filter((run) => run.skipped === undefined);
-  const worst = mergeVerdicts(
-    done.map((run) => (outcomeOf(run) === "environment" ? "unknown" : run.verdict)),
-  );
-  return worst !== "invalid" && result.canaries?.every(isCaught) === false ? "vacuous" : worst;
+  const runs = done.filter((run) => outcomeOf(run) === "vacuous");
+  const keyOf = ({ workload, schedule, subject, bug, image }: CampaignRun): string =>
+    JSON.stringify([workload, schedule, subject, bug, image]);
+  const seen = new Set(done.filter((run) => outcomeOf(run) !== "vacuous").map(keyOf));
+  const cells = runs.filter((run) => !seen.has(keyOf(run)) && seen.add(keyOf(run)));
+  const isOverShare = runs.length * 100 > maxPercent * done.length;
+  const isTolerated = cells.length === 0 && !isOverShare;
+  return { runs, cells, total: done.length, maxPercent, isOverShare, isTolerated };
+}
+
+/** What a campaign's verdict depends on. */
+export type Evidence = Pick<
+  CampaignResult,
+  "runs" | "canaries" | "maxVacuousPercent" | "stopped" | "merged"
+>;
+
+/**
+ * The worst verdict of the runs that were done, except for tolerated vacuous runs; `vacuous` when none was done.
+ * With a canary missed nothing but an anomaly counts: what else there was may have been missed as well.
+ * A campaign that stopped early or lacks a shard is never `valid`.
+ */
+export function campaignVerdict(result: Evidence): Verdict {
+  const { runs, canaries, stopped, merged } = result;
+  const { isTolerated } = vacuousRuns(result);
+  const verdicts = runs.map(outcomeOf).flatMap((outcome): Verdict[] => {
+    if (outcome === "skipped" || (outcome === "vacuous" && isTolerated)) return [];
+    return [outcome === "environment" ? "unknown" : outcome];
+  });
+  const lacking = [...(merged?.missing ?? []), ...(merged?.unfinished ?? [])];
+  if (stopped !== undefined || lacking.length > 0) verdicts.push("vacuous");
+  const worst = mergeVerdicts(verdicts);
+  return worst !== "invalid" && canaries?.every(isCaught) === false ? "vacuous" : worst;
 }

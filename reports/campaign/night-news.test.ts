@@ -1,6 +1,12 @@
 import t from "tap";
+import { formatCampaignMarkdown } from "../exports/campaign-markdown.ts";
+import { campaignMessage } from "../exports/campaign-message.ts";
+import { formatCtrf } from "../exports/ctrf.ts";
+import { formatJUnit } from "../exports/junit.ts";
+import { suiteOfCampaign } from "../exports/suite.ts";
+import { campaignHeader } from "../html/campaign-header.ts";
 import { syntheticCampaign } from "../testing/synthetic-campaign.ts";
-import { type CampaignResult, campaignVerdict } from "./campaign.ts";
+import { type CampaignResult, type CampaignRun, campaignVerdict } from "./campaign.ts";
 import { nightOf } from "./night.ts";
 import { nightNews } from "./night-news.ts";
 
@@ -45,3 +51,41 @@ t.test(
     ]);
   },
 );
+
+/** `count` runs of one cell, of which the first `vacuous` proved nothing. */
+function cell(schedule: string, count: number, vacuous: number): CampaignRun[] {
+  return Array.from({ length: count }, (_, seed) => ({
+    ...(runs[0] as CampaignRun),
+    ...{ schedule, seed, verdict: seed < vacuous ? "vacuous" : "valid" },
+  }));
+}
+
+t.test(
+  "a campaign is vacuous above its share of vacuous runs, or with a vacuous cell",
+  async (t) => {
+    t.equal(campaignVerdict({ runs: cell("own", 10, 2) }), "valid");
+    t.equal(campaignVerdict({ runs: cell("own", 10, 3) }), "vacuous");
+    t.equal(campaignVerdict({ runs: cell("own", 10, 3), maxVacuousPercent: 30 }), "valid");
+    t.equal(campaignVerdict({ runs: cell("own", 120, 1), maxVacuousPercent: 0 }), "vacuous");
+    const skipped = cell("later", 90, 0).map((run) => ({ ...run, skipped: "no time" }));
+    t.equal(campaignVerdict({ runs: [...cell("own", 10, 3), ...skipped] }), "vacuous");
+
+    const blindCell = night(1, { runs: [...cell("own", 100, 0), ...cell("clocks", 2, 2)] });
+    t.equal(campaignVerdict({ ...blindCell, maxVacuousPercent: 100 }), "vacuous");
+    t.match(nightNews(blindCell, []), [{ text: /vacuous in .*clocks/, isAlarm: true }]);
+    t.match(formatJUnit(suiteOfCampaign(blindCell)), ' errors="2"');
+  },
+);
+
+t.test("every output passes a campaign with a few vacuous runs, and lists them", async (t) => {
+  const result = night(1, { runs: cell("own", 120, 2) });
+  const suite = suiteOfCampaign(result);
+
+  t.match(campaignMessage(result, []), { verdict: "valid", vacuousRuns: [/seed 0$/, /seed 1$/] });
+  for (const text of [campaignHeader(result, []), formatCampaignMarkdown(result)]) {
+    t.match(text, /2 of 120 runs proved nothing.*seed 0.*seed 1/);
+  }
+  t.match(formatJUnit(suite), ' failures="0" errors="0" skipped="2"');
+  t.match(JSON.parse(formatCtrf(suite)).results.summary, { passed: 118, skipped: 2, other: 0 });
+  t.same(texts(night(2), result), ["2 green nights in a row."]);
+});

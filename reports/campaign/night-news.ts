@@ -1,6 +1,7 @@
 import { plural } from "../wording/describe.ts";
-import { type CampaignResult, campaignVerdict, isCaught } from "./campaign.ts";
+import { type CampaignResult, campaignVerdict, type Evidence, isCaught } from "./campaign.ts";
 import { canaryInWords } from "./canary-in-words.ts";
+import { incompleteInWords, vacuousInWords } from "./evidence-gaps.ts";
 import { missingNights } from "./missing-nights.ts";
 import type { Night } from "./night.ts";
 
@@ -14,21 +15,30 @@ export type NightNews = {
 const datesMax = 4;
 
 /**
- * Whether this night and those before it can be relied on: canaries that were missed, nights that are missing or
- * proved nothing; else how many were green. `earlier` in the order of time.
+ * Whether this campaign and the earlier ones can be relied on: missing shards, missed canaries, vacuous runs, and
+ * campaigns that are missing or proved nothing. Otherwise, how many passed in a row. `earlier` in the order of time.
  */
 export function nightNews(
-  result: Pick<CampaignResult, "runs" | "canaries" | "startedAt">,
-  earlier: readonly Pick<Night, "startedAt" | "counts" | "isBlind">[],
+  result: Evidence & Pick<CampaignResult, "startedAt">,
+  earlier: readonly Pick<Night, "startedAt" | "counts" | "isBlind" | "verdict">[],
 ): NightNews[] {
-  const alarms = [...missedCanaries(result), ...lostNights(result, earlier)];
-  if (alarms.length > 0) return alarms.map((text) => ({ text, isAlarm: true }));
-  if (campaignVerdict(result) !== "valid") return [];
+  const alarms = [
+    ...incompleteInWords(result),
+    ...missedCanaries(result),
+    ...lostNights(result, earlier),
+  ];
+  const news = [...alarms.map((text) => ({ text, isAlarm: true })), ...vacuousInWords(result)];
+  if (alarms.length > 0 || campaignVerdict(result) !== "valid") return news;
   const green = 1 + countLatest(earlier, isGreen);
-  return green < 2 ? [] : [{ text: `${green} green nights in a row.`, isAlarm: false }];
+  return green < 2 ? news : [...news, { text: `${green} green nights in a row.`, isAlarm: false }];
 }
 
-function isGreen({ counts, isBlind }: Pick<Night, "counts" | "isBlind">): boolean {
+function isGreen({
+  counts,
+  isBlind,
+  verdict,
+}: Pick<Night, "counts" | "isBlind" | "verdict">): boolean {
+  if (verdict !== undefined) return verdict === "valid";
   const { valid = 0, skipped: _, ...others } = counts;
   return valid > 0 && Object.keys(others).length === 0 && isBlind === undefined;
 }

@@ -1,7 +1,9 @@
+import type { Verdict } from "porcupine-ts";
 import {
   type CampaignResult,
   type CampaignRun,
   type CellName,
+  campaignVerdict,
   isCaught,
   outcomeOf,
 } from "./campaign.ts";
@@ -26,6 +28,8 @@ export type Night = {
   readonly durationMs: number;
   /** A canary was missed: what else it shows, or does not, proves little. */
   readonly isBlind?: true;
+  /** Absent in files of earlier versions. */
+  readonly verdict?: Verdict;
   readonly counts: OutcomeCounts;
   readonly cells: readonly {
     readonly name: CellName;
@@ -57,6 +61,7 @@ export function nightOf(result: CampaignResult, base: string): Night {
     startedAt: result.startedAt,
     durationMs: result.durationMs,
     ...(result.canaries?.every(isCaught) === false ? { isBlind: true as const } : {}),
+    verdict: campaignVerdict(result),
     counts: countOutcomes(runs),
     cells: cellsOf(runs).map(({ name, counts, runs: ofCell }) => {
       return { name, counts, medians: mediansOf(ofCell) };

@@ -1,7 +1,8 @@
 import type { Verdict } from "porcupine-ts";
-import { type CampaignResult, campaignVerdict } from "../campaign/campaign.ts";
+import { type CampaignResult, campaignVerdict, vacuousRuns } from "../campaign/campaign.ts";
 import { subjectName } from "../campaign/cells.ts";
 import { countsInWords } from "../campaign/count-runs.ts";
+import { runTitle } from "../campaign/evidence-gaps.ts";
 import { findingsOver } from "../campaign/findings/findings-over.ts";
 import { type NotedFinding, withNotes } from "../campaign/findings/notes.ts";
 import { type Night, nightOf } from "../campaign/night.ts";
@@ -21,6 +22,8 @@ export type CampaignMessage = {
   readonly news: readonly string[];
   /** What no night before has shown, or what was gone and came back: each once, with a run that shows it. */
   readonly findings: readonly NewFinding[];
+  /** The runs that proved nothing: `kv, own, raft-kv, seed 3`. */
+  readonly vacuousRuns: readonly string[];
 };
 
 export type NewFinding = {
@@ -48,18 +51,20 @@ export function campaignMessage(
     sentence: countsInWords(result) || "nothing was run",
     news: nightNews(result, earlier).map(({ text }) => text),
     findings: newFindings(result, earlier),
+    vacuousRuns: vacuousRuns(result).runs.map(runTitle),
   };
 }
 
 function newFindings(result: CampaignResult, earlier: readonly Night[]): NewFinding[] {
   const all = findingsOver([...earlier, nightOf(result, "")]);
-  const repeats = new Map(result.runs.map(({ runDir, digest }) => [runDir, digest?.repeat]));
+  // Not by folder: a run has none after a full disk.
+  const repeats = new Map(result.runs.map((run) => [runTitle(run), run.digest?.repeat]));
   return withNotes(all, result.notes ?? {}).flatMap((finding) => {
     const state = newsOf(finding, earlier.length === 0);
     if (state === null) return [];
-    const { cell, seed, sentence, runDir } = finding.last.run;
+    const { cell, seed, sentence } = finding.last.run;
     const run = `${cell.workload}, ${cell.schedule}, ${subjectName(cell)}, seed ${seed}`;
-    return [{ name: finding.name, state, sentence, run, repeat: repeats.get(runDir) ?? null }];
+    return [{ name: finding.name, state, sentence, run, repeat: repeats.get(run) ?? null }];
   });
 }
 

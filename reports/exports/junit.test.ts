@@ -36,7 +36,7 @@ const mixed = campaign([
 ]);
 
 t.test("invalid is a failure; unknown, vacuous and environment are errors", async (t) => {
-  const xml = formatJUnit(mixed);
+  const xml = formatJUnit({ ...mixed, maxVacuousPercent: 0 });
   t.match(xml, '<testsuites name="nightly" tests="6" failures="1" errors="3" skipped="1"');
   t.match(xml, '<failure message="client 7 read a stale value." type="invalid">');
   t.match(xml, '<error message="time ran out." type="unknown">');

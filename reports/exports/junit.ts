@@ -5,11 +5,12 @@ import type { Case, Suite } from "./suite.ts";
 /**
  * JUnit XML for CI: one testcase a run. `invalid` is a failure, its type the class of anomaly, but skipped where it is known,
  * as other tools tell an expected failure; `unknown`, `vacuous` and a failed environment are errors; a suite in which nothing ran has one error, so that it is never green.
+ * Vacuous runs that the campaign tolerates are skipped.
  */
 export function formatJUnit({ name, startedAt, durationMs, cases }: Suite): string {
   const count = (outcome: Case["outcome"]) => cases.filter((one) => one.outcome === outcome).length;
   const known = cases.filter((one) => one.isKnown).length;
-  const skipped = count("skipped");
+  const skipped = count("skipped") + cases.filter((one) => one.isTolerated).length;
   const nothing = skipped === cases.length ? 1 : 0;
   const counts = attributes({
     name,
@@ -47,9 +48,10 @@ function properties({ properties: entries }: Case): string {
   return `<properties>${elements.join("")}</properties>`;
 }
 
-function finding({ outcome, isKnown, anomaly, message, report }: Case): string {
+function finding({ outcome, isKnown, isTolerated, anomaly, message, report }: Case): string {
   if (outcome === "valid") return "";
   if (isKnown) return `<skipped${attributes({ message: `known: ${message}` })}/>`;
+  if (isTolerated) return `<skipped${attributes({ message: `vacuous: ${message}` })}/>`;
   if (outcome === "skipped") return `<skipped${attributes({ message })}/>`;
   const element = outcome === "invalid" ? "failure" : "error";
   const where = report === null ? "" : `\nreport: ${report}`;

@@ -1,7 +1,8 @@
 import type { CampaignResult, CampaignRun, CanaryResult, Outcome } from "../campaign/campaign.ts";
-import { isCaught, outcomeOf } from "../campaign/campaign.ts";
+import { isCaught, outcomeOf, vacuousRuns } from "../campaign/campaign.ts";
 import { canaryInWords } from "../campaign/canary-in-words.ts";
 import { anomalyClassOf, cellName, findingsIn, subjectName } from "../campaign/cells.ts";
+import { incompleteInWords } from "../campaign/evidence-gaps.ts";
 import { isKnown } from "../campaign/findings/notes.ts";
 import type { AnomalyClass } from "../explanation/anomaly-classes.ts";
 import { classOf } from "../explanation/classify.ts";
@@ -27,6 +28,8 @@ export type Case = {
   readonly finding?: string;
   /** It is in the baseline, and no reason to fail. */
   readonly isKnown?: boolean;
+  /** The run was vacuous, and the campaign allows that many vacuous runs. */
+  readonly isTolerated?: boolean;
   /** What was found, as the run's page names it; null where nothing was. */
   readonly anomaly: AnomalyClass | null;
   /** The one sentence of the run, or why there is none. */
@@ -86,15 +89,26 @@ export function suiteOfCampaign(campaign: CampaignResult): Suite {
   const { name, startedAt, durationMs, runs, canaries = [], baseline } = campaign;
   const cells = runs.map(cellName);
   const isMixed = new Set(cells.map(subjectName)).size > 1 || cells[0]?.bug != null;
+  const { isTolerated } = vacuousRuns(campaign);
   const cases = [
+    ...casesOfIncomplete(campaign),
     ...canaries.map((canary) => caseOfCanary(name, canary)),
     ...runs.map((run) => {
       const [finding] = findingsIn(run);
       const found = finding === undefined ? {} : { finding, isKnown: isKnown(finding, baseline) };
-      return { ...caseOf(name, run, isMixed), ...found };
+      const vacuous = outcomeOf(run) === "vacuous" ? { isTolerated } : {};
+      return { ...caseOf(name, run, isMixed), ...found, ...vacuous };
     }),
   ];
   return { name, startedAt, durationMs, cases };
+}
+
+/** Without this case, a campaign that lacks runs would look green in CI. */
+function casesOfIncomplete(campaign: CampaignResult): Case[] {
+  const message = incompleteInWords(campaign).join(" ");
+  if (message === "") return [];
+  const none = { anomaly: null, durationMs: 0, properties: {}, report: null };
+  return [{ ...none, group: campaign.name, name: "is complete", outcome: "vacuous", message }];
 }
 
 /** One that was missed is no pass: the campaign proved nothing. */

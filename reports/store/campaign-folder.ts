@@ -1,9 +1,22 @@
+import { existsSync } from "node:fs";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { CampaignResult } from "../campaign/campaign.ts";
 import type { Night } from "../campaign/night.ts";
 import { renderCampaignPage } from "../html/campaign-page.ts";
 import { writeCampaignTwins } from "./write-exports.ts";
 import { writeWhole } from "./write-whole.ts";
+
+const reports = ["findings.yaml", "report.md", "junit.xml", "ctrf.json", "index.html"];
+
+export function hasCampaignReports(folder: string): boolean {
+  return reports.every((file) => existsSync(join(folder, file)));
+}
+
+/** Removes only files that can be rebuilt from `campaign.json`. */
+export async function removeCampaignReports(folder: string): Promise<void> {
+  for (const file of reports) await rm(join(folder, file), { force: true });
+}
 
 export type WriteCampaign = (result: CampaignResult, isLast: boolean) => Promise<void>;
 
@@ -18,13 +31,21 @@ export function campaignWriter(folder: string, earlier: readonly Night[]): Write
   const write: WriteCampaign = async (result, isLast) => {
     const beganMs = performance.now();
     if (!isLast && beganMs < dueMs) return;
-    await writeCampaign(folder, result, earlier);
-    const endedMs = performance.now();
-    dueMs = endedMs + (endedMs - beganMs) * 20;
+    try {
+      await writeCampaign(folder, result, earlier);
+    } catch {
+      // Outdated reports could show a pass that no longer holds, and they take up the space that is needed.
+      await removeCampaignReports(folder);
+      await writeCampaign(folder, result, earlier);
+    } finally {
+      const endedMs = performance.now();
+      dueMs = endedMs + (endedMs - beganMs) * 20;
+    }
   };
   return (result, isLast) => {
-    before = before.then(() => write(result, isLast));
-    return before;
+    const written = before.then(() => write(result, isLast));
+    before = written.catch(() => undefined);
+    return written;
   };
 }
 
@@ -33,8 +54,9 @@ async function writeCampaign(
   result: CampaignResult,
   earlier: readonly Night[],
 ): Promise<void> {
-  const page = await renderCampaignPage({ result, earlier, server: null, now: null });
   await writeWhole(join(folder, "campaign.json"), `${JSON.stringify(result, null, 1)}\n`);
-  await writeWhole(join(folder, "index.html"), page.html);
   await writeCampaignTwins(folder, result, earlier);
+  // The largest file goes last, so that a nearly full disk still gets the others.
+  const page = await renderCampaignPage({ result, earlier, server: null, now: null });
+  await writeWhole(join(folder, "index.html"), page.html);
 }

@@ -8,6 +8,7 @@ import {
   type Schema,
   sentence,
 } from "../yaml/schema.ts";
+import { runsMax } from "./expand-matrix.ts";
 import { imageSchema } from "./image.ts";
 import { keepSchema } from "./keep.ts";
 import type { Registries } from "./registries.ts";
@@ -26,6 +27,14 @@ const images: Schema = {
   minItems: 2,
   uniqueItems: true,
   items: imageSchema,
+};
+
+const maxVacuous: Schema = {
+  title: "a percentage from 0% to 100%",
+  description:
+    "The campaign is vacuous if a larger share of its runs is vacuous, or if every run of a matrix cell is. Default: 20%.",
+  type: "string",
+  pattern: "^(100|[0-9]{1,2}(\\.[0-9]+)?) ?%$",
 };
 
 /** JSON Schema (draft 7) of a campaign file. Which workloads and schedules there are is not in it. */
@@ -67,11 +76,13 @@ export function campaignSchema({ subjects, schedules }: Registries): Schema {
     ),
     images,
     seeds: {
-      title: "a range of seeds such as 1..20, or a list of them",
-      description: "Everything runs once with each. From 0 to 4294967295, both included.",
+      title: "a range of seeds such as 1..20, a list of them, or { count: 20 }",
+      description:
+        "Every combination runs once with each seed, from 0 to 4294967295. With count, each campaign uses new random seeds and records them.",
       anyOf: [
         { type: "string", pattern: "^[0-9]+\\.\\.[0-9]+$" },
         { type: "array", minItems: 1, uniqueItems: true, items: integer(0, 0xffff_ffff) },
+        mapping("a mapping with count", { count: integer(1, runsMax) }, "count"),
       ],
     },
     duration: key(duration, "Of each run. Default: the workload's own."),
@@ -79,6 +90,7 @@ export function campaignSchema({ subjects, schedules }: Registries): Schema {
       ...key(duration, "No run begins after it. Default: none."),
       title: "a duration such as 8h or 30m",
     },
+    maxVacuous,
     expect: {
       title: "a mapping from entries of this campaign to invalid, such as { M20: invalid }",
       description:

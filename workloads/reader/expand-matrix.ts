@@ -13,7 +13,8 @@ export type RawCampaign = {
   readonly schedules?: readonly string[];
   readonly bugs?: readonly string[];
   readonly images?: readonly WrittenImage[];
-  readonly seeds: string | readonly number[];
+  readonly seeds: string | readonly number[] | { readonly count: number };
+  readonly maxVacuous?: string;
   readonly duration?: string;
   readonly budget?: string;
   /** Entries of the lists above. */
@@ -93,9 +94,9 @@ export function variantsOf(
   );
 }
 
-/** Empty when the range falls or is far too long to be meant. */
-export function seedsOf(seeds: string | readonly number[]): readonly number[] {
-  if (typeof seeds !== "string") return seeds;
+/** Empty when the range falls or is far too long to be meant. A `count` gives 1..count. */
+export function seedsOf(seeds: RawCampaign["seeds"]): readonly number[] {
+  if (typeof seeds !== "string") return "count" in seeds ? seedsOf(`1..${seeds.count}`) : seeds;
   const [from = 0, to = 0] = seeds.split("..").map(Number);
   if (from > to || to > 0xffff_ffff || to - from >= runsMax) return [];
   return Array.from({ length: to - from + 1 }, (_, offset) => from + offset);

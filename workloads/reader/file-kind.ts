@@ -13,12 +13,12 @@ const kinds = {
     command: "whitewater run FILE",
   },
   campaign: {
-    keys: "workloads subjects systems images schedules bugs seeds budget keep expect ping notify",
+    keys: "workloads subjects systems images schedules bugs seeds budget maxVacuous keep expect ping notify",
     needs: "name, workloads and seeds",
     command: "whitewater campaign FILE",
   },
   schedule: {
-    keys: "faults script every quiet overlap sequential swarm atlas",
+    keys: "faults script every quiet overlap sequential swarm atlas end",
     needs: "faults or script",
     command: "whitewater run WORKLOAD --nemesis FILE",
   },

@@ -195,3 +195,14 @@ for (const { text, says } of mistakes) {
     t.throws(() => load(text), { code: "E_WORKLOAD", message: says });
   });
 }
+
+t.test("seeds take a count, and maxVacuous takes a percentage", async (t) => {
+  const text = (keys: string): string => `{ name: c, workloads: [one, two], ${keys} }`;
+
+  const campaign = load(text("seeds: { count: 3 }, maxVacuous: 2.5%"));
+
+  t.match(campaign, { freshSeeds: 3, maxVacuousPercent: 2.5, runs: { length: 6 } });
+  t.throws(() => load(text("seeds: { count: 0 }")), /c\.yaml:1:\d+: seeds/);
+  t.throws(() => load(text("seeds: { count: 60000 }")), /a count that gives at most 100000 runs/);
+  t.throws(() => load(text("seeds: [1], maxVacuous: 0.2")), /maxVacuous: expected a percentage/);
+});

@@ -44,6 +44,12 @@ export type Campaign = {
   readonly keep?: Keep;
   /** In the order to run them: all combinations with the first seed, then with the next one. */
   readonly runs: readonly CampaignRun[];
+  /**
+   * N of `seeds: { count: N }`. The runs then have the placeholders 1..N until the campaign starts. Canaries keep
+   * these seeds, so that catching them does not depend on luck.
+   */
+  readonly freshSeeds?: number;
+  readonly maxVacuousPercent?: number;
   /** Beside the runs: what has to be found. */
   readonly canaries: readonly Canary[];
   /** URLs that are told of its end, as they are written: `${secret.NAME}` is not filled in. */
@@ -86,8 +92,9 @@ export function loadCampaign(
   const { tested, canaries, problems } = takeCanaries(raw, combinations);
   throwIfAny(problems.map(source.locate));
   const runs = expandMatrix(raw, tested);
+  const freshSeeds = typeof raw.seeds === "object" && "count" in raw.seeds ? raw.seeds.count : null;
   if (runs === null) {
-    const expected = `a rising range that gives at most ${runsMax} runs`;
+    const expected = `${freshSeeds === null ? "a rising range" : "a count"} that gives at most ${runsMax} runs`;
     throw new WorkloadError([source.locate(unexpected(["seeds"], expected, raw.seeds))]);
   }
   return {
@@ -95,6 +102,8 @@ export function loadCampaign(
     summary: raw.summary ?? "",
     ...(raw.budget === undefined ? {} : { budgetMs: parseDurationMs(raw.budget) }),
     ...(raw.keep === undefined ? {} : { keep: convertKeep(raw.keep) }),
+    ...(freshSeeds !== null && { freshSeeds }),
+    ...(raw.maxVacuous !== undefined && { maxVacuousPercent: Number.parseFloat(raw.maxVacuous) }),
     runs,
     canaries,
     addresses: { ...(raw.ping === undefined ? {} : { ping: raw.ping }), ...raw.notify },

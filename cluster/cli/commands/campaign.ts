@@ -1,18 +1,17 @@
-import { availableParallelism, freemem } from "node:os";
 import type { Command } from "commander";
-import { campaignVerdict, type Notes } from "../../../reports/campaign/campaign.ts";
 import { subjectName } from "../../../reports/campaign/cells.ts";
-import { symptomsOf } from "../../../reports/campaign/files/digest.ts";
-import { nameFinding } from "../../../reports/campaign/findings/name-finding.ts";
-import { isKnown } from "../../../reports/campaign/findings/notes.ts";
+import { readEarlierNights } from "../../../reports/campaign/files/read-campaign.ts";
 import { formatDuration } from "../../../reports/page/campaigns/format.ts";
+import { hasCampaignReports } from "../../../reports/store/campaign-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import type { Campaign } from "../../../workloads/reader/load-campaign.ts";
 import { triesMax } from "../../../workloads/reader/take-canaries.ts";
+import { machineCapacity } from "../../drivers/machine-capacity.ts";
 import { InputError } from "../../interfaces/errors.ts";
+import { hideSecrets } from "../../interfaces/secrets.ts";
 import { loadRegistries } from "../../registry/registry.ts";
-import { pairKey } from "../../run/campaign/campaign-records.ts";
+import type { FolderCampaign } from "../../run/campaign/fresh-seeds.ts";
 import { getImages } from "../../run/campaign/get-images.ts";
 import { jobsByMachine } from "../../run/campaign/jobs-by-machine.ts";
 import { openFolder } from "../../run/campaign/open-folder.ts";
@@ -21,18 +20,21 @@ import {
   type CampaignPlan,
   planCampaign,
 } from "../../run/campaign/plan-campaign.ts";
-import type { CellEnd } from "../../run/campaign/play-cell.ts";
-import { runCampaign } from "../../run/campaign/run-campaign.ts";
-import type { AnyDriver } from "../../run/run-request.ts";
+import { messageOf } from "../../run/campaign/play-cell.ts";
+import { lacksReports } from "../../run/campaign/rebuild-reports.ts";
+import { type CampaignEnd, runCampaign } from "../../run/campaign/run-campaign.ts";
+import { shardOf } from "../../run/campaign/shards.ts";
 import { fillAddresses } from "../../run/tell/fill-addresses.ts";
 import { tellOthers } from "../../run/tell/tell-others.ts";
-import { chooseDriver, onThisMachine } from "../choose-driver.ts";
+import { campaignDrivers } from "../campaign-drivers.ts";
+import { campaignExitCode } from "../campaign-exit-code.ts";
+import { onThisMachine } from "../choose-driver.ts";
 import type { CampaignQueue } from "../join-queue.ts";
 import { readCampaign } from "../read-campaign.ts";
 import { notesFile, readNotes } from "../read-notes.ts";
-import { announceCampaign, withoutKnown } from "../terminal/announce-campaign.ts";
+import { announceCampaign } from "../terminal/announce-campaign.ts";
 import { errorExitCode, formatError } from "../terminal/errors.ts";
-import { exitCodes, runExitCode, worstExitCode } from "../terminal/exit-code.ts";
+import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
 import { parseInteger, parseTime, readNamed } from "../terminal/inputs.ts";
 import { watchInterrupts, wordsOfQueue, wordsOfRun } from "../terminal/interrupt.ts";
 import { createOutput, type Output, quietFlag } from "../terminal/output.ts";
@@ -57,7 +59,7 @@ type CampaignFlags = {
 };
 
 type Asked = Pick<CampaignMeans, "budgetMs"> & {
-  readonly campaign: Campaign;
+  readonly campaign: FolderCampaign;
   readonly registries: WithSystems;
   readonly addresses: ReturnType<typeof fillAddresses>;
   /** Null: this machine plays the runs. */
@@ -79,7 +81,7 @@ export function declareCampaign(command: Command): void {
     .option("--shard <part>", "1/4: the first of four parts, for as many machines; see merge")
     .option(
       "--jobs <count>",
-      "runs at a time (default: by cores and memory; 1 with local processes; 200 in a queue)",
+      "runs at a time (default: by cores and memory; 1 with local processes or an existing cluster; 200 in a queue)",
     )
     .option(
       "--queue <url>",
@@ -89,7 +91,7 @@ export function declareCampaign(command: Command): void {
     .option("--out <folder>", `where the campaign goes (default: ${runsFolder()}/CAMPAIGN)`)
     .option(
       "--resume",
-      "go on in that folder (default: the latest of this name), without the runs that it has",
+      "resume the campaign in --out; without --out, resume the latest one or start a new one",
     )
     .option("--baseline <file>", "fail only for findings that are not in this file")
     .option("--image <name>", "docker: run nodes in this image as it is")
@@ -128,7 +130,7 @@ async function campaignCommand(name: string, flags: CampaignFlags): Promise<numb
     onWarning: output.note,
     overrides,
   });
-  const campaign = partOf(whole, flags.shard);
+  const campaign = shardOf(whole, flags.shard);
   const budgetMs = budgetOf(flags.budget) ?? campaign.budgetMs ?? Number.POSITIVE_INFINITY;
   const addresses = fillAddresses(campaign.addresses, process.env, output.warn);
   const asked = { campaign, registries, budgetMs, addresses };
@@ -150,9 +152,12 @@ async function playCampaign(
   flags: CampaignFlags,
   { campaign, registries, budgetMs, addresses, queue }: Asked,
 ): Promise<number> {
-  const driver = queue?.driver ?? (await chooseDriver(flags.driver, flags, output.note));
-  const jobs = queue === null ? jobsOf(flags.jobs, driver, campaign) : queuedOf(flags.jobs);
-  const means = { driver, registries, flags, jobs, budgetMs };
+  const drivers =
+    queue === null
+      ? await campaignDrivers(campaign, registries, flags, output.note)
+      : { driver: queue.driver };
+  const jobs = queue === null ? await jobsOf(flags.jobs, drivers, campaign) : queuedOf(flags.jobs);
+  const means = { ...drivers, registries, flags, jobs, budgetMs };
   if (flags.dryRun === true) {
     announcePlan(output, planCampaign(campaign, means), means);
     return exitCodes.valid;
@@ -162,35 +167,50 @@ async function playCampaign(
   // There is nothing yet that an interruption would leave behind.
   const { signal } = new AbortController();
   await getImages(campaign, means, { signal, onProgress: output.progress });
-  const opened = await openFolder(flags, { campaign, driver });
+  const opened = await openFolder(flags, campaign, { ...means, onNote: output.note });
+  const { folder, finished, before } = opened;
+  if (finished !== undefined) {
+    const result = { ...finished, ...known };
+    const earlier = await readEarlierNights(folder, result);
+    announceCampaign(output, folder, { result, earlier, nothingRan: "finished" });
+    output.warn("to start a new campaign, omit --out or choose a new folder");
+    return campaignExitCode(result, [exitCodes.vacuous]);
+  }
+  if (opened.campaign.seeds !== undefined) output.note(`seeds ${opened.campaign.seeds}`);
 
-  const elsewhere = await queue?.open(opened.folder);
+  const elsewhere = await queue?.open(folder);
   const interrupt = watchInterrupts(output.warn, queue === null ? wordsOfRun : wordsOfQueue);
   const { soft, hard } = interrupt;
   const workloads = campaign.runs.map(({ workload }) => workload);
+  const onError = (error: unknown): void => output.warn(formatError(error));
   try {
     const played = await runCampaign({
-      ...{ ...means, ...opened, campaign, ...known, soft, hard },
+      ...{ ...means, ...opened, ...known, soft, hard, onError },
       ...(elsewhere !== undefined && { elsewhere }),
-      driver: await onThisMachine(driver, workloads, {
+      driver: await onThisMachine(means.driver, workloads, {
         ...{ ...registries, signal: soft, onProgress: output.progress },
       }),
       onNote: output.note,
       onProgress: output.progress,
-      onError: (error) => output.warn(formatError(error)),
     });
-    const { result, ends } = played;
-    announceCampaign(output, opened.folder, played);
-    await tellOthers(addresses, played, { signal: hard, onWarning: output.warn });
-    const codes = ends.map((end) => exitCodeOf(end, known.baseline, soft.aborted));
-    if (soft.aborted) codes.push(exitCodes.interrupted);
-    const verdict = campaignVerdict(withoutKnown(result));
-    // With a canary missed the verdict is worth less than that of a run.
-    const isBlind = verdict === "vacuous";
-    const counted = codes.filter((code) => !isBlind || code !== exitCodes.unknown);
-    return worstExitCode([exitCodes[verdict], ...counted]);
+    const { result, ranNow } = played;
+    const isIdle = before !== null && ranNow.length === 0 && result.stopped === undefined;
+    const nothingRan = opened.isRebuilding ? "rebuilt" : "finished";
+    if (lacksAnyReport(folder, result)) output.warn(reportsMissing);
+    announceCampaign(output, folder, { ...played, ...(isIdle && { nothingRan }) });
+    const problems = problemsOf(folder, played);
+    // The start that ran the campaign has already sent its result.
+    if (!isIdle) {
+      await tellOthers(
+        addresses,
+        { ...played, problems },
+        { signal: hard, onWarning: output.warn },
+      );
+    }
+    const code = exitCodeOf(played, soft.aborted);
+    return isIdle && nothingRan === "finished" ? worstExitCode([code, exitCodes.vacuous]) : code;
   } finally {
-    await elsewhere?.close();
+    await elsewhere?.close().catch(onError);
     interrupt.dispose();
   }
 }
@@ -208,27 +228,6 @@ function seedsOf(text: string): string | number[] {
   return /^\d+(,\d+)*$/.test(text) ? text.split(",").map(Number) : text;
 }
 
-/**
- * Runs are dealt out in turn, so that each part has some of every cell; those that are compared go to one machine.
- * Canaries are for all.
- */
-function partOf(campaign: Campaign, shard: string | undefined): Campaign {
-  if (shard === undefined) return campaign;
-  const [part = 0, parts = 0] = /^\d{1,4}\/\d{1,4}$/.test(shard)
-    ? shard.split("/").map(Number)
-    : [];
-  if (part < 1 || part > parts) {
-    throw new InputError(`--shard takes PART/PARTS, 1/4 to 4/4 for four machines, got ${shard}`);
-  }
-  const pairs = [...new Set(campaign.runs.map(pairKey))];
-  const own = new Set(pairs.filter((_, at) => at % parts === part - 1));
-  const runs = campaign.runs.filter((run) => own.has(pairKey(run)));
-  if (runs.length > 0) return { ...campaign, runs };
-  throw new InputError(
-    `--shard ${shard}: the campaign has only ${plural(campaign.runs.length, "run")}`,
-  );
-}
-
 function budgetOf(text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
   const budgetMs = parseTime("--budget", text, "8h");
@@ -236,9 +235,14 @@ function budgetOf(text: string | undefined): number | undefined {
   throw new InputError(`--budget takes a time in which a run can begin, e.g. 8h, got ${text}`);
 }
 
-function jobsOf(text: string | undefined, { name }: AnyDriver, { runs }: Campaign): number {
+async function jobsOf(
+  text: string | undefined,
+  { driver: { name }, existing }: Pick<CampaignMeans, "driver" | "existing">,
+  { runs }: Campaign,
+): Promise<number> {
   if (text === undefined) {
-    const machine = { cores: availableParallelism(), freeBytes: freemem() };
+    if (existing?.size) return 1;
+    const machine = await machineCapacity(name);
     if (name === "sim") return machine.cores;
     const nodes = Math.max(...new Set(runs.map(({ workload }) => workload.nodes)));
     return name === "docker" ? jobsByMachine(nodes, machine) : 1;
@@ -273,11 +277,25 @@ function announcePlan(output: Output, plan: CampaignPlan, means: CampaignMeans):
   output.json({ driver: driver.name, jobs, ...plan });
 }
 
+const reportsMissing =
+  "Some reports could not be written. Fix the cause, then repeat the command with --resume.";
+
+function lacksAnyReport(folder: string, { runs }: CampaignEnd["result"]): boolean {
+  const found = runs.filter(({ verdict }) => verdict === "invalid");
+  return !hasCampaignReports(folder) || found.some((run) => lacksReports(folder, run));
+}
+
+/** What a notification has to say in addition to the result. */
+function problemsOf(folder: string, { result, errors }: CampaignEnd): string[] {
+  const messages = new Set(errors.map((error) => hideSecrets(`Error: ${messageOf(error)}`)));
+  return [...messages, ...(lacksAnyReport(folder, result) ? [reportsMissing] : [])];
+}
+
 /** What went wrong after an interruption is taken for its consequence. */
-function exitCodeOf(end: CellEnd, baseline: Notes, isInterrupted: boolean): number {
-  if ("result" in end) {
-    const [name] = nameFinding(subjectName(end.result), symptomsOf(end.result));
-    return runExitCode(isKnown(name, baseline) ? { ...end.result, verdict: "valid" } : end.result);
-  }
-  return isInterrupted ? exitCodes.interrupted : errorExitCode(end.error);
+function exitCodeOf({ result, ends, errors }: CampaignEnd, isInterrupted: boolean): number {
+  const thrown = [...errors, ...ends.flatMap((end) => ("error" in end ? [end.error] : []))];
+  return campaignExitCode(
+    result,
+    isInterrupted ? [exitCodes.interrupted] : thrown.map(errorExitCode),
+  );
 }

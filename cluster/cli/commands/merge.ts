@@ -1,9 +1,9 @@
 import type { Command } from "commander";
-import { campaignVerdict, outcomeOf } from "../../../reports/campaign/campaign.ts";
 import { mergeCampaigns } from "../../run/campaign/merge-campaigns.ts";
+import { campaignExitCode } from "../campaign-exit-code.ts";
 import { readNotes } from "../read-notes.ts";
-import { announceCampaign, withoutKnown } from "../terminal/announce-campaign.ts";
-import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
+import { announceCampaign } from "../terminal/announce-campaign.ts";
+import { errorExitCode, formatError } from "../terminal/errors.ts";
 import { createOutput, quietFlag } from "../terminal/output.ts";
 
 type MergeFlags = {
@@ -24,6 +24,7 @@ export function declareMerge(command: Command): void {
       "after",
       `
 Copies the folders of all runs, and ends with the exit code of the whole campaign.
+If a shard is missing or unfinished, the result is vacuous (exit code 3) at best.
 
 Example:
   whitewater campaign nightly --shard 1/2 --out part-1    # and 2/2 on another machine
@@ -39,11 +40,11 @@ async function mergeCommand(folders: readonly string[], flags: MergeFlags): Prom
   const output = createOutput({ json, quiet, ...process });
   const known = await readNotes(flags);
   const merged = await mergeCampaigns(folders, { out: flags.out, ...known });
+  const { result, errors } = merged;
+  if (errors.length > 0) output.warn(formatError(errors[0]));
+  if (result.merged === undefined) {
+    output.warn("these folders record no shard, so Whitewater cannot check that none is missing");
+  }
   announceCampaign(output, merged.folder, merged);
-  const left = withoutKnown(merged.result);
-  const hasFailed = left.runs.some((run) => outcomeOf(run) === "environment");
-  return worstExitCode([
-    exitCodes[campaignVerdict(left)],
-    ...(hasFailed ? [exitCodes.environment] : []),
-  ]);
+  return campaignExitCode(result, errors.map(errorExitCode));
 }

@@ -5,8 +5,9 @@ summary: what is played every night
 # Paths beside this file, or names of what comes with Whitewater (whitewater list workloads). A system file is one, too.
 workloads: [workload.yaml]
 schedules: [own, partitions, crashes] # whitewater list schedules; own: what the workload says itself
-seeds: 1..20
+seeds: { count: 20 } # new random seeds for each campaign, recorded for replay; 1..20 always runs the same ones
 budget: 5h # no run begins later; what is left out is told
+# maxVacuous: 20% # the share of runs that may prove nothing in a campaign that passes
 
 # A canary: this planted bug has to be found, or the night proves nothing and says so. Of a system of yours take a
 # copy in a weak configuration instead, such as one that does not sync its disk.

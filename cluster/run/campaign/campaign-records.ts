@@ -14,6 +14,9 @@ export function finishedRun(cell: Cell, driver: string, result: RunResult): Camp
   };
 }
 
+/** Reasons for skipping a run that are not about the run itself. Stored in ledgers, so they must not change. */
+export const skipReasons = { interrupted: "interrupted", budget: "the budget was spent" } as const;
+
 /** A run that was never begun, with the reason. */
 export function skippedRun(cell: Cell, driver: string, reason: string): CampaignRun {
   return { ...emptyRun(cell, driver), skipped: reason };

@@ -1,19 +1,22 @@
-import { existsSync } from "node:fs";
-import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import {
+  type CampaignResult,
   type CampaignRun,
   type CanaryResult,
   outcomeOf,
 } from "../../../reports/campaign/campaign.ts";
 import { cellKey, cellName } from "../../../reports/campaign/cells.ts";
-import { rewriteLedger } from "../../../reports/campaign/files/ledger.ts";
-import { readCampaign } from "../../../reports/campaign/files/read-campaign.ts";
+import { readLedger } from "../../../reports/campaign/files/ledger.ts";
+import { inspectCampaign } from "../../../reports/campaign/files/read-campaign.ts";
 import { readLastNow, readNow } from "../../../reports/campaign/files/read-now.ts";
+import { hasCampaignReports } from "../../../reports/store/campaign-folder.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
-import type { Campaign } from "../../../workloads/reader/load-campaign.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { cellNameOf, plannedCells } from "./campaign-records.ts";
+import { cellNameOf, plannedCells, skipReasons } from "./campaign-records.ts";
+import type { FolderCampaign } from "./fresh-seeds.ts";
+import { type CampaignMeans, canRunAny, driverOf } from "./plan-campaign.ts";
+import { areTried } from "./play-canaries.ts";
+import { lacksReports } from "./rebuild-reports.ts";
 
 /** What the starts of a campaign before this one have left. */
 export type EarlierStarts = {
@@ -33,55 +36,105 @@ export function runKey(run: CampaignRun | Cell): string {
   return `${cellKey(name)} ${run.seed}`;
 }
 
+/** The campaign that `--resume` finds in a folder. */
+export type StoredCampaign = {
+  readonly result: CampaignResult;
+  readonly spentMs: number;
+  /** Its last start ended by itself and left every report. */
+  readonly isReported: boolean;
+};
+
 /**
- * Reads what a campaign has left that is to go on; null where it had written nothing yet. What was left out,
- * interrupted or failed by the environment is taken out of its ledger, and played again. Throws an `InputError` for a
- * folder where another campaign is, or is being played.
+ * Null if nothing was recorded yet. Writes nothing. Throws an `InputError` if the folder is in use or was written by
+ * a newer version.
  */
-export async function readEarlierStarts(
+export async function readStored(
   folder: string,
-  { campaign, driver }: { readonly campaign: Campaign; readonly driver: { readonly name: string } },
-): Promise<EarlierStarts | null> {
+  campaign: FolderCampaign,
+): Promise<StoredCampaign | null> {
   const now = await readNow(folder);
   if (now !== null) {
     throw new InputError(
       `${folder} is in use: process ${now.pid} on ${now.host} plays a campaign there`,
     );
   }
-  if (!existsSync(join(folder, "campaign.json"))) return null;
-  const found = await readCampaign(folder);
-  if (found === null) {
+  const { result: found, file } = await inspectCampaign(folder);
+  if (file === "foreign") {
     throw new InputError(
-      `${folder} cannot go on: its campaign.json is damaged, or of a newer version of Whitewater; name another folder with --out`,
+      `cannot resume ${folder}: its campaign.json is from a newer version of Whitewater or from another program; choose another folder with --out`,
     );
   }
+  const result = found ?? fromLedger(await readLedger(folder), campaign);
+  if (result === null) return null;
+  const killed = await readLastNow(folder);
+  const hasEnded = killed === null && result.stopped === undefined;
+  const isWritten = hasEnded && file === "current" && hasCampaignReports(folder);
+  return {
+    result,
+    spentMs: Math.max(killed?.spentMs ?? 0, result.durationMs),
+    isReported: isWritten && !result.runs.some((run) => isPlayed(run) && lacksReports(folder, run)),
+  };
+}
+
+/** Earlier versions wrote no header, so the campaign file stands in for it. */
+function fromLedger(runs: readonly CampaignRun[], campaign: FolderCampaign): CampaignResult | null {
+  if (runs.length === 0) return null;
+  const [startedAt = new Date().toISOString()] = runs.flatMap((run) => run.startedAt ?? []).sort();
+  const planned = plannedCells(campaign.runs);
+  return { whitewater: 1, name: campaign.name, startedAt, durationMs: 0, planned, runs };
+}
+
+/** Why the stored campaign cannot continue as this one; null if it can. */
+export function whyDifferent(
+  found: CampaignResult,
+  campaign: FolderCampaign,
+  means: CampaignMeans,
+): string | null {
+  const { shard } = found;
+  if (shard !== undefined && shard.index !== campaign.shard?.index) {
+    return `it holds shard ${shard.index}/${shard.count}`;
+  }
   const runs = found.runs.filter(isPlayed);
-  const keys = new Set(campaign.runs.map(runKey));
+  const drivers = new Map(campaign.runs.map((cell) => [runKey(cell), driverOf(cell, means).name]));
   const isSame =
     found.name === campaign.name &&
     isDeepStrictEqual(found.planned, plannedCells(campaign.runs)) &&
-    runs.every((run) => keys.has(runKey(run)));
-  if (!isSame) {
-    throw new InputError(
-      `${folder} cannot go on: it holds the campaign ${found.name} with another matrix; name another folder with --out`,
-    );
-  }
-  const other = runs.find((run) => run.driver !== driver.name);
-  if (other !== undefined) {
-    throw new InputError(
-      `${folder} cannot go on with --driver ${driver.name}: its runs were played with ${other.driver}`,
-    );
-  }
-  const { spentMs = 0 } = (await readLastNow(folder)) ?? {};
-  await rewriteLedger(folder, runs);
+    runs.every((run) => drivers.has(runKey(run)));
+  if (!isSame) return `it holds the campaign ${found.name} with another matrix`;
+  const other = runs.find((run) => run.driver !== drivers.get(runKey(run)));
+  return other === undefined ? null : `its runs used --driver ${other.driver}`;
+}
+
+/** Runs that were skipped, interrupted or failed by the environment are left out, so that they run again. */
+export function earlierStarts({ result, spentMs }: StoredCampaign): EarlierStarts {
+  const { startedAt, runs, canaries } = result;
   // Where one of them was not run, all are tried again.
-  const isTried = found.canaries?.every((canary) => canary.runs.some(isPlayed)) === true;
-  return {
-    startedAt: found.startedAt,
-    spentMs: Math.max(spentMs, found.durationMs),
-    runs,
-    ...(isTried && { canaries: found.canaries }),
-  };
+  const isTried = canaries?.every((canary) => canary.runs.some(isPlayed)) === true;
+  return { startedAt, spentMs, runs: runs.filter(isPlayed), ...(isTried && { canaries }) };
+}
+
+/**
+ * Whether resuming would start a run. Runs beyond the budget and runs that the driver does not support never start.
+ * `retryRejected`: also count runs that the machine or a worker rejected before, and would probably reject again.
+ */
+export function hasRunsLeft(
+  { result, spentMs }: StoredCampaign,
+  { runs, canaries }: FolderCampaign,
+  means: CampaignMeans & { readonly retryRejected: boolean },
+): boolean {
+  if (spentMs >= means.budgetMs) return false;
+  const temporary: readonly string[] = Object.values(skipReasons);
+  const isRejected = ({ skipped }: CampaignRun): boolean =>
+    !means.retryRejected && skipped !== undefined && !temporary.includes(skipped);
+  const done = new Set(result.runs.filter((run) => isPlayed(run) || isRejected(run)).map(runKey));
+  const tried = (result.canaries ?? [])
+    .filter((canary) => areTried([canary]) || canary.runs.some(isRejected))
+    .map(({ name }) => name);
+  const left = [
+    ...runs.filter((cell) => !done.has(runKey(cell))),
+    ...canaries.flatMap((canary) => (tried.includes(canary.name) ? [] : canary.runs)),
+  ];
+  return canRunAny(left, means);
 }
 
 function isPlayed(run: CampaignRun): boolean {

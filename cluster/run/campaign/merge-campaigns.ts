@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { cp } from "node:fs/promises";
+import { cp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type {
   CampaignResult,
@@ -9,6 +9,7 @@ import type {
   PlannedCell,
 } from "../../../reports/campaign/campaign.ts";
 import { cellKey } from "../../../reports/campaign/cells.ts";
+import { writeHeader } from "../../../reports/campaign/files/header.ts";
 import { rewriteLedger } from "../../../reports/campaign/files/ledger.ts";
 import { readCampaign, readEarlierNights } from "../../../reports/campaign/files/read-campaign.ts";
 import { readNow } from "../../../reports/campaign/files/read-now.ts";
@@ -18,14 +19,15 @@ import { createRunDir } from "../../../reports/store/run-folder.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { timestamp } from "../run-id.ts";
 import { runKey } from "./earlier-starts.ts";
-
-type Part = { readonly folder: string; readonly result: CampaignResult };
+import { isUnfinished, mergeShards, type Part } from "./shards.ts";
 
 export type MergedCampaign = {
   readonly folder: string;
   readonly result: CampaignResult;
   /** Those before it, in the order of time. */
   readonly earlier: readonly Night[];
+  /** What could not be copied or written. Not thrown, so that it does not hide a finding. */
+  readonly errors: readonly unknown[];
 };
 
 /**
@@ -42,10 +44,17 @@ export async function mergeCampaigns(
   const parts: Part[] = [];
   for (const part of folders) parts.push({ folder: part, result: await readPart(part) });
   const name = commonName(parts);
+  const merged = mergeShards(parts);
+  if (merged === undefined) rejectCommonRuns(parts);
+  // Folders that record no shard have no index to be listed by.
+  const unfinished = merged ? undefined : parts.find(({ result }) => isUnfinished(result));
+  const maxVacuousPercent = parts[0]?.result.maxVacuousPercent;
   const run = `${name}-${timestamp(new Date())}`;
   const folder = await createRunDir(out === undefined ? { run } : { run, out });
   const results: CampaignResult[] = [];
-  for (const part of parts) results.push(await withCopies(part, folder));
+  const errors: unknown[] = [];
+  const onError = (error: unknown): void => void errors.push(error);
+  for (const part of parts) results.push(await withCopies(part, folder, onError));
   const canaries = mergeCanaries(results);
   const result: CampaignResult = {
     whitewater: 1,
@@ -53,15 +62,20 @@ export async function mergeCampaigns(
     startedAt: results.map(({ startedAt }) => startedAt).sort()[0] ?? "",
     // They were played side by side.
     durationMs: Math.max(...results.map(({ durationMs }) => durationMs)),
+    ...(merged !== undefined && { merged }),
+    ...(unfinished !== undefined && { stopped: `${unfinished.folder} is unfinished` }),
+    ...(maxVacuousPercent !== undefined && { maxVacuousPercent }),
     planned: mergePlanned(results),
     ...known,
     runs: results.flatMap(({ runs }) => runs),
     ...(canaries.length === 0 ? {} : { canaries }),
   };
-  await rewriteLedger(folder, result.runs);
+  await rewriteLedger(folder, result.runs)
+    .then(() => writeHeader(folder, result))
+    .catch(onError);
   const earlier = await readEarlierNights(folder, result);
-  await campaignWriter(folder, earlier)(result, true);
-  return { folder, result, earlier };
+  await campaignWriter(folder, earlier)(result, true).catch(onError);
+  return { folder, result, earlier, errors };
 }
 
 async function readPart(folder: string): Promise<CampaignResult> {
@@ -76,17 +90,22 @@ async function readPart(folder: string): Promise<CampaignResult> {
   );
 }
 
-/** Parts of one campaign have one name, and no run in common. */
 function commonName(parts: readonly Part[]): string {
   const [first] = parts;
   if (first === undefined) throw new RangeError("no campaign to merge");
-  const seen = new Map<string, string>();
   for (const { folder, result } of parts) {
     if (first.result.name !== result.name) {
       throw new InputError(
         `${folder} is a part of ${result.name}, and ${first.folder} of ${first.result.name}`,
       );
     }
+  }
+  return first.result.name;
+}
+
+function rejectCommonRuns(parts: readonly Part[]): void {
+  const seen = new Map<string, string>();
+  for (const { folder, result } of parts) {
     for (const run of result.runs) {
       const other = seen.get(runKey(run));
       if (other !== undefined) {
@@ -97,7 +116,6 @@ function commonName(parts: readonly Part[]): string {
       seen.set(runKey(run), folder);
     }
   }
-  return first.result.name;
 }
 
 function mergePlanned(results: readonly CampaignResult[]): PlannedCell[] {
@@ -119,15 +137,27 @@ function mergeCanaries(results: readonly CampaignResult[]): CanaryResult[] {
 }
 
 /** The same runs, their folders copied to where the merged campaign is. */
-async function withCopies({ folder, result }: Part, to: string): Promise<CampaignResult> {
+async function withCopies(
+  { folder, result }: Part,
+  to: string,
+  onError: (error: unknown) => void,
+): Promise<CampaignResult> {
   const copied = async (run: CampaignRun): Promise<CampaignRun> => {
     // Retention may have removed it.
     if (run.runDir === null || !existsSync(join(folder, run.runDir))) return run;
+    // A path outside runs/ comes from a damaged file: never copy to it or remove it.
+    if (!/^runs\/\w[\w.-]*$/.test(run.runDir)) return { ...run, runDir: null };
     let runDir = run.runDir;
     // Canaries have the same name in each part.
     for (let count = 2; existsSync(join(to, runDir)); count++) runDir = `${run.runDir}-${count}`;
-    await cp(join(folder, run.runDir), join(to, runDir), { recursive: true });
-    return { ...run, runDir };
+    try {
+      await cp(join(folder, run.runDir), join(to, runDir), { recursive: true });
+      return { ...run, runDir };
+    } catch (error) {
+      onError(error);
+      await rm(join(to, runDir), { recursive: true, force: true });
+      return { ...run, runDir: null };
+    }
   };
   const runs: CampaignRun[] = [];
   for (const run of result.runs) runs.push(await copied(run));

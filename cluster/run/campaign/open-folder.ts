@@ -1,28 +1,66 @@
 import { existsSync } from "node:fs";
 import { mkdir, readdir } from "node:fs/promises";
 import { join, resolve } from "node:path";
+import type { CampaignResult } from "../../../reports/campaign/campaign.ts";
+import { readCampaign } from "../../../reports/campaign/files/read-campaign.ts";
 import { createRunDir } from "../../../reports/store/run-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
-import type { Campaign } from "../../../workloads/reader/load-campaign.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { timestamp } from "../run-id.ts";
-import { type EarlierStarts, readEarlierStarts } from "./earlier-starts.ts";
+import {
+  type EarlierStarts,
+  earlierStarts,
+  hasRunsLeft,
+  readStored,
+  whyDifferent,
+} from "./earlier-starts.ts";
+import { type FolderCampaign, withFreshSeeds } from "./fresh-seeds.ts";
+import type { CampaignMeans } from "./plan-campaign.ts";
 
-type Opened = { readonly folder: string; readonly before: EarlierStarts | null };
+export type Opened = {
+  readonly folder: string;
+  /** With its final seeds. */
+  readonly campaign: FolderCampaign;
+  readonly before: EarlierStarts | null;
+  /** An earlier start stopped early or left reports unwritten. */
+  readonly isRebuilding?: true;
+  /** The campaign in `out`, if it has nothing left to run or to rebuild. */
+  readonly finished?: CampaignResult;
+};
 
 /**
- * The folder of a campaign: `out`, or one of its own in `runsFolder()`. To `resume` is to go on in `out`, or in the
- * latest one of this name, and to begin where there is nothing yet. Throws an `InputError` rather than mix two campaigns.
+ * The folder of a campaign: `out`, or one of its own in `runsFolder()`. `resume` continues the campaign in `out`, or
+ * the latest one of this name. Without `out`, a new campaign starts if the latest one cannot continue, so that a timer
+ * can always use the same command. Throws an `InputError` rather than mix two campaigns.
  */
 export async function openFolder(
   { out, resume = false }: { readonly out?: string; readonly resume?: boolean },
-  played: Parameters<typeof readEarlierStarts>[1],
+  asked: FolderCampaign,
+  means: CampaignMeans & { readonly onNote: (line: string) => void },
 ): Promise<Opened> {
-  const { campaign } = played;
-  const begun = resume ? resolve(out ?? (await latestFolder(campaign))) : null;
-  if (begun !== null && existsSync(join(begun, "runs"))) {
-    return { folder: begun, before: await readEarlierStarts(begun, played) };
+  const begun = resume ? (out ?? (await latestFolder(asked))) : undefined;
+  if (begun !== undefined && existsSync(join(begun, "runs"))) {
+    const folder = resolve(begun);
+    const stored = await readStored(folder, asked);
+    const campaign = withFreshSeeds(asked, stored?.result.seeds);
+    if (stored === null) return { folder, campaign, before: null };
+    const difference = whyDifferent(stored.result, campaign, means);
+    if (difference === null) {
+      const opened = { folder, campaign, before: earlierStarts(stored) };
+      if (!stored.isReported) return { ...opened, isRebuilding: true };
+      const retryRejected = out !== undefined;
+      if (hasRunsLeft(stored, campaign, { ...means, retryRejected })) return opened;
+      if (out !== undefined) return { ...opened, finished: stored.result };
+    } else if (out !== undefined) {
+      throw new InputError(
+        `cannot resume ${folder}: ${difference}; choose another folder with --out`,
+      );
+    }
+    means.onNote(
+      `starting a new campaign instead of resuming ${begun}: ${difference ?? "it has finished"}`,
+    );
   }
+  const campaign = withFreshSeeds(asked);
   const run = `${campaign.name}-${timestamp(new Date())}`;
   const folder = await createRunDir(out === undefined ? { run } : { run, out });
   // Of two that begin at once, one makes it.
@@ -30,15 +68,18 @@ export async function openFolder(
     if (cause.code !== "EEXIST") throw cause;
     throw new InputError(`${folder} is in use: another campaign has just begun there`, { cause });
   });
-  return { folder, before: null };
+  return { folder, campaign, before: null };
 }
 
-async function latestFolder({ name }: Campaign): Promise<string> {
+/** Skips merged campaigns and other shards, which may share the directory. */
+async function latestFolder({ name, shard }: FolderCampaign): Promise<string | undefined> {
   const entries = await readdir(runsFolder()).catch(() => []);
   const own = entries.filter((entry) => entry.replace(/-\d{8}-\d{6}(-\d+)?$/, "") === name).sort();
-  const latest = own.at(-1);
-  if (latest !== undefined) return join(runsFolder(), latest);
-  throw new InputError(
-    `--resume: there is no campaign ${name} in ${runsFolder()}; name its folder with --out`,
-  );
+  for (const entry of own.reverse()) {
+    const folder = join(runsFolder(), entry);
+    const found = await readCampaign(folder);
+    const isOtherShard = found?.shard !== undefined && found.shard.index !== shard?.index;
+    if (found?.merged === undefined && !isOtherShard) return folder;
+  }
+  return undefined;
 }

@@ -4,19 +4,24 @@ import type {
   CanaryResult,
   Notes,
 } from "../../../reports/campaign/campaign.ts";
-import { appendToLedger } from "../../../reports/campaign/files/ledger.ts";
+import { writeHeader } from "../../../reports/campaign/files/header.ts";
+import { appendToLedger, rewriteLedger } from "../../../reports/campaign/files/ledger.ts";
 import { type NowWriter, openNow } from "../../../reports/campaign/files/now.ts";
 import {
   readEarlierNights,
   rememberNights,
 } from "../../../reports/campaign/files/read-campaign.ts";
 import type { Night } from "../../../reports/campaign/night.ts";
-import { campaignWriter } from "../../../reports/store/campaign-folder.ts";
-import type { Campaign } from "../../../workloads/reader/load-campaign.ts";
+import { ReportError } from "../../../reports/errors.ts";
+import { campaignWriter, removeCampaignReports } from "../../../reports/store/campaign-folder.ts";
 import { plannedCells } from "./campaign-records.ts";
 import type { EarlierStarts } from "./earlier-starts.ts";
+import type { FolderCampaign } from "./fresh-seeds.ts";
 
-/** What a campaign leaves while it goes on: ledger, `campaign.json`, page and their twins. */
+/**
+ * What a campaign leaves while it runs: header, ledger, `campaign.json` and reports. If the disk is full, the campaign
+ * continues in memory and each later write catches up. Only `close` throws.
+ */
 export type CampaignRecord = {
   readonly now: NowWriter;
   /** Of the same name, in the order of time. */
@@ -25,62 +30,114 @@ export type CampaignRecord = {
   spentMs(): number;
   result(): CampaignResult;
   addCanaries(canaries: readonly CanaryResult[]): Promise<void>;
-  /** On disk at once, so that a campaign that is killed has lost nothing. Throws where that cannot be. */
+  /** On disk at once, so that a campaign that is killed has lost nothing. */
   add(run: CampaignRun): Promise<void>;
-  close(): void;
+  replace(run: CampaignRun, by: CampaignRun): Promise<void>;
+  /** Records why the campaign ends early. The first reason counts. */
+  stop(reason: string): void;
+  /** Writes every file a last time. */
+  close(): Promise<void>;
 };
 
 export async function openRecord(
   folder: string,
-  { name, runs: cells }: Campaign,
+  { name, runs: cells, seeds, shard, maxVacuousPercent }: FolderCampaign,
   known: {
     readonly before: EarlierStarts | null;
     readonly notes: Notes;
     readonly baseline?: Notes;
+    readonly onError: (error: unknown) => void;
   },
 ): Promise<CampaignRecord> {
   const { before, notes, baseline = {} } = known;
-  await rememberNights(folder);
+  await rememberNights(folder).catch((error: unknown) => {
+    if (error instanceof ReportError) throw error;
+    known.onError(error);
+  });
   const { spentMs = 0, startedAt = new Date().toISOString() } = before ?? {};
   const startMs = performance.now() - spentMs;
   const runs: CampaignRun[] = [...(before?.runs ?? [])];
   let canaries = before?.canaries;
+  let stopped: string | undefined;
   const planned = plannedCells(cells);
-  const now = openNow(
-    folder,
-    { kind: "campaign", name, total: cells.length },
-    { done: runs.length, spentMs },
-  );
+  const total = cells.length;
+  const now = openNow(folder, { kind: "campaign", name, total }, { done: runs.length, spentMs });
   const spent = (): number => Math.round(performance.now() - startMs);
   const result = (): CampaignResult => ({
-    whitewater: 1,
-    name,
-    startedAt,
-    durationMs: spent(),
-    planned,
-    notes,
-    baseline,
-    runs,
-    ...(canaries === undefined ? {} : { canaries }),
+    ...{ whitewater: 1, name, startedAt, durationMs: spent() },
+    ...(seeds !== undefined && { seeds }),
+    ...(shard !== undefined && { shard }),
+    ...(maxVacuousPercent !== undefined && { maxVacuousPercent }),
+    ...(stopped !== undefined && { stopped }),
+    ...{ planned, notes, baseline, runs },
+    ...(canaries !== undefined && { canaries }),
   });
   const earlierNights = await readEarlierNights(folder, { name, startedAt });
-  const write = campaignWriter(folder, earlierNights);
-  await write(result(), true);
+  const save = saver(folder, result, earlierNights);
+  let hasWarned = false;
+  const trySave = (change: Change): Promise<void> =>
+    save(change).catch((error: unknown) => {
+      if (!hasWarned) known.onError(error);
+      hasWarned = true;
+    });
+  await trySave("all");
   return {
-    now,
-    earlierNights,
-    spentMs: spent,
-    result,
+    ...{ now, earlierNights, spentMs: spent, result },
     addCanaries: (played) => {
       canaries = played;
-      return write(result(), true);
+      return trySave("header");
     },
-    add: async (run) => {
+    add: (run) => {
       runs.push(run);
-      appendToLedger(folder, run);
       now.done();
-      await write(result(), runs.length === cells.length);
+      return trySave("run");
     },
-    close: now.close,
+    replace: (run, by) => {
+      runs[runs.indexOf(run)] = by;
+      return trySave("all");
+    },
+    stop: (reason) => {
+      stopped ??= reason;
+    },
+    close: () => save("header").finally(now.close),
+  };
+}
+
+/** What has changed since the last write: one more run, the fields of the header, or anything. */
+type Change = "run" | "header" | "all";
+
+function saver(
+  folder: string,
+  result: () => CampaignResult,
+  earlier: readonly Night[],
+): (change: Change) => Promise<void> {
+  const writeReports = campaignWriter(folder, earlier);
+  let isHeaderDue = false;
+  /** How many runs the ledger holds; null if it has to be rewritten. */
+  let logged: number | null = null;
+  const writeLog = async (): Promise<void> => {
+    const current = result();
+    if (isHeaderDue) await writeHeader(folder, current);
+    isHeaderDue = false;
+    if (logged === null) {
+      const runs = [...current.runs];
+      await rewriteLedger(folder, runs);
+      logged = runs.length;
+    }
+    for (; logged < current.runs.length; logged++) {
+      appendToLedger(folder, current.runs[logged] as CampaignRun);
+    }
+  };
+  let queue = Promise.resolve();
+  return async (change) => {
+    const written = queue.then(async () => {
+      isHeaderDue ||= change !== "run";
+      if (change === "all") logged = null;
+      // The reports can be rebuilt from the log, so they give up their space for it.
+      await writeLog().catch(() => removeCampaignReports(folder).then(writeLog));
+    });
+    queue = written.catch(() => undefined);
+    await written;
+    await writeReports(result(), change !== "run");
   };
 }

@@ -13,6 +13,8 @@ import { cellNameOf } from "./campaign-records.ts";
 /** What the runs of a campaign have in common. */
 export type CampaignMeans = {
   readonly driver: AnyDriver;
+  /** The drivers of existing clusters, by subject. They replace `driver` for those subjects. */
+  readonly existing?: ReadonlyMap<string, AnyDriver>;
   readonly registries: Registries;
   /** What was asked for on the command line, for all runs. */
   readonly flags: PlanFlags;
@@ -59,7 +61,7 @@ export function planCampaign(
     name: canary.name,
     run: firstPlayable(canary, means),
   }));
-  const canariesMs = first.reduce((sum, { run }) => sum + estimateMs(run, means.driver), 0);
+  const canariesMs = first.reduce((sum, { run }) => sum + estimateMs(run, means), 0);
   const endsMs = Array.from({ length: means.jobs }, () => canariesMs);
   let played = 0;
   for (const run of runs) {
@@ -69,7 +71,7 @@ export function planCampaign(
     cells.set(key, { ...cell, runs: cell.runs + 1 });
     const beginsMs = Math.min(...endsMs);
     if (cell.skipped !== undefined || beginsMs > means.budgetMs) continue;
-    endsMs[endsMs.indexOf(beginsMs)] = beginsMs + estimateMs(run, means.driver);
+    endsMs[endsMs.indexOf(beginsMs)] = beginsMs + estimateMs(run, means);
     played++;
   }
   const estimatedMs = Math.max(...endsMs);
@@ -94,18 +96,40 @@ function lookAt(run: Cell, means: CampaignMeans): { loadMs: number; skipped?: st
   }
 }
 
-function estimateMs({ workload }: Cell, { name }: AnyDriver): number {
-  const { durationMs, after } = workload;
+export function driverOf(
+  { workload }: Cell,
+  { driver, existing }: Pick<CampaignMeans, "driver" | "existing">,
+): AnyDriver {
+  return existing?.get(workload.subject) ?? driver;
+}
+
+/** Whether the driver supports at least one of these runs. */
+export function canRunAny(cells: readonly Cell[], means: CampaignMeans): boolean {
+  const oneOfEach = new Map(cells.map((cell) => [cellKey(cellNameOf(cell)), cell]));
+  return [...oneOfEach.values()].some((cell) => lookAt(cell, means).skipped === undefined);
+}
+
+function estimateMs(cell: Cell, means: CampaignMeans): number {
+  const { name } = driverOf(cell, means);
+  const { durationMs, after } = cell.workload;
   const loadMs = durationMs + after.settleMs;
   return name === "sim" ? loadMs / simulatedSpeed : loadMs + besideLoadMs;
 }
 
 /** Throws an `InputError` for what this driver cannot play. */
 export function planCell(
-  { workload, source, overrides, bug, image, seed }: Cell,
-  { registries, driver, ...means }: Pick<CampaignMeans, "registries" | "driver" | "flags">,
+  cell: Cell,
+  means: Pick<CampaignMeans, "registries" | "driver" | "existing" | "flags">,
 ): RunPlan {
+  const { workload, source, overrides, bug, image, seed } = cell;
+  const { registries } = means;
+  const driver = driverOf(cell, means);
   const subject = findByName("subject", workload.subject, registries.subjects);
+  if ("running" in subject && driver.name !== "running") {
+    throw new InputError(
+      `${subject.name} is an existing cluster: run the campaign without --driver and --queue`,
+    );
+  }
   if ("containers" in subject && means.flags.image !== undefined) {
     const instead = "say in the campaign's file which images it is to run in: images";
     throw new InputError(

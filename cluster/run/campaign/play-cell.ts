@@ -94,7 +94,7 @@ async function dropIfFull({ runDir }: CellRequest, error: unknown): Promise<void
   await rm(runDir, { recursive: true, force: true });
 }
 
-function messageOf(error: unknown): string {
+export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 

@@ -1,4 +1,12 @@
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import t from "tap";
@@ -9,6 +17,7 @@ import { loadCampaign } from "../../../workloads/reader/load-campaign.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import type { Simulator, UnwrittenRun } from "../run-request.ts";
+import { openFolder } from "./open-folder.ts";
 import { removeOldRuns } from "./remove-old-runs.ts";
 import { runCampaign } from "./run-campaign.ts";
 
@@ -179,4 +188,101 @@ t.test("folders of old runs go, and their lines and those of failures stay", asy
   t.ok(existsSync(join(store, "precious/file")), "a damaged file names nothing outside");
   const left = (await readCampaign(old))?.runs;
   t.match(left, [{ runDir: null }, { runDir: "runs/2" }, { runDir: "../precious" }]);
+});
+
+/** Starts or resumes a campaign in `out` on a simulator that `play` and `drive` stand in for. */
+async function resumeIn(
+  out: string,
+  more: string,
+  play: (seed: number) => UnwrittenRun,
+  drive: Simulator["drive"] = () => Promise.reject(new Error("ENOSPC")),
+) {
+  const thread = {
+    drive,
+    play: async ({ seed }: { seed: number }) => play(seed),
+    close: () => undefined,
+  };
+  const driver: Simulator = {
+    name: "sim",
+    capabilities: new Set(),
+    drive,
+    openThread: () => thread,
+  };
+  const { signal } = new AbortController();
+  const ignore = (): void => undefined;
+  const means = {
+    ...{ driver, registries, flags: {}, jobs: 1, budgetMs: Number.POSITIVE_INFINITY, notes: {} },
+    ...{ soft: signal, hard: signal, onNote: ignore, onProgress: ignore, onError: ignore },
+  };
+  return runCampaign({
+    ...means,
+    ...(await openFolder({ out, resume: true }, campaignOf(more), means)),
+  });
+}
+
+t.test(
+  "a ledger that cannot be written loses no run, and fresh seeds survive a resume",
+  async (t) => {
+    const out = join(t.testdir({}), "out");
+    const ledger = join(out, "progress.jsonl");
+    const seen: number[] = [];
+    const first = await resumeIn(out, "seeds: { count: 3 }", (seed) => {
+      if (seen.push(seed) === 2) {
+        renameSync(ledger, `${ledger}.kept`);
+        mkdirSync(ledger);
+      }
+      return valid;
+    });
+    t.match(
+      first.result.runs,
+      seen.map((seed) => ({ seed, verdict: "valid" })),
+    );
+    t.equal(first.errors.length, 1);
+    t.notOk(existsSync(join(out, "junit.xml")), "no outdated report remains");
+
+    rmSync(ledger, { recursive: true });
+    renameSync(`${ledger}.kept`, ledger);
+    const second = await resumeIn(out, "seeds: { count: 3 }", () => valid);
+    t.same(
+      second.result.runs.map(({ seed }) => seed),
+      seen,
+    );
+    t.equal(second.ranNow.length, 2);
+    t.same(second.errors, []);
+  },
+);
+
+t.test("--resume simulates a finding again to restore its folder", async (t) => {
+  const out = join(t.testdir({}), "out");
+  const found = { ...valid, judged: { ...valid.judged, verdict: "invalid" as const } };
+  await resumeIn(out, "seeds: [1]", () => found);
+  // Earlier versions wrote no header.
+  rmSync(join(out, "header.json"));
+  writeFileSync(join(out, "campaign.json"), '{ "whitewater": 1, "na');
+
+  const stillFull = await resumeIn(out, "seeds: [1]", () => found);
+  t.match(stillFull.result.runs, [{ verdict: "invalid", runDir: null, environment: "ENOSPC" }]);
+
+  const { result, ranNow } = await resumeIn(
+    out,
+    "seeds: [1]",
+    () => found,
+    async ({ runDir }) => {
+      writeFileSync(join(runDir, "history.jsonl"), "");
+      const load = {
+        ops: [],
+        records: [],
+        nodes: ["n1"],
+        schedule: "",
+        droppedArrivals: 0,
+        exits: [],
+        machine: {},
+      };
+      const check = { checker: "recovery", summary: "missed", anomalies: [], stats: {}, tookMs: 1 };
+      return { load, provenance: {}, durationMs: 1, checks: [{ ...check, verdict: "invalid" }] };
+    },
+  );
+  t.match(result.runs, [{ verdict: "invalid", environment: undefined }]);
+  t.ok(existsSync(join(out, `${result.runs[0]?.runDir}/report.html`)));
+  t.same(ranNow, []);
 });

@@ -3,20 +3,27 @@ import type { CampaignResult, CampaignRun, Notes } from "../../../reports/campai
 import type { Night } from "../../../reports/campaign/night.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
-import type { Campaign } from "../../../workloads/reader/load-campaign.ts";
 import type { Elsewhere } from "../queue/play-elsewhere.ts";
 import type { SimulatorThread } from "../run-request.ts";
 import { byWorth } from "./by-worth.ts";
-import { runFolders, skippedRun, titleOf } from "./campaign-records.ts";
+import { runFolders, skippedRun, skipReasons, titleOf } from "./campaign-records.ts";
 import { type EarlierStarts, runKey } from "./earlier-starts.ts";
+import type { FolderCampaign } from "./fresh-seeds.ts";
 import { type CampaignRecord, openRecord } from "./open-record.ts";
-import type { CampaignMeans } from "./plan-campaign.ts";
+import { type CampaignMeans, driverOf } from "./plan-campaign.ts";
 import { areTried, playCanaries } from "./play-canaries.ts";
-import { type CellEnd, type CellRequest, type PlayedCell, playCell } from "./play-cell.ts";
+import {
+  type CellEnd,
+  type CellRequest,
+  messageOf,
+  type PlayedCell,
+  playCell,
+} from "./play-cell.ts";
+import { lacksReports, rebuildReports } from "./rebuild-reports.ts";
 import { removeOldRuns } from "./remove-old-runs.ts";
 
 export type CampaignRequest = {
-  readonly campaign: Campaign;
+  readonly campaign: FolderCampaign;
   /** Absolute, exists, with a folder `runs`. */
   readonly folder: string;
   /** Null for a campaign that begins. */
@@ -33,24 +40,37 @@ export type CampaignRequest = {
 /** In the simulator one of so many runs leaves a folder and a page though nothing was found in it. */
 const sampledOf = 100;
 
+export type CampaignEnd = {
+  readonly result: CampaignResult;
+  /** Of the runs of this start; canaries have none. */
+  readonly ends: readonly CellEnd[];
+  /** The runs of this start, including canaries, that were not skipped. */
+  readonly ranNow: readonly CampaignRun[];
+  /** What stopped the campaign or kept it from writing its files. Already passed to `onError`. */
+  readonly errors: readonly unknown[];
+  /** Those before it, in the order of time. */
+  readonly earlier: readonly Night[];
+};
+
 /**
  * Plays the canaries of a campaign, then its cells in their order, `jobs` at a time, and writes its page after each.
  *
  * What the environment does to a run is recorded, and the next one begins nevertheless. After the first interruption,
  * once the budget is spent, and when the driver has stopped working, what is left is recorded as skipped.
+ * Once runs have started, errors are returned and not thrown, so that no error hides a finding.
  */
-export async function runCampaign(request: CampaignRequest): Promise<{
-  readonly result: CampaignResult;
-  /** Of the runs of this start; canaries have none. */
-  readonly ends: readonly CellEnd[];
-  /** Those before it, in the order of time. */
-  readonly earlier: readonly Night[];
-}> {
-  const { campaign, folder } = request;
+export async function runCampaign(request: CampaignRequest): Promise<CampaignEnd> {
+  const { campaign, folder, onError } = request;
   const { canaries } = campaign;
   const record = await openRecord(folder, campaign, request);
   await makeRoom(request);
-  const play = cellPlayer(request, record);
+  const player = cellPlayer(request, record);
+  const ranNow: CampaignRun[] = [];
+  const play: PlayCell = async (cell, how) => {
+    const played = await player(cell, how);
+    if (played.run.skipped === undefined) ranNow.push(played.run);
+    return played;
+  };
   const tryCanaries = async (thread: SimulatorThread | null): Promise<void> => {
     const tried = await playCanaries(canaries, async (cell, canary) => {
       const how = { label: `canary ${canary}`, thread, isSample: false };
@@ -58,15 +78,54 @@ export async function runCampaign(request: CampaignRequest): Promise<{
     });
     await record.addCanaries(tried);
   };
+  const ends: CellEnd[] = [];
+  const errors: unknown[] = [];
+  const fail = (error: unknown): void => {
+    errors.push(error);
+    onError(error);
+  };
   try {
+    await rebuildRuns(request, record, fail);
     if (canaries.length > 0 && !areTried(request.before?.canaries)) {
       await withThread(request, tryCanaries);
     }
-    const ends = await playCells(request, record, play);
-    return { result: record.result(), ends, earlier: record.earlierNights };
-  } finally {
-    record.close();
+    await playCells(request, record, play, ends);
+  } catch (error) {
+    fail(error);
+    record.stop(messageOf(error));
   }
+  await record.close().catch(fail);
+  return { result: record.result(), ends, ranNow, errors, earlier: record.earlierNights };
+}
+
+/** Restores the reports that earlier starts could not write. A replay for that purpose is not a new run. */
+async function rebuildRuns(
+  request: CampaignRequest,
+  record: CampaignRecord,
+  onError: CampaignRequest["onError"],
+): Promise<void> {
+  const { campaign, folder, before, driver, soft } = request;
+  const lacking = before?.runs.filter((run) => lacksReports(folder, run)) ?? [];
+  if (lacking.length === 0) return;
+  const folders = foldersOf(request);
+  const cells = new Map(campaign.runs.map((cell) => [runKey(cell), cell]));
+  await withThread(request, async (thread) => {
+    for (const run of lacking) {
+      const cell = cells.get(runKey(run));
+      if (cell === undefined || soft.aborted) continue;
+      const spoken = labelled(titleOf(cell), request);
+      spoken.onNote("rebuilding its report");
+      const replay = async (): Promise<CampaignRun | null> => {
+        const runDir = folders.get(cell);
+        if (!("openThread" in driver) || runDir === undefined) return null;
+        const how = { thread, isSample: true, runDir, now: record.now };
+        return (await playCell({ ...request, ...spoken, ...how }, cell)).run;
+      };
+      await rebuildReports(folder, run, replay, spoken.onNote)
+        .then((rebuilt) => record.replace(run, rebuilt))
+        .catch(onError);
+    }
+  });
 }
 
 /**
@@ -77,10 +136,10 @@ async function playCells(
   request: CampaignRequest,
   record: CampaignRecord,
   play: PlayCell,
-): Promise<CellEnd[]> {
+  ends: CellEnd[],
+): Promise<void> {
   const { campaign, jobs, elsewhere } = request;
   const left = cellsLeft(request, record.earlierNights);
-  const ends: CellEnd[] = [];
   const playOne = ({ cell, at }: CellLeft, thread: SimulatorThread | null): Promise<PlayedCell> => {
     const label = `run ${at + 1} of ${campaign.runs.length}`;
     return play(cell, { label, thread, isSample: at % sampledOf === 0 });
@@ -115,7 +174,6 @@ async function playCells(
       }
     });
   }
-  return ends;
 }
 
 function isDisturbed({ verdict, environment, interrupted, digest }: CampaignRun): boolean {
@@ -137,18 +195,23 @@ type PlayCell = (cell: Cell, how: How) => Promise<PlayedCell>;
 
 /** Plays a cell unless nothing more is to begin, and says so. */
 function cellPlayer(request: CampaignRequest, record: CampaignRecord): PlayCell {
-  const { folder, driver, budgetMs, soft, elsewhere } = request;
+  const { folder, budgetMs, soft, elsewhere } = request;
   const folders = foldersOf(request);
   let broken: string | null = null;
+  let lastReason: string | null = null;
   const whyNot = (): string | null => {
-    if (soft.aborted) return "interrupted";
-    return record.spentMs() > budgetMs ? "the budget was spent" : broken;
+    if (soft.aborted) return skipReasons.interrupted;
+    return record.spentMs() > budgetMs ? skipReasons.budget : broken;
   };
   return async (cell, { label, ...how }) => {
-    const spoken = labelled(label, request);
     const reason = whyNot();
+    // One line is enough for thousands of runs that are skipped for the same reason.
+    const isRepeated = reason !== null && reason === lastReason;
+    lastReason = reason;
+    const spoken = labelled(label, isRepeated ? { ...request, onNote: () => undefined } : request);
     const runDir = folders.get(cell) ?? folder;
-    const asked = { ...request, ...spoken, ...how, runDir, now: record.now, whyNot };
+    const driver = driverOf(cell, request);
+    const asked = { ...request, ...spoken, ...how, driver, runDir, now: record.now, whyNot };
     // Elsewhere it begins when a worker takes it.
     if (elsewhere === undefined || reason !== null) spoken.onNote(titleOf(cell));
     const played =
@@ -157,6 +220,9 @@ function cellPlayer(request: CampaignRequest, record: CampaignRecord): PlayCell 
         : { run: skippedRun(cell, driver.name, reason), end: null };
     const { skipped, verdict, sentence, environment } = played.run;
     if (environment !== undefined && "boot" in driver) broken = await driver.unavailable();
+    const isCutShort = skipped !== undefined || played.run.interrupted || environment !== undefined;
+    if (soft.aborted && isCutShort) record.stop("it was interrupted");
+    else if (broken !== null && skipped === broken) record.stop(broken);
     spoken.onNote(skipped ?? `${verdict}: ${sentence}`);
     return played;
   };

@@ -1,4 +1,9 @@
-import { type CampaignResult, isCaught } from "../../../reports/campaign/campaign.ts";
+import {
+  type CampaignResult,
+  type CampaignRun,
+  campaignVerdict,
+  isCaught,
+} from "../../../reports/campaign/campaign.ts";
 import type { Night } from "../../../reports/campaign/night.ts";
 import { campaignMessage, slackMessage } from "../../../reports/exports/campaign-message.ts";
 import { type FilledAddresses, labels } from "./fill-addresses.ts";
@@ -12,7 +17,19 @@ import { postJson } from "./post-json.ts";
  */
 export async function tellOthers(
   addresses: FilledAddresses,
-  { result, earlier }: { readonly result: CampaignResult; readonly earlier: readonly Night[] },
+  {
+    result,
+    earlier,
+    ranNow = result.runs,
+    problems = [],
+  }: {
+    readonly result: CampaignResult;
+    readonly earlier: readonly Night[];
+    /** The runs of this start, if the campaign was resumed. */
+    readonly ranNow?: readonly CampaignRun[];
+    /** Sentences about errors that the result does not record, such as unwritten reports. */
+    readonly problems?: readonly string[];
+  },
   options: {
     readonly signal: AbortSignal;
     readonly onWarning: (line: string) => void;
@@ -20,7 +37,8 @@ export async function tellOthers(
     readonly waitsMs?: readonly number[];
   },
 ): Promise<void> {
-  const message = campaignMessage(result, earlier);
+  const summary = campaignMessage(result, earlier);
+  const message = { ...summary, news: [...problems, ...summary.news] };
   const { campaign, verdict, sentence } = message;
   const bodies = {
     ping: { campaign, verdict, sentence },
@@ -28,10 +46,9 @@ export async function tellOthers(
     json: message,
   };
   const { ping, ...always } = addresses;
-  if (ping !== undefined && !hasTested(result)) {
-    options.onWarning("ping was not called: this campaign proved nothing, and silence says so");
-  }
-  const told: FilledAddresses = hasTested(result) ? addresses : always;
+  const reason = whyNoPing(result, ranNow);
+  if (ping !== undefined && reason !== null) options.onWarning(`ping was not called: ${reason}`);
+  const told: FilledAddresses = reason === null ? addresses : always;
   await Promise.all(
     Object.entries(told).map(async ([key, address]) => {
       const name = key as keyof FilledAddresses;
@@ -45,6 +62,12 @@ export async function tellOthers(
   );
 }
 
-function hasTested({ runs, canaries = [] }: CampaignResult): boolean {
-  return canaries.every(isCaught) && runs.some(({ verdict }) => /^(in)?valid$/.test(verdict));
+function whyNoPing(result: CampaignResult, ranNow: readonly CampaignRun[]): string | null {
+  const { runs, canaries = [], stopped } = result;
+  if (stopped !== undefined) return "the campaign stopped early";
+  const hasVerdict = ({ verdict }: CampaignRun): boolean => /^(in)?valid$/.test(verdict);
+  const hasTested = canaries.every(isCaught) && runs.some(hasVerdict) && ranNow.some(hasVerdict);
+  return hasTested && campaignVerdict(result) !== "vacuous"
+    ? null
+    : "the campaign proved too little";
 }

@@ -1,4 +1,4 @@
-import { appendFileSync } from "node:fs";
+import { appendFileSync, statSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { writeWhole } from "../../store/write-whole.ts";
 import type { CampaignRun } from "../campaign.ts";
@@ -14,9 +14,16 @@ export const ledgerFile = "progress.jsonl";
 /** Some fifty thousand runs. */
 const bytesMax = 256 * 2 ** 20;
 
-/** Throws where the file cannot be written. */
+/** Throws if the file cannot be written. A partial line is removed, because it would spoil the next one. */
 export function appendToLedger(folder: string, run: CampaignRun): void {
-  appendFileSync(join(folder, ledgerFile), `${JSON.stringify(run)}\n`);
+  const file = join(folder, ledgerFile);
+  const size = statSync(file, { throwIfNoEntry: false })?.size;
+  try {
+    appendFileSync(file, `${JSON.stringify(run)}\n`);
+  } catch (error) {
+    if (size !== undefined) truncateSync(file, size);
+    throw error;
+  }
 }
 
 /** Makes the ledger hold these runs and no others. */

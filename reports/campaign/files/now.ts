@@ -122,7 +122,7 @@ export function openNow(
     },
     close: () => {
       clearInterval(heartbeat);
-      rmSync(join(folder, nowFile), { force: true });
+      for (const file of [nowFile, `${nowFile}.part`]) rmSync(join(folder, file), { force: true });
     },
   };
 }

@@ -3,25 +3,51 @@ import { basename, dirname, join } from "node:path";
 import type { CampaignResult, Notes, PlannedCell } from "../campaign.ts";
 import { type Night, nightOf } from "../night.ts";
 import { folderStamp } from "./folder-stamp.ts";
+import { headerFile } from "./header.ts";
 import { readLedger } from "./ledger.ts";
 import { appendNights, type RememberedNight, readNights } from "./nights.ts";
 import { parseRun } from "./parse-run.ts";
 import { readPlain } from "./read-plain-file.ts";
-import { isRecord, isText } from "./shapes.ts";
+import { isListOf, isNumber, isRecord, isText } from "./shapes.ts";
 
 /** Some fifty thousand runs. */
 const bytesMax = 256 * 2 ** 20;
 
 /**
- * Reads the campaign of a folder, with runs that ended after `campaign.json` was last written. Null
- * where there is none that can be read.
+ * Reads the campaign of a folder. If `campaign.json` is truncated, missing or behind the ledger, the campaign comes
+ * from the header and the ledger. Null if there is none that can be read.
  */
 export async function readCampaign(folder: string): Promise<CampaignResult | null> {
-  const text = await readPlain(join(folder, "campaign.json"), bytesMax);
-  const result = parseCampaign(text ?? "");
-  if (result === null) return null;
-  const ledger = await readLedger(folder);
-  return ledger.length > result.runs.length ? { ...result, runs: ledger } : result;
+  return (await inspectCampaign(folder)).result;
+}
+
+/** The same, with the state of `campaign.json`. `foreign` is complete JSON that this version cannot read. */
+export async function inspectCampaign(folder: string): Promise<{
+  readonly result: CampaignResult | null;
+  readonly file: "current" | "behind" | "damaged" | "foreign";
+}> {
+  const value = await readJson(join(folder, "campaign.json"));
+  const stored = parseCampaign(value);
+  if (value !== undefined && stored === null) return { result: null, file: "foreign" };
+  const runs = await readLedger(folder);
+  if (stored !== null && runs.length <= stored.runs.length) {
+    return { result: stored, file: "current" };
+  }
+  const header = parseCampaign(await readJson(join(folder, headerFile))) ?? stored;
+  const durationMs = Math.max(header?.durationMs ?? 0, stored?.durationMs ?? 0);
+  return {
+    result: header && { ...header, durationMs, runs },
+    file: stored === null ? "damaged" : "behind",
+  };
+}
+
+/** Undefined for a file that is missing or is not complete JSON. */
+async function readJson(file: string): Promise<unknown> {
+  try {
+    return JSON.parse((await readPlain(file, bytesMax)) ?? "");
+  } catch {
+    return undefined;
+  }
 }
 
 /**
@@ -75,29 +101,37 @@ async function lookBeside(folder: string): Promise<{
   return { known, changed, folders };
 }
 
-function parseCampaign(text: string): CampaignResult | null {
-  try {
-    const value: unknown = JSON.parse(text);
-    if (!isCampaign(value)) return null;
-    const runs = value.runs.flatMap((run) => parseRun(run) ?? []);
-    const { whitewater, name, startedAt, durationMs } = value;
-    const notes = notesIn(value.notes);
-    const baseline = notesIn(value.baseline);
-    const planned = plannedIn(value);
-    const read = {
-      whitewater,
-      name,
-      startedAt,
-      durationMs,
-      planned,
-      ...(notes && { notes }),
-      ...(baseline && { baseline }),
-      runs,
-    };
-    return { ...read, ...canariesIn(value) };
-  } catch {
-    return null;
-  }
+function parseCampaign(value: unknown): CampaignResult | null {
+  if (!isCampaign(value)) return null;
+  const { whitewater, name, startedAt, durationMs } = value;
+  const notes = notesIn(value.notes);
+  const baseline = notesIn(value.baseline);
+  return {
+    ...{ whitewater, name, startedAt, durationMs, planned: plannedIn(value) },
+    ...(notes && { notes }),
+    ...(baseline && { baseline }),
+    runs: value.runs.flatMap((run) => parseRun(run) ?? []),
+    ...canariesIn(value),
+    ...detailsIn(value),
+  };
+}
+
+type Details = Pick<CampaignResult, "seeds" | "maxVacuousPercent" | "stopped" | "shard" | "merged">;
+
+function detailsIn({ seeds, maxVacuousPercent, stopped, shard, merged }: Unread): Details {
+  const isSplit = (split: unknown): boolean =>
+    isRecord(split) &&
+    isNumber(split["count"]) &&
+    split["count"] < 10_000 &&
+    isText(split["fingerprint"]);
+  const lists = [merged?.missing, merged?.unfinished];
+  return {
+    ...(isText(seeds) && /^\d+\.\.\d+$/.test(seeds) && { seeds }),
+    ...(isNumber(maxVacuousPercent) && { maxVacuousPercent }),
+    ...(isText(stopped) && { stopped }),
+    ...(shard && isSplit(shard) && isNumber(shard.index) && { shard }),
+    ...(merged && isSplit(merged) && lists.every((list) => isListOf(list, isNumber)) && { merged }),
+  };
 }
 
 /** Nothing where the campaign had none. */

@@ -1,0 +1,52 @@
+import { plural } from "../wording/describe.ts";
+import { type CampaignResult, type CampaignRun, vacuousRuns } from "./campaign.ts";
+import { cellName, subjectName } from "./cells.ts";
+
+// Sentences about the evidence that a campaign lacks, for the terminal, reports and notifications.
+
+const namedMax = 5;
+
+/** Why the campaign did not run to its end, one sentence for each reason. */
+export function incompleteInWords({
+  stopped,
+  merged,
+}: Pick<CampaignResult, "stopped" | "merged">): string[] {
+  const { count = 0, missing = [], unfinished = [] } = merged ?? {};
+  const shards = (those: readonly number[]): string => those.map((k) => `${k}/${count}`).join(", ");
+  return [
+    ...(stopped === undefined ? [] : [`The campaign stopped early: ${stopped}.`]),
+    ...(missing.length === 0 ? [] : [`Missing shards: ${shards(missing)}.`]),
+    ...(unfinished.length === 0 ? [] : [`Unfinished shards: ${shards(unfinished)}.`]),
+  ];
+}
+
+/** Names the vacuous runs, and says whether they exceed what the campaign allows. */
+export function vacuousInWords(
+  result: Pick<CampaignResult, "runs" | "maxVacuousPercent">,
+): { readonly text: string; readonly isAlarm: boolean }[] {
+  const { runs, cells, total, maxPercent, isOverShare } = vacuousRuns(result);
+  if (runs.length === 0) return [];
+  const count = `${runs.length} of ${plural(total, "run")} proved nothing`;
+  const limit = `the limit of ${maxPercent} % (maxVacuous)`;
+  const alarms = [
+    ...(cells.length === 0 ? [] : [`Every run was vacuous in ${some(cells.map(cellTitle))}.`]),
+    ...(isOverShare ? [`${count}, which exceeds ${limit}.`] : []),
+  ];
+  if (alarms.length > 0) return alarms.map((text) => ({ text, isAlarm: true }));
+  return [{ text: `${count}, within ${limit}: ${some(runs.map(runTitle))}.`, isAlarm: false }];
+}
+
+/** `kv, partitions, raft-kv, seed 3`. */
+export function runTitle(run: CampaignRun): string {
+  return `${cellTitle(run)}, seed ${run.seed}`;
+}
+
+function cellTitle(run: CampaignRun): string {
+  const cell = cellName(run);
+  return `${cell.workload}, ${cell.schedule}, ${subjectName(cell)}`;
+}
+
+function some(titles: readonly string[]): string {
+  const more = titles.length > namedMax ? [`and ${titles.length - namedMax} more`] : [];
+  return [...titles.slice(0, namedMax), ...more].join("; ");
+}
