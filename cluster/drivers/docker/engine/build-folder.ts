@@ -20,7 +20,7 @@ const withoutBuildKit: readonly (readonly [printed: RegExp, reason: string])[] =
 /** How the legacy builder rejects syntax that only BuildKit knows. */
 const needsBuildKit = /requires BuildKit|failed to parse platform|unknown (?:flag|instruction)/i;
 const inlineName = ".whitewater.Dockerfile";
-const errorLinesMax = 6;
+const errorLinesMax = 5;
 
 /**
  * Builds a user's Dockerfile and returns the image id. It uses BuildKit, as `docker build` and Compose do. BuildKit needs
@@ -67,7 +67,7 @@ async function runDockerBuild(
   source: ImageBuild,
   { name, signal }: Job,
 ): Promise<string | null> {
-  const { address, namedBy } = engine.endpoint;
+  const { address, namedBy, context = "default" } = engine.endpoint;
   const { flags, env } = optionsOf(source, address);
   const { execa } = await import("execa");
   const over = new AbortController();
@@ -79,8 +79,8 @@ async function runDockerBuild(
         ...env,
         ...(namedBy === "" && { DOCKER_HOST: address }),
         DOCKER_BUILDKIT: "1",
-        // Another builder would not put the image into the engine.
-        BUILDX_BUILDER: undefined,
+        // Each context has a builder of its name. Other builders do not put the image into the engine.
+        BUILDX_BUILDER: context,
         // Attestations would give an unchanged image a new id in every run.
         BUILDX_NO_DEFAULT_ATTESTATIONS: "1",
       },
@@ -126,14 +126,16 @@ function optionsOf(source: ImageBuild, address: string) {
   return { flags, env };
 }
 
-/** BuildKit ends with the output of the failed step, an excerpt of the Dockerfile, and the error. */
+/** The failed step, its last output, and the error. Without a failed step, the last lines. */
 function causeIn(stderr: string): string {
-  const noise = /^(?:#\d+ |-+$|\d+ \|(?! >>>)|View build details|$)/;
   const lines = stderr.split("\n").map((line) => plainText(line).trim());
-  // Docker 20.10 repeats the output of the failed step with its number.
-  const summary = lines.slice(Math.max(lines.indexOf("------"), 0));
-  const relevant = summary
-    .map((line) => line.replace(/^#\d+ [\d.]+ /, ""))
-    .filter((line) => !noise.test(line));
-  return relevant.slice(-errorLinesMax).join(" | ");
+  const step = lines.flatMap((line) => /^(#\d+ )ERROR/.exec(line)?.[1] ?? []).at(0);
+  const relevant =
+    step === undefined
+      ? lines.filter((line) => !/^(?:#\d+ |-*$|View build details)/.test(line))
+      : lines
+          .filter((line) => line.startsWith(step))
+          .map((line) => line.replace(/^#\d+ (?:[\d.]+ )?/, ""));
+  const [first, ...rest] = relevant.filter((line) => !line.startsWith("sha256:"));
+  return [first, ...rest.slice(-errorLinesMax)].join(" | ");
 }

@@ -1,11 +1,12 @@
 import { createHash } from "node:crypto";
 import { pack } from "tar-stream";
-import { assembleBase, findRecipe } from "./base-image.ts";
+import { assembleBase, type BaseRecipe, findRecipe } from "./base-image.ts";
 import type { Engine } from "./engine.ts";
 import { engineError, reasonOf } from "./engine-error.ts";
 import { buildImage, findImage, pullImage } from "./image-store.ts";
 
-const publicBase = "node:22-bookworm-slim";
+const publicSuite = "bookworm";
+const publicBase = `node:22-${publicSuite}-slim`;
 
 /**
  * What nodes and agents need beside Node: nothing of ours is in the image, so it outlives every
@@ -88,9 +89,8 @@ async function chooseBase(
 ): Promise<{ readonly name: string; readonly why: string }> {
   if ((await findImage(engine, publicBase)) !== null) return { name: publicBase, why: "default" };
   const recipe = await findRecipe();
-  const assembled = "assembled by mmdebstrap: no registry answered";
   if (recipe !== null && (await findImage(engine, recipe.tag)) !== null) {
-    return { name: recipe.tag, why: assembled };
+    return { name: recipe.tag, why: describeAssembled(recipe) };
   }
   try {
     await pullImage(engine, publicBase, progress);
@@ -106,8 +106,15 @@ async function chooseBase(
       `no registry answers (${reasonOf(error)}): assembling ${recipe.tag} once, by mmdebstrap`,
     );
     await assembleBase(engine, { recipe, signal: progress.signal });
-    return { name: recipe.tag, why: assembled };
+    return { name: recipe.tag, why: describeAssembled(recipe) };
   }
+}
+
+/** System files that name `packages` were written for the versions in the public base. */
+export function describeAssembled({ suite }: Pick<BaseRecipe, "suite">): string {
+  const why = "assembled by mmdebstrap: no registry answered";
+  if (suite === publicSuite) return why;
+  return `${why}; it is ${suite} instead of ${publicSuite}, so \`packages\` may install other versions`;
 }
 
 async function requireImage(engine: Engine, name: string, progress: Progress): Promise<string> {

@@ -9,6 +9,7 @@ import { theNodes } from "../../../interfaces/planned-images.ts";
 import { memberOf } from "../../real-control.ts";
 import { serveEngine } from "../testing/serve-engine.ts";
 import { openEngine } from "./engine.ts";
+import { describeAssembled } from "./node-image.ts";
 import { ensureSystemImages } from "./system-image.ts";
 
 type Mock = {
@@ -102,7 +103,7 @@ t.test("a failure that is only in `errorDetail` does not pass with the old image
 
 t.test("a Dockerfile is built by the docker command, with all options", async (t) => {
   const docker = `cd "$DOCKER_CONFIG"; printf '%s\\n' "$@" >args; cat >input
-echo "$DOCKER_BUILDKIT $WHITEWATER_BUILD_SECRET_1" >env`;
+echo "$DOCKER_BUILDKIT $BUILDX_BUILDER $WHITEWATER_BUILD_SECRET_1" >env`;
   const { get, build, builds, folder } = await mockEngine(t, { docker });
   const read = (file: string): string => readFileSync(join(folder, file), "utf8").trim();
 
@@ -120,20 +121,22 @@ echo "$DOCKER_BUILDKIT $WHITEWATER_BUILD_SECRET_1" >env`;
     '--secret="id=token","env=WHITEWATER_BUILD_SECRET_1"',
     build,
   ]);
-  t.same([read("input"), read("env")], ["FROM scratch", "1 hidden"]);
+  t.same([read("input"), read("env")], ["FROM scratch", "1 default hidden"]);
   await get({ build, dockerfile: "other/Dockerfile" });
   t.ok(read("args").includes(`--file=${build}/other/Dockerfile\n`));
   t.same(builds, [], "the legacy builder is not used");
 });
 
 t.test("a failed `docker build` reports its cause and not its arguments", async (t) => {
-  const docker = `printf '#4 DONE\\n------\\n > [2/2] RUN make:\\n0.2 no rule\\n------\\nERROR: failed\\n' >&2; exit 1`;
+  const output =
+    "#4 DONE\n#5 [2/2] RUN make\n#5 sha256:12\n#5 0.2 no rule\n#5 ERROR: failed\n------";
+  const docker = `echo '${output}' >&2; exit 1`;
   const { get, build, builds } = await mockEngine(t, { docker });
 
   await t.rejects(get({ build, args: { PASSWORD: "hidden" } }), {
     code: "E_IMAGE_MISSING",
     message:
-      /context: docker build failed \(exit code 1\): > \[2\/2\] RUN make: \| 0.2 no rule \| ERROR: failed$/,
+      /context: docker build failed \(exit code 1\): \[2\/2\] RUN make \| no rule \| ERROR: failed$/,
   });
   t.same(builds, []);
 });
@@ -172,4 +175,9 @@ t.test("a Dockerfile that the legacy builder rejects gets advice", async (t) => 
     message:
       /requires BuildKit\. .* the docker command is not installed\. .* build the image yourself/,
   });
+});
+
+t.test("a base that is assembled from another release says so", async (t) => {
+  t.match(describeAssembled({ suite: "noble" }), /noble instead of bookworm/);
+  t.notMatch(describeAssembled({ suite: "bookworm" }), /instead/);
 });

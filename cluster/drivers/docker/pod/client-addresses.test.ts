@@ -10,9 +10,9 @@ import { type Pod, type PodPlan, startHolder } from "./pod.ts";
 const boot = "1234abcd";
 const engine = { address: "unix:///var/run/docker.sock", namedBy: "", tls: null };
 
-/** A port of this machine at which somebody says `text`, as a pod's agent does. */
-async function speakingPort(t: Test, text: string): Promise<number> {
-  const server = createServer((socket) => socket.end(text));
+/** A port of this machine that sends one of `texts` on each connection, as a pod's agent does. */
+async function speakingPort(t: Test, ...texts: string[]): Promise<number> {
+  const server = createServer((socket) => socket.end(texts.shift() ?? ""));
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   t.teardown(() => server.close());
   return (server.address() as AddressInfo).port;
@@ -24,7 +24,8 @@ function podWith(published: Pod["published"]): Pod {
 }
 
 t.test("clients take the published port when its pod answers there", async (t) => {
-  const agent = await speakingPort(t, boot);
+  // The forwarder drops the first connection.
+  const agent = await speakingPort(t, "", boot);
 
   const { addresses, ready } = await findClientAddresses(
     [podWith({ client: 5, ready: 6, agent })],

@@ -1,4 +1,5 @@
 import { connect } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
 import { ClusterError } from "../../../interfaces/errors.ts";
 import type { Address, NodeName } from "../../../interfaces/node-env.ts";
 import { agentPort } from "../agent/agent-protocol.ts";
@@ -24,6 +25,7 @@ type Way = {
 /** A network that leads nowhere may be silent; a busy machine answers late. */
 const routedWithinMs = 1_000;
 const answerWithinMs = 10_000;
+const retryEveryMs = 100;
 
 /**
  * How clients reach the nodes: by pod address where this machine routes to it, else by the ports that the
@@ -66,7 +68,7 @@ export async function findClientAddresses(
   if ((await timeAgents(routed, boot, isOnlyWay ? answerWithinMs : routedWithinMs)) !== null) {
     return { ...addressesOf(routed), described: "pod addresses" };
   }
-  const forwarderMs = isOnlyWay ? null : await timeAgents(published, boot, answerWithinMs);
+  const forwarderMs = isOnlyWay ? null : await timeAgents(published, boot, answerWithinMs, true);
   if (forwarderMs !== null) {
     const ways = published.map((way) => ({ ...way, client: { ...way.client, forwarderMs } }));
     const described = `ports published on ${engineHost} (this machine does not route to pod addresses)`;
@@ -96,13 +98,27 @@ async function timeAgents(
   ways: readonly Way[],
   boot: string,
   withinMs: number,
+  isRetried = false,
 ): Promise<number | null> {
-  const startMs = performance.now();
-  const timed = ways.map(async ({ agent }) =>
-    (await hear(agent, withinMs)) === boot ? performance.now() - startMs : Number.NaN,
-  );
+  const timed = ways.map(({ agent }) => timeAgent(agent, boot, { withinMs, isRetried }));
   const fastestMs = Math.min(...(await Promise.all(timed)));
   return Number.isNaN(fastestMs) ? null : Math.ceil(fastestMs);
+}
+
+/** NaN if it does not respond. `isRetried`: a forwarder may begin to work some time after its port was reported. */
+async function timeAgent(
+  address: Address,
+  boot: string,
+  { withinMs, isRetried }: { readonly withinMs: number; readonly isRetried: boolean },
+): Promise<number> {
+  const untilMs = performance.now() + withinMs;
+  for (;;) {
+    const startMs = performance.now();
+    const said = await hear(address, withinMs);
+    if (said === boot) return performance.now() - startMs;
+    if (said !== "" || !isRetried || performance.now() > untilMs) return Number.NaN;
+    await sleep(retryEveryMs);
+  }
 }
 
 /** What is said there until the connection ends; empty when there is none. */

@@ -11,6 +11,8 @@ export type Endpoint = {
   readonly address: string;
   /** Who says so; empty for the engine of this machine. */
   readonly namedBy: string;
+  /** The Docker context that it comes from, unless that is the default one. */
+  readonly context?: string;
   /** Null: not encrypted, or by ssh. */
   readonly tls: Tls | null;
 };
@@ -66,7 +68,12 @@ function endpointOfContext(name: string, namedBy: string): Endpoint {
   }
   const tls = readTls(join(contexts, "tls", id, "docker"), !isUnverified);
   const isEncrypted = address.startsWith("tcp:") && (isUnverified || Object.keys(tls).length > 1);
-  return { address, namedBy: `Docker context ${name}`, tls: isEncrypted ? tls : null };
+  return {
+    address,
+    namedBy: `Docker context ${name}`,
+    context: name,
+    tls: isEncrypted ? tls : null,
+  };
 }
 
 function readTls(folder: string, rejectUnauthorized: boolean): Tls {
