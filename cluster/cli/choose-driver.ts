@@ -26,7 +26,7 @@ export async function chooseDriver(
 ): Promise<AnyDriver> {
   checkDriverName(choice, options);
   if (choice === "sim") return simDriver();
-  if (choice === "process") return loadProcessDriver();
+  if (choice === "process") return requireProcessDriver();
   const isDockerOnly = options.image !== undefined || options.base !== undefined;
   const docker = await loadDockerDriver(options);
   const reason = await docker.unavailable();
@@ -34,9 +34,10 @@ export async function chooseDriver(
     if (reason !== null && isDockerOnly) {
       throw new InputError(`--image and --base are for Docker, but ${reason}`);
     }
+    const driver = reason === null ? docker : await requireProcessDriver(reason);
     if (reason === null) note("driver docker: a Docker engine answers");
     else note(`driver process: ${reason}; nodes are local processes, faults come from proxies`);
-    return reason === null ? docker : loadProcessDriver();
+    return driver;
   }
   if (reason !== null) {
     throw new ClusterError(
@@ -45,6 +46,18 @@ export async function chooseDriver(
     );
   }
   return docker;
+}
+
+/** `noDocker` is the reason why Docker was not chosen. Throws where local processes cannot be nodes. */
+async function requireProcessDriver(noDocker?: string): Promise<Driver> {
+  const driver = await loadProcessDriver();
+  const reason = await driver.unavailable();
+  if (reason === null) return driver;
+  const problems = [noDocker ?? [], `nodes cannot be local processes (${reason})`].flat();
+  throw new ClusterError(
+    "E_DOCKER_UNAVAILABLE",
+    `${problems.join(", and ")}; run Whitewater in WSL 2, or use --driver docker or --driver sim`,
+  );
 }
 
 /** Throws an `InputError` for what no machine could play with. */
