@@ -71,7 +71,12 @@ t.test("client programs run in a container on the run's network", docker, async 
   const engine = await requireEngine();
   const all = await engine.listContainers({ filters: { label: [`whitewater.run=${run}`] } });
   const own = all.find(({ Names: names }) => names.some((name) => name.endsWith("-clients")));
-  t.match(own?.HostConfig.NetworkMode, /^whitewater-/, "not on the network of the engine's host");
+  const { NetworkSettings: settings } = await engine.getContainer(own?.Id ?? "").inspect();
+  t.match(
+    Object.keys(settings.Networks),
+    [/^whitewater-/],
+    "not on the network of the engine's host",
+  );
   t.same(await runToEnd(launcher, "read line; echo $line $A; echo oh >&2; exit 3", { A: "ä" }), {
     ...{ stdout: "input ä\n", stderr: "oh\n", how: "ended with exit code 3" },
   });

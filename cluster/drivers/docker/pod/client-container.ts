@@ -92,9 +92,10 @@ export async function startClientContainer(
 
 /** Whether the container can read `target`, which SELinux may forbid, and finds this machine's `folder` there. */
 async function seesFolder(container: Container, target: string, folder: string): Promise<boolean> {
-  const script = 'ls "$1" >/dev/null && stat -c %Y "$1"';
-  const { code, said } = await runScript(container, script, { args: [target] });
-  return code === 0 && Number(said) === Math.floor(statSync(folder).mtimeMs / 1000);
+  // Podman creates a folder that is missing, so the time of its last change alone may match.
+  const script = 'echo $(stat -c %Y "$1") $(ls -A "$1" | wc -l)';
+  const { said } = await runScript(container, script, { args: [target] });
+  return said === `${Math.floor(statSync(folder).mtimeMs / 1000)} ${readdirSync(folder).length}`;
 }
 
 /** Leaves out Git's data and stored runs, which are large and of no use to a client. */
