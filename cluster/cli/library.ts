@@ -1,7 +1,9 @@
 import { InputError } from "../interfaces/errors.ts";
 import { playRun } from "./play-run.ts";
 import { prepareRun } from "./prepare-run.ts";
+import { reviewRun } from "./review-run.ts";
 import type { RunOutcome } from "./run-outcome.ts";
+import { visible } from "./terminal/output.ts";
 
 /** What `import ... from "whitewater"` gives. */
 
@@ -33,6 +35,8 @@ export type RunOptions = {
   readonly keep?: boolean | "failed";
   /** Leaves out faults that the driver cannot do. */
   readonly skipUnsupported?: boolean;
+  /** Suppresses the warning for a run folder from another machine, whose commands are executed. */
+  readonly trust?: boolean;
   /** Ends the run early and in order: heals, checks what was recorded, removes the cluster. Rejects where no load had begun. */
   readonly signal?: AbortSignal;
   /** Told what goes on, a line each. */
@@ -46,7 +50,7 @@ export type RunOptions = {
  * what to do, its name is `InputError` where the input is at fault and `ClusterError` where the machine is.
  */
 export async function run(workload: string, options: RunOptions = {}): Promise<RunOutcome> {
-  const { nodes, seed, signal, onProgress = () => undefined, ...named } = options;
+  const { nodes, seed, signal, trust, onProgress = () => undefined, ...named } = options;
   if (typeof workload !== "string") {
     throw new InputError(`run takes the path or name of a workload, got ${typeof workload}`);
   }
@@ -56,6 +60,8 @@ export async function run(workload: string, options: RunOptions = {}): Promise<R
     ...(nodes === undefined ? {} : { nodes: String(nodes) }),
     ...(seed === undefined ? {} : { seed: String(seed) }),
   };
+  if (trust !== true)
+    await reviewRun(workload, { warn: (text) => process.emitWarning(visible(text)) });
   const never = new AbortController().signal;
   const request = await prepareRun(workload, flags, {
     ...{ soft: signal ?? never, hard: never },

@@ -15,6 +15,7 @@ import {
   operationLimitMs,
 } from "./first-check/check-first.ts";
 import { keepSystem } from "./kept/kept-system.ts";
+import { trustRun } from "./kept/trusted-runs.ts";
 import type { System } from "./system.ts";
 
 /** A system file as something that can be tested: what its nodes do not tell stays unknown. */
@@ -52,6 +53,7 @@ export function systemSubject(system: System): Subject {
     systemPath: system.needsFiles ? system.file : "./system.yaml",
     keepFiles: async (runDir, otherImage) => {
       if (system.needsFiles) await keepSystem(system, runDir, otherImage);
+      await trustRun(runDir);
     },
     bugs: [],
     options: {},
@@ -88,6 +90,14 @@ function userOf({ client }: System, nodes: readonly NodeName[], thread: number):
   return { name: `client-${program}`, number: thread, home: nodes[program % nodes.length] ?? "" };
 }
 
+function refuseOnWindows({ client, software, placeOf }: System): void {
+  const isInContainer = "containers" in software && software.containers.client !== null;
+  if (process.platform !== "win32" || client.kind !== "program" || isInContainer) return;
+  const problem = "client programs cannot run on Windows, which has no sh and no process groups";
+  const advice = "run Whitewater in WSL 2, or give the client an image";
+  throw new InputError(`${placeOf(["client"])}: client: ${problem}; ${advice}`);
+}
+
 /** The first check of a system whose nodes answer: each operation through a client of its own. */
 export async function checkSystem(options: {
   readonly system: System;
@@ -99,6 +109,7 @@ export async function checkSystem(options: {
   readonly onStep?: NonNullable<FirstCheck["onStep"]>;
 }): Promise<void> {
   const { system, env, nodes } = options;
+  refuseOnWindows(system);
   const clients = options.clients ?? new RunClients(system, env);
   const userAt = (home: NodeName): ProgramUser => ({
     name: `client-${nodes.indexOf(home)}`,

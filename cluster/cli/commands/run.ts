@@ -6,7 +6,9 @@ import type { RunRequest } from "../../run/run-request.ts";
 import { findSavedLogs } from "../../run/saved-logs.ts";
 import { playRun, removalOf } from "../play-run.ts";
 import { prepareRun, type RunFlags } from "../prepare-run.ts";
+import { reviewRun } from "../review-run.ts";
 import { announceRun } from "../terminal/announce-run.ts";
+import { confirm } from "../terminal/confirm.ts";
 import { formatError, logsLine } from "../terminal/errors.ts";
 import { exitCodes, runExitCode } from "../terminal/exit-code.ts";
 import { watchInterrupts } from "../terminal/interrupt.ts";
@@ -23,6 +25,7 @@ type SpokenFlags = RunFlags & {
   readonly quiet?: boolean;
   readonly verbose?: boolean;
   readonly json?: boolean;
+  readonly trust?: boolean;
 };
 
 /** What followed `--keep` may have been meant for the argument. */
@@ -60,6 +63,7 @@ export function declareRun(command: Command): void {
       "leave the cluster running at the end, or only when something was found; `clean RUN` removes it",
     )
     .option("--skip-unsupported", "leave out faults that the driver cannot do, and say so")
+    .option("--trust", "run the commands in a run folder from another machine without asking")
     .option(...quietFlag)
     .option(...verboseFlag)
     .option("--json", "one JSON value on stdout")
@@ -89,6 +93,11 @@ export async function runCommand(
   });
   const interrupt = watchInterrupts(output.warn);
   try {
+    if (flags.trust !== true) {
+      const isTerminal = process.stdin.isTTY && process.stderr.isTTY;
+      const ask = (question: string) => confirm(question, interrupt.soft);
+      await reviewRun(name, { warn: output.warn, ...(isTerminal && { ask }) });
+    }
     const prepared = await prepareRun(name, flags, {
       ...{ soft: interrupt.soft, hard: interrupt.hard },
       ...{ onProgress: output.progress, onNote: output.note },

@@ -139,3 +139,11 @@ t.test("a system that serves nothing in time names the limits to raise", async (
     },
   );
 });
+
+t.test("Windows refuses a local client program", async (t) => {
+  t.intercept(process, "platform", { value: "win32" });
+  await t.rejects(check(t, "operations: [get, put]\nclient: python3 client.py\n"), {
+    name: "InputError",
+    message: /WSL 2/,
+  });
+});

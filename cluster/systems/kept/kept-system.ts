@@ -10,6 +10,10 @@ import { isSecret } from "./hide-by-name.ts";
 
 const copyFolder = "system";
 const contentsFile = "system.json";
+const plainFile = "system.yaml";
+
+/** The entries of a run folder that define its system. */
+export const systemEntries: readonly string[] = [plainFile, contentsFile, copyFolder];
 
 /** What `system.json` of a run tells of its folder `system/`, from which all paths go. */
 type Contents = {
@@ -61,7 +65,7 @@ export function readKeptSystem(
   models: ModelFunctions,
 ): { readonly system: System; readonly otherImage: string | null } {
   if (!existsSync(join(runDir, contentsFile))) {
-    return { system: readSystem(join(runDir, "system.yaml"), models), otherImage: null };
+    return { system: readSystem(join(runDir, plainFile), models), otherImage: null };
   }
   const contents = readContents(join(runDir, contentsFile));
   const folder = join(runDir, copyFolder);
@@ -80,6 +84,17 @@ export function readKeptSystem(
     new Map(variables),
   );
   return { system, otherImage: contents.otherImage };
+}
+
+/** The file that `readKeptSystem` starts from, found without evaluating anything. */
+export function findKeptSystem(runDir: string): {
+  readonly file: string;
+  readonly otherImage: string | null;
+} {
+  if (!existsSync(join(runDir, contentsFile)))
+    return { file: join(runDir, plainFile), otherImage: null };
+  const { systemFile, otherImage } = readContents(join(runDir, contentsFile));
+  return { file: join(runDir, copyFolder, systemFile), otherImage };
 }
 
 function readContents(file: string): Contents {

@@ -1,0 +1,99 @@
+import { appendFileSync, cpSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { execa } from "execa";
+import t from "tap";
+import { loadRegistries } from "../registry/registry.ts";
+import { readSystem } from "../systems/read-system.ts";
+import { systemSubject } from "../systems/system-subject.ts";
+import { runCli } from "../testing/cli.ts";
+import { reviewRun } from "./review-run.ts";
+
+const root = t.testdir({
+  "base.yaml": `image: store\nport: 80\nmodel: register\ncommand: serve --id \${node}\nlocal: node store.mjs\n`,
+  "store.yaml": `extends: base.yaml\noperations:\n  read: { http: "GET /\${key}", value: "\${body}" }\n  write: { http: PUT /k }\n`,
+  "store.mjs": "",
+});
+const state = join(root, "state");
+process.env["XDG_STATE_HOME"] = state;
+const { models } = await loadRegistries();
+
+/** A folder with the inputs that a run of the store writes. */
+async function writeRun(name: string): Promise<string> {
+  const runDir = join(root, name);
+  mkdirSync(runDir);
+  writeFileSync(join(runDir, "result.json"), "{}");
+  const subject = systemSubject(readSystem(join(root, "store.yaml"), models));
+  if ("keepFiles" in subject) await subject.keepFiles(runDir, undefined);
+  return runDir;
+}
+
+function copyOf(runDir: string, name: string): string {
+  cpSync(runDir, join(root, name), { recursive: true });
+  return join(root, name);
+}
+
+async function warningOf(runDir: string, response?: boolean): Promise<string> {
+  let warning = "";
+  const ask = async () => response === true;
+  await reviewRun(runDir, {
+    warn: (text) => (warning += text),
+    ...(response !== undefined && { ask }),
+  });
+  return warning;
+}
+
+const stale = join(state, "whitewater", "trusted-runs", "stale");
+mkdirSync(join(stale, ".."), { recursive: true });
+writeFileSync(stale, JSON.stringify({ folder: join(root, "deleted") }));
+const own = await writeRun("own");
+
+t.test("a folder that was written here runs without a warning until it changes", async (t) => {
+  t.notOk(
+    readdirSync(join(stale, "..")).includes("stale"),
+    "records of deleted folders are removed",
+  );
+  const changed = await writeRun("changed");
+  t.equal(await warningOf(changed), "");
+  appendFileSync(join(changed, "system", "store.mjs"), "// changed");
+  t.match(await warningOf(changed), "was not written on this machine");
+});
+
+t.test("a folder from elsewhere shows its commands, including inherited ones", async (t) => {
+  const copy = copyOf(own, "copy");
+  const warning = await warningOf(copy);
+  t.match(warning, "\n  local: node store.mjs\n");
+  t.match(warning, `\n  operations.read.value: \${body}\n`);
+  t.notMatch(warning, "PUT /k");
+  t.equal(await warningOf(copy), warning, "continuing without a terminal confirms nothing");
+  await t.rejects(warningOf(copy, false), { name: "InputError" });
+  t.equal(await warningOf(copy, true), warning);
+  t.equal(await warningOf(copy), "", "a confirmation is remembered");
+  rmSync(copy, { recursive: true });
+});
+
+t.test("run asks on a terminal, and continues without one", async (t) => {
+  // The run itself stops at the empty result.json, which shows that the review let it pass.
+  const passed = /result\.json/;
+  const copy = copyOf(own, "from-elsewhere");
+  const [piped, trusted] = await Promise.all([
+    runCli("run", copy, "-q"),
+    runCli("run", copy, "--trust"),
+  ]);
+  t.match(piped.stderr, "local: node store.mjs");
+  t.match(piped.stderr, passed);
+  t.notMatch(trusted.stderr, "warning");
+  t.match(trusted.stderr, passed);
+
+  if (process.platform !== "linux") return;
+  const onTerminal = (input: string) =>
+    execa("script", ["-qec", 'env -u NODE_OPTIONS node "$CLI" run "$RUN"', "/dev/null"], {
+      env: { CLI: fileURLToPath(new URL("whitewater.mjs", import.meta.url)), RUN: copy },
+      input,
+      reject: false,
+    });
+  const declined = await onTerminal("n\n");
+  t.match(declined, { exitCode: 64, stdout: /Run them\? \[y\/N\].*did not confirm/s });
+  t.notMatch(declined.stdout, passed);
+  t.match((await onTerminal("y\n")).stdout, passed);
+});

@@ -1,0 +1,59 @@
+import { existsSync } from "node:fs";
+import { throwIfAny } from "../../workloads/yaml/workload-error.ts";
+import { mappingIn } from "../../workloads/yaml/yaml-source.ts";
+import { InputError } from "../interfaces/errors.ts";
+import { findKeptSystem } from "../systems/kept/kept-system.ts";
+import { isTrustedRun, trustRun } from "../systems/kept/trusted-runs.ts";
+import { readExtended } from "../systems/read-system.ts";
+import { isStoredRun } from "./read-stored-run.ts";
+
+/** Keys that start nothing unless they hold an expression. Every other key is shown, including any added later. */
+const inertKeys: ReadonlySet<string> = new Set(
+  `system summary port model consistency promise delivery order survives failover restartAll timeouts
+   headers operations leader fail elsewhere`.split(/\s+/),
+);
+
+type Reviewer = {
+  readonly warn: (text: string) => void;
+  /** Absent without a terminal: the run then continues after the warning. */
+  readonly ask?: (question: string) => Promise<boolean>;
+};
+
+/**
+ * Shows what a run folder from another machine would execute. Call it before the system is read, because reading
+ * evaluates expressions. Throws an `InputError` if the user declines.
+ */
+export async function reviewRun(name: string, { warn, ask }: Reviewer): Promise<void> {
+  if (!isStoredRun(name)) return;
+  const { file, otherImage } = findKeptSystem(name);
+  if (!existsSync(file) || (await isTrustedRun(name))) return;
+  const source = readExtended(file);
+  throwIfAny(source.problems);
+  const written = { ...mappingIn(source.value), ...(otherImage !== null && { image: otherImage }) };
+  const lines = Object.entries(written).flatMap(([key, value]) =>
+    [...leavesOf(key, value)]
+      .filter(({ text }) => !inertKeys.has(key) || text.includes("${"))
+      .map(({ path, text }) => `  ${path}: ${text.trimEnd().replaceAll("\n", "\n    ")}`),
+  );
+  warn(
+    [
+      `warning: ${name} was not written on this machine, or was moved or changed since.`,
+      `Running it executes these commands and JavaScript expressions from ${file}:`,
+      ...lines,
+      "They run with your rights, and can use any file in that folder. Pass --trust to skip this warning.",
+    ].join("\n"),
+  );
+  if (ask === undefined) return;
+  if (!(await ask("Run them?"))) throw new InputError(`${name} was not run: you did not confirm`);
+  await trustRun(name);
+}
+
+function* leavesOf(path: string, value: unknown): Generator<{ path: string; text: string }> {
+  if (typeof value === "string") yield { path, text: value };
+  if (typeof value !== "object" || value === null) return;
+  for (const [key, part] of Object.entries(value)) {
+    // Keys can hold expressions too.
+    if (key.includes("${")) yield { path, text: key };
+    yield* leavesOf(`${path}.${key}`, part);
+  }
+}
