@@ -16,7 +16,7 @@ t.test("a system that stops responding is unavailable, also without faults", asy
   t.equal(verdict, "invalid");
   t.match(
     sentence,
-    /^Unavailable: the system served no requests for 10s.*all 4 final reads failed/,
+    /^Unavailable: the system served no requests for 10s.*0 of 4 final reads succeeded/,
   );
 });
 
@@ -32,8 +32,8 @@ t.test("a system that stops after the load has not shown its data", async (t) =>
   const allKeys = run({ hangs: (_, nowMs) => nowMs > 22_000 });
   const oneKey = run({ hangs: ({ key }, nowMs) => key === "k1" && nowMs > 22_000 });
 
-  t.match(allKeys, { verdict: "invalid", sentence: /all 4 final reads failed for 10s/ });
-  t.match(oneKey, { verdict: "invalid", sentence: /1 of 4 final reads failed for 10s/ });
+  t.match(allKeys, { verdict: "invalid", sentence: /0 of 4 final reads succeeded within 10s/ });
+  t.match(oneKey, { verdict: "invalid", sentence: /3 of 4 final reads succeeded within 10s/ });
 });
 
 t.test("service that returns within the limit is enough", async (t) => {

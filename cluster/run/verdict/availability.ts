@@ -65,8 +65,10 @@ function problemOf({ healedAt, withinMs, isServing, reads }: EndOfRun): string |
   const limit = formatDuration(withinMs);
   const { total = 0, failed = 0 } = reads ?? {};
   const since = `the load had ended and no fault was active from ${formatMoment(healedAt)}`;
-  const unread = `${failed === total ? "all" : `${failed} of`} ${plural(total, "final read")} failed`;
-  if (isServing !== false) return failed === 0 ? null : `${unread} for ${limit}, although ${since}`;
+  // Reads that were still waiting when the retries ended were never sent, so they did not "fail".
+  const unread = `${total - failed} of ${plural(total, "final read")} succeeded`;
+  if (isServing !== false)
+    return failed === 0 ? null : `${unread} within ${limit}, although ${since}`;
   const what = total > failed ? "writes" : "requests";
   return `the system served no ${what} for ${limit}, although ${since}${failed === 0 ? "" : `; ${unread}`}`;
 }
