@@ -5,6 +5,7 @@ import { plural } from "../base/plural.ts";
 import type { CheckOptions, CheckResult } from "../contracts/checker.ts";
 import type { NilReading } from "../formats/op-lines.ts";
 import type { FunctionMap } from "../history/mapped-sink.ts";
+import { tellProgress } from "../linearizability/progress.ts";
 import type {
   FileFacts,
   FileWorkerInput,
@@ -150,11 +151,7 @@ function watch(
         case "checked": {
           const { result: told, core, checkMs, peakRssBytes } = message;
           const peak = Math.max(highest, peakRssBytes) - before;
-          const isFull = told.verdict === "unknown" && Atomics.load(stop, 0) === 1;
-          const ranOut = isFull ? /^time ran out/ : /^the memory budget ran out/;
-          const isShort = told.verdict === "unknown" && ranOut.test(told.summary);
-          const rest = told.summary.replace(ranOut, "");
-          const result = isShort ? { ...told, summary: `${memoryReason()};${rest}` } : told;
+          const result = blameMemory(told, Atomics.load(stop, 0) === 1, memoryReason());
           resolve({ result, facts, core, checkMs, peakRssBytes: Math.max(0, peak) });
           return;
         }
@@ -171,4 +168,13 @@ function watch(
     stopWaiting();
     for (const timer of timers) clearTimeout(timer);
   });
+}
+
+/** Names the memory limit if it ended the search. A search that was stopped to save memory thinks that time ran out. */
+function blameMemory(result: CheckResult, wasStopped: boolean, reason: string): CheckResult {
+  const { progress, stats } = result;
+  if (progress === undefined || stats?.["limit"] !== (wasStopped ? "time" : "memory"))
+    return result;
+  const summary = `${reason}; after ${plural(Number(stats["steps"]), "step")}: ${tellProgress(progress)}`;
+  return { ...result, summary, stats: { ...stats, limit: "memory" } };
 }

@@ -95,6 +95,7 @@ t.test("a node that gives up at each of its starts is told once, with the first"
   t.equal(verdict, "invalid");
   t.match(anomalies, [{ kind: "gave-up", time: 5e9, nodes: ["n3"] }]);
   t.equal(anomalies.length, 1);
+  t.match(anomalies[0]?.detail, { kind: "exit", reason: /^the log has a hole/, isCorrupt: false });
   t.match(anomalies[0]?.observed, /^n3 ended by itself: the log has a hole/);
   t.same(stats, { lastLines: { n3: ["5.0 fatal: the log has a hole"] } });
 });

@@ -90,7 +90,13 @@ t.test("where it is asked, a leader must lead on for so long", async (t) => {
       ms < atMs ? n1Leads(node, ms) : { term: 5, ...(node === "n2" && leads) };
   const deposed = "n1, which had led term 3, was follower in term 5";
 
-  t.match(demand(deposedAt(1000), 1500), { ...alive, caughtUpMs: 0, deposed });
+  t.match(demand(deposedAt(1000), 1500), {
+    ...alive,
+    caughtUpMs: 0,
+    deposed,
+    leader: "n1",
+    term: 3,
+  });
   t.match(demand(deposedAt(1501), 1500), alive);
   t.match(demand(deposedAt(1000)), alive);
   const again: Says = (node, ms) => ({ ...n1Leads(node, ms), term: ms < 1000 ? 3 : 5 });

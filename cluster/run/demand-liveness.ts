@@ -51,10 +51,19 @@ export function demandLiveness(options: LivenessOptions, done: () => void): void
   function finish(
     caughtUpMs: number | null,
     missing: string | null,
-    deposed: string | null = null,
+    deposition: Deposition | null = null,
   ): void {
     const tookMs = sinceStartMs();
-    const value = { core, others, writtenMs, caughtUpMs, tookMs, missing, deposed };
+    const value = {
+      core,
+      others,
+      writtenMs,
+      caughtUpMs,
+      tookMs,
+      missing,
+      deposed: null,
+      ...deposition,
+    };
     if (!isOver()) record(nemesisLine("liveness", value));
     endOne();
   }
@@ -99,6 +108,13 @@ export function demandLiveness(options: LivenessOptions, done: () => void): void
 
 type Statuses = readonly (NodeStatus | null)[];
 
+/** `leader` led `term` and stopped leading; `deposed` describes that for people. */
+type Deposition = {
+  readonly deposed: string;
+  readonly leader: NodeName;
+  readonly term: number | undefined;
+};
+
 function statusesOf(probes: readonly StatusProbe[]): Statuses {
   return probes.map((probe) => (probe.kind === "answers" ? probe.status : null));
 }
@@ -138,12 +154,17 @@ function leaderAmong(statuses: Statuses): NodeStatus | null {
 }
 
 /** Null when the leader of the look before leads on; terms never decrease, so it did all the time. */
-function howDeposed(nodes: readonly NodeName[], before: Statuses, after: Statuses): string | null {
+function howDeposed(
+  nodes: readonly NodeName[],
+  before: Statuses,
+  after: Statuses,
+): Deposition | null {
   const leader = leaderAmong(before);
   const at = before.indexOf(leader);
   const now = after[at];
   // Nobody was seen in its place.
   if (leader === null || now === null || now === undefined) return null;
   if (now.role === leader.role && now.term === leader.term) return null;
-  return `${nodes[at]}, which had led term ${leader.term}, was ${now.role} in term ${now.term}`;
+  const deposed = `${nodes[at]}, which had led term ${leader.term}, was ${now.role} in term ${now.term}`;
+  return { deposed, leader: nodes[at] as NodeName, term: leader.term };
 }

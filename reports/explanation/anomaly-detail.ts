@@ -3,8 +3,8 @@ import type { Anomaly, AnomalyDetail, AnsweredCopy } from "porcupine-ts";
 /**
  * What an anomaly says, in fields; null where it says nothing that an explanation asks for.
  *
- * Checks of what the nodes recorded, and results that were written before anomalies had `detail`, have
- * sentences only. This is the one place that takes them apart.
+ * Every check sets `detail`. The patterns below read the sentences of stored runs that predate it, so they must not
+ * follow later changes of wording.
  */
 export function detailOf(anomaly: Anomaly): AnomalyDetail | null {
   if (anomaly.detail !== undefined) return anomaly.detail;
@@ -69,7 +69,11 @@ function promiseIn(expected: string): AnomalyDetail | null {
 
 /** `n2 ended by itself: the write-ahead log ... begins after index 123, but the snapshot ends at 82`. */
 function exitIn(observed: string): AnomalyDetail {
-  const reason = observed.replace(/^\S+ ended by itself[^:]*: /, "");
+  return exitDetail(observed.replace(/^\S+ ended by itself[^:]*: /, ""));
+}
+
+/** Classifies the error that a node printed when it exited. That text is all that leaves the node's process. */
+export function exitDetail(reason: string): AnomalyDetail {
   const [, base, covered] =
     /begins after index (\d+), but the snapshot ends at (\d+)/.exec(reason) ?? [];
   const exit = { kind: "exit", reason, isCorrupt: /\bcorrupt\b/.test(reason) } as const;

@@ -71,7 +71,13 @@ export function checkLinearizable(
     const progress = progressOf(model, operations, decision);
     const ended = `${reasons[decision.reason]} ran out after ${plural(steps, "step")}`;
     const summary = `${ended}: ${tellProgress(progress)}`;
-    return { verdict: "unknown", summary, anomalies: [], progress, stats };
+    return {
+      verdict: "unknown",
+      summary,
+      anomalies: [],
+      progress,
+      stats: { ...stats, limit: decision.reason },
+    };
   }
   const summary = `${plural(count, "operation")} on ${plural(partitions, "key")} can be ordered`;
   return { verdict: "valid", summary, anomalies: [], stats };

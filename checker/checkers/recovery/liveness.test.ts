@@ -83,6 +83,12 @@ t.test("a leader that its core heard and deposed nevertheless is invalid", async
       "n1, which had led term 3, was follower in term 5",
   );
   t.match(anomalies, [{ kind: "stuck", observed: deposed }]);
+  const fields = checker.check(
+    [line("liveness", { ...value, leader: "n1", term: 3 })],
+    {},
+    unbounded,
+  );
+  t.same(fields.anomalies[0]?.detail, { kind: "deposed", core, leader: "n1", term: 3 });
   const others = "n3 was cut off from them";
   const told = checker.check([line("liveness", { ...value, others })], {}, unbounded);
   t.match(told.summary, "although all of them heard it (n3 was cut off from them): n1");

@@ -12,7 +12,7 @@ import { formatTime, silenceAt } from "../../history/unavailability.ts";
  * whole, null for what did not happen: `writtenMs` when a mutation was acknowledged, `caughtUpMs` when
  * a leader led and every live node had applied what it had committed; `tookMs` when the line was written.
  * `missing` says in words what was waited for, and `others` how the nodes beyond the core stayed away
- * meanwhile. `deposed` says in words how a leader that all of a core heard ceased to lead: nobody who is
+ * meanwhile. `deposed` says in words how `leader`, which all of a core heard in `term`, ceased to lead: nobody who is
  * cut off may do that (thesis §9.6). Without such a line the run did not come so far: `unknown`. A bound
  * that was missed while the machine stalled is `unknown` too.
  */
@@ -65,8 +65,11 @@ type Demand = { readonly nodes: string; readonly withinMs: number };
 type Finding = Omit<Anomaly, "kind"> & { readonly summary: string };
 
 function deposition(line: Op, nodes: string): Finding {
-  const { deposed } = fieldsOf(line.value);
+  const { deposed, core, leader, term } = fieldsOf(line.value);
+  // Older histories have only the sentence.
+  const hasFields = typeof leader === "string" && typeof term === "number" && Array.isArray(core);
   return {
+    ...(hasFields && { detail: { kind: "deposed", core, leader, term } }),
     time: line.time,
     related: [],
     expected: `the leader that all of ${nodes} heard leads on${othersOf(line, " while ")}`,

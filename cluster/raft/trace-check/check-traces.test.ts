@@ -76,6 +76,7 @@ t.test("a violation says which promise, when and where", async (t) => {
     summary: /^election-safety: n3 became leader of term 1, which n1 leads or has led, at 0\.090 s/,
   });
   t.match(result.anomalies[0], { kind: "broken-invariant", time: 90e6, nodes: ["n3", "n1"] });
+  t.match(result.anomalies[0]?.detail, { kind: "promise", name: "election-safety" });
   t.ok(Array.isArray(result.stats?.["context"]), "with what led to it");
 
   const cutOff = await check(t, files, 80e6);

@@ -66,12 +66,12 @@ function summaryOf(invariants: Invariants, { invariant, sentence, timeNs }: Viol
 /** As an anomaly, with the record that shows it. */
 function nearOf(violation: Violation): Readonly<Record<string, unknown>> {
   const { invariant, term, index, context } = violation;
-  const { time, nodes, expected, observed } = anomalyOf(violation);
+  const { time, nodes, expected, observed, detail } = anomalyOf(violation);
   const place = {
     ...(term === undefined ? {} : { term }),
     ...(index === undefined ? {} : { index }),
   };
-  return { invariant, time, nodes, ...place, expected, observed, record: context.at(-1) };
+  return { invariant, time, nodes, ...place, expected, observed, detail, record: context.at(-1) };
 }
 
 function anomalyOf({ invariant, sentence, timeNs, nodes }: Violation): Anomaly {
@@ -82,5 +82,6 @@ function anomalyOf({ invariant, sentence, timeNs, nodes }: Violation): Anomaly {
     nodes,
     expected: `${invariant}: ${promises[invariant]}`,
     observed: sentence,
+    detail: { kind: "promise", name: invariant, promise: promises[invariant] },
   };
 }

@@ -1,4 +1,5 @@
 import type { Anomaly } from "porcupine-ts";
+import { exitDetail } from "../../../reports/explanation/anomaly-detail.ts";
 import type { CheckerResult } from "../../../reports/result.ts";
 import type { Exit, ProcessExit } from "../../interfaces/exits.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
@@ -22,7 +23,8 @@ export function exitsResult(
     if (first.has(observed)) continue;
     const expected = isFatal ? (isUp ? goesOn : comesUp) : "no error in a node's code ends it";
     const where = { time: atNs, nodes: [node] };
-    first.set(observed, { kind: "gave-up", related: [], ...where, expected, observed });
+    const detail = exitDetail(firstLine(reason));
+    first.set(observed, { kind: "gave-up", related: [], ...where, expected, observed, detail });
     if (lines !== undefined) lastLines[node] ??= lines;
   }
   const anomalies = [...first.values()];

@@ -40,7 +40,7 @@ function nearIn({ stats }: CheckerResult): NearViolation[] {
   return near.flatMap((one: NearViolation & { readonly record?: unknown }) => {
     if (typeof one?.time !== "number" || !Array.isArray(one.nodes)) return [];
     const brokenBy = recordOf(one.record);
-    const { time, nodes, expected, observed, term, index } = one;
+    const { time, nodes, expected, observed, detail, term, index } = one;
     const told = {
       kind: "broken-invariant",
       related: [],
@@ -48,6 +48,7 @@ function nearIn({ stats }: CheckerResult): NearViolation[] {
       nodes,
       expected,
       observed,
+      ...(detail !== undefined && { detail }),
     } as const;
     const place = {
       ...(term === undefined ? {} : { term }),
