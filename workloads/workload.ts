@@ -59,6 +59,9 @@ export type Workload = {
   readonly check: readonly CheckSpec[];
 };
 
+/** The most operations in one run of a built-in store. The history is in memory, at about 1 kB per operation. */
+export const operationsMax = 2_000_000;
+
 /** When the load ends at the latest. */
 export function loadLimitMs(workload: Pick<Workload, "durationMs" | "endsWithSchedule">): number {
   return workload.endsWithSchedule === true ? Number.POSITIVE_INFINITY : workload.durationMs;

@@ -76,7 +76,7 @@ function playOnce(plan: SimPlan, bug: string, seed: number): CampaignRun {
   const known = played.get(keyOf({ bug, seed }));
   if (known !== undefined) return known;
   const { workload } = plan;
-  const simulated = simulate(drawSimulation(plan, seed, { keepsTrace: false, onProgress: null }));
+  const simulated = simulate(drawSimulation(plan, seed, { onProgress: null }));
   const judged = judgeSimulated(workload, simulated, checkSimulated(plan, simulated));
   const result = {
     ...{ ...judged, run: "", nodes: [], options: {}, provenance: {}, repeat: "" },

@@ -109,9 +109,7 @@ function createPlayer(text: string): () => Played[] {
     for (let left = turnSeconds; left > 0; ) {
       seed = (seed % seeds) + 1;
       const before = process.cpuUsage();
-      const { stats } = simulate(
-        drawSimulation(plan, seed, { keepsTrace: false, onProgress: null }),
-      );
+      const { stats } = simulate(drawSimulation(plan, seed, { onProgress: null }));
       const { user, system } = process.cpuUsage(before);
       const seconds = (user + system) / 1e6;
       played.push({ seed, events: stats.events, seconds });

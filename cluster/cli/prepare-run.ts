@@ -40,7 +40,8 @@ export async function prepareRun(
   const { file, text, registries, flags, isWritten } = await readPlayed(name, typed, onNote);
   const overrides = overridesOf(flags);
   const onWarning = isWritten ? onNote : () => undefined;
-  const workload = loadWorkload({ file, text, registries, overrides, onWarning });
+  const isSimulated = flags.driver === "sim";
+  const workload = loadWorkload({ file, text, registries, overrides, isSimulated, onWarning });
   const seed =
     flags.seed === undefined ? randomInt(seedMax) : parseInteger("--seed", flags.seed, 0, seedMax);
   const subject = registries.subjects.get(workload.subject);

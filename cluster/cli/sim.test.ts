@@ -1,7 +1,8 @@
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
+import { projectRoot } from "../interfaces/project.ts";
 import type { SweepSummary } from "../simulator/sweep/summary.ts";
 import { runCli } from "../testing/cli.ts";
 
@@ -117,6 +118,21 @@ t.test("bad input of a sweep is 64", async (t) => {
     t.match(stderr, says);
     t.equal(stdout, "");
   }
+});
+
+t.test("running out of memory is an environment error with advice", async (t) => {
+  const text = workload
+    .replace(/^duration: .*$/m, "duration: 10m")
+    .replace(/^rate: .*$/m, "rate: 3000/s");
+  const file = join(t.testdir({ "big.yaml": text }), "big.yaml");
+  const node = [process.execPath, "--max-old-space-size=48", "cluster/cli/whitewater.mjs"];
+  const { status, stderr } = spawnSync(
+    "env",
+    ["-u", "NODE_OPTIONS", ...node, "sim", file, "--seeds", "1..1"],
+    { cwd: projectRoot, encoding: "utf8" },
+  );
+  t.equal(status, 69, stderr);
+  t.match(stderr, /ran out of memory.*--max-old-space-size/);
 });
 
 t.test("a scorecard without time to play anything is bad input", async (t) => {

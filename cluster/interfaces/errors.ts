@@ -10,6 +10,7 @@ export type ClusterErrorCode =
   | "E_NODE_EXITED"
   | "E_EFFECT_OUTLIVES_HEAL"
   | "E_DISK"
+  | "E_MEMORY"
   | "E_GO"
   | "E_PROXY"
   | "E_AGENT"

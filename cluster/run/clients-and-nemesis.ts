@@ -1,4 +1,4 @@
-import type { Requests } from "../../nemesis/actor/exact-replay.ts";
+import type { Recorded, Requests } from "../../nemesis/actor/exact-replay.ts";
 import { type Nemesis, startNemesis } from "../../nemesis/actor/nemesis.ts";
 import type { Fault } from "../../nemesis/fault.ts";
 import { Leadership } from "../../nemesis/verdict/leadership.ts";
@@ -58,7 +58,7 @@ export function createClientsAndNemesis(options: {
   /** What the nemesis asks nodes through; absent: what clients do. */
   readonly nemesisEnv?: ClientEnv;
   /** In the simulator: what one fault sends its requests through. */
-  readonly openFaultEnv?: (draws: string | undefined) => ClientEnv & { draws: () => string };
+  readonly openFaultEnv?: (draws: string | undefined) => ClientEnv & Recorded;
   readonly journal: Journal;
 }): ClientsAndNemesis {
   const { play, control, env, nemesisEnv = env, openFaultEnv, journal } = options;
@@ -115,7 +115,7 @@ export function createClientsAndNemesis(options: {
       seed,
       open: (draws) => {
         const own = openFaultEnv(draws);
-        return { ...requestsOf(subject, own), draws: own.draws };
+        return { ...requestsOf(subject, own), draws: own.draws, isQueued: own.isQueued };
       },
     },
     record: ({ f, value }) => recorder.record(nemesisLine(f, value)),

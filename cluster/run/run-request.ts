@@ -76,8 +76,10 @@ export type Simulator = Pick<Driver, "name" | "capabilities" | "missing"> & {
 };
 
 export type SimulatorThread = Pick<Simulator, "drive"> & {
-  /** Plays a run and writes nothing. One at a time. Rejects with what the thread throws. */
-  play(run: Pick<RunRequest, "workload" | "bug" | "seed">): Promise<UnwrittenRun>;
+  /** Plays a run and writes nothing. One at a time. Rejects with what the thread throws, and with `E_INTERRUPTED` soon after `soft` is aborted. */
+  play(
+    run: Pick<RunRequest, "workload" | "bug" | "seed"> & { readonly soft?: AbortSignal },
+  ): Promise<UnwrittenRun>;
   close(): void;
 };
 

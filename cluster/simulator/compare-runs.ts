@@ -1,59 +1,109 @@
-import { formatOp } from "porcupine-ts";
-import type { Simulated } from "./simulate.ts";
+import { formatOp, type Op } from "porcupine-ts";
+import type { NodeOutput } from "./observe-nodes.ts";
+import { drawSimulation, type SimPlan } from "./sim-plan.ts";
+import { type Simulated, simulate } from "./simulate.ts";
 
 /** Two runs of one seed were not the same: a bug of ours (exit code 70). */
 export class DivergenceError extends Error {
   override readonly name = "DivergenceError";
 }
 
-/**
- * Throws a `DivergenceError` with the first differing event, by virtual time where it is known. Traces are
- * compared where both runs kept them.
- */
-export function assertSameRun(seed: number, one: Simulated, other: Simulated): void {
-  const traced = one.traces.size > 0 && other.traces.size > 0 ? one.load.nodes : [];
-  const differences = [
-    firstDifference("history", historyLines(one), historyLines(other)),
-    ...traced.map((node) =>
-      firstDifference(`trace of ${node}`, one.traces.get(node) ?? [], other.traces.get(node) ?? []),
-    ),
-  ].filter((difference) => difference !== null);
-  const first = differences.sort((a, b) => a.timeNs - b.timeNs)[0];
-  if (first === undefined) return;
-  throw new DivergenceError(
-    `two runs of seed ${seed} diverge at line ${first.line} of the ${first.where}:\n` +
-      `  first  ${first.one ?? "(no such line)"}\n  second ${first.other ?? "(no such line)"}`,
-  );
+/** So many lines of each file are kept as text. Of later lines only a hash is kept, to save memory. */
+const textLinesMax = 5000;
+
+/** One run of a `Comparison`. */
+export type ComparedRun = Pick<NodeOutput, "trace"> & {
+  readonly history: (line: string) => void;
+  /** Throws a `DivergenceError` with the earliest line that differs from an earlier run. */
+  assertSame(): void;
+};
+
+type Difference = {
+  readonly where: string;
+  /** From 1. */
+  readonly line: number;
+  readonly one: string | number | undefined;
+  readonly other: string | undefined;
+};
+
+/** Compares runs of one seed line by line while they run. The first run that writes a file sets what is expected in it. */
+export class Comparison {
+  readonly #seed: number;
+  readonly #expected = new Map<string, (string | number)[]>();
+
+  constructor(seed: number) {
+    this.#seed = seed;
+  }
+
+  next(): ComparedRun {
+    const known = new Set(this.#expected.keys());
+    const counts = new Map<string, number>();
+    const differences = new Map<string, Difference>();
+    const add = (where: string, line: string): void => {
+      const at = counts.get(where) ?? 0;
+      counts.set(where, at + 1);
+      const expected = this.#expected.get(where) ?? [];
+      this.#expected.set(where, expected);
+      const kept = at < textLinesMax ? line : hashOf(line);
+      if (!known.has(where)) expected.push(kept);
+      else if (kept !== expected[at] && !differences.has(where)) {
+        differences.set(where, { where, line: at + 1, one: expected[at], other: line });
+      }
+    };
+    return {
+      history: (line) => add("history", line),
+      trace: (node, line) => add(`trace of ${node}`, line),
+      assertSame: () => {
+        const missing = [...known].flatMap((where) => {
+          const count = counts.get(where) ?? 0;
+          const one = this.#expected.get(where)?.[count];
+          return one === undefined ? [] : { where, line: count + 1, one, other: undefined };
+        });
+        const [first] = [...differences.values(), ...missing].sort((a, b) => timeOf(a) - timeOf(b));
+        if (first !== undefined) throw new DivergenceError(describe(this.#seed, first));
+      },
+    };
+  }
+}
+
+/** Runs the seed again for the comparison, and keeps nothing else of that run. */
+export function repeat(
+  plan: SimPlan,
+  seed: number,
+  comparison: Comparison,
+  isInterrupted?: () => boolean,
+): ComparedRun {
+  const run = comparison.next();
+  const listener = { append: (op: Op): void => run.history(formatOp(op)) };
+  const how = { output: run, keepsHistory: false, listener, onProgress: null };
+  simulate(drawSimulation(plan, seed, { ...how, ...(isInterrupted && { isInterrupted }) }));
+  return run;
 }
 
 export function historyLines({ load }: Simulated): string[] {
   return load.ops.map(formatOp);
 }
 
-type Difference = {
-  readonly where: string;
-  /** From 1. */
-  readonly line: number;
-  readonly one: string | undefined;
-  readonly other: string | undefined;
-  readonly timeNs: number;
-};
-
-function firstDifference(
-  where: string,
-  one: readonly string[],
-  other: readonly string[],
-): Difference | null {
-  for (let at = 0; at < Math.max(one.length, other.length); at++) {
-    if (one[at] === other[at]) continue;
-    const timeNs = Math.min(timeOf(one[at]), timeOf(other[at]));
-    return { where, line: at + 1, one: one[at], other: other[at], timeNs };
-  }
-  return null;
+/** FNV-1a, cut to 31 bits so that an array holds it without a heap object. */
+function hashOf(line: string): number {
+  let hash = 0x811c9dc5;
+  for (let at = 0; at < line.length; at++) hash = Math.imul(hash ^ line.charCodeAt(at), 0x01000193);
+  return hash >> 1;
 }
 
-function timeOf(line: string | undefined): number {
-  if (line === undefined) return Number.POSITIVE_INFINITY;
-  const { time, mono } = JSON.parse(line) as { time?: number; mono?: number };
-  return time ?? mono ?? Number.POSITIVE_INFINITY;
+function timeOf({ one, other }: Difference): number {
+  const times = [one, other].map((line) => {
+    if (typeof line !== "string") return Number.MAX_VALUE;
+    const { time, mono } = JSON.parse(line) as { time?: number; mono?: number };
+    return time ?? mono ?? Number.MAX_VALUE;
+  });
+  return Math.min(...times);
+}
+
+function describe(seed: number, { where, line, one, other }: Difference): string {
+  const first = typeof one === "number" ? "(only its hash was kept)" : one;
+  return (
+    `two runs of seed ${seed} diverge at line ${line} of the ${where}:\n` +
+    `  first  ${first ?? "(no such line)"}\n  second ${other ?? "(no such line)"}`
+  );
 }

@@ -1,6 +1,7 @@
 import t from "tap";
 import type { NodeProgram } from "../interfaces/program.ts";
 import { observeNodes } from "./observe-nodes.ts";
+import { memoryOutput } from "./testing/memory-output.ts";
 import { calm } from "./world/background-faults.ts";
 import { createWorld } from "./world/world.ts";
 
@@ -19,7 +20,8 @@ const program: NodeProgram<null> = {
 
 t.test("a line of a trace has the wall clock of its node, right or wrong", async (t) => {
   const nodes = ["n1", "n2"];
-  const observer = observeNodes(nodes, true);
+  const output = memoryOutput();
+  const observer = observeNodes(nodes, output);
   const { onTrace } = observer;
   const shape = { options: {}, seed: 1, background: calm, codecs: false };
   const world = createWorld({ program, rules: null, nodes, ...shape, onTrace });
@@ -29,14 +31,14 @@ t.test("a line of a trace has the wall clock of its node, right or wrong", async
   world.runUntil(3.5e9);
 
   const wallOf = (node: string): number[] =>
-    (observer.traces.get(node) ?? []).map((line) => JSON.parse(line).wall - 1_700_000_000_000);
+    (output.traces.get(node) ?? []).map((line) => JSON.parse(line).wall - 1_700_000_000_000);
   t.same(wallOf("n2"), [0, 1000, 2000, 3000]);
   t.same(wallOf("n1"), [0, 1000, -87_500, -85_500], "90 s behind from 1.5 s on, twice as fast");
 });
 
 t.test("a node lives from a start to the last line before the next, in a sweep too", async (t) => {
   const nodes = ["n1", "n2"];
-  const observer = observeNodes(nodes, false);
+  const observer = observeNodes(nodes, undefined);
   const { onTrace } = observer;
   const shape = { options: {}, seed: 1, background: calm, codecs: false };
   const world = createWorld({ program, rules: null, nodes, ...shape, onTrace });
@@ -69,14 +71,15 @@ t.test(
     };
     const shape = { nodes, rules: null, options: {}, seed: 1, background: calm, codecs: true };
     for (const isCut of [false, true]) {
-      const observer = observeNodes(nodes, true);
+      const output = memoryOutput();
+      const observer = observeNodes(nodes, output);
       const world = createWorld({ ...shape, program: observer.watched(greeting) });
       observer.begin(world);
       if (isCut) world.control.cut([{ from: "n1", to: "n2" }], () => undefined);
       world.runUntil(2e9);
 
       const linesOf = (node: string): readonly unknown[] =>
-        (observer.messages.get(node) ?? []).map((line) => JSON.parse(line));
+        (output.messages.get(node) ?? []).map((line) => JSON.parse(line));
       const told = { id: "1.1", type: "hello", term: 1 };
       t.match(linesOf("n1"), [{ mono: 1e9, kind: "send", peer: "n2", ...told, text: 99 }]);
       const arrival = { kind: "recv", peer: "n1", ...told, text: undefined };
@@ -84,7 +87,7 @@ t.test(
       t.equal(linesOf("n2").length, isCut ? 0 : 1);
     }
 
-    const blind = observeNodes(nodes, false);
+    const blind = observeNodes(nodes, undefined);
     t.equal(blind.watched(greeting), greeting, "a sweep pays nothing");
   },
 );

@@ -9,6 +9,13 @@ import { messageLine, recordMessages } from "../node-runtime/network/record-mess
 import { createInvariants, type Invariants } from "../raft/invariants.ts";
 import type { World } from "./world/world.ts";
 
+/** Takes the lines that the nodes write. Logs and messages are not produced unless it takes them. */
+export type NodeOutput = {
+  trace(node: NodeName, line: string): void;
+  log?(node: NodeName, line: string): void;
+  message?(node: NodeName, line: string): void;
+};
+
 /** What is seen of the nodes while a run goes on. */
 export type NodeObserver = {
   /** Before anything runs. */
@@ -21,16 +28,9 @@ export type NodeObserver = {
   readonly lives: Lives;
   /** What each node was, since when. */
   readonly turns: Readonly<Record<NodeName, readonly RoleTurn[]>>;
-  /** JSON lines of each node, as a real one writes them; empty unless kept. */
-  readonly traces: ReadonlyMap<NodeName, readonly string[]>;
-  readonly logs: ReadonlyMap<NodeName, readonly string[]>;
-  /** The program with its messages recorded, where traces are kept. */
+  /** The program with its messages recorded, where the output takes them. */
   watched(program: NodeProgram<unknown>): NodeProgram<unknown>;
-  /** JSON lines of each node; the last hundred thousand at least, as in a real node's ring. */
-  readonly messages: ReadonlyMap<NodeName, readonly string[]>;
 };
-
-const messagesMax = 100_000;
 
 /** A node whose disk did one of these had promised what it cannot keep: the fault's doing, not its own. */
 const harms: readonly Counter[] = ["recordsRotten", "writesMisdirected", "writesLost", "wipes"];
@@ -89,15 +89,12 @@ export function traceJudgeOf(
 /** Feeds every trace record to the judge, in the order in which things happened. */
 export function observeNodes(
   nodes: readonly NodeName[],
-  keepsTrace: boolean,
+  output: NodeOutput | undefined,
   judge: TraceJudge = "raft",
 ): NodeObserver {
   const invariants = createInvariants(nodes);
   const { lives, follow } = followLives();
   const { turns, turn } = followTurns(timeNs);
-  const traces = new Map<NodeName, string[]>();
-  const logs = new Map<NodeName, string[]>();
-  const messages = new Map<NodeName, string[]>();
   const starts = new Map<NodeName, number>();
   /** The next line's number, of the incarnation that is up. */
   const nextSeq = new Map<NodeName, number>();
@@ -118,20 +115,11 @@ export function observeNodes(
   }
 
   function keep(node: NodeName, inc: number, record: TraceRecord): void {
-    const lines = traces.get(node) ?? [];
-    traces.set(node, lines);
     const wall = world?.wallMs(node) ?? 0;
     const seq = record.kind === "start" ? 0 : (nextSeq.get(node) ?? 0);
     nextSeq.set(node, seq + 1);
     const stamp = { mono: timeNs(), wall, node, inc, seq };
-    lines.push(JSON.stringify({ ...stamp, ...record }));
-  }
-
-  function keepMessage(node: NodeName, line: string): void {
-    const lines = messages.get(node) ?? [];
-    messages.set(node, lines);
-    if (lines.length === 2 * messagesMax) lines.splice(0, messagesMax);
-    lines.push(line);
+    output?.trace(node, JSON.stringify({ ...stamp, ...record }));
   }
 
   return {
@@ -150,22 +138,15 @@ export function observeNodes(
       if (judge === "raft") invariants.observe(node, inc, record, nowNs);
       else judge?.observe(node, record, nowNs);
       follow(node, record.kind, nowNs);
-      if (keepsTrace) keep(node, inc, record);
+      if (output !== undefined) keep(node, inc, record);
     },
-    onLog: (node, line) => {
-      if (!keepsTrace) return;
-      const lines = logs.get(node) ?? [];
-      logs.set(node, lines);
-      lines.push(`${(timeNs() / 1e9).toFixed(6)} ${line}`);
-    },
+    onLog: (node, line) => output?.log?.(node, `${(timeNs() / 1e9).toFixed(6)} ${line}`),
     invariants,
     elections: () => elections,
     lives,
     turns,
-    traces,
-    logs,
     watched: (program) => {
-      if (!keepsTrace) return program;
+      if (output?.message === undefined) return program;
       return {
         ...program,
         start: (env, config, rules) => {
@@ -173,12 +154,11 @@ export function observeNodes(
           const inc = (starts.get(node) ?? 0) + 1;
           starts.set(node, inc);
           const network = recordMessages(env.network, inc, (message) =>
-            keepMessage(node, messageLine(timeNs(), message)),
+            output.message?.(node, messageLine(timeNs(), message)),
           );
           program.start({ ...env, network }, config, rules);
         },
       };
     },
-    messages,
   };
 }

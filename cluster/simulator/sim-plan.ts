@@ -52,7 +52,7 @@ export function createPlans(
 export function drawSimulation(
   plan: SimPlan,
   seed: number,
-  how: Pick<Simulation, "keepsTrace" | "onProgress" | "isInterrupted" | "listener">,
+  how: Pick<Simulation, "output" | "keepsHistory" | "onProgress" | "isInterrupted" | "listener">,
 ): Simulation {
   const { nemesis, options } = plan.workload;
   const rng = createRng(seed).fork("swarm");

@@ -4,6 +4,8 @@ import { type FaultRecord, faultRecords } from "../../nemesis/verdict/fault-reco
 import type { Lives } from "../../reports/nodes/fault-holds.ts";
 import { checkOption } from "../../workloads/check-option.ts";
 import type { Journal } from "../../workloads/clients/recorder.ts";
+import { operationsMax } from "../../workloads/workload.ts";
+import { InputError } from "../interfaces/errors.ts";
 import type { Exit } from "../interfaces/exits.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
 import type { NodeProgram } from "../interfaces/program.ts";
@@ -22,7 +24,7 @@ import { nodeNames, voterNames } from "../run/node-names.ts";
 import { runPhases } from "../run/run-phases.ts";
 import type { Load } from "../run/run-request.ts";
 import { describeAway, drawCore, isDisturbed, isolateCore, reunite } from "./liveness-core.ts";
-import { type NodeObserver, observeNodes, traceJudgeOf } from "./observe-nodes.ts";
+import { type NodeObserver, type NodeOutput, observeNodes, traceJudgeOf } from "./observe-nodes.ts";
 import type { BackgroundFaults } from "./world/background-faults.ts";
 import { createWorld, type World } from "./world/world.ts";
 
@@ -34,8 +36,12 @@ export type Simulation = Play & {
   readonly background: BackgroundFaults;
   /** Whether frames and records pass through the real codecs. */
   readonly codecs: boolean;
-  /** Whether traces and logs of the nodes are kept. */
-  readonly keepsTrace: boolean;
+  /** Takes the traces, logs and messages of the nodes. Without it, the run also leaves no schedule. */
+  readonly output?: NodeOutput;
+  /** False: only `listener` gets the history, and `load.ops` stays empty. */
+  readonly keepsHistory?: boolean;
+  /** The run throws an `InputError` when its load exceeds this. Default: `operationsMax`. */
+  readonly operationsLimit?: number;
   /** Asked after each event of the load: once it says so the run ends early, in order. */
   readonly isInterrupted?: () => boolean;
   /** Hears of each line of the history when it is recorded. */
@@ -55,10 +61,6 @@ export type Simulated = {
   readonly stats: SimulatedStats;
   readonly lives: Lives;
   readonly turns: NodeObserver["turns"];
-  /** JSON lines by node; empty unless asked for. */
-  readonly traces: ReadonlyMap<NodeName, readonly string[]>;
-  readonly logs: ReadonlyMap<NodeName, readonly string[]>;
-  readonly messages: ReadonlyMap<NodeName, readonly string[]>;
 };
 
 export type SimulatedStats = {
@@ -73,7 +75,7 @@ const healthyWithinMs = 30_000;
 /** Beyond the load, for all that a run waits for but operations: each has a bound of its own, far below. */
 const overtimeMs = 600_000;
 /** That may follow one another beyond the load: five attempts to read each of a thousand keys, and a few. */
-const operationsMax = 5010;
+const lateOperationsMax = 5010;
 /** By which an operation that nobody answers may exceed its timeout. */
 const guardMs = 2000;
 /** Beyond two of the longest election timeouts of any shipped workload. */
@@ -88,7 +90,7 @@ export function simulate(simulation: Simulation): Simulated {
   const nodes = nodeNames(workload.nodes);
   const watch = simulation.subject.protocol?.watch();
   const judge = traceJudgeOf(simulation.subject, watch);
-  const observer = observeNodes(nodes, simulation.keepsTrace, judge);
+  const observer = observeNodes(nodes, simulation.output, judge);
   const program = observer.watched(simulation.program);
   const world = createWorld({
     program,
@@ -128,9 +130,6 @@ export function simulate(simulation: Simulation): Simulated {
     },
     lives: observer.lives,
     turns: observer.turns,
-    traces: observer.traces,
-    logs: observer.logs,
-    messages: observer.messages,
   };
 }
 
@@ -163,7 +162,7 @@ type Played = {
 const nothingPlayed: Played = { schedule: "", droppedArrivals: 0, okOps: 0 };
 
 function play(simulation: Simulation, world: World, ops: Op[]): Played {
-  const { workload, isInterrupted, onProgress, listener } = simulation;
+  const { workload, isInterrupted, onProgress } = simulation;
   const { control, clientEnv: env } = world;
   const actors = createClientsAndNemesis({
     play: simulation,
@@ -171,12 +170,7 @@ function play(simulation: Simulation, world: World, ops: Op[]): Played {
     env,
     nemesisEnv: world.nemesisEnv,
     openFaultEnv: world.openFaultEnv,
-    journal: {
-      append: (op) => {
-        ops.push(op);
-        listener?.append(op);
-      },
-    },
+    journal: limitedJournal(simulation, ops),
   });
   let isDone = false;
   let isOver = false;
@@ -195,7 +189,7 @@ function play(simulation: Simulation, world: World, ops: Op[]): Played {
       world.halt();
     },
   );
-  const waitsMs = operationsMax * (workload.timeoutMs + guardMs);
+  const waitsMs = lateOperationsMax * (workload.timeoutMs + guardMs) + workload.after.settleMs;
   const endNs = world.now() + (workload.durationMs + overtimeMs + waitsMs) * 1e6;
   const endIfInterrupted = (): boolean => {
     if (!isOver && isInterrupted?.() === true) {
@@ -206,11 +200,32 @@ function play(simulation: Simulation, world: World, ops: Op[]): Played {
   };
   // A sweep is not interrupted, and asks for nothing after each of its millions of events.
   world.runUntil(endNs, isInterrupted === undefined ? undefined : endIfInterrupted);
+  if (actors.failure.error !== null) throw actors.failure.error;
   assert(isDone, "a simulated run ends");
   actors.interpreter.close();
   const { ok, droppedArrivals } = actors.interpreter.counts();
-  const schedule = simulation.keepsTrace ? actors.nemesis.schedule() : "";
+  const schedule = simulation.output !== undefined ? actors.nemesis.schedule() : "";
   return { schedule, droppedArrivals, okOps: ok };
+}
+
+/** A closed loop has no rate, so only the run itself shows whether it stays within the limit. */
+function limitedJournal(simulation: Simulation, ops: Op[]): Journal {
+  const { listener, keepsHistory = true, operationsLimit = operationsMax } = simulation;
+  let count = 0;
+  return {
+    append: (op) => {
+      // The operations after the load are few, and a load that was accepted must not fail because of them.
+      const isOfLoad = op.type === "invoke" && op.time < simulation.workload.durationMs * 1e6;
+      if (isOfLoad && ++count > operationsLimit) {
+        throw new InputError(
+          `the simulation reached its limit of ${operationsLimit} operations after ` +
+            `${Math.floor(op.time / 1e9)} simulated seconds; set a shorter duration or a lower rate`,
+        );
+      }
+      if (keepsHistory) ops.push(op);
+      listener?.append(op);
+    },
+  };
 }
 
 /** Who has lost its data, and who could not be made a voter again. */

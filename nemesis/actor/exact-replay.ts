@@ -14,20 +14,32 @@ export type Requests = {
   readonly runOrder: RunOrder;
 };
 
+/** What the simulator records of the requests of one fault. See `SimulatorTiming`. */
+export type Recorded = { readonly draws: () => string; readonly isQueued: boolean };
+
 /** What the simulator adds to the nemesis, so that it can replay a run exactly. */
 export type Simulated = {
   readonly seed: number;
   /** The requests of one fault. They use the random numbers that `draws` names, and record the ones that they use. */
-  readonly open: (draws: string | undefined) => Requests & { readonly draws: () => string };
+  readonly open: (draws: string | undefined) => Requests & Recorded;
 };
 
 /** A fault that has started in a simulation. */
-export type Started = Pick<SimulatorTiming, "seed" | "start"> & {
-  readonly run: FaultRun;
-  /** Since the nemesis started. */
-  readonly startedNs: number;
-  readonly draws: () => string;
-};
+export type Started = Pick<SimulatorTiming, "seed" | "start"> &
+  Recorded & {
+    readonly run: Pick<FaultRun, "isToldToHeal" | "begin" | "heal">;
+    /** Since the nemesis started. */
+    readonly startedNs: number;
+  };
+
+/** What remains of a fault that has finished. A long run has thousands, so it must not keep their probes and clients. */
+export function finished({ run: { isToldToHeal }, ...started }: Started): Started {
+  return { ...started, run: { isToldToHeal, begin: doNothing, heal: doNothing } };
+}
+
+function doNothing(done: () => void): void {
+  done();
+}
 
 /** The script of a run. Steps with the same time keep the order in which they happened. */
 export function recordedScript(
@@ -41,10 +53,11 @@ export function recordedScript(
     .map((step) => {
       const fault = started.get(step.id);
       if (step.action !== "inject" || fault === undefined) return step;
-      const { seed, start, startedNs, run, draws } = fault;
+      const { seed, start, startedNs, run, draws, isQueued } = fault;
       const aheadNs = Math.round(step.atMs * 1e6) - startedNs;
       const heal = run.isToldToHeal ? ({ heal: "step" } as const) : {};
-      return { ...step, simulator: { seed, start, aheadNs, ...heal, draws: draws() } };
+      const queued = isQueued ? { queued: true } : {};
+      return { ...step, simulator: { seed, start, aheadNs, ...queued, ...heal, draws: draws() } };
     });
 }
 

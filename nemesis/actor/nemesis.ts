@@ -15,7 +15,7 @@ import { hasConnectedMajority } from "../verdict/connected-majority.ts";
 import { type FaultRecord, faultRecords, type NemesisLine } from "../verdict/fault-records.ts";
 import { whyNotRestarted, whyNotSurvivable } from "../verdict/survivable.ts";
 import { ActiveFaults } from "./active-faults.ts";
-import { recordedScript, replaySteps, type Started } from "./exact-replay.ts";
+import { finished, recordedScript, replaySteps, type Started } from "./exact-replay.ts";
 import { againMs, atMoment, FaultRun } from "./fault-run.ts";
 import type { NemesisOptions } from "./nemesis-options.ts";
 import { progressText } from "./progress-text.ts";
@@ -95,10 +95,11 @@ class Actor implements Nemesis {
     this.#retries = new RetryPlanner(plan, options.durationMs - this.#spec.quiet.lastMs);
     for (const planned of plan) {
       const attempt = (): void => this.#attempt(planned);
+      const queue = (): void => this.#later(0, attempt);
       const timing = this.#timingOf(planned);
       const aheadMs = planned.what.kind === "play" ? lookAheadMs : 0;
       if (timing === undefined) this.#later(Math.max(0, planned.fromMs - aheadMs), attempt);
-      else this.#at(planned.fromMs - timing.aheadNs / 1e6, attempt);
+      else this.#at(planned.fromMs - timing.aheadNs / 1e6, timing.queued ? queue : attempt);
     }
     const { endMs } = this.#spec;
     if (endMs !== undefined && !Number.isFinite(options.durationMs)) this.#at(endMs, this.#endLoad);
@@ -327,7 +328,8 @@ class Actor implements Nemesis {
     });
     if (simulated !== undefined && own !== undefined) {
       const startedNs = clock.now() - this.#startedNs;
-      this.#started.set(id, { run, seed: simulated.seed, start, startedNs, draws: own.draws });
+      const { draws, isQueued } = own;
+      this.#started.set(id, { run, seed: simulated.seed, start, startedNs, draws, isQueued });
     }
     this.#active.add(run);
     run.start();
@@ -346,6 +348,8 @@ class Actor implements Nemesis {
 
   #onFinished(run: FaultRun, planned: PlannedFault): void {
     this.#active.remove(run);
+    const started = this.#started.get(run.id);
+    if (started !== undefined) this.#started.set(run.id, finished(started));
     this.#healedNs = Math.max(this.#healedNs, run.healedNs ?? 0);
     if (this.#options.restartMs !== undefined) this.#onEffect(run);
     if (run.isEffective) this.#retries.tookEffect(run.fault);

@@ -37,6 +37,8 @@ export type SimulatorTiming = {
   readonly start: "probe" | "time" | "step";
   /** How long before the injection the probes began. */
   readonly aheadNs: number;
+  /** Whether the probes began after the requests of another fault in the same nanosecond. */
+  readonly queued?: boolean;
   /** Present if a step of a script healed the fault, without waiting for a probe. */
   readonly heal?: "step";
   /** Which random numbers its requests used, as ranges of positions in the stream. */

@@ -6,6 +6,7 @@ import { leaderNames, selectors } from "../../nemesis/targets/select-nodes.ts";
 import { type Finding, type Path, unexpected } from "../yaml/finding.ts";
 import { durationRangePattern, parseDurationRange } from "../yaml/units.ts";
 import { isMapping, listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
+import { checkScheduleLimits } from "./check-limits.ts";
 import { checkScript } from "./check-script.ts";
 import { checkSteps } from "./check-steps.ts";
 import { durationIn, type NemesisContext } from "./nemesis-context.ts";
@@ -30,6 +31,7 @@ export function* checkNemesis(written: unknown, context: NemesisContext): Genera
     yield* checkFault(mappingIn(fault), ["faults", at], context);
   }
   yield* checkSequential(written);
+  yield* checkScheduleLimits(written, context.durationMs);
   const steps = listIn(script).map(mappingIn);
   const { nodes } = context;
   const late = steps.findIndex(({ at }) => at !== undefined);

@@ -6,7 +6,7 @@ import { parseRate, ratePattern } from "../yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
 import { checkTransactions } from "./check-transactions.ts";
 import { durationIn } from "./nemesis-context.ts";
-import type { RegisteredSubject, Registries } from "./registries.ts";
+import { nodesMax, type RegisteredSubject, type Registries } from "./registries.ts";
 import { loadKeys, writtenOption } from "./workload-schema.ts";
 
 /**
@@ -111,7 +111,8 @@ function* checkSubject(
   if (problem !== null) {
     yield unexpected(["options", problem.option], problem.expected, options[problem.option]);
   }
-  if (typeof nodes === "number" && !nodeCounts.includes(nodes)) {
+  // If every size is allowed, the schema already reports the limit.
+  if (typeof nodes === "number" && nodeCounts.length < nodesMax && !nodeCounts.includes(nodes)) {
     yield unexpected(["nodes"], `${nodeCounts.join(" or ")} for subject ${name}`, nodes);
   }
 }

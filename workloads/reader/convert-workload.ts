@@ -36,8 +36,12 @@ export function parseWorkload(
   { subjects, checkers }: Registries,
 ): Workload {
   const subject = subjects.get(written.subject);
+  const nodes = written.nodes ?? subject?.nodesDefault ?? 1;
+  // A client stays with one node, so a large cluster needs more than the default to load every node.
+  const load =
+    nodes > Number(loadKeys["clients"]?.["default"]) ? { clients: nodes, ...written } : written;
   const { clients, clientsMax, route, duration, rate, timeout } = withDefaults<WrittenLoad>(
-    written,
+    load,
     loadKeys,
   );
   const { operationMs, recoveryMs } = subject?.timeouts ?? {};
@@ -58,7 +62,7 @@ export function parseWorkload(
     name: written.name,
     summary: written.summary ?? "",
     subject: written.subject,
-    nodes: written.nodes ?? subject?.nodesDefault ?? 1,
+    nodes,
     options: withDefaults(written.options, subject?.options ?? {}),
     clients,
     clientsMax: clientsMax ?? clients * 10,

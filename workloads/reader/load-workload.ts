@@ -4,6 +4,7 @@ import type { Finding } from "../yaml/finding.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
 import { type OnWarning, tellWarnings, throwIfAny } from "../yaml/workload-error.ts";
 import { mappingIn, parseYamlSource, type YamlSource } from "../yaml/yaml-source.ts";
+import { checkLoadLimits } from "./check-limits.ts";
 import { checkNemesis } from "./check-nemesis.ts";
 import { checkWorkload } from "./check-workload.ts";
 import { parseNemesis, type WrittenNemesis } from "./convert-nemesis.ts";
@@ -33,13 +34,15 @@ export type LoadOptions = {
   readonly text: string;
   readonly registries: Registries;
   readonly overrides?: Overrides;
+  /** Whether the workload will run in the simulator, which serves any rate and so reaches the size limit sooner. */
+  readonly isSimulated?: boolean;
   /** Told of what is accepted and yet hardly meant, once the file is. */
   readonly onWarning?: OnWarning;
 };
 
 /** Reads a workload file, strictly. Throws a `WorkloadError` that holds every problem of the file. */
 export function loadWorkload(options: LoadOptions): Workload {
-  const { file, text, registries, overrides = {}, onWarning } = options;
+  const { file, text, registries, overrides = {}, isSimulated = false, onWarning } = options;
   const written = parseYamlSource(file, text);
   throwIfAny(written.problems);
   throwIfAny(findOtherKind(written.value, "workload").map(written.locate));
@@ -54,6 +57,7 @@ export function loadWorkload(options: LoadOptions): Workload {
   throwIfAny([
     ...findSchemaProblems(source.value, workloadSchema(registries)).map(source.locate),
     ...[...checkWorkload(source.value, registries)].map(source.locate),
+    ...[...checkLoadLimits(source.value, registries, isSimulated)].map(source.locate),
     ...nemesis.problems,
     ...[...checkNemesis(nemesis.value, context)].map(nemesis.locate),
   ]);

@@ -161,6 +161,7 @@ const simulatorTiming = mapping(
     seed: { type: "integer", minimum: 0 },
     start: oneOf(["probe", "time", "step"]),
     aheadNs: { type: "integer", minimum: 0 },
+    queued: boolean,
     heal: oneOf(["step"]),
     draws: { title: "ranges such as 12-19 40-41", type: "string", pattern: "^[0-9 -]*$" },
   },

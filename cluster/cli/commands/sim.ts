@@ -10,6 +10,7 @@ import { simDriver } from "../../simulator/driver/driver.ts";
 import { playInWorkers, type SweepSpec } from "../../simulator/sweep/play-in-workers.ts";
 import type { SeedResult } from "../../simulator/sweep/run-seed.ts";
 import { type SweepSummary, summarize } from "../../simulator/sweep/summary.ts";
+import { errorExitCode, formatError } from "../terminal/errors.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
 import { parseInteger, readNamed, seedMax } from "../terminal/inputs.ts";
 import { watchInterrupts, wordsOfSweep } from "../terminal/interrupt.ts";
@@ -62,7 +63,13 @@ async function simCommand(name: string, flags: SimFlags): Promise<number> {
   const jobs = Math.min(jobsOf(flags), to - from + 1);
   const registries = await loadRegistries();
   const { file, text } = await readNamed(name, "workloads");
-  const workload = loadWorkload({ file, text, registries, onWarning: output.note });
+  const workload = loadWorkload({
+    file,
+    text,
+    registries,
+    isSimulated: true,
+    onWarning: output.note,
+  });
   const driver = simDriver();
   const plan = planRun({ workload, source: name, flags, registries, driver, seed: from });
   const spec = {
@@ -80,9 +87,15 @@ async function simCommand(name: string, flags: SimFlags): Promise<number> {
     results.push(result);
     showProgress(output, results, to - from + 1);
   };
+  const codes: number[] = [];
   try {
     // Never here: a run holds its thread, which would be deaf to signals.
-    await playInWorkers({ spec, jobs, next, onResult, hard: interrupt.hard });
+    await playInWorkers({ spec, jobs, next, onResult, soft: interrupt.soft, hard: interrupt.hard });
+  } catch (error) {
+    // An error such as lack of memory must not hide what earlier seeds have found.
+    if (results.length === 0) throw error;
+    output.warn(formatError(error));
+    codes.push(errorExitCode(error));
   } finally {
     interrupt.dispose();
   }
@@ -93,7 +106,8 @@ async function simCommand(name: string, flags: SimFlags): Promise<number> {
     ...(isPartial && { interrupted: true }),
   };
   announce(output, summary, to - from + 1);
-  return worstExitCode([...codesOf(summary), ...(isPartial ? [exitCodes.interrupted] : [])]);
+  if (isPartial && interrupt.soft.aborted) codes.push(exitCodes.interrupted);
+  return worstExitCode([...codesOf(summary), ...codes]);
 }
 
 function codesOf({ runs, verdicts, failures }: SweepSummary): number[] {

@@ -20,6 +20,10 @@ const ofTheMachine: ReadonlyMap<string, string> = new Map([
   ["EMFILE", "this process may open no more files: see ulimit -n"],
   ["ENFILE", "this machine has too many open files"],
   ["ENOMEM", "this machine has no memory left"],
+  [
+    "ERR_WORKER_OUT_OF_MEMORY",
+    "use a shorter run, or raise Node's heap limit with NODE_OPTIONS=--max-old-space-size=8192",
+  ],
 ]);
 
 /** The exit code that an error deserves. Of several, the first is the cause of the others. */

@@ -9,7 +9,7 @@ import { runCli, startCli } from "../../testing/cli.ts";
 const workload = `name: long
 subject: raft-kv
 duration: DURATION
-rate: 50/s
+rate: 5/s
 keys: { count: 3 }
 operations: [{ f: get }, { f: put, value: unique, version: last-seen }]
 nemesis:
@@ -20,7 +20,7 @@ check:
   - { checker: stats, okAtLeast: 20 }
 `;
 /** So much virtual time that a run does not end within a test. */
-const endless = workload.replace("DURATION", "20h");
+const endless = workload.replace("DURATION", "24h");
 
 await runCli("--help");
 

@@ -25,7 +25,8 @@ export const wordsOfRun: InterruptWords = {
 
 /** Of many simulated runs: there is nothing to clean up. */
 export const wordsOfSweep: InterruptWords = {
-  first: "interrupted: ending the runs that have begun (again to give them up)",
+  first:
+    "interrupted: ending the runs that have begun; any that need more than a second are dropped",
   second: "interrupted again: giving up the runs that have begun",
   further: "still ending",
 };

@@ -1,3 +1,4 @@
+import { readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { formatOp } from "porcupine-ts";
@@ -7,8 +8,10 @@ import type { NodeProgram } from "../../interfaces/program.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import type { Driven } from "../../run/run-request.ts";
 import type { SimPlan } from "../sim-plan.ts";
-import { createPlan } from "../sim-plan.ts";
+import { createPlan, drawSimulation } from "../sim-plan.ts";
+import { simulate } from "../simulate.ts";
 import { playRun } from "./play-run.ts";
+import { RunFiles } from "./run-files.ts";
 
 const text = `name: short
 subject: raft-kv
@@ -140,3 +143,58 @@ t.test("a run that differs when it is repeated is an error of the simulator", as
     message: /two runs of seed 3 diverge at line 1 of the trace of n1/,
   });
 });
+
+t.test("history and traces go to disk while the run is simulated", async (t) => {
+  const runDir = t.testdir({});
+  let sizes: number[] = [];
+  playRun(
+    { ...plan, workload: { ...workload, ratePerSecond: 400 } },
+    {
+      ...{ seed: 3, runDir, header, isInterrupted: () => sizes.length > 0 },
+      onProgress: (line) => {
+        if (line !== "healing") return;
+        sizes = ["history.jsonl", "trace/n1.jsonl"].map(
+          (file) => statSync(join(runDir, file)).size,
+        );
+      },
+    },
+  );
+  t.equal(sizes.filter((size) => size > 0).length, 2);
+});
+
+t.test("a long run that is interrupted stops without checks, and keeps its history", async (t) => {
+  const long = { ...plan, workload: { ...workload, ratePerSecond: 3000 } };
+  t.throws(() => play(t, { of: long, when: (_, line) => line === "healing" }), {
+    code: "E_INTERRUPTED",
+    message: /whitewater check .*history\.jsonl/,
+  });
+  const lines = readFileSync(join(t.testdirName, "history.jsonl"), "utf8").split("\n");
+  t.ok(lines.length > 20_000);
+  t.equal(lines.at(-1), "", "the last line is complete");
+});
+
+t.test("a load that exceeds the limit of operations is bad input", async (t) => {
+  const simulation = drawSimulation(plan, 3, { onProgress: null });
+  t.doesNotThrow(() => simulate({ ...simulation, operationsLimit: 250 }));
+  t.throws(() => simulate({ ...simulation, operationsLimit: 100 }), { code: "E_INPUT" });
+});
+
+t.test("only the latest messages of a node are kept", async (t) => {
+  const runDir = t.testdir({});
+  const files = new RunFiles(runDir, 3);
+  for (let line = 1; line <= 10; line++) files.message("n1", String(line));
+  files.close();
+  t.same(readdirSync(join(runDir, "messages")), ["n1.jsonl"]);
+  t.equal(readFileSync(join(runDir, "messages/n1.jsonl"), "utf8"), "7\n8\n9\n10\n");
+});
+
+t.test(
+  "a file that cannot be written is an environment error, not a crash of a node",
+  async (t) => {
+    const when = (asked: number): boolean => {
+      if (asked === 1) rmSync(join(t.testdirName, "messages"), { recursive: true });
+      return false;
+    };
+    t.throws(() => play(t, { when }), { code: "E_DISK" });
+  },
+);

@@ -1,17 +1,17 @@
-import { mkdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import type { Anomaly, HistoryHeader, Op } from "porcupine-ts";
+import { type Anomaly, formatHeader, formatOp, type HistoryHeader, type Op } from "porcupine-ts";
 import { faultRecords } from "../../../nemesis/verdict/fault-records.ts";
 import { expectationsOf } from "../../../nemesis/verdict/survivable.ts";
 import type { Workload } from "../../../workloads/workload.ts";
-import { openJournalFile } from "../../run/journal-file.ts";
 import { type LiveCheck, watchJournal } from "../../run/live-check.ts";
 import { voterNames } from "../../run/node-names.ts";
 import type { Driven } from "../../run/run-request.ts";
 import { checkSimulated } from "../check-simulated.ts";
-import { assertSameRun } from "../compare-runs.ts";
+import { type ComparedRun, Comparison, repeat } from "../compare-runs.ts";
+import type { NodeOutput } from "../observe-nodes.ts";
 import { drawSimulation, type SimPlan } from "../sim-plan.ts";
 import { type Simulated, simulate } from "../simulate.ts";
+import { stoppedError } from "../worker/stopping.ts";
+import { RunFiles } from "./run-files.ts";
 
 /** Where one run goes, and who watches it. */
 export type RunOrder = {
@@ -25,10 +25,24 @@ export type RunOrder = {
   readonly onAnomaly?: (anomaly: Anomaly) => void;
 };
 
+/** A longer history takes too long to check and report after an interrupt, which has to stop the process within 2 s. */
+const interruptedLinesMax = 20_000;
+
 /** Plays, writes and checks one run. Throws a `DivergenceError` when its repetition is another run. */
 export function playRun(plan: SimPlan, order: RunOrder): Driven {
-  const simulated = playTwice(plan, order);
-  writeRun(order, simulated);
+  const { seed, isInterrupted } = order;
+  const comparison = new Comparison(seed);
+  const simulated = playAndWrite(plan, order, comparison.next());
+  // A run that cannot be repeated exactly is worth nothing.
+  if (!isInterrupted()) {
+    order.onProgress("playing it again");
+    const again = repeat(plan, seed, comparison, isInterrupted);
+    // Of two that were not played to their ends nothing follows.
+    if (!isInterrupted()) again.assertSame();
+  }
+  if (isInterrupted() && simulated.load.ops.length > interruptedLinesMax) {
+    throw stoppedError(order.runDir);
+  }
   return {
     load: simulated.load,
     ...figuresOf(simulated),
@@ -47,50 +61,57 @@ export function figuresOf({
   };
 }
 
-/** A run that cannot be repeated exactly is worth nothing. */
-function playTwice(plan: SimPlan, order: RunOrder): Simulated {
-  const { seed, isInterrupted, onProgress, onAnomaly = () => undefined } = order;
-  const how = { keepsTrace: true, isInterrupted };
-  const live = watchRun(plan.workload, onAnomaly);
-  const one = simulate(drawSimulation(plan, seed, { ...how, onProgress, listener: live.journal }));
-  live.stop();
-  if (isInterrupted()) return one;
-  onProgress("playing it again");
-  const silent = (): void => undefined;
-  const other = simulate(drawSimulation(plan, seed, { ...how, onProgress: silent }));
-  // Of two that were not played to their ends nothing follows.
-  if (!isInterrupted()) assertSameRun(seed, one, other);
-  return one;
+/** Writes the history, traces, logs and messages while the run is simulated. */
+function playAndWrite(plan: SimPlan, order: RunOrder, compared: ComparedRun): Simulated {
+  const { seed, onProgress, onAnomaly = () => undefined } = order;
+  const files = new RunFiles(order.runDir);
+  files.history(formatHeader(order.header));
+  const live = watchRun(plan.workload, onAnomaly, (op) => {
+    const line = formatOp(op);
+    files.history(line);
+    compared.history(line);
+  });
+  const output: NodeOutput = {
+    trace: (node, line) => {
+      files.trace(node, line);
+      compared.trace(node, line);
+    },
+    log: (node, line) => files.log(node, line),
+    message: (node, line) => files.message(node, line),
+  };
+  const isInterrupted = (): boolean => files.hasFailed || order.isInterrupted();
+  try {
+    const how = { output, isInterrupted, onProgress, listener: live.journal };
+    return simulate(drawSimulation(plan, seed, how));
+  } finally {
+    live.stop();
+    files.close();
+  }
 }
 
 /**
  * Judges a simulated run while it is played. Nothing is told from the moment on from which nothing is
  * promised any more: more was taken from the nodes' disks than Raft can bear.
  */
-function watchRun(workload: Workload, onAnomaly: (anomaly: Anomaly) => void): LiveCheck {
-  const ops: Op[] = [];
+function watchRun(
+  workload: Workload,
+  onAnomaly: (anomaly: Anomaly) => void,
+  write: (op: Op) => void,
+): LiveCheck {
+  const faultLines: Op[] = [];
+  let nowNs = 0;
   return watchJournal({
     workload,
-    journal: { append: (op) => ops.push(op) },
+    journal: {
+      append: (op) => {
+        write(op);
+        nowNs = op.time;
+        if (op.process === "nemesis") faultLines.push(op);
+      },
+    },
     onAnomaly: (anomaly) => {
-      const { safeUntilNs } = expectationsOf(voterNames(workload), faultRecords(ops));
-      if ((ops.at(-1)?.time ?? 0) < safeUntilNs) onAnomaly(anomaly);
+      const { safeUntilNs } = expectationsOf(voterNames(workload), faultRecords(faultLines));
+      if (nowNs < safeUntilNs) onAnomaly(anomaly);
     },
   });
-}
-
-function writeRun({ runDir, header }: RunOrder, { load, traces, logs, messages }: Simulated): void {
-  const journal = openJournalFile(join(runDir, "history.jsonl"), header);
-  for (const op of load.ops) journal.append(op);
-  journal.close();
-  for (const [folder, extension, texts] of [
-    ["trace", "jsonl", traces],
-    ["logs", "log", logs],
-    ["messages", "jsonl", messages],
-  ] as const) {
-    mkdirSync(join(runDir, folder));
-    for (const [node, lines] of texts) {
-      writeFileSync(join(runDir, folder, `${node}.${extension}`), `${lines.join("\n")}\n`);
-    }
-  }
 }

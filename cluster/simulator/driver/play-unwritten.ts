@@ -7,7 +7,7 @@ import { figuresOf } from "./play-run.ts";
 
 /** Plays and judges one run, once, and writes nothing: its seed plays it again for whoever wants to see it. */
 export function playUnwritten(plan: SimPlan, seed: number): UnwrittenRun {
-  const simulated = simulate(drawSimulation(plan, seed, { keepsTrace: false, onProgress: null }));
+  const simulated = simulate(drawSimulation(plan, seed, { onProgress: null }));
   const judged = judgeSimulated(plan.workload, simulated, checkSimulated(plan, simulated));
   const reader = createFigureReader();
   for (const op of simulated.load.ops) reader.push(op);

@@ -11,6 +11,7 @@ import { loadRegistries } from "../../registry/registry.ts";
 import type { Rules } from "../../subjects/raft-kv/program.ts";
 import { createPlan, drawSimulation } from "../sim-plan.ts";
 import { simulate } from "../simulate.ts";
+import { memoryOutput } from "../testing/memory-output.ts";
 
 // Whole runs of the default workload, shortened, with all its faults: Raft's promises hold in each, and
 // a broken rule shows as the promise that it breaks.
@@ -31,7 +32,7 @@ async function player(
   const correct = plan.program as NodeProgram<Rules>;
   const rules: Rules = { ...correct.rules, raft: { ...correct.rules.raft, ...broken } };
   const program = { ...correct, rules } as NodeProgram<unknown>;
-  const how = { keepsTrace: false, onProgress: () => undefined };
+  const how = { onProgress: () => undefined };
   return (seed) =>
     simulate(drawSimulation({ ...plan, program }, seed, how)).invariants.violations();
 }
@@ -43,10 +44,11 @@ t.test("the correct build breaks no promise", async (t) => {
 
 t.test("the traces of a run, read again as files, say the same", async (t) => {
   const plan = createPlan({ workload, bug: null }, registries);
-  const how = { keepsTrace: true, onProgress: () => undefined };
-  const { traces, invariants, load } = simulate(drawSimulation(plan, 1, how));
+  const output = memoryOutput();
+  const how = { output, onProgress: () => undefined };
+  const { invariants, load } = simulate(drawSimulation(plan, 1, how));
   const runDir = t.testdir({ trace: {} });
-  for (const [node, lines] of traces) {
+  for (const [node, lines] of output.traces) {
     await writeFile(join(runDir, "trace", `${node}.jsonl`), `${lines.join("\n")}\n`);
   }
   const result = await checkTraces({ runDir, nodes: load.nodes, untilNs: 1e15 });

@@ -23,7 +23,7 @@ async function planOf(nemesis: string): Promise<SimPlan> {
 const plan = await planOf("beyond");
 
 function play(seed: number, of: SimPlan = plan) {
-  const simulated = simulate(drawSimulation(of, seed, { keepsTrace: false, onProgress: null }));
+  const simulated = simulate(drawSimulation(of, seed, { onProgress: null }));
   const checks = checkSimulated(of, simulated);
   return { simulated, checks, judged: judgeSimulated(of.workload, simulated, checks) };
 }

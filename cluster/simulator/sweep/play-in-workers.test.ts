@@ -6,7 +6,7 @@ import { playInWorkers } from "./play-in-workers.ts";
 /** Hours of virtual time: it does not end within this test. */
 const text = `name: long
 subject: raft-kv
-duration: 20h
+duration: 10h
 rate: 50/s
 keys: { count: 3 }
 operations: [{ f: get }, { f: put, value: unique, version: last-seen }]
@@ -14,22 +14,24 @@ nemesis: { faults: [] }
 check: [{ checker: linearizable, model: versioned-kv }]
 `;
 
-t.test("a run that has begun can be given up", async (t) => {
-  const registries = await loadRegistries();
-  const workload = loadWorkload({ file: "long.yaml", text, registries });
-  const hard = new AbortController();
-  const asked: number[] = [];
+for (const signal of ["soft", "hard"]) {
+  t.test(`a run that has begun is dropped after the ${signal} signal`, async (t) => {
+    const registries = await loadRegistries();
+    const workload = loadWorkload({ file: "long.yaml", text, registries });
+    const stop = new AbortController();
+    const asked: number[] = [];
 
-  await playInWorkers({
-    spec: { workloads: [workload], bug: null, repeats: "none" },
-    jobs: 1,
-    next: () => {
-      setTimeout(() => hard.abort(), 500);
-      return asked.push(asked.length);
-    },
-    onResult: () => t.fail("nothing ends"),
-    hard: hard.signal,
+    await playInWorkers({
+      spec: { workloads: [workload], bug: null, repeats: "none" },
+      jobs: 1,
+      next: () => {
+        setTimeout(() => stop.abort(), 500);
+        return asked.push(asked.length);
+      },
+      onResult: () => t.fail("nothing ends"),
+      [signal]: stop.signal,
+    });
+
+    t.ok(asked.length > 0);
   });
-
-  t.ok(asked.length > 0);
-});
+}

@@ -1,5 +1,7 @@
+import { setMaxListeners } from "node:events";
 import type { SimTask } from "../sim-plan.ts";
 import { playOnThread } from "../worker/play-on-thread.ts";
+import { stopOnSignals } from "../worker/stopping.ts";
 import type { Repeats, SeedResult } from "./run-seed.ts";
 
 export type SweepSpec = SimTask & { readonly repeats: Repeats };
@@ -15,9 +17,14 @@ export async function playInWorkers(options: {
   readonly onResult: (result: SeedResult) => void;
   /** Once aborted, runs are given up in their middle. */
   readonly hard?: AbortSignal;
+  /** The same about a second later, so that short runs can finish. */
+  readonly soft?: AbortSignal;
 }): Promise<void> {
-  const { spec, jobs, seedsAtATime = 2, next, onResult, hard } = options;
+  const { spec, jobs, seedsAtATime = 2, next, onResult } = options;
   const { repeats, ...task } = spec;
+  const stop = new AbortController();
+  setMaxListeners(jobs, stop.signal);
+  const cancelStop = stopOnSignals(options, () => stop.abort());
   const play = (): Promise<void> =>
     playOnThread({
       task,
@@ -27,7 +34,13 @@ export async function playInWorkers(options: {
         return seed === undefined ? null : { seed, repeats };
       },
       onResult,
-      hard,
+      hard: stop.signal,
     });
-  await Promise.all(Array.from({ length: jobs }, play));
+  try {
+    await Promise.all(Array.from({ length: jobs }, play));
+  } finally {
+    cancelStop();
+    // When one thread has failed, the others must not keep the process alive.
+    stop.abort();
+  }
 }

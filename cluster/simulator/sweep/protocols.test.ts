@@ -17,7 +17,7 @@ function load(name: string, edit = (text: string) => text) {
 
 function play(name: string, bug: string | null) {
   const plan = createPlan({ workload: load(name), bug }, registries);
-  const simulated = simulate(drawSimulation(plan, 1, { keepsTrace: false, onProgress: null }));
+  const simulated = simulate(drawSimulation(plan, 1, { onProgress: null }));
   return judgeSimulated(plan.workload, simulated, checkSimulated(plan, simulated));
 }
 

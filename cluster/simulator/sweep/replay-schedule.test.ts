@@ -30,6 +30,15 @@ t.test("without a duration, the replay ends when the sequential schedule did", a
   t.equal(replay.load.schedule, one.load.schedule);
 });
 
+t.test("faults that probe in the same nanosecond keep their order", async (t) => {
+  // With this seed every request takes exactly 2 ms.
+  const setup = { workload: "sim-members", seed: 4, duration: "25s" };
+  const one = run(setup);
+
+  t.match(one.load.schedule, "queued: true");
+  t.equal(firstDifference(one, run({ ...setup, schedule: one.load.schedule })), null);
+});
+
 t.test("another seed gets the same faults at the same times", async (t) => {
   const one = run({ seed: 1, duration });
   const other = run({ seed: 2, duration, schedule: one.load.schedule });

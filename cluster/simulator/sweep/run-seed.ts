@@ -1,7 +1,8 @@
-import type { Verdict } from "porcupine-ts";
+import { formatOp, type Verdict } from "porcupine-ts";
+import { InputError } from "../../interfaces/errors.ts";
 import { countOutcomes } from "../../run/verdict/judge.ts";
 import { checkSimulated, judgedOps, judgeSimulated } from "../check-simulated.ts";
-import { assertSameRun } from "../compare-runs.ts";
+import { Comparison, repeat } from "../compare-runs.ts";
 import { drawSimulation, type SimPlan } from "../sim-plan.ts";
 import { type Simulated, type SimulatedStats, simulate } from "../simulate.ts";
 
@@ -39,6 +40,7 @@ export function playSeed(plan: SimPlan, seed: number, repeats: Repeats): SeedRes
   try {
     return runSeed(plan, seed, repeats);
   } catch (error) {
+    if (error instanceof InputError) throw error;
     const reason = error instanceof Error ? (error.stack ?? error.message) : String(error);
     return { seed, error: reason };
   }
@@ -47,7 +49,7 @@ export function playSeed(plan: SimPlan, seed: number, repeats: Repeats): SeedRes
 /** Plays and judges one seed. Throws a `DivergenceError` when its repetitions are not the same. */
 export function runSeed(plan: SimPlan, seed: number, repeats: Repeats): SeedOutcome {
   const startMs = performance.now();
-  const simulation = drawSimulation(plan, seed, { keepsTrace: false, onProgress: null });
+  const simulation = drawSimulation(plan, seed, { onProgress: null });
   const drawnMs = performance.now();
   const simulated = simulate(simulation);
   const playedMs = performance.now();
@@ -74,11 +76,11 @@ export function runSeed(plan: SimPlan, seed: number, repeats: Repeats): SeedOutc
 
 /** The run that was judged and two that keep traces, as the command does that repeats it. */
 function verify(plan: SimPlan, seed: number, judged: Simulated): void {
-  const [one, other] = [1, 2].map(() =>
-    simulate(drawSimulation(plan, seed, { keepsTrace: true, onProgress: null })),
-  ) as [Simulated, Simulated];
-  assertSameRun(seed, judged, one);
-  assertSameRun(seed, one, other);
+  const comparison = new Comparison(seed);
+  const first = comparison.next();
+  for (const op of judged.load.ops) first.history(formatOp(op));
+  repeat(plan, seed, comparison).assertSame();
+  repeat(plan, seed, comparison).assertSame();
 }
 
 function countFaults({ load }: Simulated): Record<string, FaultCount> {

@@ -32,7 +32,7 @@ const plan = createPlan({ workload, bug: null }, registries);
 
 for (const seed of [1, 2, 3, 4]) {
   t.test(`seed ${seed}: majorities are of voters`, async (t) => {
-    const how = { keepsTrace: false, onProgress: () => undefined };
+    const how = { onProgress: () => undefined };
     const simulated = simulate(drawSimulation(plan, seed, how));
     const { ops, records } = simulated.load;
     const killed = records.flatMap(({ injectedAt, targets }) =>

@@ -1,40 +1,58 @@
 import { on } from "node:events";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import type { Worker } from "node:worker_threads";
+import { readHistory } from "porcupine-ts/node";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { describeAnomaly } from "../../run/live-check.ts";
 import { headerOf, type RunRequest, type SimulatorThread } from "../../run/run-request.ts";
-import type { SimTask } from "../sim-plan.ts";
 import type { FromWorker, RunAnswer, TaskOrder } from "./orders.ts";
-import { startWorker } from "./start-worker.ts";
+import { isLong, startWorker } from "./start-worker.ts";
+import { stopOnSignals, stoppedError, threadError } from "./stopping.ts";
 
 /** A thread that stays: the code that it has loaded and compiled serves all runs of a campaign. */
 export function openThread(hard: AbortSignal): SimulatorThread {
   let worker: Worker | null = null;
-  const end = (): void => {
-    void worker?.terminate();
+  const end = async (): Promise<void> => {
+    const ending = worker;
     worker = null;
+    await ending?.terminate();
   };
   /** Gives an order, and hears what is told until it is done. */
-  async function ask(order: TaskOrder, onTold: (told: FromWorker) => void): Promise<RunAnswer> {
+  async function ask(
+    order: TaskOrder,
+    soft: AbortSignal | undefined,
+    onTold: (told: FromWorker) => void,
+  ): Promise<RunAnswer> {
+    // A thread returns its memory only when it ends.
+    const isAlone = isLong(order.task);
+    if (isAlone) await end();
+    const stop = new AbortController();
+    const cancelStop = stopOnSignals({ soft, hard }, () => stop.abort());
     // Each order names its own task.
-    worker ??= startWorker({ workloads: [], bug: null } satisfies SimTask);
+    worker ??= startWorker({ workloads: [], bug: null }, isAlone);
     worker.postMessage(order);
     try {
-      for await (const [told] of on(worker, "message", { signal: hard })) {
+      for await (const [told] of on(worker, "message", { signal: stop.signal })) {
         if ("driven" in told || "unwritten" in told) return told;
         onTold(told);
       }
       throw new Error("a thread of the simulator ended without an answer");
     } catch (error) {
-      end();
-      if (!hard.aborted) throw error;
-      const reason = "the run was given up in its middle: nothing is left";
-      throw new ClusterError("E_INTERRUPTED", reason, {}, { cause: error });
+      await end();
+      if (!stop.signal.aborted) throw threadError(error);
+      if ("runDir" in order && existsSync(join(order.runDir, "history.jsonl"))) {
+        throw stoppedError(order.runDir);
+      }
+      throw new ClusterError("E_INTERRUPTED", "the simulation was stopped without a verdict");
+    } finally {
+      cancelStop();
+      if (isAlone) await end();
     }
   }
   return {
     play: async (run) => {
-      const answer = await ask(orderOf(run), () => undefined);
+      const answer = await ask(orderOf(run), run.soft, () => undefined);
       if ("unwritten" in answer) return answer.unwritten;
       throw new Error("a run that was to write nothing has written");
     },
@@ -45,14 +63,16 @@ export function openThread(hard: AbortSignal): SimulatorThread {
       if (soft.aborted) interrupt();
       soft.addEventListener("abort", interrupt, { once: true });
       const order = { ...orderOf(request), runDir, header: headerOf(request), interrupted };
-      const answer = await ask(order, (told) => {
+      const answer = await ask(order, soft, (told) => {
         if ("progress" in told) onProgress(told.progress);
         else if ("anomaly" in told) onViolation(describeAnomaly(told.anomaly));
       }).finally(() => soft.removeEventListener("abort", interrupt));
-      if ("driven" in answer) return answer.driven;
-      throw new Error("a run that was to be written has written nothing");
+      if (!("driven" in answer))
+        throw new Error("a run that was to be written has written nothing");
+      const { ops } = await readHistory(join(runDir, "history.jsonl"));
+      return { ...answer.driven, load: { ...answer.driven.load, ops } };
     },
-    close: end,
+    close: () => void end(),
   };
 }
 

@@ -2,6 +2,7 @@ import type { SimTask } from "../sim-plan.ts";
 import type { SeedResult } from "../sweep/run-seed.ts";
 import type { FromWorker, SeedOrder } from "./orders.ts";
 import { startWorker } from "./start-worker.ts";
+import { threadError } from "./stopping.ts";
 
 /**
  * Plays seeds on a thread of its own, since a run holds its thread, deaf to signals. Resolves when `next`
@@ -30,7 +31,7 @@ export async function playOnThread(options: {
         onResult(message.result);
         give();
       });
-      worker.on("error", reject);
+      worker.on("error", (error) => reject(threadError(error)));
       worker.on("exit", (code) => {
         if (code === 0 || hard?.aborted === true) resolve();
         else reject(new Error(`a thread of the simulator ended with code ${code}`));

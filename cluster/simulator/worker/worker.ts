@@ -34,5 +34,6 @@ parentPort?.on("message", (order: SeedOrder | TaskOrder | null) => {
     onProgress: (progress) => say({ progress }),
     onAnomaly: (anomaly) => say({ anomaly }),
   });
-  say({ driven });
+  // The history is on disk. A copy in the message would be in memory three times.
+  say({ driven: { ...driven, load: { ...driven.load, ops: [] } } });
 });

@@ -9,6 +9,8 @@ type Span = { from: number; to: number };
 export type RecordedSource = Source & {
   /** The positions as ranges, such as `12-19 40-41`. */
   positions(): string;
+  /** Whether another reader had drawn in the nanosecond in which this one was opened. */
+  readonly isQueued: boolean;
 };
 
 /**
@@ -21,9 +23,12 @@ export type RecordedSource = Source & {
 export class NemesisDraws implements Source {
   readonly #source: Source;
   readonly #values: number[] = [];
+  readonly #nowNs: () => number;
   #next = 0;
+  #lastDrawNs = -1;
 
-  constructor(source: Source) {
+  constructor(source: Source, nowNs: () => number) {
+    this.#nowNs = nowNs;
     this.#source = source;
   }
 
@@ -36,7 +41,9 @@ export class NemesisDraws implements Source {
     const replayed = positionsOf(recorded);
     const used: Span[] = [];
     return {
+      isQueued: this.#lastDrawNs === this.#nowNs(),
       uint32: () => {
+        this.#lastDrawNs = this.#nowNs();
         const position = replayed.next().value ?? this.#next++;
         const last = used.at(-1);
         if (last?.to === position - 1) last.to = position;

@@ -1,3 +1,4 @@
+import type { Recorded } from "../../../nemesis/actor/exact-replay.ts";
 import type { Control, Counters } from "../../interfaces/control.ts";
 import type { Exit } from "../../interfaces/exits.ts";
 import type {
@@ -62,7 +63,7 @@ export type World = {
   /** For the nemesis: its requests are drawn apart, so that one look more changes nothing for clients. */
   readonly nemesisEnv: ClientEnv;
   /** The same for one fault. It records the random numbers that it uses, and uses `draws` again in a replay. */
-  openFaultEnv(draws: string | undefined): ClientEnv & { readonly draws: () => string };
+  openFaultEnv(draws: string | undefined): ClientEnv & Recorded;
   /** What the world has done to this node so far. */
   counters(node: NodeName): Counters;
   /** What the node's wall clock says: under a clock fault a lie. */
@@ -115,12 +116,12 @@ class SimWorld<Rules> implements World {
       clock,
       requester: new SimClients(engine, nodes, { rng, background: background.clients, codecs }),
     });
-    const nemesisDraws = new NemesisDraws(this.#rng.fork("nemesis"));
+    const nemesisDraws = new NemesisDraws(this.#rng.fork("nemesis"), this.now);
     this.clientEnv = openEnv(this.#rng.fork("clients"));
     this.nemesisEnv = openEnv(nemesisDraws);
     this.openFaultEnv = (draws) => {
       const source = nemesisDraws.open(draws);
-      return { ...openEnv(source), draws: source.positions };
+      return { ...openEnv(source), draws: source.positions, isQueued: source.isQueued };
     };
     for (const node of nodes.values()) this.#start(node);
   }

@@ -7,6 +7,7 @@ import { loadRegistries } from "../../../registry/registry.ts";
 import { historyLines } from "../../compare-runs.ts";
 import { createPlan, drawSimulation } from "../../sim-plan.ts";
 import { simulate } from "../../simulate.ts";
+import { memoryOutput } from "../../testing/memory-output.ts";
 
 // Prints one line for each seed FROM..TO: a hash of its history and of all its traces.
 
@@ -21,12 +22,13 @@ const workload = loadWorkload({
 });
 const plan = createPlan({ workload, bug: null }, registries);
 for (let seed = from; seed <= to; seed++) {
-  const how = { keepsTrace: true, onProgress: () => undefined };
+  const output = memoryOutput();
+  const how = { output, onProgress: () => undefined };
   const run = simulate(drawSimulation(plan, seed, how));
   const hash = createHash("sha256");
   for (const line of historyLines(run)) hash.update(line);
   for (const node of run.load.nodes) {
-    for (const line of run.traces.get(node) ?? []) hash.update(line);
+    for (const line of output.traces.get(node) ?? []) hash.update(line);
   }
   process.stdout.write(`${seed} ${run.load.ops.length} ${hash.digest("hex")}\n`);
 }

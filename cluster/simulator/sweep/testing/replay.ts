@@ -51,7 +51,8 @@ export function run({ seed, workload: name = "sim-default", schedule, duration }
     overrides: { duration, nemesis: schedule === undefined ? undefined : "given" },
   });
   const plan = createPlan({ workload, bug: null }, registries);
-  const simulated = simulate(drawSimulation(plan, seed, { keepsTrace: true, onProgress: null }));
+  const output = { trace: () => undefined };
+  const simulated = simulate(drawSimulation(plan, seed, { output, onProgress: null }));
   return {
     ...simulated,
     vacuous: () => judgeSimulated(workload, simulated, checkSimulated(plan, simulated)).vacuous,

@@ -1,0 +1,123 @@
+import { appendFileSync, mkdirSync, readFileSync, renameSync } from "node:fs";
+import { join } from "node:path";
+import { ClusterError } from "../../interfaces/errors.ts";
+import type { NodeName } from "../../interfaces/node-env.ts";
+import type { NodeOutput } from "../observe-nodes.ts";
+
+/** Lines wait in a buffer of this size. As strings they would outlive the young generation and fill the heap. */
+const bufferBytes = 64 * 1024;
+
+type OpenFile = { readonly path: string; readonly buffer: Buffer; used: number; lines: number };
+
+function openFile(path: string): OpenFile {
+  return { path, buffer: Buffer.alloc(bufferBytes), used: 0, lines: 0 };
+}
+
+/** The files of a simulated run. They are written while it runs, because they are too large for memory. */
+export class RunFiles implements Required<NodeOutput> {
+  readonly #runDir: string;
+  readonly #messagesMin: number;
+  readonly #history: OpenFile;
+  readonly #files = {
+    trace: new Map<NodeName, OpenFile>(),
+    logs: new Map<NodeName, OpenFile>(),
+    messages: new Map<NodeName, OpenFile>(),
+  };
+  /** Message files whose earlier lines are in a second file. */
+  readonly #rotated = new Set<OpenFile>();
+  #failure: Error | null = null;
+
+  /** Of each node's messages, the last `messagesMin` to twice as many are kept, as on a real node. */
+  constructor(runDir: string, messagesMin = 100_000) {
+    this.#runDir = runDir;
+    this.#messagesMin = messagesMin;
+    this.#history = openFile(join(runDir, "history.jsonl"));
+    this.#attempt(() => {
+      for (const folder of Object.keys(this.#files)) mkdirSync(join(runDir, folder));
+    });
+  }
+
+  /** Whether a write has failed. `close` throws the error. */
+  get hasFailed(): boolean {
+    return this.#failure !== null;
+  }
+
+  history(line: string): void {
+    this.#append(this.#history, line);
+  }
+
+  trace(node: NodeName, line: string): void {
+    this.#append(this.#open("trace", node), line);
+  }
+
+  log(node: NodeName, line: string): void {
+    this.#append(this.#open("logs", node), line);
+  }
+
+  message(node: NodeName, line: string): void {
+    const file = this.#open("messages", node);
+    if (file.lines === this.#messagesMin) {
+      this.#flush(file);
+      this.#attempt(() => renameSync(file.path, `${file.path}.old`));
+      this.#rotated.add(file);
+      file.lines = 0;
+    }
+    this.#append(file, line);
+  }
+
+  /** Throws a `ClusterError` (`E_DISK`) if any write has failed. */
+  close(): void {
+    this.#flush(this.#history);
+    for (const files of Object.values(this.#files)) {
+      for (const file of files.values()) this.#flush(file);
+    }
+    for (const { path } of this.#rotated) {
+      this.#attempt(() => {
+        appendFileSync(`${path}.old`, readFileSync(path));
+        renameSync(`${path}.old`, path);
+      });
+    }
+    const cause = this.#failure;
+    if (cause === null) return;
+    const message = `cannot write to ${this.#runDir}: ${cause.message}`;
+    throw new ClusterError("E_DISK", message, {}, { cause });
+  }
+
+  #open(folder: "trace" | "logs" | "messages", node: NodeName): OpenFile {
+    let file = this.#files[folder].get(node);
+    if (file === undefined) {
+      const name = `${node}.${folder === "logs" ? "log" : "jsonl"}`;
+      file = openFile(join(this.#runDir, folder, name));
+      this.#files[folder].set(node, file);
+    }
+    return file;
+  }
+
+  #append(file: OpenFile, line: string): void {
+    // One UTF-16 unit takes at most three bytes.
+    const bytesMax = 3 * line.length + 1;
+    file.lines += 1;
+    if (file.used + bytesMax > bufferBytes) this.#flush(file);
+    if (bytesMax > bufferBytes) {
+      this.#attempt(() => appendFileSync(file.path, `${line}\n`));
+      return;
+    }
+    file.used += file.buffer.write(line, file.used);
+    file.buffer[file.used++] = 0x0a;
+  }
+
+  #flush(file: OpenFile): void {
+    this.#attempt(() => appendFileSync(file.path, file.buffer.subarray(0, file.used)));
+    file.used = 0;
+  }
+
+  /** An error must not be thrown into a node's code: it would count as a crash of the node. */
+  #attempt(write: () => void): void {
+    if (this.#failure !== null) return;
+    try {
+      write();
+    } catch (error) {
+      this.#failure = error instanceof Error ? error : new Error(String(error));
+    }
+  }
+}

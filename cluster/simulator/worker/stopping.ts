@@ -1,0 +1,56 @@
+import { join } from "node:path";
+import { ClusterError, type ClusterErrorCode, InputError } from "../../interfaces/errors.ts";
+import { typedCommand } from "../../run/repeat-command.ts";
+
+/** How long a thread may continue after the first signal. The process has to exit within 2 s. */
+const graceMs = 1200;
+
+/** Calls `stop` at once when `hard` is aborted, and shortly after `soft` is. Returns a function that cancels this. */
+export function stopOnSignals(
+  {
+    soft,
+    hard,
+  }: { readonly soft?: AbortSignal | undefined; readonly hard?: AbortSignal | undefined },
+  stop: () => void,
+): () => void {
+  let timer: NodeJS.Timeout | undefined;
+  const stopSoon = (): void => {
+    timer = setTimeout(stop, graceMs);
+  };
+  soft?.addEventListener("abort", stopSoon, { once: true });
+  hard?.addEventListener("abort", stop, { once: true });
+  if (soft?.aborted === true) stopSoon();
+  if (hard?.aborted === true) stop();
+  return () => {
+    clearTimeout(timer);
+    soft?.removeEventListener("abort", stopSoon);
+    hard?.removeEventListener("abort", stop);
+  };
+}
+
+/** The error that ended a thread, with the class that it lost on the way to this thread. */
+export function threadError(error: unknown): unknown {
+  if (!(error instanceof Error) || !("code" in error)) return error;
+  if (error.code === "ERR_WORKER_OUT_OF_MEMORY") {
+    const message =
+      "the simulator ran out of memory: it keeps the history of a run in memory. Lower duration, rate or " +
+      "clients, or raise Node's heap limit, for example with NODE_OPTIONS=--max-old-space-size=8192";
+    return new ClusterError("E_MEMORY", message);
+  }
+  if (error.name === "InputError") return new InputError(error.message);
+  if (error.name !== "ClusterError") return error;
+  return new ClusterError(
+    error.code as ClusterErrorCode,
+    error.message,
+    {},
+    { cause: error.cause },
+  );
+}
+
+/** The error of a run that was stopped before it had a verdict. */
+export function stoppedError(runDir: string): ClusterError {
+  const message =
+    "the simulation was stopped without a verdict. To check the operations so far, run: " +
+    typedCommand("check", join(runDir, "history.jsonl"));
+  return new ClusterError("E_INTERRUPTED", message);
+}

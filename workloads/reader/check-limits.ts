@@ -1,0 +1,131 @@
+import { operationsMax } from "../workload.ts";
+import { type Finding, type Path, unexpected } from "../yaml/finding.ts";
+import { withDefaults } from "../yaml/schema.ts";
+import {
+  durationRangePattern,
+  formatDuration,
+  parseDurationRange,
+  parseRate,
+  ratePattern,
+} from "../yaml/units.ts";
+import { listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
+import { durationIn } from "./nemesis-context.ts";
+import { lastingKey } from "./nemesis-schema.ts";
+import type { Registries } from "./registries.ts";
+import { loadKeys } from "./workload-schema.ts";
+
+// Values that are well-formed, but so large that a run would hang or run out of memory.
+
+const dayMs = 24 * 3_600_000;
+const defaultDurationMs = 60_000;
+/** Every arrival costs CPU time, even one that is dropped. A short load may exceed the rate. */
+const rateMax = 1_000_000;
+const arrivalsMax = 100_000_000;
+/** Low estimates of what a built-in store serves per second, so that no run that fits is refused. */
+const perClientMin = 50;
+const realClusterMin = 2000;
+/** The most that one client of the simulator completes per second. */
+const perSimulatedClient = 500;
+/** Of one entry of a schedule. All of them are planned before the run starts. */
+const instancesMax = 100_000;
+/** A fault starts when the previous one has ended, so a short `every` is harmless up to this length of the fault. */
+const creditedLengthMs = 500;
+/** Beyond this, milliseconds are no longer exact integers. */
+const durationHoursMax = 1_000_000_000;
+
+const count = (value: number): string => value.toLocaleString("en-US");
+
+/** Takes the file's value as it came. `isSimulated`: the workload is known to run in the simulator. */
+export function* checkLoadLimits(
+  written: unknown,
+  { subjects, systemFiles }: Registries,
+  isSimulated: boolean,
+): Generator<Finding> {
+  const load = withDefaults<Mapping>(mappingIn(written), loadKeys);
+  const { subject, duration, rate, clients, clientsMax = Number(clients) * 10, after } = load;
+  const { settle } = mappingIn(after);
+  if (Number(durationIn(settle)) > dayMs)
+    yield unexpected(["after", "settle"], "at most 24h", settle);
+  const durationMs = durationIn(duration) ?? defaultDurationMs;
+  if (durationMs === 0 || durationMs > dayMs) return;
+  const seconds = durationMs / 1000;
+  const perSecond = matches(rate, ratePattern) ? parseRate(rate) : null;
+  const fastest = Math.max(rateMax, Math.floor(arrivalsMax / Math.max(1, seconds)));
+  if (perSecond !== null && perSecond > fastest) {
+    const expected = `at most ${fastest}/s for a duration of ${spoken(durationMs)}`;
+    yield unexpected(["rate"], expected, rate);
+    return;
+  }
+  const isBuiltIn = ![...(systemFiles?.values() ?? [])].includes(String(subject));
+  if (!isBuiltIn || !subjects.has(String(subject))) return;
+  const asked =
+    perSecond === null
+      ? Number(clients) * perClientMin
+      : Math.min(perSecond, Number(clientsMax) * perSimulatedClient);
+  const served = isSimulated ? asked : Math.min(asked, realClusterMin);
+  if (!(served * seconds > operationsMax)) return;
+  const limit = `a run of a built-in store is limited to ${count(operationsMax)} operations`;
+  if (duration === undefined) {
+    const [key, value] = perSecond === null ? ["clients", clients] : ["rate", rate];
+    yield unexpected([key], `a lower value or a shorter duration (${limit})`, value);
+    return;
+  }
+  const longest = spoken(Math.floor(operationsMax / served) * 1000);
+  const cause = perSecond === null ? `with ${clients} clients and no rate` : `at a rate of ${rate}`;
+  yield unexpected(["duration"], `at most ${longest} ${cause} (${limit})`, duration);
+}
+
+/** Takes the value of a nemesis as it came. */
+export function* checkScheduleLimits(
+  written: Mapping,
+  durationMs: number = defaultDurationMs,
+): Generator<Finding> {
+  yield* checkLengths({ every: written["every"] }, []);
+  yield* checkEvery(written["every"], 0, ["every"], durationMs);
+  for (const list of ["faults", "script"]) {
+    for (const [at, entry] of listIn(written[list]).map(mappingIn).entries()) {
+      yield* checkLengths(entry, [list, at]);
+      const lengthMs = meanMs(entry[lastingKey(entry["fault"])]) ?? 0;
+      yield* checkEvery(entry["every"], lengthMs, [list, at, "every"], durationMs);
+    }
+  }
+}
+
+function* checkEvery(
+  every: unknown,
+  lengthMs: number,
+  path: Path,
+  durationMs: number,
+): Generator<Finding> {
+  const everyMs = meanMs(every);
+  if (everyMs === undefined || durationMs > dayMs) return;
+  const shortestMs = Math.ceil(durationMs / instancesMax);
+  if (Math.max(1, everyMs, Math.min(lengthMs, creditedLengthMs)) >= shortestMs) return;
+  const limit = `a fault can repeat at most ${count(instancesMax)} times`;
+  const expected = `at least ${formatDuration(shortestMs)} for a duration of ${spoken(durationMs)} (${limit})`;
+  yield unexpected(path, expected, every);
+}
+
+function* checkLengths(entry: Mapping, path: Path): Generator<Finding> {
+  for (const [key, value] of Object.entries(entry)) {
+    if (!matches(value, durationRangePattern)) continue;
+    if (parseDurationRange(value).to <= durationHoursMax * 3_600_000) continue;
+    yield unexpected([...path, key], `at most ${durationHoursMax}h`, value);
+  }
+}
+
+function meanMs(value: unknown): number | undefined {
+  if (!matches(value, durationRangePattern)) return undefined;
+  const { from, to } = parseDurationRange(value);
+  return (from + to) / 2;
+}
+
+function matches(value: unknown, pattern: string): value is string {
+  return typeof value === "string" && new RegExp(pattern).test(value);
+}
+
+/** In the largest unit that suits it, rounded down. */
+function spoken(ms: number): string {
+  if (ms > 0 && ms % 3_600_000 === 0) return `${ms / 3_600_000}h`;
+  return ms >= 600_000 ? `${Math.floor(ms / 60_000)}m` : formatDuration(ms);
+}
