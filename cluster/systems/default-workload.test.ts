@@ -128,3 +128,10 @@ t.test(
     t.end();
   },
 );
+
+t.test("every node of a large cluster gets a client", async (t) => {
+  const nodeCounts = [3, 15];
+  t.equal(workloadOf({ nodeCounts }).clients, 10);
+  t.equal(workloadOf({ nodeCounts, nodesDefault: 15 }).clients, 15);
+  t.equal(workloadOf({ nodeCounts }, { nodes: 15 }).clients, 15);
+});

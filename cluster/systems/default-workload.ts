@@ -65,7 +65,6 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
   return {
     name,
     subject: name,
-    clients: 10,
     model,
     keys,
     operations: operations.filter(({ f }) => known.includes(f)),

@@ -17,7 +17,11 @@ import { nodesMax, type RegisteredSubject, type Registries } from "./registries.
 
 /** How many clients ask, and how often. */
 export const loadKeys: KeySchemas = {
-  clients: key(integer(1, 1000), "Threads at the start.", 10),
+  clients: key(
+    integer(1, 1000),
+    "Threads at the start. With more than 10 nodes, the default is one per node.",
+    10,
+  ),
   clientsMax: key(
     integer(1, 10_000),
     "Threads at most in the open loop. Default: ten times clients.",
