@@ -1,6 +1,6 @@
 import t from "tap";
 import { formatCampaignMarkdown } from "../exports/campaign-markdown.ts";
-import { campaignMessage } from "../exports/campaign-message.ts";
+import { campaignMessage, slackMessage } from "../exports/campaign-message.ts";
 import { formatCtrf } from "../exports/ctrf.ts";
 import { formatJUnit } from "../exports/junit.ts";
 import { suiteOfCampaign } from "../exports/suite.ts";
@@ -86,6 +86,13 @@ t.test("every output passes a campaign with a few vacuous runs, and lists them",
     t.match(text, /2 of 120 runs proved nothing.*seed 0.*seed 1/);
   }
   t.match(formatJUnit(suite), ' failures="0" errors="0" skipped="2"');
-  t.match(JSON.parse(formatCtrf(suite)).results.summary, { passed: 118, skipped: 2, other: 0 });
+  t.match(JSON.parse(formatCtrf(suite)).results.summary, { passed: 118, failed: 0, other: 2 });
   t.same(texts(night(2), result), ["2 green nights in a row."]);
+});
+
+t.test("a backtick in a command does not end Slack's code span", async (t) => {
+  const repeat = "npx whitewater run 'a`b'";
+  const findings = [{ name: "n", state: "new" as const, sentence: "s", run: "r", repeat }];
+  const { text } = slackMessage({ ...campaignMessage(night(1), []), findings });
+  t.equal(text.match(/`/g)?.length, 2);
 });

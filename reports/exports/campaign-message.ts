@@ -8,6 +8,7 @@ import { type NotedFinding, withNotes } from "../campaign/findings/notes.ts";
 import { type Night, nightOf } from "../campaign/night.ts";
 import { nightNews } from "../campaign/night-news.ts";
 import { plural } from "../wording/describe.ts";
+import { pasteable } from "../wording/pasteable.ts";
 
 /** What others are told of a campaign when it has ended, as plain JSON. */
 export type CampaignMessage = {
@@ -86,7 +87,9 @@ export function slackMessage(message: CampaignMessage): { readonly text: string 
       .slice(0, findingsMax)
       .flatMap((finding) => [
         `• ${finding.state === "new" ? "new" : "came back"}: ${escapeSlack(finding.sentence)} (${escapeSlack(finding.run)})`,
-        ...(finding.repeat === null ? [] : [`   \`${escapeSlack(finding.repeat)}\``]),
+        ...(finding.repeat === null
+          ? []
+          : [`   \`${escapeSlack(pasteable(finding.repeat, "`"))}\``]),
       ]),
     ...(more > 0 ? [`and ${plural(more, "more new finding")}`] : []),
   ];

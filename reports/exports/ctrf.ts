@@ -44,9 +44,9 @@ export function formatCtrf(suite: Suite): string {
   return `${JSON.stringify(report, null, 2)}\n`;
 }
 
-/** Known findings and tolerated vacuous runs are skipped, as in JUnit. */
-function statusOf({ outcome, isKnown, isTolerated }: Case): (typeof statuses)[Outcome] {
-  return isKnown || isTolerated ? "skipped" : statuses[outcome];
+/** What is known is skipped, as in JUnit. */
+function statusOf({ outcome, isKnown }: Case): (typeof statuses)[Outcome] {
+  return isKnown ? "skipped" : statuses[outcome];
 }
 
 function testOf(one: Case) {

@@ -15,6 +15,7 @@ import type { AnyDriver, RunRequest, SimulatorThread } from "../run-request.ts";
 import { runWatched } from "../run-watched.ts";
 import { cellNameOf, failedRun, finishedRun, skippedRun } from "./campaign-records.ts";
 import { type CampaignMeans, planCell } from "./plan-campaign.ts";
+import { findingInPrefix, keepResult } from "./salvage-finding.ts";
 
 export type CellRequest = CampaignMeans &
   Pick<RunRequest, "runDir" | "soft" | "hard" | "onProgress"> & {
@@ -90,8 +91,11 @@ async function attempt(request: CellRequest, cell: Cell): Promise<PlayedCell> {
 
 /** Half a run's files on a full disk leave no room for the campaign's own. */
 async function dropIfFull({ runDir }: CellRequest, error: unknown): Promise<void> {
-  if (!/\b(?:ENOSPC|EDQUOT)\b/.test(messageOf(error))) return;
-  await rm(runDir, { recursive: true, force: true });
+  if (isDiskFull(error)) await rm(runDir, { recursive: true, force: true });
+}
+
+function isDiskFull(error: unknown): boolean {
+  return /\b(?:ENOSPC|EDQUOT)\b/.test(messageOf(error));
 }
 
 export function messageOf(error: unknown): string {
@@ -131,10 +135,25 @@ async function playWritten(request: CellRequest, cell: Cell, plan: RunPlan): Pro
   // Of a run that was killed, or that the environment failed.
   await rm(runDir, { recursive: true, force: true });
   await createRunDir({ run: plan.run, out: runDir });
+  const startedAt = new Date();
+  let isCutShort = false;
   const result = await runWatched(
     { ...plan, driver, runDir, soft, hard, onProgress, onViolation: onNote },
     { now, name: cellNameOf(cell) },
-  );
+  ).catch(async (error: unknown) => {
+    // The verdict of a simulated run is already known.
+    if (request.thread !== null || !isDiskFull(error)) throw error;
+    const found = await findingInPrefix(plan, runDir, { startedAt, reason: messageOf(error) });
+    if (found === null) throw error;
+    request.onError(error);
+    isCutShort = true;
+    return found;
+  });
+  if (result.verdict === "invalid") {
+    // A complete run without result.json lists the failed write last. That no longer holds once the file is kept.
+    const environment = isCutShort ? result.environment : result.environment.slice(0, -1);
+    await keepResult(folder, runDir, { ...result, environment }).catch(request.onError);
+  }
   const digest = await readDigest(runDir, result);
   const run = {
     ...finishedRun(cell, driver.name, result),

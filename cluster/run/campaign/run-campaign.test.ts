@@ -9,13 +9,17 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
+import type { Op } from "porcupine-ts";
 import t from "tap";
 import type { CampaignResult, CampaignRun } from "../../../reports/campaign/campaign.ts";
 import { readCampaign } from "../../../reports/campaign/files/read-campaign.ts";
 import { campaignWriter } from "../../../reports/store/campaign-folder.ts";
+import { newLine } from "../../../workloads/clients/recorder.ts";
 import { loadCampaign } from "../../../workloads/reader/load-campaign.ts";
+import type { Driver } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { loadRegistries } from "../../registry/registry.ts";
+import { openJournalFile } from "../journal-file.ts";
 import type { Simulator, UnwrittenRun } from "../run-request.ts";
 import { openFolder } from "./open-folder.ts";
 import { removeOldRuns } from "./remove-old-runs.ts";
@@ -285,4 +289,32 @@ t.test("--resume simulates a finding again to restore its folder", async (t) => 
   t.match(result.runs, [{ verdict: "invalid", environment: undefined }]);
   t.ok(existsSync(join(out, `${result.runs[0]?.runDir}/report.html`)));
   t.same(ranNow, []);
+});
+
+t.test("a violation that was recorded before the disk filled up is a finding", async (t) => {
+  const folder = t.testdir({ runs: {} });
+  // The read returns a value that nobody wrote, and then the history ends.
+  const boot: Driver["boot"] = ({ runDir = "", run, seed }) => {
+    const header = { whitewater: 1, run, seed, subject: "raft-kv", model: "versioned-kv" } as const;
+    const journal = openJournalFile(join(runDir, "history.jsonl"), header);
+    const read = { value: { value: "ghost", version: 1 } };
+    const lines = [newLine(0, "invoke", "get", "k"), newLine(0, "ok", "get", "k", read)];
+    for (const [index, line] of lines.entries())
+      journal.append({ ...line, index, time: index } as Op);
+    journal.close();
+    return Promise.reject(new ClusterError("E_DISK", "ENOSPC: no space left on device"));
+  };
+  const { signal } = new AbortController();
+  const ignore = (): void => undefined;
+
+  const { result } = await runCampaign({
+    ...{ campaign: campaignOf("seeds: [1]"), folder, before: null, notes: {}, registries },
+    driver: { name: "process", capabilities: new Set(), boot, unavailable: async () => null },
+    ...{ flags: {}, jobs: 1, budgetMs: Number.POSITIVE_INFINITY, soft: signal, hard: signal },
+    ...{ onNote: ignore, onProgress: ignore, onError: ignore },
+  });
+
+  const symptoms = [{ checker: "linearizable" }];
+  t.match(result.runs, [{ verdict: "invalid", environment: /ENOSPC/, digest: { symptoms } }]);
+  t.ok(existsSync(join(folder, `${result.runs[0]?.runDir}/result.json`)));
 });

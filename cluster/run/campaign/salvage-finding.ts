@@ -1,0 +1,55 @@
+import { existsSync } from "node:fs";
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import { readHistory, runChecks } from "porcupine-ts/node";
+import { faultRecords } from "../../../nemesis/verdict/fault-records.ts";
+import type { RunResult } from "../../../reports/result.ts";
+import { removeCampaignReports } from "../../../reports/store/campaign-folder.ts";
+import { writeResult } from "../../../reports/store/run-folder.ts";
+import { nodeNames } from "../node-names.ts";
+import type { RunPlan } from "../plan-run.ts";
+import { resultOf } from "../result-of.ts";
+import { judge } from "../verdict/judge.ts";
+
+// A run on a real cluster does not repeat, so what it found must survive a full disk.
+
+/** No later operation can undo what these find. Other checkers may mistake a missing end for lost data. */
+const soundOnPrefix: ReadonlySet<string> = new Set(["linearizable", "transactions"]);
+
+/** Checks the part of the history that was written before the disk filled up. Null unless it shows a violation. */
+export async function findingInPrefix(
+  plan: RunPlan,
+  runDir: string,
+  { startedAt, reason }: { readonly startedAt: Date; readonly reason: string },
+): Promise<RunResult | null> {
+  const { workload } = plan;
+  const history = await readHistory(join(runDir, "history.jsonl")).catch(() => null);
+  if (history === null) return null;
+  const { ops } = history;
+  const sound = workload.check.filter(({ checker }) => soundOnPrefix.has(checker));
+  const all = await runChecks({ ops, checks: sound, timeoutMs: 60_000, memoryBytes: 2 * 2 ** 30 });
+  const checks = all.filter(({ verdict }) => verdict === "invalid");
+  if (checks.length === 0) return null;
+  const nodes = nodeNames(workload.nodes);
+  const unknown = { schedule: "", droppedArrivals: 0, exits: [], machine: {} };
+  const load = { ops, records: faultRecords(ops), nodes, ...unknown };
+  const durationMs = Date.now() - startedAt.getTime();
+  const judged = judge({ workload, load, checks, durationMs, environment: [] });
+  return resultOf(plan, {
+    judged: { ...judged, environment: [reason] },
+    ...{ nodes, startedAt, durationMs, interrupted: false, clockErrorNs: 0, provenance: {} },
+  });
+}
+
+/**
+ * Writes a missing `result.json`, from which `--resume` rebuilds the run's report. The space comes from the
+ * campaign's reports, which can be rebuilt too, and then from the messages between the nodes.
+ */
+export async function keepResult(folder: string, runDir: string, result: RunResult): Promise<void> {
+  if (existsSync(join(runDir, "result.json"))) return;
+  await removeCampaignReports(folder);
+  await writeResult(runDir, result).catch(async () => {
+    await rm(join(runDir, "messages"), { recursive: true, force: true });
+    await writeResult(runDir, result);
+  });
+}
