@@ -42,7 +42,7 @@ export function* checkLoadLimits(
   isSimulated: boolean,
 ): Generator<Finding> {
   const load = withDefaults<Mapping>(mappingIn(written), loadKeys);
-  const { subject, duration, rate, clients, clientsMax = Number(clients) * 10, after } = load;
+  const { subject, duration, rate, clients, after } = load;
   const { settle } = mappingIn(after);
   if (Number(durationIn(settle)) > dayMs)
     yield unexpected(["after", "settle"], "at most 24h", settle);
@@ -56,12 +56,15 @@ export function* checkLoadLimits(
     yield unexpected(["rate"], expected, rate);
     return;
   }
-  const isBuiltIn = ![...(systemFiles?.values() ?? [])].includes(String(subject));
-  if (!isBuiltIn || !subjects.has(String(subject))) return;
+  // The schema reports values of another type.
+  if (typeof subject !== "string" || typeof clients !== "number") return;
+  const isBuiltIn = subjects.has(subject) && ![...(systemFiles?.values() ?? [])].includes(subject);
+  if (!isBuiltIn) return;
+  const clientsMax = typeof load["clientsMax"] === "number" ? load["clientsMax"] : clients * 10;
   const asked =
     perSecond === null
-      ? Number(clients) * perClientMin
-      : Math.min(perSecond, Number(clientsMax) * perSimulatedClient);
+      ? clients * perClientMin
+      : Math.min(perSecond, clientsMax * perSimulatedClient);
   const served = isSimulated ? asked : Math.min(asked, realClusterMin);
   if (!(served * seconds > operationsMax)) return;
   const limit = `a run of a built-in store is limited to ${count(operationsMax)} operations`;

@@ -1,4 +1,4 @@
-import { appendFileSync, mkdirSync, readFileSync, renameSync } from "node:fs";
+import { appendFileSync, closeSync, mkdirSync, openSync, readSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { ClusterError } from "../../interfaces/errors.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
@@ -11,6 +11,19 @@ type OpenFile = { readonly path: string; readonly buffer: Buffer; used: number; 
 
 function openFile(path: string): OpenFile {
   return { path, buffer: Buffer.alloc(bufferBytes), used: 0, lines: 0 };
+}
+
+/** Puts the earlier lines in front of the file again, one buffer at a time. */
+function joinRotated({ path, buffer }: OpenFile): void {
+  const descriptor = openSync(path, "r");
+  try {
+    for (let size = readSync(descriptor, buffer); size > 0; size = readSync(descriptor, buffer)) {
+      appendFileSync(`${path}.old`, buffer.subarray(0, size));
+    }
+  } finally {
+    closeSync(descriptor);
+  }
+  renameSync(`${path}.old`, path);
 }
 
 /** The files of a simulated run. They are written while it runs, because they are too large for memory. */
@@ -71,12 +84,7 @@ export class RunFiles implements Required<NodeOutput> {
     for (const files of Object.values(this.#files)) {
       for (const file of files.values()) this.#flush(file);
     }
-    for (const { path } of this.#rotated) {
-      this.#attempt(() => {
-        appendFileSync(`${path}.old`, readFileSync(path));
-        renameSync(`${path}.old`, path);
-      });
-    }
+    for (const file of this.#rotated) this.#attempt(() => joinRotated(file));
     const cause = this.#failure;
     if (cause === null) return;
     const message = `cannot write to ${this.#runDir}: ${cause.message}`;
