@@ -1,5 +1,5 @@
 # Plays campaign.yaml every night on four machines, each with a part of its runs, and keeps the pages.
-# To look at the parts as one campaign, download them and run: exec node cluster/cli/whitewater.mjs merge whitewater-*
+# To look at the parts as one campaign, download them and run: npx whitewater merge whitewater-*
 #
 # Whitewater is not on npm: package.json has to name it by what GitHub can reach, and package-lock.json has to be committed.
 # For a Git URL, npm 12 also needs allow-git=root in a committed .npmrc.
