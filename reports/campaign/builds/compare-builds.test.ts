@@ -85,7 +85,7 @@ t.test("three runs never show that a build is better or worse", async (t) => {
   t.ok(comparison?.figures.every(({ worth }) => worth === "few"));
   t.equal(
     comparison && comparisonInWords(comparison),
-    "2.4 against 2.3, 3 pairs of runs in 1 cell. Violations whose rates do not differ significantly: store, contradiction between clients, old answers in 0 of 3 runs of 2.4 and 3 of 3 runs of 2.3. Comparing performance takes at least 9 pairs.",
+    "2.4 against 2.3, 3 pairs of runs in 1 cell. Violations: store, contradiction between clients, old answers in 0 of 3 runs of 2.4 and 3 of 3 runs of 2.3 (the difference in rate is not statistically significant). Comparing performance takes at least 9 pairs.",
     "a violation is named although its rate proves nothing",
   );
 });

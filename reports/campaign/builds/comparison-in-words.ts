@@ -24,7 +24,7 @@ export function buildsInWords(campaign: Pick<CampaignResult, "planned" | "runs">
 /** `store:2.4 against store:2.3, 20 pairs of runs in 2 cells. Worse: ...`. Every finding is named, significant or not. */
 export function comparisonInWords(comparison: BuildComparison): string {
   const { old, next, pairs, cells, figures, findings } = comparison;
-  const listed = (title: string, worth: Worth): string[] => {
+  const listed = (title: string, worth: Worth, end = ""): string[] => {
     const found = findings.filter((one) => one.worth === worth);
     const more = found.length - shownMax;
     const parts = [
@@ -32,7 +32,7 @@ export function comparisonInWords(comparison: BuildComparison): string {
       ...(more > 0 ? [plural(more, "more finding")] : []),
       ...figures.filter((one) => one.worth === worth && worth !== "chance").map(figureInWords),
     ];
-    return parts.length === 0 ? [] : [`${title}: ${parts.join("; ")}.`];
+    return parts.length === 0 ? [] : [`${title}: ${parts.join("; ")}${end}.`];
   };
   const other = figures.some(({ worth }) => worth === "worse" || worth === "better")
     ? "other "
@@ -42,7 +42,7 @@ export function comparisonInWords(comparison: BuildComparison): string {
     `${next} against ${old}, ${plural(pairs, "pair")} of runs in ${plural(cells, "cell")}.`,
     ...listed("Worse", "worse"),
     ...listed("Better", "better"),
-    ...listed("Violations whose rates do not differ significantly", "chance"),
+    ...listed("Violations", "chance", " (the difference in rate is not statistically significant)"),
     pairs < pairsMin
       ? `Comparing performance takes at least ${pairsMin} pairs.`
       : `No ${other}difference${size} in performance is statistically significant.`,

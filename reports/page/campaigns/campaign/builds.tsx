@@ -25,10 +25,9 @@ export function BuildsSection(props: {
         <details key={`${comparison.old} ${comparison.next}`} open={comparisons.length === 1}>
           <summary>{comparisonInWords(comparison)}</summary>
           <ComparisonTable comparison={comparison} />
-          <p class="hint">
+          <p class="hint builds-note">
             A finding's rate counts the valid and invalid runs of each build in this campaign, in{" "}
-            {comparison.cells === 1 ? "1 cell" : `all ${comparison.cells} cells`}. One violation is
-            a defect, whatever its rate.
+            {plural(comparison.cells, "cell")}. One violation is a defect, whatever its rate.
           </p>
         </details>
       ))}

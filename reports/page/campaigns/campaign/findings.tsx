@@ -27,8 +27,16 @@ export function FindingsSection(props: {
             <tr>
               <th>Finding</th>
               <th>Subject</th>
-              <th class="number">Runs in this campaign</th>
-              <th class="number">Rate where it occurs</th>
+              <th class="number">
+                Runs
+                <br />
+                <small>in this campaign</small>
+              </th>
+              <th class="number">
+                Rate
+                <br />
+                <small>where it occurs</small>
+              </th>
               <th class="number">Campaigns</th>
               <th>First seen</th>
               <th>Last seen</th>
