@@ -177,8 +177,8 @@ async function resume(folder: string, ...more: string[]) {
 t.test("--resume never presents a finished campaign as a new pass", async (t) => {
   const { keys, take } = await webhooks(t);
   const folder = folderOf(t, `{ name: night, workloads: [puts], seeds: { count: 2 }, ${keys} }`);
-  // Without faults, no random seed can make a run vacuous.
-  writeFileSync(join(folder, "puts.yaml"), putsWorkload("2s").replace("nemesis: partitions\n", ""));
+  // Without faults, the verdict does not depend on the random seeds.
+  writeFileSync(join(folder, "puts.yaml"), putsWorkload("5s").replace("nemesis: partitions\n", ""));
 
   const first = await resume(folder);
   t.match(first, { code: 0, counts: { valid: 2 } }, "with nothing to resume, a campaign starts");

@@ -8,12 +8,12 @@ import { readDigest } from "../../../reports/campaign/files/read-digest.ts";
 import type { RunResult } from "../../../reports/result.ts";
 import { createRunDir } from "../../../reports/store/run-folder.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
-import { InputError } from "../../interfaces/errors.ts";
+import { ClusterError, InputError } from "../../interfaces/errors.ts";
 import type { RunPlan } from "../plan-run.ts";
 import { resultOf } from "../result-of.ts";
 import type { AnyDriver, RunRequest, SimulatorThread } from "../run-request.ts";
 import { runWatched } from "../run-watched.ts";
-import { cellNameOf, failedRun, finishedRun, skippedRun } from "./campaign-records.ts";
+import { cellNameOf, failedRun, finishedRun, skippedRun, skipReasons } from "./campaign-records.ts";
 import { type CampaignMeans, planCell } from "./plan-campaign.ts";
 import { findingInPrefix, keepResult } from "./salvage-finding.ts";
 
@@ -70,17 +70,32 @@ async function attempt(request: CellRequest, cell: Cell): Promise<PlayedCell> {
     const unwritten = await playUnwritten(request, cell, plan);
     const isShort = unwritten !== null && !isWorthFolder(unwritten.run);
     if (isShort && !request.isSample) return unwritten;
-    return await playWritten(request, cell, plan).catch(async (error: unknown) => {
+    if (unwritten === null)
+      return await playWritten(request, cell, plan).catch(async (error: unknown) => {
+        await dropIfFull(request, error);
+        throw error;
+      });
+    // What came of it is no less true without its files: its seed shows it again.
+    const withoutFiles = (environment: string): PlayedCell =>
+      isShort ? unwritten : { ...unwritten, run: { ...unwritten.run, environment } };
+    try {
+      const written = await playWritten(request, cell, plan);
+      if (written.run.interrupted !== true || written.run.verdict === "invalid") return written;
+    } catch (error) {
       await dropIfFull(request, error);
-      if (unwritten === null || request.soft.aborted) throw error;
-      onError(error);
-      // What came of it is no less true without its files: its seed shows it again.
-      if (isShort) return unwritten;
-      return { ...unwritten, run: { ...unwritten.run, environment: messageOf(error) } };
-    });
+      if (!isInterruption(error)) {
+        onError(error);
+        return withoutFiles(messageOf(error));
+      }
+    }
+    await rm(request.runDir, { recursive: true, force: true });
+    return withoutFiles("interrupted before its files were written");
   } catch (error) {
     if (error instanceof InputError) {
       return { run: skippedRun(cell, driver.name, error.message), end: null };
+    }
+    if (isInterruption(error)) {
+      return { run: skippedRun(cell, driver.name, skipReasons.interrupted), end: null };
     }
     onError(error);
     const reason = messageOf(error);
@@ -92,6 +107,10 @@ async function attempt(request: CellRequest, cell: Cell): Promise<PlayedCell> {
 /** Half a run's files on a full disk leave no room for the campaign's own. */
 async function dropIfFull({ runDir }: CellRequest, error: unknown): Promise<void> {
   if (isDiskFull(error)) await rm(runDir, { recursive: true, force: true });
+}
+
+function isInterruption(error: unknown): boolean {
+  return error instanceof ClusterError && error.code === "E_INTERRUPTED";
 }
 
 function isDiskFull(error: unknown): boolean {
@@ -109,13 +128,13 @@ function isWorthFolder({ verdict }: CampaignRun): boolean {
 
 /** Null where the driver plays no run without its files. */
 async function playUnwritten(
-  { thread, driver }: CellRequest,
+  { thread, driver, soft }: CellRequest,
   cell: Cell,
   plan: RunPlan,
 ): Promise<PlayedCell | null> {
   if (thread === null) return null;
   const startedAt = new Date();
-  const played = await thread.play(plan);
+  const played = await thread.play({ ...plan, soft });
   const { judged, figures, turns, ...of } = played;
   const result = await resultOf(plan, {
     ...of,

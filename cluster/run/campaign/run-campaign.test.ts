@@ -20,7 +20,7 @@ import type { Driver } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { openJournalFile } from "../journal-file.ts";
-import type { Simulator, UnwrittenRun } from "../run-request.ts";
+import type { Simulator, SimulatorThread, UnwrittenRun } from "../run-request.ts";
 import { openFolder } from "./open-folder.ts";
 import { removeOldRuns } from "./remove-old-runs.ts";
 import { runCampaign } from "./run-campaign.ts";
@@ -317,4 +317,28 @@ t.test("a violation that was recorded before the disk filled up is a finding", a
   const symptoms = [{ checker: "linearizable" }];
   t.match(result.runs, [{ verdict: "invalid", environment: /ENOSPC/, digest: { symptoms } }]);
   t.ok(existsSync(join(folder, `${result.runs[0]?.runDir}/result.json`)));
+});
+
+t.test("an interruption keeps a known verdict, and fails no run", async (t) => {
+  const stopped = (): Promise<never> =>
+    Promise.reject(new ClusterError("E_INTERRUPTED", "stopped"));
+  const found = { ...valid, judged: { ...valid.judged, verdict: "invalid" as const } };
+  const controller = new AbortController();
+  const play: SimulatorThread["play"] = async ({ seed, soft }) => {
+    if (seed === 1) return found;
+    controller.abort();
+    return soft?.aborted ? stopped() : valid;
+  };
+  const thread = { drive: stopped, play, close: () => undefined };
+  const ignore = (): void => undefined;
+
+  const { result } = await runCampaign({
+    ...{ campaign: campaignOf("seeds: 1..2"), before: null, notes: {}, registries, flags: {} },
+    driver: { name: "sim", capabilities: new Set(), drive: stopped, openThread: () => thread },
+    ...{ folder: t.testdir({ runs: {} }), jobs: 1, budgetMs: Number.POSITIVE_INFINITY },
+    ...{ soft: controller.signal, hard: new AbortController().signal },
+    ...{ onNote: ignore, onProgress: ignore, onError: (error) => t.fail(String(error)) },
+  });
+
+  t.match(result, { stopped: String, runs: [{ verdict: "invalid" }, { skipped: "interrupted" }] });
 });
