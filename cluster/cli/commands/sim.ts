@@ -147,6 +147,7 @@ function showProgress(output: Output, results: readonly SeedResult[], of: number
 
 /** The word for the whole sweep: what its exit code says. */
 function worstOf(summary: SweepSummary): Verdict {
+  if (summary.runs === 0) return "unknown";
   const words: Readonly<Record<number, Verdict>> = { 0: "valid", 1: "invalid", 3: "vacuous" };
   return words[worstExitCode(codesOf(summary))] ?? "unknown";
 }

@@ -163,13 +163,13 @@ t.test("history and traces go to disk while the run is simulated", async (t) => 
 });
 
 t.test("a long run that is interrupted stops without checks, and keeps its history", async (t) => {
-  const long = { ...plan, workload: { ...workload, ratePerSecond: 3000 } };
+  const long = { ...plan, workload: { ...workload, ratePerSecond: 1500 } };
   t.throws(() => play(t, { of: long, when: (_, line) => line === "healing" }), {
     code: "E_INTERRUPTED",
     message: /whitewater check .*history\.jsonl/,
   });
   const lines = readFileSync(join(t.testdirName, "history.jsonl"), "utf8").split("\n");
-  t.ok(lines.length > 20_000);
+  t.ok(lines.length > 10_000);
   t.equal(lines.at(-1), "", "the last line is complete");
 });
 

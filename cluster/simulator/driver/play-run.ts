@@ -26,7 +26,7 @@ export type RunOrder = {
 };
 
 /** A longer history takes too long to check and report after an interrupt, which has to stop the process within 2 s. */
-const interruptedLinesMax = 20_000;
+const interruptedLinesMax = 10_000;
 
 /** Plays, writes and checks one run. Throws a `DivergenceError` when its repetition is another run. */
 export function playRun(plan: SimPlan, order: RunOrder): Driven {
