@@ -15,7 +15,7 @@ import type { AnyDriver, RunRequest, SimulatorThread } from "../run-request.ts";
 import { runWatched } from "../run-watched.ts";
 import { cellNameOf, failedRun, finishedRun, skippedRun, skipReasons } from "./campaign-records.ts";
 import { type CampaignMeans, planCell } from "./plan-campaign.ts";
-import { findingInPrefix, keepResult } from "./salvage-finding.ts";
+import { findingInPrefix, isDiskFull, keepResult } from "./salvage-finding.ts";
 
 export type CellRequest = CampaignMeans &
   Pick<RunRequest, "runDir" | "soft" | "hard" | "onProgress"> & {
@@ -111,10 +111,6 @@ async function dropIfFull({ runDir }: CellRequest, error: unknown): Promise<void
 
 function isInterruption(error: unknown): boolean {
   return error instanceof ClusterError && error.code === "E_INTERRUPTED";
-}
-
-function isDiskFull(error: unknown): boolean {
-  return /\b(?:ENOSPC|EDQUOT)\b/.test(messageOf(error));
 }
 
 export function messageOf(error: unknown): string {

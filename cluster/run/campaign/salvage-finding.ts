@@ -10,11 +10,13 @@ import { nodeNames } from "../node-names.ts";
 import type { RunPlan } from "../plan-run.ts";
 import { resultOf } from "../result-of.ts";
 import { judge } from "../verdict/judge.ts";
+import { soundOnPrefix } from "../verdict/sound-on-prefix.ts";
 
 // A run on a real cluster does not repeat, so what it found must survive a full disk.
 
-/** No later operation can undo what these find. Other checkers may mistake a missing end for lost data. */
-const soundOnPrefix: ReadonlySet<string> = new Set(["linearizable", "transactions"]);
+export function isDiskFull(error: unknown): error is Error {
+  return error instanceof Error && /\b(?:ENOSPC|EDQUOT)\b/.test(error.message);
+}
 
 /** Checks the part of the history that was written before the disk filled up. Null unless it shows a violation. */
 export async function findingInPrefix(

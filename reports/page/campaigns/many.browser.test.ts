@@ -95,7 +95,7 @@ t.test("findings, nights, flaky cells and what was never covered", { skip }, asy
     "an earlier night is a click away",
   );
   t.match(await page.textContent("#flaky tbody"), /3 of 8/);
-  t.match(await page.textContent("#coverage h2"), "of 16 never happened");
+  t.match(await page.textContent("#coverage h2"), "of 16 combinations never happened");
   t.ok((await page.locator("#coverage td.never").count()) >= 10);
   t.same(troubles, []);
   await page.close();

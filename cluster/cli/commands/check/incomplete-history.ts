@@ -3,11 +3,9 @@ import { basename, dirname, join } from "node:path";
 import type { CheckResult } from "porcupine-ts";
 import type { FileFacts } from "porcupine-ts/node";
 import { formatCount, plural } from "../../../../reports/wording/describe.ts";
+import { soundOnPrefix } from "../../../run/verdict/sound-on-prefix.ts";
 
 type ReadLines = Pick<FileFacts, "lines" | "skipped" | "truncatedAtLine">;
-
-/** No later operation can undo what these find. Other checkers may mistake a missing end for lost data. */
-const soundOnPrefix: ReadonlySet<string> = new Set(["linearizable", "transactions"]);
 
 /** Turns the result into `unknown` if the run's `result.json` records more operations than its history holds. */
 export function accountForTruncation(
