@@ -216,7 +216,7 @@ function isAlone(
       effective !== false &&
       from <= endOf(operation) &&
       to >= operation.call &&
-      touched.some((effect) => effect.node === node && effect.clause.endsWith("isolated")),
+      touched.some((effect) => effect.node === node && effect.isIsolated === true),
   );
 }
 

@@ -41,7 +41,7 @@ t.test("a cut is told as each node felt it", async (t) => {
     const [band] = faultBands([{ ...base, effect: { cut } }], 1000);
     t.match(
       band?.touched.find(({ node }) => node === "n1"),
-      { clause, state },
+      { clause, state, isIsolated: name === "alone" || undefined },
       name,
     );
   }

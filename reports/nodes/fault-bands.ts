@@ -39,6 +39,8 @@ export type NodeEffect = {
     | "retired";
   /** A clause with the node as its subject: `was isolated`. */
   readonly clause: string;
+  /** The node lost its links to all others, in both directions. */
+  readonly isIsolated?: true;
   /** From when to when it held, where that is not from the beginning to the end of the fault. */
   readonly from?: number;
   readonly to?: number;
@@ -162,7 +164,9 @@ function cutNodes(links: readonly LinkResult[]): NodeEffect[] {
     const both = hears.filter((other) => reaches.includes(other));
     const lost = new Set([...hears, ...reaches]);
     const state = lost.size * 2 > all.size - 1 ? "cut" : "partly-cut";
-    if (both.length === all.size - 1 && all.size > 2) return touch(node, state, "was isolated");
+    if (both.length === all.size - 1 && all.size > 2) {
+      return { ...touch(node, state, "was isolated"), isIsolated: true };
+    }
     if (both.length > 0) return touch(node, state, `was cut off from ${both.join(", ")}`);
     if (hears.length > 0) return touch(node, state, `could not hear ${hears.join(", ")}`);
     return touch(node, state, `could not reach ${reaches.join(", ")}`);
