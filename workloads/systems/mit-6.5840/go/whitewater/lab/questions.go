@@ -11,7 +11,7 @@ import (
 	"6.5840/labrpc"
 )
 
-// A question is a line from a client of a system file, as `cluster/systems/README.md` describes them.
+// A question is a line from a client of a system file, as `cluster/docs/client-programs.md` describes them.
 type question struct {
 	ID      int    `json:"id"`
 	Client  int    `json:"client"`
