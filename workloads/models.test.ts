@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { checkers, models as specifications } from "porcupine-ts";
 import t from "tap";
 import { projectRoot } from "../cluster/interfaces/project.ts";
-import { hasOwnChecker, type ModelEntry, type ModelOperation, models } from "./models.ts";
+import { hasOwnChecker, type ModelEntry, models } from "./models.ts";
 import { writtenOption } from "./reader/workload-schema.ts";
 import type { CheckSpec } from "./workload.ts";
 import { formatDuration } from "./yaml/units.ts";
@@ -47,32 +47,48 @@ t.test("every promise is held by checkers and options that there are", async (t)
   }
 });
 
-t.test("the manual shows the table as it is", async (t) => {
-  const manual = readFileSync(join(projectRoot, "workloads/README.md"), "utf8").split("\n");
-  for (const line of [...entries.map(rowOfModel), ...single.map(rowOfPromises)]) {
-    t.ok(manual.includes(line), line);
+const manual = readFileSync(join(projectRoot, "workloads/docs/models.md"), "utf8");
+
+t.test("the manual says when to use each model", async (t) => {
+  const rows = rowsUnder("Choose a model");
+  for (const [name] of entries) t.ok(rows.has(name), name);
+});
+
+t.test("the manual lists each model's operations, rejections and missing-key value", async (t) => {
+  const rows = rowsUnder("Operations");
+  for (const [name, { operations, absent }] of entries) {
+    const [listed = "", missing] = rows.get(name) ?? [];
+    const expected = Object.entries(operations).map(([f, { refusals }]) => [
+      f,
+      ...Object.keys(refusals),
+    ]);
+    t.same(listed.split("<br>").map(namesInOperation), expected, name);
+    t.equal(missing, absent === undefined ? "-" : `\`${JSON.stringify(absent)}\``, name);
   }
 });
 
-function rowOfModel([name, { chooseWhen, operations, absent }]: [string, ModelEntry]): string {
-  const does = Object.entries(operations).map(cellOfOperation).join("<br>");
-  const nothing = absent === undefined ? "-" : `\`${JSON.stringify(absent)}\``;
-  return `| \`${name}\` | ${chooseWhen} | ${does} | ${nothing} |`;
+t.test("the manual lists the checks of each consistency level", async (t) => {
+  const rows = rowsUnder("Consistency levels");
+  for (const [name, { promises }] of single) {
+    const cells = [promises.linearizable, promises.session, promises.eventual].map((checks) =>
+      typeof checks === "string" ? "none" : checks.map(cellOfCheck).join(", "),
+    );
+    t.same(rows.get(name), cells, name);
+  }
+});
+
+/** The table rows of one section of the manual, keyed by the name in their first cell. */
+function rowsUnder(heading: string): Map<string, string[]> {
+  const section = manual.split("\n## ").find((text) => text.startsWith(`${heading}\n`)) ?? "";
+  const rows = [...section.matchAll(/^\| `(.+?)` \| (.*) \|$/gm)];
+  return new Map(rows.map(([, name = "", cells = ""]) => [name, cells.split(" | ")]));
 }
 
-function cellOfOperation([f, { given, answers, refusals }]: [string, ModelOperation]): string {
-  const asked = given === "" ? `\`${f}\`` : `\`${f}\` ${given}`;
-  const told = answers === "" ? "" : ` → ${answers}`;
-  const words = Object.entries(refusals).map(([error, says]) => `\`${error}\`: ${says}`);
-  return `${asked}${told}${words.length === 0 ? "" : ` (${words.join("; ")})`}`;
-}
-
-function rowOfPromises([name, { promises }]: [string, ModelEntry]): string {
-  const { linearizable, session, eventual } = promises;
-  const cells = [linearizable, session, eventual].map((checks) =>
-    typeof checks === "string" ? `none: ${checks}` : checks.map(cellOfCheck).join(", "),
-  );
-  return `| \`${name}\` | ${cells.join(" | ")} |`;
+/** The operation's name, followed by the rejections in its final parentheses. */
+function namesInOperation(text: string): string[] {
+  const [, f = ""] = /^`(.+?)`/.exec(text) ?? [];
+  const [, rejections] = /\(`(.+)`\)$/.exec(text) ?? [];
+  return [f, ...(rejections?.split("`, `") ?? [])];
 }
 
 function cellOfCheck({ checker, options }: CheckSpec): string {
