@@ -1,17 +1,17 @@
 import { EventEmitter, once } from "node:events";
 import { createInterface, type Interface } from "node:readline";
 
-/** What one process asks another to do; answers may overtake one another. */
+/** A request from one process to another. Responses may arrive out of order. */
 export type Question<Command> = { readonly id: number; readonly command: Command };
 export type Answer = { readonly id: number; readonly value?: unknown; readonly error?: string };
 
 const answerWithinMs = 20_000;
 
 export type Asker<Command> = {
-  /** Rejects when the other process fails at it, is gone, or does not answer in time (20 s). */
+  /** Rejects if the command fails, the other process is gone, or it does not respond in time (default: 20 s). */
   ask(command: Command, withinMs?: number): Promise<unknown>;
   onAnswer(answer: Answer): void;
-  /** Nothing is answered any more. */
+  /** Call when the other process is gone and no more responses will arrive. */
   onGone(reason: string): void;
 };
 
@@ -45,7 +45,7 @@ export function createAsker<Command extends { readonly kind: string }>(
   };
 }
 
-/** The other end: what `obey` gives, or why it failed. */
+/** The receiving side: builds a response from the result or error of `obey`. */
 export async function answerTo<Command>(
   { id, command }: Question<Command>,
   obey: (command: Command) => unknown,

@@ -8,7 +8,7 @@ import { bundleModule, bundleProgram } from "./bundle-program.ts";
 const programFile = fileURLToPath(new URL("../testing/echo.ts", import.meta.url));
 const bug = { id: "E1", file: fileURLToPath(new URL("../testing/echo-bug.ts", import.meta.url)) };
 
-t.test("the correct build holds no code of a bug, the planted one does", async (t) => {
+t.test("only the build with a planted bug contains the bug's code", async (t) => {
   const correct = await bundleProgram({ programFile });
   const planted = await bundleProgram({ programFile, bug });
 
@@ -18,7 +18,7 @@ t.test("the correct build holds no code of a bug, the planted one does", async (
   t.not(correct.hash, planted.hash);
 });
 
-t.test("the same sources give the same hash, and no path of this machine", async (t) => {
+t.test("the same sources give the same hash, and the bundle contains no local path", async (t) => {
   const [first, second] = [
     await bundleProgram({ programFile }),
     await bundleProgram({ programFile }),
@@ -28,7 +28,7 @@ t.test("the same sources give the same hash, and no path of this machine", async
   t.notOk(Buffer.from(first.code).includes(fileURLToPath(new URL("..", import.meta.url))));
 });
 
-t.test("a bundle is one CommonJS file that says what it needs", async (t) => {
+t.test("a bundle is one CommonJS file that declares what it needs", async (t) => {
   const { code } = await bundleProgram({ programFile });
   const file = join(t.testdir(), "node.cjs");
   writeFileSync(file, code);

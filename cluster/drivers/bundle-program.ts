@@ -14,14 +14,13 @@ export type Bundle = {
 
 const self = fileURLToPath(import.meta.url);
 const folder = dirname(self);
-/** `.ts` in a checkout, `.js` in a build: what is bundled is found beside this file. */
+/** `.ts` in a checkout, `.js` in a build. The modules to bundle are located relative to this file. */
 const extension = extname(self);
 
 /**
- * Packs a subject's program, the planted bug if any, and the runtime that gives it a clock, a network
- * and a disk into one file.
+ * Bundles a subject's program, the planted bug if any, and the runtime (clock, network and disk) into one file.
  *
- * The correct build holds no code of any bug: only the entry that is generated here names one.
+ * The correct build contains no bug code, because only the entry point generated here imports a bug.
  */
 export async function bundleProgram({
   programFile,
@@ -44,9 +43,7 @@ export async function bundleProgram({
   return bundle({ contents: lines.join("\n"), resolveDir: folder });
 }
 
-/**
- * Packs a module of ours that runs as a process of its own; `path` is relative, without extension.
- */
+/** Bundles a Whitewater module that runs as a separate process. `path` is relative and has no extension. */
 export async function bundleModule(path: string): Promise<Bundle> {
   const contents = `import ${JSON.stringify(`${path}${extension}`)};`;
   return bundle({ contents, resolveDir: folder });

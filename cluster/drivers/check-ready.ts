@@ -23,7 +23,7 @@ type Means = ReadyAccess &
 
 const reasonCharsMax = 500;
 
-/** Gives a function that runs the probe once on a node. It never rejects: an error is a reason for not being ready. */
+/** Returns a function that runs the probe once on a node. It never rejects: an error is a reason for not being ready. */
 export function createReadyCheck(
   probe: ReadyProbe,
   means: Means,

@@ -4,7 +4,7 @@ import { ClockOffset, type ClockPing } from "./clock-offset.ts";
 const msNs = 1e6;
 const secondNs = 1e9;
 
-/** A ping whose answer took `there` and `back`, of a clock that is `aheadNs` ahead when it is read. */
+/** A ping that takes `there` and `back` on its two legs, to a clock that is `aheadNs` ahead when it is read. */
 function ping(
   sentNs: number,
   [there, back]: readonly [number, number],
@@ -14,7 +14,7 @@ function ping(
   return { sentNs, receivedNs: readNs + back, theirsNs: readNs + aheadNs };
 }
 
-t.test("the quickest ping tells how far another clock is ahead, and how exactly", (t) => {
+t.test("the fastest ping determines the offset of another clock and its error", (t) => {
   const offset = new ClockOffset();
   const ahead = -1_000 * secondNs;
   offset.add(ping(0, [40 * msNs, 0], ahead));
@@ -29,10 +29,10 @@ t.test("the quickest ping tells how far another clock is ahead, and how exactly"
   t.end();
 });
 
-t.test("drift between pings is made up for, and the truth lies within the error", (t) => {
+t.test("drift between pings is compensated, and the true offset is within the error", (t) => {
   const offset = new ClockOffset();
   const aheadAt = (oursNs: number): number => 5 * secondNs + oursNs * 100e-6;
-  // Every third answer is slow, one way only: it must not mislead.
+  // Every third ping is slow in one direction only, which must not skew the estimate.
   for (let second = 0; second <= 60; second += 2) {
     const back = second % 3 === 0 ? 80 * msNs : 0.2 * msNs;
     offset.add(ping(second * secondNs, [0.2 * msNs, back], aheadAt(second * secondNs)));
@@ -48,7 +48,7 @@ t.test("drift between pings is made up for, and the truth lies within the error"
   t.end();
 });
 
-t.test("one clock that both read is exact, however slow the answers are", (t) => {
+t.test("a shared clock is exact, however slow the responses are", (t) => {
   const offset = new ClockOffset();
   offset.add(ping(0, [7 * msNs, 90 * msNs], 0));
   offset.add(ping(secondNs, [300 * msNs, 1 * msNs], 0));

@@ -1,23 +1,23 @@
-/** A question for the time of another clock: nanoseconds, of ours when it was sent and its answer came. */
+/** One reading of another clock, with the local times of the request and the response, in nanoseconds. */
 export type ClockPing = {
   readonly sentNs: number;
   readonly receivedNs: number;
-  /** What the other clock showed in between. */
+  /** The other clock's reading. */
   readonly theirsNs: number;
 };
 
-/** Where the other clock's lead over ours lies for certain. */
+/** Guaranteed bounds on how far the other clock is ahead of the local one. */
 type Bounds = { readonly atNs: number; readonly lowNs: number; readonly highNs: number };
 
-/** A kernel slews its monotonic clock by no more than this, whatever sets it right. */
+/** The kernel slews its monotonic clock by at most this rate, whichever service adjusts it. */
 const driftMax = 500e-6;
 
 /**
- * How far another monotonic clock is ahead of ours, over time.
+ * Estimates how far another monotonic clock is ahead of the local one, over time.
  *
- * The other clock was read at some moment between question and answer, so that each ping bounds its lead,
- * the quickest ones best (as in NTP, RFC 5905). Away from a ping its bounds widen by what clocks may
- * drift; the lead is taken from the middle of what all pings together allow.
+ * The other clock is read between request and response, so each ping bounds the offset, and the fastest pings bound it best
+ * (as in NTP, RFC 5905). The bounds widen by the maximum drift with distance from a ping. The estimate is the middle of the
+ * range that all pings allow.
  */
 export class ClockOffset {
   readonly #pings: Bounds[] = [];
@@ -32,28 +32,28 @@ export class ClockOffset {
   }
 
   /**
-   * Whether both are one clock: two that merely started at the same time would agree to the length of a
-   * round trip, which is no more likely than to be started within it.
+   * Whether both sides read the same clock. Two separate clocks would agree to within a round trip only if they had started
+   * within a round trip of each other, which is very unlikely.
    */
   get isShared(): boolean {
     return this.#isShared;
   }
 
-  /** Nanoseconds that the other clock is ahead at this time of ours, and how far that may be off. */
+  /** The other clock's offset at this local time, and the error bound, in nanoseconds. */
   at(oursNs: number): { readonly aheadNs: number; readonly errorNs: number } {
     if (this.isShared) return { aheadNs: 0, errorNs: 0 };
     const bounds = this.#bounds();
     const after = firstFrom(bounds, oursNs);
     const near = [bounds[after - 1], bounds[after]].filter((each) => each !== undefined);
     const [lowNs, highNs] = meet(near.map((each) => widen(each, oursNs)));
-    // A clock that jumped (a suspended machine) contradicts itself: the gap is the error then.
+    // If the clock jumped (a suspended machine), the bounds contradict each other. The gap is then the error.
     const errorNs = Math.ceil(Math.abs(highNs - lowNs) / 2);
     return { aheadNs: Math.round((lowNs + highNs) / 2), errorNs };
   }
 
   /** The worst error at any time from the first ping to the last. */
   get errorNs(): number {
-    // Between two pings it is widest where the bounds of both meet, close to the middle.
+    // Between two pings, the error peaks where their bounds meet, close to the middle.
     const bounds = this.#bounds();
     return bounds.reduce((worst, { atNs }, place) => {
       const middleNs = (atNs + (bounds[place + 1]?.atNs ?? atNs)) / 2;
@@ -67,7 +67,7 @@ export class ClockOffset {
   }
 }
 
-/** Bounds at each ping by all of them: what holds at one holds, widened, at the next and the one before. */
+/** Tightens each ping's bounds with all other pings. A bound also holds, widened by drift, at the neighboring pings. */
 function tighten(pings: readonly Bounds[]): readonly Bounds[] {
   const pass = (bounds: readonly Bounds[]): Bounds[] => {
     let last: Bounds | null = null;
@@ -90,7 +90,7 @@ function meet(bounds: readonly Bounds[]): readonly [lowNs: number, highNs: numbe
   return [lowNs, Math.min(...bounds.map((each) => each.highNs))];
 }
 
-/** The place of the first that is not earlier. */
+/** The index of the first entry that is not earlier than `timeNs`. */
 function firstFrom(bounds: readonly Bounds[], timeNs: number): number {
   let [from, to] = [0, bounds.length];
   while (from < to) {

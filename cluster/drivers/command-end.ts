@@ -6,14 +6,14 @@ export const commandWithinMs = 30_000;
 
 const linesToldMax = 5;
 
-/** How a command of a system file ended; `code` is null when it did not end by itself. */
+/** How a command of a system file ended. `code` is null if it did not exit on its own. */
 export type CommandEnd = {
   readonly code: number | null;
   readonly isStopped: boolean;
   readonly said: string;
 };
 
-/** An error that tells the place in the file, what went wrong and what the program printed last; null when it ended with 0. */
+/** An error with the command's location in the file, the failure and its last output. Null if it exited with code 0. */
 export function commandError(
   {
     place,

@@ -4,20 +4,19 @@ import t, { type Test } from "tap";
 import type { Address, Outcome, Request } from "../interfaces/node-env.ts";
 import { createHttpRequester } from "./http-requester.ts";
 
-// A request that may have left is `lost` and counts as unknown; only one that certainly never left is
-// `not-sent` and counts as failed. A mistake here makes a verdict wrong, so every error that a client
-// can meet has its row, over real sockets.
+// A request that may have been sent is `lost` and counts as unknown. Only a request that was certainly never sent is
+// `not-sent` and counts as failed. A mistake here makes a verdict wrong, so every client error is tested on real sockets.
 
 const get: Request = { method: "GET", path: "/kv/k1" };
 
 type Peer = {
   readonly ask: (request?: Request, timeoutMs?: number) => Promise<Outcome>;
-  /** Requests that arrived, by their first lines. */
+  /** The first line of each request that arrived. */
   readonly arrived: readonly string[];
   readonly server: Server;
 };
 
-/** A server that does what it is told with the nth request of a connection (from 0). */
+/** A server that passes each request to a handler, with the request's index on its connection (from 0). */
 async function startPeer(
   t: Test,
   onRequest: (socket: Socket, index: number, request: string) => void,
@@ -147,14 +146,14 @@ for (const { name, onRequest, outcome } of cases) {
   });
 }
 
-t.test("an operation may be given more time than a timer of Node has", async (t) => {
+t.test("an operation's timeout may exceed the maximum of Node's timers", async (t) => {
   const { ask } = await startPeer(t, (socket) => {
     setTimeout(() => socket.write(answer("1")), 50);
   });
   t.match(await ask(get, 800 * 3_600_000), { kind: "response", body: 1 });
 });
 
-t.test("an answer that is cut short anywhere is lost", async (t) => {
+t.test("a response that is truncated at any point is lost", async (t) => {
   const whole = answer('{"value":"v7","version":3}');
   let length = 0;
   const { ask, arrived } = await startPeer(t, (socket) => socket.end(whole.slice(0, length)));
@@ -175,7 +174,7 @@ t.test("a refused connection is not-sent", async (t) => {
 });
 
 t.test("an address without a route is not-sent", async (t) => {
-  // Only the kernel's answer is made up: which address has no route depends on the machine.
+  // Only the kernel's error is faked, because unroutable addresses differ between machines.
   t.capture(Socket.prototype, "connect", function (this: Socket) {
     const error = Object.assign(new Error("connect ENETUNREACH"), { code: "ENETUNREACH" });
     Object.assign(this, { connecting: true });
@@ -188,7 +187,7 @@ t.test("an address without a route is not-sent", async (t) => {
 });
 
 t.test("a connection that is never established is not-sent", async (t) => {
-  // A listener that never accepts, with its queue full: the kernel drops what dials it.
+  // A listener that never accepts and whose backlog is full, so the kernel drops connection attempts.
   const code = `const { parentPort } = require("node:worker_threads");
     const server = require("node:net").createServer().listen(0, "127.0.0.1", 1, () => {
       parentPort.postMessage(server.address().port);
@@ -205,7 +204,7 @@ t.test("a connection that is never established is not-sent", async (t) => {
   t.same(outcomes.at(-1), { kind: "not-sent", error: "connect-timeout" });
 });
 
-t.test("a connection is used again, for one request at a time", async (t) => {
+t.test("a connection is reused, for one request at a time", async (t) => {
   const sockets = new Set<Socket>();
   const { ask } = await startPeer(t, (socket) => {
     sockets.add(socket);
@@ -219,7 +218,7 @@ t.test("a connection is used again, for one request at a time", async (t) => {
   t.equal(sockets.size, 2);
 });
 
-t.test("a reused connection that is reset before the answer is lost", async (t) => {
+t.test("a request is lost if its reused connection is reset before the response", async (t) => {
   const { ask, arrived } = await startPeer(t, (socket, index) => {
     if (index === 0) socket.write(answer("1"));
     else socket.resetAndDestroy();
@@ -238,7 +237,7 @@ t.test("a request on a connection that the server is closing is lost", async (t)
   const requester = createHttpRequester({ n1: addressOf(server) });
   t.teardown(() => requester.close());
 
-  // From within the callback of the first, before the reset that follows the answer is seen.
+  // Send from the first request's callback, before the client sees the reset that follows the response.
   const outcome = await new Promise<Outcome>((resolve) =>
     requester.request("n1", get, 5000, () => requester.request("n1", get, 5000, resolve)),
   );
@@ -247,7 +246,7 @@ t.test("a request on a connection that the server is closing is lost", async (t)
   t.equal(arrived.length, 1);
 });
 
-t.test("a connection that closed while idle is not used again", async (t) => {
+t.test("a connection that closed while idle is not reused", async (t) => {
   const closed: Promise<void>[] = [];
   const { ask, server } = await startPeer(t, (socket) => {
     closed.push(new Promise((resolve) => socket.on("close", () => resolve())));
@@ -262,7 +261,7 @@ t.test("a connection that closed while idle is not used again", async (t) => {
   t.same(await ask(), { kind: "not-sent", error: "ECONNREFUSED" });
 });
 
-t.test("more than one answer to a request is never taken for the next one's", async (t) => {
+t.test("an extra response to a request is never mistaken for the next response", async (t) => {
   const { ask } = await startPeer(t, (socket, index) =>
     socket.write(index === 0 ? answer('"first"') + answer('"stray"') : answer('"second"')),
   );
@@ -271,7 +270,7 @@ t.test("more than one answer to a request is never taken for the next one's", as
   t.match(await ask(), { body: "first" }, "on a connection of its own");
 });
 
-t.test("an answer that comes unasked between two requests is never taken for one", async (t) => {
+t.test("an unsolicited response between two requests is never used", async (t) => {
   const { ask } = await startPeer(t, (socket, index) => {
     socket.write(answer(String(index)));
     setTimeout(() => socket.write(answer('"stray"')), 30);
@@ -282,7 +281,7 @@ t.test("an answer that comes unasked between two requests is never taken for one
   }
 });
 
-t.test("close ends what is on its way, and what comes later is not-sent", async (t) => {
+t.test("close ends requests in flight, and later requests are not-sent", async (t) => {
   const { server } = await startPeer(t, () => requester.close());
   const requester = createHttpRequester({ n1: addressOf(server) });
 

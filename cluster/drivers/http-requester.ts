@@ -37,7 +37,7 @@ export function createHttpRequester(
   };
 }
 
-/** Its timers may be as long as a workload says, Node's own end at 24 days. */
+/** A workload may need longer timers than Node's maximum of 24 days. */
 const clock = createHostClock(0);
 
 function open(agent: Agent, { host, port }: Address, { method, path, body }: Request) {
@@ -58,7 +58,7 @@ function exchange(
     if (isDone) return;
     isDone = true;
     timer.cancel();
-    // Not at once: the next request finds the connection free then.
+    // Deferred, so that the next request finds the connection free.
     process.nextTick(done, outcome);
   };
   const fail = (error: string): void => {
@@ -71,13 +71,13 @@ function exchange(
     const onConnect = (): void => {
       isConnected = true;
     };
-    // One that is used again stands already; one that the kernel refused at once is gone.
+    // A reused socket is already connected, and one that the kernel refused immediately is destroyed.
     if (socket.connecting) socket.once("connect", onConnect);
     else if (!socket.destroyed) onConnect();
   });
   sending.on("error", (error) => fail(reasonOf(error)));
   sending.on("response", (response) => {
-    // Without a length a body ends with the connection: nobody can tell whether it is whole.
+    // Without a length, a body ends with the connection, so it is impossible to know whether it is complete.
     const { "content-length": length, "transfer-encoding": encoding } = response.headers;
     if (length === undefined && encoding === undefined) fail("malformed");
     const chunks: Buffer[] = [];
@@ -85,7 +85,7 @@ function exchange(
     response.on("error", () => fail("truncated"));
     response.on("end", () => {
       const body = parseJson(Buffer.concat(chunks).toString("utf8"));
-      // Whatever is wrong with an answer, it does not tell what became of the request.
+      // A malformed response says nothing about the outcome of the request.
       if (body === undefined) fail("malformed");
       else finish({ kind: "response", status: response.statusCode ?? 0, body });
     });

@@ -1,4 +1,4 @@
-/** Does one work after the other, in the order they were asked for; one that fails holds up none. */
+/** Runs tasks one at a time, in the order of the calls. A failed task does not block later ones. */
 export function createTurns(): <Result>(work: () => Promise<Result>) => Promise<Result> {
   let last: Promise<unknown> = Promise.resolve();
   return (work) => {

@@ -1,14 +1,11 @@
-/** What one boot of a run has created and not removed, whichever driver it was. */
+/** The resources that one boot of a run created and did not remove, on any driver. */
 export type Leftover = {
-  /** The run's name; empty when the boot did not say it. */
+  /** The run's name; empty if the boot did not record it. */
   readonly run: string;
-  /**
-   * `kept`: its run has left it on purpose. Else what became of the process that answers for it
-   * (`judgeOwner`).
-   */
+  /** `kept`: the run left it on purpose. Otherwise the state of its owner process (see `judgeOwner`). */
   readonly state: "kept" | "alive" | "gone" | "undecidable";
-  /** The process that booted it, in its own numbering. */
+  /** The pid of the process that booted it, in that process's pid namespace. */
   readonly pid: number;
-  /** Idempotent. Gives what went wrong. */
+  /** Idempotent. Returns the errors. */
   remove(): Promise<readonly unknown[]>;
 };

@@ -1,6 +1,6 @@
 import { open } from "node:fs/promises";
 
-/** The end of a file, from a line's start, at most `bytesMax`; empty when there is no file. */
+/** At most `bytesMax` from the end of a file, starting at a line boundary. Empty if there is no file. */
 export async function readTail(path: string, bytesMax: number): Promise<Buffer> {
   const file = await open(path).catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT") return null; // the node never came to write one
@@ -18,7 +18,7 @@ export async function readTail(path: string, bytesMax: number): Promise<Buffer> 
   }
 }
 
-/** Without the rest of a line whose beginning was cut off. */
+/** Drops the first line if its beginning was cut off. */
 export function wholeLines(bytes: Buffer, isCut: boolean): Buffer {
   return isCut ? bytes.subarray(bytes.indexOf("\n") + 1) : bytes;
 }

@@ -12,44 +12,44 @@ import { RealCrashes } from "./real-crashes.ts";
 import type { RealNode } from "./real-node.ts";
 import { type FileSource, saveFiles } from "./save-files.ts";
 
-/** A container beside the nodes. */
+/** A side container, which runs next to the nodes. */
 export type Beside = FileSource & {
-  /** Null while it runs, or has ended with 0; else a clause on how it has failed. */
+  /** Null while it runs or after it exits with code 0. Otherwise a clause that describes the failure. */
   findFailure(): Promise<string | null>;
 };
 
 /** The container of the client programs. It cannot reach this machine's loopback, so its proxy runs next to it. */
 export type ClientContainer = ClientLauncher & { readonly startProxy: StartProxy };
 
-/** What a driver creates; the rest is the same for all. */
+/** The driver-specific part of a cluster. */
 export type RealCluster = {
   readonly nodes: ReadonlyMap<NodeName, RealNode>;
-  /** Absent: nothing runs beside them. */
+  /** Absent: there are no side containers. */
   readonly beside?: ReadonlyMap<string, Beside>;
   readonly links: RealLinks;
-  /** As `RunOrder` says; absent: the nodes take none. */
+  /** See `RunOrder`. Absent: the nodes accept no admin commands. */
   readonly runOrder?: (node: NodeName, order: string) => Promise<void>;
-  /** Where nodes answer clients. */
+  /** The addresses at which nodes serve clients. */
   readonly clients: Readonly<Record<NodeName, Address>>;
   /** Absent: an HTTP probe goes to `clients`, and no command can be run. */
   readonly ready?: ReadyAccess;
   /** Absent or null: client programs run on this machine. */
   readonly clientContainer?: ClientContainer | null;
   readonly provenance: Readonly<Record<string, string>>;
-  /** As `Cluster.clockErrorNs` says; absent: never. */
+  /** See `Cluster.clockErrorNs`. Absent: there is no clock error. */
   readonly clockErrorNs?: () => number;
-  /** As `Cluster.keep` says. */
+  /** See `Cluster.keep`. */
   keep(): Promise<readonly KeptNode[]>;
 };
 
 export type Creation = {
-  /** How to remove what was created so far; done last first. */
+  /** Functions that remove what was created so far. They run in reverse order. */
   readonly cleanUps: (() => unknown)[];
-  /** How to close our connections to the nodes. Also done when the nodes are left running. */
+  /** Functions that close the connections to the nodes. They also run when the nodes are left running. */
   readonly detachers: (() => unknown)[];
-  /** To be called with every end of a node's process that nobody asked for. */
+  /** The driver calls this for every unexpected exit of a node's process. */
   readonly onExit: (exit: ProcessExit) => void;
-  /** Whose logs are saved, by name. A driver adds each before it starts it, so that a failed boot has logs too. */
+  /** The sources of saved logs, by name. A driver adds each before starting it, so that a failed boot has logs too. */
   readonly sources: Map<string, FileSource>;
   readonly watchOutput: NodeOutput["watch"];
 };
@@ -133,7 +133,7 @@ async function routeClients(
   return { proxy, addresses: clients, clientLauncher: { launch: container.launch, addresses } };
 }
 
-/** Removes what a failed boot has created, and gives the error to report. */
+/** Removes what a failed boot has created, and returns the error to report. */
 async function undoBoot(
   error: unknown,
   {
@@ -180,7 +180,7 @@ function readinessOf(
 
 async function findFailing(beside: ReadonlyMap<string, Beside>): Promise<string[]> {
   const told = [...beside].map(async ([name, { findFailure }]) => {
-    // An engine that does not answer is told by others.
+    // An unresponsive engine is reported elsewhere.
     const failure = await findFailure().catch(() => null);
     const advice = `see logs/${name}.log; if the nodes do without it, write \`ignore: [${name}]\` in the system file`;
     return failure === null ? [] : [`${name}, which runs beside the nodes, ${failure}; ${advice}`];

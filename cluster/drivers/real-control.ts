@@ -13,7 +13,7 @@ import type { NodeName } from "../interfaces/node-env.ts";
 import type { ClientProxy } from "./proxy/client-proxy.ts";
 import type { RealNode } from "./real-node.ts";
 
-/** What drivers of real nodes can do. */
+/** The capabilities of drivers with real nodes. */
 export const capabilities: ReadonlySet<Capability> = new Set([
   "kill",
   "pause",
@@ -23,7 +23,7 @@ export const capabilities: ReadonlySet<Capability> = new Set([
   "crash-step",
 ]);
 
-/** What they can do where links can be lossy and slow, too. */
+/** Their capabilities if links can also be lossy and slow. */
 export const shapingCapabilities: ReadonlySet<Capability> = new Set([
   ...capabilities,
   "shape-links",
@@ -33,7 +33,7 @@ export type RealLinks = {
   cut(links: readonly Link[]): Promise<unknown>;
   join(links: readonly Link[]): Promise<unknown>;
   probe(links: readonly Link[]): Promise<readonly LinkState[]>;
-  /** Absent where links can only be cut. */
+  /** Absent if links can only be cut. */
   readonly shaping?: {
     shape(links: readonly Link[], shape: LinkShape | null): Promise<void>;
     counters(node: NodeName): Promise<Counters>;

@@ -5,11 +5,11 @@ import { crashLine, crashPath } from "../interfaces/node-launch.ts";
 
 const answerWithinMs = 2000;
 
-/** Crashes of real nodes at steps of their protocol: a program of ours is told where, and ends itself there. */
+/** Crashes real nodes at protocol steps. A built-in program receives the step, and exits when it gets there. */
 export class RealCrashes {
   readonly #counts = new Map<NodeName, number>();
 
-  /** Whether an end of a node is one of these; then it is counted. */
+  /** Whether a node's exit is one of these crashes. If so, it is counted. */
   count({ node, lastLines }: ProcessExit): boolean {
     if (lastLines.at(-1)?.startsWith(crashLine) !== true) return false;
     this.#counts.set(node, (this.#counts.get(node) ?? 0) + 1);
@@ -24,14 +24,14 @@ export class RealCrashes {
       ...control,
       crashAt(node, step, done) {
         if (step !== null) armed.add(node);
-        // A heal is repeated until the node answers: it must be left to start.
+        // A heal is repeated until the node responds, so it must not disturb a node that is starting.
         else if (!armed.delete(node)) return done(null);
         requester.request(
           node,
           { method: "POST", path: crashPath, body: step },
           answerWithinMs,
           ({ kind }) => {
-            // Who cannot be disarmed is just ending, or would crash later and stay down.
+            // A node that cannot be disarmed is already exiting, or would crash later and stay down.
             if (step === null && kind !== "response") control.kill(node, done);
             else done(null);
           },

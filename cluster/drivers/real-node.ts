@@ -1,22 +1,22 @@
 import type { ClockSetting } from "../interfaces/control.ts";
 import type { NodeFile } from "../interfaces/node-launch.ts";
 
-/** How long a node has to end after a SIGTERM: what `docker stop` gives it. */
+/** How long a node has to exit after SIGTERM, as with `docker stop`. */
 export const terminateWithinMs = 10_000;
 
-/** One node's process through all its lives, whatever runs it. Idempotent, as `Control` asks. */
+/** One node's process across restarts, on any driver. Methods are idempotent, as `Control` requires. */
 export type RealNode = {
   kill(): Promise<void>;
   terminate(): Promise<void>;
   start(): Promise<void>;
   pause(): Promise<void>;
   resume(): Promise<void>;
-  /** Kept over kill and start. */
+  /** The setting survives kills and restarts. */
   setClock(setting: ClockSetting): Promise<void>;
-  /** As `Control.readClock` says. */
+  /** See `Control.readClock`. */
   readonly readClock?: () => Promise<number | null>;
-  /** Its process as this machine numbers it; null when it is down, or runs on another machine. */
+  /** Its pid on this machine; null if it is down or runs on another machine. */
   pid(): number | null;
-  /** The end of a file, from a line's start; also of a node that is down. Empty when there is none. */
+  /** The end of a file, starting at a line boundary, even if the node is down. Empty if there is no file. */
   read(file: NodeFile, bytesMax: number): Promise<Buffer>;
 };

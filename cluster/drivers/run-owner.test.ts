@@ -44,7 +44,7 @@ t.test("an owner is gone only if it certainly ended", async (t) => {
   }
 });
 
-t.test("without a boot id of its own a process judges no owner", async (t) => {
+t.test("a process without a boot id cannot decide any owner's state", async (t) => {
   t.equal(judgeOwner(self, { ...self, bootId: "" }, startTimeOf), "undecidable");
 });
 

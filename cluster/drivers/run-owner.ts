@@ -2,9 +2,9 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, readlinkSync } from "node:fs";
 import { hostname } from "node:os";
 
-/** The process that answers for what a run created; empty texts where the platform does not say. */
+/** The process that owns a run's resources. A field is empty if the platform does not provide it. */
 export type Owner = {
-  /** The installation: survives a reboot. */
+  /** Identifies the installation, and survives a reboot. */
   readonly machine: string;
   readonly bootId: string;
   readonly pidNamespace: string;
@@ -14,10 +14,10 @@ export type Owner = {
 };
 
 /**
- * Whether the owner still runs, as far as `self`, a process that runs now, can tell.
+ * Whether the owner is still running, as far as the live process `self` can determine.
  *
- * `startTimeOf` gives the start time of a process of `self`'s pid namespace, null when there is no such process,
- * and an empty string when it cannot be read.
+ * `startTimeOf` returns the start time of a process in `self`'s pid namespace, null if there is no such process, and an empty
+ * string if it cannot be read.
  */
 export function judgeOwner(
   owner: Owner,
@@ -27,7 +27,7 @@ export function judgeOwner(
   const isKnown = owner.bootId !== "" && owner.startTime !== "" && owner.pid > 0;
   if (!isKnown || self.bootId === "") return "undecidable";
   if (owner.bootId !== self.bootId) {
-    // A reboot ends every process; but another boot id may as well be another machine's.
+    // A reboot ends every process, but a different boot id may also belong to another machine.
     const isSameMachine = owner.machine !== "" && owner.machine === self.machine;
     return isSameMachine ? "gone" : "undecidable";
   }
@@ -41,7 +41,7 @@ export function judgeOwner(
 export function currentOwner(): Owner {
   const { machineId, ...boot } = process.platform === "darwin" ? identifyMac() : identifyLinux();
   return {
-    // Container images may carry one machine id to many hosts: the host's name tells those apart.
+    // Container images may copy one machine id to many hosts, so the host name distinguishes them.
     machine: machineId === "" ? "" : `${machineId}/${hostname()}`,
     ...boot,
     pid: process.pid,

@@ -25,7 +25,7 @@ export async function saveFiles(
     [...sources].map(async ([name, source]) => {
       const traces = async (...files: NodeFile[]): Promise<Buffer | null> => {
         const ends = await Promise.all(files.map((file) => source.read(file, traceBytesMax)));
-        // A store that is not ours records nothing of this kind.
+        // A third-party store does not record these files.
         return ends.some(({ length }) => length > 0) ? Buffer.concat(ends) : null;
       };
       await save(join(runDir, "logs", `${name}.log`), () => readLog(source));
@@ -54,7 +54,7 @@ async function save(path: string, read: () => Promise<Buffer | null>): Promise<v
     const bytes = await read();
     if (bytes !== null) await write(path, bytes);
   } catch (error) {
-    // What was found out must not be lost because a log could not be had: the reason takes its place.
+    // An unreadable log must not hide the run's findings, so the error is saved in its place.
     await write(`${path}.error`, `${String(error)}\n`).catch(() => {});
   }
 }

@@ -3,7 +3,7 @@ import { createHostClock } from "../interfaces/host-clock.ts";
 import type { StatusProbe } from "../interfaces/subject.ts";
 import { awaitHealth } from "./await-health.ts";
 
-/** What is told of a system of two nodes that never gets healthy. */
+/** The error message for a two-node system that never becomes healthy. */
 function told(probe: StatusProbe, isOurs: boolean): Promise<string> {
   return new Promise((resolve) => {
     awaitHealth(
@@ -21,7 +21,7 @@ function told(probe: StatusProbe, isOurs: boolean): Promise<string> {
 }
 
 t.test(
-  "nodes that never get healthy are told with what to look at in the system file",
+  "the error for nodes that never become healthy names the system file keys to check",
   async (t) => {
     t.match(await told({ kind: "refused" }, false), /n1 refuses .*; nobody listens on the `port`/);
     const follower = { kind: "answers", status: { role: "follower" } } as const;

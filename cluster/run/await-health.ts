@@ -9,7 +9,7 @@ import { awaitReady } from "./await-ready.ts";
 import { endedEarly } from "./ended-early.ts";
 
 const pollMs = 40;
-/** Stores that are not ours may shut out who connects again and again without asking anything. */
+/** Third-party stores may block a client that keeps connecting without sending a request. */
 const pollOthersMs = 500;
 const probeTimeoutMs = 500;
 /** The start limit of built-in subjects. A system file has `timeouts.start`. */
@@ -20,17 +20,17 @@ export type HealthOptions = {
   readonly subject: Pick<Subject, "status">;
   readonly env: ClientEnv;
   readonly withinMs: number;
-  /** The limit of one status request; absent: 500 ms. */
+  /** The timeout of one status request. Default: 500 ms. */
   readonly probeMs?: number;
-  /** Whether the nodes run a program of ours; they do when absent. */
+  /** Whether the nodes run a built-in subject. Default: true. */
   readonly isOurs?: boolean;
-  /** Asked between two looks: why nobody should wait any longer. */
+  /** Called between probes. Returns an error if the wait should stop. */
   readonly giveUp: () => ClusterError | null;
 };
 
 /**
- * Waits until every node answers and one of them leads (a single server leads itself); `done` with
- * `E_NODE_UNHEALTHY` after `withinMs`.
+ * Waits until every node responds and one is the leader (a single server counts as its own leader). Passes `E_NODE_UNHEALTHY`
+ * to `done` after `withinMs`.
  */
 export function awaitHealth(
   options: HealthOptions,
@@ -57,10 +57,9 @@ export function awaitHealth(
 /**
  * Waits for the `ready` probe of a booted cluster, and then for `awaitHealth`.
  *
- * Resolves with no exit, or with those of nodes that ended by themselves
- * while it started: that is the subject's doing. Of a system that is not ours, only its file may be wrong: that
- * throws. Throws a `ClusterError` when the machine ended one, when nothing happens in time, and when the signal is
- * aborted.
+ * Resolves with the exits of nodes that crashed during startup, if any: those are the subject's fault. For a third-party
+ * system such an exit throws instead, because the system file may be wrong. Throws a `ClusterError` if the host killed a node,
+ * on timeout, and when the signal is aborted.
  */
 export async function untilHealthy(options: {
   readonly cluster: Cluster;
@@ -119,7 +118,7 @@ export function probeStatus(
   return new Promise((resolve) => subject.status(env, node, probeTimeoutMs, resolve));
 }
 
-/** How each node answers now, in the order of `nodes`. */
+/** Probes each node once. The results are in the order of `nodes`. */
 export function probeAll(
   {
     nodes,
@@ -136,7 +135,7 @@ export function probeAll(
   );
 }
 
-/** All answer, and one leads where they tell their roles. */
+/** True if all nodes respond and, if they report roles, one is the leader. */
 function isHealthy(probes: readonly StatusProbe[]): boolean {
   const roles = probes.flatMap((probe) => (probe.kind === "answers" ? [probe.status.role] : []));
   return (
@@ -169,7 +168,7 @@ function isFinal(probe: StatusProbe): boolean {
   return probe.kind === "refused" && probe.isFinal === true;
 }
 
-/** What of a system file to look at. */
+/** Suggests which part of the system file to check. */
 function remedyOf(probes: readonly StatusProbe[]): string {
   if (probes.some(isFinal)) return "";
   if (probes.every(({ kind }) => kind === "refused")) {

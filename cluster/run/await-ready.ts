@@ -14,11 +14,11 @@ export type ReadyOptions = {
   readonly place: string;
   /** `timeouts.start`. */
   readonly withinMs: number;
-  /** Why nobody should wait any longer. Also called while a check is in flight. */
+  /** Returns an error if the wait should stop. Also called while a check is in flight. */
   readonly giveUp: () => ClusterError | null;
 };
 
-/** Repeats the `ready` probe on each node until it passes. Gives the error that ended the wait, or null. */
+/** Repeats the `ready` probe on each node until it passes. Returns the error that ended the wait, or null. */
 export async function awaitReady(options: ReadyOptions): Promise<ClusterError | null> {
   const { nodes, check, place, withinMs, giveUp } = options;
   const untilMs = performance.now() + withinMs;

@@ -8,7 +8,7 @@ import { loadRegistries } from "../registry/registry.ts";
 import { planRun } from "./plan-run.ts";
 import { runLifecycle } from "./run-lifecycle.ts";
 
-// Nodes that end before the cluster is up, as processes.
+// Tests for nodes that exit before the cluster is up, on the process driver.
 
 const text = `
 name: tiny
@@ -21,7 +21,7 @@ check: [{ checker: linearizable, model: versioned-kv }, { checker: stats, okAtLe
 
 const registries = await loadRegistries();
 
-/** A run of a program that does this at its start. */
+/** Runs a program that executes `start` on startup. */
 async function runOf(t: Test, start: string): Promise<{ runDir: string; result: RunResult }> {
   const program = `export const program = { rules: {}, start(env) { ${start} } };`;
   const folder = t.testdir({ "program.mjs": program, run: {} });
@@ -64,7 +64,7 @@ t.test("a program that throws while it starts is a finding", async (t) => {
   t.match(readFileSync(join(runDir, "logs", "n2.log"), "utf8"), "RangeError");
 });
 
-t.test("a program that gives up by `fatal` while it starts is one too", async (t) => {
+t.test("a program that calls `fatal` while it starts is a finding", async (t) => {
   const { result } = await runOf(t, `env.fatal("the log has a hole at index 7")`);
   t.equal(result.verdict, "invalid");
   t.match(
@@ -73,7 +73,7 @@ t.test("a program that gives up by `fatal` while it starts is one too", async (t
   );
 });
 
-t.test("what the machine does to a node that starts fails the run", async (t) => {
+t.test("a node that the host kills during startup fails the run", async (t) => {
   const cases = {
     "a port that is taken": `env.fatal("cannot listen: listen EADDRINUSE: address already in use")`,
     "a kill from outside": "process.kill(process.pid, 'SIGKILL')",

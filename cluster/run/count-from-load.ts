@@ -4,8 +4,8 @@ import { join } from "node:path";
 type Folder = "trace" | "messages" | "logs";
 
 /**
- * The stamps of lines in a folder that a run collected, behind what comes before them: traces and messages in
- * nanoseconds, logs in seconds.
+ * Patterns for the timestamp of a line, and the text before it, in each collected folder. Traces and messages use nanoseconds,
+ * logs use seconds.
  */
 const stamps: Readonly<Record<Folder, { readonly pattern: RegExp; readonly unitNs: number }>> = {
   trace: { pattern: /(\{"mono":)(\d+)(?=,"wall":)/g, unitNs: 1 },
@@ -14,8 +14,8 @@ const stamps: Readonly<Record<Folder, { readonly pattern: RegExp; readonly unitN
 };
 
 /**
- * Nodes count time from when they were asked to boot, as nobody knows then when the load will begin. What they left
- * in the folder of a run counts from the load afterwards, as the history does; before that it is negative.
+ * Rebases the timestamps in the nodes' files to the start of the load, to match the history. Earlier times become negative.
+ * Nodes count from the boot request, because the start of the load is not yet known then.
  */
 export async function countFromLoad(
   runDir: string,
@@ -32,11 +32,11 @@ export async function countFromLoad(
         return before + (Number(stamp) - loadNs / unitNs).toFixed(decimals);
       };
       try {
-        // Every byte stays itself, whatever encoding a log has.
+        // latin1 preserves every byte, whatever the log's encoding.
         const text = await readFile(file, "latin1");
         await writeFile(file, text.replace(pattern, count), "latin1");
       } catch (error) {
-        // Half of it would tell wrong times, and what was found out must not be lost for it.
+        // A partly converted file would show wrong times, and this error must not hide the run's findings.
         await rm(file, { force: true }).catch(() => {});
         await writeFile(`${file}.error`, `${String(error)}\n`).catch(() => {});
       }

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import t from "tap";
 import { createCpuWaits } from "./cpu-waits.ts";
 
-t.test("counts from one look to the next, process by process", async (t) => {
+t.test("measures the wait of each process between two samples", async (t) => {
   const waitedNs = new Map([
     [11, 5e9],
     [12, 1e9],
@@ -27,7 +27,7 @@ t.test("counts from one look to the next, process by process", async (t) => {
 const isLinux = existsSync("/proc/self/schedstat");
 const skip = isLinux ? false : "only Linux tells how long a process waited for a core";
 
-t.test("processes that share the cores wait for them", { skip }, async (t) => {
+t.test("processes that share cores wait for CPU", { skip }, async (t) => {
   const count = 4 * availableParallelism();
   const busy = Array.from({ length: count }, () => spawn(process.execPath, ["-e", "for (;;);"]));
   t.teardown(async () => {

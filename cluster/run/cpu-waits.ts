@@ -2,14 +2,11 @@ import { readFileSync } from "node:fs";
 import type { NodeName } from "../interfaces/node-env.ts";
 
 export type CpuWaits = {
-  /**
-   * Milliseconds that each node had something to do and waited for a core, since the last look; of
-   * a process that is new nothing is known yet.
-   */
+  /** Milliseconds that each node was runnable but waiting for a core since the last sample. A new process has no figure yet. */
   look(pids: ReadonlyMap<NodeName, number>): ReadonlyMap<NodeName, number>;
 };
 
-/** Time that a busy machine takes from its nodes: they are slow then, and none the worse for it. */
+/** Measures how long nodes wait for CPU on a busy machine, which makes them slow through no fault of their own. */
 export function createCpuWaits(readNs: (pid: number) => number | null = readWaitNs): CpuWaits {
   let seen: ReadonlyMap<number, number> = new Map();
   return {
@@ -29,7 +26,7 @@ export function createCpuWaits(readNs: (pid: number) => number | null = readWait
   };
 }
 
-/** The second figure of `schedstat`, of the process's first thread: the one that runs JavaScript. */
+/** Reads the second field of `schedstat` for the process's main thread, which runs JavaScript. */
 function readWaitNs(pid: number): number | null {
   try {
     return Number(readFileSync(`/proc/${pid}/schedstat`, "utf8").split(" ")[1]);

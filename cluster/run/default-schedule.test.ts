@@ -33,25 +33,28 @@ for (const [reveals, source] of [
   });
 }
 
-t.test("the run is as short as the system is fast", async (t) => {
+t.test("a faster system gets a shorter run", async (t) => {
   const { verdict, durationMs } = runVirtualSystem({ failoverMs: 500 });
 
   t.equal(verdict, "valid");
   t.ok(durationMs < 55_000, `${durationMs} ms`);
 });
 
-t.test("a run without a failover is vacuous, and says first what to change", async (t) => {
-  for (const reveals of ["status", "node", "nothing"] as const) {
-    const { verdict, vacuous } = runVirtualSystem({ reveals, failoverMs: 45_000 });
+t.test(
+  "a run without a failover is vacuous, and its first reason says what to change",
+  async (t) => {
+    for (const reveals of ["status", "node", "nothing"] as const) {
+      const { verdict, vacuous } = runVirtualSystem({ reveals, failoverMs: 45_000 });
 
-    t.equal(verdict, "vacuous", reveals);
-    t.match(vacuous[0], /^no failover happened: .*`timeouts.failover`.*30s.*`failover: false`/);
-  }
-  const timeouts = parseTimeouts({ failover: "50s" });
-  t.equal(runVirtualSystem({ failoverMs: 45_000 }, { timeouts }).verdict, "valid");
-});
+      t.equal(verdict, "vacuous", reveals);
+      t.match(vacuous[0], /^no failover happened: .*`timeouts.failover`.*30s.*`failover: false`/);
+    }
+    const timeouts = parseTimeouts({ failover: "50s" });
+    t.equal(runVirtualSystem({ failoverMs: 45_000 }, { timeouts }).verdict, "valid");
+  },
+);
 
-t.test("a system that declares no failover is not asked for one", async (t) => {
+t.test("no failover is required of a system that declares none", async (t) => {
   const run = runVirtualSystem({ failoverMs: Infinity }, { hasFailover: false });
 
   t.equal(run.verdict, "valid", run.sentence);

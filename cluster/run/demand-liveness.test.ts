@@ -6,10 +6,10 @@ import { demandLiveness } from "./demand-liveness.ts";
 
 const core = ["n1", "n2", "n3"];
 
-/** What a node says at a moment, in milliseconds. */
+/** A node's status at a given time in milliseconds. */
 type Says = (node: string, ms: number) => Partial<NodeStatus>;
 
-/** What is recorded of a core that acknowledges a write at once; other operations take `othersMs`. */
+/** The liveness record of a core that acknowledges a write at once. Other operations take `othersMs`. */
 function demand(says: Says, steadyMs?: number, othersMs = 0): unknown {
   const schedule = createSchedule();
   const wallMs = (): number => schedule.now() / 1e6;
@@ -55,16 +55,19 @@ const leads = { role: "leader" } as const;
 const n1Leads: Says = (node) => (node === "n1" ? leads : {});
 const alive = { core, writtenMs: 0, missing: null, deposed: null };
 
-t.test("a core that leads in one term and has executed everything is alive", async (t) => {
-  t.match(demand(n1Leads), { ...alive, caughtUpMs: 0 });
-  t.match(demand(n1Leads, 1500), { ...alive, caughtUpMs: 0 });
-});
+t.test(
+  "a core is live if it has a leader, agrees on the term and has applied everything",
+  async (t) => {
+    t.match(demand(n1Leads), { ...alive, caughtUpMs: 0 });
+    t.match(demand(n1Leads, 1500), { ...alive, caughtUpMs: 0 });
+  },
+);
 
-t.test("operations that wait for something else are not waited for", async (t) => {
+t.test("the check does not wait for unrelated blocked operations", async (t) => {
   t.match(demand(n1Leads, undefined, 8000), { ...alive, caughtUpMs: 0, tookMs: 0 });
 });
 
-t.test("what is missing is waited for, and told when it does not come", async (t) => {
+t.test("the check waits for a missing condition, and reports it on timeout", async (t) => {
   const cases: readonly [Says, string][] = [
     [() => ({}), "no node led"],
     [
@@ -83,7 +86,7 @@ t.test("what is missing is waited for, and told when it does not come", async (t
   }
 });
 
-t.test("where it is asked, a leader must lead on for so long", async (t) => {
+t.test("with steadyMs, the leader must stay leader for that long", async (t) => {
   const deposedAt =
     (atMs: number): Says =>
     (node, ms) =>

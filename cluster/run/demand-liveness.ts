@@ -7,28 +7,28 @@ import { probeAll } from "./await-health.ts";
 const lookAgainMs = 50;
 
 export type LivenessOptions = {
-  /** Nodes that are up and connected to one another: a majority at least. */
+  /** Nodes that are up and connected to one another. They form at least a majority. */
   readonly core: readonly NodeName[];
-  /** How the others stay away meanwhile, in words; null or absent when nobody does. */
+  /** Describes how the other nodes are kept out meanwhile. Null or absent if no node is. */
   readonly others?: string | null;
   readonly subject: Pick<Subject, "status">;
   readonly env: ClientEnv;
   readonly interpreter: Pick<Interpreter, "runUntilWritten" | "stop">;
   readonly record: (line: JournalLine) => void;
   readonly withinMs: number;
-  /** How long the leader must then lead on, heard by the whole core; not asked when absent. */
+  /** How long the leader must then stay leader while connected to the whole core. Not checked if absent. */
   readonly steadyMs?: number;
-  /** Whether the run was told to end early: what then does not happen is nobody's fault. */
+  /** Whether the run is ending early. Missing progress is then not a violation. */
   readonly isOver: () => boolean;
 };
 
 /**
- * The second phase of a run: a healed core must lead, acknowledge a write and catch up, and not depose
- * the leader that it hears.
+ * The second phase of a run: a healed core must have a leader, acknowledge a write, catch up, and not depose a leader that it
+ * can reach.
  *
- * Records what came of it as the nemesis line `liveness`, which the checker of that name reads;
- * `done` when nothing is in flight any more. A demand that is cut short records nothing. The bound of a
- * status request is counted as the core's.
+ * Records the outcome as the nemesis line `liveness`, which the checker of that name reads, and calls `done` when nothing is
+ * in flight. An interrupted check records nothing. Time that a status request takes, up to its timeout, counts against the
+ * core.
  */
 export function demandLiveness(options: LivenessOptions, done: () => void): void {
   const { core, others = null, env, interpreter, record, withinMs, isOver } = options;
@@ -36,7 +36,7 @@ export function demandLiveness(options: LivenessOptions, done: () => void): void
   const startNs = clock.now();
   let writtenMs: number | null = null;
   let deadline: Timer | null = null;
-  /** What was found out, and operations that were begun: `done` waits for both. */
+  /** `done` waits for two things: the outcome, and the operations that were started. */
   let pending = 2;
 
   function endOne(): void {
@@ -68,7 +68,7 @@ export function demandLiveness(options: LivenessOptions, done: () => void): void
     endOne();
   }
 
-  /** A write that was acknowledged is committed: what its leader has committed now includes it. */
+  /** An acknowledged write is committed, so the leader's current commit index includes it. */
   function lookUntilCaughtUp(): void {
     probeAll({ nodes: core, subject: options.subject, env }, (probes) => {
       const missing = whatIsMissing(core, probes);
@@ -95,7 +95,7 @@ export function demandLiveness(options: LivenessOptions, done: () => void): void
   interpreter.runUntilWritten(
     () => {
       writtenMs = sinceStartMs();
-      // At once: whoever waits for a lock may wait for longer than the core has time.
+      // Start now, because a client that waits for a lock may wait beyond the core's time limit.
       lookUntilCaughtUp();
     },
     () => {
@@ -119,7 +119,7 @@ function statusesOf(probes: readonly StatusProbe[]): Statuses {
   return probes.map((probe) => (probe.kind === "answers" ? probe.status : null));
 }
 
-/** Null when one node leads, in the term of all, and all have applied what it has committed. */
+/** Null if there is a leader, all nodes are in its term, and all have applied what it has committed. */
 function whatIsMissing(nodes: readonly NodeName[], probes: readonly StatusProbe[]): string | null {
   const statuses = statusesOf(probes);
   const silent = nodes.filter((_, at) => statuses[at] === null);
@@ -139,7 +139,7 @@ function whatIsMissing(nodes: readonly NodeName[], probes: readonly StatusProbe[
   return elsewhere.length === 0 ? null : `${elsewhere.join(", ")}, the leader in ${leader.term}`;
 }
 
-/** Whether somebody would say that it leads, if it did. */
+/** Whether any node reports its role. */
 function tellRoles(statuses: Statuses): boolean {
   return statuses.some((status) => status?.role !== undefined);
 }
@@ -153,7 +153,7 @@ function leaderAmong(statuses: Statuses): NodeStatus | null {
   return leader;
 }
 
-/** Null when the leader of the look before leads on; terms never decrease, so it did all the time. */
+/** Null if the leader of the previous probe still leads. Terms never decrease, so it led the whole time. */
 function howDeposed(
   nodes: readonly NodeName[],
   before: Statuses,
@@ -162,7 +162,7 @@ function howDeposed(
   const leader = leaderAmong(before);
   const at = before.indexOf(leader);
   const now = after[at];
-  // Nobody was seen in its place.
+  // No other leader was observed.
   if (leader === null || now === null || now === undefined) return null;
   if (now.role === leader.role && now.term === leader.term) return null;
   const deposed = `${nodes[at]}, which had led term ${leader.term}, was ${now.role} in term ${now.term}`;

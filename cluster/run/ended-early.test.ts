@@ -12,16 +12,19 @@ const exit: ProcessExit = {
 };
 const never = new AbortController().signal;
 
-t.test("a node that ends ends the work, and its last lines are told", async (t) => {
-  const work = (signal: AbortSignal): Promise<void> =>
-    new Promise((resolve) => signal.addEventListener("abort", () => resolve()));
-  await t.rejects(whileAllLive({ unexpectedExits: () => [exit] }, never, work), {
-    code: "E_NODE_EXITED",
-    message: /^n2 ended .*exit status 2.*\n {2}unknown flag --nmae\n/,
-  });
-});
+t.test(
+  "a node that exits stops the check, and the error includes its last log lines",
+  async (t) => {
+    const work = (signal: AbortSignal): Promise<void> =>
+      new Promise((resolve) => signal.addEventListener("abort", () => resolve()));
+    await t.rejects(whileAllLive({ unexpectedExits: () => [exit] }, never, work), {
+      code: "E_NODE_EXITED",
+      message: /^n2 ended .*exit status 2.*\n {2}unknown flag --nmae\n/,
+    });
+  },
+);
 
-t.test("one that is started again does not", async (t) => {
+t.test("a node that is restarted does not stop the check", async (t) => {
   const cluster = { unexpectedExits: () => [{ ...exit, isStartedAgain: true as const }] };
   await t.resolves(whileAllLive(cluster, never, async () => undefined));
   await t.rejects(

@@ -6,8 +6,8 @@ import type { ProcessExit } from "../interfaces/exits.ts";
 const lookEveryMs = 100;
 
 /**
- * A node of somebody else's system that ended before anything worked: most often its file is wrong, so this is never a
- * finding.
+ * The error for a third-party node that exited before any operation worked. Usually the system file is wrong, so this is never
+ * a finding.
  */
 export function endedEarly({ node, reason, lastLines }: ProcessExit): ClusterError {
   const log = lastLines.length === 0 ? "it logged nothing" : "the last lines of its log:";
@@ -16,8 +16,8 @@ export function endedEarly({ node, reason, lastLines }: ProcessExit): ClusterErr
 }
 
 /**
- * Runs the first check, which needs all nodes. Rejects with `endedEarly` as soon as one ends, unless it is started
- * again, and with E_INTERRUPTED once `signal` is aborted.
+ * Runs the first check, which needs all nodes. Rejects with `endedEarly` as soon as a node exits and is not restarted, and
+ * with E_INTERRUPTED once `signal` is aborted.
  */
 export async function whileAllLive(
   cluster: Pick<Cluster, "unexpectedExits">,

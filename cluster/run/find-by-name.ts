@@ -2,7 +2,7 @@ import { nearestName } from "../../workloads/yaml/nearest-name.ts";
 import { InputError } from "../interfaces/errors.ts";
 import type { BugInfo, Subject } from "../interfaces/subject.ts";
 
-/** The entry of `items` with this name. Throws an `InputError` that offers the nearest one. */
+/** The entry of `items` with this name. Throws an `InputError` that suggests the closest name. */
 export function findByName<T>(kind: string, name: string, items: ReadonlyMap<string, T>): T {
   const item = items.get(name);
   if (item !== undefined) return item;
@@ -13,7 +13,7 @@ export function findByName<T>(kind: string, name: string, items: ReadonlyMap<str
   throw new InputError(`expected ${article} ${kind} (${known.join(", ")}), got ${name}${hint}`);
 }
 
-/** A planted bug of a subject, whatever the case of its letters. */
+/** Finds a planted bug of a subject, ignoring case. */
 export function findBug(subject: Subject, id: string): BugInfo {
   if (subject.bugs.length === 0) {
     throw new InputError(`${subject.name} has no planted bugs, got --bug ${id}`);

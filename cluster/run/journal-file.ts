@@ -21,7 +21,7 @@ export function openJournalFile(file: string, header: HistoryHeader): JournalFil
     const bytes = Buffer.from(text, "utf8");
     let written = 0;
     try {
-      // write(2) may take a part only; the rest then says why.
+      // write(2) may write only a part. Writing the rest then raises the error.
       while (written < bytes.length) written += writeSync(descriptor, bytes, written);
       size += written;
     } catch (cause) {

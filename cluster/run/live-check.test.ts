@@ -9,7 +9,7 @@ function workloadWith(check: Workload["check"]): Workload {
 
 const linearizable = { checker: "linearizable", options: { model: "versioned-kv" } };
 
-/** A get that answers what nobody has put. */
+/** A get that returns a value that was never written. */
 const phantom: readonly Op[] = [
   { index: 0, time: 0, process: 0, type: "invoke", f: "get", key: "k" },
   { index: 1, time: 1, process: "nemesis", type: "info", f: "inject", value: { id: "p1" } },
@@ -32,15 +32,18 @@ function play(workload: Workload, lines: readonly Op[]) {
   return { written, found };
 }
 
-t.test("a violation is told once its line is written, the history stays whole", async (t) => {
-  const again = phantom.map((op) => ({ ...op, index: op.index + 3 }));
-  const { written, found } = play(workloadWith([linearizable]), [...phantom, ...again]);
-  t.same(written, [...phantom, ...again]);
-  t.match(found, [{ anomaly: { kind: "phantom", key: "k", operation: 0 }, after: 3 }]);
-  t.equal(found.length, 1);
-});
+t.test(
+  "a violation is reported once its line is written, and the history stays complete",
+  async (t) => {
+    const again = phantom.map((op) => ({ ...op, index: op.index + 3 }));
+    const { written, found } = play(workloadWith([linearizable]), [...phantom, ...again]);
+    t.same(written, [...phantom, ...again]);
+    t.match(found, [{ anomaly: { kind: "phantom", key: "k", operation: 0 }, after: 3 }]);
+    t.equal(found.length, 1);
+  },
+);
 
-t.test("lines that cannot be judged are written all the same", async (t) => {
+t.test("lines that cannot be checked are still written", async (t) => {
   const [call] = phantom as [Op];
   const odd = [
     call,

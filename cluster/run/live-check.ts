@@ -4,27 +4,27 @@ import type { Workload } from "../../workloads/workload.ts";
 
 export type LiveCheckOptions = {
   readonly workload: Workload;
-  /** Where lines go first. */
+  /** Receives each line before it is checked. */
   readonly journal: Journal;
-  /** Called at once for each key whose operations no order explains any more. */
+  /** Called immediately for each key whose operations are no longer linearizable. */
   readonly onAnomaly: (anomaly: Anomaly) => void;
 };
 
 export type LiveCheck = {
-  /** Takes the place of the journal. */
+  /** Use this instead of the original journal. */
   readonly journal: Journal;
   stop(): void;
 };
 
-/** Few enough that nobody's answer waits for them. */
+/** Low enough that the search does not delay any client's response. */
 const configurationsMax = 1_000;
 const probeEveryMs = 2_000;
 
 /**
- * Judges the history of a run while it is recorded, where the workload asks for linearizability.
+ * Checks the history while it is recorded, if the workload asks for linearizability.
  *
- * Only tells: the check at the end is what counts, so whatever goes wrong in here ends it without a word.
- * Looks further ahead every two seconds of real time, where its thread is free then: in a simulation it is not.
+ * This is only an early warning. The final check decides the verdict, so any error here silently stops the live check. It
+ * searches further every two seconds of real time if its thread is idle, which is not the case in a simulation.
  */
 export function watchJournal({ workload, journal, onAnomaly }: LiveCheckOptions): LiveCheck {
   const model = modelOf(workload);
@@ -36,7 +36,7 @@ export function watchJournal({ workload, journal, onAnomaly }: LiveCheckOptions)
     try {
       step(feed);
     } catch {
-      // The check at the end says what is wrong with the history.
+      // The final check reports what is wrong with the history.
       feed = null;
     }
   };
@@ -58,7 +58,7 @@ function modelOf({ check }: Workload): Model | undefined {
   return models[String(asked?.options["model"])];
 }
 
-/** One line for a person who watches. */
+/** A one-line description for the live output. */
 export function describeAnomaly(anomaly: Anomaly): string {
   const { kind, key, operation, related, expected, observed } = anomaly;
   const where = key === undefined ? "" : ` on key ${key}`;

@@ -39,7 +39,7 @@ async function play(
   });
 }
 
-/** Real processes, of which these get a signal as soon as the load has begun. */
+/** A process driver that sends `signal` to `nodes` as soon as the load starts. */
 function signalling(runDir: string, nodes: readonly string[], signal: string): Driver {
   const real = processDriver();
   return {
@@ -56,7 +56,7 @@ function signalling(runDir: string, nodes: readonly string[], signal: string): D
   };
 }
 
-t.test("when all nodes have crashed the load ends, with that finding", async (t) => {
+t.test("the load ends with a finding when all nodes have crashed", async (t) => {
   const runDir = t.testdir({});
   const said: string[] = [];
   const driver = signalling(runDir, ["n1", "n2", "n3"], "SIGUSR2");
@@ -68,7 +68,7 @@ t.test("when all nodes have crashed the load ends, with that finding", async (t)
 });
 
 t.test(
-  "a node that the machine ends, ends the load, and is not held against the store",
+  "a node that the host kills ends the load, and does not count against the store",
   async (t) => {
     const runDir = t.testdir({});
     const result = await play(text, signalling(runDir, ["n1"], "SIGKILL"), runDir);
@@ -78,45 +78,42 @@ t.test(
   },
 );
 
-t.test(
-  "that nodes are out of reach is said once, and a heal that fails is not tried again",
-  async (t) => {
-    const runDir = t.testdir({});
-    const real = processDriver();
-    const lost: ProcessExit = {
-      ...{ node: "n1", reason: "the engine is mute", atNs: 0, lastLines: [] },
-      ...{ isFatal: false, isEnvironment: true, isOutOfReach: true },
-    };
-    let resumeCount = 0;
-    const driver: Driver = {
-      ...real,
-      async boot(options) {
-        const cluster = await real.boot(options);
-        const hasFault = (): boolean => {
-          const file = join(runDir, "history.jsonl");
-          return existsSync(file) && readFileSync(file, "utf8").includes('"injected"');
-        };
-        return {
-          ...cluster,
-          control: {
-            ...cluster.control,
-            resume: (_node, done) => {
-              resumeCount += 1;
-              done(new Error("no answer"));
-            },
+t.test("unreachable nodes are reported once, and a failed heal is not retried", async (t) => {
+  const runDir = t.testdir({});
+  const real = processDriver();
+  const lost: ProcessExit = {
+    ...{ node: "n1", reason: "the engine is mute", atNs: 0, lastLines: [] },
+    ...{ isFatal: false, isEnvironment: true, isOutOfReach: true },
+  };
+  let resumeCount = 0;
+  const driver: Driver = {
+    ...real,
+    async boot(options) {
+      const cluster = await real.boot(options);
+      const hasFault = (): boolean => {
+        const file = join(runDir, "history.jsonl");
+        return existsSync(file) && readFileSync(file, "utf8").includes('"injected"');
+      };
+      return {
+        ...cluster,
+        control: {
+          ...cluster.control,
+          resume: (_node, done) => {
+            resumeCount += 1;
+            done(new Error("no answer"));
           },
-          unexpectedExits: () => (hasFault() ? [lost, { ...lost, node: "n2" }] : []),
-        };
-      },
-    };
-    const nemesis = "nemesis: { faults: [{ fault: pause, nodes: random, every: 2s, for: 30m }] }\n";
+        },
+        unexpectedExits: () => (hasFault() ? [lost, { ...lost, node: "n2" }] : []),
+      };
+    },
+  };
+  const nemesis = "nemesis: { faults: [{ fault: pause, nodes: random, every: 2s, for: 30m }] }\n";
 
-    const said: string[] = [];
-    const result = await play(text + nemesis, driver, runDir, (line) => said.push(line));
+  const said: string[] = [];
+  const result = await play(text + nemesis, driver, runDir, (line) => said.push(line));
 
-    for (const lines of [said, result.environment]) {
-      t.equal(lines.filter((line) => line.includes("the engine is mute")).length, 1);
-    }
-    t.equal(resumeCount, 1);
-  },
-);
+  for (const lines of [said, result.environment]) {
+    t.equal(lines.filter((line) => line.includes("the engine is mute")).length, 1);
+  }
+  t.equal(resumeCount, 1);
+});

@@ -5,7 +5,7 @@ import { openKvClient } from "../subjects/kv-client.ts";
 import { createVirtualClock } from "../subjects/testing/virtual-clock.ts";
 import { openObserved } from "./observe-client.ts";
 
-/** What one operation completes with when its copies meet these outcomes. */
+/** The completion of one operation whose request copies have these outcomes. */
 function completionOf(
   model: string,
   operation: { readonly f: string; readonly value?: unknown },
@@ -50,7 +50,7 @@ const later: Outcome = {
   body: { error: "ErrVersion", version: 5, more: true },
 };
 
-t.test("a completion says what became of each copy of its request", async (t) => {
+t.test("a completion records the outcome of each copy of its request", async (t) => {
   t.match(completionOf("versioned-kv", put, [lost, notSent, later]), {
     type: "info",
     error: "ErrMaybe",
@@ -62,7 +62,7 @@ t.test("a completion says what became of each copy of its request", async (t) =>
   });
 });
 
-t.test("nothing is noted of what was sent once, and of looks", async (t) => {
+t.test("nothing is recorded for a request that was sent once, or for reads", async (t) => {
   const cases = [
     completionOf("versioned-kv", put, [stored]),
     completionOf("versioned-kv", { f: "get" }, [lost, absent]),
@@ -73,7 +73,7 @@ t.test("nothing is noted of what was sent once, and of looks", async (t) => {
   }
 });
 
-t.test("a lock tells what it saw and what it asked for, and nothing twice", async (t) => {
+t.test("a lock operation records its reads and writes, without repeats", async (t) => {
   const elsewhere: Outcome = { kind: "response", status: 421, body: { error: "not-leader" } };
   const [held, freed, own] = ["p7-1", "", "p1-1"].map(
     (value, place): Outcome => ({

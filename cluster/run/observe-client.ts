@@ -7,14 +7,14 @@ import type {
   WireCopy,
 } from "../interfaces/subject.ts";
 
-/** Models whose operations are several requests: looks at a key, and puts that depend on them. */
+/** Models whose operations consist of several requests: reads of a key, and puts that depend on them. */
 const locks: ReadonlySet<string> = new Set(["mutex", "fenced-lock"]);
 
 /**
- * A client with somebody who watches its wire: a completion says what became of every copy of its
- * request (`wire`), where it had one, and sent it more than once; of a lock, of all its requests.
+ * Wraps a client to observe its requests. If an operation sent its single request more than once, the completion lists the
+ * outcome of each copy in `wire`. For a lock, `wire` lists all requests.
  *
- * Independent of the client, which may be wrong about it: the checker `answers` compares.
+ * This record is independent of the client, which may misreport outcomes. The `answers` checker compares the two.
  */
 export function openObserved(open: OpenClient, model: string, context: ClientContext): Client {
   const wire = new Wire(context.env, locks.has(model));
@@ -36,7 +36,7 @@ export function openObserved(open: OpenClient, model: string, context: ClientCon
   };
 }
 
-/** A request that was answered, lost or never sent; times are nanoseconds of the client's clock. */
+/** A request that got a response, was lost or was never sent. Times are nanoseconds on the client's clock. */
 type Sent = {
   readonly to: NodeName;
   readonly request: Request;
@@ -46,16 +46,16 @@ type Sent = {
 };
 
 /**
- * Notes what is sent for one operation after the other: of a lock every request, but for looks that
- * told nothing new (who waits for a lock has many); of all others whatever is no look.
+ * Records the requests of one operation at a time. For a lock, it records all except reads that showed nothing new, because a
+ * waiting client sends many. For other models, it records all except reads.
  */
 class Wire implements Requester {
   readonly #env: ClientContext["env"];
   readonly #isLock: boolean;
   #begunNs = 0;
-  /** Of the operation that began last. */
+  /** The requests of the latest operation. */
   #sent: Sent[] = [];
-  /** What was answered to a lock's last look; null before the first one, and since a put. */
+  /** The response to a lock's last read. Null before the first read and after a put. */
   #seen: Fields | null = null;
 
   constructor(env: ClientContext["env"], isLock: boolean) {
@@ -83,7 +83,7 @@ class Wire implements Requester {
     const sent = this.#sent;
     const sentNs = clock.now();
     requester.request(to, request, timeoutMs, (outcome) => {
-      // What is heard of an earlier operation is nobody's concern.
+      // Ignore late outcomes of an earlier operation.
       if (sent === this.#sent && this.#isNews(request, outcome)) {
         sent.push({ to, request, outcome, sentNs, backNs: clock.now() });
       }
@@ -97,7 +97,7 @@ class Wire implements Requester {
       return true;
     }
     if (outcome.kind !== "response") return outcome.kind === "lost";
-    // Sent to another node, which is told of when it answers.
+    // A redirect. The request is recorded when the other node responds.
     if (outcome.status === 421) return false;
     const last = this.#seen;
     const seen = fieldsOf(outcome.body);
@@ -105,7 +105,7 @@ class Wire implements Requester {
     return last === null || last.version !== seen.version || last.value !== seen.value;
   }
 
-  /** Null where there is nothing to tell: no request of a lock, or no second copy of another's one. */
+  /** Null if there is nothing to report: a lock operation sent no request, or another operation sent no second copy. */
   copies(): readonly WireCopy[] | null {
     const sent = this.#sent;
     const [first, second] = sent;

@@ -37,34 +37,37 @@ const membership = "{ fault: membership, for: 1s }";
 const reset = "{ fault: reset, for: 1s }";
 const kill = "{ fault: kill, restartAfter: 1s }";
 
-t.test("what a driver or a subject cannot do is refused before anything boots", async (t) => {
-  const cases: readonly [string, string, AnyDriver, RegExp][] = [
-    ["raft-kv", reset, processDriver(), /asks for reset, which the process driver cannot do;/],
-    [
-      "kvsrv",
-      `${transfer}, ${membership}, ${kill}`,
-      simDriver(),
-      /asks for transfer, membership, for which kvsrv takes no orders; take another subject, or --skip-/,
-    ],
-    [
-      "kvsrv",
-      `${transfer}, ${reset}`,
-      processDriver(),
-      /asks for transfer, for which kvsrv takes no orders, and for reset, which the process driver cannot do;/,
-    ],
-  ];
-  for (const [subject, faults, driver, message] of cases) {
-    t.throws(() => plan(subject, faults, driver), { constructor: InputError, message });
-  }
-});
+t.test(
+  "a run that the driver or subject does not support is rejected before anything boots",
+  async (t) => {
+    const cases: readonly [string, string, AnyDriver, RegExp][] = [
+      ["raft-kv", reset, processDriver(), /asks for reset, which the process driver cannot do;/],
+      [
+        "kvsrv",
+        `${transfer}, ${membership}, ${kill}`,
+        simDriver(),
+        /asks for transfer, membership, for which kvsrv takes no orders; take another subject, or --skip-/,
+      ],
+      [
+        "kvsrv",
+        `${transfer}, ${reset}`,
+        processDriver(),
+        /asks for transfer, for which kvsrv takes no orders, and for reset, which the process driver cannot do;/,
+      ],
+    ];
+    for (const [subject, faults, driver, message] of cases) {
+      t.throws(() => plan(subject, faults, driver), { constructor: InputError, message });
+    }
+  },
+);
 
-/** As it is where the kernel lacks something. */
+/** A driver on a kernel that lacks a feature. */
 const incapable: AnyDriver = {
   ...processDriver(),
   missing: new Map([["shape-links", "the kernel has no queue; load one"]]),
 };
 
-t.test("what does not work on this machine is told with its reason", async (t) => {
+t.test("a fault that does not work on this machine is reported with the reason", async (t) => {
   t.throws(() => plan("raft-kv", `${kill}, { fault: slow-links, for: 1s }`, incapable), {
     constructor: InputError,
     message:
@@ -72,21 +75,24 @@ t.test("what does not work on this machine is told with its reason", async (t) =
   });
 });
 
-t.test("where only clocks of our own programs can be wrong, others are told why", async (t) => {
-  const own = registries.subjects.get("raft-kv") as Subject;
-  const others = { ...own, containers: {}, systemText: "" } as Subject;
-  const known = { ...registries, subjects: new Map([["raft-kv", others]]) };
-  const driver = { ...processDriver(), name: "docker" } as const;
-  const clock = "{ fault: clock, for: 1s }";
-  t.same(plan("raft-kv", clock, driver, {}, known).skippedFaults, []);
-  const missing = new Map([["foreign-clock", "its processor is arm64"]]);
-  t.throws(() => plan("raft-kv", clock, { ...driver, missing }, {}, known), {
-    message: /clock, which does not work on this machine \(its processor is arm64\); take --skip/,
-  });
-  t.same(plan("raft-kv", clock, { ...driver, missing }).skippedFaults, [], "ours are preloaded");
-});
+t.test(
+  "if clock faults work only on built-in subjects, other systems get an error with the reason",
+  async (t) => {
+    const own = registries.subjects.get("raft-kv") as Subject;
+    const others = { ...own, containers: {}, systemText: "" } as Subject;
+    const known = { ...registries, subjects: new Map([["raft-kv", others]]) };
+    const driver = { ...processDriver(), name: "docker" } as const;
+    const clock = "{ fault: clock, for: 1s }";
+    t.same(plan("raft-kv", clock, driver, {}, known).skippedFaults, []);
+    const missing = new Map([["foreign-clock", "its processor is arm64"]]);
+    t.throws(() => plan("raft-kv", clock, { ...driver, missing }, {}, known), {
+      message: /clock, which does not work on this machine \(its processor is arm64\); take --skip/,
+    });
+    t.same(plan("raft-kv", clock, { ...driver, missing }).skippedFaults, [], "ours are preloaded");
+  },
+);
 
-t.test("faults that nobody has asked for are left out where they do not work", async (t) => {
+t.test("unsupported faults are skipped if the user did not request them", async (t) => {
   const faults = `${kill}, { fault: slow-links, for: 1s }`;
   const systemFiles = new Map([[resolve("tiny.yaml"), "raft-kv"]]);
   const { skippedFaults } = plan("raft-kv", faults, incapable, {}, { ...registries, systemFiles });
@@ -98,7 +104,7 @@ t.test("faults that nobody has asked for are left out where they do not work", a
   );
 });
 
-t.test("it can be left out, and then the run says so", async (t) => {
+t.test("an unsupported fault can be skipped, and the plan lists it", async (t) => {
   const faults = `${transfer}, ${kill}`;
   const { skippedFaults, workload, needs } = plan("kvsrv", faults, simDriver(), {
     skipUnsupported: true,
@@ -111,7 +117,7 @@ t.test("it can be left out, and then the run says so", async (t) => {
   t.same([...needs], ["kill"]);
 });
 
-t.test("the same holds for the faults of a script", async (t) => {
+t.test("the same applies to the faults of a script", async (t) => {
   const step = (fault: string): string =>
     `{ at: 1s, action: inject, id: ${fault}, fault: ${fault}, instance: { targets: [n1] } }`;
   const script = `${step("reset")}, ${step("kill")}, { at: 2s, action: heal, id: reset }`;
@@ -126,7 +132,7 @@ t.test("the same holds for the faults of a script", async (t) => {
   );
 });
 
-t.test("orders ask nothing of the driver", async (t) => {
+t.test("admin commands need no driver capability", async (t) => {
   for (const driver of [simDriver(), processDriver()]) {
     const { needs, skippedFaults } = plan("raft-kv", `${transfer}, ${membership}`, driver);
     t.same([[...needs], skippedFaults], [[], []]);

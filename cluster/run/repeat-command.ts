@@ -2,7 +2,7 @@ import { isInCheckout } from "../../reports/store/runs-folder.ts";
 import { pasteable } from "../../reports/wording/pasteable.ts";
 import { shellWord } from "./shell-word.ts";
 
-/** Flags that decide what a run is; repeated in the command that repeats it. */
+/** Flags that define a run, and therefore appear in its reproduce command. */
 export type PlanFlags = {
   readonly subject?: string | undefined;
   readonly nodes?: string;
@@ -15,9 +15,9 @@ export type PlanFlags = {
   readonly skipUnsupported?: boolean;
 };
 
-/** What a user types into a POSIX shell, in the folder where they are, to get the run of this seed again. */
+/** The POSIX shell command that reproduces the run with this seed from the user's current folder. */
 export function repeatCommand(options: {
-  /** The workload as `whitewater run` takes it: the path of a file, or the name of one that comes with Whitewater. */
+  /** The workload argument of `whitewater run`: a file path or the name of a built-in workload. */
   readonly source: string;
   readonly flags: PlanFlags;
   readonly driver: { readonly name: string };
@@ -25,7 +25,7 @@ export function repeatCommand(options: {
 }): string {
   const { flags } = options;
   const words = ["run", options.source];
-  // Of a cluster that runs already its system file says where it is.
+  // For an existing cluster, the system file gives the location.
   if (options.driver.name !== "running") words.push("--driver", options.driver.name);
   for (const flag of ["subject", "nodes", "nemesis", "duration", "bug", "image", "base"] as const) {
     const value = flags[flag];
@@ -35,12 +35,12 @@ export function repeatCommand(options: {
   return typedCommand(...words, "--seed", String(options.seed));
 }
 
-/** The words of a command of ours as a user types them into a POSIX shell, in the folder where they are. */
+/** Formats a Whitewater command for a POSIX shell in the user's current folder. */
 export function typedCommand(...words: readonly string[]): string {
   return pasteable([...launcher(), ...words].map(shellWord).join(" "));
 }
 
-/** npx finds a checkout around the user and what is installed; who started a checkout from elsewhere does so again. */
+/** npx finds an enclosing checkout or an installed package. A checkout elsewhere is launched the same way as now. */
 function launcher(): string[] {
   const script = process.argv[1] ?? "";
   return isInCheckout() || !script.endsWith("whitewater.mjs")

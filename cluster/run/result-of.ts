@@ -10,13 +10,13 @@ type Played = Pick<
   "run" | "workload" | "subject" | "driver" | "seed" | "bug" | "repeat" | "faults" | "skippedFaults"
 >;
 
-/** What a run leaves for others, `result.json`: what was played, on what, and what it is worth. */
+/** Builds `result.json`: what ran, in which environment, and with which verdict. */
 export async function resultOf(
   played: Played,
   of: Pick<RunResult, "nodes" | "durationMs" | "interrupted" | "provenance"> & {
     readonly judged: Judged;
     readonly startedAt: Date;
-    /** How far the nodes' times may be off from the history's, nanoseconds. */
+    /** The maximum offset between the nodes' timestamps and the history's, in nanoseconds. */
     readonly clockErrorNs: number;
   },
 ): Promise<RunResult> {

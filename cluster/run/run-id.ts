@@ -4,8 +4,8 @@ import type { DriverName } from "../interfaces/control.ts";
 import { projectVersion } from "../interfaces/project.ts";
 
 /**
- * Of a simulated run it says what was played, and is the same for whoever plays that with the same
- * version; of any other, when.
+ * A simulated run's id identifies its inputs, and is the same on every machine with the same version. Other runs' ids give the
+ * start time.
  */
 export function runId(
   driver: DriverName,
@@ -18,7 +18,7 @@ export function runId(
   return `${workload.name}-${seed}-${digest.slice(0, 12)}`;
 }
 
-/** `20261122-105348`, UTC: sorts by time in a folder. */
+/** A UTC timestamp such as `20261122-105348`, which sorts chronologically as a file name. */
 export function timestamp(date: Date): string {
   return date.toISOString().slice(0, 19).replaceAll(/[-:]/g, "").replace("T", "-");
 }

@@ -35,9 +35,8 @@ const checkMemoryBytes = 2 * 2 ** 30;
 /**
  * One run from boot to report: up, healthy, workload and nemesis, heal, final reads, down, check.
  *
- * The history is on disk line by line while it happens; the cluster is removed on every way out
- * (unless `keep`), and its logs are collected first. Throws a `ClusterError` when the environment
- * failed before there was anything to judge.
+ * The history is written to disk line by line during the run. On every exit path the logs are collected and then the cluster
+ * is removed (unless `keep`). Throws a `ClusterError` if the environment failed before there was anything to check.
  */
 export async function runLifecycle(request: RunRequest): Promise<RunResult> {
   const { runDir, workload, onProgress } = request;
@@ -83,7 +82,7 @@ export async function runLifecycle(request: RunRequest): Promise<RunResult> {
   return { ...result, environment: [...result.environment, ...unwritten] };
 }
 
-/** What was run, to be read and run again when the files it came from have changed. */
+/** Saves the run's inputs, so that it can be inspected and repeated after the original files change. */
 async function writeInputs({ runDir, workload, subject, faults }: RunRequest): Promise<void> {
   let text = formatWorkload(workload, { faults });
   if (isShipped(subject)) {
@@ -94,7 +93,7 @@ async function writeInputs({ runDir, workload, subject, faults }: RunRequest): P
   await writeFile(join(runDir, "workload.yaml"), text);
 }
 
-/** A cluster that waits for what is found waits no longer than that, whatever becomes of the checks. */
+/** Releases a cluster that is waiting for the verdict, even if the checks throw. */
 async function checkAndRelease(
   request: RunRequest,
   driven: Driven,
@@ -110,7 +109,7 @@ async function checkAndRelease(
   return { checks, environment };
 }
 
-/** The nodes after the history: of what they recorded, more is kept where a client was told something wrong. */
+/** Checks the history before the nodes' traces, because more of a trace is kept where a client got a wrong response. */
 async function checkAll(request: RunRequest, driven: Driven): Promise<CheckerResult[]> {
   const { ops } = driven.load;
   const checks = await checkHistory(request, ops);
@@ -122,7 +121,7 @@ async function checkAll(request: RunRequest, driven: Driven): Promise<CheckerRes
   return [...checks, ...nodes, ...exits, ...availability];
 }
 
-/** In a worker, within limits of time and memory; given up on the second Ctrl-C. */
+/** Runs in a worker with time and memory limits. The second Ctrl-C aborts it. */
 async function checkHistory(request: RunRequest, ops: readonly Op[]): Promise<CheckerResult[]> {
   if (request.hard.aborted) return [];
   const checks = runChecks({
@@ -134,7 +133,7 @@ async function checkHistory(request: RunRequest, ops: readonly Op[]): Promise<Ch
   return Promise.race([checks, once(request.hard, "abort").then(() => [])]);
 }
 
-/** What the nodes themselves have recorded, where the subject records what can be checked. */
+/** Checks the nodes' own traces, if the subject records traces that can be checked. */
 async function checkNodes(
   request: RunRequest,
   driven: Driven,
@@ -159,13 +158,13 @@ async function checkNodes(
   ];
 }
 
-/** Nodes that ended by themselves; nothing is said of those that the machine ended. */
+/** Reports nodes that crashed, but not nodes that the host killed. */
 function checkExits(exits: Load["exits"], ops: readonly Op[]): CheckerResult[] {
   const byThemselves = exits.filter((exit) => !exit.isEnvironment && !exit.isStartedAgain);
   return byThemselves.length === 0 ? [] : [exitsResult(byThemselves, { isUp: ops.length > 0 })];
 }
 
-/** An anomaly is told with the roles of the nodes and when they were up, where their traces can be read. */
+/** Loads the nodes' roles and uptimes for describing an anomaly, if their traces are readable. */
 async function tracesToTell(
   runDir: string,
   checks: readonly CheckerResult[],
@@ -175,7 +174,7 @@ async function tracesToTell(
   return { traces: linesOf(traces), lives: livesOf(traces) };
 }
 
-/** Messages between nodes explain an anomaly: of a run without one they would only fill the disk. */
+/** Messages between nodes help to explain an anomaly. Without one, they only waste disk space. */
 async function keepMessages(runDir: string, { verdict }: RunResult, loadNs = 0): Promise<void> {
   if (verdict === "invalid" || verdict === "unknown") {
     if (loadNs !== 0) await countFromLoad(runDir, loadNs, "messages");
@@ -184,7 +183,7 @@ async function keepMessages(runDir: string, { verdict }: RunResult, loadNs = 0):
   await rm(join(runDir, "messages"), { recursive: true, force: true }).catch(() => undefined);
 }
 
-/** What could not be written: told, never thrown, so that it does not hide a verdict. */
+/** Returns write errors instead of throwing them, so that they cannot hide a verdict. */
 async function writeAll(runDir: string, schedule: string, result: RunResult): Promise<string[]> {
   try {
     await writeFile(join(runDir, "schedule.yaml"), schedule);
@@ -234,7 +233,7 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<Driven>
         }
       });
     }
-    // Time 0 of all that is told and drawn: before that an image may have been built for minutes.
+    // The load is time 0 in all output and charts, because building an image may have taken minutes before it.
     const isUp = exits.length === 0;
     const loadNs = isUp ? env.clock.now() : 0;
     const began = isUp ? { loadAtMs: Date.now() } : {};
@@ -254,12 +253,12 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<Driven>
       ...failing,
       ...(await endCluster(request, cluster, isFound)),
     ];
-    // Taken down while the history is checked, unless it waits for what is found.
+    // Remove the cluster while the history is checked, unless keeping it depends on the verdict.
     const down = request.keep === "failed" ? null : release(false);
     return { ...driven, release: (isFound) => down ?? release(isFound) };
   } catch (error) {
     await collect(request, cluster, env);
-    // What did not found the cluster is the likely cause.
+    // A side service that failed to form the cluster is the likely cause.
     if (error instanceof ClusterError)
       error.message = [error.message, ...((await cluster.failingBeside?.()) ?? [])].join("\n");
     const downErrors = await endCluster(request, cluster, false);
@@ -268,7 +267,7 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<Driven>
   }
 }
 
-/** What runs on the nodes. A bug of the client is planted where the client is opened. */
+/** The software that runs on the nodes. Client bugs are planted where the client is opened. */
 function softwareOf({
   subject,
   workload,
@@ -291,7 +290,7 @@ async function collect(request: RunRequest, cluster: Cluster, env: ClientEnv): P
   await cluster.collect(runDir);
 }
 
-/** Removes the cluster, or leaves it running where that was asked for; what went wrong is told, never thrown. */
+/** Removes the cluster, or leaves it running if requested. Errors are returned, never thrown. */
 async function endCluster(
   { keep, hard, onKept, onProgress }: RunRequest,
   cluster: Cluster,

@@ -9,22 +9,22 @@ export type PhasesOptions = {
   readonly actors: ClientsAndNemesis;
   readonly workload: Workload;
   readonly clock: Clock;
-  /** The second phase of a run: what is healed must serve. */
+  /** The second phase of a run: the healed nodes must serve requests. */
   readonly demandLiveness: (done: () => void) => void;
-  /** Whether the run was told to end early. */
+  /** Whether the run is ending early. */
   readonly isOver: () => boolean;
-  /** Null when nobody watches. */
+  /** Null if progress is not displayed. */
   readonly onProgress: ((line: string) => void) | null;
 };
 
 export type Phases = {
-  /** Once `isOver`: nothing more is begun, what is in flight ends. */
+  /** Call once `isOver` is true. No new operation starts, and those in flight end. */
   end(): void;
 };
 
 /**
- * One run in its order: load under faults, heal, wait for service, settle, liveness where it is checked, final
- * reads. `done` once, when nothing is in flight any more; the actors are the caller's to close.
+ * The phases of a run, in order: load under faults, heal, wait for service, settle, liveness (if checked), final reads. Calls
+ * `done` once, when nothing is in flight. The caller closes the actors.
  */
 export function runPhases(options: PhasesOptions, done: () => void): Phases {
   const { actors, workload, clock, onProgress } = options;

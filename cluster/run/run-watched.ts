@@ -4,7 +4,7 @@ import type { RunResult } from "../../reports/result.ts";
 import { runLifecycle } from "./run-lifecycle.ts";
 import type { RunRequest } from "./run-request.ts";
 
-/** Runs it, and says meanwhile what goes on, for whoever watches its folder (`whitewater serve`). */
+/** Executes the run and publishes its progress in its folder, for `whitewater serve`. */
 export function runWatched(
   request: RunRequest,
   { now, name }: { readonly now: NowWriter; readonly name: CellName },

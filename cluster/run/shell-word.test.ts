@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import t from "tap";
 import { shellWord } from "./shell-word.ts";
 
-t.test("a shell reads the word that was meant", async (t) => {
+t.test("a shell parses the quoted word back to the original", async (t) => {
   const words = [
     ...["plain-1.yaml", "my file.yaml", "it's", "", "~", "a~b", "=ls", "$HOME", "`id`", '"'],
     ...["a\\b", "*", "a;b", "line\nbreak", "ü.yaml", "#a", "a=b", "!", "{a,b}", "-x"],
@@ -12,7 +12,7 @@ t.test("a shell reads the word that was meant", async (t) => {
   t.same(read.split("\0").slice(0, -1), words);
 });
 
-t.test("what needs no quotes gets none", async (t) => {
+t.test("a plain word is not quoted", async (t) => {
   for (const word of ["workloads/kv-contended.yaml", "../a_b+c@1,2:3%.yaml", "M28"]) {
     t.equal(shellWord(word), word);
   }

@@ -1,6 +1,6 @@
-/** One word of a POSIX shell: as it is where nothing in it means anything to a shell, else quoted. */
+/** Quotes a word for a POSIX shell, unless it contains no special characters. */
 export function shellWord(text: string): string {
-  // A leading ~ would become a home, a leading = a path in zsh.
+  // A leading ~ would expand to a home directory, and a leading = to a path in zsh.
   if (/^[\w@%+:,./-][\w@%+=:,./~-]*$/.test(text)) return text;
   return `'${text.replaceAll("'", String.raw`'\''`)}'`;
 }

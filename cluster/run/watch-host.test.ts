@@ -2,7 +2,7 @@ import t from "tap";
 import { type Stall, watchHost } from "./watch-host.ts";
 
 t.test(
-  "a node that waited for a core most of a second has stalled, one that shared it has not",
+  "a node that waited most of a second for a core has stalled, but a node that shared a core has not",
   async (t) => {
     const pids = new Map([
       ["n1", 11],
@@ -22,10 +22,10 @@ t.test(
       const watch = watchHost(
         () => pids,
         (stall) => {
-          // This process may be late itself, which is no node's stall.
+          // The test process itself may be late, which is not a node stall.
           if (stall.node === undefined) return;
           stalls.push(stall);
-          // The nodes of one look are told of one after another.
+          // The nodes of one sample are reported one after another.
           setImmediate(() => {
             t.match(watch.stop(), { "cpu steal": /ms$/ });
             resolve();

@@ -10,7 +10,7 @@ import { type CpuWaits, createCpuWaits } from "./cpu-waits.ts";
 
 let provenance: Promise<Record<string, string>> | undefined;
 
-/** Where and with what a run was made, for `result.json`. Asked once: the code of this process stays the same. */
+/** The host and versions of a run, for `result.json`. Computed once, because this process's code does not change. */
 export function hostProvenance(): Promise<Record<string, string>> {
   provenance ??= askHost();
   return provenance;
@@ -20,7 +20,7 @@ async function askHost(): Promise<Record<string, string>> {
   const describe = ["describe", "--always", "--dirty", "--abbrev=12"];
   const commit = await promisify(execFile)("git", describe, {
     cwd: projectRoot,
-    // An installed package lies in a repository of the user's, whose commit says nothing of it.
+    // An installed package may be inside the user's repository, whose commit says nothing about the package.
     env: { ...process.env, GIT_CEILING_DIRECTORIES: dirname(projectRoot) },
   }).then(
     ({ stdout }) => stdout.trim(),
@@ -36,24 +36,23 @@ async function askHost(): Promise<Record<string, string>> {
 }
 
 export type HostWatch = {
-  /** Stops watching; figures of the whole stretch. */
+  /** Stops watching, and returns statistics for the whole period. */
   stop(): Record<string, string>;
 };
 
 const sampleMs = 100;
 const samplesALook = 10;
-/** Shorter ones are the everyday life of a machine that has work to do. */
+/** Shorter stalls are normal on a busy machine. */
 const stallMsMin = 500;
-/** Nodes that load two cores fully wait for half of a second now and then, and recover all the same. */
+/** Nodes that saturate two cores occasionally wait half a second, and still recover. */
 const waitMsMin = 800;
 
-/** Time that the machine took: from the orchestrator, or from a node in the last second. */
+/** CPU time lost by the orchestrator, or by a node in the last second. */
 export type Stall = { readonly ms: number; readonly node?: NodeName };
 
 /**
- * Watches the machine: one that stalls, or has too few cores for its load, makes every node look slow.
- * `onStall` gets the milliseconds by which this process was late, as soon as it runs again, and
- * those that a node's process waited for a core.
+ * Watches the host, because stalls and CPU starvation make every node look slow. `onStall` receives the milliseconds by which
+ * this process was late, as soon as it runs again, and the milliseconds that a node's process waited for a core.
  */
 export function watchHost(
   pids: () => ReadonlyMap<NodeName, number>,
@@ -89,7 +88,7 @@ export function watchHost(
   };
 }
 
-/** Time that the hypervisor gave to others, all cores together; 0 where the kernel does not say. */
+/** Steal time (taken by the hypervisor), summed over all cores. 0 if the kernel does not report it. */
 function readStealMs(): number {
   try {
     const fields = readFileSync("/proc/stat", "utf8").split("\n", 1)[0]?.trim().split(/\s+/) ?? [];

@@ -7,8 +7,8 @@ import type { Shipped, SubjectFacts } from "../interfaces/subject.ts";
 type System = SubjectFacts & Extract<Shipped, { readonly containers: unknown }>;
 
 /**
- * A system whose nodes run another image than its file says. `text`: the name of one, or what a file may say in its
- * place, `{ packages: [...] }` or `{ build: folder }`. Throws an `InputError`.
+ * Overrides the image of a system's nodes. `text` is an image name, or another form that a system file accepts: `{ packages:
+ * [...] }` or `{ build: folder }`. Throws an `InputError`.
  */
 export function withImage(system: System, text: string): System {
   const image = readImage(text);
@@ -28,7 +28,7 @@ function readImage(text: string): WrittenImage {
   try {
     image = parse(text);
   } catch {
-    // What is no YAML is no image, either.
+    // Invalid YAML is not a valid image either.
   }
   if (findSchemaProblems(image, imageSchema).length === 0) return image as WrittenImage;
   throw new InputError(`--image takes ${imageSchema["title"]}, got ${text}`);

@@ -17,7 +17,7 @@ port: 8080
 model: versioned-kv
 ${etagOperations}`;
 
-/** How a run of these files ends, which boots nothing and has no verdict. */
+/** Runs these files and returns the rejection. Nothing boots, and there is no verdict. */
 async function refusalOf(
   t: Test,
   folder: string,
@@ -33,7 +33,7 @@ async function refusalOf(
   return { code: errorExitCode(error), message: error.message };
 }
 
-t.test("a Compose file that needs a .env which is not there is told with its line", async (t) => {
+t.test("a Compose file that needs a missing .env is reported with its line", async (t) => {
   const service = "{ image: 'store:$STORE_TAG_OF_NOBODY' }";
   const text = `services:\n  db1: ${service}\n  db2: { image: store, env_file: .env }\n`;
   const folder = t.testdir({ "system.yaml": composed, "compose.yaml": text });
@@ -72,7 +72,7 @@ networks: { ring: { ipam: { config: [{ subnet: 10.99.0.0/24 }] } } }
   t.match(message, /compose\.yaml:3:\d+: ipv4_address: db2 has 10\.99\.0\.2, and so has db1/);
 });
 
-t.test("a certificate that has run out is told, ours and that of a node", async (t) => {
+t.test("an expired certificate is reported, whether it is the client's or a node's", async (t) => {
   const folder = t.testdir({});
   const openssl = (command: string): Buffer =>
     execFileSync("openssl", command.split(" "), { cwd: folder, stdio: "ignore" });

@@ -1,7 +1,7 @@
 import type { Finding, Path } from "../../workloads/yaml/finding.ts";
 import type { WrittenSystem } from "./written-system.ts";
 
-/** Each question goes over HTTP or over TCP, and only HTTP has headers, a body, and a status that tells what happened. */
+/** Each request uses either HTTP or TCP. Only HTTP has headers, a body, and a status that gives the outcome. */
 export function* checkRequests({
   operations,
   leader,

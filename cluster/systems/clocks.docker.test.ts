@@ -4,7 +4,7 @@ import { requireDocker } from "../drivers/docker/testing/require-docker.ts";
 import { projectRoot } from "../interfaces/project.ts";
 import { startCli } from "../testing/cli.ts";
 
-// etcd is written in Go: no library that is preloaded would reach its clock.
+// etcd is written in Go, so a preloaded library cannot change its clock.
 
 const workload = `name: clocks
 system: ${join(projectRoot, "workloads/systems/etcd/system.yaml")}

@@ -25,7 +25,7 @@ t.test("a single expression keeps its type", async (t) => {
   t.equal(fill("${base64('v1')}"), "djE=");
 });
 
-t.test("a mistake is told with its place", async (t) => {
+t.test("a mistake is reported with its location", async (t) => {
   const mistakes: readonly (readonly [string, number, RegExp])[] = [
     ["cd ${D}", 5, /^`D` is none of node, nodes, body; a variable of the shell is \$D$/],
     ["${nodes.map((n) => m)}", 19, /^`m` is none of/],

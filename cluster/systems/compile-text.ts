@@ -3,8 +3,8 @@ import { type Expression, type Node, parseExpressionAt } from "acorn";
 import { addSecret, hideSecrets } from "../interfaces/secrets.ts";
 
 /**
- * A text of a system file, its `${...}` to be filled in. One that is a single expression keeps the type of its
- * value, all others give a string. Throws what an expression throws.
+ * A template from a system file, with `${...}` expressions. A template that is a single expression keeps the type of its
+ * value; any other returns a string. Errors from expressions propagate.
  */
 export type Text = (values: Readonly<Record<string, unknown>>) => unknown;
 
@@ -19,15 +19,15 @@ export class TextError extends Error {
   }
 }
 
-/** What every expression may call, beside the values it is given. */
+/** Functions that every expression can call, in addition to its values. */
 const helpers = {
-  /** Of a secret it is one too: a log-in is often sent like this. */
+  /** An encoded secret is a secret too. Credentials are often sent this way. */
   base64: (text: unknown) => {
     const encoded = Buffer.from(String(text)).toString("base64");
     if (hideSecrets(String(text)) !== String(text)) addSecret(encoded);
     return encoded;
   },
-  /** Of nothing it gives null, so that an absent value needs no condition. */
+  /** Returns null for an absent value, so that a template needs no condition. */
   unbase64: (text: unknown) =>
     text === undefined || text === null ? null : Buffer.from(String(text), "base64").toString(),
   json: (value: unknown) => JSON.stringify(value),
@@ -36,12 +36,12 @@ const builtIns =
   "undefined NaN Infinity JSON Math Number String Boolean Array Object RegExp BigInt parseInt parseFloat encodeURIComponent decodeURIComponent";
 const always: ReadonlySet<string> = new Set([...builtIns.split(" "), ...Object.keys(helpers)]);
 
-/** Only the language itself, so that a name means the same on every machine. No protection: the file is the user's. */
+/** Only JavaScript built-ins, so that a name means the same on every machine. Not a security boundary: the file is the user's. */
 const sandbox = createContext(Object.freeze({ ...helpers }));
 
 /**
- * Compiles a text whose expressions may use `names`. `$${` writes `${`; `$NAME` is the shell's and stays. Throws a
- * `TextError` when an expression is no JavaScript or uses another name.
+ * Compiles a template whose expressions may use `names`. `$${` produces `${`, and `$NAME` is left for the shell. Throws a
+ * `TextError` if an expression is not valid JavaScript or uses another name.
  */
 export function compileText(text: string, names: readonly string[]): Text {
   const parts: (string | Text)[] = [];
@@ -70,7 +70,7 @@ export function compileText(text: string, names: readonly string[]): Text {
     parts.map((part) => (typeof part === "string" ? part : String(part(values)))).join("");
 }
 
-/** The expression at `start`, and where the text goes on after its `}`. */
+/** Compiles the expression at `start`, and returns the position after its `}`. */
 function compileExpression(
   text: string,
   start: number,
@@ -99,7 +99,7 @@ function compileExpression(
   return { value, end: tree.end + rest.length };
 }
 
-/** Names that an expression uses and nobody defines. */
+/** The undefined names that an expression uses. */
 function* freeNames(
   node: Node,
   known: ReadonlySet<string>,
@@ -122,7 +122,7 @@ function* freeNames(
   }
 }
 
-/** Every name in the parameters of a function; defaults there count too, which does no harm. */
+/** Every name in a function's parameters. Names in default values are included too, which is harmless. */
 function* definedBy(part: unknown): Generator<string> {
   if (Array.isArray(part)) for (const one of part) yield* definedBy(one);
   else if (isNode(part)) {

@@ -37,7 +37,7 @@ import type {
   WrittenTexts,
 } from "./written-system.ts";
 
-/** What texts may use when a node is created, */
+/** The names that templates can use when a node is created. */
 const placeNames = [
   "node",
   "nodes",
@@ -48,14 +48,14 @@ const placeNames = [
   "ip",
   "secret",
 ] as const;
-/** when something is asked, */
+/** The names available in a request. */
 const askNames = [...placeNames, "key", "value", "version", "token"] as const;
-/** and when an answer is read. */
+/** The names available when a response is read. */
 const answerNames = [...askNames, "status", "headers", "body"] as const;
 
 /**
- * `tell` hears of each mistake in a text, pattern or path; the system is of use only without any. `folderOf` tells from
- * where the paths of a part go: it may be written in a file that this one extends.
+ * `tell` receives each mistake in a template, pattern or path. The result is usable only if there are none. `folderOf` returns
+ * the base folder for a part's paths, because the part may come from a file that this one extends.
  */
 export function convertSystem(
   written: WrittenSystem,
@@ -69,7 +69,7 @@ export function convertSystem(
     readonly folderOf: (path: Path) => string;
     readonly placeOf: System["placeOf"];
     readonly tell: (finding: Finding) => void;
-    /** Null: the file says itself what nodes run. */
+    /** Null if the system file itself defines what the nodes run. */
     readonly compose: Compose | null;
   },
 ): Omit<
@@ -148,7 +148,7 @@ class Converter {
     );
   }
 
-  /** Texts at any depth of a value. */
+  /** Compiles the templates at any depth of a value. */
   value(source: unknown, names: readonly string[], path: Path): Text {
     if (typeof source === "string") return this.text(source, names, path);
     if (typeof source !== "object" || source === null) return () => source;
@@ -214,7 +214,7 @@ class Converter {
     return { addresses, commands: this.commands(commands, "commands", values) };
   }
 
-  /** Scripts that are run when a schedule says so; `values`: what their texts may use. */
+  /** Compiles the scripts that a schedule can run. `values` supplies what their templates can use. */
   commands<Target>(
     sources: Readonly<Record<string, string>> | undefined,
     key: "orders" | "commands" | "ready",
@@ -310,7 +310,7 @@ class Converter {
     return pem;
   }
 
-  /** A file beside the one that names it; empty, and told, when it cannot be read. */
+  /** Reads a file relative to the file that names it. Reports a problem and returns no bytes if it is unreadable. */
   read(from: string, path: Path): Buffer {
     try {
       return readFileSync(resolve(this.#folderOf(path), from));

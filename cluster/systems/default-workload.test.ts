@@ -22,7 +22,7 @@ const registries = await loadRegistries();
 /** Nothing is booted. */
 const software = { containers: {} as ContainerPlan };
 
-t.test("every model and promise has a workload that loads, and checks of its own", async (t) => {
+t.test("every model and guarantee has a valid workload with its own checks", async (t) => {
   for (const [model, { operations, promises }] of Object.entries<ModelEntry>(models)) {
     for (const [promise, checks] of Object.entries(promises)) {
       if (typeof checks === "string") continue;
@@ -78,7 +78,7 @@ function workloadOf(changes: Partial<System>, overrides: Overrides = {}): Worklo
 const kindsOf = (changes: Partial<System>): string[] =>
   faultKinds(workloadOf(changes).nemesis).sort();
 
-t.test("the schedule has each kind of fault, and no faults of links for one node", async (t) => {
+t.test("the schedule has each kind of fault, but no link faults for a single node", async (t) => {
   t.same(kindsOf({}), [...defaultFaults].sort());
   t.same(kindsOf({ nodesDefault: 1 }), ["kill", "lose-messages", "pause"]);
 });
@@ -98,7 +98,7 @@ t.test("the timeouts of the system file reach the workload", async (t) => {
   t.match(nemesis.faults[0], { until: "failover", forMs: { to: 45_000 } });
 });
 
-t.test("faults that a system does not promise to survive are left out, and known", (t) => {
+t.test("faults that a system does not promise to survive are left out, and listed", (t) => {
   const survives = ["kill", "partition"];
   t.same(kindsOf({ survives }), survives);
   t.same(
@@ -110,24 +110,21 @@ t.test("faults that a system does not promise to survive are left out, and known
   t.end();
 });
 
-t.test(
-  "campaigns play late answers where somebody is known to lead, and pauses are survived",
-  (t) => {
-    const leader = {} as NonNullable<System["leader"]>;
-    const cases = [
-      [{}, ["late-answers"]],
-      [{ leader: null }, []],
-      [{ nodesDefault: 1 }, []],
-      [{ survives: ["kill", "partition", "slow-links"] }, []],
-      [{ survives: ["pause", "slow-links"] }, ["late-answers"]],
-    ] as const;
-    for (const [changes, schedules] of cases) {
-      const system = { leader, nodesDefault: 3, survives: null, ...changes };
-      t.same(defaultSchedules(system), schedules, JSON.stringify(changes));
-    }
-    t.end();
-  },
-);
+t.test("campaigns run late-answers if the leader is known and the system survives pauses", (t) => {
+  const leader = {} as NonNullable<System["leader"]>;
+  const cases = [
+    [{}, ["late-answers"]],
+    [{ leader: null }, []],
+    [{ nodesDefault: 1 }, []],
+    [{ survives: ["kill", "partition", "slow-links"] }, []],
+    [{ survives: ["pause", "slow-links"] }, ["late-answers"]],
+  ] as const;
+  for (const [changes, schedules] of cases) {
+    const system = { leader, nodesDefault: 3, survives: null, ...changes };
+    t.same(defaultSchedules(system), schedules, JSON.stringify(changes));
+  }
+  t.end();
+});
 
 t.test("every node of a large cluster gets a client", async (t) => {
   const nodeCounts = [3, 15];

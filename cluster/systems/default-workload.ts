@@ -43,8 +43,8 @@ export function unpromisedFaults({ survives }: Pick<System, "survives">): readon
 }
 
 /**
- * Schedules under which a campaign plays the default workload, beside its own faults. `late-answers` is built around a
- * leader, and needs three nodes: where nobody tells who leads it proves nothing.
+ * The schedules that a campaign runs with the default workload, in addition to its own faults. `late-answers` targets a leader
+ * and needs three nodes, so it proves nothing if the leader is unknown.
  */
 export function defaultSchedules(
   system: Pick<System, "leader" | "nodesDefault" | "survives">,
@@ -54,7 +54,7 @@ export function defaultSchedules(
   return system.leader !== null && system.nodesDefault >= 3 && isOwed ? ["late-answers"] : [];
 }
 
-/** What `run SYSTEM.yaml` does: a workload file, with clients, faults and checks that suit the model. */
+/** The workload of `run SYSTEM.yaml`, with clients, faults and checks that suit the model. */
 export function defaultWorkload(system: System): Readonly<Record<string, unknown>> {
   const { name, promise, checkOptions, client } = system;
   const model = system.model as ModelName;
@@ -72,7 +72,7 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
       sequential: true,
       faults: scheduleOf(system).filter(({ fault }) => !unpromised.includes(fault)),
     },
-    // Reading the system refuses a promise that nothing can check.
+    // Reading the system file rejects a guarantee that no checker supports.
     check: [
       ...(typeof checks === "string"
         ? []

@@ -6,7 +6,7 @@ import { projectRoot } from "../interfaces/project.ts";
 import { startCli } from "../testing/cli.ts";
 import { playUntilProven } from "../testing/play-until-proven.ts";
 
-// etcd as its makers ship it, with truths that are known.
+// Tests unmodified etcd against its known behavior.
 
 /** Clients stay with their nodes, while followers are cut off and a node is killed. */
 const workload = (system: string): string => `name: cut-off
@@ -53,7 +53,7 @@ async function run(
 const docker = await requireDocker();
 
 t.test(
-  "linearizable reads of etcd are found valid while nodes are cut off and killed",
+  "linearizable reads of etcd are valid while nodes are partitioned and killed",
   docker,
   async (t) => {
     const { verdict, sentence } = await playUntilProven(() => run(t, "system.yaml"));
@@ -61,9 +61,9 @@ t.test(
   },
 );
 
-t.test("serializable reads of etcd are found stale", docker, async (t) => {
+t.test("serializable reads of etcd are detected as stale", docker, async (t) => {
   const { verdict, sentence } = await playUntilProven(() => run(t, "serializable.yaml"));
   t.equal(verdict, "invalid", sentence);
-  // A newer version was known from a write, or from another read: chance decides which is told.
+  // The summary cites either a write or another read as evidence of the newer version, depending on timing.
   t.match(sentence, / read .* but .*(had been acknowledged|had already read)/);
 });

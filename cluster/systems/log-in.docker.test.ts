@@ -10,7 +10,7 @@ import { startCli } from "../testing/cli.ts";
 /** It looks different in JSON, in URLs and in base64. */
 const password = 'open "sésame" 77';
 
-/** etcd that speaks TLS and asks who is there. The password also gets into the log of a node. */
+/** etcd with TLS and authentication. The password also appears in a node's log. */
 const system = `extends: ${join(projectRoot, "workloads/systems/etcd/system.yaml")}
 system: guarded-etcd
 image: { packages: [etcd-server] }
@@ -50,7 +50,7 @@ operations: [{ f: get }, { f: put, value: unique, version: last-seen }]
 check: [{ checker: linearizable, model: versioned-kv }, { checker: stats, okAtLeast: 1 }]
 `;
 
-/** All that stands in a file, also what a page has packed: raw deflate, written in base64. */
+/** All text in a file, including the data that a report embeds as base64 of raw deflate. */
 function textsIn(file: string): string[] {
   const bytes = readFileSync(file);
   const whole = bytes[0] === 0x1f && bytes[1] === 0x8b ? gunzipSync(bytes) : bytes;
@@ -67,7 +67,7 @@ function textsIn(file: string): string[] {
 }
 
 t.test(
-  "an etcd with TLS and a log-in is valid, and its password is in no file of the run",
+  "etcd with TLS and a login is valid, and its password is in no file of the run",
   await requireDocker(),
   async (t) => {
     const folder = t.testdir({ "system.yaml": system, "guarded.yaml": workload });

@@ -5,7 +5,7 @@ import { requireDocker } from "../drivers/docker/testing/require-docker.ts";
 import { type CliEnd, startCli } from "../testing/cli.ts";
 import { etagOperations } from "./testing/etag-store.ts";
 
-// A store of one node that keeps its keys on disk, and ends by itself after so many requests.
+// A single-node store that keeps its keys on disk, and crashes after a given number of requests.
 
 const store = `
 const { createServer } = require("node:http");
@@ -74,23 +74,26 @@ ${more}${etagOperations}`;
   return { ...ended, result: () => readFileSync(join(folder, "out", "result.json"), "utf8") };
 }
 
-t.test("nodes of a system that end by themselves", await requireDocker(), async (t) => {
-  await t.test("before an operation worked: no verdict, but the end of the log", async (t) => {
-    const { code, stderr } = await run(t, 0);
-    t.equal(code, 69, stderr);
-    t.match(
-      stderr,
-      /n1 ended before each operation had worked once \(exit status 3\).*\n.*out of ideas, \*\*\*/,
-    );
-  });
+t.test("nodes of a system that crash", await requireDocker(), async (t) => {
+  await t.test(
+    "a crash before any operation worked gives no verdict, but shows the end of the log",
+    async (t) => {
+      const { code, stderr } = await run(t, 0);
+      t.equal(code, 69, stderr);
+      t.match(
+        stderr,
+        /n1 ended before each operation had worked once \(exit status 3\).*\n.*out of ideas, \*\*\*/,
+      );
+    },
+  );
 
-  await t.test("under load: a finding", async (t) => {
+  await t.test("a crash under load is a finding", async (t) => {
     const { code, stdout, stderr } = await run(t, 150);
     t.equal(code, 1, stderr);
     t.match(stdout, /n1 ended by itself: exit status 3/);
   });
 
-  await t.test("with `restart: always`: started again, and counted", async (t) => {
+  await t.test("with `restart: always`, a crashed node is restarted and counted", async (t) => {
     const { code, stderr, result } = await run(t, 150, "restart: always\n");
     t.equal(code, 0, stderr);
     t.match(JSON.parse(result()).provenance, {

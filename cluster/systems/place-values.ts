@@ -6,7 +6,7 @@ import { secrets } from "./system-secrets.ts";
 
 export type PlaceValues = Readonly<Record<string, unknown>>;
 
-/** What texts know of the node that they are about. */
+/** The template values that describe a node. */
 export function placeValues({ node, nodes, ip }: NodePlace, port: number): PlaceValues {
   return {
     node,
@@ -20,7 +20,7 @@ export function placeValues({ node, nodes, ip }: NodePlace, port: number): Place
   };
 }
 
-/** The same of a node that is a process of this machine. */
+/** The same for a node that is a local process. */
 export function localValues({ node, nodes, port, addresses, folder }: LocalPlace): PlaceValues {
   const ip = "127.0.0.1";
   return { ...placeValues({ node, nodes, ip }, port), address: `${ip}:${port}`, addresses, folder };
@@ -35,7 +35,7 @@ export function filledTexts(
   );
 }
 
-/** What they know in requests, by the node that is asked; `ip` is where clients reach it. */
+/** The template values for requests, by target node. `ip` is the address at which clients reach it. */
 export function askedValues(
   { software }: Pick<System, "software">,
   addresses: Readonly<Record<NodeName, Address>>,

@@ -5,10 +5,10 @@ import { requireDocker } from "../drivers/docker/testing/require-docker.ts";
 import { projectRoot } from "../interfaces/project.ts";
 import { startCli } from "../testing/cli.ts";
 
-// Two of the truths of `npm run soak`, which knows them all (cluster/bench/system-truths.ts).
+// Two of the known results that `npm run soak` checks (see cluster/bench/system-truths.ts).
 
 t.test(
-  "a promotion that loses acknowledged writes of PostgreSQL is found, and told with the order",
+  "a PostgreSQL promotion that loses acknowledged writes is found, and reported with the admin command",
   await requireDocker(),
   async (t) => {
     const workload = join(projectRoot, "workloads/systems/postgres/failover.yaml");
@@ -22,7 +22,7 @@ t.test(
 );
 
 t.test(
-  "its repeatable read has write skew, and nothing that snapshot isolation forbids",
+  "PostgreSQL's repeatable read has write skew, and nothing that snapshot isolation forbids",
   await requireDocker(),
   async (t) => {
     const folder = join(projectRoot, "workloads/systems/postgres-isolation");

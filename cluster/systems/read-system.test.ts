@@ -28,7 +28,7 @@ fail: ['"code":(3|8)\\b']
 leader: { http: POST /v3/maintenance/status, leads: "\${body.leader === 1}" }
 `;
 
-/** What is sent with a request over HTTP. */
+/** The body of an HTTP request. */
 function bodyOf(
   operation: RequestOperation | undefined,
   values: Readonly<Record<string, unknown>>,
@@ -40,34 +40,24 @@ function read(t: Test, files: Parameters<Test["testdir"]>[0], file = "system.yam
   return readSystem(join(t.testdir(files), file), known);
 }
 
-t.test(
-  "a pattern that takes a write which may have happened for refused is warned of",
-  async (t) => {
-    const warningsOf = (patterns: string): readonly string[] => {
-      const warnings: string[] = [];
-      const text = etcd.replace(/fail: .*/, patterns);
-      const file = join(t.testdir({ "system.yaml": text }), "system.yaml");
-      readSystem(file, known, (warning) => warnings.push(warning));
-      return warnings;
-    };
-    const wrong = [
-      "leadership lost",
-      "^5",
-      "timed out",
-      "40003",
-      '"error_code":20',
-      "WriteConcern",
-    ];
-    for (const key of ["fail", "elsewhere"]) {
-      for (const pattern of wrong) {
-        const [warning, ...others] = warningsOf(`${key}: ["^400", '${pattern}']`);
-        t.match(warning, new RegExp(`system.yaml:16:\\d+: ${key}: .* fits .* may have happened`));
-        t.same(others, [], pattern);
-      }
+t.test("a pattern that treats a possibly applied write as rejected causes a warning", async (t) => {
+  const warningsOf = (patterns: string): readonly string[] => {
+    const warnings: string[] = [];
+    const text = etcd.replace(/fail: .*/, patterns);
+    const file = join(t.testdir({ "system.yaml": text }), "system.yaml");
+    readSystem(file, known, (warning) => warnings.push(warning));
+    return warnings;
+  };
+  const wrong = ["leadership lost", "^5", "timed out", "40003", '"error_code":20', "WriteConcern"];
+  for (const key of ["fail", "elsewhere"]) {
+    for (const pattern of wrong) {
+      const [warning, ...others] = warningsOf(`${key}: ["^400", '${pattern}']`);
+      t.match(warning, new RegExp(`system.yaml:16:\\d+: ${key}: .* fits .* may have happened`));
+      t.same(others, [], pattern);
     }
-    t.same(warningsOf("fail: ['\"code\":(3|8|9|11|12|16)\\b', '^400', '^503 not the leader']"), []);
-  },
-);
+  }
+  t.same(warningsOf("fail: ['\"code\":(3|8|9|11|12|16)\\b', '^400', '^503 not the leader']"), []);
+});
 
 function containersOf({ software }: System): ContainerPlan {
   if (!("containers" in software)) throw new Error("its nodes run already");
@@ -100,7 +90,7 @@ t.test("a system file describes containers and requests", async (t) => {
   t.same(get?.value?.({ body }), { value: "v1", version: 2 });
 });
 
-t.test("a block is a script for sh, files are copied or filled in", async (t) => {
+t.test("a block is a script for sh, and files are copied or filled in", async (t) => {
   const system = read(t, {
     "system.yaml": etcd
       .replace(
@@ -116,7 +106,7 @@ t.test("a block is a script for sh, files are copied or filled in", async (t) =>
   t.equal(String(files["/b"]), "id = 2");
 });
 
-t.test("a file may change a part of another one, and bears its own name", async (t) => {
+t.test("a file may override part of another one, and has its own name", async (t) => {
   const part = "extends: ./system.yaml\noperations: { get: { body: { serializable: true } } }\n";
   const system = read(t, { "system.yaml": etcd, "stale-reads.yaml": part }, "stale-reads.yaml");
   t.equal(system.name, "stale-reads");
@@ -127,8 +117,10 @@ t.test("a file may change a part of another one, and bears its own name", async 
   });
 });
 
-t.test("paths go from the file that names them, also when another one extends it", async (t) => {
-  const base = `system: log
+t.test(
+  "paths are relative to the file that names them, even if another file extends it",
+  async (t) => {
+    const base = `system: log
 image: [{ build: ./image }]
 port: 1
 model: append-list
@@ -136,23 +128,27 @@ operations: [append, read]
 client: { command: python3 client.py, image: { build: ./clients } }
 files: { /a: ./a.conf }
 `;
-  const system = read(
-    t,
-    {
-      log: { "system.yaml": base, "a.conf": "from log" },
-      old: { "log-1.yaml": "extends: ../log/system.yaml\nfiles: { /b: b.conf }", "b.conf": "old" },
-    },
-    "old/log-1.yaml",
-  );
-  const folder = join(dirname(system.file), "..", "log");
-  t.match(system.client, { folder });
-  t.same(containersOf(system).images, [{ build: join(folder, "image") }]);
-  t.same(containersOf(system).client, { images: [{ build: join(folder, "clients") }], folder });
-  const { files } = containersOf(system).containerOf(place);
-  t.same(Object.values(files).map(String), ["from log", "old"]);
-});
+    const system = read(
+      t,
+      {
+        log: { "system.yaml": base, "a.conf": "from log" },
+        old: {
+          "log-1.yaml": "extends: ../log/system.yaml\nfiles: { /b: b.conf }",
+          "b.conf": "old",
+        },
+      },
+      "old/log-1.yaml",
+    );
+    const folder = join(dirname(system.file), "..", "log");
+    t.match(system.client, { folder });
+    t.same(containersOf(system).images, [{ build: join(folder, "image") }]);
+    t.same(containersOf(system).client, { images: [{ build: join(folder, "clients") }], folder });
+    const { files } = containersOf(system).containerOf(place);
+    t.same(Object.values(files).map(String), ["from log", "old"]);
+  },
+);
 
-t.test("a mistake is told with its place, what came and what to do", async (t) => {
+t.test("a mistake is reported with its location, the actual value and a remedy", async (t) => {
   const mistakes: readonly (readonly [string, string, RegExp])[] = [
     [
       "  put:\n",

@@ -35,9 +35,9 @@ export type ModelFunctions = ReadonlyMap<string, { readonly functions: readonly 
 const extendsMax = 10;
 
 /**
- * Reads a system file, and those that it extends. Throws a `WorkloadError` that holds every problem of them, and what
- * reading a file throws. `onWarning` hears of what is accepted and hardly meant. `kept`: it is the copy of a run, which had
- * these variables.
+ * Reads a system file and the files that it extends. Throws a `WorkloadError` with all their problems, and passes on file
+ * system errors. `onWarning` receives settings that are valid but probably unintended. For a copy stored with a run, `kept`
+ * holds that run's variables.
  */
 export function readSystem(
   path: string,
@@ -99,7 +99,7 @@ export function readSystem(
   };
 }
 
-/** Null where the nodes are no services of a Compose file. */
+/** Null if the nodes are not Compose services. */
 function composeOf(
   { compose, nodes, ignore = [] }: WrittenSystem,
   folderOf: (path: Path) => string,
@@ -111,7 +111,7 @@ function composeOf(
   return readCompose(file, readText(file), { nodes, ignored: ignore, kept });
 }
 
-/** Nodes that run already need no image, and those of a Compose file have one. */
+/** Nodes of an existing cluster need no image, and Compose services define their own. */
 function schemaOf(value: unknown, models: ModelFunctions): Schema {
   const written = mappingIn(value) as Partial<WrittenSystem>;
   if (runningPlaces(written) !== null) return systemSchema(models.keys(), "running");
@@ -125,11 +125,11 @@ function* namedFolders({
   const containers = "containers" in software ? software.containers : null;
   const images = [...(containers?.images ?? []), ...(containers?.client?.images ?? [])];
   for (const image of images) if ("build" in image) yield image.build;
-  // The command of a program may use whatever lies there.
+  // A program's command may use any file in its folder.
   if (client.kind === "program") yield client.folder;
 }
 
-/** A file laid over the one that it extends; a mistake is told where its value was written. */
+/** Merges a file over the one that it extends. A mistake is reported where its value was written. */
 export function readExtended(
   path: string,
   depth: number = extendsMax,
@@ -165,7 +165,7 @@ function readText(path: string): string {
   }
 }
 
-/** Mappings are laid over each other key by key, everything else is replaced. */
+/** Mappings are merged key by key. Everything else is replaced. */
 function overlay(under: unknown, over: unknown): unknown {
   if (!isMapping(under) || !isMapping(over)) return over;
   const changed = Object.entries(over).map(([key, value]) => [key, overlay(under[key], value)]);
@@ -178,7 +178,7 @@ function has(value: unknown, [step, ...rest]: Path): boolean {
   return inside !== undefined && has(inside, rest);
 }
 
-/** What a schema cannot say: the operations are those of the model, each asked in one way. */
+/** Rules that the schema cannot express: the operations match the model, and each has one kind of request. */
 function* checkOperations(
   { model, operations, client }: WrittenSystem,
   models: ModelFunctions,
@@ -205,7 +205,7 @@ function* checkOperations(
   }
 }
 
-/** A local process would go without what is done in a container, and be another store. */
+/** A local process would skip the container's setup, and so behave as a different store. */
 function* checkLocal({
   local,
   compose,
@@ -234,7 +234,7 @@ function* checkLocal({
   }
 }
 
-/** Of some models nobody can tell whether a weak promise is kept. */
+/** For some models, no checker can verify a weak guarantee. */
 function* checkPromise(written: WrittenSystem): Generator<Finding> {
   const { promise = "linearizable", consistency } = written;
   const [model] = [written.model].flat();

@@ -2,7 +2,7 @@ import { type Finding, unexpected } from "../../workloads/yaml/finding.ts";
 import type { Address, NodeName } from "../interfaces/node-env.ts";
 import type { WrittenSystem } from "./written-system.ts";
 
-/** Where nodes that run already answer, by the names that a run gives them: n1, n2, ... */
+/** The addresses of an existing cluster's nodes, by their names in a run: n1, n2, ... */
 export function addressesOf(
   places: readonly string[],
   port: number | undefined,
@@ -12,7 +12,10 @@ export function addressesOf(
   return Object.fromEntries(known.map((address, at) => [`n${at + 1}`, address]));
 }
 
-/** The addresses of nodes that run already; null where we start them. With a Compose file, names are those of its services. */
+/**
+ * The addresses of an existing cluster; null if Whitewater starts the nodes. With a Compose file, the entries are service
+ * names.
+ */
 export function runningPlaces({
   nodes,
   compose,
@@ -22,7 +25,7 @@ export function runningPlaces({
   return compose === undefined || nodes.some(isAddress) ? nodes : null;
 }
 
-/** What a schema cannot say of nodes that run already. */
+/** Rules that the schema cannot express, for the nodes of an existing cluster. */
 export function* checkRunningNodes(written: WrittenSystem): Generator<Finding> {
   const { port, commands = {}, client } = written;
   const nodes = runningPlaces(written);
@@ -64,7 +67,7 @@ export function* checkRunningNodes(written: WrittenSystem): Generator<Finding> {
   }
 }
 
-/** An address, or what was expected in its place. */
+/** Returns the address, or a description of what was expected instead. */
 function readAddress(place: string, port: number | undefined): Address | string {
   const text = place.includes("://") ? place : `http://${place}`;
   // An http URL hides port 80; with another scheme it stays.

@@ -8,7 +8,7 @@ import { VersionNumbers } from "./clients/version-numbers.ts";
 import { readSystem } from "./read-system.ts";
 import { listen } from "./testing/etag-store.ts";
 
-t.test("an etcd that shuts down has refused nothing: the put may have happened", async (t) => {
+t.test("etcd's shutdown error is not a rejection, because the put may have happened", async (t) => {
   const file = join(projectRoot, "workloads/systems/etcd/system.yaml");
   const system = readSystem(file, new Map(Object.entries(models)));
   if (system.client.kind !== "http") throw new Error("asked over HTTP");

@@ -1,6 +1,6 @@
 /**
- * The words of a command as Compose reads them: quotes group, a backslash takes the next character as it is, nothing
- * is expanded. An open quote ends with the text.
+ * Splits a command into words as Compose does: quotes group, a backslash escapes the next character, and nothing is expanded.
+ * An unclosed quote extends to the end.
  */
 export function splitWords(text: string): string[] {
   const words: string[] = [];

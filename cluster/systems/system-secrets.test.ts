@@ -13,35 +13,38 @@ function read(t: Tap, lines: string) {
 
 type Tap = Pick<typeof t, "testdir">;
 
-t.test("a secret of the environment is hidden as JSON, URLs and log-ins write it", async (t) => {
-  process.env["TINY_PASSWORD"] = 'open "sésame"';
-  t.teardown(() => delete process.env["TINY_PASSWORD"]);
-  const system = read(
-    t,
-    'headers: { Authorization: "Basic ${base64(`me:${secret.TINY_PASSWORD}`)}" }\n',
-  );
-  const { client, text, needsFiles } = system;
-  const sent = String(
-    client.kind === "http" &&
-      client.headers["Authorization"]?.({
-        secret: { TINY_PASSWORD: process.env["TINY_PASSWORD"] },
-      }),
-  );
-  t.match(sent, /^Basic \w+/);
-  const shown = [
-    'it is open "sésame".',
-    JSON.stringify({ password: 'open "sésame"' }),
-    `http://me:${encodeURIComponent('open "sésame"')}@n1`,
-    sent,
-  ].join("\n");
-  const hidden = 'it is ***.\n{"password":"***"}\nhttp://me:***@n1\nBasic ***';
-  t.equal(hideSecrets(shown), hidden);
-  t.equal(hideSecretBytes(Buffer.from(`\xff${shown}`, "latin1")).length > 0, true);
-  t.match(text, "secret.TINY_PASSWORD", "what names it is kept");
-  t.equal(needsFiles, false);
-});
+t.test(
+  "a secret from the environment is also hidden in its JSON, URL and login encodings",
+  async (t) => {
+    process.env["TINY_PASSWORD"] = 'open "sésame"';
+    t.teardown(() => delete process.env["TINY_PASSWORD"]);
+    const system = read(
+      t,
+      'headers: { Authorization: "Basic ${base64(`me:${secret.TINY_PASSWORD}`)}" }\n',
+    );
+    const { client, text, needsFiles } = system;
+    const sent = String(
+      client.kind === "http" &&
+        client.headers["Authorization"]?.({
+          secret: { TINY_PASSWORD: process.env["TINY_PASSWORD"] },
+        }),
+    );
+    t.match(sent, /^Basic \w+/);
+    const shown = [
+      'it is open "sésame".',
+      JSON.stringify({ password: 'open "sésame"' }),
+      `http://me:${encodeURIComponent('open "sésame"')}@n1`,
+      sent,
+    ].join("\n");
+    const hidden = 'it is ***.\n{"password":"***"}\nhttp://me:***@n1\nBasic ***';
+    t.equal(hideSecrets(shown), hidden);
+    t.equal(hideSecretBytes(Buffer.from(`\xff${shown}`, "latin1")).length > 0, true);
+    t.match(text, "secret.TINY_PASSWORD", "what names it is kept");
+    t.equal(needsFiles, false);
+  },
+);
 
-t.test("bytes of any encoding stay as they are around a secret", async (t) => {
+t.test("the bytes around a secret are preserved in any encoding", async (t) => {
   addSecret("geheimnisse");
   const bytes = Buffer.concat([
     Buffer.of(0xff, 0),
@@ -52,7 +55,7 @@ t.test("bytes of any encoding stay as they are around a secret", async (t) => {
   t.same(hideSecretBytes(bytes), expected);
 });
 
-t.test("a password written into `env` is not in the text that is kept", async (t) => {
+t.test("a password written into `env` is not in the stored text", async (t) => {
   const lines =
     "env: { ROOT_PASSWORD: correct-horse, PIN_TOKEN: 1234, PORT: 1234 }\nsetup: login correct-horse\n";
   const { text, needsFiles, software } = read(t, lines);
@@ -63,7 +66,7 @@ t.test("a password written into `env` is not in the text that is kept", async (t
   t.match(env, { ROOT_PASSWORD: "correct-horse", PIN_TOKEN: "1234" });
 });
 
-t.test("a secret that is absent or short is refused with its place", async (t) => {
+t.test("a missing or short secret is rejected with its location", async (t) => {
   process.env["TINY_PIN"] = "1234567";
   t.teardown(() => delete process.env["TINY_PIN"]);
   const using = (name: string) => () => read(t, `setup: "login \${secret.${name}}"\n`);

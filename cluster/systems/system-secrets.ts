@@ -12,7 +12,7 @@ export function isSecretName(name: string): boolean {
 const expression = /(?<!\$)\$\{([\s\S]*?)\}/g;
 const secretUse = /\bsecret\.(\w+)/g;
 
-/** `secret` in texts: what stands in the environment of this process, hidden from the first use on. */
+/** The `secret` object of templates. It reads this process's environment, and hides each value from its first use. */
 export const secrets: Readonly<Record<string, unknown>> = new Proxy(
   {},
   {
@@ -25,7 +25,7 @@ export const secrets: Readonly<Record<string, unknown>> = new Proxy(
   },
 );
 
-/** What is wrong with the secrets that a text uses. */
+/** Problems with the secrets that a template uses. */
 export function* secretProblems(text: string): Generator<string> {
   for (const [, code = ""] of text.matchAll(expression)) {
     for (const [, name = ""] of code.matchAll(secretUse)) {
@@ -47,14 +47,14 @@ function findSecretProblem(name: string): string | null {
   return null;
 }
 
-/** The text of a system file as it is kept with a run: without the secrets that are written out in it, which are hidden from here on. */
+/** The text of a system file as stored with a run. Literal secrets are removed, and are hidden from then on. */
 export function textToKeep(written: unknown): string {
-  // All names come first: a password may stand in a command above its name.
+  // Collect all named secrets first, because a password may appear in a command above its definition.
   const named: unknown = JSON.parse(JSON.stringify(written, hideNamed));
   return stringify(named, (_, value) => (typeof value === "string" ? hideSecrets(value) : value));
 }
 
-/** In `env`, `headers` and what `auth` sends, where names tell what is a secret. */
+/** Hides secrets that are recognized by name, in `env`, `headers` and the `auth` request. */
 function hideNamed(key: unknown, value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   if (key === "auth" && "body" in value && isMapping(value.body)) {

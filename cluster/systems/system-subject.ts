@@ -18,11 +18,11 @@ import { keepSystem } from "./kept/kept-system.ts";
 import { trustRun } from "./kept/trusted-runs.ts";
 import type { System } from "./system.ts";
 
-/** A system file as something that can be tested: what its nodes do not tell stays unknown. */
+/** Turns a system file into a subject. Anything that its nodes do not report stays unknown. */
 export function systemSubject(system: System): Subject {
   const { client } = system;
   const operations = client.kind === "http" ? Object.keys(client.operations) : client.operations;
-  /** By the addresses of a run, which all its clients have in common. */
+  /** Keyed by a run's addresses, which all its clients share. */
   const runs = new Map<ClientEnv["addresses"], RunClients>();
   const clientsOf = (env: ClientEnv): RunClients => {
     const clients = runs.get(env.addresses) ?? new RunClients(system, env);
@@ -84,7 +84,7 @@ function writtenOrders({ software }: System): readonly string[] {
   return Object.keys(software.containers.orders ?? {});
 }
 
-/** Who a thread is to a client program. */
+/** Maps a thread to a user of the client program. */
 function userOf({ client }: System, nodes: readonly NodeName[], thread: number): ProgramUser {
   const program = Math.floor(thread / ((client.kind === "program" && client.outstanding) || 1));
   return { name: `client-${program}`, number: thread, home: nodes[program % nodes.length] ?? "" };
@@ -98,7 +98,7 @@ function refuseOnWindows({ client, software, placeOf }: System): void {
   throw new InputError(`${placeOf(["client"])}: client: ${problem}; ${advice}`);
 }
 
-/** The first check of a system whose nodes answer: each operation through a client of its own. */
+/** Runs the first check once a system's nodes respond. Each operation uses a new client. */
 export async function checkSystem(options: {
   readonly system: System;
   readonly env: ClientEnv;

@@ -6,32 +6,32 @@ import type { Timeouts } from "../interfaces/timeouts.ts";
 import type { Tls } from "./clients/tls.ts";
 import type { Text } from "./compile-text.ts";
 
-/** What a node is asked, its texts filled in for each operation: a request over HTTP, or a line over TCP. */
+/** An HTTP request or a TCP line, as templates that are filled in for each operation. */
 export type RequestText = HttpRequestText | { readonly line: Text };
 
 export type HttpRequestText = {
   readonly method: string;
   readonly path: Text;
-  /** A header whose text gives null is left out. */
+  /** A header whose template returns null is omitted. */
   readonly headers: Readonly<Record<string, Text>>;
-  /** Gives a string, which is sent as it is, or a value, sent as JSON; null: no body. */
+  /** Returns a string, which is sent as is, or another value, which is sent as JSON. Null: no body. */
   readonly body: Text | null;
 };
 
 /**
- * What an answer says. Asked in this order: `refused`, the system's `fail` and `elsewhere`, `ok`, `value`. What none
- * of them takes, and an expression that throws, is `info`: nobody knows.
+ * A request, and how to interpret its response. The rules apply in this order: `refused`, the system's `fail` and `elsewhere`,
+ * `ok`, `value`. If none matches or an expression throws, the outcome is `info` (unknown).
  */
 export type RequestOperation = RequestText & {
-  /** A word of refusal (`ErrVersion`), or null when it was none. */
+  /** Returns a rejection code such as `ErrVersion`, or null if the response is not a rejection. */
   readonly refused: Text | null;
-  /** Whether the answer says that it happened; null: any status from 200 to 299. Never null for a line. */
+  /** Whether the response confirms success. Null: any status from 200 to 299 does. Never null for a line. */
   readonly ok: Text | null;
-  /** What was read; null: the operation gives back what it was given. */
+  /** Extracts the value that was read. Null: the operation returns its own argument. */
   readonly value: Text | null;
 };
 
-/** How operations reach the store: a table of requests, or a program of the user's. */
+/** How operations reach the store: through a table of requests, or through the user's program. */
 export type SystemClient =
   | {
       readonly kind: "http";
@@ -41,62 +41,62 @@ export type SystemClient =
     }
   | {
       readonly kind: "program";
-      /** For `sh`, in `folder`: that of the system file which names it. */
+      /** Runs with `sh` in `folder`, which is the folder of the system file that names it. */
       readonly command: string;
       readonly folder: string;
       readonly operations: readonly string[];
       /** One process serves all clients. */
       readonly isShared: boolean;
-      /** Else so many clients have one process, and each may have a request under way; absent: one. */
+      /** If not shared: how many clients use one process, each with up to one request in flight. Default: 1. */
       readonly outstanding?: number;
     };
 
-/** How a node says that it leads. */
+/** The request that shows whether a node is the leader. */
 export type LeaderQuestion = RequestText & {
   readonly leads: Text;
   readonly term: Text | null;
 };
 
-/** What a store is asked for a token, and where its answer has it. */
+/** The login request, and how to extract the token from its response. */
 export type LogInQuestion = RequestText & { readonly token: Text };
 
-/** A file or folder that a system needs, and a run keeps a copy of. */
+/** A file or folder that a system needs. Each run stores a copy. */
 export type SystemPart = {
   /** Absolute. */
   readonly path: string;
-  /** Tells where passwords stand in it; absent: anything. */
+  /** The file's format, which determines where passwords are. Absent: any content. */
   readonly holds?: "yaml" | "variables" | "secret";
-  /** Of a folder only these, by their paths in it; absent: all. */
+  /** For a folder, the relative paths of the files to include. Default: all. */
   readonly files?: readonly string[];
 };
 
-/** A system file, read: a store as its makers ship it, and how to ask it. */
+/** A parsed system file: how to run an unmodified store and send it requests. */
 export type System = {
   readonly name: string;
   readonly summary: string;
   /** Absolute path of the file. */
   readonly file: string;
-  /** The file with all that it extends, as YAML. */
+  /** The file merged with the files that it extends, as YAML. */
   readonly text: string;
   /** Whether it names other files: a program, a Dockerfile, a configuration. */
   readonly needsFiles: boolean;
-  /** Absolute paths of all that it is made of: itself, what it extends, files and folders that it names. */
+  /** Absolute paths of all its inputs: the file itself, the files that it extends, and files and folders that it names. */
   readonly sources: readonly string[];
-  /** Of these, what is no image, and no program that runs beside the file. */
+  /** The inputs other than images and local programs. */
   readonly parts: readonly SystemPart[];
-  /** Command lines that run in a folder of this machine. */
+  /** Commands that run in a folder on this machine. */
   readonly programs: readonly { readonly command: string; readonly folder: string }[];
-  /** What its Compose file took from the environment and from `.env`. */
+  /** The variables that its Compose file took from the environment and from `.env`. */
   readonly variables: ReadonlyMap<string, string>;
-  /** Where a part of it was written: `system.yaml:16:3`. */
+  /** The location of a value, such as `system.yaml:16:3`. */
   readonly placeOf: (path: Path) => string;
   readonly nodesDefault: number;
-  /** With how many it can run. */
+  /** The supported numbers of nodes. */
   readonly nodeCounts: readonly number[];
   readonly software: ForeignSoftware;
-  /** What it is taken for where no workload says it; */
+  /** The default model, used if the workload names none. */
   readonly model: string;
-  /** and all that its clients speak, that one first. */
+  /** All models that its clients implement, starting with the default. */
   readonly models: readonly string[];
   /** Checker options that the file states: `consistency` for transactions, `delivery` and `order` for a queue. */
   readonly checkOptions: Readonly<Record<string, string>>;
@@ -111,13 +111,13 @@ export type System = {
   /** Null: a node is ready as soon as it responds. */
   readonly ready: ReadyProbe | null;
   readonly client: SystemClient;
-  /** Null: requests go in the clear. */
+  /** Null: requests are not encrypted. */
   readonly tls: Tls | null;
-  /** Patterns of `STATUS BODY`: it did nothing, and never will. */
+  /** Patterns on `STATUS BODY` that mean that the operation had no effect and never will. */
   readonly fail: readonly RegExp[];
-  /** The same, and another node may do it: that one is asked next. */
+  /** Like `fail`, but another node may accept the operation, so the client tries that node next. */
   readonly elsewhere: readonly RegExp[];
-  /** Null: nobody says who leads. */
+  /** Null: the nodes do not report the leader. */
   readonly leader: LeaderQuestion | null;
   /** Null: requests need no token. */
   readonly logIn: LogInQuestion | null;

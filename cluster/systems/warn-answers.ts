@@ -1,7 +1,7 @@
 import type { Finding } from "../../workloads/yaml/finding.ts";
 import type { WrittenSystem } from "./written-system.ts";
 
-/** Answers to writes that may have been carried out, as stores give them. */
+/** Real stores' responses to writes that may have been applied. */
 const ambiguous: readonly (readonly [store: string, answer: string])[] = [
   ["Consul", "500 leadership lost while committing log"],
   ["etcd", '503 {"code":14,"message":"etcdserver: request timed out"}'],
@@ -14,7 +14,7 @@ const ambiguous: readonly (readonly [store: string, answer: string])[] = [
   ["a proxy", "504 Gateway Timeout"],
 ];
 
-/** Patterns of `fail` and `elsewhere` that take an answer for a refusal which may be none: a correct store would be blamed. */
+/** Warns about `fail` and `elsewhere` patterns that match an ambiguous response, which would blame a correct store. */
 export function* warnAnswers(written: WrittenSystem): Generator<Finding> {
   for (const key of ["fail", "elsewhere"] as const) {
     for (const [at, source] of (written[key] ?? []).entries()) {

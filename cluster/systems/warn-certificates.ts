@@ -8,8 +8,8 @@ import type { SystemPart } from "./system.ts";
 const soonMs = 3_600_000;
 
 /**
- * Certificates among the files of a system that have run out, or are about to. Nobody knows which of them the nodes use,
- * and what fails for it says so only in their logs, if at all.
+ * Warns about certificates in a system's files that have expired or soon will. Whitewater cannot know which ones the nodes
+ * use, and the resulting failures show only in the nodes' logs, if at all.
  */
 export function* warnCertificates(parts: readonly SystemPart[]): Generator<Finding> {
   const files = new Set(parts.flatMap(filesOf).filter((file) => /\.(pem|crt|cer)$/i.test(file)));

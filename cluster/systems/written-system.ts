@@ -4,7 +4,7 @@ import type { WrittenTimeouts } from "./timeouts.ts";
 
 export type WrittenTexts = Readonly<Record<string, string | number | boolean>>;
 export type WrittenRequest = {
-  /** Exactly one of these two. */
+  /** Exactly one of `http` and `tcp` is set. */
   readonly http?: string;
   readonly tcp?: string;
   readonly headers?: WrittenTexts;

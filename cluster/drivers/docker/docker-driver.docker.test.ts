@@ -40,7 +40,7 @@ t.test("the docker driver", await requireDocker(), async (t) => {
 
   await t.test("a request to a killed node is not-sent", async (t) => {
     await settled((done) => control.kill("n2", done));
-    // Behind a published port the engine's own proxy accepts, then resets: nobody can know.
+    // Behind a published port, the engine's proxy accepts and then resets, so the outcome is unknown.
     const isDialled = cluster.provenance["clients"]?.startsWith("pod addresses") === true;
     const expected = isDialled ? { kind: "not-sent", error: "ECONNREFUSED" } : { kind: "lost" };
     t.match(await askOnce(cluster, "n2"), expected);
@@ -56,7 +56,7 @@ t.test("the docker driver", await requireDocker(), async (t) => {
     if (isDialled) t.equal(cluster.pids().size, 3);
   });
 
-  await t.test("a node that is killed and started keeps address and cuts", async (t) => {
+  await t.test("a node that is killed and restarted keeps its address and cuts", async (t) => {
     await settled((done) => control.cut([{ from: "n1", to: "n3" }], done));
     await settled((done) => control.kill("n3", done));
     await settled((done) => control.start("n3", done));
@@ -65,53 +65,44 @@ t.test("the docker driver", await requireDocker(), async (t) => {
     await settled((done) => control.join(allLinks, done));
   });
 
-  await t.test(
-    "a paused node does not answer, and one that is killed while paused starts again",
-    async (t) => {
-      await settled((done) => control.pause("n1", done));
-      await settled((done) => control.pause("n1", done));
-      t.match(await askOnce(cluster, "n1"), { kind: "lost" });
-      await settled((done) => control.resume("n1", done));
-      await settled((done) => control.resume("n1", done));
-      await askUntilAnswer(cluster, "n1");
-      await settled((done) => control.pause("n1", done));
-      await settled((done) => control.kill("n1", done));
-      await settled((done) => control.start("n1", done));
-      await askUntilAnswer(cluster, "n1");
-    },
-  );
+  await t.test("a paused node does not respond, and can be killed and restarted", async (t) => {
+    await settled((done) => control.pause("n1", done));
+    await settled((done) => control.pause("n1", done));
+    t.match(await askOnce(cluster, "n1"), { kind: "lost" });
+    await settled((done) => control.resume("n1", done));
+    await settled((done) => control.resume("n1", done));
+    await askUntilAnswer(cluster, "n1");
+    await settled((done) => control.pause("n1", done));
+    await settled((done) => control.kill("n1", done));
+    await settled((done) => control.start("n1", done));
+    await askUntilAnswer(cluster, "n1");
+  });
 
-  await t.test(
-    "a wall clock is as wrong as it was set, also after a restart, until it is healed",
-    async (t) => {
-      await settled((done) => control.setClock("n2", { offsetMs: -90_000, rate: 1 }, done));
-      t.ok(isAbout(await clockSkewMs(cluster, "n2"), -90_000));
-      t.ok(isAbout(await clockSkewMs(cluster, "n1"), 0), "nobody else's");
-      await settled((done) => control.setClock("n2", { offsetMs: 60_000, rate: 2 }, done));
-      const before = await clockSkewMs(cluster, "n2");
-      t.ok(before > 59_000, "a rate counts from now, not from the start of the process");
-      await settled((done) => control.kill("n2", done));
-      await settled((done) => control.start("n2", done));
-      await askUntilAnswer(cluster, "n2");
-      t.ok((await clockSkewMs(cluster, "n2")) > before, "the skew grows on, over a restart too");
-      await settled((done) => control.setClock("n2", { offsetMs: 0, rate: 1 }, done));
-      t.ok(isAbout(await clockSkewMs(cluster, "n2"), 0));
-    },
-  );
+  await t.test("a wall clock keeps its skew across a restart, until it is healed", async (t) => {
+    await settled((done) => control.setClock("n2", { offsetMs: -90_000, rate: 1 }, done));
+    t.ok(isAbout(await clockSkewMs(cluster, "n2"), -90_000));
+    t.ok(isAbout(await clockSkewMs(cluster, "n1"), 0), "nobody else's");
+    await settled((done) => control.setClock("n2", { offsetMs: 60_000, rate: 2 }, done));
+    const before = await clockSkewMs(cluster, "n2");
+    t.ok(before > 59_000, "a rate counts from now, not from the start of the process");
+    await settled((done) => control.kill("n2", done));
+    await settled((done) => control.start("n2", done));
+    await askUntilAnswer(cluster, "n2");
+    t.ok((await clockSkewMs(cluster, "n2")) > before, "the skew grows on, over a restart too");
+    await settled((done) => control.setClock("n2", { offsetMs: 0, rate: 1 }, done));
+    t.ok(isAbout(await clockSkewMs(cluster, "n2"), 0));
+  });
 
-  await t.test(
-    "an exit that nobody asked for is reported once, with the last lines of the log",
-    async (t) => {
-      await askOnce(cluster, "n3", "/exit");
-      let exits = cluster.unexpectedExits();
-      for (let attempts = 0; exits.length === 0 && attempts < 100; attempts++) {
-        await new Promise((resolve) => setTimeout(resolve, 50));
-        exits = cluster.unexpectedExits();
-      }
-      t.match(exits, [{ node: "n3", reason: /^told to end.*exit status 1/, isEnvironment: false }]);
-      t.same(cluster.unexpectedExits(), []);
-    },
-  );
+  await t.test("an unexpected exit is reported once, with the last lines of the log", async (t) => {
+    await askOnce(cluster, "n3", "/exit");
+    let exits = cluster.unexpectedExits();
+    for (let attempts = 0; exits.length === 0 && attempts < 100; attempts++) {
+      await new Promise((resolve) => setTimeout(resolve, 50));
+      exits = cluster.unexpectedExits();
+    }
+    t.match(exits, [{ node: "n3", reason: /^told to end.*exit status 1/, isEnvironment: false }]);
+    t.same(cluster.unexpectedExits(), []);
+  });
 
   await t.test("logs and traces are collected from living and dead nodes", async (t) => {
     const folder = t.testdir();
@@ -131,7 +122,7 @@ t.test("the docker driver", await requireDocker(), async (t) => {
 });
 
 t.test(
-  "messages of clients are lost only where boot prepared for it",
+  "client messages can be lost only if the boot prepared for it",
   await requireDocker(),
   async (t) => {
     const name = `${run}-lossy`;

@@ -29,8 +29,8 @@ import { startContainers } from "./pod/start-containers.ts";
 import { bootLabel, ownerLabels, runLabel } from "./run-labels.ts";
 
 /**
- * Runs each node in a real container. A one-way cut drops the packets of one direction: the
- * acknowledgements of the other direction suffer too.
+ * Runs each node in a real container. A one-way cut drops the packets of one direction, which include the acknowledgements for
+ * the other direction.
  */
 export function dockerDriver(
   choice: ImageChoice = {},
@@ -43,7 +43,7 @@ export function dockerDriver(
     unavailable,
     async onThisMachine(needs, progress) {
       const problems = new Map<string, string>();
-      // All else works wherever there are containers.
+      // All other capabilities work on any engine.
       for (const need of ["shape-links", "foreign-clock"] as const) {
         if (!needs.has(need)) continue;
         const problem = await interruptible(
@@ -245,8 +245,8 @@ function surroundingsOf(boot: BootOptions): Surroundings {
 }
 
 /**
- * Waits until all have settled, then throws the first error if there is one: what is still being
- * created when the clean-up begins would be missed by it.
+ * Waits until all have settled, and then throws the first error. Otherwise the cleanup would miss resources that are still
+ * being created.
  */
 async function allSettled<Result>(works: readonly Promise<Result>[]): Promise<Result[]> {
   await Promise.allSettled(works);

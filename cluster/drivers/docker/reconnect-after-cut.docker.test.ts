@@ -5,7 +5,7 @@ import t from "tap";
 import { bootRaftKv, linksAround } from "../../testing/raft-kv-cluster.ts";
 import { requireDocker } from "./testing/require-docker.ts";
 
-// TCP's back-off keeps a connection dead for seconds after an 8 s cut: nodes must dial anew.
+// TCP backoff keeps a connection dead for seconds after an 8 s cut, so nodes must reconnect.
 
 const nodes = ["n1", "n2", "n3"];
 

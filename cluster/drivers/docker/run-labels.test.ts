@@ -2,7 +2,7 @@ import t from "tap";
 import { currentOwner, judgeOwner, type Owner } from "../run-owner.ts";
 import { ownerLabels, parseOwner } from "./run-labels.ts";
 
-t.test("labels carry an owner there and back", async (t) => {
+t.test("an owner survives a round trip through labels", async (t) => {
   const owner: Owner = {
     machine: "m1/host",
     bootId: "b1",
@@ -13,7 +13,7 @@ t.test("labels carry an owner there and back", async (t) => {
   t.same(parseOwner(ownerLabels(owner)), owner);
 });
 
-t.test("labels of somebody else give an owner that nobody can judge", async (t) => {
+t.test("foreign labels give an owner whose state is undecidable", async (t) => {
   t.equal(
     judgeOwner(parseOwner({}), currentOwner(), () => "5000"),
     "undecidable",

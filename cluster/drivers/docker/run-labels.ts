@@ -4,14 +4,14 @@ export type Labels = Readonly<Record<string, string>>;
 
 /** Every container, network and volume of a run has this label; its value is the run's name. */
 export const runLabel = "whitewater.run";
-/** Tells two boots of runs with the same name apart. */
+/** Distinguishes boots of runs that have the same name. */
 export const bootLabel = "whitewater.boot";
 /** On containers that use another container's network namespace: nodes, and the proxy of client programs. */
 export const nodeLabel = "whitewater.node";
 
 const keptEnding = "-kept";
 
-/** What a container is called from when its run leaves it on purpose: its labels cannot change any more. */
+/** The new name of a container that its run keeps. The name marks it, because labels cannot change. */
 export function keptName(name: string): string {
   return `${name}${keptEnding}`;
 }

@@ -10,7 +10,7 @@ import {
 import { bootEcho, settled } from "./testing/boot-echo.ts";
 import { requireDocker } from "./testing/require-docker.ts";
 
-// Beacons of the agents are what comes by: 20 in a look.
+// The only traffic is the agents' beacons, 20 per probe.
 
 const link: Link = { from: "n1", to: "n2" };
 

@@ -2,14 +2,11 @@ import { randomInt } from "node:crypto";
 import { createServer } from "node:net";
 import { ClusterError } from "../../interfaces/errors.ts";
 
-/**
- * Below the range from which kernels take local ports of outgoing connections: a node that is down
- * must find its port free when it starts again.
- */
+/** Below the ephemeral port range, because a node that is down must find its port free when it restarts. */
 const range = { from: 15_000, to: 32_000 };
 const attemptsMax = 200;
 
-/** Different ports of 127.0.0.1 that nobody listens on. */
+/** Distinct free ports on 127.0.0.1. */
 export async function findFreePorts(count: number): Promise<readonly number[]> {
   const ports = new Set<number>();
   for (let attempt = 0; attempt < attemptsMax + count; attempt++) {

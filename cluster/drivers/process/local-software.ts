@@ -8,13 +8,16 @@ import { bundleProgram } from "../bundle-program.ts";
 
 /** What the processes of a cluster run. */
 export type LocalSoftware = {
-  /** Ours have a port for peers, on which frames go one way. Others have one port, and answer on the connection that asked. */
+  /**
+   * Built-in nodes have a peer port on which frames go one way. Third-party nodes have one port, and respond on the connection
+   * that carried the request.
+   */
   readonly isOurs: boolean;
   readonly provenance: Readonly<Record<string, string>>;
   programOf(launch: Omit<NodeLaunch, "options">): LocalProgram;
 };
 
-/** Packs a program of ours into the workspace. Throws a `ClusterError` for a system that runs in containers only. */
+/** Bundles a built-in program into the workspace. Throws a `ClusterError` for a system that runs only in containers. */
 export async function prepareSoftware(
   boot: BootOptions,
   workspace: string,

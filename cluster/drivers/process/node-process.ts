@@ -10,9 +10,9 @@ import { type RealNode, terminateWithinMs } from "../real-node.ts";
 import { followFile } from "./follow-file.ts";
 
 export type NodeProcess = RealNode & {
-  /** Whether it could answer now. */
+  /** Whether the node could respond now. */
   isRunning(): boolean;
-  /** The process outlives this one, until whoever listens on `socket` is gone. */
+  /** Lets the process outlive this one, until the listener on `socket` is gone. */
   leave(socket: string): void;
 };
 
@@ -33,9 +33,9 @@ export function createNodeProcess({
 }: {
   readonly launch: Pick<NodeLaunch, "node" | "originNs" | "folder">;
   readonly program: LocalProgram;
-  /** A process began or ended. */
+  /** Called when a process starts or exits. */
   readonly onChange: () => void;
-  /** It ended, and nobody had asked for that. */
+  /** Called when the process exits unexpectedly. */
   readonly onExit: (exit: ProcessExit) => void;
   readonly watchOutput: WatchOutput | null;
 }): NodeProcess {
@@ -67,7 +67,7 @@ export function createNodeProcess({
       const log = String(await readTail(files.log, 10_000).catch(String));
       onExit(processExit({ node, atNs, ending: { code, signal }, log }));
     });
-    // A node that ended does not read: its exit says so.
+    // Writing to a node that has exited fails. Its exit is reported instead.
     child.stdin.on("error", () => undefined);
     onChange();
     if (clock.offsetMs !== 0 || clock.rate !== 1) void tellClock();
@@ -97,11 +97,11 @@ export function createNodeProcess({
   }
 
   async function tellClock(): Promise<void> {
-    // What the wall clock gained since it was set belongs to the offset of a later incarnation.
+    // The drift since the clock was set is added to the offset of a restarted process.
     const { rate, setAtMs } = clock;
     const offsetMs = clock.offsetMs + (performance.now() - setAtMs) * (rate - 1);
     const line = `${JSON.stringify({ clock: { offsetMs, rate } } satisfies NodeCommand)}\n`;
-    // A node that ends meanwhile is told again when it starts.
+    // A node that exits meanwhile gets the setting again when it restarts.
     await new Promise((resolve) => current?.child.stdin.write(line, resolve) ?? resolve(null));
   }
 
@@ -132,12 +132,12 @@ function spawnNode(
   { words: [file = "", ...rest], env, workingFolder }: LocalProgram,
   logFile: string,
 ) {
-  // The node writes its log itself: nothing is lost however it or the orchestrator ends.
+  // The node writes its log itself, so nothing is lost however the node or the orchestrator exits.
   const log = openSync(logFile, "a");
   try {
     return execa(file, rest, {
       cwd: workingFolder,
-      // Out of the terminal's group: Ctrl-C must not kill nodes before the run is torn down.
+      // Leave the terminal's process group, because Ctrl-C must not kill nodes before the run is torn down.
       detached: true,
       cleanup: false,
       env,

@@ -2,14 +2,14 @@ import { connect } from "node:net";
 import { encodeFrame } from "../../interfaces/frame-stream.ts";
 import type { Address } from "../../interfaces/node-env.ts";
 
-/** What became of a probe: echoed, met by silence, or the connection was refused or closed. */
+/** The outcome of a probe: an echo, silence, or a refused or closed connection. */
 export type ProbeAnswer = "echo" | "silence" | "closed";
 
 const silenceMs = 1000;
 
 /**
- * Sends a probe frame to a node's port for peers and waits for its echo, at most 1 s. To a program that is not ours
- * nothing can be said: the probe hangs up, and the echo is that the link does so too.
+ * Sends a probe frame to a node's peer port and waits up to 1 s for its echo. A third-party program would not understand the
+ * frame, so the probe closes its side instead, and the link closing in return counts as the echo.
  */
 export function probeLink({ host, port }: Address, isOurs: boolean): Promise<ProbeAnswer> {
   return new Promise((resolve) => {
@@ -22,7 +22,7 @@ export function probeLink({ host, port }: Address, isOurs: boolean): Promise<Pro
     const timer = setTimeout(() => finish("silence"), silenceMs);
     if (isOurs) socket.write(encodeFrame({ probe: "link" }));
     else socket.end().on("end", () => finish("echo"));
-    // Whatever comes back is the echo: nothing else is ever said to whoever probes.
+    // Any data is the echo, because nothing else is ever sent to a probe.
     socket.on("data", () => finish("echo"));
     socket.on("error", () => finish("closed"));
     socket.on("close", () => finish("closed"));

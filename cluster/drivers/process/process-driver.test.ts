@@ -23,7 +23,7 @@ const options: BootOptions = {
 };
 const withoutProc = existsSync("/proc/self/stat") ? false : "needs /proc";
 
-t.test("the process driver keeps the contract of Control", (t) =>
+t.test("the process driver satisfies the contract of Control", (t) =>
   controlContract(t, { oneWay: "frames" }, () => processDriver().boot(options)),
 );
 
@@ -50,7 +50,7 @@ function isAlive(pid: number): boolean {
   return state !== undefined && state !== "Z";
 }
 
-/** State, parent and what follows; empty when there is no such process. */
+/** The process's state, parent and later stat fields; empty if there is no such process. */
 function statOf(pid: number): readonly string[] {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
@@ -116,7 +116,7 @@ t.test(
   },
 );
 
-t.test("an interrupted boot leaves nothing and says so", async (t) => {
+t.test("an interrupted boot leaves nothing behind, and reports the interruption", async (t) => {
   const foldersBefore = workspacesOf(process.pid);
   const signal = AbortSignal.abort();
 
@@ -125,7 +125,7 @@ t.test("an interrupted boot leaves nothing and says so", async (t) => {
   t.same(workspacesOf(process.pid), foldersBefore);
 });
 
-t.test("a folder that cannot be written is an error of the environment", async (t) => {
+t.test("an unwritable folder is an environment error", async (t) => {
   const { TMPDIR } = process.env;
   const file = join(t.testdir({ file: "not a folder" }), "file");
   process.env["TMPDIR"] = file;

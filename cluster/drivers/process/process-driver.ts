@@ -60,7 +60,7 @@ async function createProcesses(
       peer: peerOf(node),
       peers: Object.fromEntries(addresses),
     };
-    // A proxy that is gone is told by the next cut.
+    // If the proxy is gone, the next cut reports it.
     const onChange = (): void => {
       proxy.guard([...pidsOf(processes).values()]).catch(() => undefined);
     };
@@ -77,7 +77,7 @@ async function createProcesses(
   await Promise.all([...processes.values()].map((each) => each.start()));
   boot.onProgress(`${nodes.length} nodes started as processes on 127.0.0.1`);
 
-  /** Silence tells of a cut only where the far end could have answered. */
+  /** Silence indicates a cut only if the far end could have responded. */
   async function stateOf(link: Link): Promise<LinkState> {
     const answer = await probeLink(proxy.address(link), isOurs);
     if (answer === "echo") return "open";
@@ -127,7 +127,7 @@ const diskCodes: ReadonlySet<string | undefined> = new Set([
   "ENOENT",
 ]);
 
-/** What the operating system refused, as a reader can act on it. */
+/** Converts an operating system error into one that the user can act on. */
 function asClusterError(error: unknown): unknown {
   const { code, message } = error as NodeJS.ErrnoException;
   if (!diskCodes.has(code)) return error;

@@ -9,19 +9,17 @@ import { currentOwner, judgeOwner, type Owner, processStartTime } from "../run-o
 const prefix = "whitewater-process-";
 const ownerFile = "owner.json";
 
-/**
- * Makes a temporary folder that says whose it is, so that a later start can tell those of the dead.
- */
+/** Creates a temporary folder that records its owner, so that a later start can identify abandoned folders. */
 export async function createWorkspace(run: string): Promise<string> {
   const unnamed = await mkdtemp(join(tmpdir(), "whitewater-new-"));
   await writeFile(join(unnamed, ownerFile), JSON.stringify({ ...currentOwner(), run }));
-  // Under its final name only with the owner in it: no other start sees one without.
+  // Rename it only once the owner is recorded, so that no other start sees a folder without an owner.
   const workspace = unnamed.replace("whitewater-new-", prefix);
   await rename(unnamed, workspace);
   return workspace;
 }
 
-/** Where nodes that outlive their run are told to end; is there only when they do. */
+/** The socket for stopping nodes that outlive their run. It exists only if nodes were kept. */
 export function keptSocket(workspace: string): string {
   return join(workspace, "kept");
 }
@@ -33,7 +31,7 @@ export async function removeDeadWorkspaces(): Promise<void> {
   }
 }
 
-/** The folders of all runs that are going on, were killed, or have left their nodes running. */
+/** The folders of all runs that are in progress, were killed, or have left their nodes running. */
 export async function findWorkspaces(): Promise<Leftover[]> {
   const self = currentOwner();
   const found: Leftover[] = [];
@@ -45,7 +43,7 @@ export async function findWorkspaces(): Promise<Leftover[]> {
     const fate = judgeOwner(owner, self, processStartTime);
     found.push({
       run: owner.run ?? "",
-      // Looked for last: an orchestrator that is gone by then had said before whether its nodes are to stay.
+      // Check this last: an orchestrator that is gone by now has already marked any nodes that it keeps.
       state: existsSync(keptSocket(folder)) ? "kept" : fate,
       pid: owner.pid,
       remove: () => removeWorkspace(folder),
@@ -56,7 +54,7 @@ export async function findWorkspaces(): Promise<Leftover[]> {
 
 async function removeWorkspace(folder: string): Promise<unknown[]> {
   await endKept(keptSocket(folder));
-  // Nodes that are just ending may still write.
+  // Nodes that are exiting may still write.
   const removed = rm(folder, { recursive: true, force: true, maxRetries: 5 });
   return removed.then(
     () => [],
@@ -64,7 +62,7 @@ async function removeWorkspace(folder: string): Promise<unknown[]> {
   );
 }
 
-/** Done when nobody listens there. */
+/** Stops the kept nodes, and resolves when nothing listens on the socket. */
 function endKept(socket: string): Promise<void> {
   return new Promise((resolve) => {
     const connection = connect(socket, () => connection.write("end"));
@@ -77,7 +75,7 @@ async function readOwner(file: string): Promise<(Owner & { readonly run?: string
   try {
     return JSON.parse(await readFile(file, "utf8"));
   } catch {
-    // Not ours to judge: removed meanwhile, or unreadable.
+    // Skip a folder that was removed meanwhile or is unreadable.
     return null;
   }
 }

@@ -45,7 +45,7 @@ function count(node: NodeName, { isRequestLost, isReplyLost }: Fate): void {
   traffic.set(node, { requests: requests + 1, lost: lost + Number(isRequestLost || isReplyLost) });
 }
 
-/** Both are drawn for every request, so that one fate does not move the next request's draws. */
+/** Both random values are used for every request, so that one outcome does not shift the next request's values. */
 function fateOf(node: NodeName, rng: Rng): () => Fate {
   return () => {
     const { requestsPermille, repliesPermille } = losses.get(node) ?? noLoss;
@@ -57,7 +57,7 @@ function fateOf(node: NodeName, rng: Rng): () => Fate {
 }
 
 function createHttpProxy(target: Address, drawFate: () => Fate): Server {
-  // A client's idle connection must never be closed under its next request.
+  // A client's idle connection must never be closed just as it sends its next request.
   const patient = { keepAliveTimeout: 0, requestTimeout: 0 };
   return createServer(patient, (request, response) => {
     const { isRequestLost, isReplyLost } = drawFate();
@@ -79,7 +79,7 @@ function forward(
     if (isReplyLost) reply.resume();
     else reply.pipe(response.writeHead(reply.statusCode ?? 502, reply.rawHeaders));
   });
-  // Whatever became of the request, the client can only be told that nobody knows.
+  // Whatever happened to the request, the client can only learn that the outcome is unknown.
   forwarded.on("error", () => response.destroy());
   response.on("close", () => forwarded.destroy());
   request.pipe(forwarded);

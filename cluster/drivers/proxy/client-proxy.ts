@@ -12,14 +12,14 @@ type Targets = Readonly<Record<NodeName, Address>>;
 export type ClientProxyOptions = {
   readonly targets: Targets;
   readonly seed: number;
-  /** Of `any`, a request is what a client says until the node speaks. */
+  /** With `any`, a request is everything that a client sends until the node replies. */
   readonly protocol: "http" | "any";
 };
 
 export type ClientProxy = {
   /** Where clients reach each node through the proxy, on 127.0.0.1. */
   readonly addresses: Targets;
-  /** From now on; requests that are on their way keep the fate they drew. Zeros heal. */
+  /** Applies to new requests; those in flight keep their outcome. Zero probabilities heal the fault. */
   lose(node: NodeName, loss: MessageLoss): Promise<unknown>;
   /** Absent for the protocol `http`, which only the clients of built-in subjects use. */
   readonly count?: (node: NodeName) => Promise<ClientTraffic>;
@@ -27,12 +27,11 @@ export type ClientProxy = {
 };
 
 /**
- * Starts the proxy between clerks and nodes, in a process of its own.
+ * Starts the proxy between clients and nodes, in a separate process.
  *
- * With the chances given, a request is never forwarded, or it is and its reply is swallowed, as
- * labrpc does: either way the client waits until its own timeout. Where the protocol is not known, the
- * connection is reset when the reply comes, as nobody can tell where it ends. A node that refuses the
- * connection looks like a reset to the client, because the proxy had accepted already.
+ * With the given probabilities, it drops a request, or forwards it and drops the reply, as labrpc does. Either way the client
+ * waits until its own timeout. For an unknown protocol, the end of a reply cannot be detected, so the connection is reset when
+ * the reply arrives. A node that refuses the connection looks like a reset, because the proxy already accepted.
  */
 export async function startClientProxy(
   options: ClientProxyOptions,

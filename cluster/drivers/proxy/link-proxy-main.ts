@@ -4,12 +4,12 @@ import { type Link, linkKey } from "../../interfaces/control.ts";
 import type { LinkProxyCommand, LinkTarget } from "./link-proxy.ts";
 import { listenOnLoopback, serveCommands } from "./serve-proxies.ts";
 
-/** What one node sends to another. */
+/** The traffic from one node to another. */
 type Direction = {
   isCut: boolean;
-  /** From which it is read. */
+  /** The sockets from which this traffic is read. */
   readonly open: Set<Socket>;
-  /** Connections dialled while it was cut: nobody reads them. */
+  /** Connections that were opened during a cut, and are not read. */
   readonly held: Set<Socket>;
 };
 
@@ -39,7 +39,7 @@ serveCommands<LinkProxyCommand>((command) => {
   }
 }, endWithParent);
 
-/** Until somebody says a word there. Nodes that stay only connect, and end with this process. */
+/** Listens until any data arrives on the socket. Kept nodes only connect, and exit with this process. */
 async function listenForEnd(socket: string): Promise<void> {
   const server = createServer((connection) => {
     connection.on("error", () => connection.destroy());
@@ -55,7 +55,7 @@ function endWithParent(): void {
     try {
       process.kill(pid, "SIGKILL");
     } catch {
-      // It has ended by itself.
+      // The process has already exited.
     }
   }
   process.exit(0);
@@ -78,7 +78,7 @@ function cut(direction: Direction): void {
 
 function join(direction: Direction): void {
   direction.isCut = false;
-  // What was said on these was said into a cut; whoever still waits dials again.
+  // Data on these connections was sent during the cut. A node that is still waiting reconnects.
   for (const socket of direction.held) socket.destroy();
   for (const socket of direction.open) socket.resume();
 }

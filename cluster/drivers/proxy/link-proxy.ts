@@ -2,7 +2,7 @@ import { type Link, linkKey } from "../../interfaces/control.ts";
 import type { Address } from "../../interfaces/node-env.ts";
 import { startProxyProcess } from "./proxy-process.ts";
 
-/** One proxied direction: what connects to its address reaches `target`. */
+/** One proxied direction. Connections to its address are forwarded to `target`. */
 export type LinkTarget = Link & { readonly target: Address };
 
 export type LinkProxyCommand =
@@ -15,26 +15,24 @@ export type LinkProxyCommand =
 export type LinkProxy = {
   /** Where `from` reaches `to`, on 127.0.0.1. */
   address(link: Link): Address;
-  /** Frames of these directions stop at once; connections stay, and nobody is told. */
+  /** Stops the frames of these directions immediately. Connections stay open, and the nodes are not notified. */
   cut(links: readonly Link[]): Promise<unknown>;
   join(links: readonly Link[]): Promise<unknown>;
   /** Whether any data has passed over any link. */
   isUsed(): Promise<boolean>;
-  /**
-   * Processes that the proxy kills when its parent is gone: a frozen one cannot see to it itself.
-   */
+  /** Processes for the proxy to kill when its parent is gone, because a frozen process cannot exit on its own. */
   guard(pids: readonly number[]): Promise<unknown>;
-  /** The proxies outlive this process, until somebody writes to this socket, which they create. */
+  /** The proxies create this socket, and outlive this process until something writes to it. */
   stay(socket: string): Promise<void>;
   close(): Promise<void>;
 };
 
 /**
- * Starts the proxies between nodes, one per ordered pair, all in one process of their own.
+ * Starts the proxies between nodes, one per ordered pair, all in one separate process.
  *
- * *One-way* means frames here: a connection carries frames in one direction only, and cutting it
- * stops these and their acknowledgements, while the connection of the other direction goes on.
- * Where connections are `isTwoWay`, a cut stops the bytes of its direction, whichever end has dialled.
+ * *One-way* refers to frames here. A connection carries frames in one direction only. Cutting it stops those frames and their
+ * acknowledgements, while the connection for the other direction continues. With `isTwoWay`, a cut stops the bytes of its
+ * direction, whichever end opened the connection.
  */
 export async function startLinkProxy(
   links: readonly LinkTarget[],

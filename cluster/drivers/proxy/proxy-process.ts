@@ -5,13 +5,13 @@ import type { Address } from "../../interfaces/node-env.ts";
 import { type Answer, type Asker, createAsker } from "../ask-process.ts";
 import { bundleModule } from "../bundle-program.ts";
 
-/** A proxy that runs in a process of its own. */
+/** A proxy that runs in a separate process. */
 export type ProxyProcess<Command> = Pick<Asker<Command>, "ask"> & {
-  /** Where it listens, by what its first command names. */
+  /** Its listening addresses, keyed by the names in its first command. */
   readonly addresses: Readonly<Record<string, Address>>;
   /** Ends the process; idempotent. */
   close(): Promise<void>;
-  /** Lets go of the process, which then ends when it likes. */
+  /** Detaches from the process, which then decides when to exit. */
   leave(): void;
 };
 
@@ -24,9 +24,9 @@ export type StartProxy = <Command extends { readonly kind: string }>(
 const exitWithinMs = 1000;
 
 /**
- * Starts a module as a process of its own, bundled, so that it starts at once and the same way from
- * sources and from a build. It is out of the terminal's process group, so that Ctrl-C leaves it
- * working until the run is torn down, and it ends with its parent, however that ends.
+ * Starts a module as a separate process. It is bundled, so that it starts quickly and the same way from sources and from a
+ * build. It runs outside the terminal's process group, so that it survives Ctrl-C until the run is torn down. It exits with
+ * its parent, however the parent exits.
  */
 export async function startProxyProcess<Command extends { readonly kind: string }>(
   path: string,
@@ -36,11 +36,11 @@ export async function startProxyProcess<Command extends { readonly kind: string 
   const child = spawn(process.execPath, ["-", path], {
     detached: true,
     env: {},
-    // Not our own error stream: who reads that would wait for a proxy that outlives us.
+    // Do not inherit standard error, because its reader would wait for a proxy that outlives this process.
     stdio: ["pipe", "ignore", "pipe", "ipc"],
   });
   child.stderr?.pipe(process.stderr, { end: false });
-  // A process that never came to read it is reported by its exit.
+  // If the process dies before reading its input, its exit reports that.
   child.stdin?.on("error", () => undefined);
   child.stdin?.end(code);
   const exited = once(child, "exit").catch(() => undefined);

@@ -3,7 +3,7 @@ import type { AddressInfo, Server } from "node:net";
 import type { Address } from "../../interfaces/node-env.ts";
 import { answerTo, type Question, serveLines } from "../ask-process.ts";
 
-/** What the process of a proxy runs: obeys the one that started it until that is gone, then `onGone`. */
+/** The main loop of a proxy process. Executes the parent's commands until the parent is gone, then calls `onGone`. */
 export function serveCommands<Command>(
   obey: (command: Command) => unknown,
   onGone = (): void => process.exit(0),
@@ -15,7 +15,7 @@ export function serveCommands<Command>(
   }
   process.on("message", async (question) => {
     const answer = await answerTo(question as Question<Command>, obey);
-    // A parent that is gone hears no answer; that it is gone is told by `disconnect`.
+    // A parent that is gone needs no response, and `disconnect` handles its exit.
     if (process.connected) process.send?.(answer, () => undefined);
   });
   process.on("disconnect", onGone);

@@ -1,20 +1,20 @@
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import type { Address } from "../../interfaces/node-env.ts";
 
-/** What becomes of one request. */
+/** Whether one request or its reply is lost. */
 export type Fate = { readonly isRequestLost: boolean; readonly isReplyLost: boolean };
 
-/** A connection whose request was lost is forgotten after this: its client has long given up. */
+/** A connection whose request was lost is discarded after this time, long after its client has given up. */
 const forgottenAfterMs = 60_000;
 const lookEveryMs = 50;
 
 /**
- * A proxy for any protocol in which client and node speak in turns. A request is all that the client says before the
- * node speaks again; the end of a connection on which nothing was said counts as one.
+ * A proxy for any protocol in which client and node alternate. A request is everything that the client sends before the node
+ * replies. Closing a connection without sending data also counts as a request.
  *
- * A lost request is swallowed, with all that follows on its connection. A lost reply breaks the connection when it
- * comes, so that the request was carried out. While a node refuses connections, so does the proxy: then its clients
- * know that nothing was sent, all but the one that found out.
+ * A lost request is dropped, with all later data on its connection. A lost reply breaks the connection when it arrives, so the
+ * request was executed. While a node refuses connections, so does the proxy. Clients then know that nothing was sent, except
+ * the first client, whose connection revealed it.
  *
  * `onRequest` is called for each request that has data, which leaves out probes of the port.
  */
@@ -50,7 +50,7 @@ function refuseUntilBack(server: Server, { host, port }: Address): void {
       server.listen(own.port, own.address);
     });
   };
-  // Somebody else may hold the port for a moment.
+  // Another process may hold the port for a moment.
   server.on("error", lookAgain).once("listening", () => server.off("error", lookAgain));
   lookAgain();
 }
@@ -70,7 +70,7 @@ function join(
     isClientsTurn = false;
     hasClientSpoken = true;
     if (!fate.isRequestLost) return;
-    // It sees a connection that ends before it was said.
+    // The node sees a connection that closes before the request arrives.
     node.destroy();
     client.setTimeout(forgottenAfterMs, () => client.destroy());
   }
@@ -94,7 +94,7 @@ function join(
     if (fate.isReplyLost) client.resetAndDestroy();
     else client.end();
   });
-  // A node that is gone must not look like one that has said goodbye.
+  // A dead node must not look like one that closed the connection gracefully.
   node.on("error", () => client.resetAndDestroy());
   client.on("error", () => client.destroy());
   client.on("close", () => node.destroy());

@@ -5,14 +5,14 @@ import { runCommand } from "./run-command.ts";
 
 const written = (script: string) => ({ place: "staging.yaml:5:3", script: () => script });
 
-t.test("a command that fails tells its place, its end and what it printed last", async (t) => {
+t.test("a failed command reports its location, its exit status and its last output", async (t) => {
   const script = "for line in 1 2 3 4 5; do echo $line; done; echo no such server >&2; exit 4";
   await t.rejects(runCommand("n2", "promote", written(script)), {
     message: "staging.yaml:5:3: promote of n2 ended with 4: 2 | 3 | 4 | 5 | no such server",
   });
 });
 
-t.test("a command that never ends is stopped, with what it started", async (t) => {
+t.test("a command that never ends is stopped, with its child processes", async (t) => {
   const file = join(t.testdir({}), "pid");
   const script = `echo waiting; sleep 600 & echo $! >${file}; wait`;
   await t.rejects(runCommand("n1", "kill", written(script), 1000), {
@@ -29,6 +29,6 @@ t.test("a command that never ends is stopped, with what it started", async (t) =
   while (!["gone", "Z"].includes(state())) await new Promise((next) => setTimeout(next, 10));
 });
 
-t.test("what a command leaves running is not waited for", async () => {
+t.test("a command's background processes are not awaited", async () => {
   await runCommand("n1", "start", written("sleep 20 & echo started"));
 });

@@ -7,7 +7,7 @@ import type { NodeName } from "../../interfaces/node-env.ts";
 import { raiseTimeout } from "../../interfaces/timeouts.ts";
 import { type CommandEnd, commandError, commandWithinMs } from "../command-end.ts";
 
-/** Runs a command of a system file on this machine. Rejects when it does not end with 0, or not in time. */
+/** Runs a command of a system file on this machine. Rejects on a nonzero exit code or a timeout. */
 export async function runCommand(
   node: NodeName,
   name: string,
@@ -15,7 +15,7 @@ export async function runCommand(
   withinMs: number = commandWithinMs,
 ): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), "whitewater-command-"));
-  // Not a pipe: a node that it leaves in the background writes on, and must be neither waited for nor ended by it.
+  // Use a file and not a pipe: a node left in the background keeps writing, and must be neither awaited nor killed.
   const file = join(folder, "output");
   const output = await open(file, "a");
   try {
@@ -45,7 +45,7 @@ function runShell(
     });
     const timer = setTimeout(() => {
       isStopped = true;
-      // With all that it started.
+      // Kill the whole process group.
       if (shell.pid !== undefined) process.kill(-shell.pid, "SIGKILL");
     }, withinMs);
     shell.on("error", reject);

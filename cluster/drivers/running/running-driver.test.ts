@@ -12,7 +12,7 @@ function ask(act: (control: Control, done: Done) => void, control: Control): Pro
   );
 }
 
-t.test("what was broken and never healed is mended at the end, and nothing else", async (t) => {
+t.test("only faults that were never healed are healed at the end", async (t) => {
   const log = join(t.testdir({}), "log");
   const say = (word: string) => ({
     place: "staging.yaml:5:3",

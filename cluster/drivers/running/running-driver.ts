@@ -6,8 +6,8 @@ import type { RealNode } from "../real-node.ts";
 import { runCommand } from "./run-command.ts";
 
 /**
- * The driver for a cluster that runs already: nothing is booted or removed. Answers can be lost between our clients
- * and the nodes; a node itself is touched by commands of the user's only, and is up again at the end.
+ * The driver for an existing cluster. It boots and removes nothing. Responses can be dropped between the clients and the
+ * nodes. Only the user's own commands affect a node, and every node is up again at the end.
  */
 export function runningDriver(running: RunningCluster): Driver {
   const { commands, addresses } = running;
@@ -54,7 +54,7 @@ async function runNamed(
 }
 
 type MendedNode = RealNode & {
-  /** Undoes what was done to it and not undone. */
+  /** Heals any fault that is still active on the node. */
   mend(): Promise<void>;
 };
 
@@ -102,7 +102,7 @@ function nodeThatRuns(
   return {
     async kill() {
       if (isDown) return;
-      // Also when the command fails: it may have done half of it.
+      // Set this even if the command fails, because it may have partly succeeded.
       isDown = true;
       await run("kill");
       isPaused = false;

@@ -41,15 +41,12 @@ const order = (...earlier: Night[]): string[] =>
     earlier,
   ).map(({ cell }) => `${cell.name} ${cell.seed}`);
 
-t.test(
-  "a first night takes the order of the matrix: each cell once, then the next seed",
-  async (t) => {
-    t.same(order(), ["a 1", "b 1", "c 1", "a 2", "b 2", "c 2", "a 3", "b 3", "c 3"]);
-  },
-);
+t.test("the first campaign runs in matrix order: each cell once, then the next seed", async (t) => {
+  t.same(order(), ["a 1", "b 1", "c 1", "a 2", "b 2", "c 2", "a 3", "b 3", "c 3"]);
+});
 
 t.test(
-  "what was never tried comes first, then what was found lately, then what had the fewest runs",
+  "untried cells come first, then recent findings, then the cells with the fewest runs",
   async (t) => {
     const cut = night({ a: { valid: 1, invalid: 1 }, b: { valid: 1 }, c: { skipped: 3 } }, ["a 2"]);
 
@@ -57,7 +54,7 @@ t.test(
   },
 );
 
-t.test("seeds that a budget never reached are reached in later nights", async (t) => {
+t.test("seeds that did not fit the budget run in later campaigns", async (t) => {
   const one = { a: { valid: 1 }, b: { valid: 1 }, c: { valid: 1 } };
 
   t.same(order(night(one)).slice(0, 3), ["a 2", "b 2", "c 2"]);
@@ -65,7 +62,7 @@ t.test("seeds that a budget never reached are reached in later nights", async (t
   t.equal(new Set(order(night(one))).size, 9);
 });
 
-t.test("runs that are compared stay together, whatever each of them is worth", async (t) => {
+t.test("runs that are compared stay together, regardless of their priorities", async (t) => {
   const compared = loadCampaign({
     file: "c.yaml",
     text: "{ name: c, workloads: [a, b], bugs: [none, M28], seeds: 1..2 }",

@@ -3,14 +3,14 @@ import type { Night } from "../../../reports/campaign/night.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
 import { cellNameOf, pairKey } from "./campaign-records.ts";
 
-/** What goes first has less. */
+/** A sort key: lower values run first. */
 type Worth = readonly [urgency: number, round: number, tried: number];
 
 /**
- * Puts first what a budget is best spent on: each cell of the matrix that no earlier night has tried, then the runs that
- * found something in the latest one, then all cells in turn, those with the fewest runs first. A cell goes on with the
- * seeds that its earlier nights have not reached. Runs that are compared stay together, and the best one counts. Pure;
- * the order of the matrix decides what is left open.
+ * Sorts runs to make the best use of a budget. Cells that no earlier campaign tried come first, then runs that found something
+ * in the latest campaign, then all cells round-robin, fewest runs first. A cell continues with the seeds that earlier
+ * campaigns did not reach. Runs that are compared stay together, at the best priority among them. Matrix order breaks ties.
+ * Pure.
  */
 export function byWorth<Left extends { readonly cell: Cell }>(
   runs: readonly Left[],

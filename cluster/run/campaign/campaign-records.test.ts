@@ -12,7 +12,7 @@ operations: [{ f: get }]
 check: [{ checker: linearizable, model: versioned-kv }]
 `;
 
-t.test("two workloads of one name share neither a folder nor a cell of the matrix", async (t) => {
+t.test("two workloads with the same name share neither a folder nor a matrix cell", async (t) => {
   const names = ["mine/puts.yaml", "../mine/puts.yaml", "mine-puts.yaml"];
   const { runs } = loadCampaign({
     file: "c.yaml",

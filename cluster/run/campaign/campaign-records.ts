@@ -3,7 +3,7 @@ import { cellKey } from "../../../reports/campaign/cells.ts";
 import type { RunResult } from "../../../reports/result.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
 
-/** What a campaign keeps of a run that has a result. */
+/** The campaign's record of a run that has a result. */
 export function finishedRun(cell: Cell, driver: string, result: RunResult): CampaignRun {
   const { verdict, sentence, durationMs, operations, environment, startedAt } = result;
   return {
@@ -14,10 +14,10 @@ export function finishedRun(cell: Cell, driver: string, result: RunResult): Camp
   };
 }
 
-/** Reasons for skipping a run that are not about the run itself. Stored in ledgers, so they must not change. */
+/** Reasons for skipping a run that are not about the run itself. Stored in run logs, so they must not change. */
 export const skipReasons = { interrupted: "interrupted", budget: "the budget was spent" } as const;
 
-/** A run that was never begun, with the reason. */
+/** The record of a run that never started, with the reason. */
 export function skippedRun(cell: Cell, driver: string, reason: string): CampaignRun {
   return { ...emptyRun(cell, driver), skipped: reason };
 }
@@ -44,28 +44,28 @@ function emptyRun(cell: Cell, driver: string): CampaignRun {
   };
 }
 
-/** The cell of the matrix that a run belongs to: all but its seed. */
+/** The matrix cell that a run belongs to: everything except its seed. */
 export function cellNameOf({ name, workload, schedule, bug, image }: Cell): CellName {
   const own = { workload: name, schedule, subject: workload.subject, bug };
   return image === undefined ? own : { ...own, image: image.name };
 }
 
 /**
- * The same for runs that differ in their build alone: the planted bug, or the image. They are compared, so they are
- * played one after the other on one machine.
+ * Equal for runs that differ only in their build (planted bug or image). Such runs are compared, so they run back to back on
+ * one machine.
  */
 export function pairKey(cell: Cell): string {
   const { workload, schedule, subject } = cellNameOf(cell);
   return JSON.stringify([workload, schedule, subject, cell.seed]);
 }
 
-/** What a run is called. */
+/** The display name of a run. */
 export function titleOf({ name, workload, schedule, bug, image, seed }: Cell): string {
   const builds = [bug ?? [], image?.name ?? []].flat();
   return [name, workload.subject, schedule, ...builds, seed].join(" ");
 }
 
-/** A folder for each run, called like the run, in plain characters; no two are the same. */
+/** A unique folder name for each run, derived from its title and limited to plain characters. */
 export function runFolders(cells: readonly Cell[]): string[] {
   const taken = new Set<string>();
   return cells.map((cell) => {

@@ -18,19 +18,19 @@ import { type CampaignMeans, canRunAny, driverOf } from "./plan-campaign.ts";
 import { areTried } from "./play-canaries.ts";
 import { lacksReports } from "./rebuild-reports.ts";
 
-/** What the starts of a campaign before this one have left. */
+/** The state left by earlier starts of a resumed campaign. */
 export type EarlierStarts = {
-  /** Of the first one, ISO 8601. */
+  /** The time of the first start, in ISO 8601. */
   readonly startedAt: string;
-  /** How long they took together. */
+  /** The total duration of the earlier starts. */
   readonly spentMs: number;
-  /** Those that need not be played again. */
+  /** The runs that need not be repeated. */
   readonly runs: readonly CampaignRun[];
-  /** Absent until they were tried. */
+  /** Absent until the canaries have run. */
   readonly canaries?: readonly CanaryResult[];
 };
 
-/** The same for a run of the matrix and for what was kept of it. */
+/** Identifies a run. A matrix entry and its stored record have the same key. */
 export function runKey(run: CampaignRun | Cell): string {
   const name = "verdict" in run ? cellName(run) : cellNameOf(run);
   return `${cellKey(name)} ${run.seed}`;
@@ -40,7 +40,7 @@ export function runKey(run: CampaignRun | Cell): string {
 export type StoredCampaign = {
   readonly result: CampaignResult;
   readonly spentMs: number;
-  /** Its last start ended by itself and left every report. */
+  /** Whether the last start finished normally and wrote every report. */
   readonly isReported: boolean;
 };
 
@@ -108,7 +108,7 @@ export function whyDifferent(
 /** Runs that were skipped, interrupted or failed by the environment are left out, so that they run again. */
 export function earlierStarts({ result, spentMs }: StoredCampaign): EarlierStarts {
   const { startedAt, runs, canaries } = result;
-  // Where one of them was not run, all are tried again.
+  // If any canary did not run, all canaries run again.
   const isTried = canaries?.every((canary) => canary.runs.some(isPlayed)) === true;
   return { startedAt, spentMs, runs: runs.filter(isPlayed), ...(isTried && { canaries }) };
 }

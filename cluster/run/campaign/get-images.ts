@@ -5,8 +5,8 @@ import { withImage } from "../with-image.ts";
 import type { CampaignMeans } from "./plan-campaign.ts";
 
 /**
- * Gets the images of a campaign's systems before its first run. Throws a `ClusterError` where one is missing of those
- * that are compared, or all are and nothing else is tested.
+ * Fetches or builds the images of a campaign's systems before the first run. Throws a `ClusterError` if a compared image is
+ * missing, or if all images are missing and the campaign tests nothing else.
  */
 export async function getImages(
   { runs }: Pick<Campaign, "runs">,

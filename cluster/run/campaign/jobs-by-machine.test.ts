@@ -3,7 +3,7 @@ import { jobsByMachine } from "./jobs-by-machine.ts";
 
 const gibibyte = 2 ** 30;
 
-t.test("each node of runs side by side has a core and memory of its own", async (t) => {
+t.test("each node of parallel runs gets its own core and memory", async (t) => {
   const cases = [
     { nodes: 3, cores: 2, free: 20, jobs: 1 },
     { nodes: 3, cores: 8, free: 30, jobs: 2 },

@@ -1,12 +1,12 @@
-/** Beside its nodes a run has clients, and a checker that reads all they heard. */
+/** In addition to its nodes, a run needs resources for its clients and for the checker. */
 const besideNodes = { cores: 1, bytes: 2 * 2 ** 30 };
 const bytesOfNode = 2 ** 29;
 /** The clients of all runs share one thread. */
 const jobsMax = 4;
 
 /**
- * How many runs in containers a machine can play at a time, none of which waits for another one's core: what is slow
- * for want of a core makes verdicts `unknown`. At least 1. `nodes` of the largest run.
+ * How many container runs a machine can execute in parallel without competing for cores, at least 1. CPU starvation makes
+ * verdicts `unknown`. `nodes` is the node count of the largest run.
  */
 export function jobsByMachine(
   nodes: number,

@@ -24,15 +24,15 @@ import { isUnfinished, mergeShards, type Part } from "./shards.ts";
 export type MergedCampaign = {
   readonly folder: string;
   readonly result: CampaignResult;
-  /** Those before it, in the order of time. */
+  /** Earlier campaigns, oldest first. */
   readonly earlier: readonly Night[];
-  /** What could not be copied or written. Not thrown, so that it does not hide a finding. */
+  /** Copy and write errors. They are not thrown, so that they cannot hide a finding. */
   readonly errors: readonly unknown[];
 };
 
 /**
- * Makes one campaign of the parts that several machines have played, with copies of their runs' folders, in `out` or
- * a folder of its own. Throws an `InputError` for parts that do not belong together, and what `createRunDir` does.
+ * Merges the parts that several machines ran into one campaign, in `out` or a new folder, and copies their run folders. Throws
+ * an `InputError` for parts that do not belong together, and passes on errors from `createRunDir`.
  */
 export async function mergeCampaigns(
   folders: readonly string[],
@@ -60,7 +60,7 @@ export async function mergeCampaigns(
     whitewater: 1,
     name,
     startedAt: results.map(({ startedAt }) => startedAt).sort()[0] ?? "",
-    // They were played side by side.
+    // The parts ran in parallel.
     durationMs: Math.max(...results.map(({ durationMs }) => durationMs)),
     ...(merged !== undefined && { merged }),
     ...(unfinished !== undefined && { stopped: `${unfinished.folder} is unfinished` }),
@@ -127,7 +127,7 @@ function mergePlanned(results: readonly CampaignResult[]): PlannedCell[] {
   return [...planned.values()];
 }
 
-/** Each machine has tried them: all of its tries count. */
+/** Every machine ran the canaries, and all of those attempts count. */
 function mergeCanaries(results: readonly CampaignResult[]): CanaryResult[] {
   const runs = new Map<string, CampaignRun[]>();
   for (const canary of results.flatMap((result) => result.canaries ?? [])) {
@@ -136,7 +136,7 @@ function mergeCanaries(results: readonly CampaignResult[]): CanaryResult[] {
   return [...runs].map(([name, own]) => ({ name, runs: own }));
 }
 
-/** The same runs, their folders copied to where the merged campaign is. */
+/** Copies the run folders into the merged campaign, and returns the runs with their new paths. */
 async function withCopies(
   { folder, result }: Part,
   to: string,

@@ -5,7 +5,7 @@ import { type KeptNight, oldRuns } from "./old-runs.ts";
 const operations = { ok: 1, fail: 0, info: 0 };
 const common = { workload: "w", schedule: "own", sentence: "", durationMs: 1, operations };
 
-/** The latest first, of 100 bytes a run. */
+/** Builds campaigns, newest first, in which each run takes 100 bytes. */
 function nightsOf(...verdicts: CampaignRun["verdict"][][]): KeptNight[] {
   return verdicts.map((ofNight, night) => {
     const runs = ofNight.map((verdict, seed) => {
@@ -30,7 +30,7 @@ const removed = (keep: Partial<typeof always>): (string | null)[] =>
   [...oldRuns(nights, { ...always, ...keep }, {})].map(({ runDir }) => runDir).sort();
 
 t.test(
-  "runs that are no failure lose their folder after so many nights, this one included",
+  "runs that did not fail lose their folder after the configured number of campaigns, counting this one",
   async (t) => {
     t.same(removed({}), []);
     t.same(removed({ nights: 4 }), []);
@@ -40,7 +40,7 @@ t.test(
 );
 
 t.test(
-  "the oldest go first where all nights are too large, and a failure never does",
+  "the oldest runs are deleted first when the size limit is exceeded, but failures are kept",
   async (t) => {
     t.same(removed({ bytes: 700 }), []);
     t.same(removed({ bytes: 600 }), ["runs/2-0"]);
@@ -50,7 +50,7 @@ t.test(
 );
 
 t.test(
-  "a failure goes like other runs once people note it as known, where that is asked for",
+  "if configured, a failure expires like other runs once a note marks it as known",
   async (t) => {
     const symptoms = [{ checker: "linearizable", class: "stale-read", rule: null }];
     const digest = { symptoms } as unknown as NonNullable<CampaignRun["digest"]>;

@@ -3,16 +3,16 @@ import { findingsIn } from "../../../reports/campaign/cells.ts";
 import { isKnown } from "../../../reports/campaign/findings/notes.ts";
 import type { Keep } from "../../../workloads/reader/keep.ts";
 
-/** A folder that a run has left, in the folder of its night. */
+/** A run whose folder still exists inside its campaign's folder. */
 export type KeptRun = { readonly run: CampaignRun; readonly bytes: number };
 
-/** An earlier night of a campaign; `bytes` with all its runs. */
+/** An earlier campaign of the same name. `bytes` includes all its runs. */
 export type KeptNight = { readonly bytes: number; readonly runs: readonly KeptRun[] };
 
 /**
- * Whose folders go when another night begins: those of runs that are no failure, of nights beyond `keep.nights`, and of
- * the oldest nights until all of them fit into `keep.bytes`. `nights` begin with the latest. Where `keep` lets them go, a
- * failure that `notes` call known is none. Pure.
+ * Selects the run folders to delete when a new campaign starts: runs that did not fail, in campaigns beyond `keep.nights` and
+ * in the oldest campaigns until the total fits `keep.bytes`. `nights` is sorted newest first. If `keep` allows it, a failure
+ * that `notes` mark as known expires like any other run. Pure.
  */
 export function oldRuns(nights: readonly KeptNight[], keep: Keep, notes: Notes): Set<CampaignRun> {
   const isLetGo = (run: CampaignRun): boolean =>
@@ -21,7 +21,7 @@ export function oldRuns(nights: readonly KeptNight[], keep: Keep, notes: Notes):
   let bytes = nights.reduce((sum, night) => sum + night.bytes, 0);
   for (const [at, { runs }] of [...nights.entries()].reverse()) {
     for (const { run, bytes: ofRun } of runs) {
-      // The night that begins is the first one.
+      // The campaign that is starting counts as the first.
       const isOld = at + 1 >= keep.nights || bytes > keep.bytes;
       if (!isOld || (isFailure(run) && !isLetGo(run))) continue;
       old.add(run);

@@ -29,9 +29,9 @@ export type Opened = {
 };
 
 /**
- * The folder of a campaign: `out`, or one of its own in `runsFolder()`. `resume` continues the campaign in `out`, or
- * the latest one of this name. Without `out`, a new campaign starts if the latest one cannot continue, so that a timer
- * can always use the same command. Throws an `InputError` rather than mix two campaigns.
+ * Opens the folder of a campaign: `out`, or a new one in `runsFolder()`. `resume` continues the campaign in `out`, or the
+ * latest one of this name. Without `out`, a new campaign starts if the latest one cannot continue, so that a timer can always
+ * use the same command. Throws an `InputError` rather than mix two campaigns.
  */
 export async function openFolder(
   { out, resume = false }: { readonly out?: string; readonly resume?: boolean },
@@ -63,7 +63,7 @@ export async function openFolder(
   const campaign = withFreshSeeds(asked);
   const run = `${campaign.name}-${timestamp(new Date())}`;
   const folder = await createRunDir(out === undefined ? { run } : { run, out });
-  // Of two that begin at once, one makes it.
+  // If two campaigns start at once, only one succeeds in creating this folder.
   await mkdir(join(folder, "runs")).catch((cause: NodeJS.ErrnoException) => {
     if (cause.code !== "EEXIST") throw cause;
     throw new InputError(`${folder} is in use: another campaign has just begun there`, { cause });

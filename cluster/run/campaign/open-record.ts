@@ -19,18 +19,18 @@ import type { EarlierStarts } from "./earlier-starts.ts";
 import type { FolderCampaign } from "./fresh-seeds.ts";
 
 /**
- * What a campaign leaves while it runs: header, ledger, `campaign.json` and reports. If the disk is full, the campaign
- * continues in memory and each later write catches up. Only `close` throws.
+ * The files that a campaign writes while it runs: header, run log, `campaign.json` and reports. If the disk is full, the
+ * campaign continues in memory and each later write catches up. Only `close` throws.
  */
 export type CampaignRecord = {
   readonly now: NowWriter;
-  /** Of the same name, in the order of time. */
+  /** Earlier campaigns of the same name, oldest first. */
   readonly earlierNights: readonly Night[];
-  /** All starts together. */
+  /** The total duration of all starts. */
   spentMs(): number;
   result(): CampaignResult;
   addCanaries(canaries: readonly CanaryResult[]): Promise<void>;
-  /** On disk at once, so that a campaign that is killed has lost nothing. */
+  /** Writes the run to disk immediately, so that a killed campaign loses nothing. */
   add(run: CampaignRun): Promise<void>;
   replace(run: CampaignRun, by: CampaignRun): Promise<void>;
   /** Records why the campaign ends early. The first reason counts. */
@@ -113,7 +113,7 @@ function saver(
 ): (change: Change) => Promise<void> {
   const writeReports = campaignWriter(folder, earlier);
   let isHeaderDue = false;
-  /** How many runs the ledger holds; null if it has to be rewritten. */
+  /** The number of runs in the run log; null if the log has to be rewritten. */
   let logged: number | null = null;
   const writeLog = async (): Promise<void> => {
     const current = result();

@@ -32,7 +32,7 @@ function plan(workloads: string, means: { budgetMs?: number; jobs?: number } = {
 }
 
 t.test(
-  "no run is planned to begin after the budget, and runs side by side share the time",
+  "no run is planned to start after the budget, and parallel runs share the time",
   async (t) => {
     t.match(plan("pauses"), { planned: 6, played: 6, estimatedMs: 6 * 60_000 });
     t.match(plan("pauses", { jobs: 3 }), { played: 6, estimatedMs: 2 * 60_000 });
@@ -44,7 +44,7 @@ t.test(
   },
 );
 
-t.test("what the driver cannot do is told before it is left out", async (t) => {
+t.test("the plan reports runs that the driver does not support", async (t) => {
   t.match(plan("pauses, resets"), {
     ...{ planned: 12, played: 6, estimatedMs: 6 * 60_000 },
     cells: [{ workload: "pauses" }, { workload: "resets", skipped: /reset, which the process/ }],

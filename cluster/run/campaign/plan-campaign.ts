@@ -10,42 +10,42 @@ import type { PlanFlags } from "../repeat-command.ts";
 import type { AnyDriver } from "../run-request.ts";
 import { cellNameOf } from "./campaign-records.ts";
 
-/** What the runs of a campaign have in common. */
+/** The settings that all runs of a campaign share. */
 export type CampaignMeans = {
   readonly driver: AnyDriver;
   /** The drivers of existing clusters, by subject. They replace `driver` for those subjects. */
   readonly existing?: ReadonlyMap<string, AnyDriver>;
   readonly registries: Registries;
-  /** What was asked for on the command line, for all runs. */
+  /** Command-line flags, which apply to all runs. */
   readonly flags: PlanFlags;
-  /** Runs at a time. */
+  /** The number of parallel runs. */
   readonly jobs: number;
-  /** No run begins later than this after the first one. */
+  /** No run starts later than this after the first run. */
   readonly budgetMs: number;
 };
 
-/** What a campaign would play, and how long that takes about. */
+/** The runs that a campaign would execute, and their estimated duration. */
 export type CampaignPlan = {
   readonly planned: number;
-  /** Those that this driver can play, and that begin within the budget. */
+  /** How many runs the driver supports and can start within the budget. */
   readonly played: number;
-  /** With one run of each canary: it may take more. */
+  /** Assumes one run per canary, although a canary may need more. */
   readonly estimatedMs: number;
   readonly canaries: readonly {
     readonly name: string;
     readonly loadMs: number;
-    /** Why none of its runs can be played. */
+    /** Why all of its runs would be skipped. */
     readonly skipped?: string;
   }[];
   readonly cells: readonly (PlannedCell & {
     /** Length of the load of each run. */
     readonly loadMs: number;
-    /** Why none of its runs would be played. */
+    /** Why all of its runs would be skipped. */
     readonly skipped?: string;
   })[];
 };
 
-/** Boot, final reads, checks and the page of a run on containers or processes. */
+/** The time for boot, final reads, checks and the report of a run on containers or processes. */
 const besideLoadMs = 15_000;
 /** How much faster than real time a run is simulated and checked. */
 const simulatedSpeed = 100;
@@ -56,7 +56,7 @@ export function planCampaign(
   means: CampaignMeans,
 ): CampaignPlan {
   const cells = new Map<string, CampaignPlan["cells"][number]>();
-  /** When each of those that go on side by side has ended. */
+  /** The canaries run first, so they delay every parallel job. */
   const first = expected.map((canary) => ({
     name: canary.name,
     run: firstPlayable(canary, means),
@@ -79,7 +79,7 @@ export function planCampaign(
   return { planned: runs.length, played, estimatedMs, canaries, cells: [...cells.values()] };
 }
 
-/** Of a canary; where none can be played the first one, which says why. */
+/** The canary's first supported run. If there is none, its first run, which supplies the reason for skipping. */
 function firstPlayable({ runs }: Canary, means: CampaignMeans): Cell {
   const playable = runs.find((run) => lookAt(run, means).skipped === undefined);
   return playable ?? (runs[0] as Cell);
@@ -116,7 +116,7 @@ function estimateMs(cell: Cell, means: CampaignMeans): number {
   return name === "sim" ? loadMs / simulatedSpeed : loadMs + besideLoadMs;
 }
 
-/** Throws an `InputError` for what this driver cannot play. */
+/** Throws an `InputError` if the driver does not support this run. */
 export function planCell(
   cell: Cell,
   means: Pick<CampaignMeans, "registries" | "driver" | "existing" | "flags">,

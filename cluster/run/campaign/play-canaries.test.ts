@@ -22,7 +22,7 @@ const { canaries } = loadCampaign({
   registries: await loadRegistries(),
 });
 
-/** Plays the canary; the runs, by the order in which they are begun, end as `verdicts` says, all others valid. */
+/** Runs the canary. `verdicts` gives the verdicts by start order; all other runs are valid. */
 async function played(verdicts: Readonly<Record<number, CampaignRun["verdict"] | "skipped">>) {
   const seen: string[] = [];
   const [result] = await playCanaries(canaries, async (cell, name) => {
@@ -34,14 +34,14 @@ async function played(verdicts: Readonly<Record<number, CampaignRun["verdict"] |
   return { seen, runs: result?.runs.map(({ verdict }) => verdict) };
 }
 
-t.test("a canary is run until it is caught, with seed after seed", async (t) => {
+t.test("a canary runs with one seed after another until it is caught", async (t) => {
   t.same(await played({ 3: "invalid" }), {
     seen: ["m28 puts 7", "m28 more 7", "m28 puts 8"],
     runs: ["valid", "valid", "invalid"],
   });
 });
 
-t.test("after five runs it is missed; what cannot be run is none of them", async (t) => {
+t.test("a canary is missed after five runs, not counting skipped runs", async (t) => {
   t.equal((await played({ 6: "invalid" })).seen.length, 5);
   const { seen, runs } = await played({ 1: "skipped", 2: "skipped" });
   t.same([seen.length, runs?.length], [7, 5]);

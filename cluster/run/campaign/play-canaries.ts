@@ -6,15 +6,15 @@ import {
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
 import { type Canary, triesMax } from "../../../workloads/reader/take-canaries.ts";
 
-/** Whether nothing is left to try, so that a campaign that goes on has no use for them; not after an interruption. */
+/** Whether the canaries are finished, so that a resumed campaign can skip them. False if they were interrupted. */
 export function areTried(canaries: readonly CanaryResult[] | undefined): boolean {
   if (canaries === undefined) return false;
   return canaries.every((canary) => isCaught(canary) || canary.runs.length === triesMax);
 }
 
 /**
- * Runs each canary until it is caught, at most `triesMax` times, one after the other. What cannot be run, such as
- * a bug that the subject of a combination does not have, is no try.
+ * Runs the canaries one at a time, each until it is caught or at most `triesMax` times. A skipped run, such as one with a bug
+ * that its subject does not have, does not count as an attempt.
  */
 export async function playCanaries(
   canaries: readonly Canary[],

@@ -19,28 +19,28 @@ import { findingInPrefix, isDiskFull, keepResult } from "./salvage-finding.ts";
 
 export type CellRequest = CampaignMeans &
   Pick<RunRequest, "runDir" | "soft" | "hard" | "onProgress"> & {
-    /** The campaign's. */
+    /** The campaign's folder. */
     readonly folder: string;
     readonly now: NowWriter;
-    /** Of the simulator. */
+    /** The simulator thread; null on other drivers. */
     readonly thread: SimulatorThread | null;
-    /** Whether it gets a folder and a page even if nothing is found. */
+    /** Whether the run gets a folder and a report even if it finds nothing. */
     readonly isSample: boolean;
     readonly onNote: (line: string) => void;
-    /** Told at once what ended a run that has no result. */
+    /** Called immediately with the error that ended a run without a result. */
     readonly onError: (error: unknown) => void;
   };
 
-/** How a run ended that was begun: with a result, or with the error that ended it. */
+/** How a started run ended: with a result or with an error. */
 export type CellEnd = { readonly result: RunResult } | { readonly error: unknown };
 
-/** What a campaign keeps of a run; `end` is null where it was not begun. */
+/** The campaign's record of a run. `end` is null if the run never started. */
 export type PlayedCell = { readonly run: CampaignRun; readonly end: CellEnd | null };
 
 const availableWithinMs = 600_000;
 const lookEveryMs = 2000;
 
-/** Plays one run of a campaign; one that the environment failed is played once more. */
+/** Executes one run of a campaign, and retries it once after an environment failure. */
 export async function playCell(request: CellRequest, cell: Cell): Promise<PlayedCell> {
   const first = await attempt(request, cell);
   const { environment = "" } = first.run;
@@ -52,7 +52,7 @@ export async function playCell(request: CellRequest, cell: Cell): Promise<Played
   return { run: { ...run, failedBefore: environment }, end };
 }
 
-/** An engine that is started anew takes a while. */
+/** A restarted Docker engine takes a while to become available. */
 async function untilAvailable(request: { driver: AnyDriver; soft: AbortSignal }): Promise<void> {
   const { driver, soft } = request;
   const untilMs = performance.now() + availableWithinMs;
@@ -75,7 +75,7 @@ async function attempt(request: CellRequest, cell: Cell): Promise<PlayedCell> {
         await dropIfFull(request, error);
         throw error;
       });
-    // What came of it is no less true without its files: its seed shows it again.
+    // The verdict still holds without the files, and the seed reproduces it.
     const withoutFiles = (environment: string): PlayedCell =>
       isShort ? unwritten : { ...unwritten, run: { ...unwritten.run, environment } };
     try {
@@ -104,7 +104,7 @@ async function attempt(request: CellRequest, cell: Cell): Promise<PlayedCell> {
   }
 }
 
-/** Half a run's files on a full disk leave no room for the campaign's own. */
+/** On a full disk, a run's partial files would leave no space for the campaign's files. */
 async function dropIfFull({ runDir }: CellRequest, error: unknown): Promise<void> {
   if (isDiskFull(error)) await rm(runDir, { recursive: true, force: true });
 }
@@ -117,12 +117,12 @@ export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** In the simulator a line says all of a run that found nothing. */
+/** A simulated run that found nothing needs only its line in the run log. */
 function isWorthFolder({ verdict }: CampaignRun): boolean {
   return verdict === "invalid" || verdict === "unknown";
 }
 
-/** Null where the driver plays no run without its files. */
+/** Executes a run without writing files. Null if the driver cannot do that. */
 async function playUnwritten(
   { thread, driver, soft }: CellRequest,
   cell: Cell,
@@ -145,9 +145,9 @@ async function playUnwritten(
 
 async function playWritten(request: CellRequest, cell: Cell, plan: RunPlan): Promise<PlayedCell> {
   const { folder, runDir, now, soft, hard, onProgress, onNote } = request;
-  // On the thread that has played runs before: the code of a new one is slow.
+  // Reuse the warm thread, because code runs slowly on a new one.
   const driver = { ...request.driver, ...(request.thread && { drive: request.thread.drive }) };
-  // Of a run that was killed, or that the environment failed.
+  // Remove the leftovers of a killed run or an environment failure.
   await rm(runDir, { recursive: true, force: true });
   await createRunDir({ run: plan.run, out: runDir });
   const startedAt = new Date();

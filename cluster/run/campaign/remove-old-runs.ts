@@ -11,9 +11,8 @@ import { type KeptNight, type KeptRun, oldRuns } from "./old-runs.ts";
 type FoundNight = KeptNight & { readonly folder: string; readonly result: CampaignResult };
 
 /**
- * Removes folders of runs from earlier nights of a campaign that begins in `folder`, as its `keep` says; gives how many.
- * `notes`: what people say of findings by now.
- * Their lines stay, with the command that plays them again.
+ * Removes run folders of earlier campaigns according to `keep`, and returns their number. The current campaign is in `folder`,
+ * and `notes` are the current notes on findings. The runs' records and reproduce commands remain.
  */
 export async function removeOldRuns(
   folder: string,
@@ -37,7 +36,7 @@ export async function removeOldRuns(
   return old.size;
 }
 
-/** The latest first; without those that were deleted, or go on. */
+/** Earlier campaigns, newest first, except those that were deleted or are still running. */
 async function nightsBeside(folder: string, name: string): Promise<FoundNight[]> {
   const nights: FoundNight[] = [];
   const earlier = await readEarlierNights(folder, { name, startedAt: new Date().toISOString() });
@@ -52,11 +51,11 @@ async function nightsBeside(folder: string, name: string): Promise<FoundNight[]>
 
 async function measured(folder: string, { runs }: CampaignResult): Promise<KeptNight> {
   const kept: KeptRun[] = [];
-  // Not through a link, which may lead anywhere.
+  // Do not follow a symlink, which may point anywhere.
   const isOwn = (await bytesIn(join(folder, "runs"))) > 0;
   for (const run of isOwn ? runs : []) {
     const { runDir } = run;
-    // What a damaged file names is never removed.
+    // Never remove a path that comes from a damaged file.
     if (runDir === null || !/^runs\/\w[\w.-]*$/.test(runDir)) continue;
     const bytes = await bytesIn(join(folder, runDir));
     if (bytes > 0) kept.push({ run, bytes });
@@ -64,7 +63,7 @@ async function measured(folder: string, { runs }: CampaignResult): Promise<KeptN
   return { bytes: await bytesIn(folder), runs: kept };
 }
 
-/** Of a folder with all that is in it; links are not followed. 0 for anything else. */
+/** The recursive size of a folder, without following symlinks. 0 if the path is not a folder. */
 async function bytesIn(folder: string): Promise<number> {
   const stat = await lstat(folder).catch(() => null);
   if (stat === null || !stat.isDirectory()) return 0;

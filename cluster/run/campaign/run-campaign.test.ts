@@ -51,14 +51,14 @@ const valid: UnwrittenRun = {
 
 const unknown: UnwrittenRun = { ...valid, judged: { ...valid.judged, verdict: "unknown" } };
 
-t.test("a run that the environment failed is played once more, and is no finding", async (t) => {
+t.test("a run is retried once after an environment failure, which is not a finding", async (t) => {
   const gone = (): Promise<never> => Promise.reject(new ClusterError("E_DISK", "no room is left"));
   const played: number[] = [];
   const driver: Simulator = {
     ...{ name: "sim", capabilities: new Set(), drive: gone },
     openThread: () => ({
       drive: gone,
-      // The first seed has no luck at all.
+      // The first seed always fails.
       play: ({ seed }) => {
         played.push(seed);
         return played.join() === "1,1,2,2" ? Promise.resolve(valid) : gone();
@@ -92,7 +92,7 @@ t.test("a run that the environment failed is played once more, and is no finding
   t.match(readFileSync(join(folder, "junit.xml"), "utf8"), /failures="0"/);
 });
 
-t.test("what was found is told although a full disk has no room for its files", async (t) => {
+t.test("a finding is reported even if the disk is too full for its files", async (t) => {
   const full = new ClusterError("E_DISK", "cannot write: ENOSPC: no space left on device");
   const drive: Simulator["drive"] = ({ runDir }) => {
     writeFileSync(join(runDir, "history.jsonl"), "half of it");
@@ -118,10 +118,10 @@ t.test("what was found is told although a full disk has no room for its files", 
   t.same(readdirSync(join(folder, "runs")), [], "the room is for the campaign");
 });
 
-t.test("a run that its neighbours kept from a verdict is played again alone", async (t) => {
+t.test("a run that had no verdict because of parallel runs is rerun alone", async (t) => {
   const played: string[] = [];
   let going = 0;
-  /** With a machine that had no core for a node, as long as another run goes on. */
+  /** Simulates a node that is starved of CPU while another run is in progress. */
   const drive: Simulator["drive"] = async ({ runDir, seed }) => {
     going++;
     await setImmediate();
@@ -162,39 +162,53 @@ t.test("a run that its neighbours kept from a verdict is played again alone", as
   }
 });
 
-t.test("folders of old runs go, and their lines and those of failures stay", async (t) => {
-  const run = (seed: number, verdict: CampaignRun["verdict"]): CampaignRun => ({
-    ...{ workload: "tiny", schedule: "own", subject: "raft-kv", bug: null, seed, verdict },
-    ...{ sentence: "s", runDir: `runs/${seed}`, durationMs: 1, operations },
-  });
-  const runs = [run(1, "valid"), run(2, "invalid"), { ...run(3, "valid"), runDir: "../precious" }];
-  const written = { 1: { "history.jsonl": "{}" }, 2: { "history.jsonl": "{}" } };
-  const store = t.testdir({
-    old: { runs: written },
-    precious: { file: "" },
-    tonight: { runs: {} },
-  });
-  const old = join(store, "old");
-  const night = {
-    whitewater: 1,
-    name: "night",
-    startedAt: "2026-01-01T00:00:00.000Z",
-    durationMs: 1,
-  };
-  await campaignWriter(old, [])({ ...night, runs } as CampaignResult, true);
+t.test(
+  "old run folders are deleted, but their records and the folders of failures remain",
+  async (t) => {
+    const run = (seed: number, verdict: CampaignRun["verdict"]): CampaignRun => ({
+      ...{ workload: "tiny", schedule: "own", subject: "raft-kv", bug: null, seed, verdict },
+      ...{ sentence: "s", runDir: `runs/${seed}`, durationMs: 1, operations },
+    });
+    const runs = [
+      run(1, "valid"),
+      run(2, "invalid"),
+      { ...run(3, "valid"), runDir: "../precious" },
+    ];
+    const written = { 1: { "history.jsonl": "{}" }, 2: { "history.jsonl": "{}" } };
+    const store = t.testdir({
+      old: { runs: written },
+      precious: { file: "" },
+      tonight: { runs: {} },
+    });
+    const old = join(store, "old");
+    const night = {
+      whitewater: 1,
+      name: "night",
+      startedAt: "2026-01-01T00:00:00.000Z",
+      durationMs: 1,
+    };
+    await campaignWriter(old, [])({ ...night, runs } as CampaignResult, true);
 
-  const tonight = join(store, "tonight");
-  t.equal(await removeOldRuns(tonight, campaignOf("seeds: [1]"), {}), 0, "without keep, all stays");
-  t.equal(await removeOldRuns(tonight, campaignOf("seeds: [1], keep: { valid: 1 nights }"), {}), 1);
+    const tonight = join(store, "tonight");
+    t.equal(
+      await removeOldRuns(tonight, campaignOf("seeds: [1]"), {}),
+      0,
+      "without keep, all stays",
+    );
+    t.equal(
+      await removeOldRuns(tonight, campaignOf("seeds: [1], keep: { valid: 1 nights }"), {}),
+      1,
+    );
 
-  t.notOk(existsSync(join(old, "runs/1")));
-  t.ok(existsSync(join(old, "runs/2")));
-  t.ok(existsSync(join(store, "precious/file")), "a damaged file names nothing outside");
-  const left = (await readCampaign(old))?.runs;
-  t.match(left, [{ runDir: null }, { runDir: "runs/2" }, { runDir: "../precious" }]);
-});
+    t.notOk(existsSync(join(old, "runs/1")));
+    t.ok(existsSync(join(old, "runs/2")));
+    t.ok(existsSync(join(store, "precious/file")), "a damaged file names nothing outside");
+    const left = (await readCampaign(old))?.runs;
+    t.match(left, [{ runDir: null }, { runDir: "runs/2" }, { runDir: "../precious" }]);
+  },
+);
 
-/** Starts or resumes a campaign in `out` on a simulator that `play` and `drive` stand in for. */
+/** Starts or resumes a campaign in `out` on a fake simulator made of `play` and `drive`. */
 async function resumeIn(
   out: string,
   more: string,
@@ -224,37 +238,34 @@ async function resumeIn(
   });
 }
 
-t.test(
-  "a ledger that cannot be written loses no run, and fresh seeds survive a resume",
-  async (t) => {
-    const out = join(t.testdir({}), "out");
-    const ledger = join(out, "progress.jsonl");
-    const seen: number[] = [];
-    const first = await resumeIn(out, "seeds: { count: 3 }", (seed) => {
-      if (seen.push(seed) === 2) {
-        renameSync(ledger, `${ledger}.kept`);
-        mkdirSync(ledger);
-      }
-      return valid;
-    });
-    t.match(
-      first.result.runs,
-      seen.map((seed) => ({ seed, verdict: "valid" })),
-    );
-    t.equal(first.errors.length, 1);
-    t.notOk(existsSync(join(out, "junit.xml")), "no outdated report remains");
+t.test("an unwritable run log loses no run, and fresh seeds survive a resume", async (t) => {
+  const out = join(t.testdir({}), "out");
+  const ledger = join(out, "progress.jsonl");
+  const seen: number[] = [];
+  const first = await resumeIn(out, "seeds: { count: 3 }", (seed) => {
+    if (seen.push(seed) === 2) {
+      renameSync(ledger, `${ledger}.kept`);
+      mkdirSync(ledger);
+    }
+    return valid;
+  });
+  t.match(
+    first.result.runs,
+    seen.map((seed) => ({ seed, verdict: "valid" })),
+  );
+  t.equal(first.errors.length, 1);
+  t.notOk(existsSync(join(out, "junit.xml")), "no outdated report remains");
 
-    rmSync(ledger, { recursive: true });
-    renameSync(`${ledger}.kept`, ledger);
-    const second = await resumeIn(out, "seeds: { count: 3 }", () => valid);
-    t.same(
-      second.result.runs.map(({ seed }) => seed),
-      seen,
-    );
-    t.equal(second.ranNow.length, 2);
-    t.same(second.errors, []);
-  },
-);
+  rmSync(ledger, { recursive: true });
+  renameSync(`${ledger}.kept`, ledger);
+  const second = await resumeIn(out, "seeds: { count: 3 }", () => valid);
+  t.same(
+    second.result.runs.map(({ seed }) => seed),
+    seen,
+  );
+  t.equal(second.ranNow.length, 2);
+  t.same(second.errors, []);
+});
 
 t.test("--resume simulates a finding again to restore its folder", async (t) => {
   const out = join(t.testdir({}), "out");

@@ -24,40 +24,40 @@ import { removeOldRuns } from "./remove-old-runs.ts";
 
 export type CampaignRequest = {
   readonly campaign: FolderCampaign;
-  /** Absolute, exists, with a folder `runs`. */
+  /** An absolute path that exists and contains a `runs` folder. */
   readonly folder: string;
-  /** Null for a campaign that begins. */
+  /** Null unless the campaign is resumed. */
   readonly before: EarlierStarts | null;
-  /** What people have noted of findings by now. */
+  /** The users' current notes on findings. */
   readonly notes: Notes;
-  /** Those of them that are no reason to fail. */
+  /** The notes of findings that do not fail the campaign. */
   readonly baseline?: Notes;
-  /** Other machines, which play the runs in the place of this one. */
+  /** Remote workers that execute the runs instead of this machine. */
   readonly elsewhere?: Elsewhere;
 } & CampaignMeans &
   Pick<CellRequest, "soft" | "hard" | "onProgress" | "onNote" | "onError">;
 
-/** In the simulator one of so many runs leaves a folder and a page though nothing was found in it. */
+/** One in this many simulated runs gets a folder and a report even if it finds nothing. */
 const sampledOf = 100;
 
 export type CampaignEnd = {
   readonly result: CampaignResult;
-  /** Of the runs of this start; canaries have none. */
+  /** How the runs of this start ended, excluding canaries. */
   readonly ends: readonly CellEnd[];
   /** The runs of this start, including canaries, that were not skipped. */
   readonly ranNow: readonly CampaignRun[];
-  /** What stopped the campaign or kept it from writing its files. Already passed to `onError`. */
+  /** Errors that stopped the campaign or kept it from writing its files. Already passed to `onError`. */
   readonly errors: readonly unknown[];
-  /** Those before it, in the order of time. */
+  /** Earlier campaigns, oldest first. */
   readonly earlier: readonly Night[];
 };
 
 /**
- * Plays the canaries of a campaign, then its cells in their order, `jobs` at a time, and writes its page after each.
+ * Runs a campaign's canaries and then its cells in order, `jobs` at a time, and updates the report after each run.
  *
- * What the environment does to a run is recorded, and the next one begins nevertheless. After the first interruption,
- * once the budget is spent, and when the driver has stopped working, what is left is recorded as skipped.
- * Once runs have started, errors are returned and not thrown, so that no error hides a finding.
+ * An environment failure is recorded, and the next run starts anyway. The remaining runs are recorded as skipped after the
+ * first interruption, once the budget is spent, or when the driver has stopped working. Once runs have started, errors are
+ * returned and not thrown, so that no error hides a finding.
  */
 export async function runCampaign(request: CampaignRequest): Promise<CampaignEnd> {
   const { campaign, folder, onError } = request;
@@ -129,8 +129,8 @@ async function rebuildRuns(
 }
 
 /**
- * Plays what is left, `jobs` at a time. A run that had no verdict because the machine had too few cores for all of them is
- * played again by itself, once the others have ended; until then it is in no file, and a campaign that is killed plays it anew.
+ * Executes the remaining runs, `jobs` at a time. A run that had no verdict because of CPU starvation is rerun alone after the
+ * others. It is not recorded until then, so a killed campaign repeats it on resume.
  */
 async function playCells(
   request: CampaignRequest,
@@ -151,7 +151,7 @@ async function playCells(
   const disturbed: { readonly one: CellLeft; readonly first: PlayedCell }[] = [];
   const hasNeighbours = jobs > 1 && elsewhere === undefined;
   const next = left.values();
-  // What one of them throws is told once the others have ended, too: each has a cluster to remove.
+  // Rethrow an error only after all jobs have ended, because each has a cluster to remove.
   const players = await Promise.allSettled(
     Array.from({ length: jobs }, () =>
       withThread(request, async (thread) => {
@@ -181,7 +181,7 @@ function isDisturbed({ verdict, environment, interrupted, digest }: CampaignRun)
   return verdict === "unknown" && isOver && digest?.hasStalled === true;
 }
 
-/** The simulator has a thread for each of those that play side by side. */
+/** The simulator has one thread per parallel job. */
 async function withThread(
   { driver, hard }: CampaignRequest,
   play: (thread: SimulatorThread | null) => Promise<void>,
@@ -193,7 +193,7 @@ async function withThread(
 type How = Pick<CellRequest, "thread" | "isSample"> & { readonly label: string };
 type PlayCell = (cell: Cell, how: How) => Promise<PlayedCell>;
 
-/** Plays a cell unless nothing more is to begin, and says so. */
+/** Returns a function that runs a cell, or skips it if the campaign is stopping, and logs its progress. */
 function cellPlayer(request: CampaignRequest, record: CampaignRecord): PlayCell {
   const { folder, budgetMs, soft, elsewhere } = request;
   const folders = foldersOf(request);
@@ -212,7 +212,7 @@ function cellPlayer(request: CampaignRequest, record: CampaignRecord): PlayCell 
     const runDir = folders.get(cell) ?? folder;
     const driver = driverOf(cell, request);
     const asked = { ...request, ...spoken, ...how, driver, runDir, now: record.now, whyNot };
-    // Elsewhere it begins when a worker takes it.
+    // A queued run starts only when a worker takes it.
     if (elsewhere === undefined || reason !== null) spoken.onNote(titleOf(cell));
     const played =
       reason === null
@@ -234,10 +234,10 @@ function foldersOf({ campaign, folder }: CampaignRequest): Map<Cell, string> {
   return new Map(all.map((cell, at) => [cell, join(folder, "runs", names[at] ?? "")]));
 }
 
-/** With its place in the matrix. */
+/** A cell and its position in the matrix. */
 type CellLeft = { readonly cell: Cell; readonly at: number };
 
-/** A budget is spent in the order of what it brings. */
+/** Under a budget, the most valuable runs go first. */
 function cellsLeft(
   { campaign, before, budgetMs }: CampaignRequest,
   earlierNights: readonly Night[],
@@ -248,7 +248,7 @@ function cellsLeft(
   return ordered.filter(({ cell }) => !played.has(runKey(cell)));
 }
 
-/** What cannot be removed is told, and costs no night. */
+/** A failure to remove old runs is reported, and does not stop the campaign. */
 async function makeRoom({
   folder,
   campaign,
@@ -260,7 +260,7 @@ async function makeRoom({
   if (count) onNote(`removed ${plural(count, "folder")} of runs of earlier nights, as keep says`);
 }
 
-/** Several runs speak at a time. */
+/** Labels the output, because parallel runs print at the same time. */
 function labelled(
   label: string,
   { onProgress, onNote }: CampaignRequest,

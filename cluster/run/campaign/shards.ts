@@ -9,7 +9,7 @@ import type { FolderCampaign } from "./fresh-seeds.ts";
 /** A folder given to `merge`. */
 export type Part = { readonly folder: string; readonly result: CampaignResult };
 
-/** Deals the runs out in turn. Runs that are compared go to the same shard, and every shard runs the canaries. */
+/** Assigns runs round-robin. Runs that are compared go to the same shard, and every shard runs the canaries. */
 export function shardOf(campaign: Campaign, shard: string | undefined): FolderCampaign {
   if (shard === undefined) return campaign;
   const [index = 0, count = 0] = /^\d{1,4}\/\d{1,4}$/.test(shard)

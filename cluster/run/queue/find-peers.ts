@@ -5,8 +5,8 @@ import { type Kind, prefix } from "./queued-run.ts";
 export type Peers = { readonly workers: readonly Kind[]; readonly campaigns: readonly Kind[] };
 
 /**
- * Who is connected right now, by the names that BullMQ gives to connections: whoever is killed is gone at once. Null
- * where a Redis does not tell, as some that are rented.
+ * Lists the connected peers by their BullMQ connection names, so a killed peer disappears at once. Null if Redis does not list
+ * its clients, as on some managed services.
  */
 export async function findPeers(client: Client): Promise<Peers | null> {
   const list = await client.client("LIST").catch((error: Error) => {
@@ -32,7 +32,7 @@ function readPeers(list: string, database: number): Peers {
   return { workers, campaigns };
 }
 
-/** The versions of `peers` where none of them has ours; null where one has, or there are none. */
+/** The versions of `peers` if none matches this version. Null if one matches or there are no peers. */
 export function otherVersions(peers: readonly Kind[]): string | null {
   const versions = new Set(peers.map(({ version }) => version));
   return versions.size === 0 || versions.has(projectVersion) ? null : [...versions].join(", ");

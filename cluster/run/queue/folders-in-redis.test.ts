@@ -7,7 +7,7 @@ import { startRedis, withoutRedis } from "../../testing/redis-server.ts";
 import { receiveFolder, sendFolder } from "./folders-in-redis.ts";
 
 t.test(
-  "a large folder comes whole, and one that is too large not at all",
+  "a large folder arrives complete, and an oversized folder is not sent",
   { skip: withoutRedis },
   async (t) => {
     const client = new Redis(await startRedis(t));

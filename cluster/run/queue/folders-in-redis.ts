@@ -7,24 +7,24 @@ import type { Redis as Client } from "ioredis";
 import { extract, pack } from "tar-fs";
 import { prefix } from "./queued-run.ts";
 
-/** Of one folder, packed. */
+/** The size limit of one compressed folder. */
 export const folderMiBMax = 256;
 const partBytes = 4 * 2 ** 20;
-/** What nobody has fetched by then is forgotten. */
+/** Data that is not fetched within this time expires. */
 export const keptSeconds: number = 7 * 24 * 3600;
 
 export type SentFolder = {
   readonly folder: string;
-  /** Files and folders in it that are sent. */
+  /** The files and subfolders to send. */
   readonly entries: readonly string[];
-  /** Whether one of these, by its path, stays. */
+  /** Returns true for a path to leave out. */
   readonly ignore?: (path: string) => boolean;
   readonly mebibytesMax: number;
 };
 
 /**
- * Puts a folder into Redis, packed and in parts. Returns its key, under which all of it is, the same for the same files;
- * null where it is larger than `mebibytesMax`, packed: then nothing is left there.
+ * Stores a folder in Redis, compressed and in chunks. Returns the key of the complete upload, which is the same for the same
+ * files. Returns null and stores nothing if the compressed size exceeds `mebibytesMax`.
  */
 export async function sendFolder(
   client: Client,
@@ -36,10 +36,10 @@ export async function sendFolder(
   let bytes = 0;
   const send = async (parts: Buffer[]): Promise<void> => {
     await client.rpush(partial, Buffer.concat(parts));
-    // Of a sender that is killed nothing stays for ever.
+    // The partial upload of a killed sender must expire.
     await client.expire(partial, keptSeconds);
   };
-  // It empties the list that it is given.
+  // `pack` empties the array that it receives.
   const tar = pack(folder, { entries: [...entries], ignore });
   const sending = pipeline(tar, createGzip(), async (packed: AsyncIterable<Buffer>) => {
     let parts: Buffer[] = [];
@@ -66,7 +66,7 @@ export async function sendFolder(
   return key;
 }
 
-/** Makes `folder` new from what `sendFolder` has put there. Returns false where that is gone. */
+/** Recreates `folder` from the data that `sendFolder` stored. Returns false if that data is gone. */
 export async function receiveFolder(client: Client, key: string, folder: string): Promise<boolean> {
   const count = await client.llen(key);
   if (count === 0) return false;

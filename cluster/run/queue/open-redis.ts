@@ -2,15 +2,15 @@ import type { Redis as Client } from "ioredis";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { parseRedisAddress, type RedisAddress } from "./redis-address.ts";
 
-/** A Redis that answered, and what speaks to it. */
+/** An open connection to Redis. */
 export type Redis = {
   readonly address: RedisAddress;
   readonly bullmq: typeof import("bullmq");
-  /** BullMQ uses it, too, and makes others like it. */
+  /** BullMQ also uses this client, and duplicates it. */
   readonly client: Client;
-  /** Aborted, with the error that ends the command, once it has not answered for a minute. */
+  /** Aborted with the command's fatal error once Redis has not responded for a minute. */
   readonly lost: AbortSignal;
-  /** The same error in the place of what a command of a lost connection says. */
+  /** Replaces the error of a command on a lost connection with the error of `lost`. */
   explain(error: unknown): unknown;
   close(): void;
 };
@@ -20,8 +20,8 @@ const triedEveryMs = 1000;
 const triesMax = 60;
 
 /**
- * Connects to the Redis of `--queue`. Throws an `InputError` for what is no address, and a `ClusterError` within a few
- * seconds where no Redis answers, or the packages that speak to it are not installed.
+ * Connects to the Redis of `--queue`. Throws an `InputError` for an invalid address. Throws a `ClusterError` within a few
+ * seconds if Redis does not respond or the client packages are not installed.
  */
 export async function openRedis(url: string, onNote: (line: string) => void): Promise<Redis> {
   const address = parseRedisAddress(url);
@@ -63,7 +63,7 @@ export function queueError(message: string, cause?: unknown): ClusterError {
   return new ClusterError("E_QUEUE", message, {}, { cause });
 }
 
-/** Loaded here only, for the start of every other command would pay for them. */
+/** Loaded lazily, because they would slow the startup of every other command. */
 async function loadPackages() {
   try {
     const [bullmq, ioredis] = await Promise.all([import("bullmq"), import("ioredis")]);
@@ -83,7 +83,7 @@ async function connect(client: Client, { shown }: RedisAddress): Promise<void> {
   client.on("error", (error) => {
     reason = error.message;
   });
-  // What listens there may be no Redis, and silent.
+  // The listener may not be Redis, and may never respond.
   const timer = setTimeout(() => client.disconnect(), answersWithinMs);
   try {
     await client.connect();

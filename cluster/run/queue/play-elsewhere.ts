@@ -10,9 +10,9 @@ import { queueError, type Redis } from "./open-redis.ts";
 import { prefix, type QueuedRun, queueName, type Returned, readEnd } from "./queued-run.ts";
 import { type WatchedRun, watchQueue } from "./watch-queue.ts";
 
-/** A campaign's end of the queue. */
+/** The campaign's side of the queue. */
 export type Elsewhere = {
-  /** Puts a run into the queue, unless an earlier start has, and waits for what becomes of it. */
+  /** Queues a run, unless an earlier start already did, and waits for its outcome. */
   play(request: ElsewhereRequest, cell: Cell): Promise<PlayedCell>;
   close(): Promise<void>;
 };
@@ -21,23 +21,23 @@ export type ElsewhereRequest = Pick<
   CellRequest,
   "folder" | "runDir" | "now" | "isSample" | "hard" | "onProgress" | "onNote" | "onError"
 > & {
-  /** Why a run that nobody has begun is not to be played any more; null: it is. */
+  /** Why a run that has not started should be skipped; null if it should still run. */
   readonly whyNot: () => string | null;
 };
 
 export type QueuedCampaign = {
   readonly driver: DriverName;
-  /** The same for all starts of a campaign, and for no other one. */
+  /** Unique to the campaign, and stable across resumes. */
   readonly id: string;
   readonly flags: QueuedRun["flags"];
-  /** The files of the system that a cell plays, if it has one. */
+  /** The files of the system that a cell tests, if it has one. */
   readonly systemOf: (cell: Cell) => QueuedRun["system"];
-  /** What starts a worker. */
+  /** The command that starts a worker. */
   readonly command: string;
   readonly onNote: (line: string) => void;
 };
 
-/** What the queue tells may be missed while Redis is away. */
+/** Queue events can be missed while Redis is unreachable. */
 const askEveryMs = 20_000;
 
 export async function openElsewhere(redis: Redis, campaign: QueuedCampaign): Promise<Elsewhere> {
@@ -56,7 +56,7 @@ export async function openElsewhere(redis: Redis, campaign: QueuedCampaign): Pro
     const data = { cell, flags, isSample, ...(system !== undefined && { system }) };
     try {
       for (;;) {
-        // Where a job of this id is, BullMQ adds none.
+        // BullMQ does not add a job if its id already exists.
         const job = await queue.add(titleOf(cell), data, { jobId });
         const reason = await untilOver(job, request, watched);
         if (reason !== null) return { run: skippedRun(cell, driver, reason), end: null };
@@ -64,7 +64,7 @@ export async function openElsewhere(redis: Redis, campaign: QueuedCampaign): Pro
         const played =
           over === undefined ? null : await takeResult(redis, over, { ...request, driver });
         await over?.remove();
-        // Else it was forgotten since: nobody has asked for a week.
+        // Otherwise the result has expired, because it was not fetched for a week.
         if (played !== null) return played;
       }
     } catch (error) {
@@ -83,7 +83,7 @@ export async function openElsewhere(redis: Redis, campaign: QueuedCampaign): Pro
   };
 }
 
-/** Null once a run has ended; else why nobody waits for it any more. */
+/** Resolves with null when the run ends, or with the reason for giving up on it. */
 async function untilOver(
   job: Job<QueuedRun, string>,
   { whyNot, hard }: ElsewhereRequest,
@@ -97,9 +97,9 @@ async function untilOver(
     const state = await job.getState();
     if (state === "completed" || state === "failed" || state === "unknown") return null;
     if (reason === null) continue;
-    // A worker may take it right now: then it is played.
+    // A worker may take the job at this moment, in which case it runs.
     const isTakenBack = state === "waiting" && (await removed(job));
-    // What becomes of a run that is left to its worker is there for the next start.
+    // If the run stays with its worker, the next start picks up the result.
     if (isTakenBack || hard.aborted) return reason;
   }
 }
@@ -111,7 +111,7 @@ function removed(job: Job<QueuedRun, string>): Promise<boolean> {
   );
 }
 
-/** The run's folder comes whole, or not at all. Null where the result is gone. */
+/** Receives the run's folder completely or not at all. Null if the result is gone. */
 async function takeResult(
   { client }: Redis,
   job: Job<QueuedRun, string>,

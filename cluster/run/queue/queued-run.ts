@@ -6,49 +6,49 @@ import { projectVersion } from "../../interfaces/project.ts";
 import type { CellEnd, PlayedCell } from "../campaign/play-cell.ts";
 import type { PlanFlags } from "../repeat-command.ts";
 
-/** Before the names of all that is ours in a Redis. */
+/** The prefix of all Whitewater keys in Redis. */
 export const prefix = "whitewater";
 
-/** Who has the same version plays the same run, and on another driver it would be another one. */
+/** A run is the same only with the same Whitewater version and the same driver. */
 export type Kind = { readonly version: string; readonly driver: string };
 
-/** The queue of runs of this version; BullMQ allows no colon in it. */
+/** The name of the run queue for this version. BullMQ does not allow colons in it. */
 export function queueName(driver: DriverName): string {
   return `${projectVersion}-${driver}`;
 }
 
-/** What a worker is told of a run. Nothing in it is secret but what users wrote into their files. */
+/** The job data that a worker receives. It contains no secrets, except any that users wrote into their files. */
 export type QueuedRun = {
   readonly cell: Cell;
   readonly flags: Pick<PlanFlags, "image" | "base" | "skipUnsupported">;
   readonly isSample: boolean;
-  /** Absent where the subject comes with Whitewater. */
+  /** Absent for a built-in subject. */
   readonly system?: SentSystem;
 };
 
-/** A system file, with the files that it names in a folder that travels. */
+/** A system file, sent in a folder together with the files that it references. */
 export type SentSystem = {
-  /** Where it is on the machine of the campaign. */
+  /** The file's path on the campaign's machine. */
   readonly file: string;
-  /** Where it is in that folder. */
+  /** The file's path inside the sent folder. */
   readonly path: string;
-  /** Whether it is the workload, too. */
+  /** Whether the file is also the workload. */
   readonly isWorkload: boolean;
-  /** Of the folder in Redis. */
+  /** The Redis key of the folder. */
   readonly key: string;
 };
 
-/** What a worker tells while it plays. */
+/** A progress message from a worker. */
 export type Told =
   | { readonly begun: string }
   | { readonly progress: string }
   | { readonly violation: string };
 
-/** What becomes of a run, as JSON. It travels beside the run's folder, which is called `run`. */
+/** The outcome of a run, as JSON. It is sent together with the run's folder, which is named `run`. */
 export type Returned = {
   readonly run: CampaignRun;
   readonly end: { readonly result: RunResult } | { readonly error: WrittenError } | null;
-  /** Where the run's folder stays, which was too large. */
+  /** Where the run's folder remains if it was too large to send. */
   readonly leftAt?: string;
 };
 

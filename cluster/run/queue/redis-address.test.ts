@@ -2,7 +2,7 @@ import t from "tap";
 import { hideSecrets } from "../../interfaces/secrets.ts";
 import { parseRedisAddress } from "./redis-address.ts";
 
-t.test("the address of a Redis is read, and shown without its password", async (t) => {
+t.test("a Redis address is parsed, and displayed without its password", async (t) => {
   const plain = parseRedisAddress("redis://127.0.0.1");
   t.match(plain, { shown: "redis://127.0.0.1:6379", hasPassword: false });
   t.match(plain.options, { host: "127.0.0.1", port: 6379, db: 0 });
@@ -14,7 +14,7 @@ t.test("the address of a Redis is read, and shown without its password", async (
   t.equal(hideSecrets("it was pass%40word%"), "it was ***");
 });
 
-t.test("what is no address of a Redis is refused without its password", async (t) => {
+t.test("an invalid Redis address is rejected without revealing its password", async (t) => {
   for (const text of [
     "http://u:secret@host:6379",
     "u:secret@host",

@@ -2,10 +2,10 @@ import { InputError } from "../../interfaces/errors.ts";
 import { addSecret } from "../../interfaces/secrets.ts";
 
 export type RedisAddress = {
-  /** Without its password. */
+  /** The address without its password. */
   readonly shown: string;
   readonly hasPassword: boolean;
-  /** As ioredis takes them. */
+  /** Connection options for ioredis. */
   readonly options: {
     readonly host: string;
     readonly port: number;
@@ -18,7 +18,7 @@ export type RedisAddress = {
 
 const example = "redis://127.0.0.1:6379 (with a password redis://:PASSWORD@HOST:PORT)";
 
-/** Reads `redis://[[USER]:PASSWORD@]HOST[:PORT][/DATABASE]`, or `rediss:` for TLS. Throws an `InputError` for all else. */
+/** Parses `redis://[[USER]:PASSWORD@]HOST[:PORT][/DATABASE]`, or `rediss:` for TLS. Throws an `InputError` otherwise. */
 export function parseRedisAddress(text: string): RedisAddress {
   const url = URL.canParse(text) ? new URL(text) : null;
   const database = /^\/?(\d{0,5})$/.exec(url?.pathname ?? "")?.[1];
@@ -44,7 +44,7 @@ export function parseRedisAddress(text: string): RedisAddress {
   };
 }
 
-/** A password with a `%` that stands for itself is taken as it is written. */
+/** A password with a literal `%` is used as written. */
 function decoded(text: string): string {
   try {
     return decodeURIComponent(text);

@@ -24,30 +24,30 @@ import {
 
 export type WorkerRequest = {
   readonly driver: DriverName;
-  /** Runs at a time. */
+  /** The number of parallel runs. */
   readonly jobs: number;
   /**
-   * What plays a run here; the files of its system are in `folder`. An error is one of this machine: it ends the worker,
-   * and another one plays the run.
+   * Prepares this machine for a run whose system files are in `folder`. An error counts as a problem of this machine: the
+   * worker exits, and another worker takes the run.
    */
   readonly meansOf: (run: QueuedRun, folder: string) => Promise<CampaignMeans>;
-  /** Takes no more runs, and plays those that have begun to their end. */
+  /** Stops taking runs, and finishes those in progress. */
   readonly soft: AbortSignal;
-  /** Gives back those that have begun. */
+  /** Returns the runs in progress to the queue. */
   readonly hard: AbortSignal;
   readonly onProgress: (line: string) => void;
   readonly onNote: (line: string) => void;
   readonly onError: (error: unknown) => void;
-  /** After so long without a sign of life its runs are given to other workers, milliseconds. */
+  /** After this many milliseconds without a heartbeat, the worker's runs go to other workers. */
   readonly goneAfterMs: number;
 };
 
 type QueuedJob = Job<QueuedRun, string>;
 
-/** So many workers may vanish with one run in their hands before it counts as failed. */
+/** How many workers may disappear while holding a run before the run counts as failed. */
 const vanishedMax = 5;
 
-/** Plays runs from the queue until `soft` is aborted; returns how many. Throws what keeps this machine from playing any. */
+/** Executes queued runs until `soft` is aborted, and returns their number. Throws if this machine cannot execute runs. */
 export async function takeRuns(redis: Redis, request: WorkerRequest): Promise<number> {
   const { bullmq, client, lost } = redis;
   const { soft, hard, goneAfterMs } = request;
@@ -72,7 +72,7 @@ export async function takeRuns(redis: Redis, request: WorkerRequest): Promise<nu
       ...{ removeOnComplete: { age: keptSeconds }, removeOnFail: { age: keptSeconds } },
     },
   );
-  // It was silent for so long that another worker has them.
+  // This worker was silent for so long that another worker took these jobs.
   worker.on("lockRenewalFailed", (ids) => {
     for (const id of ids) worker.cancelJob(id);
   });
@@ -85,31 +85,30 @@ export async function takeRuns(redis: Redis, request: WorkerRequest): Promise<nu
   if (!ending.aborted) {
     await new Promise((resolve) => ending.addEventListener("abort", resolve, { once: true }));
   }
-  // What has begun has containers to remove, even when its result can go nowhere.
+  // Runs in progress must remove their containers, even if their results cannot be sent.
   await worker.close(lost.aborted);
   await player.close();
   if (unable.signal.aborted || lost.aborted) throw unable.signal.reason ?? lost.reason;
   return player.count;
 }
 
-/** Plays what the queue gives out, several runs at a time. */
+/** Executes the jobs from the queue, several at a time. */
 class Player {
   count = 0;
   readonly #redis: Redis;
   readonly #request: WorkerRequest;
   readonly #end: (error: unknown) => void;
   readonly #going = new Set<Promise<unknown>>();
-  /** Threads of the simulator without a run. */
   readonly #idle: SimulatorThread[] = [];
 
-  /** `end`: hears what keeps this machine from playing any run. */
+  /** `end` receives an error that keeps this machine from executing any run. */
   constructor(redis: Redis, request: WorkerRequest, end: (error: unknown) => void) {
     this.#redis = redis;
     this.#request = request;
     this.#end = end;
   }
 
-  /** The key of what it sends back; null: another worker is to play it. */
+  /** Returns the Redis key of the result, or null if another worker should take the run. */
   async play(job: QueuedJob, stop: AbortSignal): Promise<string | null> {
     const place = await mkdtemp(join(tmpdir(), "whitewater-worker-"));
     const playing = this.#playIn(place, job, stop);
@@ -161,7 +160,7 @@ class Player {
     return this.#sendBack(place, played);
   }
 
-  /** The key under which it is. */
+  /** Uploads the result, and returns its Redis key. */
   async #sendBack(place: string, { run, end }: PlayedCell): Promise<string> {
     const send = async (returned: Returned, ...entries: string[]): Promise<string | null> => {
       await writeFile(join(place, "played.json"), hideSecrets(JSON.stringify(returned)));
@@ -179,7 +178,7 @@ class Player {
   }
 }
 
-/** Tells the campaign what goes on, beginning with where. */
+/** Reports progress to the campaign, starting with where the run executes. */
 function tellerOf(job: QueuedJob): NowWriter {
   const tell = (told: Told): void => void job.updateProgress(told).catch(() => undefined);
   tell({ begun: hostname() });

@@ -8,11 +8,11 @@ import { findPeers, otherVersions, type Peers } from "./find-peers.ts";
 import type { Redis } from "./open-redis.ts";
 import { prefix, queueName, type Told } from "./queued-run.ts";
 
-/** A run that lies in the queue or is being played. */
+/** A run that is queued or in progress. */
 export type WatchedRun = {
   /** Whether it may have ended since the last call. */
   takeNews(): boolean;
-  /** Resolves when there is news, at the latest after a second. */
+  /** Resolves on the next event, or after a second at the latest. */
   turn(): Promise<void>;
   end(): void;
 };
@@ -28,12 +28,12 @@ type Heard = { tell(told: Told): void; over(): void };
 const turnMs = 1000;
 const findEveryMs = 2000;
 
-/** Hears how the runs of a campaign go on, and tells when no worker takes them. */
+/** Follows the progress of a campaign's runs, and warns when no worker takes them. */
 export async function watchQueue(
   redis: Redis,
   waits: {
     readonly driver: DriverName;
-    /** What starts a worker. */
+    /** The command that starts a worker. */
     readonly command: string;
     readonly onNote: (line: string) => void;
   },
@@ -120,7 +120,7 @@ function watchRun(
   };
 }
 
-/** Null where there is one for this driver. */
+/** Null if a worker for this driver is connected. */
 export function whyNoWorker(
   { workers }: Peers,
   { driver, command }: { readonly driver: DriverName | null; readonly command: string },

@@ -1,14 +1,14 @@
 import type { Addresses } from "../../../workloads/reader/load-campaign.ts";
 import { addSecret } from "../../interfaces/secrets.ts";
 
-/** Whom to tell of a campaign; absent where nobody was named, or the address cannot be used. */
+/** The notification URLs of a campaign. An entry is absent if it is not configured or not usable. */
 export type FilledAddresses = { readonly [name in keyof Addresses]?: URL };
 
 const secret = /\$\{secret\.(\w+)\}/g;
 
 /**
- * Puts variables of the environment in the place of `${secret.NAME}`. What cannot be used is told and left out: a
- * campaign is worth playing even if nobody hears of it. No message holds an address, which is a secret itself.
+ * Replaces `${secret.NAME}` with environment variables. An unusable address is reported and skipped, because a campaign is
+ * worth running even without notifications. No message contains an address, which is itself a secret.
  */
 export function fillAddresses(
   addresses: Addresses,
@@ -33,7 +33,7 @@ export function fillAddresses(
   return filled;
 }
 
-/** As the campaign's file calls them. */
+/** The names used in the campaign file. */
 export const labels: Readonly<Record<keyof Addresses, string>> = {
   ping: "ping",
   slack: "notify.slack",

@@ -4,8 +4,8 @@ const answerWithinMs = 10_000;
 const redirectsMax = 5;
 
 /**
- * Posts a value, and tries again after each of `waitsMs` when no answer came, or one that asks for patience (429) or
- * tells of trouble over there (5xx). Throws an error that says why in a few words, without the address.
+ * Posts a value, and retries after each of `waitsMs` on no response, 429 or 5xx. Throws an error that gives a short reason and
+ * omits the address.
  */
 export async function postJson(
   address: URL,
@@ -34,7 +34,7 @@ async function post(
     const isFinal = status < 500 && status !== 429;
     return { refusal: ok ? null : `it answered with status ${status}`, isFinal };
   } catch (error) {
-    // The message of some errors has the address in it.
+    // Some error messages contain the address.
     const { name, cause } = error as Error;
     const code = (cause as { readonly code?: string } | undefined)?.code ?? name;
     return { refusal: `no answer (${code})${proxyAdvice(address)}`, isFinal: false };
@@ -70,7 +70,7 @@ function proxyAdvice({ protocol }: URL): string {
   return `; Node.js uses ${name} only with NODE_USE_ENV_PROXY=1, in versions 22.21, 24 and later`;
 }
 
-/** `fetch` refuses addresses with a name and a password. */
+/** `fetch` rejects URLs that contain credentials. */
 function withoutLogin(address: URL): {
   readonly url: URL;
   readonly authorization: Readonly<Record<string, string>>;

@@ -10,7 +10,7 @@ import { tellOthers } from "./tell-others.ts";
 
 type Heard = { path: string; headers: IncomingHttpHeaders; body: unknown };
 
-/** A server that keeps what it hears, and answers with these in turn, then with 200. */
+/** A server that records requests, and responds with these statuses in order and then with 200. */
 async function listen(t: Test, ...statuses: number[]) {
   const heard: Heard[] = [];
   const redirect = { location: "/moved" };
@@ -44,7 +44,7 @@ async function tell(
   return warnings;
 }
 
-t.test("each address hears of the campaign in its own form, with what is new", async (t) => {
+t.test("each address is notified in its own format, with the new findings", async (t) => {
   const { heard, host } = await listen(t);
   const addresses = {
     ping: `http://${host}/\${secret.SECRET}`,
@@ -68,7 +68,7 @@ t.test("each address hears of the campaign in its own form, with what is new", a
   t.match(heard, [{ body: { verdict: "invalid", findings: [] } }], "known findings are not new");
 });
 
-t.test("what a history holds calls nobody in a chat", async (t) => {
+t.test("text from a history cannot trigger a Slack mention", async (t) => {
   const { heard, host } = await listen(t);
   const text = "<!channel> & more";
   const result = syntheticCampaign({ startedAt: first.startedAt, seeds: 1, text });
@@ -79,7 +79,7 @@ t.test("what a history holds calls nobody in a chat", async (t) => {
   t.match(JSON.stringify(heard[0]?.body), "&lt;!channel&gt; &amp; more");
 });
 
-t.test("a service in trouble is asked again, and one that refuses is told of", async (t) => {
+t.test("a temporary failure is retried, and a rejection is reported", async (t) => {
   const troubled = await listen(t, 503, 429);
   t.same(await tell({ ping: `http://${troubled.host}/` }), []);
   t.equal(troubled.heard.length, 3);
@@ -90,7 +90,7 @@ t.test("a service in trouble is asked again, and one that refuses is told of", a
   t.equal(refusing.heard.length, 1);
 });
 
-t.test("no warning holds an address", async (t) => {
+t.test("no warning contains an address", async (t) => {
   const gone = await listen(t);
   gone.close();
   const secret = `http://${gone.host}/token`;
@@ -107,7 +107,7 @@ t.test("no warning holds an address", async (t) => {
   t.notMatch(warnings.join(), "token");
 });
 
-t.test("a campaign that proved nothing calls no ping", async (t) => {
+t.test("a campaign that proved nothing sends no ping", async (t) => {
   const { heard, host } = await listen(t);
   const blind = { ...first, canaries: [{ name: "M28", runs: [] }] };
   for (const result of [{ ...first, runs: [] }, blind]) {

@@ -10,10 +10,10 @@ import { type FilledAddresses, labels } from "./fill-addresses.ts";
 import { postJson } from "./post-json.ts";
 
 /**
- * Tells others that a campaign has ended, and what is new. Never throws: what fails is told by `onWarning`.
+ * Sends notifications that a campaign has ended, with its new findings. Never throws: failures go to `onWarning`.
  *
- * `ping` stands for "this night tested something". It is left out where that is not so, since whoever waits for it
- * raises the alarm by itself; services agree on nothing else that would.
+ * `ping` means "this campaign tested something". Otherwise it is not sent, so that the monitoring service raises its own
+ * alarm. A missing ping is the only failure signal that all such services support.
  */
 export async function tellOthers(
   addresses: FilledAddresses,
@@ -33,7 +33,7 @@ export async function tellOthers(
   options: {
     readonly signal: AbortSignal;
     readonly onWarning: (line: string) => void;
-    /** Between attempts, milliseconds. */
+    /** The delays between attempts, in milliseconds. */
     readonly waitsMs?: readonly number[];
   },
 ): Promise<void> {

@@ -20,13 +20,16 @@ t.test("a system that stops responding is unavailable, also without faults", asy
   );
 });
 
-t.test("so is one that serves only reads, or has no final reads", async (t) => {
-  const readOnly = run({ hangs: ({ f }, nowMs) => f === "write" && nowMs > 10_000 });
-  const unread = run({ hangs: (_, nowMs) => nowMs > 10_000 }, { after: { readEveryKey: false } });
+t.test(
+  "a system is also unavailable if it serves only reads, or the workload has no final reads",
+  async (t) => {
+    const readOnly = run({ hangs: ({ f }, nowMs) => f === "write" && nowMs > 10_000 });
+    const unread = run({ hangs: (_, nowMs) => nowMs > 10_000 }, { after: { readEveryKey: false } });
 
-  t.match(readOnly, { verdict: "invalid", sentence: /served no writes for 10s/ });
-  t.match(unread, { verdict: "invalid", sentence: /served no requests for 10s/ });
-});
+    t.match(readOnly, { verdict: "invalid", sentence: /served no writes for 10s/ });
+    t.match(unread, { verdict: "invalid", sentence: /served no requests for 10s/ });
+  },
+);
 
 t.test("a system that stops after the load has not shown its data", async (t) => {
   const allKeys = run({ hangs: (_, nowMs) => nowMs > 22_000 });
@@ -62,7 +65,7 @@ t.test("the system is not blamed for a machine that stalled", async (t) => {
   t.equal(run({ hangs, stallAtMs: 5000 }).verdict, "invalid", "an earlier stall is no excuse");
 });
 
-t.test("nor for a client that never got a response", async (t) => {
+t.test("the system is not blamed for a client that never got a response", async (t) => {
   const check = [{ checker: "stats", okAtLeast: 0 }];
 
   t.equal(run({ hangs: () => true }, { check }).verdict, "vacuous");

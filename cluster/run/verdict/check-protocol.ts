@@ -4,7 +4,7 @@ import type { Protocol } from "../../interfaces/protocol.ts";
 import { readTraces } from "../../interfaces/read-traces.ts";
 import type { TracesToCheck } from "../../interfaces/trace-check.ts";
 
-/** The promises of a protocol, over the traces that a run has left. Where lines are missing nobody is blamed. */
+/** Checks a protocol's invariants against a run's traces. Missing trace lines never cause a violation. */
 export async function checkProtocol(
   { checker, watch }: Protocol,
   traces: TracesToCheck,

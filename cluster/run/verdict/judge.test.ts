@@ -14,7 +14,7 @@ check: [{ checker: linearizable, model: versioned-kv }]
 `;
 const workload = loadWorkload({ file: "reads.yaml", text, registries: await loadRegistries() });
 
-/** Of a run with one read a second, each of which fails with one of these. */
+/** The environment problems of a run with one read per second, each failing with one of these errors. */
 function environmentOf(errors: readonly string[]): readonly string[] {
   const ops = errors.flatMap((error, at): Op[] => [
     { index: 2 * at, time: at * 1e9, process: 0, type: "invoke", f: "get", key: "a" },
@@ -33,11 +33,14 @@ function environmentOf(errors: readonly string[]): readonly string[] {
   return judge({ workload, load, checks: [], durationMs: 4000, environment: [] }).environment;
 }
 
-t.test("a certificate that runs out is told once, and not held against the store", async (t) => {
-  const expired = "not sent: certificate has expired";
+t.test(
+  "an expired certificate is reported once, and does not count against the store",
+  async (t) => {
+    const expired = "not sent: certificate has expired";
 
-  t.strictSame(environmentOf(["refused", "timeout"]), []);
-  t.strictSame(environmentOf(["refused", "refused", expired, expired]), [
-    "a certificate had run out by 2.00 s: give the nodes new ones",
-  ]);
-});
+    t.strictSame(environmentOf(["refused", "timeout"]), []);
+    t.strictSame(environmentOf(["refused", "refused", expired, expired]), [
+      "a certificate had run out by 2.00 s: give the nodes new ones",
+    ]);
+  },
+);

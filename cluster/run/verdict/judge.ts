@@ -21,23 +21,23 @@ import type { Judged } from "./judged.ts";
 import { vacuousReasons } from "./vacuous-reasons.ts";
 import { sayWhichCameFirst } from "./which-came-first.ts";
 
-/** What a recorded run is worth: the checkers' verdicts, and whether anything was proven at all. */
+/** Computes the verdict of a recorded run from the checkers' results and from whether the run proved anything. */
 export function judge(options: {
   readonly workload: Workload;
   readonly load: Load;
   readonly checks: readonly CheckerResult[];
   readonly durationMs: number;
-  /** What went wrong around the run: clean-up that failed. */
+  /** Environment problems, such as a failed cleanup. */
   readonly environment: readonly string[];
-  /** Faults that the subject does not promise to survive; absent: there are none. */
+  /** Faults that the subject does not promise to survive. Default: none. */
   readonly unpromisedFaults?: readonly string[];
   readonly notJudged?: readonly string[];
   readonly isInterrupted?: boolean;
-  /** Traces of the nodes, for the sentence of an anomaly; absent: it names no role. */
+  /** The nodes' traces, for an anomaly's summary. Without them, the summary names no roles. */
   readonly traces?: RunFiles["trace"];
-  /** When each node was up, for the same. */
+  /** When each node was up, also for that summary. */
   readonly lives?: Lives;
-  /** How far the nodes' times may be off from the history's, nanoseconds. */
+  /** The maximum offset between the nodes' timestamps and the history's, in nanoseconds. */
   readonly clockErrorNs?: number;
 }): Judged {
   const { workload, load, notJudged = [] } = options;
@@ -45,7 +45,7 @@ export function judge(options: {
   const checks = options.checks.map((check) =>
     sayWhichCameFirst(check, options.checks, ops, options.clockErrorNs),
   );
-  // What came after a node forgot what it had promised proves nothing.
+  // Nothing that happens after a node has lost its durable state proves a violation.
   const { safeUntilNs } = expectationsOf(voterNames(workload), records);
   const isWhole = safeUntilNs === Number.POSITIVE_INFINITY;
   const promised = records.filter(({ injectedAt }) => (injectedAt ?? 0) < safeUntilNs);
@@ -122,7 +122,7 @@ function provedNothing({ checker, verdict, summary }: CheckerResult): string[] {
   ];
 }
 
-/** Of a swarm that draws, only what the run has drawn: each instance leaves a record, skipped ones too. */
+/** For a random swarm, only the kinds that this run chose. Every instance leaves a record, even if skipped. */
 function kindsAsked({ nemesis }: Workload, records: readonly FaultRecord[]): string[] {
   const isDrawn = nemesis.swarm === true && nemesis.script === undefined;
   return isDrawn ? kindsIn(records) : faultKinds(nemesis);
@@ -132,7 +132,7 @@ function kindsIn(faults: readonly { readonly fault: string }[]): string[] {
   return [...new Set(faults.map(({ fault }) => fault))];
 }
 
-/** Of such a node nothing is known: not whether its program would have gone on. */
+/** It is unknown whether a node that the host killed would have kept running. */
 function endedByMachine({ exits }: Load): string[] {
   const lost = exits.filter(({ isOutOfReach }) => isOutOfReach);
   const ended = exits.filter((exit) => exit.isEnvironment && !lost.includes(exit));
@@ -140,12 +140,12 @@ function endedByMachine({ exits }: Load): string[] {
     ...ended.map(
       ({ node, reason }) => `${node} was ended by the machine, not by a fault: ${reason}`,
     ),
-    // What holds for one node then holds for all.
+    // The reason is the same for all nodes, so report it once.
     ...lost.slice(0, 1).map(({ node, reason }) => `${node}: ${reason}`),
   ];
 }
 
-/** Where a node has ended unasked, that it does not answer is its end, not the fault. */
+/** If a crashed node does not respond, the crash is the cause and not the fault. */
 function outlivedHeal({ records, exits }: Load): string[] {
   const ended = new Set(exits.map(({ node }) => node));
   return records
@@ -153,14 +153,14 @@ function outlivedHeal({ records, exits }: Load): string[] {
     .map((record) => `${record.id} was not gone after heal: ${record.evidence}`);
 }
 
-/** A promotion that fails is a mistake in the set-up, which no longer run mends. */
+/** A failed promotion is a setup mistake, which a longer run would not fix. */
 function failedOrders({ records }: Load): string[] {
   return records
     .filter(({ fault, failure }) => fault === "order" && typeof failure === "string")
     .map(({ id, failure }) => `${id} could not be carried out: ${failure}`);
 }
 
-/** From then on nobody could ask, whatever the store did. */
+/** After a certificate expires, no request can succeed, whatever the store does. */
 function ranOut({ ops }: Load): string[] {
   const first = ops.find(({ error }) => error?.includes("certificate has expired"));
   if (first === undefined) return [];
@@ -174,7 +174,7 @@ function faultResult(record: FaultRecord): FaultResult {
   return { ...told, injectedAt, healedAt, effective, evidence, skipped };
 }
 
-/** Operations of a fixed rate: those that were sent say when they were to begin. */
+/** Counts the operations of a fixed-rate load. Each one that was sent records its scheduled start. */
 function countArrivals({
   ops,
   droppedArrivals,
@@ -184,7 +184,7 @@ function countArrivals({
   return arrivals === 0 ? { droppedArrivals } : { arrivals, droppedArrivals };
 }
 
-/** Completions of clients. */
+/** Counts the clients' completions by type. */
 export function countOutcomes(ops: readonly Op[]): { ok: number; fail: number; info: number } {
   const counts = { ok: 0, fail: 0, info: 0 };
   for (const op of ops) {

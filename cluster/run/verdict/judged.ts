@@ -1,6 +1,6 @@
 import type { RunResult } from "../../../reports/result.ts";
 
-/** What a recorded run is worth, and why. */
+/** The verdict of a recorded run, with its reasons. */
 export type Judged = Pick<
   RunResult,
   | "verdict"

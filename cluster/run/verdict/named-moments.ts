@@ -2,7 +2,7 @@ import type { Op } from "porcupine-ts";
 import type { CheckerResult } from "../../../reports/result.ts";
 import type { Moment } from "../../interfaces/trace-check.ts";
 
-/** The operations that the first anomaly of each check names, as far as a node answered them. */
+/** The operations named by the first anomaly of each check, if a node responded to them. */
 export function namedMoments(checks: readonly CheckerResult[], ops: readonly Op[]): Moment[] {
   const named = new Set(
     checks.flatMap(({ anomalies: [first] }) =>

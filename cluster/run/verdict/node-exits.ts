@@ -4,13 +4,13 @@ import type { CheckerResult } from "../../../reports/result.ts";
 import type { Exit, ProcessExit } from "../../interfaces/exits.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 
-/** What Raft rests on: figure 2, State. */
+/** Raft relies on this: see figure 2, State. */
 const goesOn = "a node goes on from what it has on disk";
 
-/** And on the way up there is not even a fault to go on from. */
+/** During startup there is not even a fault to recover from. */
 const comesUp = "a node comes up";
 
-/** That nodes ended by themselves. One that gives up at each of its starts is told once, with the first. */
+/** Reports node crashes. A node that fails the same way on every start is reported once, at the first. */
 export function exitsResult(
   exits: readonly (Exit & Partial<Pick<ProcessExit, "lastLines">>)[],
   { isUp }: { readonly isUp: boolean } = { isUp: true },
@@ -33,7 +33,7 @@ export function exitsResult(
   return { checker: "exits", verdict: "invalid", summary, anomalies, ...stats, tookMs: 0 };
 }
 
-/** How often nodes ended by themselves and were started again, for the figures of a run. */
+/** How often nodes crashed and were restarted, for the run's statistics. */
 export function startsAgain(exits: readonly ProcessExit[]): Readonly<Record<string, string>> {
   const counts = new Map<NodeName, number>();
   for (const { node, isStartedAgain } of exits) {

@@ -8,7 +8,7 @@ import { type VacuousOptions, vacuousReasons } from "./vacuous-reasons.ts";
 const nodes = ["n1", "n2", "n3"];
 const secondNs = 1e9;
 
-/** One operation a tenth of a second from `from` until `until`, all with this outcome. */
+/** Ten operations per second from `from` until `until`, all with this outcome. */
 type Stretch = {
   readonly from: number;
   readonly until: number;

@@ -6,20 +6,20 @@ import { lastingKey } from "../../../workloads/reader/nemesis-schema.ts";
 import { formatDuration } from "../../../workloads/yaml/units.ts";
 import { linkKey } from "../../interfaces/control.ts";
 
-/** What a run is judged by that may have proved nothing; times are nanoseconds since it began. */
+/** The inputs for deciding whether a run is vacuous. Times are nanoseconds since the run began. */
 export type VacuousOptions = {
   readonly ops: readonly Op[];
   readonly records: readonly FaultRecord[];
   /** Kinds of faults that the schedule asks for. */
   readonly kinds: readonly string[];
-  /** Who votes when all is well: a connected majority is one of these. */
+  /** The voters of the healthy cluster. Majorities are counted among these nodes. */
   readonly voters: readonly string[];
   readonly okAtLeast: number;
-  /** How long a majority must have been connected before an answer is due. */
+  /** How long a majority must have been connected before a response is due. */
   readonly withinMs: number;
   /** The reason, if the schedule waited for a failover and none happened. */
   readonly noFailover?: readonly string[];
-  /** A sequential schedule judges its faults on the leader by the failover, not by the operations that succeed. */
+  /** A sequential schedule assesses faults on the leader by the failover, not by successful operations. */
   readonly isSequential?: boolean;
 };
 
@@ -28,7 +28,7 @@ const reads: ReadonlySet<string> = new Set(["get", "read"]);
 const askedFromNs = 1e9;
 const okPerKindMin = 10;
 
-/** Why the run is vacuous, and what to change in its workload, one sentence each; none when it is not. */
+/** Why the run is vacuous and what to change in its workload, one sentence each. Empty if it is not vacuous. */
 export function vacuousReasons(options: VacuousOptions): string[] {
   const windows = windowsOf(options);
   const outages = outagesOf(options, windows);
@@ -80,7 +80,7 @@ function neverBegun(run: Run): string[] {
   return [`the load ended before any ${kinds.join(" or ")} began; set a longer \`duration\``];
 }
 
-/** Fewer changes succeeded than the workload asks for, or no read where it reads. */
+/** Fewer writes succeeded than the workload requires, or the workload reads and no read succeeded. */
 function tooFewOk({ calls, okAtLeast }: Run): string[] {
   const ok = calls.filter(({ okAt }) => okAt !== null);
   const mutations = ok.filter(({ f }) => !reads.has(f)).length;
@@ -97,7 +97,7 @@ function tooFewOk({ calls, okAtLeast }: Run): string[] {
 
 const errorLengthMax = 100;
 
-/** What gives more answers of these calls: more time, unless most of them end with an error. */
+/** Advice for getting more successful calls: run longer, unless most calls end with an error. */
 function moreOk(calls: readonly Call[]): string {
   const counts = new Map<string, number>();
   for (const { error } of calls) {
@@ -111,7 +111,7 @@ function moreOk(calls: readonly Call[]): string {
   return error === "timeout" ? `${said}: a longer \`timeout\` waits for them` : said;
 }
 
-/** A kind of fault that the schedule has never took an effect that its probe saw. */
+/** A fault kind in the schedule never had an effect that its probe observed. */
 function neverEffective(run: Run): string[] {
   const { kinds, records } = run;
   return kinds.flatMap((kind) => {
@@ -179,7 +179,7 @@ function hides(other: FaultRecord, record: FaultRecord): boolean {
     ...(record.effect.cut ?? []).flatMap(({ from, to }) => [from, to]),
   ]);
   const { down = [], paused = [], retired = [], skewed = [] } = other.effect;
-  // Without an effect on nodes and links it is what clients send that gets lost, probes among it.
+  // A fault with no effect on nodes or links drops client traffic, which includes probes.
   const losesProbes = Object.keys(other.effect).length === 0 && record.effect.cut === undefined;
   return (
     [...down, ...paused, ...retired].some((node) => nodes.has(node)) ||
@@ -189,7 +189,7 @@ function hides(other: FaultRecord, record: FaultRecord): boolean {
   );
 }
 
-/** Nobody asked for anything while a fault of at least a second lasted. */
+/** No operation was invoked during a fault that lasted at least a second. */
 function nobodyAsked({ windows, calls }: Run): string[] {
   return windows
     .filter(({ from, to }) => to - from >= askedFromNs)
@@ -203,11 +203,11 @@ function nobodyAsked({ windows, calls }: Run): string[] {
 }
 
 /**
- * Too few operations succeeded under a kind of fault. Asked where a window left a majority all along; what
- * succeeded in others, while they left one, counts too.
+ * Too few operations succeeded under a fault kind. Checked only if some window kept a majority throughout. Successes in other
+ * windows also count while those had a majority.
  */
 function tooFewUnderKind({ windows, outages, calls, isSequential }: Run): string[] {
-  // No fault is to blame where nothing ever succeeded.
+  // No fault is to blame if nothing ever succeeded.
   if (calls.every(({ okAt }) => okAt === null)) return [];
   return [...new Set(windows.map(({ record }) => record.fault))].flatMap((kind) => {
     const own = windows.filter(({ record }) => record.fault === kind);
@@ -233,7 +233,7 @@ function tooFewUnderKind({ windows, outages, calls, isSequential }: Run): string
   });
 }
 
-/** A store goes on without a node only after it has noticed: some take longer than the fault lasted. */
+/** A store must detect a lost node before it can continue, and some take longer than the fault lasted. */
 function longerFault(kind: string, windows: readonly Window[]): string {
   const longestNs = Math.max(...windows.map(({ from, to }) => to - from));
   const longer = formatDuration(Math.ceil((3 * longestNs) / 1e9) * 1000);
@@ -243,7 +243,7 @@ function longerFault(kind: string, windows: readonly Window[]): string {
   );
 }
 
-/** How many calls lie within these windows and outside of outages, counted no further than is asked for. */
+/** Counts the calls inside these windows and outside outages, stopping at the required number. */
 function countIn(
   calls: readonly Call[],
   windows: readonly Window[],
@@ -274,10 +274,10 @@ function noneAfterOutage(run: Run): string[] {
 
 type Outage = { readonly from: number; readonly to: number };
 
-/** The stretches without a connected majority, all faults taken together, in order of time. */
+/** The time ranges without a connected majority under all faults combined, in chronological order. */
 function outagesOf({ voters, ops }: VacuousOptions, windows: readonly Window[]): Outage[] {
   const ends = windows.flatMap(({ from, to }) => [from, to]);
-  // What lasts is still there when the last window has ended.
+  // A permanent effect remains after the last window has ended.
   const times = [...new Set([...ends, endOf(ops)])].sort((a, b) => a - b);
   return times.slice(0, -1).flatMap((from, at) => {
     const to = times[at + 1] ?? from;
@@ -289,7 +289,7 @@ function outagesOf({ voters, ops }: VacuousOptions, windows: readonly Window[]):
   });
 }
 
-/** From the injection to the end of the heal, or of the history when it was never healed. */
+/** A window lasts from the injection to the end of the heal, or to the end of the history if there was no heal. */
 function windowsOf({ records, ops }: VacuousOptions): Window[] {
   return records.flatMap((record) =>
     record.injectedAt === null

@@ -7,7 +7,7 @@ import { sayWhichCameFirst } from "./which-came-first.ts";
 const get = (index: number, process: number, at: number, type: "invoke" | "ok"): Op => {
   return { index, process, time: at * 1e9, type, f: "get", key: "k4" };
 };
-// Client 12 has the same answer as client 43, and earlier.
+// Client 12 gets the same response as client 43, but earlier.
 const ops = [
   get(0, 12, 7.1, "invoke"),
   get(1, 43, 6.886, "invoke"),
@@ -19,27 +19,30 @@ function check(checker: string, anomaly: Anomaly): CheckerResult {
   return { checker, verdict: "invalid", summary: "broken", anomalies: [anomaly], tookMs: 1 };
 }
 
-t.test("the order names the answer that the checks name, and no first one", async (t) => {
-  const clients = check("linearizable", { kind: "unordered", operation: 1, related: [] });
-  const said = (time: number) => {
-    const inside = check(traceChecker, { kind: "broken-invariant", related: [], time });
-    return sayWhichCameFirst(inside, [inside, clients], ops).summary;
-  };
-  t.equal(said(6e8), "broken; before the wrong answer that the checks name (client 43, 7.631 s)");
-  t.equal(said(8e9), "broken; after the wrong answer that the checks name (client 43, 7.631 s)");
-  const far = sayWhichCameFirst(
-    check(traceChecker, { kind: "broken-invariant", related: [], time: 7.63e9 }),
-    [clients],
-    ops,
-    2e6,
-  ).summary;
-  t.match(
-    far,
-    /; before or after \(the nodes' clock is known to 2\.0 ms, which does not tell\) the/,
-  );
-  const alone = check(traceChecker, { kind: "broken-invariant", related: [], time: 1 });
-  const silent = "broken; no client was told anything wrong";
-  t.equal(sayWhichCameFirst(alone, [alone], ops).summary, silent);
-  const stuck = check("recovery", { kind: "stuck", operation: 1, related: [] });
-  t.equal(sayWhichCameFirst(alone, [alone, stuck], ops).summary, silent, "nobody answered");
-});
+t.test(
+  "the summary refers to the response that the checks name, without calling it the first",
+  async (t) => {
+    const clients = check("linearizable", { kind: "unordered", operation: 1, related: [] });
+    const said = (time: number) => {
+      const inside = check(traceChecker, { kind: "broken-invariant", related: [], time });
+      return sayWhichCameFirst(inside, [inside, clients], ops).summary;
+    };
+    t.equal(said(6e8), "broken; before the wrong answer that the checks name (client 43, 7.631 s)");
+    t.equal(said(8e9), "broken; after the wrong answer that the checks name (client 43, 7.631 s)");
+    const far = sayWhichCameFirst(
+      check(traceChecker, { kind: "broken-invariant", related: [], time: 7.63e9 }),
+      [clients],
+      ops,
+      2e6,
+    ).summary;
+    t.match(
+      far,
+      /; before or after \(the nodes' clock is known to 2\.0 ms, which does not tell\) the/,
+    );
+    const alone = check(traceChecker, { kind: "broken-invariant", related: [], time: 1 });
+    const silent = "broken; no client was told anything wrong";
+    t.equal(sayWhichCameFirst(alone, [alone], ops).summary, silent);
+    const stuck = check("recovery", { kind: "stuck", operation: 1, related: [] });
+    t.equal(sayWhichCameFirst(alone, [alone, stuck], ops).summary, silent, "nobody answered");
+  },
+);

@@ -3,8 +3,8 @@ import type { CheckerResult } from "../../../reports/result.ts";
 import { traceChecker } from "../../interfaces/trace-check.ts";
 
 /**
- * What was seen inside the nodes says whether it came before what a client saw, where their clocks tell:
- * `clockErrorNs` is how far the nodes' times may be off from the clients'.
+ * Adds to a violation inside the nodes whether it preceded the one that a client saw, if the clocks are precise enough.
+ * `clockErrorNs` is the maximum offset between the nodes' and the clients' timestamps.
  */
 export function sayWhichCameFirst(
   check: CheckerResult,
@@ -17,7 +17,7 @@ export function sayWhichCameFirst(
   const [named] = checks
     .flatMap(({ anomalies }) => answersOf(anomalies, ops))
     .sort((one, other) => one.time - other.time);
-  // Others may have been told the same before: the checkers name one that no order explains, not the first.
+  // Other clients may have received the same response earlier: checkers name an invalid one, not the first.
   const order =
     named === undefined
       ? "no client was told anything wrong"
@@ -34,10 +34,10 @@ function orderOf(laterNs: number, clockErrorNs: number): string {
   return laterNs <= 0 ? "before" : "after";
 }
 
-/** The ends of the operations that no order explains. */
+/** The completions of the operations that no valid order explains. */
 function answersOf(anomalies: readonly Anomaly[], ops: readonly Op[]): Op[] {
   return anomalies.flatMap(({ kind, operation }) => {
-    // That nobody answered is no wrong answer.
+    // A missing response is not a wrong response.
     const invoked = operation === undefined || kind === "stuck" ? undefined : ops[operation];
     if (invoked === undefined) return [];
     const { process, index } = invoked;

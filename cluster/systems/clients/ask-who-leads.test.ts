@@ -17,7 +17,7 @@ operations:
   dequeue: { http: POST /take }
 `;
 
-t.test("a node answers, however long its answer is", async (t) => {
+t.test("a node counts as responding, however long its response is", async (t) => {
   const port = await listen(t, (_request, response) => {
     response.writeHead(200);
     response.write("and so on");
@@ -34,7 +34,7 @@ t.test("a node answers, however long its answer is", async (t) => {
   t.same(asked, { kind: "answers", status: {} });
 });
 
-t.test("a store without reads answers if it serves, and nothing is taken out of it", async (t) => {
+t.test("a store without reads is probed without removing any data from it", async (t) => {
   const asked: unknown[] = [];
   const port = await listen(t, ({ url }, response) => {
     asked.push(url);
@@ -54,7 +54,7 @@ t.test("a store without reads answers if it serves, and nothing is taken out of 
   t.same(asked, []);
 });
 
-t.test("a node that takes connections and says nothing is silent, with TLS too", async (t) => {
+t.test("a node that accepts connections but never responds is silent, also with TLS", async (t) => {
   const server = createServer().listen(0, "127.0.0.1");
   await once(server, "listening");
   const { port } = server.address() as AddressInfo;
@@ -75,7 +75,7 @@ operations: { read: { http: GET / } }
   t.same(asked, { kind: "silent" });
 });
 
-t.test("an answer of which `leader` makes nothing is kept, with that key's place", async (t) => {
+t.test("a response that `leader` cannot interpret is kept, with that key's location", async (t) => {
   const port = await listen(t, (_request, response) => response.writeHead(404).end("no such page"));
   const text = `${queue}leader: { http: GET /status, leads: "\${body.header.leads}" }\n`;
   const file = join(t.testdir({ "system.yaml": text }), "system.yaml");

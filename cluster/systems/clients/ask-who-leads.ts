@@ -7,14 +7,11 @@ import { fillRequest, parseBody, type Values } from "./http-messages.ts";
 import { probePort } from "./probe-port.ts";
 import { expired } from "./tls.ts";
 
-/** No client writes it. */
+/** No client writes this key. */
 const probeKey = "whitewater-probe";
 const unreadCharsMax = 100;
 
-/**
- * What a node says of itself. Where no request tells who leads, one that only reads shows whether it answers: any
- * answer will do.
- */
+/** Requests a node's status. Without a `leader` request, a read shows whether the node responds; any response counts. */
 export async function askWhoLeads(
   system: System,
   place: {
@@ -22,7 +19,7 @@ export async function askWhoLeads(
     readonly node: NodeName;
     readonly address: Address;
     readonly timeoutMs: number;
-    /** What texts know of the node. */
+    /** The node's values for templates. */
     readonly values?: Values;
   },
 ): Promise<StatusProbe> {
@@ -41,11 +38,11 @@ export async function askWhoLeads(
     timeoutMs,
   );
   if (outcome.kind !== "answer") {
-    // One of any length will do.
+    // A response of any length counts.
     if (leader === null && outcome.hasBegun === true) return { kind: "answers", status: {} };
     const { error } = outcome;
     const why = system.tls === null || error === "timeout" ? {} : { error };
-    // Whoever is frozen takes a connection, and never agrees on a key.
+    // A frozen node accepts a connection but never completes the TLS handshake.
     const isSilent = outcome.kind === "lost" || error === "timeout";
     if (isSilent) return { kind: "silent", ...why };
     if (error !== expired) return { kind: "refused", ...why };
@@ -65,8 +62,8 @@ export async function askWhoLeads(
 }
 
 /**
- * Null where every operation changes something: a queue, a lock. Null for lines, too: who takes one connection at a
- * time would keep clients waiting for the one that stays open.
+ * The read request to probe with. Null if every operation changes state, as in a queue or a lock. Also null for line
+ * protocols: a server that accepts one connection at a time would block clients while the probe's stays open.
  */
 function readOf({ client }: System): RequestText | null {
   const operations = client.kind === "http" ? client.operations : {};

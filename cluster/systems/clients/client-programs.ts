@@ -16,27 +16,27 @@ export type ProgramPlace = {
   readonly nodes: readonly NodeName[];
   /** Runs programs in a container. Absent: they run on this machine. */
   readonly launch?: LaunchProgram | undefined;
-  /** Where what they write to standard error is kept, a file for each; undefined: nowhere. */
+  /** The folder for their standard error, one file each. Undefined: it is discarded. */
   readonly logFolder: string | undefined;
   /** How long a process may take to start. */
   readonly startMs: number;
 };
 
-/** Who asks. */
+/** A caller of a client program. */
 export type ProgramUser = {
-  /** Has a process of its own, and a log of this name, where the program is not shared. */
+  /** Unless the program is shared, each name has its own process and log. */
   readonly name: string;
-  /** Tells it from all others where it is. Negative for a user that sends only `status`. */
+  /** Identifies the user within a shared process. Negative for a user that sends only `status`. */
   readonly number: number;
-  /** The node that it asks first. */
+  /** The node that it contacts first. */
   readonly home: NodeName;
 };
 
 /** A process that is known to run gets this long to respond to `status`. A shared one that stays silent is hung. */
 const silenceMaxMs = 10_000;
-/** Of what one client program writes to standard error, this much is kept. */
+/** How much of one client program's standard error is kept. */
 const logLengthMax = 2 ** 20;
-/** So many processes that end without a word are no accident. */
+/** This many processes exiting without a response indicates a broken program. */
 const muteMax = 10;
 /** Far above the number of any client of the load, and still a 32-bit integer. */
 const firstReservedNumber = 1_000_000_000;
@@ -86,7 +86,7 @@ export class ClientPrograms {
     this.#place = place;
   }
 
-  /** What is wrong with the program itself, in a sentence; null: nothing that is known. */
+  /** A sentence describing a problem with the program itself; null if none is known. */
   get problem(): string | null {
     if (this.#stray !== null) return this.#stray;
     if (this.#muteCount < muteMax) return null;
@@ -94,7 +94,7 @@ export class ClientPrograms {
     return `${fate ?? "it ended"}; so did ${muteMax} others before they had answered anything`;
   }
 
-  /** A client number that nobody else in this run has. */
+  /** A client number that is unique in this run. */
   reserveNumber(): number {
     return this.#reservedNumber++;
   }
@@ -176,7 +176,7 @@ export class ClientPrograms {
     });
   }
 
-  /** The user asks no more. A process of its own is left to who follows under its name. */
+  /** The user has finished. Its dedicated process passes to the next user with the same name. */
   leave({ number }: ProgramUser): void {
     if (this.#client.isShared) this.#running.get("")?.close(number);
   }
@@ -227,7 +227,7 @@ export class ClientPrograms {
     return false;
   }
 
-  /** Any response will do, including an error that says that the program does not know `status`. */
+  /** Any response counts, including an error that says that the program does not know `status`. */
   async #probe(program: ProgramProcess, home: NodeName, timeoutMs: number): Promise<boolean> {
     const number = this.reserveNumber();
     const call = { ...this.#senderOf({ number, home }), f: "status" };
@@ -322,7 +322,7 @@ export class ClientPrograms {
     return `${address.host}:${address.port}`;
   }
 
-  /** One for all processes that follow one another. */
+  /** Successive processes share one log. */
   #logOf(name: string): (text: string) => void {
     const { logFolder } = this.#place;
     if (logFolder === undefined) return () => undefined;
@@ -332,7 +332,7 @@ export class ClientPrograms {
   }
 }
 
-/** Appends to a file until it is long enough. */
+/** Appends to a file until it reaches the size limit. */
 function boundedLog(file: string): (text: string) => void {
   let left = logLengthMax;
   return (text) => {

@@ -4,22 +4,22 @@ import { exchangeText, type TextOutcome, type TextRequest } from "./exchange-tex
 import { LineConnections } from "./line-connections.ts";
 import { createTlsAgent, optionsFor, type Tls } from "./tls.ts";
 
-/** What is sent: a request over HTTP, or a line over TCP. */
+/** An HTTP request, or a line to send over TCP. */
 export type Question = TextRequest | { readonly line: string };
 
-/** What a client keeps open between its questions. */
+/** The connections that a client keeps open between requests. */
 export class Connections {
   readonly #agent: Agent;
   readonly #lines = new LineConnections();
   readonly #tls: Tls | null;
 
-  /** `tls`: null where requests go in the clear. */
+  /** `tls` is null for unencrypted requests. */
   constructor(tls: Tls | null = null) {
     this.#tls = tls;
     this.#agent = tls === null ? new Agent({ keepAlive: true }) : createTlsAgent(tls);
   }
 
-  /** Sends a question to a node once. Resolves within `timeoutMs`, or soon after all are closed; never rejects. */
+  /** Sends a request to a node once. Resolves within `timeoutMs`, or soon after the connections close. Never rejects. */
   exchange(
     node: NodeName,
     address: Address,

@@ -12,13 +12,13 @@ export type TextRequest = {
 };
 
 /**
- * How it ended. `not-sent`: no byte of it left, and none will; `lost`: it may have arrived, and may still be carried
- * out. Names of headers are in lower case.
+ * The outcome of a request. `not-sent`: no byte was sent, and none will be. `lost`: it may have arrived, and may still be
+ * executed. Header names are in lower case.
  */
 export type TextOutcome =
   | {
       readonly kind: "answer";
-      /** Null: a line over TCP has none. */
+      /** Null for a line over TCP. */
       readonly status: number | null;
       readonly headers: IncomingHttpHeaders;
       readonly text: string;
@@ -26,21 +26,21 @@ export type TextOutcome =
   | {
       readonly kind: "not-sent" | "lost";
       readonly error: string;
-      /** An answer had begun: somebody serves there. */
+      /** A response had started to arrive, so the node is serving. */
       readonly hasBegun?: true;
     };
 
-/** An answer that is longer tells nothing: no client reads it to its end. */
+/** Clients stop reading a longer response, so its outcome is unknown. */
 export const answerBytesMax: number = 16 * 2 ** 20;
 
 /**
  * Sends a request once. Resolves within `timeoutMs`, or soon after the agent is destroyed; never rejects.
  *
- * A timer and no abort signal, which would make each request a good deal slower.
+ * Uses a timer, because an abort signal would make each request considerably slower.
  */
 export function exchangeText(options: {
   readonly agent: Agent;
-  /** Null: in the clear. Else `agent` is one for TLS. */
+  /** Null for plain HTTP. Otherwise `agent` must be a TLS agent. */
   readonly tls: ConnectionOptions | null;
   readonly address: Address;
   readonly request: TextRequest;
@@ -53,7 +53,7 @@ export function exchangeText(options: {
     let hasBegun = false;
     const where = { agent, ...address, method, path, headers };
     const sending = tls === null ? httpRequest(where) : httpsRequest({ ...where, ...tls });
-    // Nothing of a request is sent before the two sides trust each other.
+    // No part of a request is sent before the TLS handshake completes.
     const connected = tls === null ? "connect" : "secureConnect";
     const end = (outcome: TextOutcome): void => {
       clearTimeout(timer);
@@ -95,6 +95,6 @@ export function exchangeText(options: {
 function reasonOf(error: NodeJS.ErrnoException & { readonly reason?: string }): string {
   if (error.message === "socket hang up") return "closed";
   const { code = error.message } = error;
-  // Of a certificate the message says more: when it ran out, whose it is.
+  // For a certificate error, the message has more detail: the expiry date or the owner.
   return error.reason ?? (/CERT|SIGNATURE/.test(code) ? error.message : code);
 }

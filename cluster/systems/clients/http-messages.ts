@@ -2,10 +2,10 @@ import type { Text } from "../compile-text.ts";
 import type { RequestText } from "../system.ts";
 import type { Question } from "./connections.ts";
 
-/** What texts are filled in with. */
+/** The values that templates can use. */
 export type Values = Readonly<Record<string, unknown>>;
 
-/** `always` are headers of every request. */
+/** `always` holds the headers for every request. */
 export function fillRequest(
   request: RequestText,
   always: Readonly<Record<string, Text>>,
@@ -35,7 +35,7 @@ function oneLine(text: string): string {
   return line;
 }
 
-/** JSON where it is some, else the text. */
+/** Parses the body as JSON if possible, and otherwise returns the text. */
 export function parseBody(text: string): unknown {
   try {
     return JSON.parse(text);

@@ -2,7 +2,7 @@ import t from "tap";
 import type { Client } from "../../interfaces/subject.ts";
 import { withKeyPrefix } from "./key-prefix.ts";
 
-t.test("no key of a transaction meets those that a running cluster has", async (t) => {
+t.test("the keys of a transaction never collide with those of an existing cluster", async (t) => {
   const asked: unknown[] = [];
   const store: Client = {
     invoke({ value }, done) {

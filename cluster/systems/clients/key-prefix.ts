@@ -1,6 +1,6 @@
 import type { Client } from "../../interfaces/subject.ts";
 
-/** A client whose keys begin with `prefix` in the store, those within transactions too. The history does not show it. */
+/** Wraps a client to prefix its keys in the store, including keys in transactions. The history omits the prefix. */
 export function withKeyPrefix(client: Client, prefix: string): Client {
   return {
     ...client,
@@ -17,7 +17,7 @@ export function withKeyPrefix(client: Client, prefix: string): Client {
   };
 }
 
-/** What is no transaction stays as it is, for the checker to refuse. */
+/** A value that is not a transaction is left unchanged, for the checker to reject. */
 function renamed(steps: unknown, rename: (key: string) => string): unknown {
   if (!Array.isArray(steps)) return steps;
   return steps.map((step) =>

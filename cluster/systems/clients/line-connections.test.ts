@@ -21,7 +21,7 @@ operations:
 fail: ["^ERR read-only"]
 `;
 
-/** A server that answers each line as it is told to, and a system file that asks it. */
+/** Starts a server that handles each line with `answer`, and creates a system file for it. */
 async function serve(t: Test, answer: (line: string, socket: Socket) => void) {
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
@@ -70,7 +70,7 @@ async function open(
   return { ask, sockets };
 }
 
-t.test("a store that answers lines passes the first check", async (t) => {
+t.test("a store with a line protocol passes the first check", async (t) => {
   const { system, addresses } = await serve(t, lineStore());
   const env = {
     clock: createHostClock(0),
@@ -81,18 +81,21 @@ t.test("a store that answers lines passes the first check", async (t) => {
   await checkSystem({ system, env, nodes: ["n1"], signal });
 });
 
-t.test("a line is ok, refused or unknown by the rules of every answer", async (t) => {
-  const answers = ["OK\n", "ERR read-only\n", "ERR disk\n"];
-  const { ask, sockets } = await open(t, (_, socket) => socket.write(answers.shift() ?? "v1\n"));
+t.test(
+  "a response line is ok, rejected or unknown by the same rules as other responses",
+  async (t) => {
+    const answers = ["OK\n", "ERR read-only\n", "ERR disk\n"];
+    const { ask, sockets } = await open(t, (_, socket) => socket.write(answers.shift() ?? "v1\n"));
 
-  t.match(await ask("put", "v1"), { type: "ok", value: "v1", node: "n1" });
-  t.match(await ask("put", "v2"), { type: "fail", error: "ERR read-only" });
-  t.match(await ask("put", "v3"), { type: "info", error: "ERR disk" });
-  t.match(await ask("get"), { type: "ok", value: "v1" });
-  t.equal(sockets.size, 1, "over one connection");
-});
+    t.match(await ask("put", "v1"), { type: "ok", value: "v1", node: "n1" });
+    t.match(await ask("put", "v2"), { type: "fail", error: "ERR read-only" });
+    t.match(await ask("put", "v3"), { type: "info", error: "ERR disk" });
+    t.match(await ask("get"), { type: "ok", value: "v1" });
+    t.equal(sockets.size, 1, "over one connection");
+  },
+);
 
-t.test("an answer that came late, or unasked, is never taken for the next one", async (t) => {
+t.test("a late or unsolicited response is never mistaken for the next one", async (t) => {
   const late = await open(t, (line, socket) => line.startsWith("GET") && socket.write("v9\n"), {
     timeoutMs: 500,
   });
@@ -109,7 +112,7 @@ t.test("an answer that came late, or unasked, is never taken for the next one", 
   t.match(await twice.ask("put", "v1"), { type: "info", error: /more lines came/ });
 });
 
-t.test("what was sent may have happened, what found nobody has not", async (t) => {
+t.test("a sent line may have taken effect, but a line that found no server has not", async (t) => {
   const { ask } = await open(t, (_, socket) => socket.destroy());
   t.match(await ask("put", "v1"), { type: "info" });
   const nowhere = { n1: { host: "127.0.0.1", port: 1 } };

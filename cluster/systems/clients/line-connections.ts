@@ -2,11 +2,11 @@ import { connect, type Socket } from "node:net";
 import type { Address } from "../../interfaces/node-env.ts";
 import { answerBytesMax, type TextOutcome } from "./exchange-text.ts";
 
-/** Connections on which a line is answered with a line, kept for the next question. */
+/** Reusable connections for a protocol with one request line and one response line. */
 export class LineConnections {
   #open: LineConnection[] = [];
 
-  /** Sends a line once. Resolves within `timeoutMs`, or when all are closed; never rejects. */
+  /** Sends a line once. Resolves within `timeoutMs`, or when the connections close. Never rejects. */
   exchange(address: Address, line: string, timeoutMs: number): Promise<TextOutcome> {
     this.#open = this.#open.filter(({ isClosed }) => !isClosed);
     let connection = this.#open.find((one) => one.isIdle && one.leadsTo(address));
@@ -22,7 +22,7 @@ export class LineConnections {
   }
 }
 
-/** One question at a time; without an answer in time it is closed, so that no late one is taken for the next. */
+/** Carries one request at a time. Closes on timeout, so that a late response cannot be mistaken for the next one. */
 class LineConnection {
   readonly #address: Address;
   readonly #socket: Socket;
@@ -77,7 +77,7 @@ class LineConnection {
     if (this.#length > answerBytesMax) this.end(`an answer of more than ${answerBytesMax} bytes`);
     if (!text.includes("\n")) return;
     const [line = "", ...more] = this.#said.join("").split("\n");
-    // Whose answer the second one is, nobody can tell.
+    // An extra line cannot be matched to a request.
     if (this.#settle === null || more.join("") !== "") this.end("more lines came than were asked");
     this.#said = [];
     this.#length = 0;

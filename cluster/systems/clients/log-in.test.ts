@@ -22,7 +22,7 @@ operations:
 fail: [^401]
 `;
 
-t.test("clients log in once, and again when the store has forgotten them", async (t) => {
+t.test("clients log in once, and again when the store has forgotten their token", async (t) => {
   process.env["GUARDED_PASSWORD"] = "correct-horse";
   t.teardown(() => delete process.env["GUARDED_PASSWORD"]);
   const logIns: string[] = [];

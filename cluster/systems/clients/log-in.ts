@@ -5,14 +5,14 @@ import type { Question } from "./connections.ts";
 import type { TextOutcome } from "./exchange-text.ts";
 import { fillRequest, parseBody, type Values } from "./http-messages.ts";
 
-/** A token, or what kept a client from getting one: then nothing else was sent. */
+/** A token, or the reason why the login failed. After a failure, nothing else was sent. */
 export type LoggedIn =
   | { readonly token: string }
   | { readonly kind: "not-sent"; readonly error: string };
 
 type Ask = (question: Question) => Promise<TextOutcome>;
 
-/** The token that a store gives for a password. All clients of a run have the same one. */
+/** The token that a store issues for a password. All clients of a run share it. */
 export class LogIn {
   readonly #question: LogInQuestion;
   #last: Promise<LoggedIn> | null = null;
@@ -22,10 +22,10 @@ export class LogIn {
     this.#question = question;
   }
 
-  /** Asks for one unless somebody has. Never rejects. */
+  /** Requests a token unless another client already has. Never rejects. */
   token(values: Values, ask: Ask): Promise<LoggedIn> {
     this.#last ??= this.#logIn(values, ask)
-      // A text that throws.
+      // A template threw.
       .catch((error: Error) => refuse(hideSecrets(error.message)))
       .then((loggedIn) => {
         if ("token" in loggedIn) this.#token = loggedIn.token;
@@ -35,7 +35,7 @@ export class LogIn {
     return this.#last;
   }
 
-  /** A store may forget a token when it is started again, or after a while: the next client logs in anew. */
+  /** A token may expire, or be lost when the store restarts. The next client then logs in again. */
   forget(token: string): void {
     if (this.#token !== token) return;
     this.#token = null;

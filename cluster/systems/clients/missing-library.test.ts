@@ -1,7 +1,7 @@
 import t from "tap";
 import { missingLibrary } from "./missing-library.ts";
 
-t.test("a library that is missing is told with the command that installs it", async (t) => {
+t.test("a missing library is reported with the command that installs it", async (t) => {
   const complaints: readonly (readonly [string, string | null])[] = [
     ["ModuleNotFoundError: No module named 'kazoo'", "python3 -m pip install kazoo"],
     ["ModuleNotFoundError: No module named 'kazoo.client'", "python3 -m pip install kazoo"],

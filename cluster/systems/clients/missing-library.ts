@@ -1,4 +1,4 @@
-/** Where the package has another name than what is imported. */
+/** Packages whose name differs from the import name. */
 const pythonPackages: Readonly<Record<string, string>> = {
   MySQLdb: "mysqlclient",
   cassandra: "cassandra-driver",
@@ -7,7 +7,7 @@ const pythonPackages: Readonly<Record<string, string>> = {
   psycopg2: "psycopg2-binary",
 };
 
-/** What programs say last when they cannot find a library, with the command that installs it. */
+/** Error messages for a missing library, with the command that installs it. */
 const complaints: readonly (readonly [RegExp, (name: string) => string])[] = [
   [
     /(?:ModuleNotFoundError|ImportError): No module named '?([\w-]+)/,
@@ -20,7 +20,7 @@ const complaints: readonly (readonly [RegExp, (name: string) => string])[] = [
   [/cannot load such file -- ([\w-]+)/, (name) => `gem install ${name}`],
 ];
 
-/** What to do, in words, where this line of a program that ended says that a library is missing; else null. */
+/** Installation advice if this output line of an exited program reports a missing library; otherwise null. */
 export function missingLibrary(line: string, isInImage: boolean): string | null {
   for (const [pattern, install] of complaints) {
     const name = pattern.exec(line)?.[1];

@@ -37,7 +37,7 @@ function clientOf(
     new Promise((resolve) => client.invoke({ f, key: "k", value } as Invocation, resolve));
 }
 
-t.test("any token is a version, numbered from 1", async (t) => {
+t.test("any token works as a version, and versions are numbered from 1", async (t) => {
   const ask = clientOf(t, { n1: await listen(t, etagStore()) });
   const put = (value: string, version: number) => ask("put", { value, version });
 
@@ -50,7 +50,7 @@ t.test("any token is a version, numbered from 1", async (t) => {
   t.match(await put("v5", 2), { type: "ok" });
 });
 
-t.test("only an answer that says so is ok", async (t) => {
+t.test("only a response that confirms success is ok", async (t) => {
   const answers: readonly (readonly [Answer, string, RegExp])[] = [
     [
       (_, response) => response.writeHead(500).end("leadership lost"),
@@ -70,7 +70,7 @@ t.test("only an answer that says so is ok", async (t) => {
   t.match(await nowhere("get"), { type: "fail", error: "ECONNREFUSED" }, "nothing was sent");
 });
 
-t.test("who does nothing is passed by, who may have is not asked again", async (t) => {
+t.test("a request moves to the next node only if it certainly had no effect", async (t) => {
   const leader = await listen(t, etagStore());
   const follower = await listen(t, (_, response) => response.writeHead(503).end("not the leader"));
   const redirecting = await listen(t, ({ url }, response) =>

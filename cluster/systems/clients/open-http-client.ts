@@ -14,31 +14,34 @@ import { isVersioned, putByToken, type Versioned, withNumber } from "./versioned
 export type HttpPlace = {
   readonly addresses: Readonly<Record<NodeName, Address>>;
   readonly nodes: readonly NodeName[];
-  /** Where it asks first. */
+  /** The node that it contacts first. */
   readonly home: NodeName;
   readonly route: Route;
   readonly timeoutMs: number;
   /** Shared by all clients of a run. */
   readonly versions: VersionNumbers;
-  /** Shared, too; null where none is needed. */
+  /** Also shared. Null if no login is needed. */
   readonly logIn?: LogIn | null;
-  /** Hears of each answer, or of its absence, as it came. */
+  /** Called with each raw response, or with the failure to get one. */
   readonly onAnswer?: (outcome: TextOutcome) => void;
 };
 
 type HttpClient = Extract<SystemClient, { readonly kind: "http" }>;
 type Answer = Extract<TextOutcome, { readonly kind: "answer" }>;
 
-/** What one node's answer, or silence, says of the operation. */
+/** What one node's response, or lack of one, means for the operation. */
 type Reading =
   | { readonly type: "ok"; readonly value: unknown }
   | { readonly type: "fail" | "info"; readonly error: string }
-  /** It did nothing here; another node may do it. */
+  /** The request had no effect here, but another node may accept it. */
   | { readonly type: "elsewhere"; readonly error: string };
 
 const redirectsMax = 3;
 
-/** Sends the operations of a system file as requests, over HTTP or as lines over TCP: each to one node, and to the next one only when it did nothing. */
+/**
+ * Sends the operations of a system file as HTTP requests or TCP lines. Each goes to one node, and to the next node only if it
+ * had no effect.
+ */
 export function openHttpClient(system: System, spec: HttpClient, place: HttpPlace): Client {
   const connections = new Connections(system.tls);
   let isClosed = false;
@@ -112,7 +115,7 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
         (completion) => {
           if (!isClosed) done(completion);
         },
-        // A text that throws before anything was sent: told by the first check, where it belongs.
+        // A template threw before anything was sent. The first check reports this mistake.
         (error: Error) => done({ type: "fail", error: `not sent: ${hideSecrets(error.message)}` }),
       );
     },
@@ -123,7 +126,7 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
   };
 }
 
-/** Null when the answer sends nobody to another node that is known. */
+/** Null unless the response redirects to a known node. */
 function redirectedTo(
   outcome: TextOutcome,
   nodes: readonly NodeName[],
@@ -182,7 +185,7 @@ function readAnswer(
   if (elsewhere.some((pattern) => pattern.test(whole))) return means("elsewhere");
   const isOk = operation.ok === null ? isSuccess(status) : operation.ok(seen);
   if (isOk !== true) return means("info");
-  // Nothing, as a text finds it, is a value that was read; without a text nothing was.
+  // If the template yields nothing, the value read is null. Without a template, no value was read.
   return {
     type: "ok",
     value: operation.value === null ? undefined : (operation.value(seen) ?? null),

@@ -14,7 +14,7 @@ import { RunClients } from "./run-clients.ts";
 /** Long enough for a busy machine to start Node.js in. */
 const patientMs = 30_000;
 
-/** How a program answers every line, with `call` at hand. */
+/** A program that runs `answer` for every input line, with `call` in scope. */
 const answering = (answer: string): string => `
   import { createInterface } from "node:readline";
   for await (const line of createInterface({ input: process.stdin })) {
@@ -61,7 +61,7 @@ function open(t: Test, program: Program) {
   });
   t.teardown(() => clients.end());
   let number = 0;
-  /** Each operation through a client of its own, which follows another of the same name. */
+  /** Each operation uses a new client, which succeeds the previous client of the same name. */
   const ask = (f: string, value?: unknown, { name = "client-0", timeoutMs = patientMs } = {}) => {
     number += 1;
     const client = clients.open({ name, number, home: "n2", route: "follow", timeoutMs });
@@ -80,7 +80,7 @@ async function untilGone(pid: number): Promise<void> {
   for (;;) {
     try {
       process.kill(pid, 0);
-      // A zombie is gone, though nobody has buried it yet.
+      // A zombie counts as gone, although it has not been reaped yet.
       if (/^State:\s+Z/m.test(readFileSync(`/proc/${pid}/status`, "utf8"))) return;
     } catch {
       return;
@@ -89,22 +89,25 @@ async function untilGone(pid: number): Promise<void> {
   }
 }
 
-t.test("a program is told where to ask, and its answers are taken as they are", async (t) => {
-  const code = answering(`
+t.test(
+  "a program receives the nodes' addresses, and its responses are used unchanged",
+  async (t) => {
+    const code = answering(`
     const { NODE, ADDRESS, ADDRESSES } = process.env;
     if (call.f === "read") ${say("type: 'ok', value: [NODE, ADDRESS, ADDRESSES, process.pid]")}
     else if (call.value === "v1") ${say("type: 'ok'")}
     else ${say("type: 'fail', error: 'READONLY ' + call.key")}
     console.error("did " + call.f);`);
-  const { ask, folder } = open(t, { code });
+    const { ask, folder } = open(t, { code });
 
-  const read = await ask("read");
-  t.match(read, { type: "ok", value: ["n2", "127.0.0.1:2", "127.0.0.1:1,127.0.0.1:2"] });
-  t.match(await ask("append", "v1"), { type: "ok", value: "v1" });
-  t.match(await ask("append", "v2"), { type: "fail", error: "READONLY k" });
-  t.same((await ask("read")).value, read.value, "the same process goes on");
-  t.match(readFileSync(join(folder, "logs", "client-0.log"), "utf8"), /^did read\ndid append\n/);
-});
+    const read = await ask("read");
+    t.match(read, { type: "ok", value: ["n2", "127.0.0.1:2", "127.0.0.1:1,127.0.0.1:2"] });
+    t.match(await ask("append", "v1"), { type: "ok", value: "v1" });
+    t.match(await ask("append", "v2"), { type: "fail", error: "READONLY k" });
+    t.same((await ask("read")).value, read.value, "the same process goes on");
+    t.match(readFileSync(join(folder, "logs", "client-0.log"), "utf8"), /^did read\ndid append\n/);
+  },
+);
 
 t.test("programs are up before the load begins", async (t) => {
   const { ask, clients } = open(t, {
@@ -121,7 +124,7 @@ t.test("programs are up before the load begins", async (t) => {
 });
 
 t.test(
-  "versions are numbered as those of requests, and given as the store names them",
+  "versions are numbered as for HTTP clients, and the program receives the store's own tokens",
   async (t) => {
     const code = `let [value, version] = [null, 100];${answering(`
     if (call.f === "get") ${say("type: 'ok', value: { value, version: value && version }")}
@@ -136,7 +139,7 @@ t.test(
   },
 );
 
-t.test("a program that hangs is replaced, with all that it started", async (t) => {
+t.test("a program that hangs is killed with its child processes, and replaced", async (t) => {
   const code = `
     import { spawn } from "node:child_process";
     const child = spawn("sleep", ["1000"], { stdio: "inherit" });
@@ -154,7 +157,7 @@ t.test("a program that hangs is replaced, with all that it started", async (t) =
   await Promise.all([untilGone(next as number), untilGone(last as number)]);
 });
 
-t.test("a program ends with the run, even one that is killed", async (t) => {
+t.test("a program exits with the run, even if the run is killed", async (t) => {
   const module = new URL("./program-process.ts", import.meta.url).href;
   const folder = t.testdir({
     "run.ts": `
@@ -173,7 +176,7 @@ t.test("a program ends with the run, even one that is killed", async (t) => {
   await untilGone(Number(pid));
 });
 
-t.test("a program that ends leaves its operation unknown, and is started again", async (t) => {
+t.test("a program that exits leaves its operation unknown, and is restarted", async (t) => {
   const code = answering(`
     if (call.f === "read") ${say("type: 'ok', value: []")}
     else { console.error("no module named x"); process.exit(3); }`);
@@ -186,7 +189,7 @@ t.test("a program that ends leaves its operation unknown, and is started again",
   t.match(await ask("read"), { type: "ok" });
 });
 
-t.test("a program that floods is ended, whatever it writes", async (t) => {
+t.test("a program that floods its output is killed, whatever it writes", async (t) => {
   for (const flood of ["Buffer.alloc(65536, 255)", "'text\\n'.repeat(9999)"]) {
     const code = `const write = () => process.stdout.write(${flood}, write); write();`;
     const { ask } = open(t, { code });
@@ -194,7 +197,7 @@ t.test("a program that floods is ended, whatever it writes", async (t) => {
   }
 });
 
-t.test("text among the answers is told once, and harms none of them", async (t) => {
+t.test("stray text between responses is reported once, and does not affect them", async (t) => {
   const code = `console.log("connected to n1");${answering(say("type: 'ok', value: []"))}`;
   const { ask, clients, folder } = open(t, { code });
 
@@ -204,7 +207,7 @@ t.test("text among the answers is told once, and harms none of them", async (t) 
   t.match(readFileSync(join(folder, "logs", "client-0.log"), "utf8"), told);
 });
 
-t.test("one process serves all clients where it is shared, in any order", async (t) => {
+t.test("a shared process serves all clients, in any order", async (t) => {
   const code = `let first = null; let closed = 0;${answering(`
     if (call.f === "close") closed += 1;
     else if (first === null) first = call;
@@ -223,7 +226,7 @@ t.test("one process serves all clients where it is shared, in any order", async 
   t.notOk(existsSync(join(folder, "logs", "client-0.log")));
 });
 
-t.test("the first check tells what is wrong with a program", async (t) => {
+t.test("the first check reports what is wrong with a program", async (t) => {
   const mistakes: readonly (readonly [string, RegExp, string?])[] = [
     [
       "node client.mjs",
@@ -249,7 +252,7 @@ t.test("the first check tells what is wrong with a program", async (t) => {
   }
 });
 
-t.test("a program that had to send a write again may say ErrMaybe of a refusal", async (t) => {
+t.test("a program that resent a write may report a rejection as ErrMaybe", async (t) => {
   const code = answering(`
     if (call.f === "close") continue;
     globalThis.store ??= new Map();
@@ -273,7 +276,7 @@ t.test("a program that had to send a write again may say ErrMaybe of a refusal",
   });
 });
 
-t.test("a node is silent while nobody acts on its connections", async (t) => {
+t.test("a node is silent while it accepts connections but does not handle them", async (t) => {
   const code = answering(say("type: 'ok', value: { leader: true, term: 3 }"));
   const { system } = systemOf(t, { code });
   let isFrozen = false;
@@ -304,7 +307,7 @@ t.test("a node is silent while nobody acts on its connections", async (t) => {
 });
 
 t.test(
-  "clients of one process have their requests outstanding, and an event comes with the next answer",
+  "clients of one process have concurrent requests, and an event arrives with the next response",
   async (t) => {
     const code = answering(`
     if (call.id === 1) continue;

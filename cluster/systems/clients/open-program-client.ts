@@ -9,7 +9,7 @@ import { isVersioned, putByToken, type Versioned, withNumber } from "./versioned
  */
 const readyWithinMs = 800;
 
-/** Has a program of the user's do the operations, one at a time. */
+/** A client that passes operations to the user's program, one at a time. */
 export function openProgramClient(options: {
   readonly programs: ClientPrograms;
   readonly user: ProgramUser;
@@ -45,7 +45,7 @@ export function openProgramClient(options: {
         (completion) => {
           if (!isClosed) done(completion);
         },
-        // Whatever it was, the program may have been asked.
+        // Whatever the error, the request may have reached the program.
         (error: Error) => {
           if (!isClosed) done({ type: "info", error: error.message });
         },

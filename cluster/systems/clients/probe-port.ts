@@ -42,7 +42,7 @@ function connectAndClose(
     socket.on("connect", () => {
       ending = setTimeout(() => socket.end(), closeAfterMs);
     });
-    // Some speak first.
+    // Some servers send data first.
     socket.on("data", () => settle("answers"));
     socket.on("end", () => settle(socket.writableEnded ? "answers" : "refused"));
     socket.on("error", ({ code }: NodeJS.ErrnoException) => {

@@ -4,43 +4,40 @@ import { answerBytesMax } from "./exchange-text.ts";
 import { launchLocally } from "./launch-locally.ts";
 import { missingLibrary } from "./missing-library.ts";
 
-/** What a program said of one operation. */
+/** A program's response to one operation. */
 export type ProgramAnswer = {
   readonly type: "ok" | "fail" | "info";
   readonly value?: unknown;
   readonly error?: string;
-  /** The node that did it, where the program says so. */
+  /** The node that executed it, if the program reports that. */
   readonly node?: string;
-  /** The lines `{"event": ...}` that came since the answer before. */
+  /** The `{"event": ...}` lines received since the previous response. */
   readonly events?: readonly unknown[];
 };
 
 export type ProgramStart = {
-  /** For `sh`. */
+  /** A command line for `sh`. */
   readonly command: string;
   /** Runs it in a container. Absent: it runs on this machine, in `folder`. */
   readonly launch?: LaunchProgram | undefined;
   readonly folder: string;
   readonly env: Readonly<Record<string, string>>;
-  /** Hears what it writes to standard error. */
+  /** Receives its standard error. */
   readonly log: (text: string) => void;
-  /** Hears in a sentence of what is wrong with the program itself: a library is missing, or it wrote no answers. */
+  /** Receives a sentence about a problem with the program itself: a missing library, or output that is not a response. */
   readonly onProblem: (sentence: string) => void;
 };
 
 const shownMax = 80;
-/** Between two answers. */
+/** The limit between two responses. */
 const strayLinesMax = 10_000;
 
-/**
- * A client program: gets operations as JSON lines on its standard input and answers each with one on its standard
- * output.
- */
+/** A client program. It reads operations as JSON lines on standard input, and writes one response line for each. */
 export class ProgramProcess {
   /** Receives its standard error. A spare gets another log when it replaces a process. */
   log: (text: string) => void;
   readonly #start: ProgramStart;
-  /** The command, as it is named in sentences. */
+  /** The command as it appears in messages. */
   readonly #name: string;
   readonly #child: LaunchedProgram;
   readonly #startedMs = performance.now();
@@ -50,12 +47,12 @@ export class ProgramProcess {
   #answers = 0;
   /** How many `close` messages may still get a reply that has no id. */
   #closes = 0;
-  /** What it wrote since its last answer: the beginning of a line, and the size of all. */
+  /** Its output since the last response: the incomplete line, and the total size. */
   #line: string[] = [];
   #unansweredLength = 0;
   #strayLines = 0;
   #lastError = "";
-  /** Its line about a library that is missing, and what to do. */
+  /** Its error line about a missing library, with advice. */
   #missing: string | null = null;
   #stray: string | null = null;
   #end: string | null = null;
@@ -65,7 +62,7 @@ export class ProgramProcess {
     this.log = start.log;
     this.#name = `\`${plainText(start.command.trim())}\``;
     const { command, folder, launch = launchLocally(folder) } = start;
-    // Python would keep what is printed without `flush` until there is more of it.
+    // Python would otherwise buffer output that is printed without `flush`.
     const env = { PYTHONUNBUFFERED: "1", ...start.env };
     this.#child = launch(
       { command, env },
@@ -80,7 +77,7 @@ export class ProgramProcess {
     );
   }
 
-  /** How it ended, or why it was ended, in a sentence; null while it takes operations. */
+  /** A sentence on how it exited or why it was killed; null while it accepts operations. */
   get fate(): string | null {
     return this.#end;
   }
@@ -114,7 +111,7 @@ export class ProgramProcess {
     });
   }
 
-  /** Tells a shared process that a client has finished. A reply is allowed, and ignored. */
+  /** Notifies a shared process that a client has finished. A reply is allowed, and ignored. */
   close(client: number): void {
     this.#closes += 1;
     this.#send({ client, f: "close" });
@@ -131,7 +128,7 @@ export class ProgramProcess {
       const why = this.#stray ?? (this.#answers === 0 ? mute : null);
       this.#settle(id, { type: "info", error: why === null ? "timeout" : `timeout; ${why}` });
     };
-    // An answer may have come while this process stood still: what lies there is read first.
+    // A response may have arrived while this process was stalled, so read pending input before timing out.
     const timer = setTimeout(() => setImmediate(expire), timeoutMs);
     this.#calls.set(id, (answer) => {
       clearTimeout(timer);
@@ -145,7 +142,7 @@ export class ProgramProcess {
     return this.#lastId;
   }
 
-  /** Ends it with all that it started; operations in flight are `info`, for this reason. */
+  /** Kills the process and its children. Operations in flight complete as `info`, with this reason. */
   end(why: string): void {
     this.#child.kill();
     const fate = `${this.#name} ${why}`;
@@ -208,7 +205,7 @@ export class ProgramProcess {
       return;
     }
     this.#answers += 1;
-    // One that came too late finds nobody.
+    // A late response has no pending call.
     if (this.#calls.has(answer.id)) {
       this.#unansweredLength = 0;
       this.#strayLines = 0;

@@ -3,14 +3,14 @@ import type { NodeStatus } from "../../interfaces/subject.ts";
 import type { ClientPrograms, ProgramUser } from "./client-programs.ts";
 import type { ProgramAnswer } from "./program-process.ts";
 
-/** So many answers that tell nothing, and no other before them: the program does not know the operation. */
+/** After this many useless responses and no useful one, assume that the program does not implement `status`. */
 const unhelpfulMax = 5;
-/** A program may be starting; who asks for the status need not wait so long. */
+/** Allows for a program that is starting. The caller's own timeout may be shorter. */
 const answersWithinMs = 5_000;
 
 /**
- * What client programs say of nodes: the operation `status`, which a program may know, is answered with
- * `{leader, term, clock}`. Each node is asked through a process of its own, one question at a time.
+ * Gets node status from client programs, which may implement the operation `status` and return `{leader, term, clock}`. Each
+ * node has a dedicated process, with one request at a time.
  */
 export class ProgramStatus {
   readonly #programs: ClientPrograms;
@@ -32,7 +32,7 @@ export class ProgramStatus {
     return this.#nodes.map((node) => this.#userOf(node));
   }
 
-  /** Nothing where the program tells nothing, or not within `timeoutMs`. */
+  /** Empty if the program reports nothing within `timeoutMs`. */
   async of(node: NodeName, timeoutMs: number): Promise<NodeStatus> {
     if (this.#unhelpful >= unhelpfulMax) return {};
     const asking = this.#asking.get(node) ?? this.#ask(node);
@@ -45,7 +45,7 @@ export class ProgramStatus {
   }
 
   #userOf(node: NodeName): ProgramUser {
-    // Numbers of clients count from 0.
+    // Negative, because client numbers count from 0.
     return { name: `status-${node}`, number: -1 - this.#nodes.indexOf(node), home: node };
   }
 

@@ -16,18 +16,18 @@ import { ProgramStatus } from "./program-status.ts";
 import { VersionNumbers } from "./version-numbers.ts";
 
 export type ClientPlace = {
-  /** A client program has a process of its own for each name. */
+  /** A client program runs one process per name. */
   readonly name: string;
   /** Unique among the clients of the run. */
   readonly number: number;
   readonly home: NodeName;
   readonly route: Route;
   readonly timeoutMs: number;
-  /** Hears of each answer to a request, or of its absence, as it came. */
+  /** Called with each raw response, or with the failure to get one. */
   readonly onAnswer?: (outcome: TextOutcome) => void;
 };
 
-/** The clients of one run: they share the numbers of versions, and end together. */
+/** The clients of one run. They share version numbers, and are closed together. */
 export class RunClients {
   readonly #system: System;
   readonly #addresses: Readonly<Record<NodeName, Address>>;
@@ -36,10 +36,10 @@ export class RunClients {
   readonly #versions = new VersionNumbers();
   readonly #connections: Connections;
   readonly #logIn: LogIn | null;
-  /** Null where requests do it. */
+  /** Null if the system uses HTTP or TCP requests instead of a program. */
   readonly #programs: ClientPrograms | null;
   readonly #status: ProgramStatus | null;
-  /** A cluster that ran before us holds keys of others, and of earlier runs. */
+  /** An existing cluster holds keys of other users and of earlier runs. */
   readonly #keyPrefix: string;
 
   constructor(system: System, { addresses, logFolder, clientLauncher }: ClientEnv) {
@@ -65,7 +65,7 @@ export class RunClients {
     this.#status = this.#programs && new ProgramStatus(this.#programs, this.#nodes);
   }
 
-  /** What is wrong with the client program, in a sentence; null: nothing that is known. */
+  /** A sentence describing a problem with the client program; null if none is known. */
   get problem(): string | null {
     return this.#programs?.problem ?? null;
   }
@@ -111,7 +111,7 @@ export class RunClients {
     if (respondsToStatus === true) status?.reset();
   }
 
-  /** Whether a node serves, and what it, or the client program, says of it. */
+  /** Whether a node is serving, and the status that the node or the client program reports. */
   async status(node: NodeName, timeoutMs: number): Promise<StatusProbe> {
     const address = this.#addresses[node];
     if (address === undefined) throw new RangeError(`no node ${node}`);

@@ -10,7 +10,7 @@ import { Connections } from "./connections.ts";
 const folder = t.testdir({});
 const question = { method: "GET", path: "/", headers: {}, body: null };
 
-/** A node with a certificate that it signed itself. */
+/** A node with a self-signed certificate. */
 async function startNode(name: string) {
   const [key, cert] = [join(folder, `${name}.key`), join(folder, `${name}.pem`)];
   const kind = "req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:prime256v1".split(" ");
@@ -26,7 +26,7 @@ async function startNode(name: string) {
   return { address: { host: "127.0.0.1", port }, ca: readFileSync(cert) };
 }
 
-t.test("a node is believed by its certificate, whatever its address is", async (t) => {
+t.test("a node is trusted by its certificate, regardless of its address", async (t) => {
   const { address, ca } = await startNode("n1");
   for (const [trusted, name, outcome] of [
     [ca, "n1", { kind: "answer", status: 200, text: "here" }],

@@ -4,28 +4,28 @@ import { isIP } from "node:net";
 import { type ConnectionOptions, checkServerIdentity } from "node:tls";
 import type { NodeName } from "../../interfaces/node-env.ts";
 
-/** How nodes are spoken to over TLS, in PEM. */
+/** The TLS settings for connections to nodes. Certificates and keys are in PEM format. */
 export type Tls = {
-  /** Who signed the nodes' certificates; null: whom this machine trusts. */
+  /** The CA that signed the nodes' certificates. Null: use this machine's trusted CAs. */
   readonly ca: Buffer | null;
-  /** Who we are, for nodes that ask. */
+  /** The client certificate, for nodes that require one. */
   readonly cert: Buffer | null;
   readonly key: Buffer | null;
-  /** What a node's certificate has to be for. */
+  /** The name that a node's certificate must match. */
   readonly nameOf: (node: NodeName) => string;
 };
 
-/** What is said of a node whose certificate has run out. */
+/** The error for a node whose certificate has expired. */
 export const expired = "certificate has expired";
 
-/** When the first certificate of a file runs out; null: not before `byMs` (since 1970), or there is none. */
+/** The expiry date of a file's first certificate. Null if there is none, or it is valid until `byMs` (Unix time). */
 export function findExpiry(pem: Buffer, byMs: number = Date.now()): Date | null {
   if (!pem.includes("BEGIN CERTIFICATE")) return null;
   const end = new Date(new X509Certificate(pem).validTo);
   return end.getTime() < byMs ? end : null;
 }
 
-/** Keeps connections open; `optionsFor` a node go with each request. */
+/** A keep-alive agent. Pass `optionsFor` the node with each request. */
 export function createTlsAgent({ ca, cert, key }: Tls): Agent {
   return new Agent({
     keepAlive: true,
@@ -35,7 +35,7 @@ export function createTlsAgent({ ca, cert, key }: Tls): Agent {
   });
 }
 
-/** The certificate counts, not the address: there may be a proxy between. */
+/** Verifies the certificate and not the address, because there may be a proxy in between. */
 export function optionsFor(
   { nameOf }: Tls,
   node: NodeName,

@@ -1,7 +1,7 @@
 import type { Completion } from "../../interfaces/subject.ts";
 import type { VersionNumbers } from "./version-numbers.ts";
 
-/** What a `get` gives and a `put` takes. */
+/** The result of a `get` and the argument of a `put`. */
 export type Versioned = { readonly value: string | null; readonly version: number };
 
 export function isVersioned(model: string): boolean {
@@ -20,8 +20,8 @@ export function withNumber(
 }
 
 /**
- * A `put` that names the version as the store does. Where no read has told that name yet, it is read first; when the
- * key has another version by then, the put is refused without having been sent.
+ * A `put` that uses the store's own version token. If no read has returned that token yet, the key is read first. If the key
+ * has another version by then, the put is rejected without being sent.
  */
 export async function putByToken(options: {
   readonly key: string;

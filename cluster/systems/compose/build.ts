@@ -34,7 +34,7 @@ export function imageOf(
   return buildOf(source, source.read(...place), place);
 }
 
-/** The same for all ways to write one image. */
+/** Normalizes the different ways to write one image name. */
 function fullName(image: unknown): string {
   return String(image).replace(/^(docker\.io\/)?(library\/)?|:latest$/g, "");
 }

@@ -1,10 +1,10 @@
 import type { Finding } from "../../../workloads/yaml/finding.ts";
 import type { WrittenSystem } from "../written-system.ts";
 
-/** What a Compose file says in their place. */
+/** System file keys that the Compose file defines instead. */
 const saidByServices = ["command", "user", "env", "files", "restart"] as const;
 
-/** What a schema cannot say of a system whose nodes stand in a Compose file. */
+/** Rules that the schema cannot express, for a system whose nodes are defined in a Compose file. */
 export function* checkCompose(written: WrittenSystem): Generator<Finding> {
   const { compose, nodes, ignore } = written;
   if (compose === undefined) {

@@ -17,14 +17,14 @@ type Pairs = Readonly<Record<string, string | null>>;
 const booleanPath =
   /^(init|privileged|use_api_socket|healthcheck\.disable|volumes\.\d+\.(read_only|volume\.nocopy)|(env_file|depends_on)\..+\.required)$/;
 
-/** A Compose file, its variables filled in where it is read, and what is to be told of it. */
+/** A Compose file and its problems. Variables are substituted as each part is read. */
 export class ComposeSource {
   readonly folder: string;
-  /** The file, and what was read or is to be copied for it. */
+  /** The file, and the other files that were read or must be copied for it. */
   readonly parts: SystemPart[];
-  /** The variables that were asked for, and had a value. */
+  /** The variables that were looked up and had a value. */
   readonly used: Map<string, string> = new Map();
-  /** Whether it is the copy that a run has kept. */
+  /** Whether this is the copy stored with a run. */
   readonly isKept: boolean;
   readonly #root: Mapping;
   readonly #locate: ReturnType<typeof parseComposeYaml>["locate"];
@@ -32,7 +32,7 @@ export class ComposeSource {
   readonly #notes: Problem[] = [];
   #lookUp: Variables;
 
-  /** `kept`: the variables as the run had them whose copy this is. */
+  /** For a copy stored with a run, `kept` holds that run's variables. */
   constructor(file: string, text: string, kept?: ReadonlyMap<string, string>) {
     const source = parseComposeYaml(file, text);
     this.folder = dirname(resolve(file));
@@ -44,12 +44,12 @@ export class ComposeSource {
     if (kept === undefined) this.#addProjectName();
   }
 
-  /** Mistakes: with any of them the file is of no use. */
+  /** Errors. Any of them makes the file unusable. */
   get problems(): Problem[] {
     return oncePerMessage(this.#problems);
   }
 
-  /** What is done in another way than Compose does it. */
+  /** Differences from how Compose would run the file. */
   get notes(): Problem[] {
     return oncePerMessage(this.#notes);
   }
@@ -110,7 +110,7 @@ export class ComposeSource {
     return Object.keys(mappingIn(this.peek(...path))).filter((name) => !name.startsWith("x-"));
   }
 
-  /** A part of the file with its variables filled in; those without a value are told. */
+  /** A part of the file with its variables substituted. Unset variables are reported. */
   read(...path: Path): unknown {
     return this.#fill(this.peek(...path), path);
   }
@@ -132,13 +132,13 @@ export class ComposeSource {
     return Object.fromEntries(filled.filter(([, value]) => value !== undefined));
   }
 
-  /** What is named from the root or from home belongs to the machine, and a copy of it would not be found. */
+  /** An absolute or home-relative path belongs to the machine, so a copy of that file would not be found. */
   addPart(name: string, part: Omit<SystemPart, "path">): void {
     if (/^[/~]/.test(name) && !(name + sep).startsWith(this.folder + sep)) return;
     this.parts.push({ ...part, path: resolve(this.folder, name) });
   }
 
-  /** A file that the Compose file names; null, and told, when it cannot be read. */
+  /** Reads a file that the Compose file names. Reports a problem and returns null if it is unreadable. */
   readNamed(name: string, path: Path, part: Pick<SystemPart, "holds">): Buffer | null {
     this.addPart(name, part);
     try {
@@ -196,7 +196,7 @@ export class ComposeSource {
     );
   }
 
-  /** What the environment has goes before `.env`. */
+  /** The environment takes precedence over `.env`. */
   #readVariables(): Variables {
     const outside: Variables = (name) => process.env[name];
     const file = join(this.folder, ".env");

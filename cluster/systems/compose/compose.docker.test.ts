@@ -8,7 +8,7 @@ import { requireDocker } from "../../drivers/docker/testing/require-docker.ts";
 import { startCli } from "../../testing/cli.ts";
 import { etagOperations } from "../testing/etag-store.ts";
 
-/** Serves only once somebody has founded it, and ends when it finds keys that are not its own. */
+/** A store that serves only after it is initialized, and exits if it finds keys that it did not write. */
 const store = `
 const { createServer } = require("node:http");
 const { existsSync, readFileSync, writeFileSync } = require("node:fs");
@@ -37,7 +37,7 @@ createServer(async (request, response) => {
 }).listen(8080);
 `;
 
-/** Has an image of its own, and no data: the other node answers what it is asked. */
+/** This node has its own image and no data. It forwards requests to the other node. */
 const second = {
   Dockerfile: (image: string): string =>
     `FROM ${image}\nCOPY . /\nRUN test ! -e /old/dump && test -e /old/kept\nCMD ["node", "/main.cjs"]\n`,
@@ -106,7 +106,7 @@ t.test(
     });
     const play = async (...args: string[]) => {
       const { code, stdout, stderr } = await startCli(["run", ...args], folder).ended;
-      // So short a load may prove nothing.
+      // Such a short load may be vacuous.
       t.ok(code === 0 || code === 2 || code === 3, "it is played", { code, stdout, stderr });
       const result = readFileSync(join(folder, args.at(-1) ?? "", "result.json"), "utf8");
       return { stderr, ...JSON.parse(result) };

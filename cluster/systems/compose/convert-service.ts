@@ -17,21 +17,21 @@ import { type Restart, restartOf } from "./restart.ts";
 import { idleKeys, refusedKeys, serviceSchema } from "./service-keys.ts";
 import { splitCommand } from "./split-command.ts";
 
-/** A service of a Compose file as a container; its network and its order are read elsewhere. */
+/** A Compose service as a container. Its network and start order are read elsewhere. */
 export type Service = {
   readonly name: string;
-  /** What it says, without what is left out. */
+  /** The service's definition, without the ignored keys. */
   readonly written: Mapping;
   readonly image: ImageSource;
   readonly container: NodeContainer;
   readonly restart: Restart;
 };
 
-/** They would let a store change the packet rules of its node, or this machine. */
+/** Other capabilities could let a store change its node's packet rules, or this machine. */
 const harmlessCapabilities =
   /^(CAP_)?(IPC_LOCK|SYS_NICE|SYS_RESOURCE|SYS_PTRACE|NET_RAW|NET_BIND_SERVICE|CHOWN|DAC_OVERRIDE|FOWNER|FSETID|KILL|SETGID|SETUID|SETPCAP|SYS_CHROOT|AUDIT_WRITE|SETFCAP|MKNOD)$/i;
 
-/** Tells the source what is wrong with the service, which is of use only without any of it. */
+/** Reports the service's problems to `source`. The result is usable only if there are none. */
 export function convertService(
   source: ComposeSource,
   name: string,
@@ -40,7 +40,7 @@ export function convertService(
   const path = ["services", name];
   const all = source.names(...path).filter((key) => key !== "profiles" && !ignored.includes(key));
   for (const key of all) if (idleKeys.includes(key)) source.noteUnused([...path, key]);
-  // A variable without a value does no harm in what is left out.
+  // An unset variable is harmless in an ignored key.
   const keys = all.filter((key) => !idleKeys.includes(key));
   const written = Object.fromEntries(keys.map((key) => [key, source.read(...path, key)]));
   for (const finding of findSchemaProblems(written, serviceSchema)) {
@@ -82,7 +82,7 @@ function isEmpty(value: unknown): boolean {
   return !value || (typeof value === "object" && Object.keys(value).length === 0);
 }
 
-/** `host.docker.internal` and the like: many files name it, and few stores ask there. */
+/** `host.docker.internal` and similar. Many files define it, but few stores use it. */
 function isThisMachine(hosts: unknown): boolean {
   const addresses = isMapping(hosts) ? Object.values(hosts) : listIn(hosts);
   return addresses.every((address) => /(^|[:=])host-gateway$/.test(String(address)));

@@ -24,7 +24,7 @@ operations:
 `;
 
 t.test(
-  "a step that never founds the cluster is told, and no run is green",
+  "a step that never forms the cluster is reported, and no run passes",
   await requireDocker(),
   async (t) => {
     const progress = { signal: new AbortController().signal, onProgress: () => undefined };

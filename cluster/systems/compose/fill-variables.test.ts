@@ -24,7 +24,7 @@ t.test("variables are filled in as Compose does it", async (t) => {
   }
 });
 
-t.test("nothing is put in the place of a variable without a value", async (t) => {
+t.test("an unset variable is not silently replaced", async (t) => {
   const cases = {
     $NONE: /the variable NONE has no value: set it .* in \.env/,
     "${EMPTY:?which one}": /EMPTY has no value \(which one\)/,

@@ -1,4 +1,4 @@
-/** A variable that is used in another way than Compose knows. */
+/** A use of a variable that cannot be substituted. */
 export class VariableError extends Error {
   override readonly name = "VariableError";
 }
@@ -9,15 +9,15 @@ const use = /\$(?:(?<dollar>\$)|(?<name>[A-Za-z_]\w*)|(?<brace>\{))/g;
 const braced = /^(?<name>[A-Za-z_]\w*)(?:(?<colon>:?)(?<operator>[-?+])(?<rest>[\s\S]*))?$/;
 
 /**
- * Fills in `$NAME`, `${NAME}`, `${NAME:-default}`, `${NAME:+instead}` and `${NAME:?why}`, which may hold one another;
- * without the colon an empty value counts. `$$` is a dollar. Throws a `VariableError`, also for a variable without a
- * value: nothing is put in its place.
+ * Substitutes `$NAME`, `${NAME}`, `${NAME:-default}`, `${NAME:+instead}` and `${NAME:?why}`, which may be nested. Without the
+ * colon, an empty value counts as set. `$$` is a dollar sign. Throws a `VariableError`, including for an unset variable, which
+ * is never replaced with an empty string.
  */
 export function fillVariables(text: string, lookUp: Variables): string {
   let filled = "";
   let from = 0;
   for (const { index, 0: whole, groups = {} } of text.matchAll(use)) {
-    // Inside the braces of the one before.
+    // This match is inside the braces of the previous one.
     if (index < from) continue;
     filled += text.slice(from, index);
     from = index + whole.length;
@@ -34,7 +34,7 @@ export function fillVariables(text: string, lookUp: Variables): string {
   return filled + text.slice(from);
 }
 
-/** Where the braces end that were opened before `from`. */
+/** The position that closes the braces opened before `from`. */
 function endOfBraces(text: string, from: number): number {
   let depth = 1;
   for (let at = from; at < text.length; at++) {

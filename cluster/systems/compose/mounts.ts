@@ -20,25 +20,25 @@ type Mount = {
   readonly source: string;
   readonly target: string;
   readonly isReadOnly: boolean;
-  /** Those for its type, such as `nocopy` of a volume or `size` of a tmpfs. */
+  /** The options for its type, such as `nocopy` for a volume or `size` for a tmpfs. */
   readonly options: Mapping;
 };
 export type Mounts = Required<Pick<ContainerSettings, "disks" | "copies" | "inMemory">>;
 
 const copiedBytesMax = 1e9;
-/** Names of files that people write, not stores; Redis keeps the state of its cluster in `nodes.conf`. */
+/** Names of files that people write, as opposed to stores. Redis keeps its cluster state in `nodes.conf`. */
 const configuration =
   /(?<![\\/]nodes[^\\/]*)\.(conf|cnf|cfg|config|ini|toml|ya?ml|xml|hcl|properties|acl|env|sh|sql|cql|js|lua|pem|crt|cer|key|csr|srl)$/i;
-/** A hook of git names its repository to all that it runs, and the folder may be of another. */
+/** A Git hook exports its repository to child processes, but the folder may belong to another repository. */
 const ownEnv = Object.fromEntries(
   Object.entries(process.env).filter(([name]) => !name.startsWith("GIT_")),
 );
-/** What the machine itself lives on. */
+/** The host's system directories. */
 const ofTheMachine = /^\/($|(proc|sys|dev|run|boot|var\/run|var\/lib\/(docker|containerd))(\/|$))/;
 
 /**
- * Where a container's files come from. Nothing of the user's is mounted: volumes begin empty; files, and folders that are
- * mounted read-only, are copied; a folder that can be written has what a fresh clone would have, or its configuration.
+ * Where a container's files come from. No user files are mounted. Volumes start empty, and files and read-only folders are
+ * copied. A writable folder gets what a fresh clone would have, or its configuration files.
  */
 export function readMounts(source: ComposeSource, written: unknown, path: Path): Mounts {
   const disks: Record<string, Disk> = {};
@@ -55,7 +55,7 @@ export function readMounts(source: ComposeSource, written: unknown, path: Path):
     else if (type === "volume") disks[target] = diskOf(source, mount, place);
     else if (type === "bind") {
       const copy = copyOf(source, mount, place);
-      // What is mounted hides what the image has there. A folder that can be written is shared by all who mount it.
+      // A mount hides the image's files at that path. A writable folder is shared by all containers that mount it.
       const folder = source.resolve(mount.source);
       const name = mount.isReadOnly ? place.join(" ") : `folder ${folder}`;
       if (copy?.isFolder !== false) disks[target] = { name, isEmpty: true };
@@ -73,7 +73,7 @@ function readMount(entry: unknown): Mount {
     const texts = { type: String(type), source: String(source), target: clean(target) };
     return { ...texts, isReadOnly: isReadOnly === true, options: mappingIn(written[texts.type]) };
   }
-  // A target alone is a volume without a name.
+  // A target without a source is an anonymous volume.
   const [source = "", target, flags = ""] = entry.includes(":") ? entry.split(":") : ["", entry];
   const has = (flag: string): boolean => flags.split(",").includes(flag);
   return {
@@ -117,7 +117,7 @@ function diskOf(source: ComposeSource, mount: Mount, place: Path): Disk {
   return { name: `volume ${posix.join(mount.source, String(subpath), ".")}`, ...access };
 }
 
-/** Null: the folder is not there yet, and Compose would make it. */
+/** Null if the folder does not exist yet, and Compose would create it. */
 function copyOf(
   source: ComposeSource,
   mount: Mount,
@@ -126,7 +126,7 @@ function copyOf(
   const named = source.resolve(mount.source);
   const found = find(named);
   if (found === null) {
-    // Compose would make a folder of it, also of a file that is missing.
+    // Compose would create a folder here, even in place of a missing file.
     if (!mount.isReadOnly && extname(named) === "") return null;
     source.refuse(place, `volumes: ${mount.source} is not there: put it beside the Compose file`);
     return null;
@@ -141,7 +141,7 @@ function copyOf(
   }
   if (ofTheMachine.test(from)) return refuse("belongs to this machine: leave it out");
   const isFolder = stats.isDirectory();
-  // A run has kept no more of a folder than git had.
+  // A run's stored copy of a folder already contains only the fresh files.
   const files = isFolder && !mount.isReadOnly && !source.isKept ? freshFiles(from) : null;
   const copied = files?.map((file) => join(from, file)) ?? (isFolder ? filesIn(from) : [from]);
   const problem = findCopyProblem(from, copied);
@@ -164,7 +164,10 @@ function find(path: string): { readonly from: string; readonly stats: Stats } | 
   }
 }
 
-/** What a folder begins with, by paths in it: what git has; else all of it where that is configuration only, or nothing. */
+/**
+ * A folder's initial files, as relative paths: those tracked by Git, or otherwise all of them if they are only configuration,
+ * or otherwise none.
+ */
 function freshFiles(folder: string): string[] {
   const known = filesInGit(folder);
   if (known.length > 0) return known;
@@ -180,9 +183,9 @@ function freshFiles(folder: string): string[] {
   }
 }
 
-/** What a fresh clone has. */
+/** The files that a fresh clone has. */
 function filesInGit(folder: string): string[] {
-  // No output where there is no repository, or no git.
+  // There is no output without a repository, or without Git.
   const options = { cwd: folder, encoding: "utf8", env: ownEnv } as const;
   const { stdout } = spawnSync("git", ["ls-files", "-z", "--", "."], options);
   const listed = (stdout ?? "").split("\0").filter((file) => file !== "");

@@ -27,7 +27,7 @@ function read(
   return { ...compose, folder, told };
 }
 
-t.test("services become nodes that run what they say", async (t) => {
+t.test("services become nodes that run what they define", async (t) => {
   const compose = read(t, {
     ".env": "STORE_TAG=7\nROOT_PASSWORD=correct-horse\n",
     "store.env": "MODE=cluster\nSIZE=1\n",
@@ -85,7 +85,7 @@ networks: { ring: { driver: bridge } }
   t.match(compose.told, [/^14: ports is not applied$/, /^16: cap_add: NET_ADMIN is left out/]);
 });
 
-t.test("data begins empty, and configuration is copied", async (t) => {
+t.test("data folders start empty, and configuration is copied", async (t) => {
   const compose = read(
     t,
     {
@@ -160,30 +160,33 @@ secrets: { key: { file: ./store.conf } }
   ]);
 });
 
-t.test("a folder that git does not have is copied where it holds configuration only", async (t) => {
-  const { containers } = read(
-    t,
-    {
-      conf: { "redis.conf": "port 1", "users.acl": "" },
-      data: { "redis.conf": "port 1", "dump.rdb": "old" },
-      ring: { "nodes-6379.conf": "old" },
-      "compose.yaml":
-        "services:\n  db1: { image: store, volumes: [./conf:/a, ./data:/b, ./ring:/c] }\n",
-    },
-    { nodes: ["db1"] },
-  );
-  const copied = containers["n1"]?.copies?.map(({ files }) => [...(files ?? [])].sort());
-  t.same(copied, [["redis.conf", "users.acl"], [], []]);
-});
+t.test(
+  "a folder that Git does not track is copied if it contains only configuration",
+  async (t) => {
+    const { containers } = read(
+      t,
+      {
+        conf: { "redis.conf": "port 1", "users.acl": "" },
+        data: { "redis.conf": "port 1", "dump.rdb": "old" },
+        ring: { "nodes-6379.conf": "old" },
+        "compose.yaml":
+          "services:\n  db1: { image: store, volumes: [./conf:/a, ./data:/b, ./ring:/c] }\n",
+      },
+      { nodes: ["db1"] },
+    );
+    const copied = containers["n1"]?.copies?.map(({ files }) => [...(files ?? [])].sort());
+    t.same(copied, [["redis.conf", "users.acl"], [], []]);
+  },
+);
 
-t.test("a variable without a value is told once, and that there is no .env", async (t) => {
+t.test("an unset variable is reported once, along with the missing .env", async (t) => {
   const text = "services:\n  db1: { image: $MISSING_HERE }\n  db2: { image: $MISSING_HERE }\n";
   const { told } = read(t, { "compose.yaml": text });
   t.match(told, [/^2: the variable MISSING_HERE .*\(there is none\) \(also line 3\)$/]);
   t.equal(told.length, 1);
 });
 
-t.test("what would make the store another one is refused with its place", async (t) => {
+t.test("a key whose omission would change the store is rejected with its location", async (t) => {
   const cases: Readonly<Record<string, RegExp>> = {
     "network_mode: host": /^4: network_mode: .*write `ignore: \[network_mode\]`/,
     "privileged: true": /^4: privileged: /,
@@ -209,7 +212,7 @@ t.test("what would make the store another one is refused with its place", async 
   t.same(read(t, { "compose.yaml": text }, ignored).told, []);
 });
 
-t.test("a file that Compose would lay over this one is told not to count", async (t) => {
+t.test("a warning says that the override file is not read", async (t) => {
   const files = {
     "compose.yaml": "services:\n  db1: { image: store }\n",
     "compose.override.yaml": "services:\n  db1: { command: other }\n",
@@ -217,7 +220,7 @@ t.test("a file that Compose would lay over this one is told not to count", async
   t.match(read(t, files, { nodes: ["db1"] }).told, [/^1: compose\.override\.yaml is not read/]);
 });
 
-t.test("each node may have an image of its own", async (t) => {
+t.test("each node may have its own image", async (t) => {
   const text = `services:
   db1: { image: "store:2" }
   db2: { image: "store:2" }
@@ -228,7 +231,7 @@ t.test("each node may have an image of its own", async (t) => {
   t.same(run, { images: [{ name: "store:2" }], ownImages: { n3: [{ name: "store:3" }] } });
 });
 
-t.test("what only tunes or confines a container is left out, and told once", async (t) => {
+t.test("keys that only tune or confine a container are ignored, and reported once", async (t) => {
   const text = `services:
   db1:
     image: store
@@ -250,7 +253,7 @@ t.test("what only tunes or confines a container is left out, and told once", asy
   ]);
 });
 
-t.test("a socket is never mounted: that of the engine rules the machine", async (t) => {
+t.test("a socket is never mounted, because the Docker socket controls the host", async (t) => {
   // The path of a socket may have 107 characters.
   const folder = mkdtempSync(join(tmpdir(), "compose-"));
   t.teardown(() => rmSync(folder, { recursive: true }));
@@ -288,7 +291,7 @@ networks: { ring: ${network} }
   t.match(without.told, [/^2: .* expected ipam\.config .*\(also line 3\)$/]);
 });
 
-t.test("other services run beside the nodes, but for those that cannot", async (t) => {
+t.test("other services run next to the nodes, except those that cannot", async (t) => {
   const { surroundings, run, problems, told } = read(
     t,
     {

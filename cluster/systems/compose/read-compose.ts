@@ -20,7 +20,7 @@ import { readPlaces } from "./networks.ts";
 import { areNodesRestarted, sideRestarts } from "./restart.ts";
 import { readStartsAfter } from "./starts-after.ts";
 
-/** The services of a Compose file that are the nodes of a system, and those beside them. */
+/** The services of a Compose file: the system's nodes and the side services. */
 export type Compose = Pick<System, "parts" | "variables"> & {
   readonly run: Pick<ContainerPlan, "images" | "ownImages">;
   readonly containers: Readonly<Record<NodeName, NodeContainer>>;
@@ -28,18 +28,18 @@ export type Compose = Pick<System, "parts" | "variables"> & {
   /** The longest time that a health check allows a service to take. */
   readonly healthyWithinMs: number;
   readonly surroundings: Surroundings;
-  /** With any of them the rest is of no use. */
+  /** Errors. Any of them makes the other fields unusable. */
   readonly problems: readonly Problem[];
-  /** What is done in another way than Compose does it. */
+  /** Differences from how Compose would run the file. */
   readonly notes: readonly Problem[];
 };
 
 type Choice = {
   /** The services that are tested, and are n1, n2, ... in a run. */
   readonly nodes: readonly string[];
-  /** What to leave out: keys, and services beside the nodes. */
+  /** The keys and side services to leave out. */
   readonly ignored: readonly string[];
-  /** Of the copy that a run has kept: the variables of that run. */
+  /** For a copy stored with a run: that run's variables. */
   readonly kept?: System["variables"] | undefined;
 };
 
@@ -60,7 +60,7 @@ export function readCompose(file: string, text: string, { nodes, ignored, kept }
     .map((name) => convertService(source, name, ignored));
   const beside = chooseSideServices(source, services, ignored);
   const all = [...services, ...beside];
-  /** Of nodes, the names that they have in a run. */
+  /** Nodes are renamed to n1, n2, ... Other services keep their names. */
   const nameOf = (name: string): string => {
     const at = nodes.indexOf(name);
     return at === -1 ? name : `n${at + 1}`;
@@ -155,7 +155,7 @@ function checkTopLevel(source: ComposeSource, ignored: readonly string[]): void 
   }
 }
 
-/** Compose itself lays it over the file when it is told of neither. */
+/** Compose merges the override file automatically when no file is named on its command line. */
 function noteOverride(source: ComposeSource, file: string): void {
   const { dir, name, ext } = parse(file);
   const other = `${name}.override${ext}`;

@@ -14,9 +14,9 @@ const escapes: Readonly<Record<string, string>> = {
 };
 
 /**
- * The variables of a `.env` or `env_file`, as Compose reads them: single quotes keep a text as it is, all others may use
- * the variables of `lookUp`, of earlier lines, and of `earlier` files, in that order.
- * A name without a value has that of `lookUp`. Throws a `VariableError`.
+ * Reads a `.env` or `env_file` as Compose does. Single-quoted values are literal. Other values may use variables from
+ * `lookUp`, earlier lines and `earlier` files, in that order. A name without a value takes its value from `lookUp`. Throws a
+ * `VariableError`.
  */
 export function readEnvFile(
   text: string,
@@ -31,7 +31,7 @@ export function readEnvFile(
       if (sign === undefined) return lookUp(name);
       if (single !== undefined) return single.replaceAll("\\'", "'");
       if (double !== undefined) return fillVariables(withoutEscapes(double), known);
-      // A comment needs a space before it: passwords have a # in them.
+      // A comment needs a space before it, because passwords may contain #.
       return fillVariables(plain.replace(/ #.*$/, "").trim(), known);
     };
     const read = value();

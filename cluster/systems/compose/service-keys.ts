@@ -25,7 +25,7 @@ const granted: Schema = {
   items: { anyOf: [text, { type: "object", required: ["source"] }] },
 };
 
-/** What a service may say, and we do. */
+/** The supported service keys. */
 const obeyed: KeySchemas = {
   image: text,
   build: { title: "a folder, or a mapping with context", anyOf: [text, { type: "object" }] },
@@ -82,7 +82,7 @@ const obeyed: KeySchemas = {
   deploy: { title: "a mapping", type: "object" },
 };
 
-/** These say nothing about what the store does: they are for people, for other tools, or tune and confine a container. */
+/** Keys that do not affect the store's behavior: they are for people or other tools, or tune and confine a container. */
 export const idleKeys: readonly string[] = [
   ...["ports", "expose", "tty", "stdin_open", "logging", "labels", "label_file"],
   ...["annotations", "attach", "develop", "pull_policy", "mac_address"],
@@ -94,7 +94,7 @@ export const idleKeys: readonly string[] = [
   ...["cap_drop", "security_opt", "read_only", "userns_mode", "uts", "credential_spec"],
 ];
 
-/** A store that has one of these would behave differently without it. What to do, by key. */
+/** A store would behave differently without these keys, so they are rejected. Maps each key to advice. */
 export const refusedKeys: Readonly<Record<string, string>> = {
   network_mode: "a node needs a network of its own, in which it can be cut off",
   privileged: "a privileged container can change this machine; `cap_add` gives what a store needs",

@@ -11,7 +11,7 @@ import { checkFirst } from "./check-first.ts";
 
 const head = "system: s\nimage: s\nport: 1\nmodel: versioned-kv\n";
 
-/** Checks a store of two nodes that answer alike. */
+/** Checks a store with two nodes that respond identically. */
 async function check(
   t: Test,
   operations: string,
@@ -39,7 +39,7 @@ async function check(
 }
 
 t.test(
-  "every operation is done, refusals too, on two keys, and read back through each node",
+  "every operation runs on two keys, including rejections, and is read back through each node",
   async (t) => {
     const steps = await check(t, etagOperations);
     for (const key of ["first-a1", "first-b1"]) {
@@ -74,7 +74,7 @@ t.test(
   },
 );
 
-t.test("a wrong mapping is told with its place, and with what came", async (t) => {
+t.test("a wrong mapping is reported with its location and the actual response", async (t) => {
   const mistakes: readonly (readonly [string | RegExp, string, RegExp])[] = [
     [
       "404 ? null : body",
@@ -101,7 +101,7 @@ t.test("a wrong mapping is told with its place, and with what came", async (t) =
   }
 });
 
-t.test("a register that nobody has written reads as null, or is refused as absent", async (t) => {
+t.test("an unwritten register reads as null, or is rejected as absent", async (t) => {
   const register = `system: s
 image: s
 port: 1

@@ -9,12 +9,12 @@ import { durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
 import type { System } from "../system.ts";
 import { type Step, scripts } from "./scripts.ts";
 
-/** Does an operation through one node, alone. */
+/** Runs one operation through one node, with no concurrency. */
 export type AskNode = (node: NodeName, invocation: Invocation) => Promise<Answered>;
 
 export type Answered = {
   readonly completion: Completion;
-  /** What the store said to it last, as it came; empty: nothing. */
+  /** The store's last raw response; empty if there was none. */
   readonly said: string;
   /** No response came within the limit of one operation. */
   readonly isTimeout?: boolean;
@@ -25,7 +25,7 @@ export type FirstCheck = {
   readonly nodes: readonly NodeName[];
   readonly ask: AskNode;
   readonly signal: AbortSignal;
-  /** Hears of each operation as it ended. One that is repeated, on other keys too, is the same `question`. */
+  /** Called when each operation ends. Repeats of an operation, also on other keys, have the same `question`. */
   readonly onStep?: (
     question: string,
     node: NodeName,
@@ -44,11 +44,11 @@ export function operationLimitMs({ client, timeouts }: System): number {
 }
 
 /**
- * Does every operation alone, on two keys in turns, and compares each answer with the model; then reads back through
- * each node. So a wrong mapping never becomes a verdict on the store.
+ * Runs each operation on its own, alternating between two keys, and compares each response with the model. Then reads back
+ * through each node. This keeps a wrong mapping from becoming a verdict on the store.
  *
- * Throws an `InputError` that names the place in the system file when an answer does not mean what the file says, and
- * a `ClusterError` when no write is served in time.
+ * Throws an `InputError` with the location in the system file if a response does not match the mapping, and a `ClusterError`
+ * if no write is served in time.
  */
 export async function checkFirst(options: FirstCheck): Promise<void> {
   const { system, signal } = options;
@@ -70,7 +70,7 @@ export async function checkFirst(options: FirstCheck): Promise<void> {
   }
 }
 
-/** Null when all went as the model says; what kept the store from serving, if it did not. */
+/** Null if everything matched the model. Otherwise the reason why the store did not serve. */
 async function playScript(options: FirstCheck, round: number): Promise<string | null> {
   const { system, nodes } = options;
   const operations =
@@ -118,7 +118,7 @@ async function playScript(options: FirstCheck, round: number): Promise<string | 
   return null;
 }
 
-/** Asks one node after the other until one does it. */
+/** Tries the nodes in order until one executes the step. */
 async function doStep(
   options: FirstCheck,
   {
@@ -154,7 +154,7 @@ async function doStep(
       reason = `${type} "${error}" by ${node}`;
       if (answered.isTimeout === true) break;
       if (ends === "fail") {
-        // ErrMaybe: a client sent it again, and that copy was refused.
+        // ErrMaybe: the client resent the request, and that copy was rejected.
         if (type === "fail" || error === "ErrMaybe") return null;
         throw mismatch(
           system,
@@ -163,7 +163,7 @@ async function doStep(
           answered,
         );
       }
-      // An absent key may be told as a refusal, where its model has a word for it.
+      // An absent key may be reported as a rejection, if the model defines a value for absence.
       const isAbsent = error === "ErrNoKey" && isSame(system.model, model.absent, step.gives);
       if (type === "fail" && refusals.has(error) && isAbsent) return null;
       if (type === "fail" && refusals.has(error)) {
@@ -172,7 +172,7 @@ async function doStep(
       }
       if (type !== "ok") break;
       if (!("gives" in step) || isSame(system.model, got, step.gives)) return null;
-      // A replica may be a little behind; what writes must not be done twice.
+      // A replica may lag slightly, so reads are retried. A write must not run twice.
       if (performance.now() > untilMs || (value !== undefined && !onlyLooks(step))) {
         const expected = `after \`${before}\` it gave ${JSON.stringify(got)}, expected ${JSON.stringify(step.gives)}`;
         throw mismatch(system, f, expected, answered);
@@ -184,7 +184,7 @@ async function doStep(
 }
 
 function isSame(model: string, got: unknown, expected: unknown): boolean {
-  // Sessions and zxids cannot be foreseen.
+  // Sessions and zxids are unpredictable.
   if (model === "znodes")
     return isDeepStrictEqual(got, { ...(got as object), ...(expected as object) });
   if (model === "list-append" && Array.isArray(got)) {
@@ -213,7 +213,7 @@ function notServed(
   hasTimeouts: boolean,
 ): ClusterError {
   const { placeOf, timeouts } = system;
-  // Of silence and connections that broke it says nothing.
+  // The advice does not apply to timeouts and broken connections.
   const isAnswered = [...reasons.keys()].some((reason) => /"[45]\d\d\b/.test(reason));
   const advice = isAnswered ? "; an answer that another node may do it belongs to `elsewhere`" : "";
   const counted = [...reasons].map(([reason, count]) => `${count} x ${reason}`).join("; ");

@@ -1,16 +1,16 @@
 import type { MicroOperation } from "porcupine-ts";
 import type { ModelName } from "../../../workloads/models.ts";
 
-/** One operation alone, and what the model says of it. */
+/** One operation, and the result that the model expects. */
 export type Step = {
   readonly f: string;
   readonly value?: unknown;
-  /** How it ends; `ok` with this value, where it has one. */
+  /** The expected outcome. An `ok` step may also expect a value. */
   readonly ends: "ok" | "fail";
   readonly gives?: unknown;
 };
 
-/** Values of one key, none written twice. */
+/** Generates unique values for one key. */
 type Value = (number: number) => string;
 
 const did = (f: string, value?: unknown): Step => ({ f, value, ends: "ok" });
@@ -18,8 +18,8 @@ const gives = (f: string, answer: unknown): Step => ({ f, ends: "ok", gives: ans
 const refused = (f: string, value?: unknown): Step => ({ f, value, ends: "fail" });
 
 /**
- * What is done on a key that nobody has used: reads of nothing, writes, refusals. A script ends with what every node
- * must read. Steps whose operation a system does not have are left out.
+ * The steps to run on an unused key: reads of the absent key, writes and rejections. A script ends with the read that every
+ * node must serve. Steps are skipped if the system lacks their operation.
  */
 export const scripts: Readonly<Record<ModelName, (v: Value, key: string) => readonly Step[]>> = {
   "versioned-kv": (v) => [
@@ -94,7 +94,7 @@ export const scripts: Readonly<Record<ModelName, (v: Value, key: string) => read
   predicate: (v) => [did("insert", v(1)), refused("insert", v(2))],
 };
 
-/** Two writes of a key, and what it holds before, between and after them. Another key stays as it was. */
+/** Two writes of a key, with reads before, between and after them. Another key must stay unchanged. */
 function transactions(
   key: string,
   write: string,

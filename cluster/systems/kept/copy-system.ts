@@ -5,32 +5,32 @@ import type { System, SystemPart } from "../system.ts";
 import { hideByName } from "./hide-by-name.ts";
 import { programFiles } from "./program-files.ts";
 
-/** Of one run; a campaign has thousands. */
+/** The limit per run. A campaign has thousands of runs. */
 const mebibytesMax = 8;
 const filesMax = 1000;
-/** Stores of keys, and where tools keep a log-in. */
+/** Key stores, and files in which tools keep credentials. */
 const privateName =
   /\.(key|p12|pfx|jks|keytab|keystore)$|^\.(env|netrc|pgpass|npmrc)\b|^(credentials|secrets?|passwords?|passwd)(\.(json|ya?ml|toml|txt))?$/i;
 
-/** All paths go from the folder that holds the system's files. */
+/** All paths are relative to the folder that holds the system's files. */
 export type SystemCopy = {
   readonly systemFile: string;
-  /** No bytes: a folder. `isHidden`: `***` stands in it for a secret. */
+  /** An entry without bytes is a folder. `isHidden`: a secret in the file was replaced with `***`. */
   readonly entries: Map<string, { mode: number; bytes: Buffer | null; isHidden: boolean }>;
   /** What is left out, and why. */
   readonly lacks: Map<string, string>;
 };
 
-/** The files of a system, to be kept with a run. People pass its folder on, so no secret that we know of is among them. */
+/** Copies a system's files, to be stored with a run. People share run folders, so all known secrets are removed. */
 export function copySystem({ file, parts, programs }: System): SystemCopy {
   const all = [
     ...parts,
     ...programs.map(({ folder }) => ({ path: folder, files: [] })),
     ...programs.flatMap(programFiles).map((path) => ({ path })),
   ];
-  // A folder that holds the others is their root: the name of what is above it is nobody's business.
+  // A folder that contains all other parts is itself the root, so that the names above it stay private.
   const root = folderOfAll(all.map(({ path }) => (isFolder(path) ? join(path, "*") : path)));
-  // A folder may have a file in it that is named elsewhere, too.
+  // A file inside a folder may also be listed as a separate part.
   const kinds = new Map(parts.flatMap(({ path, holds }) => (holds ? [[path, holds]] : [])));
   const copy: SystemCopy = {
     systemFile: relative(root, file),
@@ -50,7 +50,7 @@ export function copySystem({ file, parts, programs }: System): SystemCopy {
         room -= size ?? 0;
       }
     } catch (error) {
-      // The run has what it needs, and goes on.
+      // The run itself does not need the copy, so it continues.
       copy.lacks.set(
         relative(root, part.path),
         error instanceof Error ? error.message : String(error),
@@ -82,16 +82,16 @@ function* pathsOf({ path, files }: SystemPart): Generator<string> {
   if (files !== undefined || !isFolder(path)) return;
   for (const entry of readdirSync(path, { withFileTypes: true })) {
     const inside = join(path, entry.name);
-    // Runs lie beside the user's files, and each would keep all those before it.
+    // Run folders are among the user's files, and each run would otherwise copy all earlier ones.
     if (entry.name === ".git" || existsSync(join(inside, "history.jsonl"))) continue;
-    // A link is copied as its file, unless that leads away.
+    // A symlink is copied as its target file, unless it may point outside the folder.
     const isNear = entry.isSymbolicLink() && !/^\/|\.\./.test(readlinkSync(inside));
     if (entry.isFile() || entry.isDirectory() || (isNear && existsSync(inside)))
       yield* pathsOf({ path: inside });
   }
 }
 
-/** Null: all of it is secret. */
+/** Null if the whole file is secret. */
 function readPublic(path: string, holds: SystemPart["holds"]) {
   if (holds === "secret" || (holds === undefined && privateName.test(basename(path)))) return null;
   const written = readFileSync(path);

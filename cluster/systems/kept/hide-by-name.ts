@@ -4,13 +4,13 @@ import { hideSecrets } from "../../interfaces/secrets.ts";
 import { envLine } from "../compose/read-env-file.ts";
 import { isSecretName } from "../system-secrets.ts";
 
-/** `ALLOW_EMPTY_PASSWORD: yes` is none. */
+/** Values that are not secrets, as in `ALLOW_EMPTY_PASSWORD: yes`. */
 const isSwitch = /^(|null|yes|no|true|false|[01])$/i;
 const withDefault = /\$\{(\w+)(:?-)[^${}]+\}/g;
 
 /**
- * A system file, Compose file or file of variables with `***` for each secret, also for those that are too short to be
- * looked for, and are known by their names only. The same bytes where it has none.
+ * Replaces each secret in a system file, Compose file or env file with `***`. This includes secrets that are too short to
+ * search for and are recognized only by name. Returns the same bytes if there are none.
  */
 export function hideByName(bytes: Buffer, holds: "yaml" | "variables"): Buffer {
   const text = holds === "yaml" ? decodeText(bytes) : bytes.toString();
@@ -22,7 +22,7 @@ export function isSecret(name: string, value: string): boolean {
   return (isSecretName(name) && !isSwitch.test(value)) || hideSecrets(value) !== value;
 }
 
-/** One that comes from a variable has nothing to hide but its default. */
+/** If the value comes from a variable, only its default needs hiding. */
 function hideValue(name: string, value: string): string {
   const isNamed = isSecretName(name) && !isSwitch.test(value);
   if (isNamed && !/^\$[A-Z_][A-Z\d_]*$|\$\{/.test(value)) return "***";

@@ -10,7 +10,7 @@ const known = new Map(Object.entries(models));
 const asked = "system: tiny\nport: 80\nmodel: register\noperations: [read, write]\n";
 const ofCompose = `${asked}client: ask\ncompose: compose.yaml\nnodes: [db]\n`;
 
-/** Keeps the system of these files, and removes them. */
+/** Stores the system defined by these files, and then removes the originals. */
 async function keep(t: Test, own: object, { file = "system.yaml", inGit = "" } = {}) {
   const folder = t.testdir({ own: own as Record<string, string>, run: {} });
   const options = { cwd: join(folder, "own"), env: { PATH: process.env["PATH"] } };
@@ -32,7 +32,7 @@ function nodeOf({ software }: ReturnType<typeof readSystem>) {
   return software.containers.containerOf({ node: "n1", nodes: ["n1"], ip: "" });
 }
 
-t.test("a run keeps what its system is made of, and nothing else of the folder", async (t) => {
+t.test("a run stores its system's files, and nothing else from the folder", async (t) => {
   const mine = {
     "system.yaml": "extends: ../base.yaml\nclient: python3 client.py --with=client.ini\n",
     ...{ "client.py": "from wire import frames", "client.ini": "", "requirements.txt": "" },
@@ -49,33 +49,36 @@ t.test("a run keeps what its system is made of, and nothing else of the folder",
   t.equal(String(nodeOf(read()).files["/etc/tiny.conf"]), "fast");
 });
 
-t.test("a Compose file means the same without its folder, git and environment", async (t) => {
-  process.env["KEPT_MODE"] = "cluster";
-  const own = {
-    "system.yaml": ofCompose,
-    ".env": "KEPT_SIZE=3\nCLOUD_LOGIN=not-for-the-store\n",
-    "compose.yaml": `services:
+t.test(
+  "a stored Compose file works the same without its folder, Git and environment",
+  async (t) => {
+    process.env["KEPT_MODE"] = "cluster";
+    const own = {
+      "system.yaml": ofCompose,
+      ".env": "KEPT_SIZE=3\nCLOUD_LOGIN=not-for-the-store\n",
+      "compose.yaml": `services:
   db:
     image: tiny
     environment: [KEPT_MODE, "SIZE=\${KEPT_SIZE}", ALLOW_EMPTY_PASSWORD=yes]
     volumes: ["./conf:/conf:ro", "./data:/data", "/etc/passwd:/etc/passwd:ro"]
 `,
-    conf: { deep: { "a.conf": "" }, "a-run": { "history.jsonl": "" } },
-    data: { seed: "", customers: "" },
-  };
-  const { copy, files, text, read } = await keep(t, own, { inGit: "data/seed" });
-  process.env["KEPT_MODE"] = "alone";
-  t.same(files, ["compose.yaml", "conf/deep/a.conf", "data/seed", "system.yaml"]);
-  t.notMatch(text, "not-for-the-store");
-  const { env, copies = [] } = nodeOf(read());
-  t.same(env, { KEPT_MODE: "cluster", SIZE: "3", ALLOW_EMPTY_PASSWORD: "yes" });
-  const whole = copies
-    .filter(({ files }) => files === null)
-    .map(({ from }) => relative(copy, from));
-  t.same(whole.slice(0, 2), ["conf", "data"]);
-});
+      conf: { deep: { "a.conf": "" }, "a-run": { "history.jsonl": "" } },
+      data: { seed: "", customers: "" },
+    };
+    const { copy, files, text, read } = await keep(t, own, { inGit: "data/seed" });
+    process.env["KEPT_MODE"] = "alone";
+    t.same(files, ["compose.yaml", "conf/deep/a.conf", "data/seed", "system.yaml"]);
+    t.notMatch(text, "not-for-the-store");
+    const { env, copies = [] } = nodeOf(read());
+    t.same(env, { KEPT_MODE: "cluster", SIZE: "3", ALLOW_EMPTY_PASSWORD: "yes" });
+    const whole = copies
+      .filter(({ files }) => files === null)
+      .map(({ from }) => relative(copy, from));
+    t.same(whole.slice(0, 2), ["conf", "data"]);
+  },
+);
 
-t.test("what is secret or large is not kept, and is asked for", async (t) => {
+t.test("secret and large files are not stored, and the user is asked to supply them", async (t) => {
   const own = {
     "system.yaml": ofCompose,
     ".env": "KEPT_PASSWORD=pw-1\n",

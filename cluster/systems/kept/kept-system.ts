@@ -15,20 +15,20 @@ const plainFile = "system.yaml";
 /** The entries of a run folder that define its system. */
 export const systemEntries: readonly string[] = [plainFile, contentsFile, copyFolder];
 
-/** What `system.json` of a run tells of its folder `system/`, from which all paths go. */
+/** A run's `system.json`, which describes its `system/` folder. All paths are relative to that folder. */
 type Contents = {
   readonly systemFile: string;
-  /** What `--image` said. */
+  /** The value of `--image`. */
   readonly otherImage: string | null;
-  /** Of a Compose file; null: a secret. */
+  /** The variables of a Compose file. A secret's value is null. */
   readonly variables: Readonly<Record<string, string | null>>;
-  /** Files with `***` in them, and their hashes with it. */
+  /** Files in which secrets were replaced with `***`, and their hashes after the replacement. */
   readonly hidden: Readonly<Record<string, string>>;
   /** What is left out, and why. */
   readonly lacks: Readonly<Record<string, string>>;
 };
 
-/** Writes what a system is made of into the folder of a run. */
+/** Writes a system's files into the folder of a run. */
 export async function keepSystem(
   system: System,
   runDir: string,
@@ -44,7 +44,7 @@ export async function keepSystem(
     await chmod(path, bytes === null ? mode | 0o700 : mode);
     if (bytes !== null && isHidden) hidden[name] = hashOf(bytes);
   }
-  // So that what is left out can be copied there.
+  // Create the parent folders, so that the user can copy the omitted files there.
   for (const name of lacks.keys())
     await mkdir(dirname(join(runDir, copyFolder, name)), { recursive: true });
   const variables = [...system.variables].map(([name, value]) => [
@@ -59,7 +59,7 @@ export async function keepSystem(
   await writeFile(join(runDir, contentsFile), `${JSON.stringify(contents, null, 2)}\n`);
 }
 
-/** The system of a run, from its folder alone. Throws an `InputError` that lists what has to be put back first. */
+/** Reads a run's system from its folder alone. Throws an `InputError` that lists any files to restore first. */
 export function readKeptSystem(
   runDir: string,
   models: ModelFunctions,

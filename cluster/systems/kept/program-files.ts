@@ -3,18 +3,18 @@ import { dirname, extname, isAbsolute, join, resolve } from "node:path";
 import type { System } from "../system.ts";
 
 const sourceEnding = /\.(py|[cm]?[jt]s|go|rb|sh|pl|php|lua|java|exs|clj)$/;
-/** They name the libraries of a program. */
+/** Files that list a program's dependencies. */
 const manifest =
   /^(package(-lock)?\.json|requirements\.txt|pyproject\.toml|go\.(mod|sum)|Gemfile(\.lock)?)$/;
 /** The user's test runner would find their copies, too. */
 const testName = /^test_|^conftest\.|[._](test|spec)\.\w+$/;
 const importLine = /^.*\b(import|from|require|require_relative|source)\b.*$/gm;
-/** Installed, as an interpreter is. */
+/** Dependencies count as installed software, like the interpreter. */
 const installed = /(^|\/)(node_modules|\.?venv)\//;
 
 /**
- * What a command that runs in a folder is likely to read there: the files that it names, the sources of their language
- * beside them and in the folders that those import. The rest of the folder may be all of somebody's work.
+ * The files that a command is likely to read in its folder: those that it names, sources in the same language next to them,
+ * and sources in the folders that those import. The rest of the folder may be unrelated work.
  */
 export function programFiles({ command, folder }: System["programs"][number]): string[] {
   const named = command

@@ -4,7 +4,7 @@ import type { Test } from "tap";
 
 export type Answer = (request: IncomingMessage, response: ServerResponse, body: string) => void;
 
-/** A store whose versions are the revision of all keys together, told in the ETag. */
+/** A store whose versions are one revision across all keys, returned in the ETag. */
 export function etagStore(): Answer {
   let revision = 100;
   const keys = new Map<string, { etag: string; value: string }>();
@@ -22,7 +22,7 @@ export function etagStore(): Answer {
   };
 }
 
-/** How a system file asks it. */
+/** The system file's operations for this store. */
 export const etagOperations = `operations:
   get:
     http: GET /keys/\${key}

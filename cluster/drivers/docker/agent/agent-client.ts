@@ -5,9 +5,9 @@ import { type Asker, createAsker } from "../../ask-process.ts";
 import type { Engine } from "../engine/engine.ts";
 import type { AgentCalls, AgentCommand, AgentKind } from "./agent-protocol.ts";
 
-/** One pod's agent, spoken to over the attach stream: no network fault can cut it. */
+/** A client for one pod's agent. It uses the attach stream, which no network fault can cut. */
 export type Agent = {
-  /** Rejects with E_AGENT when the agent fails, is gone, or does not answer in time. */
+  /** Rejects with E_AGENT if the agent fails, is gone, or does not respond in time. */
   ask<Kind extends AgentKind>(
     kind: Kind,
     args: Parameters<AgentCalls[Kind]>[0],
@@ -32,7 +32,7 @@ export function openAgent(
   };
 }
 
-/** Sends commands as JSON lines. `stream` is that of a container without a terminal, attached with input and output. */
+/** Sends commands as JSON lines. `stream` is the input and output of an attached container without a terminal. */
 export function askOverStream<Command extends { readonly kind: string }>(
   engine: Engine,
   stream: NodeJS.ReadWriteStream,
@@ -57,7 +57,7 @@ export function askOverStream<Command extends { readonly kind: string }>(
     ask: (command, withinMs) => engine.whileAnswering(ask(command, withinMs)),
     close() {
       onGone("was closed");
-      // The engine would keep its half open as long as the container runs, and with it this process.
+      // The engine would keep its half open while the container runs, which would keep this process alive.
       stream.end(() => (stream as Duplex).destroy());
     },
   };

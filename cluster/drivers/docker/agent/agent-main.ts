@@ -13,10 +13,10 @@ import { requireFirewall, setDropped } from "./drop-packets.ts";
 import { countsOf, requireShaping, setShape } from "./shape-packets.ts";
 import { readClock, turnClocks, watchPrograms } from "./turn-clocks.ts";
 
-// Runs in a pod's holder, in the network namespace that the node shares: one JSON question a line on
-// standard input, one answer a line on standard output. It ends when its input does, unless told to stay.
+// Runs in a pod's holder, in the network namespace that the node shares. Reads one JSON request per line on standard input and
+// writes one response per line. Exits when its input closes, unless it received `stay`.
 
-/** For changes: they happen in the order they were asked for. */
+/** Applies changes in the order in which they were requested. */
 const inTurn = createTurns();
 let endsWithInput = true;
 
@@ -29,7 +29,7 @@ const calls: AgentCalls = {
     });
     server.listen(agentPort);
     await once(server, "listening");
-    // Shows at boot, not at the first cut, that the image has a working iptables.
+    // Check at boot, not at the first partition, that the image has a working iptables.
     if (wantsFirewall) await requireFirewall();
     if (wantsShaping) await requireShaping();
     if (turnsClocks) watchPrograms();
@@ -44,7 +44,7 @@ const calls: AgentCalls = {
     inTurn(async () => {
       const nowMs = Date.now();
       const skew = { offsetMs, rate, sinceMs: sinceMs ?? nowMs };
-      // By rename: the library that is preloaded into the node must never read half a file.
+      // Write and rename, because the node's preloaded library must never read a partial file.
       await writeFile(`${podFiles.clock}.next`, formatClockFile(skew, startedAtMs ?? nowMs));
       await rename(`${podFiles.clock}.next`, podFiles.clock);
       return { sinceMs: skew.sinceMs };

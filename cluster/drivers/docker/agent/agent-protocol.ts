@@ -1,56 +1,56 @@
 import type { LinkShape } from "../../../interfaces/control.ts";
 import type { PacketCounts } from "./packet-line.ts";
 
-/** What the resident agent of a pod can be asked. */
+/** The calls that a pod's agent supports. */
 export type AgentCalls = {
-  /** Done once the agent is ready; rejects when packets cannot be dropped, or held back, where that is wanted. */
+  /** Resolves once the agent is ready. Rejects if dropping or delaying packets is required but does not work. */
   hello(args: {
     readonly wantsFirewall: boolean;
     readonly wantsShaping: boolean;
-    /** Whether it shares the process namespace of a node whose clocks are to be turned. */
+    /** Whether the agent shares the node's process namespace in order to skew its clocks. */
     readonly turnsClocks: boolean;
   }): Promise<void>;
   /** Drops all packets that come from these addresses; already blocked ones stay blocked. */
   block(args: { readonly sources: readonly string[] }): Promise<void>;
   unblock(args: { readonly sources: readonly string[] }): Promise<void>;
-  /** Loses, delays or holds back packets that come from these addresses; null: no more. */
+  /** Drops, delays or holds packets from these addresses. A null shape stops that. */
   shape(args: {
     readonly sources: readonly string[];
     readonly shape: LinkShape | null;
   }): Promise<void>;
-  /** What `shape` did to packets from this address. */
+  /** Counts what `shape` did to packets from this address. */
   count(args: { readonly source: string }): Promise<PacketCounts>;
-  /** Sends beacons to these addresses, again and again until `forMs` have passed. */
+  /** Sends beacons to these addresses repeatedly for `forMs`. */
   beacon(args: {
     readonly nonce: string;
     readonly to: readonly string[];
     readonly forMs: number;
   }): Promise<void>;
-  /** Which of these addresses a beacon came from; at once when all did, else after `withinMs`. */
+  /** Which of these addresses sent a beacon. Resolves as soon as all have, or after `withinMs`. */
   hear(args: {
     readonly nonce: string;
     readonly from: readonly string[];
     readonly withinMs: number;
   }): Promise<readonly string[]>;
-  /** Sets the node's wall clock wrong, in a process that started at `startedAtMs`; null is now. */
+  /** Skews the wall clock of a node process that started at `startedAtMs` (null: now). */
   clock(args: {
     readonly offsetMs: number;
     readonly rate: number;
     readonly sinceMs: number | null;
     readonly startedAtMs: number | null;
   }): Promise<{ readonly sinceMs: number }>;
-  /** The same for all programs in the node's container, whatever they are. */
+  /** Skews the wall clock of every program in the node's container, in any language. */
   turn(args: { readonly offsetMs: number; readonly rate: number }): Promise<void>;
-  /** The wall clock as the node's first program reads it, milliseconds; null when none runs. */
+  /** The wall clock of the node's first program, in milliseconds; null if no program is running. */
   wall(args: Readonly<Record<string, never>>): Promise<number | null>;
   /**
-   * The end of a file, from a line's start, as gzip in base64: the stream is slow, traces are
-   * repetitive. Of a missing file it is empty.
+   * The end of a file, starting at a line boundary; empty for a missing file. It is gzipped and base64-encoded, because the
+   * stream is slow and traces are repetitive.
    */
   read(args: { readonly file: string; readonly bytesMax: number }): Promise<string>;
   /** The monotonic clock that the pod's nodes read too, nanoseconds. */
   time(args: Readonly<Record<string, never>>): Promise<{ readonly monoNs: number }>;
-  /** The agent does not end with its input: it holds the pod's network until the container is removed. */
+  /** Keeps the agent running after its input closes, so that it holds the pod's network until the container is removed. */
   stay(args: Readonly<Record<string, never>>): Promise<void>;
 };
 
@@ -60,15 +60,15 @@ export type AgentKind = keyof AgentCalls;
 export type AgentCommand = { readonly kind: AgentKind; readonly args: unknown };
 
 /**
- * No store's default, and none that the kernel gives to connections: the node shares the namespace. Beacons over UDP;
- * over TCP it tells the name of its boot to whoever connects.
+ * The node shares the namespace, so this is neither a store's default port nor an ephemeral port. Over UDP it receives
+ * beacons. Over TCP it sends the boot's name on each connection.
  */
 export const agentPort = 61_702;
 
-/** What it takes to set the clocks of other users' programs wrong: to stop them, and to write into their memory. */
+/** The capabilities needed to skew the clocks of other users' programs: stopping them and writing to their memory. */
 export const clockCapabilities = ["SYS_PTRACE", "DAC_OVERRIDE", "KILL"] as const;
 
-/** What lies in the volume that holder and node share. */
+/** The files in the volume that the holder and the node share. */
 export const podFiles = {
   program: "/whitewater/program/node.cjs",
   clock: "/whitewater/control/clock",

@@ -8,7 +8,7 @@ import { type AgentCalls, agentPort } from "./agent-protocol.ts";
 const beaconEveryMs = 50;
 const noncesMax = 100;
 
-/** Addresses heard from, by nonce; the oldest nonces are forgotten. */
+/** The source addresses of received beacons, by nonce. The oldest nonces are discarded. */
 const heard = new Map<string, Set<string>>();
 const udp: Socket = createSocket("udp4").setMaxListeners(0);
 
@@ -28,7 +28,7 @@ export async function listenForBeacons(): Promise<void> {
 export const sendBeacons: AgentCalls["beacon"] = async ({ nonce, to, forMs }) => {
   const bytes = Buffer.from(nonce);
   for (let elapsedMs = 0; elapsedMs < forMs; elapsedMs += beaconEveryMs) {
-    // An address that cannot be reached is what the probe is about to find out.
+    // Ignore send errors: the probe itself detects an unreachable address.
     for (const address of to) udp.send(bytes, agentPort, address, () => {});
     await sleep(beaconEveryMs);
   }

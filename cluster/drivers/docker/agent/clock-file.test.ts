@@ -1,7 +1,7 @@
 import t from "tap";
 import { formatClockFile } from "./clock-file.ts";
 
-t.test("libfaketime computes from the file the clock that was asked for", async (t) => {
+t.test("libfaketime computes the requested clock from the file", async (t) => {
   const startedAtMs = 1_000_000;
   const cases = [
     { name: "true", offsetMs: 0, rate: 1, sinceMs: 1_060_000 },

@@ -1,4 +1,4 @@
-/** A wall clock that is wrong: `offsetMs` ahead at `sinceMs` (true wall clock), at `rate` since. */
+/** A skewed wall clock: `offsetMs` ahead at `sinceMs` (true wall clock), and running at `rate` since then. */
 export type ClockSkew = {
   readonly offsetMs: number;
   readonly rate: number;
@@ -6,11 +6,10 @@ export type ClockSkew = {
 };
 
 /**
- * What libfaketime's control file must hold for a process that started at `startedAtMs`.
+ * The contents of libfaketime's control file for a process that started at `startedAtMs`.
  *
- * It shows `start + offset + (now - start) * rate`, so a rate counts from the start of the process,
- * not from the moment the file changed: the offset makes up for the time in between. The rate is
- * always written: without it the last one stays.
+ * libfaketime returns `start + offset + (now - start) * rate`, so a rate counts from the start of the process and not from the
+ * file change. The offset compensates for that. The rate is always written, or the previous one would remain.
  */
 export function formatClockFile(skew: ClockSkew, startedAtMs: number): string {
   const offsetMs = skew.offsetMs + (startedAtMs - skew.sinceMs) * (skew.rate - 1);

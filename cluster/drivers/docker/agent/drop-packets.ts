@@ -1,11 +1,11 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 
-// Rules of the network namespace that a holder shares with its node: what they drop, the node never sees.
+// These rules apply in the network namespace that the holder shares with its node, so the node never sees dropped packets.
 
 const dropped = new Set<string>();
 
-/** Whether all packets that come from these addresses are dropped, from now on. */
+/** Starts or stops dropping all packets from these addresses. */
 export async function setDropped(sources: readonly string[], isDropped: boolean): Promise<void> {
   const changed = [...new Set(sources)].filter((source) => dropped.has(source) !== isDropped);
   if (changed.length === 0) return;
@@ -16,12 +16,12 @@ export async function setDropped(sources: readonly string[], isDropped: boolean)
   }
 }
 
-/** Rejects where there is no working iptables. */
+/** Rejects if iptables does not work. */
 export function requireFirewall(): Promise<void> {
   return iptables(["-S", "INPUT"]);
 }
 
-/** Rejects with what it says of its failure. */
+/** Rejects with the error message of iptables. */
 export async function iptables(args: readonly string[]): Promise<void> {
   await promisify(execFile)("iptables", ["-w", ...args]);
 }

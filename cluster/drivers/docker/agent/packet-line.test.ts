@@ -21,7 +21,7 @@ function openLine(): {
 
 const idsOf = (arrived: readonly Arrived[]): number[] => arrived.map(({ id }) => id);
 
-t.test("packets keep their order on a link that says so, however late each is", async (t) => {
+t.test("packets keep their order on an ordered link, whatever their delays", async (t) => {
   const { line, arrived, shape } = openLine();
   await shape({ delayMinMs: 20, delayMaxMs: 60, isOrdered: true });
   const sentMs = performance.now();
@@ -35,7 +35,7 @@ t.test("packets keep their order on a link that says so, however late each is", 
   t.equal(line.counts.framesDelayed, ids.length);
 });
 
-t.test("a clogged link holds what is on its way too, and lets it go in order", async (t) => {
+t.test("a clogged link also holds packets in flight, and releases them in order", async (t) => {
   const { line, arrived, shape } = openLine();
   await shape({ delayMinMs: 20, delayMaxMs: 20, isOrdered: true });
   const late = line.take(0);
@@ -48,7 +48,7 @@ t.test("a clogged link holds what is on its way too, and lets it go in order", a
   t.same(idsOf(arrived), [0, 1, 2, 3, 4]);
 });
 
-t.test("what was held drains in the time that was said, and nothing overtakes it", async (t) => {
+t.test("held packets drain in the configured time, and nothing overtakes them", async (t) => {
   const { line, arrived, shape } = openLine();
   await shape({ isClogged: true, drainMs: 200 });
   await line.take(0);

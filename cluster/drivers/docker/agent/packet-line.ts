@@ -9,7 +9,7 @@ export type PacketCounts = {
   readonly framesClogged: number;
 };
 
-/** The packets that come from one source: each arrives, now or later, or is lost. */
+/** The packets from one source. Each is delivered, delayed or dropped. */
 export class PacketLine {
   readonly counts: { -readonly [Count in keyof PacketCounts]: number } = {
     framesRisked: 0,
@@ -19,9 +19,9 @@ export class PacketLine {
   };
   readonly #decide: (id: number, passes: boolean) => void;
   #shape: LinkShape | null = null;
-  /** Those that wait until the link is no longer clogged, in the order in which they came. */
+  /** Packets that wait for the link to unclog, in arrival order. */
   #held: { readonly id: number; readonly atMs: number }[] = [];
-  /** Those that are late and must not overtake each other, and when the last of them arrives. */
+  /** Delayed packets that must stay in order, and when the last one is delivered. */
   readonly #late: number[] = [];
   #lastMs = 0;
 
@@ -29,7 +29,7 @@ export class PacketLine {
     this.#decide = decide;
   }
 
-  /** Null heals: done when all that was late has arrived. */
+  /** Null heals the link, and resolves when all delayed packets are delivered. */
   async setShape(shape: LinkShape | null): Promise<void> {
     const drainMs = this.#shape?.drainMs ?? 0;
     this.#shape = shape;
@@ -63,13 +63,13 @@ export class PacketLine {
     this.#arrive(id);
   }
 
-  /** Not before this time has passed, and not before those that came earlier. */
+  /** Delivers the packet after `forMs`, and never before earlier packets. */
   async #arriveInOrder(id: number, forMs: number): Promise<void> {
     const nowMs = performance.now();
     this.#lastMs = Math.max(this.#lastMs, nowMs + forMs);
     this.#late.push(id);
     await sleep(this.#lastMs - nowMs);
-    // Timers may be a millisecond off: whichever wakes first lets the oldest arrive.
+    // Timers may be a millisecond off, so whichever fires first delivers the oldest packet.
     this.#arrive(this.#late.shift() as number);
   }
 

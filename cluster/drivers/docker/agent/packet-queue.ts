@@ -1,9 +1,9 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 
-// The kernel hands packets of an NFQUEUE rule to whoever listens on a netlink socket, and holds each until it is told
-// what becomes of it (linux/netfilter/nfnetlink_queue.h). Node cannot open such a socket; Perl, which Debian always
-// has, carries its messages: all that are sent are padded to one length, so that each is written whole.
+// The kernel passes packets that match an NFQUEUE rule to a netlink socket, and holds each until it gets a verdict
+// (linux/netfilter/nfnetlink_queue.h). Node cannot open such a socket, so Perl, which Debian always has, relays the messages.
+// Outgoing messages are padded to one length, so that each is written whole.
 
 const sentBytes = 32;
 const relay = `
@@ -27,11 +27,11 @@ const headerBytes = 20;
 const packetsMax = 100_000;
 
 export type PacketQueue = {
-  /** What becomes of a packet that was held: it goes on, or is gone. */
+  /** Accepts or drops a held packet. */
   decide(id: number, passes: boolean): void;
 };
 
-/** Takes the packets of queue 0, each with the address it came from. Rejects where the kernel has no such queue. */
+/** Receives the packets of queue 0, each with its source address. Rejects if the kernel has no such queue. */
 export async function openPacketQueue(
   onPacket: (id: number, source: string) => void,
 ): Promise<PacketQueue> {
@@ -59,7 +59,7 @@ export async function openPacketQueue(
       else if (kind === kinds.packet) onPacket(...readPacket(message));
     }
   });
-  // Bind to the queue; copy the 20 bytes of each packet that hold its source; hold many.
+  // Bind to the queue, copy the 20 bytes of each packet that contain its source, and allow a long queue.
   const settings = [
     attributeOf(1, [1, 0, 0, 2]),
     attributeOf(2, [0, 0, 0, 20, 2]),
@@ -82,7 +82,7 @@ export async function openPacketQueue(
   };
 }
 
-/** More than there is while the length itself has not come. */
+/** Until the length field has arrived, returns more than the available bytes. */
 function sizeOf(bytes: Buffer): number {
   return bytes.length < 4 ? 4 : Math.max(headerBytes, aligned(bytes.readUInt32LE(0)));
 }

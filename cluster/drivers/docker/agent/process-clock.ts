@@ -2,9 +2,9 @@ import { closeSync, openSync, readdirSync, readFileSync, readSync, writeSync } f
 import { findFunction } from "./vdso.ts";
 
 /**
- * The three functions of the vDSO that tell the wall clock, as calls of the kernel with an offset added. They serve all
- * programs, also those that no preloaded library reaches (Go, static binaries). x86-64 only. The offset lies behind the
- * code: seconds, and nano- or microseconds; that of `time`, which has room for nothing else, in its code.
+ * Replacements for the three vDSO functions that return the wall clock: a system call plus an offset. They work for all
+ * programs, including those that a preloaded library cannot reach (Go, static binaries). x86-64 only. The offset follows the
+ * code, as seconds and nano- or microseconds. `time` has no room for that, so its offset is in its code.
  */
 const lies = [
   {
@@ -33,7 +33,7 @@ const lies = [
 
 type Lie = (typeof lies)[number] & { readonly from: number };
 
-/** A stop takes hold of all threads within this time, unless the process is frozen. */
+/** All threads stop within this time, unless the process is frozen. */
 const stopWithinMs = 20;
 const pause = new Int32Array(new SharedArrayBuffer(4));
 
@@ -42,7 +42,7 @@ export class ProcessClock {
   readonly #memory: number;
   readonly #lies: readonly Lie[];
 
-  /** Throws when it cannot be turned at this moment, or never. */
+  /** Throws if the clock cannot be patched, either temporarily or permanently. */
   constructor(pid: number) {
     this.#memory = openSync(`/proc/${pid}/mem`, "r+");
     try {
@@ -51,7 +51,7 @@ export class ProcessClock {
         ...lie,
         from: start + findFunction(elf, lie.name, sizeOf(lie)),
       }));
-      // A process that was forked has what its parent had.
+      // A forked process inherits its parent's patch.
       const isTurned = this.#lies.every(({ code, from }) => isAt(elf, code, from - start));
       if (!isTurned) whileStopped(pid, [start, start + elf.length], () => this.#replace());
     } catch (error) {
@@ -74,7 +74,7 @@ export class ProcessClock {
     });
   }
 
-  /** How far it is ahead, milliseconds, as its memory says; null as `set` says false. */
+  /** The offset in milliseconds, read from the process's memory. Null in the cases where `set` returns false. */
   read(): number | null {
     const [{ from, offsetAt }] = this.#lies as [Lie];
     const offset = Buffer.alloc(16);
@@ -111,7 +111,7 @@ function sizeOf({ code, offsetAt, perMs }: (typeof lies)[number]): number {
   return perMs === null ? code.length : offsetAt + 16;
 }
 
-/** But for the offset of `time`, which is in its code. */
+/** Compares the code, ignoring the offset that is embedded in `time`. */
 function isAt(elf: Buffer, code: Buffer, at: number): boolean {
   return code.compare(elf, at, at + 9, 0, 9) === 0;
 }

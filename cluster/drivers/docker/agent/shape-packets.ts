@@ -3,21 +3,21 @@ import { iptables } from "./drop-packets.ts";
 import { type PacketCounts, PacketLine } from "./packet-line.ts";
 import { openPacketQueue, type PacketQueue } from "./packet-queue.ts";
 
-/** By the address that packets come from. */
+/** Keyed by source address. */
 const lines = new Map<string, PacketLine>();
-/** Addresses whose packets the kernel hands to us. */
+/** Addresses whose packets the kernel passes to this process. */
 const taken = new Set<string>();
 let queue: PacketQueue | null = null;
 
-/** Rejects where packets cannot be held back: found out at boot, not at the first fault. */
+/** Rejects if packets cannot be delayed, so that this shows at boot and not at the first fault. */
 export async function requireShaping(): Promise<void> {
   queue ??= await openPacketQueue((id, address) => void lineOf(address).take(id));
-  // No packet comes from there.
+  // No packet has this source address.
   await setRule("-A", ["0.0.0.0/32"]);
   await setRule("-D", ["0.0.0.0/32"]);
 }
 
-/** What happens to packets from these addresses from now on; null: nothing, once what was held has arrived. */
+/** Sets the shaping for packets from these addresses. Null removes it once the held packets are delivered. */
 export async function setShape(
   addresses: readonly string[],
   shape: LinkShape | null,
@@ -25,7 +25,7 @@ export async function setShape(
   const changed = [...new Set(addresses)];
   if (shape !== null) await takePackets(changed, true);
   await Promise.all(changed.map((address) => lineOf(address).setShape(shape)));
-  // Only now: what comes past us from here on must not overtake what was held.
+  // Remove the rule only now, because packets that bypass the queue must not overtake held ones.
   if (shape === null) await takePackets(changed, false);
 }
 
@@ -49,7 +49,7 @@ async function takePackets(addresses: readonly string[], isTaken: boolean): Prom
   }
 }
 
-/** In a table that comes before the one of cuts. Without this process packets pass. */
+/** The rule is in a table that precedes the partition rules. Packets pass if this process is gone. */
 function setRule(change: "-A" | "-D", addresses: readonly string[]): Promise<void> {
   const target = ["-j", "NFQUEUE", "--queue-num", "0", "--queue-bypass"];
   return iptables(["-t", "mangle", change, "INPUT", "-s", addresses.join(","), ...target]);

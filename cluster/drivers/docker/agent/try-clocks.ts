@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { ProcessClock } from "./process-clock.ts";
 
-// Runs alone in a container: ends with 0 where the clock of any program can be set wrong, else with 1 and the reason.
+// Runs alone in a container. Exits with 0 if any program's clock can be skewed, or with 1 and the reason.
 
 const wrongByMs = 3_600_000;
 const tell = "process.stdin.on('data', () => process.stdout.write(String(Date.now())))";

@@ -1,6 +1,6 @@
 import { requireShaping } from "./shape-packets.ts";
 
-// Runs alone in a container: ends with 0 where packets can be held back, else with 1 and the reason.
+// Runs alone in a container. Exits with 0 if packets can be delayed, or with 1 and the reason.
 
 requireShaping().then(
   () => process.exit(0),

@@ -2,15 +2,15 @@ import { readdirSync, readlinkSync } from "node:fs";
 import type { ClockSkew } from "./clock-file.ts";
 import { ProcessClock } from "./process-clock.ts";
 
-// The clocks of all programs in a node's container, which shares the agent's process namespace.
+// Skews the clocks of all programs in a node's container, which shares the agent's process namespace.
 
-/** How soon a program that has just started is found; a rate is made of steps as long. */
+/** The interval for finding new programs. A clock rate is applied in steps of this length. */
 const everyMs = 20;
 
 const clocks = new Map<number, ProcessClock>();
 let skew: ClockSkew = { offsetMs: 0, rate: 1, sinceMs: 0 };
 
-/** From here on every program is found soon after it has started, before anybody asks for a wrong clock. */
+/** Starts scanning for new programs, so that they are known before any clock fault is requested. */
 export function watchPrograms(): void {
   setInterval(turnAll, everyMs);
 }
@@ -20,7 +20,7 @@ export function turnClocks(wanted: ClockSkew): void {
   turnAll();
 }
 
-/** The wall clock of the program that started first, as its memory says; null when none runs. */
+/** The wall clock of the oldest program, read from its memory; null if no program is running. */
 export function readClock(): number | null {
   for (const [, clock] of [...clocks].sort(([one], [other]) => one - other)) {
     const offsetMs = clock.read();
@@ -44,7 +44,7 @@ function turnAll(): void {
       clocks.set(pid, clock);
       clock.set(nowMs);
     } catch {
-      // It has ended, or cannot be turned at this moment: the next look finds it.
+      // The process has exited or cannot be patched right now. The next scan retries it.
     }
   }
   for (const [pid, clock] of clocks) {
@@ -54,7 +54,7 @@ function turnAll(): void {
   }
 }
 
-/** The agent and what it has started: they see its files. */
+/** Whether this is the agent or one of its children, which see the agent's files. */
 function isOurs(pid: number): boolean {
   return readlinkSync(`/proc/${pid}/ns/mnt`) === readlinkSync("/proc/self/ns/mnt");
 }

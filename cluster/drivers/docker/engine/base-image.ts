@@ -9,16 +9,16 @@ import { findImage, untilFinished } from "./image-store.ts";
 
 const packages = ["nodejs", "iproute2", "iptables", "libfaketime", "procps"];
 
-/** How this machine would assemble a base from the packages of its own distribution. */
+/** How to assemble a base image from the packages of this machine's distribution. */
 export type BaseRecipe = {
   /** Name of the image: the same recipe gives the same name. */
   readonly tag: string;
   readonly suite: string;
-  /** The machine's own lists of package sources that have this suite. */
+  /** The machine's package source lists that contain this suite. */
   readonly sourceFiles: readonly string[];
 };
 
-/** Null on a machine that is no Debian, or a descendant of it. */
+/** Null unless this machine runs Debian or a derivative. */
 export async function findRecipe(): Promise<BaseRecipe | null> {
   const release = await readFile("/etc/os-release", "utf8").catch(() => "");
   const suite = /^VERSION_CODENAME=(\w+)$/m.exec(release)?.[1];
@@ -27,7 +27,7 @@ export async function findRecipe(): Promise<BaseRecipe | null> {
   const hash = createHash("sha256").update(JSON.stringify([suite, packages, process.arch]));
   for (const file of await listSourceFiles()) {
     const text = await readFile(file, "utf8").catch(() => "");
-    // Lists of other vendors name suites of their own, and packages that we did not mean.
+    // Skip other vendors' lists, which have their own suites and unintended packages.
     if (!new RegExp(`^(deb|Suites:) .*\\b${suite}\\b`, "m").test(text)) continue;
     if (!/debian|ubuntu/.test(text)) continue;
     hash.update(text);
@@ -69,7 +69,7 @@ export async function assembleBase(
   }
 }
 
-/** Interrupted as a terminal would do it, all its processes at once: then it cleans up after itself. */
+/** On abort, all its processes are interrupted at once, as a terminal would do, so that it cleans up after itself. */
 async function runMmdebstrap(args: readonly string[], signal: AbortSignal): Promise<void> {
   const options = ["--variant=minbase", `--include=${packages.join(",")}`];
   const { execa } = await import("execa");

@@ -18,7 +18,7 @@ t.test("standard output and error come in the order they were written", async (t
   t.equal(joinLogFrames(frames).toString("utf8"), "one\ntwo\né\n");
 });
 
-t.test("a last frame that is cut short gives what is there", async (t) => {
+t.test("a truncated last frame yields the bytes that are present", async (t) => {
   const frames = Buffer.concat([frame(1, "one\n"), frame(1, "two\n")]);
   t.equal(joinLogFrames(frames.subarray(0, -2)).toString("utf8"), "one\ntw");
   t.equal(joinLogFrames(frames.subarray(0, 15)).toString("utf8"), "one\n");

@@ -2,10 +2,7 @@ import { plainText } from "../../../interfaces/plain-text.ts";
 import { hideSecretBytes } from "../../../interfaces/secrets.ts";
 import type { Engine } from "./engine.ts";
 
-/**
- * What a container wrote to standard output and error, in the order it came; of all its lives, as long
- * as the engine keeps it.
- */
+/** A container's standard output and error in order, across restarts, as far as the engine has kept them. */
 export async function readContainerLog(
   container: ReturnType<Engine["getContainer"]>,
   options: { /** How many of its last lines; absent: all. */ readonly tail?: number } = {},
@@ -25,8 +22,8 @@ export async function readLastLines(
 const headerBytes = 8;
 
 /**
- * The text of a log from the frames in which the engine sends it: one
- * byte of stream, three of zeros, four of length (big-endian), then the text. A torn last frame is cut.
+ * Extracts a log's text from the engine's frames: one stream byte, three zero bytes, a four-byte big-endian length, then the
+ * text. A truncated last frame yields the bytes that are present.
  */
 export function joinLogFrames(frames: Buffer): Buffer {
   const texts: Buffer[] = [];

@@ -4,7 +4,7 @@ import {
   type ClusterErrorDetails,
 } from "../../../interfaces/errors.ts";
 
-/** What helps, by what the engine says; engines say it only in words. */
+/** Remedies by error message, because engines provide no error codes. */
 const remedies: readonly (readonly [said: RegExp, remedy: string])[] = [
   [
     /no space left on device|ENOSPC|disk quota exceeded/i,
@@ -31,13 +31,13 @@ const remedies: readonly (readonly [said: RegExp, remedy: string])[] = [
   ],
 ];
 
-/** The HTTP status with which the engine refused, if it came to that. */
+/** The HTTP status of the engine's error response, if there was one. */
 export function statusOf(error: unknown): number | null {
   if (!(error instanceof Error) || !("statusCode" in error)) return null;
   return typeof error.statusCode === "number" ? error.statusCode : null;
 }
 
-/** The engine's own words, or the code of the system when it could not be asked. */
+/** The engine's error message, or the system error code if the engine was unreachable. */
 export function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if ("code" in error && typeof error.code === "string") return error.code;
@@ -45,8 +45,8 @@ export function reasonOf(error: unknown): string {
 }
 
 /**
- * What failed, what the engine said of it, and what to do: what its words ask for, else `advice`. A
- * `ClusterError` that is thrown already stays as it is.
+ * An error that states what failed, the engine's message, and a remedy: the one that matches the message, or otherwise
+ * `advice`. An existing `ClusterError` is passed through unchanged.
  */
 export function engineError(
   what: string,
@@ -65,7 +65,7 @@ export function engineError(
   return new ClusterError(code, message, details, { cause: error });
 }
 
-/** Waits for a call of the engine; these statuses mean that its aim is met already. */
+/** Awaits an engine call, and ignores these statuses, which mean that the desired state already holds. */
 export async function accepting(
   statuses: readonly number[],
   call: Promise<unknown>,

@@ -13,7 +13,7 @@ const impatient: Patience = {
   pingOfMute: { everyMs: 0, withinMs: 200 },
 };
 
-t.test("a call of an engine that answered once and is mute then ends with an error", async (t) => {
+t.test("a call fails if the engine responded once and then goes silent", async (t) => {
   let calls = 0;
   await serveEngine(t, (_request, response) => {
     calls += 1;
@@ -33,7 +33,7 @@ t.test("a call of an engine that answered once and is mute then ends with an err
   );
 });
 
-t.test("a build whose engine falls silent ends too", async (t) => {
+t.test("a build fails if its engine goes silent", async (t) => {
   await serveEngine(t, ({ url }, response) => {
     if (url?.startsWith("/build")) response.write('{"stream":"Step 1"}\n');
   });
@@ -46,7 +46,7 @@ t.test("a build whose engine falls silent ends too", async (t) => {
   t.match(error, /has not answered POST \/build/);
 });
 
-t.test("what an engine refuses is told in its words, with what to do", async (t) => {
+t.test("an engine's rejection is reported with its message and a remedy", async (t) => {
   await serveEngine(t, (_request, response) => {
     response.writeHead(500, { "content-type": "application/json" });
     response.end('{"message":"mkdir /var/lib/docker: no space left on device"}');
@@ -67,7 +67,7 @@ t.test("what an engine refuses is told in its words, with what to do", async (t)
   });
 });
 
-t.test("an engine that is not there is named, with who named it", async (t) => {
+t.test("the error for a missing engine names it and the setting that selected it", async (t) => {
   setEnvironment(t, { DOCKER_HOST: `unix://${join(t.testdir({}), "none.sock")}` });
 
   t.match(await unavailable(), /none\.sock \(DOCKER_HOST\) \(ENOENT\)/);

@@ -9,13 +9,13 @@ import { noticeSilence, type Patience, type WhileAnswering } from "./notice-sile
 
 export type Engine = Docker & {
   readonly endpoint: Endpoint;
-  /** For what goes through the engine without being a call of it. */
+  /** Guards work that depends on the engine but is not an API call. */
   readonly whileAnswering: WhileAnswering;
 };
 
 /**
- * The engine that the `docker` command would use. Connects with the first call; no call lasts longer than
- * the engine answers pings. Throws `E_DOCKER_UNAVAILABLE` when the user's settings name none.
+ * The engine that the `docker` command would use. Connects on the first call. A call fails once the engine stops responding to
+ * pings. Throws `E_DOCKER_UNAVAILABLE` if the user's settings name no engine.
  */
 export function openEngine(patience?: Patience): Engine {
   const endpoint = findEndpoint();
@@ -37,7 +37,7 @@ function connectionTo({ address, tls }: Endpoint): Connection {
 
 const answerWithinMs = 10_000;
 
-/** The engine once it has answered, or what was tried and why that failed. */
+/** The engine once it has responded, or a description of what was tried and why it failed. */
 export async function tryEngine(): Promise<Engine | string> {
   const signal = AbortSignal.timeout(answerWithinMs);
   let where = "";
@@ -54,13 +54,13 @@ export async function tryEngine(): Promise<Engine | string> {
   }
 }
 
-/** Null when containers can be used here, else what was tried and why that failed. */
+/** Null if Docker is available. Otherwise a description of what was tried and why it failed. */
 export async function unavailable(): Promise<string | null> {
   const tried = await tryEngine();
   return typeof tried === "string" ? tried : null;
 }
 
-/** An engine that has just answered. Throws E_DOCKER_UNAVAILABLE. */
+/** An engine that has just responded. Throws E_DOCKER_UNAVAILABLE. */
 export async function requireEngine(): Promise<Engine> {
   const tried = await tryEngine();
   if (typeof tried !== "string") return tried;

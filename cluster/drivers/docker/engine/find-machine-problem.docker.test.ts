@@ -13,7 +13,7 @@ const { signal } = new AbortController();
 const quietly = { signal, onProgress: () => undefined };
 
 t.test(
-  "whether links can be slow is tried once on a machine, and only by who needs it",
+  "link shaping is tested once per machine, and only when it is needed",
   await requireDocker(),
   async (t) => {
     const cache = t.testdir();
@@ -35,23 +35,27 @@ t.test(
   },
 );
 
-t.test("what keeps links from being slow is told", await requireDocker(), async (t) => {
-  process.env["XDG_CACHE_HOME"] = join(t.testdir({ file: "" }), "file");
-  const engine = openEngine();
-  const { id } = await ensureNodeImage(engine, {}, quietly);
-  const name = `whitewater-test-${process.pid}`;
-  const archive = pack();
-  archive.entry({ name: "Dockerfile" }, `FROM ${id}\nRUN rm $(command -v perl)\n`);
-  archive.finalize();
-  await buildImage(engine, archive, { name, signal });
-  t.teardown(() => engine.getImage(name).remove());
+t.test(
+  "the reason why link shaping does not work is reported",
+  await requireDocker(),
+  async (t) => {
+    process.env["XDG_CACHE_HOME"] = join(t.testdir({ file: "" }), "file");
+    const engine = openEngine();
+    const { id } = await ensureNodeImage(engine, {}, quietly);
+    const name = `whitewater-test-${process.pid}`;
+    const archive = pack();
+    archive.entry({ name: "Dockerfile" }, `FROM ${id}\nRUN rm $(command -v perl)\n`);
+    archive.finalize();
+    await buildImage(engine, archive, { name, signal });
+    t.teardown(() => engine.getImage(name).remove());
 
-  const driver = await dockerDriver({ image: name }).onThisMachine?.(needs, quietly);
+    const driver = await dockerDriver({ image: name }).onThisMachine?.(needs, quietly);
 
-  t.notOk(driver?.capabilities.has("shape-links"));
-  t.ok(driver?.capabilities.has("kill"));
-  t.match(driver?.missing?.get("shape-links"), /perl.*; the engine's kernel needs/);
-});
+    t.notOk(driver?.capabilities.has("shape-links"));
+    t.ok(driver?.capabilities.has("kill"));
+    t.match(driver?.missing?.get("shape-links"), /perl.*; the engine's kernel needs/);
+  },
+);
 
 t.test("Ctrl-C during the check is an interruption", await requireDocker(), async (t) => {
   const progress = { signal: AbortSignal.abort(), onProgress: () => undefined };

@@ -13,7 +13,7 @@ import { engineError } from "./engine-error.ts";
 import { ensureNodeImage, type ImageChoice, type Progress } from "./node-image.ts";
 
 type Trial = {
-  /** Of the file that remembers it. */
+  /** The name of the cache file that records success. */
   readonly name: string;
   readonly module: string;
   readonly capabilities: readonly string[];
@@ -21,7 +21,7 @@ type Trial = {
   readonly needs: string;
 };
 
-/** What takes more than an engine: a module that ends with 0 where it works, and what that needs. */
+/** Features that need more than an engine. Each has a test module that exits with 0 if it works, and its requirements. */
 const trials: Readonly<Record<"shape-links" | "foreign-clock", Trial>> = {
   "shape-links": {
     name: "slow-links",
@@ -41,9 +41,9 @@ const trials: Readonly<Record<"shape-links" | "foreign-clock", Trial>> = {
 };
 
 /**
- * Why this does not work on the engine's machine, and what helps; null where it does. Tried for real, in a container
- * that is removed. That it works is remembered in the user's cache; that it does not is tried again, because a kernel may
- * be given what it lacked.
+ * Why a feature does not work on the Docker host, with a remedy; null if it works. The test runs in a temporary container.
+ * Success is recorded in the user's cache. A failure is tested again next time, because the kernel may have gained the missing
+ * feature.
  */
 export async function findMachineProblem(
   trial: keyof typeof trials,
@@ -106,7 +106,7 @@ function cacheFolder(): string {
   return join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "whitewater");
 }
 
-/** Where that cannot be written, it is tried again the next time. */
+/** If the cache is not writable, the test runs again next time. */
 async function remember(file: string): Promise<void> {
   await mkdir(cacheFolder(), { recursive: true })
     .then(() => writeFile(file, ""))

@@ -5,7 +5,7 @@ import { findProxies } from "../settings/find-proxies.ts";
 import type { Engine } from "./engine.ts";
 import { statusOf } from "./engine-error.ts";
 
-/** Other names that the engine takes for an architecture. */
+/** Architecture aliases that the engine accepts. */
 const architectures = new Map([
   ["x86_64", "amd64"],
   ["x86-64", "amd64"],
@@ -63,7 +63,7 @@ type ProgressLine = {
   readonly error?: string;
 };
 
-/** Reads the engine's progress to its end; rejects with the error that it reports on the way. */
+/** Reads the engine's progress stream to its end, and rejects with any error that it reports. */
 export function untilFinished(engine: Engine, stream: NodeJS.ReadableStream): Promise<void> {
   return new Promise((resolve, reject) => {
     engine.modem.followProgress(stream, (error: Error | null, lines: readonly ProgressLine[]) => {
@@ -74,7 +74,7 @@ export function untilFinished(engine: Engine, stream: NodeJS.ReadableStream): Pr
   });
 }
 
-/** Of a command in a build the engine repeats the text and tells the status; why it failed, it said before. */
+/** For a failed build command, the engine's error has only the command and its status. The cause is in earlier lines. */
 function failureIn(lines: readonly ProgressLine[]): Error | null {
   const failed = lines.find((line) => (line.errorDetail ?? line.error) !== undefined);
   if (failed === undefined) return null;
@@ -125,7 +125,7 @@ export async function requireBuilt(engine: Engine, name: string): Promise<string
   return id;
 }
 
-/** Asks the image's registry for it, as the user who has logged in there. */
+/** Pulls the image with the user's credentials for its registry. */
 export async function pullImage(
   engine: Engine,
   name: string,

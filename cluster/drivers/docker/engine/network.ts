@@ -6,12 +6,11 @@ import { engineError } from "./engine-error.ts";
 import { findOwnContainer } from "./own-container.ts";
 
 /**
- * Creates a bridge network, on a range of addresses that the engine picks where none is asked for: one that overlaps
- * neither another network nor a route of the host. Throws E_SUBNET when it cannot be had.
+ * Creates a bridge network. Unless a subnet is requested, the engine picks one that overlaps no other network or host route.
+ * Throws E_SUBNET if the subnet is not available.
  *
- * Gives the address of the engine's machine on which ports are to be published for clients: where others
- * can reach it only if we are on another machine. Null when we are in a container of this engine, which
- * then joins the network.
+ * Returns the Docker host address on which to publish ports for clients. Other machines can reach it only if the engine is
+ * remote. Returns null if this process runs in a container of this engine; that container then joins the network.
  */
 export async function createNetwork(
   engine: Engine,
@@ -38,7 +37,7 @@ export async function createNetwork(
           "whatever else has them, such as the same cluster outside of this run, has to be down (docker network ls)",
       });
     }
-    // Engines say it only in words, and each version in others.
+    // Engines have no error code for this, and the wording varies by version.
     if (!/address pool/i.test(String(error))) throw error;
     throw engineError("no range of addresses is free for a Docker network", error, {
       code: "E_SUBNET",

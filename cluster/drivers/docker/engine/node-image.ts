@@ -9,8 +9,8 @@ const publicSuite = "bookworm";
 const publicBase = `node:22-${publicSuite}-slim`;
 
 /**
- * What nodes and agents need beside Node: nothing of ours is in the image, so it outlives every
- * change of program. A base that has the tools needs no network to be built upon.
+ * The tools that nodes and agents need in addition to Node. The image has no Whitewater code, so it stays valid when programs
+ * change. A base that already has the tools builds without network access.
  */
 const dockerfile = `ARG BASE
 FROM \${BASE}
@@ -22,9 +22,9 @@ RUN node -e "process.exit(Number(process.versions.node.split('.')[0]) >= 18 ? 0 
 `;
 
 export type ImageChoice = {
-  /** Used as it is. */
+  /** An image to use unchanged. */
   readonly image?: string;
-  /** Built upon, instead of the public base. */
+  /** An image to build on instead of the public base. */
   readonly base?: string;
 };
 
@@ -32,7 +32,7 @@ export type NodeImage = {
   /** Content id, `sha256:...`. */
   readonly id: string;
   readonly name: string;
-  /** What it was built upon, and why that. */
+  /** Its base image, and why that base was chosen. */
   readonly base: string;
 };
 
@@ -44,8 +44,8 @@ export type Progress = {
 let before: Promise<unknown> = Promise.resolve();
 
 /**
- * The image that nodes run on, built when it is not there. Runs that boot side by side ask one after the other, so
- * that it is built once. Throws E_IMAGE_MISSING, E_IMAGE_BUILD.
+ * Returns the image that nodes run on, and builds it if it is missing. Parallel boots take turns, so that it is built once.
+ * Throws E_IMAGE_MISSING, E_IMAGE_BUILD.
  */
 export function ensureNodeImage(
   ...asked: Parameters<typeof findOrBuild>
@@ -82,7 +82,7 @@ async function findOrBuild(
   return { id, name, base: described };
 }
 
-/** The public base; where it is not here and no registry has it, one assembled from Debian packages. */
+/** The public base image. If it is neither local nor in a registry, a base assembled from Debian packages. */
 async function chooseBase(
   engine: Engine,
   progress: Progress,

@@ -4,13 +4,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type Docker from "dockerode";
 import { statusOf } from "./engine-error.ts";
 
-/** How long an engine is waited for. */
+/** Timeouts for an engine. */
 export type Patience = {
-  /** For a call that it answers at once when it is well. */
+  /** The timeout for calls that a healthy engine completes immediately. */
   readonly answerWithinMs: number;
-  /** Asked beside every call that lasts; one that answers no ping in time is mute. */
+  /** Pings are sent during every long call. An engine that responds to none in time counts as unresponsive. */
   readonly ping: { readonly everyMs: number; readonly withinMs: number };
-  /** An engine that was mute is not waited for again and again. */
+  /** Shorter limits for an engine that was already unresponsive, to avoid repeated long waits. */
   readonly pingOfMute: { readonly everyMs: number; readonly withinMs: number };
 };
 
@@ -20,15 +20,15 @@ const patient: Patience = {
   pingOfMute: { everyMs: 0, withinMs: 2_000 },
 };
 
-/** Calls that take as long as what they wait for: images, and the end of a container. */
+/** Calls without a time limit: building and pulling images, and waiting for a container to exit. */
 const lasting = /^\/(?:build|images\/create|containers\/[^/]+\/wait)\b/;
 
-/** Rejects with why the engine counts as mute, unless `work` has settled before. */
+/** Rejects with the reason if the engine becomes unresponsive before `work` settles. */
 export type WhileAnswering = <Result>(work: Promise<Result>) => Promise<Result>;
 
 /**
- * Makes every call of this engine end: with its answer, or within half a minute with an error that says
- * that the engine is mute. `where` names the engine in it.
+ * Guarantees that every call to this engine settles: with its response, or within half a minute with an error that says that
+ * the engine is unresponsive. `where` names the engine in that error.
  */
 export function noticeSilence(
   { modem }: Docker,
@@ -78,7 +78,7 @@ export function noticeSilence(
         const end = (): void => over.abort();
         finished(result).then(end, end);
       } else over.abort();
-      // The engine's words only, without what dockerode puts around them.
+      // Keep only the engine's message, without dockerode's prefix.
       if (error !== null) error.message = error.message.replace(/^\(HTTP.*?\) .*? - /, "").trim();
       callback?.(error, result);
     });

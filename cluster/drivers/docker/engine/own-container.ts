@@ -2,12 +2,12 @@ import { readFile } from "node:fs/promises";
 import type { Engine } from "./engine.ts";
 import { accepting, statusOf } from "./engine-error.ts";
 
-/** Engines mount these files into a container from a folder that has its id. */
+/** Engines mount these files into a container from a folder that is named after the container's id. */
 const mountOfOwn = /\/(?<id>[0-9a-f]{64})\/\S*(?:hostname|hosts|resolv\.conf) \/etc\//;
 
 /**
- * The container on this engine whose network we are in: a development or CI container that was given the
- * engine's socket. Null when we are in none, or share the network of the engine's machine.
+ * The container on this engine whose network this process uses, such as a development or CI container with the engine's
+ * socket. Null outside a container, or on the Docker host's network.
  */
 export async function findOwnContainer(engine: Engine): Promise<string | null> {
   const mounts = await readFile("/proc/self/mountinfo", "utf8").catch(() => ""); // not Linux
@@ -26,11 +26,11 @@ export async function findOwnContainer(engine: Engine): Promise<string | null> {
   return null;
 }
 
-/** Takes our container out of a network, which could not be removed otherwise. */
+/** Disconnects this process's container from a network, which could not be removed otherwise. */
 export async function leaveNetwork(engine: Engine, network: string): Promise<void> {
   const own = await findOwnContainer(engine);
   if (own === null) return;
-  // Engines differ in how they say that it was not in there.
+  // Engines differ in how they report that the container was not connected.
   const left = engine.getNetwork(network).disconnect({ Container: own, Force: true });
   await accepting([403, 404, 409, 500], left);
 }

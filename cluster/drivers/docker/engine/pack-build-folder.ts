@@ -6,8 +6,8 @@ import { pack } from "tar-fs";
 import { pack as packEntries } from "tar-stream";
 
 /**
- * What `docker build` sends of a folder: all but what its `.dockerignore` names. dockerode holds those patterns against
- * absolute paths, where they match nothing. Throws what listing a folder throws.
+ * Packs a build context as `docker build` does, honoring `.dockerignore`. dockerode matches those patterns against absolute
+ * paths, where they match nothing. Passes on errors from listing a folder.
  */
 export function packBuildFolder(
   folder: string,
@@ -17,11 +17,11 @@ export function packBuildFolder(
 ): NodeJS.ReadableStream {
   const file = join(folder, ".dockerignore");
   const patterns = existsSync(file) ? decodeText(readFileSync(file)).split(/\r?\n/) : [];
-  // The engine needs these two, and leaves them out by itself.
+  // The engine needs these two files, and excludes them from the image itself.
   patterns.push(`!${normalize(dockerfile)}`, "!.dockerignore");
   const rules = dockerignore.default({ ignorecase: false }).add(patterns);
   const exceptions = patterns.flatMap((pattern) => /^\s*!(?:\.?\/)?(.*)/.exec(pattern)?.[1] ?? []);
-  // Others are not looked into: they may be large, or not ours to read.
+  // Other ignored folders are not scanned, because they may be large or unreadable.
   const mayHoldException = (path: string): boolean =>
     exceptions.some((pattern) => pattern.startsWith(`${path}/`) || /[*?].*\//.test(pattern));
 

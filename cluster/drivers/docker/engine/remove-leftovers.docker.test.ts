@@ -9,7 +9,7 @@ import { requireDocker } from "../testing/require-docker.ts";
 const name = (run: string): string => `reap-test-${process.pid}-${run}`;
 
 t.test(
-  "a boot removes what dead runs left, and nothing of living ones",
+  "a boot removes the leftovers of dead runs, but nothing of live runs",
   await requireDocker(),
   async (t) => {
     const orchestrator = spawn(

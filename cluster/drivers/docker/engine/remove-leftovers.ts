@@ -15,10 +15,9 @@ import { accepting, statusOf } from "./engine-error.ts";
 import { leaveNetwork } from "./own-container.ts";
 
 /**
- * Removes what belongs to runs whose orchestrator is surely gone, and names what it cannot judge.
+ * Removes the resources of runs whose orchestrator is certainly gone, and reports those whose owner is undecidable.
  *
- * Never touches what a living orchestrator owns, what a run has left on purpose, nor anything without
- * our label.
+ * Never touches resources of a live orchestrator, resources that a run kept on purpose, or anything without our label.
  */
 export async function removeLeftovers(
   engine: Engine,
@@ -33,7 +32,7 @@ export async function removeLeftovers(
     }
     if (state !== "gone") continue;
     onProgress(`removing what run ${run} left: its orchestrator (pid ${pid}) is gone`);
-    // Another run may be removing the same, or somebody joined its network: no reason not to go on.
+    // Continue on errors: another run may be removing the same resources, or a container may have joined the network.
     for (const error of await remove()) onProgress(`run ${run}: ${String(error)}`);
   }
 }
@@ -56,7 +55,7 @@ export async function findLeftovers(engine: Engine): Promise<Leftover[]> {
     const owner = parseOwner(labels);
     return { boot, labels, pid: owner.pid, fate: judgeOwner(owner, self, processStartTime) };
   });
-  // Asked last: an orchestrator that is gone by then had said before whether its nodes are to stay.
+  // Check this last: an orchestrator that is gone by now has already marked any nodes that it keeps.
   const kept = await findKept(engine);
   return judged.map(({ boot, labels, pid, fate }) => ({
     run: labels[runLabel] ?? "",
@@ -72,7 +71,7 @@ async function findKept(engine: Engine): Promise<ReadonlySet<string | undefined>
   return new Set(kept.map(({ Labels: labels }) => labels[bootLabel]));
 }
 
-/** Removes all containers, networks and volumes of one boot; idempotent. Gives what went wrong. */
+/** Removes all containers, networks and volumes of one boot, and returns the errors. Idempotent. */
 export async function removeBoot(engine: Engine, boot: string): Promise<unknown[]> {
   const filters = { label: [`${bootLabel}=${boot}`] };
   const errors: unknown[] = [];
@@ -88,7 +87,7 @@ export async function removeBoot(engine: Engine, boot: string): Promise<unknown[
   }
 
   const removeContainer = ({ Id }: ContainerInfo): Promise<void> =>
-    // 409: somebody else is removing it.
+    // 409: another process is removing it.
     accepting([409], engine.getContainer(Id).remove({ force: true, v: true }));
   const containers = await engine.listContainers({ all: true, filters }).catch((error) => {
     keep(error);

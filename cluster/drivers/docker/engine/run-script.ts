@@ -7,16 +7,16 @@ type Container = ReturnType<Engine["getContainer"]>;
 
 /** How a command in a container ended, and what it wrote to standard output and error. */
 export type ScriptEnd = {
-  /** Null when the container is not up, or the command had to be left alone. */
+  /** Null if the container is not running, or the command was abandoned. */
   readonly code: number | null;
   readonly said: string;
-  /** It had not ended in time. */
+  /** The command timed out. */
   readonly isStopped: boolean;
 };
 
-/** After it was killed; a frozen container ends nothing. */
+/** How long to wait after a kill. No process exits in a frozen container. */
 const endWithinMs = 5_000;
-/** Of what it writes these are kept, beside the first: up to 64 KiB each. */
+/** How many output chunks are kept in addition to the first. Each has up to 64 KiB. */
 const chunksMax = 1_000;
 
 /** How the engine reports an image without a shell. */
@@ -36,8 +36,8 @@ export async function runScript(
   script: string,
   { args = [], ...limits }: Limits & { readonly args?: readonly string[] } = {},
 ): Promise<ScriptEnd> {
-  // An engine can start a command and not end it: the shell tells its number first, and keeps it. One stream keeps
-  // what it writes in order.
+  // The engine can start a command but not kill it, so the shell prints its pid first and keeps that pid through `exec`. A
+  // single stream keeps the output in order.
   const told = ["sh", "-c", 'echo $$; exec sh -c "$0" sh "$@" 2>&1', script, ...args];
   const end = await runCommand(container, told, limits);
   const command = script.trim();
@@ -64,9 +64,9 @@ async function runCommand(
   };
   const kill = (): void => {
     const pid = /^\d+/.exec(output.join(""))?.[0] ?? "";
-    // All that it started is of its group, unless it left it.
+    // Its children are in its process group, unless they left it.
     const killing = ["sh", "-c", "kill -KILL -$0 || kill -KILL $0", pid];
-    // Where it cannot be killed its end is not waited for.
+    // If the kill fails, the command is abandoned.
     void start(container, killing).catch(() => undefined);
   };
   let timer = setTimeout(stop, signal?.aborted === true ? 0 : withinMs);
@@ -80,7 +80,7 @@ async function runCommand(
   return { code, said, isStopped };
 }
 
-/** Null when the container is not up. */
+/** Null if the container is not running. */
 async function start(container: Container, command: readonly string[]) {
   const asked = { Cmd: [...command], AttachStdout: true, AttachStderr: true };
   const exec = await container.exec(asked).catch((error: unknown) => {

@@ -177,7 +177,7 @@ t.test("a Dockerfile that the legacy builder rejects gets advice", async (t) => 
   });
 });
 
-t.test("a base that is assembled from another release says so", async (t) => {
+t.test("a base that is assembled from another release is reported", async (t) => {
   t.match(describeAssembled({ suite: "noble" }), /noble instead of bookworm/);
   t.notMatch(describeAssembled({ suite: "bookworm" }), /instead/);
 });

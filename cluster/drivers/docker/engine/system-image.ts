@@ -17,10 +17,10 @@ type SystemImage = {
   readonly platform?: string;
 };
 
-/** By who runs them. `digest`: by which its registry has it; the id of one that was built here. */
+/** Keyed by what runs the image. `digest` is the registry digest, or the id of a locally built image. */
 export type SystemImages = ReadonlyMap<string, SystemImage & { readonly digest: string }>;
 
-/** Pulls or builds all that a system runs in. Throws E_IMAGE_MISSING. */
+/** Pulls or builds all images of a system. Throws E_IMAGE_MISSING. */
 export async function ensureSystemImages(
   engine: Engine,
   plan: ContainerPlan,
@@ -119,7 +119,7 @@ async function ensureOne(
   return { id, name };
 }
 
-/** Debian packages on the system that our own nodes run on. */
+/** Installs Debian packages on the image that built-in nodes use. */
 async function ensurePackages(
   engine: Engine,
   packages: readonly string[],

@@ -10,7 +10,7 @@ import { type Pod, type PodPlan, startHolder } from "./pod.ts";
 const boot = "1234abcd";
 const engine = { address: "unix:///var/run/docker.sock", namedBy: "", tls: null };
 
-/** A port of this machine that sends one of `texts` on each connection, as a pod's agent does. */
+/** A local port that sends one of `texts` on each connection, as a pod's agent does. */
 async function speakingPort(t: Test, ...texts: string[]): Promise<number> {
   const server = createServer((socket) => socket.end(texts.shift() ?? ""));
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
@@ -23,7 +23,7 @@ function podWith(published: Pod["published"]): Pod {
   return { node: "n1", address: "127.0.0.99", published } as Pod;
 }
 
-t.test("clients take the published port when its pod answers there", async (t) => {
+t.test("clients use the published port if the pod responds there", async (t) => {
   // The forwarder drops the first connection.
   const agent = await speakingPort(t, "", boot);
 
@@ -40,7 +40,7 @@ t.test("clients take the published port when its pod answers there", async (t) =
   t.same(ready, { n1: { host: "127.0.0.1", port: 6 } });
 });
 
-t.test("a boot whose nodes cannot be reached says so, and where it looked", async (t) => {
+t.test("a boot with unreachable nodes fails, and lists the addresses that it tried", async (t) => {
   const agent = await speakingPort(t, "somebody else");
   const pods = [podWith({ client: 5, ready: 6, agent })];
 

@@ -10,11 +10,11 @@ export type ClientAddresses = {
   readonly addresses: Readonly<Record<NodeName, Address>>;
   /** Where an HTTP `ready` probe reaches each node. */
   readonly ready: Readonly<Record<NodeName, Address>>;
-  /** How that is, for people. */
+  /** A human-readable description of the route. */
   readonly described: string;
 };
 
-/** One way to a pod: to its node for clients, and to its agent. */
+/** One route to a pod: the addresses of its node and of its agent. */
 type Way = {
   readonly node: NodeName;
   readonly client: Address;
@@ -22,18 +22,17 @@ type Way = {
   readonly agent: Address;
 };
 
-/** A network that leads nowhere may be silent; a busy machine answers late. */
+/** An unroutable network may stay silent, but a busy machine responds late. */
 const routedWithinMs = 1_000;
 const answerWithinMs = 10_000;
 const retryEveryMs = 100;
 
 /**
- * How clients reach the nodes: by pod address where this machine routes to it, else by the ports that the
- * engine publishes. Throws `E_DOCKER` when there is no way.
+ * How clients reach the nodes: by pod address if this machine routes to it, and otherwise by published ports. Throws
+ * `E_DOCKER` if neither works.
  *
- * Tried for real, on every pod: its agent must tell the name of this boot. The difference matters: a
- * killed node refuses connections to its pod address (`fail`), while the engine's proxy in front of a
- * published port accepts and resets them (`info`).
+ * Each pod is tested: its agent must return the name of this boot. The route matters. A killed node refuses connections to its
+ * pod address (`fail`), while the engine's proxy for a published port accepts and resets them (`info`).
  */
 export async function findClientAddresses(
   pods: readonly Pod[],
@@ -121,7 +120,7 @@ async function timeAgent(
   }
 }
 
-/** What is said there until the connection ends; empty when there is none. */
+/** Reads from the address until the connection ends. Empty if it cannot connect. */
 function hear({ host, port }: Address, withinMs: number): Promise<string> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, timeout: withinMs });

@@ -3,10 +3,10 @@ import { ClusterError } from "../../../interfaces/errors.ts";
 import type { ClockSkew } from "../agent/clock-file.ts";
 import type { Pod } from "./pod.ts";
 
-/** How wrong one node's wall clock is, over all its starts. */
+/** The skew of one node's wall clock, preserved across restarts. */
 export type ContainerClock = {
   set(setting: ClockSetting): Promise<void>;
-  /** A rate counts from the start of the process: to be called before and after each. */
+  /** Call the start hooks before and after each start, because a rate counts from the start of the process. */
   beforeStart(): Promise<void>;
   afterStart(): Promise<void>;
 };
@@ -27,7 +27,7 @@ export function createContainerClock(pod: Pod): ContainerClock {
         throw new ClusterError("E_DOCKER", message);
       }
       if (turnsClocks) {
-        // The agent finds the programs of each start by itself.
+        // The agent finds the new programs after each start.
         await agent.ask("turn", setting);
         return;
       }
@@ -37,7 +37,7 @@ export function createContainerClock(pod: Pod): ContainerClock {
     },
     async beforeStart() {
       if (skew === null || skew.rate === 1 || (await startedAtMs()) !== null) return;
-      // Close to right from the first reading on: the process starts soon.
+      // The process starts soon, so its clock is nearly right from the first reading.
       await agent.ask("clock", { ...skew, startedAtMs: null });
     },
     async afterStart() {

@@ -15,7 +15,7 @@ import type { Container } from "./pod-software.ts";
 /** Docker's default for `start_interval`. */
 const defaultStartEveryMs = 5_000;
 
-/** Creates a container that is not ours as it is described, with the files that it needs; not started. */
+/** Creates a third-party container from its description, with the files that it needs, and does not start it. */
 export async function createDescribed(
   engine: Engine,
   plan: PodPlan,
@@ -95,7 +95,7 @@ function optionsOf(
   };
 }
 
-/** The engine makes each volume with the first container that has it. */
+/** The engine creates each volume with the first container that mounts it. */
 function mountsOf(
   { disks = {} }: Pick<NodeContainer, "disks">,
   plan: PodPlan,
@@ -163,7 +163,7 @@ function packContents({ files, fileAccess = {} }: NodeContainer): Pack {
   return archive;
 }
 
-/** As they are on this machine: with their owners, modes and links. */
+/** Packs the files with the owners, modes and links that they have on this machine. */
 function packCopy({ from, to, files }: FileCopy): Pack {
   const stats = statSync(from);
   const target = to.replace(/^\/+|\/+$/g, "");

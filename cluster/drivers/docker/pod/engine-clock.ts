@@ -1,15 +1,15 @@
 import { ClockOffset } from "../../clock-offset.ts";
 import type { Agent } from "../agent/agent-client.ts";
 
-/** The monotonic clock of the machine that containers run on: another one than ours with Docker Desktop, say. */
+/** The monotonic clock of the Docker host. It differs from the local one with Docker Desktop, for example. */
 export type EngineClock = {
-  /** A moment of our clock on that one, nanoseconds, as exactly as is known now. */
+  /** Converts a local time to the Docker host's clock with the current estimate, in nanoseconds. */
   theirs(oursNs: number): number;
-  /** Asks again. Rejects with E_AGENT. */
+  /** Measures the offset again. Rejects with E_AGENT. */
   ask(): Promise<void>;
-  /** Lines that begin with `{"mono":` and nanoseconds since `originNs` of ours, put on our clock. */
+  /** Converts to the local clock the lines that begin with `{"mono":` and nanoseconds since `originNs`. */
   correct(lines: Buffer): Buffer;
-  /** How far off what was corrected may be; 0 when both are one clock. */
+  /** The maximum error of corrected times; 0 if both sides share a clock. */
   errorNs(): number;
   close(): void;
 };
@@ -17,10 +17,7 @@ export type EngineClock = {
 const askEveryMs = 2_000;
 const pingsAtOnce = 5;
 
-/**
- * Compares the clocks, now and from time to time, by way of an agent. Nodes are to be told
- * `theirs(originNs)` as the run's beginning.
- */
+/** Compares the clocks through an agent, now and periodically. Pass `theirs(originNs)` to nodes as the run's start. */
 export async function openEngineClock(agent: Agent, originNs: number): Promise<EngineClock> {
   const offset = new ClockOffset();
   const now = (): number => Number(process.hrtime.bigint());
@@ -35,7 +32,7 @@ export async function openEngineClock(agent: Agent, originNs: number): Promise<E
 
   await ask();
   const { aheadNs } = offset.at(now());
-  // An agent that is gone shows when it is needed.
+  // A missing agent is detected when it is next needed.
   const timer = setInterval(() => void ask().catch(() => undefined), askEveryMs).unref();
   return {
     ask,

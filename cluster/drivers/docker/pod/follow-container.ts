@@ -3,10 +3,7 @@ import { Writable } from "node:stream";
 import type { OutputSink } from "../../node-output.ts";
 import type { Container } from "./pod-software.ts";
 
-/**
- * Passes on what a stopped container prints after its next start, until it stops again. The function that it gives
- * stops following earlier.
- */
+/** Forwards a stopped container's output from its next start until it stops again. The returned function stops earlier. */
 export async function followContainer(container: Container, sink: OutputSink): Promise<() => void> {
   const wanted = { stream: true, hijack: true, stdout: true, stderr: true };
   const stream = (await container.attach(wanted)) as Duplex;

@@ -8,7 +8,7 @@ import { settled } from "../testing/boot-echo.ts";
 import { requireDocker } from "../testing/require-docker.ts";
 
 const hourMs = 3_600_000;
-/** Nothing is preloaded into it; it has a user of its own, and a child that reads its clock as well. */
+/** A program without a preloaded library. It runs as its own user, and has a child that also reads the clock. */
 const program = `
   const { fork } = require("node:child_process");
   if (process.argv[2] !== "child") fork(__filename, ["child"]);
@@ -43,7 +43,7 @@ const options: BootOptions = {
 };
 
 t.test(
-  "the clock of any program can be wrong, also after a kill",
+  "the clock of any program can be skewed, also after a kill",
   await requireDocker(),
   async (t) => {
     const { Arch: architecture } = await openEngine().version();
@@ -51,7 +51,7 @@ t.test(
     const cluster = await dockerDriver().boot(options);
     t.teardown(() => cluster.down());
     const { control } = cluster;
-    /** Once parent and child print a time that is so much ahead. */
+    /** Waits until parent and child print a time that is `wantedMs` ahead. */
     const untilAhead = async (wantedMs: number): Promise<void> => {
       const isNear = (line: string): boolean =>
         Math.abs(Number(line.split(" ")[1]) - Date.now() - wantedMs) < hourMs / 2;

@@ -1,7 +1,7 @@
 import t from "tap";
 import { freezeContainer } from "./freeze-container.ts";
 
-/** As an engine that answers with these errors first. */
+/** A fake engine that first responds with these errors. */
 function engine(...errors: string[]): { tries: number; pause(): Promise<void> } {
   return {
     tries: 0,
@@ -20,16 +20,19 @@ t.test("a container that could not be frozen in time is frozen at the next try",
   t.equal(one.tries, 3);
 });
 
-t.test("any other refusal is told at once, and one that lasts in the end", async (t) => {
-  const gone = engine("no such container");
-  await t.rejects(
-    freezeContainer(() => gone.pause()),
-    /no such container/,
-  );
-  t.equal(gone.tries, 1);
-  const stuck = engine(...Array.from({ length: 50 }, () => busy));
-  await t.rejects(
-    freezeContainer(() => stuck.pause()),
-    /unable to freeze/,
-  );
-});
+t.test(
+  "other errors are thrown immediately, and a persistent timeout is thrown after the last try",
+  async (t) => {
+    const gone = engine("no such container");
+    await t.rejects(
+      freezeContainer(() => gone.pause()),
+      /no such container/,
+    );
+    t.equal(gone.tries, 1);
+    const stuck = engine(...Array.from({ length: 50 }, () => busy));
+    await t.rejects(
+      freezeContainer(() => stuck.pause()),
+      /unable to freeze/,
+    );
+  },
+);

@@ -2,8 +2,8 @@
 const triesMax = 10;
 
 /**
- * Pauses a container, again where the engine gave up: on a busy machine it may not catch all processes in its
- * time, and lets them run on. Rejects with what else it says, and with the last of too many tries.
+ * Pauses a container, and retries if the engine gives up: on a busy machine it may not freeze all processes in time, and lets
+ * them continue. Rejects with any other error, or with the last one after too many tries.
  */
 export async function freezeContainer(pause: () => Promise<unknown>): Promise<void> {
   for (let tries = 1; ; tries++) {

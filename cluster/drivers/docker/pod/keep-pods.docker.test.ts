@@ -12,7 +12,7 @@ import { requireDocker } from "../testing/require-docker.ts";
 const run = `keep-test-${process.pid}`;
 
 t.test(
-  "nodes that are kept outlive their run and the next boot, and go when they are asked for by name",
+  "kept nodes outlive their run and the next boot, and can be removed by name",
   await requireDocker(),
   async (t) => {
     const script = fileURLToPath(new URL("../testing/orchestrator-that-keeps.ts", import.meta.url));

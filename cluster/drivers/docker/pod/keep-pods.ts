@@ -6,7 +6,7 @@ import { keptName } from "../run-labels.ts";
 import type { NodeContainer } from "./node-container.ts";
 import type { Holder } from "./pod.ts";
 
-/** Leaves all pods running, marked so that no sweep of leftovers takes them. */
+/** Leaves all pods running, and marks them so that the cleanup of leftovers skips them. */
 export async function keepPods(
   engine: Engine,
   {

@@ -19,15 +19,15 @@ import { untilExit } from "./until-exit.ts";
 const readWithinMs = 120_000;
 const restartPauseMs = 500;
 
-/** One life of a node's process, from a start to its end. */
+/** One execution of a node's process, from start to exit. */
 type Life = { isEndExpected: boolean; ended: Promise<void> };
 
 export type NodeContainer = RealNode & {
-  /** The container stays as it is, and is watched no longer. Says how a person reaches the node. */
+  /** Leaves the container as it is and stops watching it. Returns how the user can reach the node. */
   leave(): Promise<{ readonly isUp: boolean; readonly look: string }>;
 };
 
-/** A node in its container. Calls are done one after another. */
+/** A node in its container. Calls are serialized. */
 export function createNodeContainer(
   pod: Pod,
   {
@@ -36,7 +36,7 @@ export function createNodeContainer(
     watchOutput,
   }: {
     readonly onExit: (exit: ProcessExit) => void;
-    /** Started again when it ends by itself. */
+    /** Whether the node is restarted when it exits on its own. */
     readonly isRestarted: boolean;
     readonly watchOutput: WatchOutput | null;
   },
@@ -62,7 +62,7 @@ export function createNodeContainer(
   async function startAgain(ended: Life, exit: ProcessExit): Promise<void> {
     await sleep(restartPauseMs, undefined, { ref: false });
     await inTurn(async () => {
-      // Unless a fault holds it down, or has started it.
+      // Restart it, unless a fault keeps it down or has already started it.
       if (life === ended && !left.signal.aborted) await start();
     }).catch((error: Error) =>
       onExit({
@@ -84,7 +84,7 @@ export function createNodeContainer(
     life = null;
   }
 
-  /** What ignores it is killed: a program without a handler, too, when it is the first of its container. */
+  /** A process that ignores SIGTERM is killed. That includes a container's first process if it has no handler. */
   async function terminate(): Promise<void> {
     if (life === null) return;
     life.isEndExpected = true;
@@ -148,17 +148,17 @@ async function howToReach({ container }: Pod): ReturnType<NodeContainer["leave"]
 }
 
 async function readNodeFile(pod: Pod, file: NodeFile, bytesMax: number): Promise<Buffer> {
-  // Docker limits its size, and whoever saves it clips it.
+  // Docker limits the log's size, and the caller clips it when saving.
   if (file === "log") return readLogs(pod.container, pod.logs);
-  // Through the agent, which lives while its node is dead. A long trace takes a busy machine a while.
+  // Read through the agent, which runs while its node is down. A long trace takes a while on a busy machine.
   const path = nodeFiles(podFiles.node)[file];
   const packed = await pod.agent.ask("read", { file: path, bytesMax }, readWithinMs);
-  // Up to the last line, whose time is past by now.
+  // Measure the clock offset now, so that the estimate covers the last line.
   await pod.clock.ask();
   return pod.clock.correct(await promisify(gunzip)(Buffer.from(packed, "base64")));
 }
 
-/** What the engine says, if this machine has such a process and it is the container's. */
+/** The pid that the engine reports, if that process exists on this machine and belongs to the container. */
 async function findPid({ container }: Pod): Promise<number | null> {
   try {
     const { Pid } = (await container.inspect()).State;
@@ -172,8 +172,8 @@ async function findPid({ container }: Pod): Promise<number | null> {
 type State = Awaited<ReturnType<Pod["container"]["inspect"]>>["State"];
 
 /**
- * Whether the call did it: false when it was done already. The engine refuses that, each version with a
- * status of its own: the container's state decides.
+ * True if the call changed the state, false if the state was already reached. The engine rejects a redundant call with a
+ * status that varies by version, so the container's state decides.
  */
 async function reach(
   { node, container }: Pod,

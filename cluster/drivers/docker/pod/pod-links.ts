@@ -11,11 +11,11 @@ import type { Pod } from "./pod.ts";
 /** How long beacons are sent, and waited for, before a link counts as cut. */
 const probeForMs = 1_000;
 
-/** Cuts links in the pods where they end, and looks at them from agent to agent. */
+/** Cuts links in their receiving pods, and probes them from agent to agent. */
 export function createPodLinks(pods: ReadonlyMap<NodeName, Pod>): RealLinks {
   let probes = 0;
 
-  /** Asks each node at this end of some link, once, with the addresses of the other ends. */
+  /** Calls each node at this end of a link once, with the addresses of the other ends. */
   function askEach<Answer>(
     links: readonly Link[],
     end: keyof Link,
@@ -51,7 +51,7 @@ export function createPodLinks(pods: ReadonlyMap<NodeName, Pod>): RealLinks {
         );
         await Promise.all(asked.values());
       },
-      /** Counted where they arrive, and told of who sent them. */
+      /** Packets are counted at the receiver, and attributed to the sender. */
       async counters(node): Promise<Counters> {
         const { address: source } = memberOf(pods, node);
         const others = [...pods.values()].filter((pod) => pod.node !== node);
@@ -68,13 +68,13 @@ export function createPodLinks(pods: ReadonlyMap<NodeName, Pod>): RealLinks {
       },
     },
     /**
-     * Whether datagrams of one agent reach the other, for each link by itself. The nodes take no part,
-     * so a link of a dead or paused node is judged too.
+     * Tests for each link whether one agent's datagrams reach the other. The nodes are not involved, so this also works for a
+     * dead or paused node.
      */
     probe(links) {
       const nonce = `probe-${++probes}`;
       const heard = askEach(links, "to", ({ agent }, from) =>
-        // An agent that is gone tells nothing of a link.
+        // If the agent is gone, the link's state is unknown.
         agent.ask("hear", { nonce, from, withinMs: probeForMs }).catch(() => null),
       );
       const sent = askEach(links, "from", ({ agent }, to) =>
@@ -88,7 +88,7 @@ export function createPodLinks(pods: ReadonlyMap<NodeName, Pod>): RealLinks {
           const arrived = await heard.get(to);
           if (arrived === null || arrived === undefined) return "unknown";
           if (arrived.includes(memberOf(pods, from).address)) return "open";
-          // Silence means something only if somebody spoke.
+          // Silence indicates a cut only if beacons were sent.
           return (await sent.get(from)) ? "cut" : "unknown";
         }),
       );

@@ -9,14 +9,17 @@ export type Container = ReturnType<Engine["getContainer"]>;
 
 /** What the nodes of a boot run, and how their containers are made. */
 export type PodSoftware = {
-  /** Where it answers clients. */
+  /** The port on which a node serves clients. */
   readonly port: number;
-  /** Copied into the volume of each pod; null where it comes with its image. */
+  /** Copied into each pod's volume; null if the image contains the software. */
   readonly code: Uint8Array | null;
   /** Patterns of files in the container that are logs, too. */
   readonly logs: readonly string[];
   readonly provenance: Readonly<Record<string, string>>;
-  /** A node's container, not started. It joins the holder's network namespace: address and rules outlive its kills. */
+  /**
+   * Creates a node's container without starting it. It joins the holder's network namespace, so its address and rules survive
+   * kills.
+   */
   create(
     plan: PodPlan,
     place: {
@@ -25,10 +28,10 @@ export type PodSoftware = {
       readonly clock: EngineClock;
     },
   ): Promise<Container>;
-  /** As `RunOrder` says. */
+  /** See `RunOrder`. */
   runOrder(pod: Pod, order: string): Promise<void>;
   /** Runs the command of a `ready` probe. Absent: the nodes have no such probe. */
   readonly runReady?: (pod: Pod, probe: CommandProbe) => Promise<CommandEnd>;
-  /** Done once all containers run: what is still to be set up, and more of the provenance. */
+  /** Called once all containers are running. Runs the remaining setup, and returns additional provenance. */
   settle(pods: readonly Pod[], options: SetupOptions): Promise<Readonly<Record<string, string>>>;
 };

@@ -10,43 +10,43 @@ import { engineError } from "../engine/engine-error.ts";
 import type { Labels } from "../run-labels.ts";
 import type { EngineClock } from "./engine-clock.ts";
 
-/** The user that nodes of ours run as; the holder's agent is root, with one capability. */
+/** The user of built-in nodes. The holder's agent runs as root, with one capability. */
 export const nodeUid = 1000;
 
 /** What all pods of a boot have in common. */
 export type PodPlan = {
-  /** Tells this boot from every other; part of all names. */
+  /** Uniquely identifies this boot, and is part of all names. */
   readonly boot: string;
   readonly network: string;
   readonly image: string;
   readonly labels: Labels;
-  /** The address of the engine's machine on which ports are published; null: clients are in the network. */
+  /** The Docker host address on which ports are published. Null: the clients are inside the network. */
   readonly publishOn: string | null;
   readonly agentCode: Uint8Array;
-  /** Ours; null where nodes bring their own. */
+  /** The bundled program of a built-in subject; null if the nodes bring their own software. */
   readonly nodeCode: Uint8Array | null;
-  /** Where nodes answer clients. */
+  /** The port on which nodes serve clients. */
   readonly port: number;
   /** The port of an HTTP `ready` probe; absent: `port`. */
   readonly readyPort?: number;
   /** Whether the agent must be able to drop packets. */
   readonly wantsFirewall: boolean;
-  /** Whether it must be able to delay and lose some. */
+  /** Whether the agent must be able to delay packets and drop some of them. */
   readonly wantsShaping: boolean;
   readonly wantsClock: boolean;
-  /** Whether the agent sets clocks wrong in the memory of programs: those of nodes that bring their own software. */
+  /** Whether the agent skews clocks by patching process memory, for nodes that bring their own software. */
   readonly turnsClocks: boolean;
   readonly surroundings: Surroundings;
   /** Reports something that the system's files ask for and this run goes without. */
   readonly onLeftOut: (message: string) => void;
 };
 
-/** A running container that holds a node's place in the network, with its agent. */
+/** A running container that owns a node's network identity, with its agent. */
 export type Holder = {
   readonly node: string;
-  /** In the boot's network; the engine gives it when the container starts. */
+  /** Its address in the boot's network, which the engine assigns when the container starts. */
   readonly address: string;
-  /** The ports of the engine's machine that lead to the pod's; null when none are published. */
+  /** The Docker host ports that forward to the pod; null if none are published. */
   readonly published: {
     readonly client: number;
     readonly agent: number;
@@ -58,14 +58,14 @@ export type Holder = {
 
 /** A holder, and a node's container that was never started. */
 export type Pod = Holder & {
-  /** The run's beginning on this machine's monotonic clock, nanoseconds. */
+  /** The start of the run on this machine's monotonic clock, in nanoseconds. */
   readonly originNs: number;
   readonly clock: EngineClock;
   /** Patterns of files in the container that are logs, too. */
   readonly logs: readonly string[];
-  /** Whether its wall clock can be set wrong, */
+  /** Whether its wall clock can be skewed. */
   readonly wantsClock: boolean;
-  /** and whether the agent does it in the memory of programs. */
+  /** Whether the agent skews it by patching process memory. */
   readonly turnsClocks: boolean;
   readonly container: ReturnType<Engine["getContainer"]>;
 };
@@ -146,7 +146,7 @@ async function waitForPorts(
   return null;
 }
 
-/** Owns address, network namespace, published port and rules; runs the agent. */
+/** The holder owns the address, network namespace, published port and rules, and runs the agent. */
 function createHolder(engine: Engine, plan: PodPlan, node: string) {
   const name = volumeOf(plan, node);
   const ports =
@@ -174,7 +174,7 @@ function createHolder(engine: Engine, plan: PodPlan, node: string) {
     AttachStdout: true,
     AttachStderr: true,
     ExposedPorts: Object.fromEntries(ports.map((port) => [port, {}])),
-    // Containers in this namespace find each other by the names of nodes.
+    // Containers in this namespace find each other by node name.
     NetworkingConfig: { EndpointsConfig: { [plan.network]: endpoint } },
     HostConfig: {
       ...confined,
@@ -201,7 +201,7 @@ export const confined: Docker.HostConfig = {
   RestartPolicy: { Name: "no" },
 };
 
-/** What the volume holds at first. */
+/** The initial contents of the volume. */
 function packVolume(nodeCode: Uint8Array): Pack {
   const archive = pack();
   const addFolder = (name: string, uid: number): void => {

@@ -8,7 +8,7 @@ import type { PodSoftware } from "./pod-software.ts";
 
 const ports = { client: 7000, peer: 7001 } as const;
 
-/** Nodes that run a program of ours: without privileges, on a file system that they cannot write. */
+/** Nodes that run a built-in program, without privileges and on a read-only file system. */
 export async function programSoftware(
   engine: Engine,
   boot: BootOptions & ProgramBoot,
@@ -58,8 +58,8 @@ export async function programSoftware(
 }
 
 /**
- * Monotonic time is never faked: it would abort Node or stall its timers. The cache would show a
- * change late. The loader itself puts the platform's library folder for `$LIB`.
+ * Monotonic time is never faked, because that would abort Node or stall its timers. The cache would delay changes. The loader
+ * expands `$LIB` to the platform's library folder.
  */
 const clockPreload = {
   LD_PRELOAD: "/usr/$LIB/faketime/libfaketimeMT.so.1",

@@ -41,45 +41,49 @@ const options: BootOptions = {
   signal: new AbortController().signal,
 };
 
-t.test("orders of a system file run in the node's container", await requireDocker(), async (t) => {
-  const cluster = await dockerDriver().boot(options);
-  t.teardown(() => cluster.down());
-  const give = (name: string): Promise<void> =>
-    settled((done) => cluster.runOrder?.("n1", name, done));
+t.test(
+  "admin commands of a system file run in the node's container",
+  await requireDocker(),
+  async (t) => {
+    const cluster = await dockerDriver().boot(options);
+    t.teardown(() => cluster.down());
+    const give = (name: string): Promise<void> =>
+      settled((done) => cluster.runOrder?.("n1", name, done));
 
-  await give("promote");
-  await t.rejects(give("remove"), {
-    message: "system.yaml:9:3: remove of n1 ended with 3: looking | no such member",
-  });
-
-  await t.test("what never ends is stopped, with all that it started", async (t) => {
-    const engine = await requireEngine();
-    const filters = { label: [`${runLabel}=${run}`, "whitewater.node=n1"] };
-    const [found] = await engine.listContainers({ filters });
-    const container = engine.getContainer(found?.Id ?? "");
-    const script = "echo waiting; sleep 1234 & sleep 1234";
-    t.match(await runScript(container, script, { withinMs: 500 }), {
-      isStopped: true,
-      said: "waiting",
+    await give("promote");
+    await t.rejects(give("remove"), {
+      message: "system.yaml:9:3: remove of n1 ended with 3: looking | no such member",
     });
-    const left = "cat /proc/[0-9]*/cmdline | tr '\\0' ' ' | grep -c 'sleep 123[4]'";
-    t.match(await runScript(container, left), { said: "0", isStopped: false });
 
-    await t.test("without a shell, only a plain command runs", async (t) => {
-      const removal = await container.exec({
-        Cmd: ["rm", "/bin/sh"],
-        User: "0",
-        AttachStdout: true,
+    await t.test("a command that never ends is stopped, with its child processes", async (t) => {
+      const engine = await requireEngine();
+      const filters = { label: [`${runLabel}=${run}`, "whitewater.node=n1"] };
+      const [found] = await engine.listContainers({ filters });
+      const container = engine.getContainer(found?.Id ?? "");
+      const script = "echo waiting; sleep 1234 & sleep 1234";
+      t.match(await runScript(container, script, { withinMs: 500 }), {
+        isStopped: true,
+        said: "waiting",
       });
-      await once((await removal.start({ hijack: true })).resume(), "end");
-      t.match(await runScript(container, "etcd --version"), { code: 0, said: /^etcd Version: / });
-      t.match(await runScript(container, "echo 12"), { code: 0, said: /^12$/ });
-      t.match(await runScript(container, "echo $ROLE"), {
-        said: /"sh": executable file not found/,
+      const left = "cat /proc/[0-9]*/cmdline | tr '\\0' ' ' | grep -c 'sleep 123[4]'";
+      t.match(await runScript(container, left), { said: "0", isStopped: false });
+
+      await t.test("without a shell, only a plain command runs", async (t) => {
+        const removal = await container.exec({
+          Cmd: ["rm", "/bin/sh"],
+          User: "0",
+          AttachStdout: true,
+        });
+        await once((await removal.start({ hijack: true })).resume(), "end");
+        t.match(await runScript(container, "etcd --version"), { code: 0, said: /^etcd Version: / });
+        t.match(await runScript(container, "echo 12"), { code: 0, said: /^12$/ });
+        t.match(await runScript(container, "echo $ROLE"), {
+          said: /"sh": executable file not found/,
+        });
       });
     });
-  });
 
-  await settled((done) => cluster.control.kill("n1", done));
-  await t.rejects(give("promote"), { message: /promote of n1 could not be run: .* not up/ });
-});
+    await settled((done) => cluster.control.kill("n1", done));
+    await t.rejects(give("promote"), { message: /promote of n1 could not be run: .* not up/ });
+  },
+);

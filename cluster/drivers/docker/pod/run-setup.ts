@@ -14,7 +14,7 @@ import type { Pod } from "./pod.ts";
 const pauseMs = 250;
 const connectWithinMs = 1000;
 const linesQuoted = 5;
-/** What the engine says of an image that has none; no repetition helps. */
+/** The engine's error for an image without a shell. Retrying does not help. */
 const noShell = 'exec: "sh": executable file not found';
 
 export type SetupOptions = Pick<BootOptions, "signal" | "onProgress" | "onDetail"> & {

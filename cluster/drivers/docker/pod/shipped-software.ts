@@ -12,7 +12,7 @@ import type { Holder } from "./pod.ts";
 import type { PodSoftware } from "./pod-software.ts";
 import { runSetup } from "./run-setup.ts";
 
-/** Nodes as their makers ship them: their own image, user and file system, which outlive kills. */
+/** Unmodified third-party nodes, with their own image, user and file system, which survive kills. */
 export function shippedSoftware(
   engine: Engine,
   { nodes, containers }: BootOptions & { readonly containers: ContainerPlan },
@@ -22,7 +22,7 @@ export function shippedSoftware(
   const imageOf = (node: string) => images.get(node) ?? memberOf(images, theNodes);
   const told = nodes.map(imageOf).map(({ name, id }) => `${name} ${id}`);
   const digests = [...images].map(([user, { digest }]) => [imageFact(user), digest]);
-  // A user knows them by other names than a run.
+  // The user knows the nodes by their service names, not as n1, n2, ...
   const names = nodes.map((node) => `${node} is ${surroundings?.places[node]?.aliases[0] ?? node}`);
   const placeOf = ({ node, address: ip }: Holder) => ({ node, nodes, ip });
   return {
@@ -61,7 +61,7 @@ export function shippedSoftware(
     async settle([first], options) {
       if (first === undefined) return {};
       const isDone = await runSetup(first, containers.setup(placeOf(first)), options);
-      // Whoever waits for its health tells how it ended.
+      // The health check reports how the node exited.
       if (!isDone) return {};
       if (version === null) return {};
       const { code, said } = await runScript(first.container, version);

@@ -11,7 +11,7 @@ import type { Pod, PodPlan } from "./pod.ts";
 import { readLogs } from "./read-logs.ts";
 import { type Startable, type StartLimits, startInOrder } from "./start-in-order.ts";
 
-/** Starts the nodes and what runs beside them, in the order that these need. Gives the latter. */
+/** Starts the nodes and the side containers in dependency order. Returns the side containers. */
 export async function startContainers(
   engine: Engine,
   plan: PodPlan,
@@ -25,7 +25,7 @@ export async function startContainers(
   }: {
     readonly pods: readonly Pod[];
     readonly nodes: ReadonlyMap<NodeName, NodeContainer>;
-    /** Of the nodes. */
+    /** Whether the nodes are restarted when they exit. */
     readonly isRestarted: boolean;
     readonly images: SystemImages;
     readonly limits: StartLimits;
@@ -49,7 +49,7 @@ export async function startContainers(
 
 async function findFailure(container: Startable["container"]): Promise<string | null> {
   const { State: state, RestartCount: restarts, Created, HostConfig } = await container.inspect();
-  // One that sleeps first and then fails is running most of the time, but never for long.
+  // A container that sleeps and then fails is running most of the time, but never for long.
   const startedMs = Date.parse(state.StartedAt);
   const isYoung = Date.now() - startedMs < startedMs - Date.parse(Created);
   const isLooping =
@@ -60,8 +60,8 @@ async function findFailure(container: Startable["container"]): Promise<string | 
 }
 
 /**
- * Containers that run beside the nodes in their network, by name; none is started. No fault touches them, so that the
- * engine itself starts them again: a step that founds the cluster fails until the nodes answer.
+ * Creates the side containers in the nodes' network, by name, without starting them. No fault targets them, so the engine
+ * itself restarts them: a step that forms the cluster fails until the nodes respond.
  */
 async function createBeside(
   engine: Engine,
@@ -96,7 +96,7 @@ async function createBeside(
     };
     return [name, { container, isRestarted: true, start }] as const;
   });
-  // What is still being created when a clean-up begins would be missed by it.
+  // The cleanup would miss containers that are still being created.
   await Promise.allSettled(created);
   return new Map(await Promise.all(created));
 }

@@ -4,7 +4,7 @@ import { startInOrder } from "./start-in-order.ts";
 
 const { signal } = new AbortController();
 
-t.test("whoever waits for a node that has ended for good is not kept waiting", async (t) => {
+t.test("a container stops waiting for a node that has exited for good", async (t) => {
   const container = {
     inspect: async () => ({ State: { Status: "exited", ExitCode: 3, Running: false } }),
     logs: async () => Buffer.from("\u0001\0\0\0\0\0\0\u0008no token"),

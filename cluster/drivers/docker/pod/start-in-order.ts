@@ -5,11 +5,11 @@ import { durationText, raiseTimeout } from "../../../interfaces/timeouts.ts";
 import { readLastLines } from "../engine/container-log.ts";
 import type { Container } from "./pod-software.ts";
 
-/** A container that was never started, and how it is. */
+/** A container that has not started yet, with access to its state. */
 export type Startable = {
   readonly container: Container;
   readonly start: () => Promise<unknown>;
-  /** Whether somebody starts it again when it ends by itself. */
+  /** Whether it is restarted when it exits on its own. */
   readonly isRestarted: boolean;
 };
 
@@ -24,7 +24,7 @@ export type StartLimits = {
 const pauseMs = 250;
 const linesTold = 5;
 
-/** Starts each container as soon as those are there that it waits for. Throws E_NODE_UNHEALTHY when one does not get there. */
+/** Starts each container as soon as its dependencies are met. Throws E_NODE_UNHEALTHY if a dependency is never met. */
 export async function startInOrder(
   containers: ReadonlyMap<string, Startable>,
   startsAfter: Surroundings["startsAfter"],

@@ -30,7 +30,7 @@ const options: BootOptions = {
 };
 
 t.test(
-  "a node that is told to end does so in order, and stays down",
+  "a terminated node shuts down gracefully, and stays down",
   await requireDocker(),
   async (t) => {
     const cluster = await dockerDriver().boot(options);

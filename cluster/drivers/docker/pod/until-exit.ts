@@ -3,13 +3,10 @@ import { readContainerLog } from "../engine/container-log.ts";
 import { reasonOf, statusOf } from "../engine/engine-error.ts";
 import type { Pod } from "./pod.ts";
 
-/** The reason of a crash stands above the stacks of all that ran then. */
+/** A crash prints its cause before the stack traces of all threads. */
 const linesRead = 2000;
 
-/**
- * Waits until a node's process has ended: how it did, or null when its end was expected by then, or
- * `signal` says that nobody waits any more.
- */
+/** Waits until a node's process exits, and returns how. Null if the exit was expected by then, or `signal` is aborted. */
 export async function untilExit(
   { node, container, originNs }: Pod,
   { isExpected, signal }: { readonly isExpected: () => boolean; readonly signal: AbortSignal },
@@ -29,7 +26,7 @@ export async function untilExit(
     if (signal.aborted) return null;
     const reason = `it cannot be watched any more: ${reasonOf(error)}`;
     const exit = { node, reason, atNs: now(), isFatal: false, isEnvironment: true, lastLines: [] };
-    // One that refuses is still there for the other nodes.
+    // An engine that responds with an error is still reachable for the other nodes.
     return statusOf(error) === null ? { ...exit, isOutOfReach: true } : exit;
   }
 }

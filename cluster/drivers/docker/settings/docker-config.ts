@@ -3,16 +3,16 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { ClusterError } from "../../../interfaces/errors.ts";
 
-/** What the `docker` command keeps for its user in `config.json`, as far as it matters here. */
+/** The relevant fields of the `docker` command's `config.json`. */
 export type DockerConfig = {
   readonly currentContext?: string;
   /** By registry, as `docker login` writes it. */
   readonly auths?: Readonly<Record<string, StoredLogin>>;
-  /** The program `docker-credential-NAME` that keeps the log-ins of all registries. */
+  /** Names the program `docker-credential-NAME` that stores the credentials for all registries. */
   readonly credsStore?: string;
-  /** The same for single registries. */
+  /** The same for individual registries. */
   readonly credHelpers?: Readonly<Record<string, string>>;
-  /** For what runs in containers, by the engine's address or `default`. */
+  /** Proxy settings for containers, keyed by the engine's address or `default`. */
   readonly proxies?: Readonly<Record<string, Readonly<Record<string, string>>>>;
 };
 
@@ -22,7 +22,7 @@ export type StoredLogin = {
   readonly identitytoken?: string;
 };
 
-/** Where the `docker` command keeps what its user has set. */
+/** The `docker` command's configuration folder. */
 export function configFolder(): string {
   return process.env["DOCKER_CONFIG"] || join(homedir(), ".docker");
 }

@@ -6,7 +6,7 @@ import { findEndpoint, remoteHost } from "./find-endpoint.ts";
 const rootless = "unix:///run/user/1000/docker.sock";
 const idOf = (name: string): string => createHash("sha256").update(name).digest("hex");
 
-/** A folder as the `docker` command leaves it: two contexts, of which one is in use. */
+/** A Docker configuration folder with two contexts, one of which is in use. */
 function folderOfDocker(t: Test): string {
   const contextOf = (docker: object) => ({
     "meta.json": JSON.stringify({ Endpoints: { docker } }),
@@ -40,7 +40,7 @@ t.test("the engine is the one that the docker command would use", (t) => {
   t.end();
 });
 
-t.test("the certificates of a context come with it", (t) => {
+t.test("a context includes its certificates", (t) => {
   setEnvironment(t, { DOCKER_CONFIG: folderOfDocker(t), DOCKER_CONTEXT: "ci" });
 
   const { tls } = findEndpoint();
@@ -50,7 +50,7 @@ t.test("the certificates of a context come with it", (t) => {
   t.end();
 });
 
-t.test("a context that is not there is named, with who wants it", (t) => {
+t.test("the error for a missing context names it and the setting that selected it", (t) => {
   setEnvironment(t, { DOCKER_CONFIG: folderOfDocker(t), DOCKER_CONTEXT: "gone" });
 
   t.throws(findEndpoint, { code: "E_DOCKER_UNAVAILABLE", message: /"gone".*DOCKER_CONTEXT/ });

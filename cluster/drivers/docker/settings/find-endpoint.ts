@@ -9,11 +9,11 @@ import { configFolder, readDockerConfig, readIfThere, readJson } from "./docker-
 export type Endpoint = {
   /** `unix://PATH`, `npipe://PATH`, `tcp://HOST:PORT` or `ssh://USER@HOST`. */
   readonly address: string;
-  /** Who says so; empty for the engine of this machine. */
+  /** The setting that selected this endpoint; empty for the local default. */
   readonly namedBy: string;
   /** The Docker context that it comes from, unless that is the default one. */
   readonly context?: string;
-  /** Null: not encrypted, or by ssh. */
+  /** Null for an unencrypted or SSH connection. */
   readonly tls: Tls | null;
 };
 
@@ -32,9 +32,8 @@ type ContextFile = {
 };
 
 /**
- * The engine that the `docker` command would use: `DOCKER_HOST`, else the context that `DOCKER_CONTEXT`
- * names, else the current one of `config.json`, else the engine of this machine. Throws
- * `E_DOCKER_UNAVAILABLE` for a context that is not there.
+ * The engine that the `docker` command would use. In order of precedence: `DOCKER_HOST`, `DOCKER_CONTEXT`, the current context
+ * in `config.json`, the local engine. Throws `E_DOCKER_UNAVAILABLE` if the context does not exist.
  */
 export function findEndpoint(): Endpoint {
   const { DOCKER_HOST: host, DOCKER_CONTEXT: named } = process.env;
@@ -91,7 +90,7 @@ function localAddress(): string {
   return `unix://${!existsSync(ofMachine) && existsSync(ofDesktop) ? ofDesktop : ofMachine}`;
 }
 
-/** The other machine on which it runs, as we call it; null when it is this one. */
+/** The host name of a remote engine; null for a local one. */
 export function remoteHost({ address }: Endpoint): string | null {
   if (/^(?:unix|npipe):/.test(address)) return null;
   const { hostname } = new URL(address);

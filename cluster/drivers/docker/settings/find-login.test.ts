@@ -7,7 +7,7 @@ import { findLogin } from "./find-login.ts";
 const auth = Buffer.from("me:pass:word").toString("base64");
 const unheard = (): void => undefined;
 
-t.test("an image is pulled with the log-in to its registry, and no other", async (t) => {
+t.test("an image is pulled with the credentials for its own registry only", async (t) => {
   const auths = {
     "https://index.docker.io/v1/": { auth },
     "registry.example:5000": { auth },
@@ -24,7 +24,7 @@ t.test("an image is pulled with the log-in to its registry, and no other", async
   t.equal(await findLogin("other.example/a", unheard), null);
 });
 
-t.test("a credential helper is asked, and one that fails is told of", async (t) => {
+t.test("a credential helper is used, and its failure is reported", async (t) => {
   const folder = t.testdir({
     "config.json": JSON.stringify({
       credsStore: "vault",

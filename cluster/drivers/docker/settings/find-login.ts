@@ -1,15 +1,15 @@
 import type { AuthConfig, RegistryConfig } from "dockerode";
 import { readDockerConfig } from "./docker-config.ts";
 
-/** What Docker Hub is called among the log-ins. */
+/** The key for Docker Hub in the stored credentials. */
 const dockerHub = "https://index.docker.io/v1/";
-/** Said by every `docker-credential-NAME` for a registry that nobody has logged in to. */
+/** Every `docker-credential-NAME` prints this for a registry without stored credentials. */
 const notFound = /credentials not found/;
 const helperWithinMs = 10_000;
 
 /**
- * The user's log-in to the registry of an image, from `docker login`; null when there is none. `tell`
- * hears why one could not be had: the image may be public all the same.
+ * The user's `docker login` credentials for an image's registry, or null. A failure to get them only goes to `tell`, because
+ * the image may be public.
  */
 export function findLogin(image: string, tell: (line: string) => void): Promise<AuthConfig | null> {
   return loginTo(registryOf(image), tell);
@@ -37,14 +37,14 @@ async function loginTo(registry: string, tell: (line: string) => void): Promise<
   return { serveraddress: registry, username, password: password.join(":") };
 }
 
-/** What stands before the first slash, if it can be a host: else the image is Docker Hub's. */
+/** The part before the first slash, if it can be a host. Otherwise the registry is Docker Hub. */
 function registryOf(image: string): string {
   const [first = "", ...rest] = image.split("/");
   const isHost = rest.length > 0 && (/[.:]/.test(first) || first === "localhost");
   return isHost && !/^(?:index\.)?docker\.io$/.test(first) ? first : dockerHub;
 }
 
-/** Older log-ins are kept under addresses: `https://registry.example/v1/`. */
+/** Older credentials are stored under URLs, such as `https://registry.example/v1/`. */
 function hostOf(registry: string): string {
   return registry.replace(/^https?:\/\//, "").replace(/\/.*$/, "");
 }
@@ -62,7 +62,7 @@ async function askHelper(
     return { serveraddress: registry, username, password: secret };
   } catch (error) {
     const { stdout = "", message } = error as Error & { readonly stdout?: string };
-    // Never what it printed: that may hold a password.
+    // Never include the helper's output, which may contain a password.
     const [reason] = message.split("\n");
     if (!notFound.test(stdout)) tell(`no log-in for ${registry}: ${reason}`);
     return null;

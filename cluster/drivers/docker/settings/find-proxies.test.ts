@@ -2,7 +2,7 @@ import t from "tap";
 import { setEnvironment } from "../testing/set-environment.ts";
 import { findProxies } from "./find-proxies.ts";
 
-t.test("what runs in containers goes through the user's proxies", (t) => {
+t.test("containers use the user's proxies", (t) => {
   const folder = t.testdir({
     "config.json": JSON.stringify({
       proxies: {

@@ -1,6 +1,6 @@
 import { readDockerConfig } from "./docker-config.ts";
 
-/** As `proxies` of `config.json` calls them, and as programs do. */
+/** Maps the keys of `proxies` in `config.json` to environment variables. */
 const names = {
   httpProxy: "HTTP_PROXY",
   httpsProxy: "HTTPS_PROXY",
@@ -12,8 +12,8 @@ const names = {
 const loopback = /^(?:\w+:\/\/)?(?:[^@/]*@)?(?:localhost|127\.[\d.]+|\[::1\])(?::|\/|$)/;
 
 /**
- * The way to the network for what runs in containers of the engine at `address`, in the variables that
- * programs read: from `proxies` of `config.json`, else from our own environment.
+ * The proxy environment variables for containers on the engine at `address`. They come from `proxies` in `config.json`, or
+ * otherwise from this process's environment.
  */
 export function findProxies(address: string): Record<string, string> {
   const { proxies = {} } = readDockerConfig();
@@ -22,7 +22,7 @@ export function findProxies(address: string): Record<string, string> {
   for (const [key, name] of Object.entries(names)) {
     const lowerCase = name.toLowerCase();
     const ours = process.env[name] || process.env[lowerCase] || "";
-    // In a container that is the container itself.
+    // Inside a container, a loopback address means the container itself.
     const usable = loopback.test(ours) && name !== "NO_PROXY" ? "" : ours;
     const value = configured[key] || usable;
     if (value !== "") Object.assign(found, { [name]: value, [lowerCase]: value });

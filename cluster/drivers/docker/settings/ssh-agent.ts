@@ -3,8 +3,8 @@ import { Agent } from "node:http";
 import { Duplex } from "node:stream";
 
 /**
- * Speaks HTTP with an engine over ssh, as the `docker` command does: the user's own `ssh`, with its
- * keys, known hosts and settings, starts `docker system dial-stdio` there.
+ * An HTTP agent that reaches an engine over SSH, as the `docker` command does. The user's `ssh`, with its keys, known hosts
+ * and settings, starts `docker system dial-stdio` on the remote host.
  */
 export function createSshAgent(address: string): Agent {
   const agent = new Agent();
@@ -22,7 +22,7 @@ function dial(address: string): Duplex {
   const ssh = spawn("ssh", [...options, "--", hostname, "docker", "system", "dial-stdio"]);
   const socket = new Duplex({
     read: () => void ssh.stdout.resume(),
-    // Why it takes no more, its exit tells.
+    // Ignore write errors, because the exit of ssh reports the cause.
     write: (chunk, _encoding, done) => void ssh.stdin.write(chunk, () => done()),
     final: (done) => void ssh.stdin.end(() => done()),
     destroy(error, done) {
@@ -37,13 +37,13 @@ function dial(address: string): Duplex {
   ssh.stdout.on("data", (bytes) => {
     if (!socket.push(bytes)) ssh.stdout.pause();
   });
-  // What the end means, the exit tells.
+  // The exit of ssh reports the cause.
   ssh.stdin.on("error", () => undefined);
   ssh.on("error", (error) => socket.destroy(error));
   ssh.on("close", (code) => {
     if (code === 0) socket.push(null);
     else socket.destroy(new Error(`ssh ${hostname}: ${complaint.trim() || `exit status ${code}`}`));
   });
-  // Node's HTTP calls it once an answer is complete.
+  // Node's HTTP client calls `destroySoon` once a response is complete.
   return Object.assign(socket, { destroySoon: () => socket.destroy() });
 }

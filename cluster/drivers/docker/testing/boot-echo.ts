@@ -3,7 +3,7 @@ import type { BootOptions, Cluster, Done } from "../../../interfaces/control.ts"
 import type { NodeName, Outcome } from "../../../interfaces/node-env.ts";
 import { dockerDriver } from "../docker-driver.ts";
 
-/** Boots nodes that answer every request with their wall clock. */
+/** Boots nodes that respond to every request with their wall clock. */
 export function bootEcho(
   options: Partial<BootOptions> & { readonly run: string },
 ): Promise<Cluster> {
@@ -21,7 +21,7 @@ export function bootEcho(
   });
 }
 
-/** A call of a driver as a promise. */
+/** Wraps a driver call in a promise. */
 export function settled(call: (done: Done) => void): Promise<void> {
   return new Promise((resolve, reject) => {
     call((error) => (error === null ? resolve() : reject(error)));
@@ -39,7 +39,7 @@ export function askOnce(
   });
 }
 
-/** Asks until the node answers; a request that a cold node misses is sent again. */
+/** Retries until the node responds, because a node that is starting may miss a request. */
 export async function askUntilAnswer(
   cluster: Cluster,
   node: NodeName,

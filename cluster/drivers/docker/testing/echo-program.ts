@@ -1,6 +1,6 @@
 import type { NodeProgram } from "../../../interfaces/program.ts";
 
-/** The least that a node can be: answers every request with its wall clock, and takes no decisions. */
+/** A minimal node that responds to every request with its wall clock, and has no other logic. */
 export const program: NodeProgram<null> = {
   rules: null,
   start(env) {

@@ -1,6 +1,6 @@
 import { askUntilAnswer, bootEcho } from "./boot-echo.ts";
 
-// An orchestrator that leaves its node running, says how it is reached, and has nothing else to do.
+// An orchestrator that leaves its node running, prints how to reach it, and exits.
 
 const cluster = await bootEcho({ run: process.argv[2] ?? "orchestrator" });
 await askUntilAnswer(cluster, "n1");

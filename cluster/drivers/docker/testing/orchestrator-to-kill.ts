@@ -1,6 +1,6 @@
 import { askUntilAnswer, bootEcho } from "./boot-echo.ts";
 
-// An orchestrator to be killed: boots one node, says so, and waits for its end.
+// An orchestrator for tests to kill. It boots one node, prints a line, and waits.
 
 const cluster = await bootEcho({ run: process.argv[2] ?? "orchestrator" });
 await askUntilAnswer(cluster, "n1");

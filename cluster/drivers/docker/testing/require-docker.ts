@@ -1,8 +1,8 @@
 import { unavailable } from "../engine/engine.ts";
 
 /**
- * Options for a tap test that needs an engine: skipped, with the reason, when none answers. Where
- * `WHITEWATER_REQUIRE_DOCKER` is 1 it throws instead, so that no test is skipped unnoticed.
+ * Options for a tap test that needs Docker. The test is skipped, with the reason, if Docker is not available. If
+ * `WHITEWATER_REQUIRE_DOCKER` is 1, this throws instead, so that no test is skipped unnoticed.
  */
 export async function requireDocker(): Promise<{ readonly skip?: string }> {
   const reason = await unavailable();

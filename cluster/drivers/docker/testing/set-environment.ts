@@ -3,7 +3,7 @@ import type { Test } from "tap";
 const ofDocker =
   /^(?:DOCKER_(?:HOST|CONTEXT|CONFIG|TLS|TLS_VERIFY|CERT_PATH)|(?:HTTP|HTTPS|FTP|NO|ALL)_PROXY)$/i;
 
-/** Lets a test have these variables and no others that Docker's settings come from, until it ends. */
+/** Sets these variables, and clears all others that configure Docker, until the test ends. */
 export function setEnvironment(t: Test, variables: Readonly<Record<string, string>>): void {
   const before = { ...process.env };
   t.teardown(() => {
