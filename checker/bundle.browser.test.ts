@@ -4,7 +4,7 @@ import { build } from "esbuild";
 import { chromium } from "playwright-core";
 import t from "tap";
 
-// The package as a page has it: bundled without anything of Node, run in a real browser.
+// Tests the package as a web page uses it: bundled without Node modules and run in a real browser.
 
 const executablePath = process.env["CHROMIUM"] ?? "/usr/bin/chromium";
 const isRequired = process.env["WHITEWATER_REQUIRE_DOCKER"] === "1";

@@ -21,7 +21,7 @@ const transactional: DatabaseShape = {
   ...{ transactions: 100, processes: 5, keys: 3, length: 3 },
 };
 
-t.test("the list of checkers equals the folder", async (t) => {
+t.test("the list of checkers matches the files in the folder", async (t) => {
   const folder = new URL("./checkers/", import.meta.url);
   const files = readdirSync(folder, { recursive: true, encoding: "utf8" })
     .filter((file) => /^(?!evidence).*(?<!\.test)\.ts$/.test(file))
@@ -48,9 +48,9 @@ for (const [name, checker] of Object.entries(checkers)) {
       maybe: 0.05,
       values: null,
     };
-    // Of ids there is no model.
+    // There is no model for ids.
     const rename = (op: Op): Op => ({ ...op, f: known?.[0] ?? op.f });
-    // A log tells where it has put a record.
+    // A log returns the offset of each appended record.
     const asLog = (op: Op): Op =>
       op.type !== "ok"
         ? op

@@ -19,7 +19,7 @@ import { checker as service } from "./checkers/recovery/service.ts";
 import { checker as stats } from "./checkers/stats.ts";
 import type { Checker } from "./contracts/checker.ts";
 
-// One line a checker: a test asserts that these are the files of checkers/ and its rooms.
+// One line per checker. A test asserts that this list matches the files in checkers/ and its subdirectories.
 const list: readonly Checker[] = [
   answers,
   bank,

@@ -5,7 +5,7 @@ import type { Op } from "./history/history.ts";
 import { operationsOf } from "./history/operations-of.ts";
 import { assertLinearizable, type Checkable, type Matched, toBeLinearizable } from "./matchers.ts";
 
-/** Writes 1, then 2; a read after both answers `seen`. */
+/** Writes 1, then 2. A read after both returns `seen`. */
 function history(seen: number): Op[] {
   const lines: Omit<Op, "index" | "time">[] = [
     { process: 0, type: "invoke", f: "write", value: 1 },
@@ -18,20 +18,20 @@ function history(seen: number): Op[] {
   return lines.map((line, index) => ({ index, time: index, ...line }));
 }
 
-/** Two writes at a time: more than one order is to be tried. */
+/** Two concurrent writes, so more than one order must be tried. */
 const overlapping = history(2).map((op, index, all) => {
   const [, second = op, third = op] = all;
   if (index === 1) return { ...third, process: 2, index, time: index };
   return index === 2 ? { ...second, index, time: index } : index === 3 ? { ...op, process: 2 } : op;
 });
 
-/** What vitest and jest make of a matcher. */
+/** Evaluates a matcher as vitest and jest do. */
 function expectation(received: Checkable, model: string | Model, isNot: boolean): string | null {
   const { pass, message }: Matched = toBeLinearizable.call({ isNot }, received, model);
   return pass === isNot ? message() : null;
 }
 
-t.test("toBeLinearizable passes and fails as vitest and jest ask", async (t) => {
+t.test("toBeLinearizable passes and fails as vitest and jest expect", async (t) => {
   t.equal(expectation(history(2), "register", false), null);
   t.equal(expectation(history(1), "register", true), null);
   t.match(expectation(history(2), "register", true), /^valid/);
@@ -42,7 +42,7 @@ t.test("toBeLinearizable passes and fails as vitest and jest ask", async (t) => 
   t.match(message, /op 4: .*read/);
 });
 
-t.test("ops, a history with its header and columns are all taken", async (t) => {
+t.test("ops, a history with its header, and columns are all accepted", async (t) => {
   const ops = history(1);
   const header = { whitewater: 1, run: "r", seed: 1, subject: "s", model: "register" } as const;
   for (const received of [ops, { header, ops }, operationsOf(ops)]) {
@@ -50,7 +50,7 @@ t.test("ops, a history with its header and columns are all taken", async (t) => 
   }
 });
 
-t.test("what was not decided passes neither as it is nor negated", async (t) => {
+t.test("an undecided check fails both plain and negated", async (t) => {
   for (const isNot of [true, false]) {
     t.type(expectation([], "register", isNot), "string", "nothing was checked");
     const limited = { stepsMax: 0 };
@@ -69,14 +69,14 @@ const counter = {
   },
 };
 
-t.test("a model of one's own needs no more than a name, functions, init and step", async (t) => {
+t.test("a custom model needs only a name, functions, init and step", async (t) => {
   const model = defineModel<number>({ name: "own", functions: ["write", "read"], ...counter });
   t.equal(expectation(history(2), model, false), null);
   const message = expectation(history(1), model, false);
   t.match(message, /process 1: read -> 1/);
 });
 
-t.test("assertLinearizable notes a check", async (t) => {
+t.test("assertLinearizable records an assertion", async (t) => {
   const noted: { value: unknown; message: string; extra: object | undefined }[] = [];
   const ok = (value: unknown, message: string, extra?: object) =>
     noted.push({ value, message, extra });
@@ -93,7 +93,7 @@ t.test("assertLinearizable notes a check", async (t) => {
   assertLinearizable(t, history(2), "register");
 });
 
-t.test("what is no history and no model is refused with what came", async (t) => {
+t.test("an invalid history or model is rejected, showing the value received", async (t) => {
   const circular: Record<string, unknown> = {};
   circular["self"] = circular;
   const cases = [

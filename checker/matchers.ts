@@ -8,24 +8,24 @@ import type { Operations } from "./history/operations.ts";
 import { operationsOf } from "./history/operations-of.ts";
 import { models } from "./models.ts";
 
-// Assertions for test runners. They are known by their shape: the package depends on none of them.
+// Assertions for test runners. The package relies only on the runners' interfaces and depends on none of them.
 
 /** A history as it was recorded, read or built. */
 export type Checkable = History | readonly Op[] | Operations;
 
-/** What `expect.extend` of vitest and jest takes. */
+/** The matcher result that `expect.extend` expects in vitest and jest. */
 export type Matched = { readonly pass: boolean; readonly message: () => string };
 
-/** To be mixed into the `Matchers` interface of the runner, for types. */
+/** Merge this into the runner's `Matchers` interface to get types. */
 export type LinearizableMatchers<Result = void> = {
-  /** `model`: one of `models` by name, or a model of one's own. */
+  /** `model` is the name of one of `models`, or a custom model. */
   toBeLinearizable(model: string | Model, budget?: Partial<Budget>): Result;
 };
 
-/** Of tap, tape and others: whatever has an `ok` that notes a check. */
+/** A test object from tap, tape or any other runner whose `ok` method records an assertion. */
 export type Asserter = { ok(value: unknown, message: string, extra: object): unknown };
 
-/** Enough for most tests, and an end to the others: seconds, and some hundred megabytes. */
+/** Enough for most tests, and limits the others to seconds and a few hundred megabytes. */
 const budgetDefault: Budget = {
   stepsMax: 100_000_000,
   configurationsMax: 4_000_000,
@@ -33,8 +33,8 @@ const budgetDefault: Budget = {
 };
 
 /**
- * The matcher. Passes for `valid` only; where the budget ended first or nothing was there to check, it
- * fails with and without `.not`. Throws `HistoryError` for what is no history, `RangeError` for no model.
+ * The matcher. Passes only for `valid`. If the budget runs out or there is nothing to check, it fails both with and without
+ * `.not`. Throws `HistoryError` for an invalid history, and `RangeError` for an invalid model.
  */
 export function toBeLinearizable(
   this: { readonly isNot?: boolean } | undefined,
@@ -54,7 +54,7 @@ export const matchers: { readonly toBeLinearizable: typeof toBeLinearizable } = 
   toBeLinearizable,
 };
 
-/** For tap and its like: `assertLinearizable(t, history, "register")`. True when it is. */
+/** For tap and similar runners: `assertLinearizable(t, history, "register")`. Returns true if linearizable. */
 export function assertLinearizable(
   t: Asserter,
   history: Checkable,
@@ -105,13 +105,13 @@ function toOperations(history: unknown): Operations {
 
 const shownMax = 60;
 
-/** The beginning of whatever was given, circular or not. */
+/** A shortened description of any value, even a circular one. */
 function show(value: unknown): string {
   let text: string;
   try {
     text = JSON.stringify(value) ?? String(value);
   } catch {
-    // Circular, or a bigint in it.
+    // The value is circular or contains a bigint.
     text = Object.prototype.toString.call(value);
   }
   return text.length > shownMax ? `${text.slice(0, shownMax)}...` : text;
@@ -121,7 +121,7 @@ function isVacuous({ verdict, stats }: CheckResult): boolean {
   return verdict === "vacuous" || stats?.["operations"] === 0;
 }
 
-/** The verdict, why it is so, and each operation of the core with what was expected there. */
+/** Describes the verdict, its reason, and each core operation with its expected result. */
 function describe({ verdict, summary, anomalies }: CheckResult): string {
   const lines = [`${verdict}: ${summary}`];
   for (const { reason, core = [] } of anomalies) {

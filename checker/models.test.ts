@@ -7,7 +7,7 @@ import { corrupt } from "./testing/corrupt.ts";
 import { generateHistory } from "./testing/histories.ts";
 import { createRandom } from "./testing/random.ts";
 
-t.test("the list of models equals the folder", async (t) => {
+t.test("the list of models matches the files in the folder", async (t) => {
   const files = readdirSync(new URL("./models/", import.meta.url))
     .filter((file) => file.endsWith(".ts") && !file.endsWith(".test.ts"))
     .map((file) => file.replace(/\.ts$/, ""));
@@ -57,40 +57,37 @@ for (const [name, add, flaw] of [
   ["append-list", "append", "phantom"],
   ["set", "add", "phantom"],
 ] as const) {
-  t.test(
-    `${name} explains a ${flaw} in a read of 10,000 elements in time linear in it`,
-    async (t) => {
-      const model = models[name];
-      if (model === undefined) throw new Error(`${name} is a model`);
-      const count = 10_000;
-      const operations = Array.from({ length: count }, (_, i): Operation => {
-        const call = 2 * i;
-        return { index: call, process: 0, f: add, input: i, outcome: "ok", call, return: call + 1 };
-      });
-      const elements = Array.from({ length: count }, (_, i) => i);
-      const seen = flaw === "fork" ? elements.reverse() : [...elements, count];
-      const at = { index: 2 * count, call: 2 * count, return: 2 * count + 1 };
-      const read: Operation = {
-        ...at,
-        process: 0,
-        f: "read",
-        input: null,
-        outcome: "ok",
-        output: seen,
-      };
-      operations.push(read);
-      const start = performance.now();
-      const explanation = model.explain?.(operations, read);
-      const reason = model.reason?.([read], operations);
-      // Comparing each with each takes above 10 s.
-      t.ok(performance.now() - start < 2000);
-      t.equal(explanation?.kind, flaw === "fork" ? "unordered" : "phantom");
-      t.equal(reason?.includes(`saw ${count}`) ?? false, flaw !== "fork");
-    },
-  );
+  t.test(`${name} explains a ${flaw} in a read of 10,000 elements in linear time`, async (t) => {
+    const model = models[name];
+    if (model === undefined) throw new Error(`${name} is a model`);
+    const count = 10_000;
+    const operations = Array.from({ length: count }, (_, i): Operation => {
+      const call = 2 * i;
+      return { index: call, process: 0, f: add, input: i, outcome: "ok", call, return: call + 1 };
+    });
+    const elements = Array.from({ length: count }, (_, i) => i);
+    const seen = flaw === "fork" ? elements.reverse() : [...elements, count];
+    const at = { index: 2 * count, call: 2 * count, return: 2 * count + 1 };
+    const read: Operation = {
+      ...at,
+      process: 0,
+      f: "read",
+      input: null,
+      outcome: "ok",
+      output: seen,
+    };
+    operations.push(read);
+    const start = performance.now();
+    const explanation = model.explain?.(operations, read);
+    const reason = model.reason?.([read], operations);
+    // A pairwise comparison would take more than 10 s.
+    t.ok(performance.now() - start < 2000);
+    t.equal(explanation?.kind, flaw === "fork" ? "unordered" : "phantom");
+    t.equal(reason?.includes(`saw ${count}`) ?? false, flaw !== "fork");
+  });
 }
 
-t.test("versioned-kv judges value, version and refusals against the state", async (t) => {
+t.test("versioned-kv checks values, versions and rejections against the state", async (t) => {
   const model = models["versioned-kv"];
   if (model === undefined) throw new Error("versioned-kv is a model");
   const base = { index: 0, process: 0, call: 0, return: 1, input: undefined };
@@ -123,7 +120,7 @@ t.test("versioned-kv judges value, version and refusals against the state", asyn
   }
 });
 
-t.test("versioned-kv: a put at the version raises it by one, any other leaves it", async (t) => {
+t.test("versioned-kv: only a put at the current version increments it", async (t) => {
   const model = models["versioned-kv"];
   const base = { index: 0, process: 0, call: 0, return: 1, f: "put" };
   const after = (version: number, outcome: Operation["outcome"]): unknown =>
@@ -135,7 +132,7 @@ t.test("versioned-kv: a put at the version raises it by one, any other leaves it
 });
 
 t.test(
-  "fenced-lock: tokens rise, older ones are fenced, a release needs the last one",
+  "fenced-lock: tokens increase, older tokens are fenced, and a release needs the latest token",
   async (t) => {
     const model = models["fenced-lock"];
     if (model === undefined) throw new Error("fenced-lock is a model");
@@ -171,7 +168,7 @@ t.test(
   },
 );
 
-t.test("mutex: who is refused as held found it held", async (t) => {
+t.test("mutex: an acquire rejected as held must have found the lock held", async (t) => {
   const model = models["mutex"];
   const base = { index: 0, process: 2, call: 0, return: 1, input: undefined, f: "acquire" };
   const held: Operation = { ...base, outcome: "refused", error: "held" };

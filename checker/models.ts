@@ -10,7 +10,7 @@ import { model as register } from "./models/register.ts";
 import { model as set } from "./models/set.ts";
 import { model as versionedKv } from "./models/versioned-kv.ts";
 
-// One line a model: a test asserts that these are the files of models/.
+// One line per model. A test asserts that this list matches the files in models/.
 const list: readonly Model[] = [
   appendList,
   casRegister,

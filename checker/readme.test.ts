@@ -18,7 +18,7 @@ t.test("the first example of the README finds the stale read that it shows", asy
   t.match(printed, /index: 0[\s\S]*index: 2/, "both operations of the core");
 });
 
-t.test("the README's model of one's own judges a history", async (t) => {
+t.test("the README's custom model checks a history", async (t) => {
   const model = examples.find((code) => code.includes("defineModel")) ?? "";
   const use = `
 import { checkLinearizable, operationsOf } from "porcupine-ts";

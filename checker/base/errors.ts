@@ -1,4 +1,4 @@
-/** Identity of a failure. Matched by callers, so a code is never renamed. */
+/** Identifies a failure. Callers match on codes, so a code is never renamed. */
 export type HistoryErrorCode = "E_HISTORY";
 
 /** Where the history is wrong. */
@@ -9,7 +9,7 @@ export type HistoryErrorDetails = {
   readonly line?: number;
 };
 
-/** The input is not a history: a broken line, or ops that no client could have recorded. */
+/** The input is not a valid history: it has a malformed line, or ops that no client could have recorded. */
 export class HistoryError extends Error {
   override readonly name = "HistoryError";
   readonly code: HistoryErrorCode = "E_HISTORY";

@@ -1,6 +1,6 @@
 /**
- * A text that is equal for two JSON values iff the values are: the order of an object's fields does
- * not matter, and an absent value (`undefined`) is `null`.
+ * Returns a string that is equal for two JSON values iff the values are equal. The order of an object's fields does not
+ * matter, and an absent value (`undefined`) is `null`.
  */
 export function canonicalJson(value: unknown): string {
   if (value === null || typeof value !== "object") return JSON.stringify(value ?? null);
@@ -31,8 +31,8 @@ export function isObject(value: unknown): value is Readonly<Record<string, unkno
 const levelsMax = 1000;
 
 /**
- * What of a value is no JSON, so that its text would be that of another value or none: a Date is `{}`, NaN is
- * `null`. Null when nothing is. Objects count by their fields; one of another realm is as good.
+ * Describes the first part of a value that JSON would drop or confuse with another value (a Date is `{}`, NaN is `null`).
+ * Returns null if there is none. Objects are compared by their fields, so objects from another realm are fine.
  */
 export function foreignPart(value: unknown, levels: number = levelsMax): string | null {
   if (value === null || value === undefined) return null;

@@ -3,7 +3,7 @@ import { decodeText } from "./to-utf8.ts";
 
 const text = "name: Röstkaffee\nsummary: 咖啡 ☕\n";
 
-t.test("a text is the same whichever way it was saved", async (t) => {
+t.test("a string decodes the same from every supported encoding", async (t) => {
   const little = Buffer.from(text, "utf16le");
   const marked = Buffer.from(`\ufeff${text}`, "utf16le");
   t.equal(decodeText(Buffer.from(text)), text);
@@ -15,7 +15,7 @@ t.test("a text is the same whichever way it was saved", async (t) => {
   for (const short of ["", "a", "é", "abc"]) t.equal(decodeText(Buffer.from(short)), short);
 });
 
-t.test("of Windows-1252 the place, the letter and what to do are told", async (t) => {
+t.test("the error for Windows-1252 names the position, the character and the fix", async (t) => {
   const bytes = Buffer.from("a: \ufffd\nsummary: Ró\n", "latin1");
   t.throws(() => decodeText(bytes), {
     name: "HistoryError",

@@ -2,21 +2,18 @@ import { HistoryError } from "./errors.ts";
 import { textOfUtf8 } from "./utf8.ts";
 
 const utf8Mark = [0xef, 0xbb, 0xbf];
-/** So many bytes tell the encoding. */
+/** The number of bytes needed to detect the encoding. */
 const startBytes = 4;
 const nothing = new Uint8Array(0);
 
-/**
- * Turns chunks of a text file into UTF-8 without a byte order mark, whichever way it was saved: Notepad and
- * PowerShell write UTF-16. A file in UTF-8 goes through as it is.
- */
+/** Converts chunks of text to UTF-8 without a byte order mark; Notepad and PowerShell write UTF-16. UTF-8 is unchanged. */
 export class ToUtf8 {
-  /** What came before the encoding is known. */
+  /** Bytes buffered until the encoding is known. */
   #start: Uint8Array | null = nothing;
   #decoder: InstanceType<typeof TextDecoder> | null = null;
   readonly #encoder = new TextEncoder();
 
-  /** What can be told so far. Throws `HistoryError` for what is no text in its encoding. */
+  /** Returns the bytes that can be converted so far. Throws `HistoryError` for input that is invalid in its encoding. */
   push(chunk: Uint8Array): Uint8Array {
     if (this.#start === null) return this.#convert(chunk, true);
     const start = this.#start.length === 0 ? chunk : joined(this.#start, chunk);
@@ -27,7 +24,7 @@ export class ToUtf8 {
     return this.#begin(start, true);
   }
 
-  /** What is left after the last chunk. */
+  /** Returns the bytes that remain after the last chunk. */
   end(): Uint8Array {
     return this.#start === null ? this.#convert(nothing, false) : this.#begin(this.#start, false);
   }
@@ -52,13 +49,13 @@ export class ToUtf8 {
   }
 }
 
-/** The text of a whole file, see `ToUtf8`. Throws `HistoryError` with the line for what is none. */
+/** Decodes a whole file (see `ToUtf8`). Throws `HistoryError` with the line if the encoding is invalid. */
 export function decodeText(bytes: Uint8Array): string {
   const converter = new ToUtf8();
   return textOfUtf8(joined(converter.push(bytes), converter.end()), true);
 }
 
-/** Null for UTF-8. Without a mark the zero beside the first character tells it: that is ASCII in all our formats. */
+/** Null for UTF-8. Without a byte order mark, a zero byte reveals UTF-16, because all our formats start with ASCII. */
 function encodingOf([a, b]: Uint8Array): "utf-16le" | "utf-16be" | null {
   if ((a === 0xff && b === 0xfe) || (a !== 0 && b === 0)) return "utf-16le";
   return (a === 0xfe && b === 0xff) || (a === 0 && b !== 0 && b !== undefined) ? "utf-16be" : null;

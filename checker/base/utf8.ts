@@ -3,8 +3,8 @@ import { HistoryError } from "./errors.ts";
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /**
- * The text of bytes. Throws `HistoryError` for what is no UTF-8, with the line where `bytes` are a whole file: to put a
- * replacement there would make different keys or values the same.
+ * Decodes UTF-8. Throws `HistoryError` for invalid bytes, with the line if `bytes` is a whole file. A replacement character
+ * could make different keys or values equal.
  */
 export function textOfUtf8(bytes: Uint8Array, isFile = false): string {
   try {
@@ -18,7 +18,7 @@ export function textOfUtf8(bytes: Uint8Array, isFile = false): string {
   }
 }
 
-/** Most files that are not UTF-8 were saved with the old encoding of Windows: its letter is what people recognise. */
+/** Most files that are not UTF-8 are Windows-1252, so name that character, which users will recognise. */
 function foreign(byte: number | undefined): string {
   if (byte === undefined) return "a character that is cut off";
   const code = `byte 0x${byte.toString(16).toUpperCase()}`;
@@ -28,7 +28,7 @@ function foreign(byte: number | undefined): string {
   return `${code}${cause}: save the file as UTF-8`;
 }
 
-/** Where the first byte is that belongs to no character. */
+/** The position of the first byte that is not part of a valid character. */
 function firstForeign(bytes: Uint8Array): number {
   const replaced = new TextDecoder("utf-8", { ignoreBOM: true }).decode(bytes);
   const encoder = new TextEncoder();
@@ -50,7 +50,7 @@ function placeOf(
   return { line: lines.length, column: (lines.at(-1)?.length ?? 0) + 1 };
 }
 
-/** Whether a last line was written to its end, whatever is wrong with it otherwise. */
+/** Whether a last line was written completely, even if it has other problems. */
 export function isWholeJson(bytes: Uint8Array): boolean {
   try {
     JSON.parse(textOfUtf8(bytes));

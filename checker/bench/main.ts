@@ -10,9 +10,9 @@ import { type Row, rows } from "./rows.ts";
 import { goalsMissed, type Line, renderTable } from "./table.ts";
 
 /**
- * `npm run bench:checker`: the goals for speed and memory, each row measured in a process of its own.
+ * `npm run bench:checker`: checks the speed and memory goals, measuring each row in a separate process.
  *
- * Exits with 1 when a goal is missed. Go's figures are quoted, not measured here.
+ * Exits with code 1 if a goal is missed. The figures for Go are quoted, not measured here.
  */
 const usage = `usage: bench:checker [--data DIR] [--row TEXT]
   --data   folder of recorded histories (default ../shared/data/histories)
@@ -51,7 +51,7 @@ async function main(): Promise<void> {
   }
 }
 
-/** The program of the fresh processes, in one plain file: compiling sources is no part of a cold start. */
+/** Bundles the child processes' program into one file, so that a cold start does not include compilation. */
 async function bundle(folder: string): Promise<string> {
   const outfile = join(folder, "one-row.mjs");
   const common = { bundle: true, platform: "node", format: "esm", target: "node20" } as const;
@@ -86,7 +86,7 @@ async function resultOf(row: Row, program: string, data: string): Promise<Measur
   }
 }
 
-/** What the fresh process prints. */
+/** Runs a fresh process and returns its output. */
 async function run(program: string, ...args: readonly string[]): Promise<string> {
   const { stdout } = await promisify(execFile)(process.execPath, [program, ...args], {
     timeout: rowTimeoutMs,

@@ -2,10 +2,10 @@ import { closeSync, openSync } from "node:fs";
 import { loadTransactions } from "../node/load-transactions.ts";
 import type { Measured } from "./measure.ts";
 
-/** Runs that are enough to be warm. */
+/** Enough runs to warm up. */
 const warmRuns = 10;
 
-/** Reads and checks a file of transactions, first in this fresh process and then again and again. */
+/** Reads and checks a file of transactions, first cold in this fresh process and then repeatedly. */
 export function measureTransactions(path: string): Measured {
   const emptyBytes = process.memoryUsage().rss;
   const first = readAndCheck(path);

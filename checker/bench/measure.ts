@@ -10,21 +10,21 @@ import { generateLarge } from "../testing/large-histories.ts";
 import { readRecorded } from "./recorded.ts";
 import { type Engine, expectedOf, type Row } from "./rows.ts";
 
-/** What a fresh process found out about one row. */
+/** The measurements of one row, taken in a fresh process. */
 export type Measured = {
   readonly engine: string;
   readonly verdict: string;
   /** Whether every verdict is the expected one. */
   readonly isRight: boolean;
   readonly coldMs: number;
-  /** Processor time of the same, user and system, of all threads: what a busy machine does not change. */
+  /** The CPU time of the cold run (user and system, all threads), which a busy machine does not affect. */
   readonly coldCpuMs: number;
   readonly warmMs: number | null;
   /** The slowest of many files, warm. */
   readonly eachMs: number | null;
-  /** Highest resident size, less that of this process before it had a history; MB of 2^20 bytes. */
+  /** Peak resident size minus the size of this process before it had a history, in MB of 2^20 bytes. */
   readonly memoryMb: number;
-  /** Operations of the core, where the whole checker ran. */
+  /** The number of operations in the core, if the whole checker ran. */
   readonly core: number | null;
 };
 
@@ -34,7 +34,7 @@ type Subject = {
   readonly expected: string | undefined;
 };
 
-/** At most so long, and until both of the next two: microseconds are warm after thousands of runs only. */
+/** The time limit for warm runs. They end sooner once both limits below are met; tiny checks need thousands of runs. */
 const warmMs = 3000;
 const warmRuns = 200;
 const warmLeastMs = 500;
@@ -42,7 +42,7 @@ const warmLeastMs = 500;
 const limitMs = 60_000;
 const configurationsMax = 40_000_000;
 
-/** Measures a row whose check runs in this very process, which must be a fresh one. */
+/** Measures a row by running its check in this process, which must be fresh. */
 export function measure({ what, goal }: Row, folder: string): Measured {
   const emptyBytes = process.memoryUsage().rss;
   if (what.kind === "streamed" || what.kind === "transactions") {
@@ -133,7 +133,7 @@ function check({ model, operations }: Subject, engine: Engine): Checked {
   return { verdict: decision.verdict, engine: decision.engine, core: null };
 }
 
-/** The least time of many repetitions, in all and of the subject that takes longest; null when one is long. */
+/** The best time of many repetitions, in total and for the slowest subject. Null if a single run is too long. */
 function warm(
   subjects: readonly Subject[],
   engine: Engine,

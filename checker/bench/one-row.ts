@@ -5,7 +5,7 @@ import { measure, stream } from "./measure.ts";
 import { measureTransactions } from "./measure-transactions.ts";
 import { type Row, rows } from "./rows.ts";
 
-// What a fresh process does for one row, by its place in the list. Results are printed as JSON.
+// Runs one row, given by its index in the list, in a fresh process. Prints the results as JSON.
 
 async function main(): Promise<void> {
   const [task, place = "0", path = ""] = process.argv.slice(2);

@@ -1,23 +1,23 @@
 import type { LargeShape } from "../testing/large-histories.ts";
 import type { LargeTransactions } from "../testing/transactions/write-large.ts";
 
-/** A bound of the goals; memory in MB of 2^20 bytes, times in ms. */
+/** The limits that a row must meet. Memory is in MB of 2^20 bytes, times are in ms. */
 export type Goal = {
   readonly verdict?: "valid" | "invalid";
   readonly warmMs?: number;
   readonly coldMs?: number;
   readonly memoryMb?: number;
-  /** Operations of the core. */
+  /** The number of operations in the core. */
   readonly core?: number;
   /** Longest of many files, warm. */
   readonly eachMs?: number;
 };
 
-/** What one fresh process measures. */
+/** One benchmark, measured in a fresh process. */
 export type Row = {
   readonly name: string;
   readonly goal: Goal;
-  /** What Go Porcupine took, best of one and two threads: quoted, and not of the very same histories. */
+  /** Go Porcupine's time, the better of one and two threads. Quoted, and not from exactly the same histories. */
   readonly go: string;
   readonly what:
     | { readonly kind: "made"; readonly shape: LargeShape; readonly engine: Engine }
@@ -26,7 +26,7 @@ export type Row = {
     | { readonly kind: "streamed"; readonly shape: LargeShape; readonly format: "hist1" | "jsonl" };
 };
 
-/** `auto`: what users get. `search`: fast paths off. `checker`: the whole checker, its core included. */
+/** `auto`: the default. `search`: fast paths off. `checker`: the whole checker, including the core. */
 export type Engine = "auto" | "search" | "checker";
 
 type Model = LargeShape["model"];
@@ -121,7 +121,7 @@ const searchRows: readonly Row[] = [
   search(shape("cas-register", 10_000, 10, 1), 550),
 ];
 
-/** Whole programs, started, reading and checking. */
+/** Whole programs, including startup, reading and checking. */
 const streamedRows: readonly Row[] = (["hist1", "jsonl"] as const).map((format) => ({
   name: `vkv 10M c50 k1000 u0 from ${format}, the whole program`,
   goal: { verdict: "valid", coldMs: format === "hist1" ? 8000 : 30_000, memoryMb: 1024 },
@@ -129,7 +129,7 @@ const streamedRows: readonly Row[] = (["hist1", "jsonl"] as const).map((format) 
   what: { kind: "streamed", shape: shape("versioned-kv", 10 * million, 50, 1000), format },
 }));
 
-/** Reading the file included. */
+/** Includes reading the file. */
 function transactional(shape: LargeTransactions, goal: Goal): Row {
   const name = `${shape.kind} ${shape.transactions / 1000}k transactions`;
   return {
@@ -150,7 +150,7 @@ const even = Array.from({ length: 52 }, (_, half) => 2 * half);
 const etcdValid = new Set([2, 18, 38, 48, 56, 76, 80, 92, 98, 100, 102]);
 const etcdName = (number: number): string => `etcd_${String(number).padStart(3, "0")}.log`;
 
-/** The verdict that a file of the folder has. */
+/** The expected verdict of a file in the folder. */
 export function expectedOf(file: string): "valid" | "invalid" {
   const number = Number(/^etcd_(\d+)/.exec(file)?.[1] ?? Number.NaN);
   const isValid = Number.isNaN(number) ? file.includes("-ok") : etcdValid.has(number);

@@ -1,7 +1,7 @@
 import type { Measured } from "./measure.ts";
 import type { Goal, Row } from "./rows.ts";
 
-/** One line of the table: a row with what came out, or why nothing did. */
+/** One line of the table: a row with its result, or the reason why it has none. */
 export type Line = { readonly row: Row; readonly result: Measured | string };
 
 const columns = [
@@ -41,7 +41,7 @@ function cellsOf({ row, result }: Line): string[] {
   return [name, engine, `${verdict}${core}`, ...figures, describeGoal(goal), met, go];
 }
 
-/** What a result misses of its goal, in words; a wrong verdict always counts. */
+/** Describes the goals that a result misses. A wrong verdict always counts as a miss. */
 export function goalsMissed(goal: Goal, result: Measured): string[] {
   const missed: string[] = [];
   const hold = (name: string, got: number | null, most: number | undefined): void => {

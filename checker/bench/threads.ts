@@ -7,12 +7,12 @@ import { models } from "../models.ts";
 import { generateLarge, type LargeShape } from "../testing/large-histories.ts";
 
 /**
- * `npm run bench:threads -- [OPERATIONS]` (default 1000000): what a second thread could save of a search.
+ * `npm run bench:threads -- [OPERATIONS]` (default 1000000): estimates how much a second thread could speed up a search.
  *
- * Prints processor time in ms: of the whole history in one thread, of half of its keys in a fresh worker, of
- * copying the columns to shared memory, and of starting a worker that does nothing. With two workers the
- * answer takes at least the sum of the last three; `gain` is the first over that sum. It is the most that can
- * be had: loading the checker in the worker is not counted, nor what two threads take from each other.
+ * Prints CPU time in ms for the whole history in one thread, half of its keys in a fresh worker, copying the columns to shared
+ * memory, and starting an idle worker. With two workers a check takes at least the sum of the last three, and `gain` is the
+ * first divided by that sum. This is an upper bound: it ignores loading the checker in the worker and contention between the
+ * threads.
  */
 const operations = Number(process.argv[2] ?? 1_000_000);
 const shape: LargeShape = {
@@ -20,7 +20,7 @@ const shape: LargeShape = {
 };
 const budget = { stepsMax: Infinity, configurationsMax: 40_000_000, shouldStop: () => false };
 
-/** The search alone: the columns' values are integers that stand for themselves. */
+/** Runs only the search. The columns' values are integers that serve as their own ids. */
 export function searchShared(columns: Omit<Operations, "values">): number {
   const { fastPath: _, ...model } = models["cas-register"] as Model;
   const before = cpuMs();
@@ -29,7 +29,7 @@ export function searchShared(columns: Omit<Operations, "values">): number {
   return cpuMs() - before;
 }
 
-/** Of all threads; nothing else is at work while something is measured. */
+/** The CPU time of all threads. Nothing else runs during a measurement. */
 function cpuMs(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1000;
@@ -71,7 +71,7 @@ function mapColumns(whole: Operations, map: (column: Column) => Column): Operati
   return mapped(whole) as Operations;
 }
 
-/** Runs a script in a fresh worker, and answers what it posts. */
+/** Runs a script in a fresh worker and returns the message that it posts. */
 function inWorker(script: string, workerData: unknown): Promise<number> {
   return new Promise((resolve, reject) => {
     const worker = new Worker(script, { eval: true, workerData });
@@ -104,5 +104,5 @@ async function main(): Promise<void> {
   process.stdout.write(`${String(operations).padStart(10)}${ms}${ratio.padStart(8)}\n`);
 }
 
-// A worker imports this file for `searchShared` alone.
+// A worker imports this file only for `searchShared`.
 if (isMainThread) await main();

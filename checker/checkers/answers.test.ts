@@ -15,7 +15,7 @@ const proxy = { status: 200 };
 const lost = { lost: "timeout" };
 const refused = { notSent: "ECONNREFUSED" };
 
-/** A history of one put at version 3 (or an append) that ended so. */
+/** A history of one put at version 3 (or one append) with the given ending. */
 function historyOf(ending: string, wire: readonly object[] | undefined, f: string): Op[] {
   const [type = "", error] = ending.split(" ");
   const end = { index: 1, time: 1, process: 0, type, f, key: "k", ...(error && { error }), wire };
@@ -27,7 +27,7 @@ function verdictOf(ending: string, wire: readonly object[], f = "put"): string {
   return checker.check(historyOf(ending, wire, f), {}, unbounded).verdict;
 }
 
-t.test("what a put says agrees with its copies", async (t) => {
+t.test("a put whose outcome agrees with its copies is valid", async (t) => {
   const right: readonly [string, readonly object[]][] = [
     ["ok", [lost, ok]],
     ["ok", [unknown, redirect, ok]],
@@ -44,7 +44,7 @@ t.test("what a put says agrees with its copies", async (t) => {
   for (const [ending, wire] of right) t.equal(verdictOf(ending, wire), "valid", ending);
 });
 
-t.test("more doubt than there is, or less, is a wrong answer", async (t) => {
+t.test("reporting too much or too little uncertainty is a wrong-answer anomaly", async (t) => {
   const wrong: readonly [string, readonly object[]][] = [
     ["info ErrMaybe", [lost, ok]],
     ["info timeout", [lost, ok]],
@@ -72,14 +72,14 @@ t.test("more doubt than there is, or less, is a wrong answer", async (t) => {
   ]);
 });
 
-t.test("a refusal proves nothing of an append", async (t) => {
+t.test("a rejection proves nothing about an append", async (t) => {
   t.equal(verdictOf("info http-409", [higher, lost], "append"), "valid");
   t.equal(verdictOf("fail ErrVersion", [lost, higher], "append"), "invalid");
   t.equal(verdictOf("ok", [lost, ok], "append"), "valid");
 });
 
 t.test(
-  "an append whose session had expired did nothing, whatever it says of earlier copies",
+  "a copy of an append whose session had expired did nothing, but earlier copies may have",
   async (t) => {
     const expired = { status: 409, error: "ErrSession" };
 
@@ -90,7 +90,7 @@ t.test(
   },
 );
 
-t.test("other functions, and operations that were sent once, are not judged", async (t) => {
+t.test("other functions, and operations that were sent once, are not checked", async (t) => {
   t.equal(verdictOf("ok", [lost, higher], "acquire"), "valid");
   const once = checker.check(historyOf("ok", undefined, "put"), {}, unbounded);
   t.match(once, { verdict: "valid", stats: { resent: 0 } });

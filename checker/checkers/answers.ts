@@ -5,23 +5,23 @@ import type { Checker, CheckResult } from "../contracts/checker.ts";
 import type { Op } from "../history/history.ts";
 import { pairOperations } from "../history/pairing.ts";
 
-/** What the wire saw of one copy of a request: an answer, or that none came. */
+/** The response to one copy of a request, or the fact that none arrived. */
 type Copy = AnsweredCopy & { readonly version?: number };
 
-/** What a completion should have been, or must not be, and why. */
+/** The outcome that a completion should have had, or must not have, and why. */
 type Contradiction = Pick<AnswerDetail, "due" | "why">;
 type AnswerDetail = Extract<AnomalyDetail, { readonly kind: "answer" }>;
 
-/** Calls that are one request each, sent again until an answer decides them. */
+/** Functions that consist of one request, which is resent until a response decides the outcome. */
 const judged: ReadonlySet<string> = new Set(["put", "append"]);
 
 /**
- * What a client says of an operation agrees with what came over the wire, where it was sent more than
- * once (`wire` of a completion: every copy, in order).
+ * Checks that the outcome that a client reports for a resent operation agrees with the responses it received. A completion's
+ * `wire` lists every copy of the request, in order.
  *
- * `ok` needs an acknowledged copy, and an acknowledged copy needs `ok`; `fail` needs every copy to
- * have done nothing; ErrMaybe needs a copy in doubt, and a later one refused by a version beyond its
- * own. A clerk that reports more doubt than there is breaks no model: only the wire convicts it.
+ * `ok` needs an acknowledged copy, and an acknowledged copy needs `ok`. `fail` needs every copy to have done nothing. ErrMaybe
+ * needs a copy in doubt, and a later copy rejected because of a higher version. A clerk that reports too much uncertainty
+ * violates no model, so only this checker detects it.
  */
 export const checker: Checker = {
   name: "answers",
@@ -68,7 +68,7 @@ function copiesOf(op: Op): readonly Copy[] | null {
   return Array.isArray(wire) && wire.length > 0 && wire.every(isObject) ? (wire as Copy[]) : null;
 }
 
-/** What the copies prove that the completion denies; null when it agrees with them. */
+/** How the copies contradict the completion; null if they agree. */
 function contradiction(
   { type, f, error }: Op,
   copies: readonly Copy[],
@@ -104,7 +104,7 @@ function didNothing(f: string, { status, error, notSent }: Copy): boolean {
   return f === "put" && isRefusal;
 }
 
-/** To whom and when it went is no part of what was answered. */
+/** Omits the copy's destination and time, which are not part of the response. */
 function answerIn({ status, error, notSent }: Copy): AnsweredCopy {
   return {
     ...(status === undefined ? {} : { status }),
@@ -119,7 +119,7 @@ function anomalyOf(
   copies: readonly Copy[],
   { due, why }: Contradiction,
 ): Anomaly {
-  // To whom and when is no part of what was answered.
+  // The destination and time are not part of the response.
   const told = ["status", "error", "version", "lost", "notSent"];
   const seen = copies.map((copy) => JSON.stringify(copy, told)).join(", ");
   return {

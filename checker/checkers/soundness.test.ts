@@ -10,9 +10,9 @@ import { toLines } from "../testing/lines.ts";
 import { createRandom } from "../testing/random.ts";
 import { SmallHistories } from "../testing/small-histories.ts";
 
-// What these checkers call invalid breaks a promise that every linearizable history keeps. So on random
-// small histories, right and wrong ones, none of them may accuse where brute force finds an order; and
-// each must find a good share of what is wrong.
+// These checkers report `invalid` only for violations that no linearizable history has. On random small histories, both valid
+// and invalid, none may report a violation if brute force finds an order. Each must also detect a good share of the invalid
+// histories.
 
 const budget: Budget = { stepsMax: Infinity, configurationsMax: Infinity, shouldStop: () => false };
 const historiesCount = 600;
@@ -21,7 +21,7 @@ type Case = {
   readonly checker: string;
   readonly model: string;
   readonly options?: CheckOptions;
-  /** Least share of the histories that are not linearizable which it must call invalid. */
+  /** The minimum share of non-linearizable histories that the checker must report as invalid. */
   readonly foundAtLeast: number;
 };
 
@@ -46,7 +46,7 @@ const cases: readonly Case[] = [
 ];
 
 for (const { checker: name, model: modelName, options = {}, foundAtLeast } of cases) {
-  t.test(`${name} accuses no linearizable history of ${modelName}`, async (t) => {
+  t.test(`${name} rejects no linearizable history of ${modelName}`, async (t) => {
     const checker = checkers[name];
     const model = models[modelName] as Model;
     const histories = new SmallHistories(model, createRandom(5));
@@ -71,7 +71,7 @@ for (const { checker: name, model: modelName, options = {}, foundAtLeast } of ca
 }
 
 t.test(
-  "none accuses what a correct store answered, many clients and lost answers among it",
+  "no checker rejects a correct store's history, even with many clients and lost responses",
   async (t) => {
     for (const { checker: name, model, options = {} } of cases) {
       const random = createRandom(13);

@@ -27,7 +27,7 @@ t.test("a run that did too little is vacuous, never valid", async (t) => {
   }
 });
 
-t.test("operations are counted by function and by end", async (t) => {
+t.test("operations are counted by function and by outcome", async (t) => {
   const ops = history(["put", "ok"], ["put", "fail"], ["get", "info"]);
   const { stats } = checker.check(ops, { okAtLeast: 0 }, budget);
   t.match(stats, {
@@ -38,7 +38,7 @@ t.test("operations are counted by function and by end", async (t) => {
   });
 });
 
-t.test("a run that sent less than it was asked to is vacuous", async (t) => {
+t.test("a run that sent fewer operations than requested is vacuous", async (t) => {
   /** One every 10 ms for a second, and a read five seconds later. */
   const moments = [...Array.from({ length: 100 }, (_, at) => at * 1e7), 6e9];
   const ops = moments.flatMap((time, process): Op[] => [

@@ -112,7 +112,7 @@ t.test("checkers of other anomalies count the keys", async (t) => {
   }
 });
 
-t.test("a check that is told to stop gives a lower bound", async (t) => {
+t.test("a stopped check gives a lower bound", async (t) => {
   let isInvalid = false;
   const budget = { ...unlimited, shouldStop: () => isInvalid, onInvalid: () => (isInvalid = true) };
   const ops = inTurn(...["a", "b"].map((key) => ({ f: "read", key, value: 7 })));

@@ -1,13 +1,13 @@
 import type { IsolationAnomaly } from "../transactions/explanation/isolation-anomaly.ts";
 import type { Story } from "./story.ts";
 
-/** An operation that cannot be ordered, and what it contradicts, for people and for the report. */
+/** A violation that a checker found, such as an operation that cannot be ordered, with the evidence for reports. */
 export type Anomaly = {
   readonly kind:
     | "stale-read"
     | "lost-write"
     | "duplicate"
-    /** One version stood for two values: puts that conditions should have parted all took effect. */
+    /** One version had two values: conditional puts that should have excluded each other all took effect. */
     | "duplicate-version"
     | "phantom"
     | "broken-lock"
@@ -18,26 +18,26 @@ export type Anomaly = {
     /** Two transactions each did what the other one's effect forbids. */
     | "write-skew"
     | "broken-session"
-    /** Replicas differ where they have to be equal. */
+    /** Replicas that must be equal differ. */
     | "split-brain"
     | "torn-record"
     | "corrupt-data"
     | "broken-watch"
-    /** An ephemeral znode went before its session, or stayed after it. */
+    /** An ephemeral znode disappeared before its session ended, or outlived it. */
     | "wrong-ephemeral"
-    /** A sequential name is not above all earlier ones. */
+    /** A sequential name is not greater than all earlier names. */
     | "reused-name"
     | "unordered"
     | "stuck"
     | "too-little"
     | "broken-invariant"
-    /** A process of the subject ended by itself. */
+    /** A process of the subject exited unexpectedly. */
     | "gave-up";
   readonly key?: string;
-  /** When it showed, nanoseconds, and at which nodes: of what was seen inside the subject. */
+  /** For an anomaly observed inside the subject: when it occurred, in nanoseconds, and on which nodes. */
   readonly time?: number;
   readonly nodes?: readonly string[];
-  /** Of what did not happen: since when it was due, nanoseconds. */
+  /** For an expected event that did not happen: the time from which it was due, in nanoseconds. */
   readonly since?: number;
   /** `index` of the invocation that cannot be ordered. */
   readonly operation?: number;
@@ -49,42 +49,42 @@ export type Anomaly = {
   readonly observed?: string;
   /** One sentence: why no order of the core works. */
   readonly reason?: string;
-  /** What `expected` and `observed` say, in fields: for programs. */
+  /** A machine-readable form of `expected` and `observed`. */
   readonly detail?: AnomalyDetail;
   /**
-   * Operations that cannot be ordered even if every other observer is dropped and every other mutation may
-   * take effect at any time after its call, or never: in the order of calls.
+   * Operations that cannot be ordered even if every other observer is dropped and every other mutation may take effect at any
+   * time after its call, or never. Sorted in call order.
    */
   readonly core?: readonly CoreOperation[];
-  /** None of the core can be relaxed as well; false when a limit was reached before that was shown. */
+  /** True if no operation of the core can also be relaxed; false if a limit was reached before that was proven. */
   readonly isMinimal?: boolean;
-  /** The core holds only if every other mutation took effect before its return, or never. Absent: false. */
+  /** If true, the core assumes that every other mutation took effect before its return, or never. Default: false. */
   readonly areOthersTimely?: boolean;
-  /** Of transactions: which anomaly it is, and its cycle. */
+  /** For transactions: the type of isolation anomaly and its cycle. */
   readonly isolation?: IsolationAnomaly;
   readonly story?: Story;
-  /** Where each order of the core dies: of a core of at most six operations, where that could be told. */
+  /** Where each order of the core fails. Set only for a core of at most six operations, if it could be determined. */
   readonly orders?: CoreOrders;
 };
 
-/** The orders of a core that keep to real time: all of them are dead ends. */
+/** The orders of a core that respect real time. All of them are dead ends. */
 export type CoreOrders = {
-  /** How many there are. */
+  /** The number of such orders. */
   readonly orders: number;
-  /** Those that end most orders first, at most twelve. */
+  /** At most twelve dead ends, starting with those that rule out the most orders. */
   readonly deadEnds: readonly DeadEnd[];
   readonly more: number;
 };
 
 export type DeadEnd = {
   /**
-   * `impossible`: the last of `order` is not possible after those before it, whatever operations outside of
-   * the core happen in between. `twice`: the whole order would take one of those to take effect twice.
+   * `impossible`: the last operation of `order` cannot follow the earlier ones, whatever operations outside the core happen in
+   * between. `twice`: the whole order would need an operation outside the core to take effect twice.
    */
   readonly kind: "impossible" | "twice";
   /** `index`es of the core's operations in this order. */
   readonly order: readonly number[];
-  /** The states that are possible before the last one, or at the end of a `twice`: at most three. */
+  /** At most three of the states that are possible before the last operation, or at the end for `twice`. */
   readonly states: readonly string[];
   readonly moreStates: number;
   /** How many orders end here or at the same place. */
@@ -107,49 +107,49 @@ export type CoreOperation = {
   /** Nanoseconds; null where they are not known. */
   readonly callTime: number | null;
   readonly returnTime: number | null;
-  /** What the others allow there. */
+  /** What the other operations allow at this point. */
   readonly expected: string;
   readonly observed: string;
 };
 
-/** What the sentences of an anomaly say, in fields. */
+/** A machine-readable form of an anomaly's description. */
 export type AnomalyDetail =
-  /** Of `stuck`: nothing was acknowledged. `away`: how nodes that were not waited for stayed away, in words. */
+  /** For `stuck`: nothing was acknowledged. `away` describes the absence of nodes that were not waited for. */
   | { readonly kind: "silence"; readonly away?: string }
-  /** Of `stuck`: some was, and something else was missing in time. */
+  /** For `stuck`: some operations were acknowledged, but something else did not happen in time. */
   | { readonly kind: "late"; readonly away?: string }
-  /** Of `stuck`: `leader` led `term`, all of `core` heard it, and it led no more. */
+  /** For `stuck`: `leader` led `term` and reached all nodes in `core`, but then lost its leadership. */
   | {
       readonly kind: "deposed";
       readonly core: readonly string[];
       readonly leader: string;
       readonly term: number;
     }
-  /** Of `wrong-answer`. */
+  /** For `wrong-answer`. */
   | {
       readonly kind: "answer";
-      /** What the client had to report, or must not. */
+      /** The outcome that the client had to report, or must not report. */
       readonly due: "ok" | "no ok" | "fail" | "info" | "no ErrMaybe";
-      /** Why, one clause about the copies of its request. */
+      /** The reason, as one clause about the copies of the request. */
       readonly why: string;
-      /** What came back for each copy, in order. */
+      /** The response to each copy, in order. */
       readonly copies: readonly AnsweredCopy[];
     }
-  /** Of `broken-invariant`: `name` in kebab-case, and what it promises. */
+  /** For `broken-invariant`: the invariant's `name` in kebab-case, and what it guarantees. */
   | { readonly kind: "promise"; readonly name: string; readonly promise: string }
-  /** Of `gave-up`. `gap`: the first and the last index of entries that are nowhere on its disk. */
+  /** For `gave-up`. `gap` is the first and last index of the entries that are missing from the node's disk. */
   | {
       readonly kind: "exit";
       readonly reason: string;
-      /** It could not read its own files. */
+      /** The node could not read its own files. */
       readonly isCorrupt: boolean;
       readonly gap?: { readonly from: number; readonly to: number };
     };
 
-/** An HTTP answer to one copy of a request; without a status there was none. */
+/** The HTTP response to one copy of a request. `status` is absent if there was no response. */
 export type AnsweredCopy = {
   readonly status?: number;
   readonly error?: string;
-  /** Why it was never sent. */
+  /** Why the copy was never sent. */
   readonly notSent?: string;
 };

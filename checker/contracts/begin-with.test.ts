@@ -23,13 +23,13 @@ const values: Readonly<Record<string, unknown>> = {
 
 for (const [name, model] of Object.entries(models)) {
   if (values[name] === undefined) {
-    t.test(`${name} always begins alike, and says so`, async (t) => {
+    t.test(`${name} rejects an initial value`, async (t) => {
       t.throws(() => beginWith(model, 1), { message: /always begins alike/ });
       t.equal(beginWith(model, null), model, "null is what it is without");
     });
     continue;
   }
-  t.test(`${name}: an initial value is what a client brings there first`, async (t) => {
+  t.test(`${name}: an initial value acts like a client's first write`, async (t) => {
     const random = createRandom(3);
     const begun = beginWith(model, values[name]);
     const verdicts = new Map<string, number>();
@@ -51,7 +51,7 @@ for (const [name, model] of Object.entries(models)) {
   });
 }
 
-/** Lines of a client that brings the key of the others to the value. */
+/** The ops of an extra client that sets the history's key to the initial value. */
 function firstCalls(model: Model, name: string, ops: readonly Op[]): Op[] {
   const calls = model.callsTo?.(values[name]) ?? [];
   const key = ops[0]?.key;
@@ -63,7 +63,7 @@ function firstCalls(model: Model, name: string, ops: readonly Op[]): Op[] {
     }));
 }
 
-t.test("what an object cannot hold is refused in words", async (t) => {
+t.test("an impossible initial value is rejected with an explanation", async (t) => {
   t.throws(() => beginWith(models["counter"] as Model, "x"), { message: /expected an integer/ });
   t.throws(() => beginWith(models["set"] as Model, 4), { message: /expected a list/ });
 });

@@ -3,11 +3,11 @@ import type { Operation } from "../history/operation.ts";
 import type { Model } from "./model.ts";
 
 /**
- * The model of an object that does not begin empty: each key has `value` before the first operation, as if a client
- * had brought it there (see `Model.callsTo`). Null is the model as it is.
+ * Returns the model of an object that does not start empty. Each key has `value` before the first operation, as if a client
+ * had written it (see `Model.callsTo`). A null `value` returns the model unchanged.
  *
- * It is judged by the search, as the faster ways take it for granted that the object begins empty. Throws
- * `HistoryError` for a model that always begins alike, and for a value that it cannot have.
+ * The result is always checked by the search, because the faster methods assume that the object starts empty. Throws
+ * `HistoryError` if the model has a fixed initial state or cannot hold the value.
  */
 export function beginWith(model: Model, value: unknown): Model {
   if (value === null) return model;
@@ -33,7 +33,7 @@ export function beginWith(model: Model, value: unknown): Model {
   };
 }
 
-/** The elements of a collection's initial value. Throws `HistoryError` for what is no list. */
+/** The elements of a collection's initial value. Throws `HistoryError` if the value is not a list. */
 export function initialElements(value: unknown): readonly unknown[] {
   if (Array.isArray(value)) return value;
   throw new HistoryError(`expected a list as the initial value, got ${JSON.stringify(value)}`);

@@ -8,50 +8,50 @@ import type { Verdict } from "./verdict.ts";
  * turned into `shouldStop` by `porcupine-ts/node`.
  */
 export type Budget = {
-  /** Search steps at most; `Infinity` for no bound. */
+  /** The maximum number of search steps; `Infinity` for no limit. */
   readonly stepsMax: number;
-  /** Remembered configurations at most: bounds memory (about 64 bytes each). */
+  /** The maximum number of memoized configurations. This limits memory (about 64 bytes each). */
   readonly configurationsMax: number;
   /**
-   * Asked every few thousand steps; true ends the check with `unknown`, or, once the verdict is certain, its
-   * explanation.
+   * Called every few thousand steps. Returning true ends the check with `unknown`. If the verdict is already certain, it ends
+   * only the explanation.
    */
   readonly shouldStop: () => boolean;
-  /** Told as soon as the verdict is `invalid` for certain, without an explanation: what a hard end leaves. */
+  /** Called without an explanation as soon as `invalid` is certain, so that the verdict survives a forced stop. */
   readonly onInvalid?: (result: CheckResult) => void;
 };
 
-/** How far a linearizability check got that its limits ended, on the key that it was at. */
+/** How far a linearizability check got on its current key before a limit stopped it. */
 export type Progress = {
-  /** Absent where keys are not independent, or there are none. */
+  /** Absent if keys are not independent, or there are no keys. */
   readonly key?: string;
-  /** How many of its completed operations some order goes through, of how many. */
+  /** Some valid order covers `ordered` of the key's `of` completed operations. */
   readonly ordered: number;
   readonly of: number;
-  /** The model's state after them, in its words. */
+  /** The state after those operations, as the model describes it. */
   readonly state: string;
-  /** The first to return of those that are not ordered; null when all are. */
+  /** The unordered operation that returned first; null if all are ordered. */
   readonly due: OpenOperation | null;
   /**
-   * What else was under way when that returned and is not ordered: at most 16, in the order of calls, those
-   * that never returned last.
+   * Other unordered operations that were in flight when `due` returned. At most 16, in call order, with those that never
+   * returned last.
    */
   readonly open: readonly OpenOperation[];
-  /** How many they are in all. */
+  /** The total number of such operations. */
   readonly openCount: number;
   /** Keys without a verdict, this one included; 1 where keys are not independent. */
   readonly undecidedKeys: number;
 };
 
-/** An operation in its model's words. `index`: of its invocation. */
+/** An operation as its model describes it. `index` is the index of its invocation. */
 export type OpenOperation = { readonly index: number; readonly text: string };
 
 export type CheckResult = {
   readonly verdict: Verdict;
-  /** One sentence for people, figures included. */
+  /** A one-sentence, human-readable summary with figures. */
   readonly summary: string;
   readonly anomalies: readonly Anomaly[];
-  /** Of an `unknown` of `linearizable` that came to be because a limit ended a search. */
+  /** Set if `linearizable` returns `unknown` because a limit stopped a search. */
   readonly progress?: Progress;
   /** Figures that a report may show, JSON values only. */
   readonly stats?: Readonly<Record<string, unknown>>;
@@ -65,21 +65,20 @@ export type Checker = {
   readonly name: string;
   /** A few words for `whitewater list checkers`. */
   readonly summary: string;
-  /** JSON Schema of the options, by name: what the workload loader accepts beside `checker`. */
+  /** The JSON Schema of each option, by name. The workload loader accepts these keys in addition to `checker`. */
   readonly options: Readonly<Record<string, object>>;
   /** Names of options that must be given. */
   readonly required: readonly string[];
   /**
-   * The functions (`f`) it knows; an operation with another one is a `HistoryError`. Absent: its model knows
-   * them, or it judges what clients did whatever it was.
+   * The supported functions (`f`); any other causes a `HistoryError`. Absent if the checker's model defines them, or if the
+   * checker accepts any function.
    */
   readonly functions?: readonly string[];
   /**
-   * Judges a whole history (nemesis lines included). Deterministic, never mutates its input. An
-   * empty history is never `invalid`. Throws `HistoryError` (code `E_HISTORY`) when the
-   * history is not well-formed.
+   * Checks a whole history, including nemesis lines. Deterministic, and never mutates its input. An empty history is never
+   * `invalid`. Throws `HistoryError` (code `E_HISTORY`) if the history is not well-formed.
    */
   check(ops: readonly Op[], options: CheckOptions, budget: Budget): CheckResult;
-  /** The same of operations in columns, for checkers that need nothing else of a history. */
+  /** Like `check`, but takes operations in columns. For checkers that need nothing else from a history. */
   checkOperations?(operations: Operations, options: CheckOptions, budget: Budget): CheckResult;
 };

@@ -15,7 +15,7 @@ import { defineNondeterministic } from "./define-nondeterministic.ts";
 
 const historiesCount = 600;
 
-/** Small histories of a built-in model, every second one with a changed answer. */
+/** Small histories of a built-in model. Every second history has a corrupted result. */
 function* histories(model: string, random: Random): Iterable<readonly Operation[]> {
   let history: readonly Op[] = [];
   for (let round = 0; round < historiesCount; round++) {
@@ -51,7 +51,7 @@ for (const [name, model] of Object.entries(models)) {
   });
 }
 
-/** A register whose writes may also add an exclamation mark: nobody knows before a read. */
+/** A register whose writes may append an exclamation mark. Only a read reveals whether they did. */
 const loud = {
   init: () => [""],
   steps: (state: string, { f, outcome, input, output }: Operation): readonly string[] => {
@@ -60,7 +60,7 @@ const loud = {
   },
 };
 
-/** Straight from the definition: every order, and every choice in it. */
+/** Follows the definition directly: tries every order, and every choice within it. */
 function isPossible(state: string, left: readonly Operation[]): boolean {
   const isNeeded = ({ outcome }: Operation): boolean => outcome === "ok" || outcome === "refused";
   if (!left.some(isNeeded)) return true;
@@ -71,7 +71,7 @@ function isPossible(state: string, left: readonly Operation[]): boolean {
   });
 }
 
-t.test("a specification that leaves results open", async (t) => {
+t.test("a nondeterministic specification can be checked", async (t) => {
   const model = defineNondeterministic({ name: "loud", ...loud });
   const random = createRandom(5);
   const verdicts = { valid: 0, invalid: 0 };
@@ -93,7 +93,7 @@ const operation = { index: 0, process: 0, outcome: "ok", call: 0, return: 1 } as
 const add = { ...operation, f: "add", input: 1 };
 const has = { ...operation, f: "has", input: 1, call: 2, return: 3 };
 
-t.test("states that are no JSON values need an identity", async (t) => {
+t.test("states that are not JSON values need an identity", async (t) => {
   const set: ModelSpec<ReadonlySet<unknown>> = {
     init: () => new Set(),
     step: (state, { f, input }) => {
@@ -116,8 +116,8 @@ t.test("states that are no JSON values need an identity", async (t) => {
   }
 });
 
-t.test("who looks at the process is not taken for somebody else", async (t) => {
-  // Only process 7 can open it, and both asks look alike but for the process.
+t.test("operations that differ only by process are not treated as interchangeable", async (t) => {
+  // Only process 7 can open it, and the two requests differ only in their process.
   const model = defineModel<boolean>({
     init: () => false,
     step: (isOpen, { f, process }) =>
@@ -136,7 +136,7 @@ t.test("who looks at the process is not taken for somebody else", async (t) => {
   );
 });
 
-t.test("a state that JSON cannot tell says what it holds", async (t) => {
+t.test("the error for a state that JSON cannot represent names its contents", async (t) => {
   const circular: unknown[] = [];
   circular.push({ circular });
   t.throws(() => stateKey([1, Number.NaN]), {

@@ -2,21 +2,20 @@ import { canonicalJson } from "../base/json.ts";
 import type { Operation } from "../history/operation.ts";
 import type { Model } from "./model.ts";
 
-/** What a model of one's own must say; the rest has defaults that are right for any model. */
+/** The required parts of a custom model. The rest has defaults that are correct for any model. */
 export type ModelSpec<State> = Pick<Model<State>, "init" | "step"> &
   Partial<Omit<Model<State>, "init" | "step">> & {
-    /** Whether two states are the same, where they are no JSON values and there is no `key`. */
+    /** Compares two states. Needed if states are not JSON values and there is no `key`. */
     equal?(a: State, b: State): boolean;
-    /** Goes with `equal`, and makes it fast: equal states have equal hashes. Any number, or a text. */
+    /** Speeds up `equal`. Returns any number or string; equal states must have equal hashes. */
     hash?(state: State): number | string;
   };
 
 /**
- * A model of one's own: `init` and `step` are enough.
+ * Defines a custom model. Only `init` and `step` are required.
  *
- * Defaults: any `f` is known, keys are independent of each other, states are JSON values (a `TypeError`
- * tells when one is not), and which operations are observers is found out by the search. Naming them in
- * `isObserver` makes checks faster and cores smaller.
+ * By default, any `f` is accepted, keys are independent, states must be JSON values (otherwise a `TypeError` is thrown), and
+ * the search detects which operations are observers. Providing `isObserver` makes checks faster and cores smaller.
  */
 export function defineModel<State>(spec: ModelSpec<State>): Model<State> {
   const { equal, hash, ...rest } = spec;
@@ -34,13 +33,13 @@ export function defineModel<State>(spec: ModelSpec<State>): Model<State> {
   };
 }
 
-/** Canonical JSON of a state, refusing what JSON would make equal though it is not. */
+/** The canonical JSON of a state. Throws for values that would make different states serialize alike. */
 export function stateKey(state: unknown): string {
   refuseUnkeyable(state);
   return canonicalJson(state);
 }
 
-/** `within`: the arrays and objects that the value is in. */
+/** `within` lists the arrays and objects that contain the value. */
 function refuseUnkeyable(value: unknown, within: readonly unknown[] = []): void {
   if (value === null || typeof value === "string" || typeof value === "boolean") return;
   if (typeof value === "number" && Number.isFinite(value)) return;
@@ -70,7 +69,7 @@ function isPlainPrototype(prototype: unknown): boolean {
   return prototype === null || prototype === Object.prototype;
 }
 
-/** Numbers states as they are met, and remembers them as long as the model lives. */
+/** Numbers states in order of appearance, and keeps them for the lifetime of the model. */
 function keyByEqual<State>(
   equal: (a: State, b: State) => boolean,
   hash: (state: State) => number | string = () => 0,

@@ -2,16 +2,16 @@ import type { Operation } from "../history/operation.ts";
 import { defineModel, type ModelSpec, stateKey } from "./define-model.ts";
 import type { Model } from "./model.ts";
 
-/** A specification that leaves open what an operation does: each step has any number of next states. */
+/** A nondeterministic specification: each step has any number of next states. */
 export type NondeterministicSpec<State> = Omit<
   ModelSpec<readonly State[]>,
   "init" | "step" | "key" | "describeState" | "equal" | "hash"
 > & {
-  /** The states in which the object may begin, at least one. */
+  /** The possible initial states, at least one. */
   init(): readonly State[];
   /** The states after `operation`, none when it could not have had this outcome in `state`. */
   steps(state: State, operation: Operation): readonly State[];
-  /** Identity of a state; canonical JSON where it is left out. */
+  /** The identity of a state. Defaults to its canonical JSON. */
   key?(state: State): string | number;
   describeState?(state: State): string;
 };

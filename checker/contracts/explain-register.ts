@@ -2,7 +2,7 @@ import { canonicalJson, isSameJson } from "../base/json.ts";
 import type { Operation } from "../history/operation.ts";
 import type { Explanation, LookAhead } from "./model.ts";
 
-/** What a kind of register says of its operations. */
+/** Describes how the operations of a register model set and observe values. */
 export type RegisterWords = {
   describe(operation: Operation): string;
   /** The value that an operation sets if it takes effect; `undefined` when it sets none. */
@@ -11,7 +11,7 @@ export type RegisterWords = {
   valueSeen(operation: Operation): unknown;
 };
 
-/** A value that is set once at most must stay until all who saw it have been called. */
+/** A value that is set at most once must remain until every operation that observed it has been called. */
 export function lookAheadInRegister(
   operations: readonly Operation[],
   { valueSet, valueSeen }: RegisterWords,
@@ -40,7 +40,7 @@ export function lookAheadInRegister(
   };
 }
 
-/** Explains a register's culprit by where the value it saw came from, and what replaced it. */
+/** Explains a register's culprit by naming the source of the value it saw and the write that replaced that value. */
 export function explainRegister(
   operations: readonly Operation[],
   culprit: Operation,

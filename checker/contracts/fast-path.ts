@@ -2,14 +2,14 @@ import type { Operations } from "../history/operations.ts";
 
 /** An exact way to decide one partition that is faster than the search. */
 export type FastPath = {
-  /** Names it in results, e.g. `zones`. */
+  /** The name shown in results, e.g. `zones`. */
   readonly name: string;
-  /** Partitions of fewer operations are left to the search, which is over before this one is. Absent: 0. */
+  /** Partitions with fewer operations are left to the search, which is faster for them. Default: 0. */
   readonly rowsMin?: number;
   /**
-   * Called once a history; the function it gives is called once a partition, with its rows in the order
-   * of calls. That checks its own precondition on the data and returns null when it does not hold: then
-   * nothing is proven. Scratch space may live between the calls.
+   * Called once per history. The returned function is called once per partition, with its rows in call order. It checks its
+   * own precondition on the data and returns null if that does not hold, in which case nothing is proven. Scratch space may be
+   * reused between calls.
    */
   prepare(operations: Operations): (rows: Int32Array) => FastDecision | null;
 };

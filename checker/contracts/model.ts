@@ -16,56 +16,56 @@ export type Model<State = unknown> = {
   /** Kebab-case; equals the file's name. */
   readonly name: string;
   readonly summary: string;
-  /** The functions (`f`) it knows, all if none; an operation with another one is a `HistoryError`. */
+  /** The supported functions (`f`); any other causes a `HistoryError`. An empty list allows all functions. */
   readonly functions: readonly string[];
   /** True when the operations of different keys do not influence each other. */
   readonly partitionByKey: boolean;
   /** What is wrong with the argument or the result of an operation, if the model cannot read it. */
   malformed?(operation: Operation): string | undefined;
-  /** Tells rows that are certainly not `malformed` by their columns: the others are looked at as objects. */
+  /** Uses the columns to identify rows that are certainly not `malformed`. Other rows are checked as objects. */
   readable?(operations: Operations): (row: number) => boolean;
   init(): State;
   /**
-   * What a client would call to bring the object from `init()` to a value, for histories that begin with one, see
-   * `beginWith`. Absent where the object always begins alike.
+   * The calls that take the object from `init()` to `value`, for histories with an initial value (see `beginWith`). Absent if
+   * the object's initial state is fixed.
    */
   callsTo?(value: unknown): readonly Pick<Operation, "f" | "input">[];
   /**
-   * State after `operation`, or `undefined` when it could not have had this outcome in `state`. For
-   * an outcome that nobody knows, what the operation does if it takes effect (same state: nothing).
+   * Returns the state after `operation`, or `undefined` if it could not have had this outcome in `state`. For an unknown
+   * outcome, returns the state after the operation takes effect (the same state if it does nothing).
    */
   step(state: State, operation: Operation): State | undefined;
   /** Identity of a state: two states that come from one `init()` are equal iff their keys are. */
   key(state: State): string | number;
-  /** An operation that never changes the state in any outcome it can have had (reads, refusals). */
+  /** True if the operation cannot have changed the state, whatever its outcome was (reads, rejections). */
   isObserver(operation: Operation): boolean;
   describeState(state: State): string;
   describeOperation(operation: Operation): string;
   /**
-   * True when a `maybe` operation was evaluated before its return even if it had no effect, so that
-   * `step` judges both cases at one moment. Otherwise such an operation may also never have run.
+   * True if a `maybe` operation was evaluated before its return even if it had no effect, so that `step` covers both cases at
+   * one point in time. Otherwise such an operation may also never have run.
    */
   readonly maybeIsEvaluated?: boolean;
-  /** `step` as rules over integers, for the search: exactly what `init` and `step` say, much faster. */
+  /** `init` and `step` as rules over integers, for the search. Exactly equivalent, but much faster. */
   readonly rules?: RuleForm;
-  /** The same for a model whose state is a text that grows. */
+  /** Like `rules`, for a model whose state is a growing string. */
   readonly texts?: TextForm;
-  /** The same for a model whose state is a sum. */
+  /** Like `rules`, for a model whose state is a sum. */
   readonly sums?: SumForm;
-  /** True when `isObserver` says nothing, and the search has to find out. */
+  /** True if `isObserver` gives no information, so the search must detect observers itself. */
   readonly findsObservers?: boolean;
   /** Decides partitions exactly where it applies, before any search. */
   readonly fastPath?: FastPath;
-  /** What the operations of one partition rule out at once: speeds up the search, changes no verdict. */
+  /** Derives pruning conditions from one partition's operations. Speeds up the search without changing verdicts. */
   lookAhead?(operations: readonly Operation[]): LookAhead<State>;
   /**
-   * Why a core has no order, in the model's own words. `operations`: a relaxed history, so whoever has an
-   * outcome besides `open` is of the core; `culprit`: the one of the core that returned last.
+   * Explains in the model's terms why a core has no order. `operations` is a relaxed history, so every operation whose outcome
+   * is not `open` belongs to the core. `culprit` is the core operation that returned last.
    */
   explain?(operations: readonly Operation[], culprit: Operation): Explanation;
   /**
-   * Why a core, by return, has no order: one sentence without its stop; `undefined` where the model knows
-   * none. The core is minimal unless a budget ended. `relaxed`: the whole relaxed history, the core among it.
+   * Returns one sentence, without a period, on why `core` (sorted by return) has no order, or `undefined` if the model has no
+   * reason. The core is minimal unless the budget ran out. `relaxed` is the whole relaxed history, core included.
    */
   reason?(core: readonly Operation[], relaxed: readonly Operation[]): string | undefined;
 };
@@ -74,30 +74,29 @@ export type Model<State = unknown> = {
 export type LookAhead<State> = {
   /** False when no order of all operations passes through `state`. */
   admits(state: State): boolean;
-  /** How far the state has moved on; no step ever lowers it. */
+  /** How far the state has advanced. No step ever lowers this number. */
   progress(state: State): number;
-  /** The highest progress at which `operation` is still possible; Infinity when any is. */
+  /** The highest progress at which `operation` is still possible; Infinity if there is no limit. */
   limit(operation: Operation): number;
   /** The latest call of an operation that is possible in `state` only; -Infinity when there is none. */
   neededUntil(state: State): number;
   /**
-   * False when an operation that may never have happened need not be used to come to `state`: without it,
-   * every required operation to come would have the same outcome. Absent: always true.
+   * False if reaching `state` does not require using an optional operation (one that may never have happened), because all
+   * remaining required operations would have the same outcome without it. Default: always true.
    */
   isWanted?(state: State): boolean;
-  /** True when `state`, once it is left, cannot come about again. */
+  /** True if `state` cannot recur once it has been left. */
   isUnique(state: State): boolean;
   /**
-   * True when `operation` is possible in every state, its result does not depend on that state, and no
-   * operation asks for a state to be *another* one. Then it goes at once between two states that nobody
-   * to come needs.
+   * True if `operation` is possible in every state, its result does not depend on that state, and no operation requires the
+   * state to *differ* from a value. It can then be placed immediately between two states that nothing later needs.
    */
   isBlind(operation: Operation): boolean;
 };
 
 export type Explanation = {
   readonly kind: Anomaly["kind"];
-  /** Of the culprit, like `observed`. */
+  /** Describes the culprit, as does `observed`. */
   readonly expected: string;
   readonly observed: string;
   readonly related: readonly Operation[];

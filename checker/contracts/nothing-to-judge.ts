@@ -1,6 +1,6 @@
 import type { CheckResult } from "./checker.ts";
 
-/** Of a history without an operation: a night of crashed tests is no proof that anything works. */
+/** The result for a history without operations. A campaign of crashed tests does not prove that anything works. */
 export const nothingToJudge: CheckResult = {
   verdict: "vacuous",
   summary: "no operation to judge",

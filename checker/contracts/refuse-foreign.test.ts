@@ -7,7 +7,7 @@ import { refuseForeign, refuseForeignRows } from "./refuse-foreign.ts";
 const values = [undefined, null, "a", [], [1, 2], ["a", "b", "c"], { version: 1 }, { token: 1 }];
 const versioned = [0, 1, -1, 0.5, 2 ** 31, "1"].map((version) => ({ value: "v", version }));
 
-t.test("columns tell of the same foreign operations as objects do", async (t) => {
+t.test("columns and objects reject the same unsupported operations", async (t) => {
   for (const model of Object.values(models)) {
     let refused = 0;
     for (const f of [...model.functions, "dance"]) {
@@ -27,7 +27,7 @@ t.test("columns tell of the same foreign operations as objects do", async (t) =>
   }
 });
 
-t.test("a cas without its two values is refused, it would be one of null to null", async (t) => {
+t.test("a cas without its two values is rejected, not read as null to null", async (t) => {
   const model = models["cas-register"];
   if (model === undefined) throw new Error("cas-register is a model");
   const at = { index: 7, process: 0, call: 0, return: 1, f: "cas", outcome: "ok" } as const;

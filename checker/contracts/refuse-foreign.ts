@@ -5,7 +5,7 @@ import { type Operations, operationAt } from "../history/operations.ts";
 import type { Checker } from "./checker.ts";
 import type { Model } from "./model.ts";
 
-/** What transactions are called; one checker knows them. */
+/** The function name of transactions. Only one checker supports it. */
 export const transactionFunction = "txn";
 
 /** Throws a `HistoryError` for an operation that the model does not know or cannot read. */
@@ -16,7 +16,7 @@ export function refuseForeign(model: Model, operation: Operation): void {
   if (problem !== undefined) throw new HistoryError(`op ${index}: ${problem}`, { index });
 }
 
-/** The same for all operations, the first foreign one counts; by their columns as far as these tell. */
+/** Like `refuseForeign`, but throws for the first unsupported row. Uses only the columns where they suffice. */
 export function refuseForeignRows(model: Model, operations: Operations): void {
   const { count, f, functions } = operations;
   const isKnown = functions.map((name) => isKnownTo(model, name));
@@ -28,8 +28,8 @@ export function refuseForeignRows(model: Model, operations: Operations): void {
 }
 
 /**
- * Throws a `HistoryError` for the first operation whose function the checker does not know: passed over, what it
- * did would be called a harm.
+ * Throws a `HistoryError` for the first operation whose function the checker does not support. If the operation were skipped,
+ * its effect would be reported as an anomaly.
  */
 export function refuseForeignFunctions(checker: Checker, operations: Operations): void {
   const { name, functions: known = [] } = checker;
@@ -42,7 +42,7 @@ export function refuseForeignFunctions(checker: Checker, operations: Operations)
   refuseFunction(`checker ${name}`, known, foreign);
 }
 
-/** The same of the lines of a history. */
+/** Like `refuseForeignFunctions`, for the lines of a history. */
 export function refuseForeignLines(
   { name, functions: known = [] }: Checker,
   ops: readonly Op[],
@@ -51,7 +51,7 @@ export function refuseForeignLines(
   if (foreign !== undefined) refuseFunction(`checker ${name}`, known, foreign);
 }
 
-/** Throws the `HistoryError` of an operation whose function `who` does not know, with what to do about it. */
+/** Throws a `HistoryError`, with advice, for an operation whose function `who` does not support. */
 export function refuseFunction(
   who: string,
   known: readonly string[],
@@ -67,7 +67,7 @@ export function refuseFunction(
   throw new HistoryError(message, { index });
 }
 
-/** A model without a list takes every function for its own. */
+/** A model with an empty list accepts every function. */
 function isKnownTo({ functions }: Model, f: string): boolean {
   return functions.length === 0 || functions.includes(f);
 }

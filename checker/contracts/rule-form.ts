@@ -1,8 +1,8 @@
 import type { Operations } from "../history/operations.ts";
 
-/** What an operation asks of the state before it. */
+/** The condition that an operation tests on the preceding state. */
 export const tests = {
-  /** Nothing: it always misses. */
+  /** No condition: the test always misses. */
   none: 0,
   /** It hits iff the state is (`a`, `b`). */
   state: 1,
@@ -16,8 +16,8 @@ export const tests = {
 export const effects = { stay: 0, set: 1, impossible: 2 } as const;
 
 /**
- * One operation of a model whose state is a pair of integers: a guarded assignment. `step` in a form that
- * the search can run without calling the model, and look into.
+ * One operation, as a guarded assignment, of a model whose state is a pair of integers. This is `step` in a form that the
+ * search can inspect and run without calling the model.
  */
 export type Rule = {
   test: (typeof tests)[keyof typeof tests];
@@ -30,16 +30,16 @@ export type Rule = {
   setB: number;
 };
 
-/** A model's operations as rules. The first state is (0, 0). */
+/** A model's operations as rules. The initial state is (0, 0). */
 export type RuleForm = {
   /**
-   * True when the second field never falls, every `set` raises it, and an operation that may set has the
-   * test `second` with a lower `b` than it sets: then none of them takes effect twice.
+   * True if the second field never decreases, every `set` increases it, and every operation that may set has the test `second`
+   * with a lower `b` than it sets. In that case no operation can take effect twice.
    */
   readonly rises: boolean;
   /**
-   * A function that writes the rule of one row into the object it is given; all fields, each time. Null
-   * when some operation of this history has no such form.
+   * Returns a function that writes one row's rule into the given object, overwriting all fields. Returns null if some
+   * operation in this history cannot be expressed as a rule.
    */
   prepare(operations: Operations): ((row: number, rule: Rule) => void) | null;
   describe(operations: Operations, a: number, b: number): string;

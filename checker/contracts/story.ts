@@ -1,25 +1,25 @@
-/** How an anomaly came about, as a table with a column for each who took part. */
+/** The events that led to an anomaly, as a table with one column per participant. */
 export type Story = {
   readonly title: string;
   readonly columns: readonly string[];
-  /** In their order. */
+  /** In order of occurrence. */
   readonly rows: readonly StoryRow[];
 };
 
 export type StoryRow = {
-  /** A moment in nanoseconds, or a place in words. */
+  /** A time in nanoseconds, or a text label for the position. */
   readonly at: number | string;
-  /** By column; null: nothing happened there. */
+  /** One cell per column; null if nothing happened there. */
   readonly cells: readonly (StoryCell | null)[];
 };
 
-/** `waits`: until the next cell of its column it is in doubt, or holds something back. */
+/** `waits` marks a participant that is in doubt, or holds something back, until the next cell in its column. */
 export type StoryCell = { readonly text: string; readonly mark?: "wrong" | "waits" };
 
-/** What one did at a moment, in nanoseconds. */
+/** An action of one participant. `time` is in nanoseconds. */
 export type StoryEvent = StoryCell & { readonly time: number; readonly who: string };
 
-/** Events in the order of time; columns in the order of `events`. */
+/** Sorts the events by time. Columns follow the order of `events`. */
 export function storyOf(title: string, events: readonly StoryEvent[]): Story {
   const columns = [...new Set(events.map(({ who }) => who))];
   const rows = [...events]

@@ -1,24 +1,24 @@
 import type { Operations } from "../history/operations.ts";
 
-/** What an operation of a model of sums does. */
+/** The kinds of operation in a model whose state is a sum. */
 export const sumKinds = {
-  /** Nothing, and it is always possible. */
+  /** No effect; always possible. */
   stay: 0,
-  /** Nothing, and it is possible iff the sum is `amount`. */
+  /** No effect; possible iff the sum is `amount`. */
   see: 1,
   /** `amount` is added to the sum. */
   add: 2,
 } as const;
 
-/** One operation of a model whose state is a sum: `step` in a form that the search can look into. */
+/** One operation of a model whose state is a sum: `step` in a form that the search can inspect. */
 export type SumRule = {
   kind: (typeof sumKinds)[keyof typeof sumKinds];
-  /** A safe integer; 0 where the kind has no use for it. */
+  /** A safe integer; 0 if the kind does not use it. */
   amount: number;
 };
 
-/** A model's operations as sums that are seen and added to. The first state is 0. */
+/** A model's operations as reads of a sum and additions to it. The initial state is 0. */
 export type SumForm = {
-  /** A function that writes the rule of one row into the object it is given; both fields, each time. */
+  /** Returns a function that writes one row's rule into the given object, overwriting both fields. */
   prepare(operations: Operations): (row: number, rule: SumRule) => void;
 };

@@ -63,7 +63,7 @@ function read(name: string, content: string | Uint8Array, seed = 1): number {
   return builder.finish().count;
 }
 
-t.test("every format has a sample, is found by its first bytes, and reads it", async (t) => {
+t.test("every format has a sample that is detected from its first bytes and read", async (t) => {
   t.same(Object.keys(samples).sort(), Object.keys(formats).sort());
   for (const [name, text] of Object.entries(samples)) {
     t.equal(detectFormat(new TextEncoder().encode(text)).name, name);
@@ -100,7 +100,7 @@ t.test("every format is read in UTF-16 too, as Notepad and PowerShell save it", 
   t.throws(() => read("edn", torn), { message: /line 1: the file begins as UTF-16LE/ });
 });
 
-t.test("what Clojure prints of an object is nobody's concern", async (t) => {
+t.test("Clojure's printed forms of objects are accepted", async (t) => {
   const call = "{:type :invoke, :f :read, :value nil, :process 0}";
   for (const error of [
     '#object[java.net.SocketTimeoutException 0x1ab2 "timeout"]',
@@ -130,7 +130,7 @@ t.test("every format counts the lines of its file", async (t) => {
   }
 });
 
-t.test("what is no history is refused with the list of formats", async (t) => {
+t.test("a file that is not a history is rejected with the list of formats", async (t) => {
   for (const bytes of ["", "hello\n", "\0\0\0\0", '"string"', "\u007fELF\n{:type"]) {
     t.throws(() => detectFormat(new TextEncoder().encode(bytes)), {
       name: "HistoryError",
@@ -139,7 +139,7 @@ t.test("what is no history is refused with the list of formats", async (t) => {
   }
 });
 
-t.test("readers of mutated files end, with operations or a HistoryError", async (t) => {
+t.test("readers terminate on mutated files, with operations or a HistoryError", async (t) => {
   const random = createRandom(9);
   const tally = { read: 0, refused: 0 };
   for (const [name, text] of Object.entries(samples)) {
@@ -150,7 +150,7 @@ t.test("readers of mutated files end, with operations or a HistoryError", async 
         const at = random.below(bytes.length);
         const kind = random.below(4);
         if (kind === 0) bytes[at] = random.below(256);
-        // Characters that mean something are the likelier ones to break a reader.
+        // Syntax characters are more likely to break a reader.
         else if (kind === 1) bytes[at] = '"\\{}[]()#:;,-0 \n\t'.charCodeAt(random.below(18));
         else if (kind === 2) bytes = bytes.slice(0, Math.max(1, at));
         else bytes = Uint8Array.of(...bytes.slice(0, at), ...bytes.slice(Math.max(0, at - 9)));
@@ -169,7 +169,7 @@ t.test("readers of mutated files end, with operations or a HistoryError", async 
   t.ok(tally.refused > 1000, `${tally.refused} were refused`);
 });
 
-t.test("no line is longer than 64 MiB, and nothing is nested without end", async (t) => {
+t.test("lines are limited to 64 MiB, and nesting depth is limited", async (t) => {
   const chunk = new Uint8Array(2 ** 20).fill(0x61);
   for (const [name, start] of Object.entries({
     jsonl: "",
@@ -193,7 +193,7 @@ t.test("no line is longer than 64 MiB, and nothing is nested without end", async
   t.throws(() => read("jepsen-log", `0 :invoke :x ${"[".repeat(9999)}`), { message: /line 1: / });
 });
 
-t.test("what EDN discards is no operation", async (t) => {
+t.test("a discarded EDN form is not an operation", async (t) => {
   const call = "{:type :invoke, :f :write, :value 1, :process 0}";
   const end = "{:type :ok, :f :write, :value 1, :process 0}";
   const other = "{:type :invoke, :f :write, :value 2, :process 1}";
@@ -207,7 +207,7 @@ t.test("what EDN discards is no operation", async (t) => {
   }
 });
 
-t.test("bytes that are no UTF-8 are refused with the line, a torn character is torn", async (t) => {
+t.test("invalid UTF-8 is rejected with the line, unless it is a truncated ending", async (t) => {
   const line =
     '{"index":0,"time":0,"process":0,"type":"invoke","f":"write","key":"k@","value":"v"}';
   const edn = '{:type :invoke, :f :write, :value "@", :process 0}';

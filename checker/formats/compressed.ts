@@ -1,4 +1,4 @@
-/** How packed files begin. */
+/** The magic bytes of compressed files. */
 const starts: Readonly<Record<string, readonly number[]>> = {
   gzip: [0x1f, 0x8b],
   zstd: [0x28, 0xb5, 0x2f, 0xfd],
@@ -6,7 +6,7 @@ const starts: Readonly<Record<string, readonly number[]>> = {
   zip: [0x50, 0x4b, 0x03, 0x04],
 };
 
-/** What is wrong with a file that begins like this, if it is compressed. */
+/** Describes the problem if a file with these first bytes is compressed. */
 export function compressionOf(start: Uint8Array): string | null {
   const kind = Object.keys(starts).find((name) =>
     starts[name]?.every((byte, place) => start[place] === byte),

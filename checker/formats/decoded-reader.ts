@@ -2,7 +2,7 @@ import { HistoryError } from "../base/errors.ts";
 import { ToUtf8 } from "../base/to-utf8.ts";
 import type { HistoryReader, ReadSummary } from "../history/operation-sink.ts";
 
-/** Gives a reader of UTF-8 a file that was saved in any encoding that `ToUtf8` knows. */
+/** Adapts a UTF-8 reader to files in any encoding that `ToUtf8` supports. */
 export class DecodedReader implements HistoryReader {
   readonly #reader: HistoryReader;
   readonly #text = new ToUtf8();

@@ -10,19 +10,19 @@ import { Hist1Reader, parseHist1Header } from "./hist1-reader.ts";
 import { JsonLinesReader } from "./json-lines-reader.ts";
 import type { NilReading } from "./op-lines.ts";
 
-/** A form in which a file holds a history. */
+/** A file format for histories. */
 export type Format = {
   readonly name: string;
   readonly summary: string;
-  /** Whether a file begins like this; `lines` are its first ones, the last perhaps cut off. */
+  /** Whether a file looks like this format. `lines` are its first lines; the last may be cut off. */
   isLike(lines: readonly string[]): boolean;
-  /** `nil`: what a read of nil says where the format leaves that open, default `unknown`. */
+  /** `nil` sets the meaning of a nil read if the format leaves that open. Default: `unknown`. */
   open(sink: OperationSink, nil?: NilReading): HistoryReader;
 };
 
 const kvLine = /^\s*\{(?=.*:key\s)(?!.*:(?:time|index)\s)(?=.*:process\s)/;
 
-// The first that fits is taken.
+// The first matching format is used.
 const list: readonly Format[] = [
   {
     name: "jsonl",
@@ -66,8 +66,8 @@ export const formats: Readonly<Record<string, Format>> = Object.fromEntries(
 );
 
 /**
- * The format of a file by its first bytes (64 KiB tell enough). Throws `HistoryError` with the list of all
- * formats when it is like none of them, and for a compressed file.
+ * Detects a file's format from its first bytes (64 KiB are enough). Throws `HistoryError` for a compressed file, or with the
+ * list of all formats if none matches.
  */
 export function detectFormat(start: Uint8Array): Format {
   const packed = compressionOf(start);
@@ -85,14 +85,14 @@ export function detectFormat(start: Uint8Array): Format {
   });
 }
 
-/** As UTF-8: what is cut off at its end stays out. */
+/** Converts the bytes to UTF-8, dropping an incomplete character at the end. */
 function startOf(bytes: Uint8Array): Uint8Array {
   const converter = new ToUtf8();
   try {
     const text = converter.push(bytes);
     return text.length === 0 ? converter.end() : text;
   } catch (error) {
-    // It is no text: shown as it is.
+    // The bytes are not text, so show them as they are.
     if (error instanceof HistoryError) return bytes;
     throw error;
   }

@@ -1,6 +1,6 @@
 const shown = 80;
 
-/** The beginning of a piece of a file, for an error message: quoted, whatever bytes it has. */
+/** The start of a byte range, quoted for an error message. Works for any bytes. */
 export function excerpt(bytes: Uint8Array, from: number, to: number): string {
   if (to === from) return "an empty line";
   const isLong = to - from > shown;

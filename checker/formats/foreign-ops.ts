@@ -5,14 +5,14 @@ import { OpKeys } from "./op-keys.ts";
 import { errorOf } from "./op-lines.ts";
 import { Processes } from "./processes.ts";
 
-/** Whether a first line is an op in the place of our header: somebody else recorded the file. */
+/** Whether the first line is an op instead of our header, which means that another tool recorded the file. */
 export function isForeign(fields: OpFields): boolean {
   return fields["whitewater"] === undefined && "type" in fields && "f" in fields;
 }
 
 /**
- * Makes ops of lines that somebody else recorded, for whoever wants the lines themselves: fields mean what they
- * mean to `OpLines`. Lines are counted anew, and one without a time, or with an earlier one, has that of the line before.
+ * Converts third-party lines to ops, for callers that need the lines themselves. Fields mean the same as in `OpLines`. Lines
+ * are renumbered, and a line whose time is missing or goes backwards gets the previous line's time.
  */
 export class ForeignOps {
   readonly processes: Processes = new Processes();

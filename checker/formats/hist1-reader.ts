@@ -21,7 +21,7 @@ import { Lines, nextLine, textEnd } from "./lines.ts";
  * 1 put or write, 2 cas. Values are integers, 0 the initial one. Status: 0 ok, 1 refused, 2 unknown.
  */
 
-/** What a header's `model` stands for. */
+/** The meaning of each `model` in a header. */
 const dialects = {
   vkv: { model: "versioned-kv", functions: ["get", "put"] },
   reg: { model: "register", functions: ["read", "write"] },
@@ -48,7 +48,7 @@ export class Hist1Reader implements HistoryReader {
     ...{ outcome: 0, error: 0, node: -1 },
   };
   readonly #fields = new Int32Array(columnsCount);
-  /** The row has a minus in another column than `ret`. */
+  /** The row has a minus sign in a column other than `ret`. */
   #hasSign = false;
   #dialect: Dialect | null = null;
   #functions: readonly number[] = [];
@@ -118,7 +118,7 @@ export class Hist1Reader implements HistoryReader {
     this.#refused = this.#sink.errors.intern("ErrVersion");
   }
 
-  /** Answers where the next line begins. */
+  /** Returns the start of the next line. */
   #takeRow(bytes: Uint8Array, from: number): number {
     const next = this.#parse(bytes, from);
     const fields = this.#fields;
@@ -167,7 +167,7 @@ export class Hist1Reader implements HistoryReader {
     if (event.a > this.#valuesMax) this.#valuesMax = event.a;
   }
 
-  /** Writes the ten integers of a line into `#fields`; answers where the next line begins. */
+  /** Writes the ten integers of a line into `#fields` and returns the start of the next line. */
   #parse(bytes: Uint8Array, from: number): number {
     const fields = this.#fields;
     let at = from;
@@ -179,9 +179,9 @@ export class Hist1Reader implements HistoryReader {
         if (column !== 1) this.#hasSign = true;
       }
       let value = (bytes[at] as number) - zero;
-      // What is below "0" is far above 9 without its sign.
+      // As an unsigned number, any byte below "0" is far above 9.
       if (value >>> 0 > 9) this.#refuseRow(bytes, from);
-      // There is a line end before the bytes end.
+      // The bytes always contain a line end, so this loop terminates.
       for (;;) {
         const digit = (bytes[++at] as number) - zero;
         if (digit >>> 0 > 9) break;
@@ -238,7 +238,7 @@ export class Hist1Reader implements HistoryReader {
     this.#occupy(client, call, end === -1 ? never : end);
   }
 
-  /** Refuses a call of a client that is busy until later, or for ever. */
+  /** Rejects a call by a client whose previous operation returns later, or never. */
   #occupy(client: number, call: number, until: number): void {
     const isDense = client < 2 ** 22;
     if (isDense && client >= this.#denseReturns.length) {
@@ -270,7 +270,7 @@ export class Hist1Reader implements HistoryReader {
 class Ticks {
   #words = new Int32Array(1024);
 
-  /** False when it was there. */
+  /** Returns false if the tick was already in the set. */
   add(tick: number): boolean {
     const place = tick >>> 5;
     if (place >= this.#words.length) {
@@ -285,14 +285,14 @@ class Ticks {
   }
 }
 
-/** The fields of the first line of a file of this format, or null when it is none. */
+/** The fields of a hist1 header line, or null if the line is not one. */
 export function parseHist1Header(line: string): Readonly<Record<string, unknown>> | null {
   if (!line.startsWith("#{")) return null;
   try {
     const header: unknown = JSON.parse(line.slice(1));
     return isObject(header) && header["format"] === "hist1" ? header : null;
   } catch {
-    // Whatever is wrong with it: not a line of the generator.
+    // Whatever the error, the generator did not write this line.
     return null;
   }
 }

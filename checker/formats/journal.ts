@@ -7,19 +7,19 @@ import { refusals } from "../history/pairing.ts";
 /** Codes of the kinds of lines. */
 export const lineTypes = { invoke: 0, ok: 1, fail: 2, info: 3 } as const;
 
-/** What a process does: the number of its open operation, or one of these. */
+/** A process's state is the number of its open operation, or one of these codes. */
 const idle = -1;
 const retired = -2;
 
-/** Processes with numbers below are kept in arrays. */
+/** Processes with lower numbers are stored directly in arrays. */
 const denseMax = 2 ** 22;
-/** Errors that only people read are put together beyond so many, which would not fit the column. */
+/** Beyond this many distinct errors, purely informational ones are merged so that they fit the column. */
 const errorsMax = 240;
 
 /**
- * Joins the lines of a history that has one line for each call and one for each return, and hands them to
- * a sink. Throws `HistoryError` for what no single-threaded clients could have recorded, as `pairOperations`
- * does, and for time that goes backwards. Memory grows with the number of processes only.
+ * Pairs the lines of a history that has separate call and return lines, and passes them to a sink. Throws `HistoryError` if
+ * time goes backwards or, like `pairOperations`, if single-threaded clients could not have recorded the history. Memory grows
+ * only with the number of processes.
  */
 export class Journal {
   /** The fields of the line that is to be added; `outcome` and `position` are written by `add`. */
@@ -28,7 +28,7 @@ export class Journal {
     ...{ outcome: 0, error: 0, node: -1 },
   };
   readonly #sink: OperationSink;
-  /** Lines that are no client's. */
+  /** The number of non-client lines. */
   skipped: number = 0;
   #count = 0;
   #time = -Infinity;
@@ -37,7 +37,7 @@ export class Journal {
   #f: Int32Array = new Int32Array(64);
   #key: Int32Array = new Int32Array(64);
   #call: Int32Array = new Int32Array(64);
-  /** Places in the arrays of processes with high numbers. */
+  /** The array index of each process with a high number. */
   readonly #sparse = new Map<number, number>();
   readonly #endings = new Map<number, number>();
 
@@ -50,7 +50,7 @@ export class Journal {
     return this.#count;
   }
 
-  /** Counts an event that is no client's (of the nemesis). */
+  /** Counts a non-client (nemesis) event. */
   skip(line: number): void {
     this.#checkTime(line);
     this.#advance(line);
@@ -88,7 +88,7 @@ export class Journal {
     return errors.intern(isFull ? "(another error)" : text);
   }
 
-  /** The same of plain ASCII bytes. */
+  /** Like `errorOf`, for plain ASCII bytes. */
   errorOfBytes(bytes: Uint8Array, from: number, to: number): number {
     const { errors } = this.#sink;
     if (errors.list.length < errorsMax) return errors.internBytes(bytes, from, to);
@@ -120,7 +120,7 @@ export class Journal {
     if (time < this.#time) {
       refuse(line, `time goes backwards: expected ${this.#time} or later, got ${time}`);
     }
-    // NaN compares as false and is never kept: a line without a time tells nothing.
+    // NaN compares as false and is never stored, so a line without a time has no effect.
     if (time > this.#time) this.#time = time;
   }
 

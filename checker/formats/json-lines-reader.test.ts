@@ -20,7 +20,7 @@ function read(text: string, random?: Random): { operations: Operations; cut: num
   return { operations: builder.finish(), cut: truncatedAtLine };
 }
 
-/** The same by JSON.parse of each line. */
+/** The reference reader, which calls JSON.parse on each line. */
 function readSlowly(text: string): Operations {
   const [first = "", ...rest] = text.split(/\r?\n/);
   parseHeader(first);
@@ -33,7 +33,7 @@ function readSlowly(text: string): Operations {
 function rowsOf(operations: Operations): unknown[] {
   return Array.from({ length: operations.count }, (_, row) => {
     const { callTime, returnTime, nodes, node, input, output } = operations;
-    // Ids are as good as any, all else is the same in all columns.
+    // Ids may differ, but everything else must be equal in all columns.
     const seconds = [input, output].map(({ form, b }) => (form[row] === forms.pair ? 0 : b[row]));
     const times = [callTime[row], returnTime[row]].map(String);
     return JSON.stringify([operationAt(operations, row), seconds, times, nodes[node[row] ?? -1]]);
@@ -44,7 +44,7 @@ const textOf = (lines: readonly unknown[]): string =>
   [formatHeader(header), ...lines.map((line) => formatOp(line as Op)), ""].join("\n");
 
 for (const model of Object.keys(models)) {
-  t.test(`${model}: what is scanned is what JSON.parse reads, in chunks of any size`, async (t) => {
+  t.test(`${model}: the scanner agrees with JSON.parse, in chunks of any size`, async (t) => {
     const random = createRandom(5);
     const shape = { model, operations: 60, clients: 4, keys: 3, rotateAfter: 20, lost: 0.2 };
     for (let round = 0; round < 20; round++) {
@@ -102,7 +102,7 @@ t.test("every kind of value and field is read as JSON.parse reads it", async (t)
 });
 
 t.test(
-  "a torn last line is reported and dropped, a whole one without line end counts",
+  "a truncated last line is reported and dropped, but a complete one without a line end counts",
   async (t) => {
     const lines = [
       { index: 0, time: 0, process: 0, type: "invoke", f: "x" },
@@ -116,7 +116,7 @@ t.test(
   },
 );
 
-t.test("errors name the line, what was expected and what came", async (t) => {
+t.test("errors name the line, what was expected and what was found", async (t) => {
   const op = (index: number, type: string, more = ""): string =>
     `{"index":${index},"time":${index},"process":0,"type":"${type}","f":"x"${more}}`;
   const cases: { lines: string[]; says: RegExp; line: number }[] = [
@@ -169,7 +169,7 @@ t.test("errors name the line, what was expected and what came", async (t) => {
 
 const refused = "refused";
 
-t.test("of mutated lines both make the same, or both refuse", async (t) => {
+t.test("both readers return the same result for mutated lines, or both reject them", async (t) => {
   const random = createRandom(11);
   const shape = { operations: 4, clients: 2, keys: 1, rotateAfter: 9, lost: 0.2, maybe: 0.1 };
   const letters = ' "\\,:{}[]01234567890123456789 -+.eEnul\n\u0000ü';
@@ -203,7 +203,7 @@ function outcomeOf(make: () => Operations): string {
   }
 }
 
-/** With what `pairOperations` lets pass: time that goes backwards, and numbers that no column holds. */
+/** Also rejects what `pairOperations` allows: time that goes backwards, and numbers too large for a column. */
 function readStrictly(text: string): Operations {
   const lines = text.split("\n").slice(1);
   const ops = lines.flatMap((line, place) =>
@@ -215,16 +215,13 @@ function readStrictly(text: string): Operations {
   return toColumns(pairOperations(ops), ops);
 }
 
-t.test(
-  "numbers that are rounded to others are refused, of the nemesis they do not matter",
-  async (t) => {
-    const line = (process: string, value: string): string =>
-      `{"index":0,"time":1,"process":${process},"type":"invoke","f":"write","value":${value}}\n`;
-    for (const value of ["9007199254740993", "1e999", '[1,{"a":-1e999}]']) {
-      const readOf = (process: string) => () =>
-        read(`${formatHeader(header)}\n${line(process, value)}`);
-      t.throws(readOf("0"), { code: "E_HISTORY", message: /line 2.*rounded/ }, value);
-      t.doesNotThrow(readOf('"nemesis"'), value);
-    }
-  },
-);
+t.test("numbers that JSON would round are rejected, except in nemesis lines", async (t) => {
+  const line = (process: string, value: string): string =>
+    `{"index":0,"time":1,"process":${process},"type":"invoke","f":"write","value":${value}}\n`;
+  for (const value of ["9007199254740993", "1e999", '[1,{"a":-1e999}]']) {
+    const readOf = (process: string) => () =>
+      read(`${formatHeader(header)}\n${line(process, value)}`);
+    t.throws(readOf("0"), { code: "E_HISTORY", message: /line 2.*rounded/ }, value);
+    t.doesNotThrow(readOf('"nemesis"'), value);
+  }
+});

@@ -11,15 +11,15 @@ import { Lines, nextLine, textEnd } from "./lines.ts";
 import { OpLines, type OpLinesOptions } from "./op-lines.ts";
 
 const int32Max = 2 ** 31 - 1;
-/** As in EDN: more is no value of any client, and would overflow the stack. */
+/** As in EDN: no client value is nested deeper, and deeper nesting would overflow the stack. */
 const depthMax = 200;
 
 /**
- * Our own JSON lines: a header, then one op a line, see `codec.ts`. Nemesis lines are events without an
- * operation. A last line without line end that is not JSON is what a killed recorder leaves: it is left out.
+ * Reads Whitewater's JSON lines: a header, then one op per line (see `op-codec.ts`). Nemesis lines are events without an
+ * operation. A killed recorder may leave a last line that has no line end and is not JSON; that line is ignored.
  *
- * Where an op stands in the place of the header, somebody else recorded them: then they have Jepsen's fields and mean
- * what they mean there, see `OpLines`.
+ * If the first line is an op instead of the header, another tool recorded the file. Its lines then have Jepsen's fields and
+ * meanings (see `OpLines`).
  */
 export class JsonLinesReader implements HistoryReader {
   header: HistoryHeader | null = null;
@@ -85,7 +85,7 @@ export class JsonLinesReader implements HistoryReader {
     else this.#truncatedAtLine = ++this.#lines.line;
   }
 
-  /** Answers where the next line begins. */
+  /** Returns the start of the next line. */
   #takeUnusual(bytes: Uint8Array, from: number): number {
     const next = nextLine(bytes, from);
     const text = textOfUtf8(bytes.subarray(from, textEnd(bytes, from, next)));
@@ -146,8 +146,8 @@ export class JsonLinesReader implements HistoryReader {
 }
 
 /**
- * Two different numbers of a file may have become one, beyond 2^53 and when infinite; or the value has more
- * than so many levels. Null when nothing is wrong.
+ * Describes a value that has more than `levels` levels, or a number that is infinite or beyond 2^53, where two different
+ * numbers may have become equal. Returns null if the value is fine.
  */
 function problemOf(value: unknown, levels: number): string | null {
   if (typeof value === "object" && value !== null) {

@@ -3,12 +3,12 @@ import { forms } from "../history/operations.ts";
 import { type Journal, lineTypes } from "./journal.ts";
 
 /**
- * Reads the usual form of one line of our JSON lines straight from its bytes: fields in the order in which
- * `formatOp` writes them, no white space, plain ASCII strings without escapes, integers. It knows nothing of
- * anything else, and says so: what it cannot read may still be a good line, for `JSON.parse` to judge.
+ * Reads the usual form of a JSON line directly from its bytes: fields in the order that `formatOp` writes, no white space,
+ * plain ASCII strings without escapes, and integers. It reports any other line as unusual. Such a line may still be valid, and
+ * is left to `JSON.parse`.
  */
 
-/** Answer of a step, and of `scan`, where the bytes are not of the usual form. */
+/** Returned by `scan` and its steps if the bytes are not in the usual form. */
 export const unusual = -1;
 
 const ascii = (text: string): Uint8Array => Uint8Array.from(text, (char) => char.charCodeAt(0));
@@ -51,12 +51,12 @@ const digitsMax = 15;
 const int32Max = 2 ** 31 - 1;
 
 export class JsonScanner {
-  /** Kind of the line that was scanned, in `lineTypes`. */
+  /** The kind of the scanned line, from `lineTypes`. */
   type = 0;
   readonly #sink: OperationSink;
   readonly #journal: Journal;
   #bytes: Uint8Array = new Uint8Array(0);
-  /** Of the integer that was read last. */
+  /** The value of the last integer read. */
   #number = 0;
 
   constructor(sink: OperationSink, journal: Journal) {
@@ -65,8 +65,8 @@ export class JsonScanner {
   }
 
   /**
-   * Writes the fields of the line at `from` into the journal's event and answers where the next line begins;
-   * or `unusual`. The bytes end with LF, which no part of the usual form has: nothing reads beyond it.
+   * Writes the fields of the line at `from` into the journal's event. Returns the start of the next line, or `unusual`. The
+   * bytes end with LF, which the usual form never contains, so no step reads past it.
    */
   scan(bytes: Uint8Array, from: number): number {
     this.#bytes = bytes;
@@ -108,7 +108,7 @@ export class JsonScanner {
     return literal(bytes, from, info);
   }
 
-  /** The fields behind `f`, up to behind the closing brace. */
+  /** Scans the fields after `f`, through the closing brace. */
   #fields(event: SinkEvent, from: number): number {
     const bytes = this.#bytes;
     event.key = -1;
@@ -125,7 +125,7 @@ export class JsonScanner {
     return bytes[at] === closeBrace ? at + 1 : unusual;
   }
 
-  /** One field; `from` is behind the quote of its name. Of a name that comes twice the last counts. */
+  /** Scans one field; `from` is just after its name's opening quote. If a name is repeated, the last one wins. */
   #field(event: SinkEvent, from: number): number {
     const bytes = this.#bytes;
     let start = literal(bytes, from, value);
@@ -152,11 +152,11 @@ export class JsonScanner {
     return end;
   }
 
-  /** A field that no check asks for, with a simple value; `from` is behind the quote of its name. */
+  /** Skips a field with a simple value that no check uses; `from` is just after its name's opening quote. */
   #foreign(from: number): number {
     const bytes = this.#bytes;
     for (const name of required) if (literal(bytes, from, name) !== unusual) return unusual;
-    // Known ones come here with a value of the wrong type.
+    // A known field gets here if its value has the wrong type.
     for (const name of [key, error, node]) {
       if (literal(bytes, from, name.subarray(0, -1)) !== unusual) return unusual;
     }
@@ -223,7 +223,7 @@ export class JsonScanner {
     do {
       const start = at + 1;
       at = digitsEnd(bytes, start);
-      // Most elements are integers from 1; the rest of what is usual takes a closer look.
+      // Most elements are positive integers. The other usual values take the slower path.
       const isInteger = at > start && at - start <= digitsMax && bytes[start] !== zero;
       if (!isInteger) at = this.#element(start, levels - 1);
       if (at === unusual) return unusual;
@@ -258,14 +258,14 @@ export class JsonScanner {
   }
 }
 
-/** Behind the digits from `from` on. */
+/** The position after the digits that start at `from`. */
 function digitsEnd(bytes: Uint8Array, from: number): number {
   let at = from;
   while ((bytes[at] as number) >= zero && (bytes[at] as number) <= nine) at++;
   return at;
 }
 
-/** Behind `text` where it stands at `from`. */
+/** The position after `text`, if `text` occurs at `from`. */
 function literal(bytes: Uint8Array, from: number, text: Uint8Array): number {
   if (from === unusual) return unusual;
   const { length } = text;
@@ -275,13 +275,13 @@ function literal(bytes: Uint8Array, from: number, text: Uint8Array): number {
   return from + length;
 }
 
-/** Behind the closing quote of a string; `from` is behind the opening one. */
+/** The position after a string's closing quote; `from` is just after the opening quote. */
 function stringEnd(bytes: Uint8Array, from: number): number {
   if (from === unusual) return unusual;
   for (let at = from; ; at++) {
     const byte = bytes[at] as number;
     if (byte === quote) return at + 1;
-    // The line end is one of these.
+    // This includes the line end.
     if (!(byte >= 0x20 && byte < 0x80) || byte === backslash) return unusual;
   }
 }

@@ -1,20 +1,18 @@
 import { HistoryError } from "../base/errors.ts";
 
-/** A longer line is no operation of any client. */
+/** No client operation is longer than this. */
 const lineBytesMax = 64 * 2 ** 20;
 
 const newline = 0x0a;
 const carriageReturn = 0x0d;
 
-/**
- * Takes whole lines: `bytes[from]` up to before `bytes[to]`, each ended by LF, valid during the call only.
- */
+/** Receives whole LF-terminated lines from `from` to `to` (exclusive). The bytes are valid only during the call. */
 export type TakeLines = (bytes: Uint8Array, from: number, to: number) => void;
 
 /** Cuts chunks of bytes after their last line end. */
 export class Lines {
   readonly #take: TakeLines;
-  /** The line that is taken, from 1. Whoever takes lines counts them. */
+  /** The current line, from 1. The callback that receives lines updates it. */
   line = 0;
   #rest = new Uint8Array(0);
   #restLength = 0;
@@ -38,7 +36,7 @@ export class Lines {
     });
   }
 
-  /** What came after the last line end, if anything, goes to `take` as one more line (LF added). */
+  /** Passes any bytes after the last line end to `take` as one more line, with LF added. */
   end(take: TakeLines = this.#take): void {
     if (this.#restLength === 0) return;
     this.#guard(() => {
@@ -85,12 +83,12 @@ export class Lines {
   }
 }
 
-/** Behind the end of the line that begins at `from`, in bytes that end with LF. */
+/** The position after the line that begins at `from`. The bytes must end with LF. */
 export function nextLine(bytes: Uint8Array, from: number): number {
   return bytes.indexOf(newline, from) + 1;
 }
 
-/** Where the text of a line ends whose LF or CRLF ends before `next`. */
+/** The end of a line's text, given that its LF or CRLF ends just before `next`. */
 export function textEnd(bytes: Uint8Array, from: number, next: number): number {
   const end = next - 1;
   return end > from && bytes[end - 1] === carriageReturn ? end - 1 : end;

@@ -1,9 +1,9 @@
 import { canonicalJson } from "../base/json.ts";
 
-/** One line of a history by the names of Jepsen's fields, keywords with their colon or without. */
+/** One line of a history, by Jepsen's field names. Keywords may have their colon or not. */
 export type OpFields = Readonly<Record<string, unknown>>;
 
-/** The name of a keyword, or a string; "" for everything else. */
+/** The name of a keyword, or a string as it is; "" for anything else. */
 export function nameOf(value: unknown): string {
   return typeof value === "string" ? value.replace(/^:/, "") : "";
 }
@@ -12,7 +12,7 @@ export function isCount(value: unknown): value is number {
   return Number.isSafeInteger(value) && (value as number) >= 0;
 }
 
-/** A field for a message. */
+/** Formats a field for a message. */
 export function shown(value: unknown): string {
   return value === undefined ? "nothing" : canonicalJson(value).slice(0, 80);
 }

@@ -2,13 +2,13 @@ import { canonicalJson } from "../base/json.ts";
 import { refuse } from "./journal.ts";
 import { type OpFields, shown } from "./op-fields.ts";
 
-/** Where the keys are: in a field of their own, in pairs `[key value]`, or nowhere. */
+/** Where the keys are: in a separate field, in `[key value]` pairs, or nowhere. */
 export type KeyPlace = "field" | "pair" | "nowhere";
 
 /**
- * Takes independent keys out of operations: a `key`, or `[key value]` as the value of every invocation (as
- * `jepsen.independent` writes it, tagged or not). The first operation decides. A cas is `[from to]`, so with a
- * key it is `[key [from to]]`.
+ * Extracts independent keys from operations: either a `key` field, or `[key value]` as the value of every invocation (as
+ * `jepsen.independent` writes it, tagged or not). The first operation decides which. A cas is `[from to]`, so with a key it is
+ * `[key [from to]]`.
  */
 export class OpKeys {
   #place: KeyPlace | null;
@@ -21,7 +21,7 @@ export class OpKeys {
     this.#tuples = tuples;
   }
 
-  /** A completion may have no key: it is that of its call. */
+  /** A completion may omit the key, and then has the key of its call. */
   split(
     f: string,
     fields: OpFields,

@@ -8,13 +8,13 @@ import { type KeyPlace, OpKeys } from "./op-keys.ts";
 import { Processes, withClientNames } from "./processes.ts";
 
 /**
- * What an `ok` read of nil says: nothing, as Jepsen's models have it (`unknown`), or that nothing was there
- * (`absent`), as in our own histories.
+ * The meaning of an `ok` read of nil: no information, as in Jepsen's models (`unknown`), or that the key was absent
+ * (`absent`), as in Whitewater's histories.
  */
 export type NilReading = "unknown" | "absent";
 
 export type OpLinesOptions = {
-  /** Where the format says it; else the first operation tells. */
+  /** Set if the format defines it. Otherwise the first operation decides. */
   readonly keyPlace?: KeyPlace;
   readonly nil?: NilReading | undefined;
   /** Arrays that were marked as `[key value]`. */
@@ -25,11 +25,11 @@ const int32Max = 2 ** 31 - 1;
 const reads: ReadonlySet<string> = new Set(["read", "get"]);
 
 /**
- * Puts the lines of all formats that have Jepsen's fields into a journal, so that one history means the same in
- * each: `type`, `process`, `f`, and where they are known `value error time index key node`.
+ * Adds lines to a journal for every format that has Jepsen's fields, so that a history means the same in each format. The
+ * fields are `type`, `process`, `f` and, if known, `value error time index key node`.
  *
- * Lines of the nemesis are events without an operation, see `Processes`. The order of lines counts, whatever their times say:
- * older histories have the wall clock there.
+ * Nemesis lines are events without an operation (see `Processes`). The order of lines takes precedence over their times,
+ * because older histories use the wall clock.
  */
 export class OpLines {
   nil: NilReading;
@@ -87,7 +87,7 @@ export class OpLines {
     const isUnknown = type === "ok" && this.nil === "unknown" && !isKnown(value) && this.#isRead(f);
     if (isUnknown) this.#nilReads++;
     try {
-      // A read that failed has seen nothing and done nothing either.
+      // A failed read saw nothing and did nothing.
       this.#journal.add(lineTypes[isUnknown ? "fail" : type], line);
     } catch (error) {
       if (error instanceof HistoryError) {

@@ -5,7 +5,7 @@ import { isCount, nameOf, shown } from "./op-fields.ts";
 export type ClientNames = Readonly<Record<number, string>>;
 
 const int32Max = 2 ** 31 - 1;
-/** Far above the numbers that recorders give out, so that named and numbered clients can share a history. */
+/** Far above the numbers that recorders assign, so that named and numbered clients can share a history. */
 const firstNamed = 1_000_001;
 /** `nemesis`, and `nemesis-2` or `nemesis_clock` where a test has several. */
 const nemesisName = /^nemesis(?![a-z])/i;
@@ -48,7 +48,7 @@ export class Processes {
   }
 }
 
-/** Replaces `process 1000001` by `process api-1` in a text for people. */
+/** Replaces `process 1000001` with `process api-1` in human-readable text. */
 export function withClientNames(text: string, names: ClientNames = {}): string {
   return text.replace(/(?<=\b[Pp]rocess )\d{7,}\b/g, (number) => names[Number(number)] ?? number);
 }

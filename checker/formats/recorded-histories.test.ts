@@ -5,7 +5,7 @@ import { checkers } from "../checkers.ts";
 import { OperationsBuilder } from "../history/operations-builder.ts";
 import { detectFormat } from "./detect-format.ts";
 
-// Histories that were recorded by others are no part of the project: they lie beside the checkout.
+// Third-party histories are not part of the project. They are stored next to the checkout.
 const folder = fileURLToPath(new URL("../../../shared/data/histories/", import.meta.url));
 const options = existsSync(folder) ? {} : { skip: `there is no ${folder}` };
 

@@ -13,7 +13,7 @@ import { detectFormat } from "./detect-format.ts";
 import { absentMark, EdnOps } from "./edn/to-edn.ts";
 import type { NilReading } from "./op-lines.ts";
 
-/** The verdict on a file whose format is found by its first bytes; `refused` where the model does not take it. */
+/** The verdict for a file whose format is detected from its first bytes; `refused` if the model rejects it. */
 function verdictOf(text: string, model: string, nil?: NilReading): string {
   const builder = new OperationsBuilder();
   const format = detectFormat(new TextEncoder().encode(text));
@@ -30,14 +30,14 @@ function verdictOf(text: string, model: string, nil?: NilReading): string {
 
 const header = { whitewater: 1, run: "r", seed: 1, subject: "s", model: "register" } as const;
 
-/** How Jepsen writes an op into its log: an error is bare text. */
+/** Formats an op as Jepsen logs it, with the error as unquoted text. */
 function logLine(edn: string, { process, type, f, error }: Op): string {
   const value = / :value (.*)\}$/.exec(edn)?.[1] ?? "nil";
   const columns = [process, `:${type}`, `:${f}`, value, ...(error === undefined ? [] : [error])];
   return `INFO  jepsen.util - ${columns.join("\t")}`;
 }
 
-/** One history as a file of every format that has room for it. */
+/** One history as a file in every format that can represent it. */
 function filesOf(ops: readonly Op[]): Readonly<Record<string, string>> {
   const own = ops.map(formatOp);
   const writer = new EdnOps();
@@ -91,7 +91,7 @@ const op = (process: number, type: Op["type"], f: string, value?: unknown, more 
 };
 const written = [op(0, "invoke", "write", 4), op(0, "ok", "write", 4)];
 
-/** What others recorded, whatever they wrote it with. */
+/** The third-party formats. */
 const foreign = [
   "JSON lines of others",
   "without index and time",
@@ -158,7 +158,7 @@ const cases: readonly {
 ];
 
 for (const { title, ops, verdict, absent = verdict } of cases) {
-  t.test(`in all formats of others: ${title}`, async (t) => {
+  t.test(`in all third-party formats: ${title}`, async (t) => {
     const files = filesOf(ops.map((line, index) => ({ ...line, index })));
     for (const name of foreign) {
       const text = files[name] ?? "";

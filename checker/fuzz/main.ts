@@ -6,10 +6,10 @@ import type { Tally } from "../testing/comparison.ts";
 import type { Found, Job } from "./messages.ts";
 
 /**
- * `npm run fuzz:checker`: every engine against the oracle on random small histories, all models.
+ * `npm run fuzz:checker`: compares every engine with the oracle on small random histories, for all models.
  *
- * Exits with 1 on any difference. The histories depend on seed and count alone, not on the machine. Ctrl-C
- * ends it with what was found so far.
+ * Exits with code 1 on any difference. The histories depend only on seed and count, not on the machine. Ctrl-C stops the run
+ * and prints what was found so far.
  */
 const usage = `usage: fuzz:checker [--count N] [--seed N] [--model NAME] [--jobs N]
   --count   histories per model (default 1000000)
@@ -19,7 +19,7 @@ const usage = `usage: fuzz:checker [--count N] [--seed N] [--model NAME] [--jobs
 
 const jobSize = 20_000;
 const printedMax = 5;
-/** Of one model: the seeds of two are apart by so many. */
+/** The maximum number of batches per model. The seeds of two models are this far apart. */
 const sharesMax = 10_007;
 
 type Total = Tally & { differences: number };
@@ -52,7 +52,7 @@ function write(text: string): void {
   process.stdout.write(`${text}\n`);
 }
 
-/** Every model's histories in shares with seeds of their own, the models taking turns. */
+/** Splits each model's histories into batches with separate seeds, alternating between models. */
 function plan(names: readonly string[], count: number, seed: number): Job[] {
   const all = Object.keys(models);
   return Array.from({ length: Math.ceil(count / jobSize) }, (_, share) =>
@@ -77,7 +77,7 @@ async function main(): Promise<void> {
     if (process.stderr.isTTY) process.stderr.write(`\r${part}          `);
     else if (done % Math.ceil(all / 20) === 0) process.stderr.write(`${part}\n`);
   };
-  // Ctrl-C: the shares under way are finished and everything found so far is told.
+  // On Ctrl-C, finish the running batches and report everything found so far.
   process.once("SIGINT", () => queue.splice(0));
   const startedAt = performance.now();
   await Promise.all(Array.from({ length: jobs }, () => work(queue, take)));
@@ -91,7 +91,7 @@ async function main(): Promise<void> {
   process.exitCode = differences > 0 ? 1 : 0;
 }
 
-/** One process that takes shares until none are left. */
+/** Starts one process that runs batches until none are left. */
 function work(queue: Job[], take: (found: Found) => void): Promise<void> {
   const child: ChildProcess = fork(new URL("./worker.ts", import.meta.url));
   return new Promise((resolve, reject) => {

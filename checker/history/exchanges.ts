@@ -4,7 +4,7 @@ import { pairOperations } from "./pairing.ts";
 /** The two lines of an operation, as they were recorded; `end` is null where the history has none. */
 export type Exchange = { readonly call: Op; readonly end: Op | null };
 
-/** All that clients asked, failures too, in the order of calls. Throws as `pairOperations` does. */
+/** All client operations, including failed ones, in call order. Throws the same errors as `pairOperations`. */
 export function exchangesOf(ops: readonly Op[]): Exchange[] {
   pairOperations(ops);
   const exchanges: Exchange[] = [];

@@ -1,7 +1,7 @@
 import { canonicalJson } from "../base/json.ts";
 import { forms, type Operations, valueAt } from "./operations.ts";
 
-/** `seenBy`: who saw `value`. Of its key, and called before it returned; the last of several. */
+/** The last failed operation that would have set `value` on `seenBy`'s key and was called before `seenBy` returned. */
 export function failedSetterOf(
   { failed, functions, keys, values }: Operations,
   value: unknown,
@@ -21,7 +21,7 @@ export function failedSetterOf(
   return null;
 }
 
-/** What an argument may set: itself, the value beside a version, the second of a cas. */
+/** The values that an argument may set: itself, the `value` of a versioned value, or the second element of a cas. */
 export function valuesSetBy(input: unknown): unknown[] {
   if (Array.isArray(input)) return input.length === 2 ? [input, input[1]] : [input];
   const isVersioned = typeof input === "object" && input !== null && "value" in input;

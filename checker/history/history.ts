@@ -1,17 +1,17 @@
-/** What became of an operation, in Jepsen's words (Whitewater never guesses: when in doubt, `info`). */
+/** The type of a history line, in Jepsen's terms. Whitewater never guesses: an uncertain outcome is `info`. */
 export type OpType = "invoke" | "ok" | "fail" | "info";
 
 /**
- * One line of a history: the start of an operation, or how it ended.
+ * One line of a history: the invocation or the completion of an operation.
  *
- * `ok` = it took effect; `fail` = it certainly did not; `info` = nobody knows, and it may still take
- * effect later. After `info` the process never acts again. Nemesis lines have process `"nemesis"`
- * and type `info`. Fields not named here survive a round trip through the codec.
+ * `ok` = it took effect; `fail` = it certainly did not; `info` = the outcome is unknown, and it may still take effect later.
+ * After `info` the process never acts again. Nemesis lines have process `"nemesis"` and type `info`. Fields not named here
+ * survive formatting and parsing.
  */
 export type Op = {
   /** Position in the journal, dense from 0. */
   readonly index: number;
-  /** Nanoseconds since the run began, which is when its load did, on the host's monotonic clock. */
+  /** Nanoseconds since the run's load began, on the host's monotonic clock. */
   readonly time: number;
   /** Logical single-threaded client, from 0. */
   readonly process: number | "nemesis";
@@ -21,11 +21,11 @@ export type Op = {
   readonly value?: unknown;
   /** Why it is `fail` or `info`: `ErrVersion`, `ErrNoKey`, `ErrMaybe`, `not-leader`, `timeout`, ... */
   readonly error?: string;
-  /** The node that gave the answer, or was asked last. */
+  /** The node that responded, or the last node that was tried. */
   readonly node?: string;
-  /** Of an invocation at a fixed rate: when it was to begin, as `time`. */
+  /** For an invocation at a fixed rate: its scheduled start, on the same clock as `time`. */
   readonly intended?: number;
-  /** Of a completion: what its client had heard unasked since the one before, in order. */
+  /** For a completion: the notifications that its client received since the previous completion, in order. */
   readonly events?: readonly unknown[];
 };
 
@@ -41,6 +41,6 @@ export type HistoryHeader = {
 export type History = {
   readonly header: HistoryHeader;
   readonly ops: readonly Op[];
-  /** Line of the file at which it was cut off in mid-line: its orchestrator was killed. */
+  /** The line in the middle of which the file was cut off because the orchestrator was killed. */
   readonly truncatedAtLine?: number;
 };

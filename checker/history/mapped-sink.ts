@@ -2,15 +2,15 @@ import type { Op } from "./history.ts";
 import { Names } from "./names.ts";
 import type { OperationSink, SinkEvent } from "./operation-sink.ts";
 
-/** What functions of a file are taken for, by their names there: one that the checker knows, or null to leave it out. */
+/** Maps a file's function names to functions that the checker supports, or to null to ignore them. */
 export type FunctionMap = ReadonlyMap<string, string | null>;
 
-/** The number of an operation that a sink leaves out: no builder gives it out. */
+/** The number of an operation that a sink ignores. No builder ever assigns this number. */
 export const ignored: number = 2 ** 30;
 
-/** Hands on what a reader reads, with other names for functions. */
+/** Forwards a reader's events to another sink, renaming functions. */
 export class MappedSink implements OperationSink {
-  /** As the file calls them. */
+  /** The function names as they appear in the file. */
   readonly functions: Names = new Names(255);
   readonly keys: Names;
   readonly errors: Names;
@@ -18,7 +18,7 @@ export class MappedSink implements OperationSink {
   readonly values: OperationSink["values"];
   readonly #sink: OperationSink;
   readonly #map: FunctionMap;
-  /** The sink's ids, or -1 for what is left out. By the file's. */
+  /** Maps the file's function ids to the sink's, or to -1 for ignored functions. */
   readonly #ids: number[] = [];
 
   constructor(sink: OperationSink, map: FunctionMap) {
@@ -61,10 +61,7 @@ export class MappedSink implements OperationSink {
   }
 }
 
-/**
- * The same of whole lines. What is left out stays in its place as a line that is no client's: checkers find lines by
- * their index.
- */
+/** Maps whole lines. An ignored line stays in place as a non-client line, because checkers look up lines by index. */
 export function mapOps(ops: readonly Op[], map: FunctionMap): readonly Op[] {
   if (map.size === 0) return ops;
   return ops.map((op): Op => {
@@ -74,7 +71,7 @@ export function mapOps(ops: readonly Op[], map: FunctionMap): readonly Op[] {
   });
 }
 
-/** The sink itself where there is nothing to map: it is called a million times. */
+/** Returns the sink itself if there is nothing to map, because sinks are called millions of times. */
 export function mapFunctions(sink: OperationSink, map: FunctionMap | undefined): OperationSink {
   return map === undefined || map.size === 0 ? sink : new MappedSink(sink, map);
 }

@@ -2,23 +2,23 @@ import { HistoryError } from "../base/errors.ts";
 import { textOfUtf8 } from "../base/utf8.ts";
 import { TextTable } from "./text-table.ts";
 
-/** Names of functions, keys, errors or nodes, by the order in which they were met. */
+/** Names of functions, keys, errors or nodes, numbered in order of appearance. */
 export class Names {
   readonly list: string[];
   readonly #ids = new Map<string, number>();
   readonly #max: number;
-  /** Names that came as bytes: a name that is known needs no string. */
+  /** Names that arrived as bytes, so that looking up a known name allocates no string. */
   readonly #texts = new TextTable();
   readonly #idByText: number[] = [];
 
-  /** At most `max` names, `first` among them. */
+  /** Holds at most `max` names, including those in `first`. */
   constructor(max: number, first: readonly string[] = []) {
     this.#max = max;
     this.list = [];
     for (const name of first) this.intern(name);
   }
 
-  /** Throws `HistoryError` for one name too many. */
+  /** Throws `HistoryError` if the name would exceed the limit. */
   intern(name: string): number {
     let id = this.#ids.get(name);
     if (id === undefined) {
@@ -30,7 +30,7 @@ export class Names {
     return id;
   }
 
-  /** The same of a name in UTF-8 (refused if it is none), from `from` up to before `to`. */
+  /** Like `intern`, for the bytes from `from` to `to` (exclusive). Rejects invalid UTF-8. */
   internBytes(bytes: Uint8Array, from: number, to: number): number {
     const text = this.#texts.internBytes(bytes, from, to);
     let id = this.#idByText[text];

@@ -39,7 +39,7 @@ t.test("the header survives a round trip", async (t) => {
   t.same(parseHeader(formatHeader({ ...header })), header);
 });
 
-t.test("an error names the line, what was expected and what came", async (t) => {
+t.test("an error names the line, what was expected and what was found", async (t) => {
   const good = { index: 0, time: 1, process: 0, type: "ok", f: "get" };
   const cases = [
     { text: "{", message: /line 9 is not JSON: expected one JSON object a line, got .*position 1/ },

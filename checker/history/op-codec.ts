@@ -3,17 +3,17 @@ import { isObject } from "../base/json.ts";
 import type { HistoryHeader, Op } from "./history.ts";
 
 /**
- * The history's text: JSON lines, first the header, then one op a line in journal order.
+ * The text format of a history: JSON lines, with the header first and then one op per line in journal order.
  *
- * A parsed op keeps every field it came with, so what this version does not know survives a round
- * trip. Errors are `HistoryError`s with the line; reading files is the affair of `porcupine-ts/node`.
+ * A parsed op keeps all its fields, so fields that this version does not know survive a round trip. Errors are `HistoryError`s
+ * with the line number. `porcupine-ts/node` reads the files.
  */
 
-/** Characters of a line that a message shows. */
+/** The maximum number of characters of a line that a message shows. */
 const shownMax = 80;
 const types: ReadonlySet<unknown> = new Set(["invoke", "ok", "fail", "info"]);
 
-/** Parses the first line. `line` counts from 1 and only serves messages. */
+/** Parses the first line. `line` counts from 1 and is used only in messages. */
 export function parseHeader(text: string, line = 1): HistoryHeader {
   const fields = parseObject(text, line);
   expect(fields["whitewater"] === 1, `"whitewater": 1`, fields["whitewater"], line);
@@ -29,12 +29,12 @@ export function formatHeader(header: HistoryHeader): string {
   return JSON.stringify(header);
 }
 
-/** Parses a line after the first. `line` counts from 1 and only serves messages. */
+/** Parses a line after the first. `line` counts from 1 and is used only in messages. */
 export function parseOp(text: string, line: number): Op {
   return toOp(parseObject(text, line), line);
 }
 
-/** The fields of such a line as an op. Throws `HistoryError` for those that are none. */
+/** Converts the fields of a line to an op. Throws `HistoryError` if they are not a valid op. */
 export function toOp(fields: Readonly<Record<string, unknown>>, line: number): Op {
   const { index, time, process, type, f } = fields;
   expect(isCount(index), `an integer >= 0 as "index"`, index, line);
@@ -55,7 +55,7 @@ export function formatOp(op: Op): string {
   return JSON.stringify(op);
 }
 
-/** One line of any kind. `line` only serves messages. */
+/** Parses one line of any kind. `line` is used only in messages. */
 export function parseObject(text: string, line: number): Record<string, unknown> {
   let value: unknown;
   try {

@@ -2,11 +2,11 @@ import type { Names } from "./names.ts";
 import type { ValueInterner } from "./values.ts";
 
 /**
- * A call or a return as a reader hands it over: one object that is filled anew each time, so whoever
- * wants to keep something copies it before he returns. Numbers only; ids are those of the sink's tables.
+ * A call or a return, as a reader passes it to a sink. The reader reuses one object, so a sink must copy what it wants to keep
+ * before it returns. All fields are numbers; ids refer to the sink's tables.
  */
 export type SinkEvent = {
-  /** `index` of the line in the history; of the operation's row where a format has no lines of its own. */
+  /** The line's `index` in the history, or the operation's row if the format has no separate line per event. */
   index: number;
   /** In the total order of all events: distinct, from 0, below `never`, gaps allowed. */
   position: number;
@@ -16,11 +16,11 @@ export type SinkEvent = {
   f: number;
   /** -1 without a key. */
   key: number;
-  /** The argument at a call, the result at a return: code in `forms`, and its two fields. */
+  /** The argument of a call or the result of a return: a code from `forms` and its two fields. */
   form: number;
   a: number;
   b: number;
-  /** The rest is of returns. Code in `outcomes`, or `leftOut`: it did nothing and saw nothing. */
+  /** This and later fields are for returns. A code from `outcomes`, or `leftOut` if nothing was changed or seen. */
   outcome: number;
   /** 0 for none. */
   error: number;
@@ -29,26 +29,26 @@ export type SinkEvent = {
 };
 
 /**
- * Where a reader puts what it reads, event by event.
+ * Receives a reader's events one by one.
  *
- * `OperationsBuilder` makes columns of it; a stream checks and forgets. The tables are the sink's own, so
- * that it may share them between files.
+ * `OperationsBuilder` builds columns from them; a stream checks and discards them. The sink owns the tables, so it can share
+ * them between files.
  */
 export interface OperationSink {
   readonly functions: Names;
   readonly keys: Names;
-  /** Its first is "". */
+  /** The first entry is "". */
   readonly errors: Names;
   readonly nodes: Names;
   readonly values: ValueInterner;
-  /** What a function of the file is taken for; null: it is left out. Absent: each is taken for itself. */
+  /** Maps a function name from the file, or returns null to ignore the function. Default: names are unchanged. */
   knownAs?(f: string): string | null;
-  /** Comes in the order of the calls. Answers a number by which the operation is known from now on. */
+  /** Called in call order. Returns a number that identifies the operation from then on. */
   onCall(event: SinkEvent): number;
   /**
-   * At most once for an operation, which is open if it never comes. An `open` one may come too (it has an
-   * error then), its position is `never`. Most formats tell returns in the order of positions; `hist1` has
-   * both ends in one line, so its returns come at once and may lie behind calls that are still to come.
+   * Called at most once per operation; an operation without a return stays open. A return may also have the outcome `open`,
+   * with an error and the position `never`. Most formats report returns in position order. `hist1` has both ends on one line,
+   * so it reports each return immediately, possibly before calls with earlier positions.
    */
   onReturn(operation: number, event: SinkEvent): void;
 }
@@ -56,9 +56,9 @@ export interface OperationSink {
 /** Reads one history, given in chunks of any size. All methods throw `HistoryError` with the line. */
 export interface HistoryReader {
   push(chunk: Uint8Array): void;
-  /** After the last chunk. */
+  /** Call this after the last chunk. */
   end(): ReadSummary;
-  /** Of the event that is told, from 1: where its map or line begins. */
+  /** The line, from 1, on which the current event's map or line begins. */
   readonly line: number;
   /** The model that the file's header names, once its line was read. */
   readonly model: string | null;
@@ -67,14 +67,14 @@ export interface HistoryReader {
 export type ReadSummary = {
   /** Lines of the file, its header and empty ones included. */
   readonly lines: number;
-  /** Lines of the nemesis, and those of a log that are no operations. */
+  /** The number of nemesis lines and of log lines that are not operations. */
   readonly skipped: number;
-  /** Reads of nil that tell nothing and are left out. */
+  /** The number of nil reads that were dropped because they carry no information. */
   readonly nilReads?: number;
-  /** The names of the clients that have one, by the process number that stands for each. */
+  /** The names of named clients, by the process number assigned to each. */
   readonly clientNames?: Readonly<Record<number, string>>;
-  /** The last line was cut off in mid-line and is left out. */
+  /** The number of the last line if it was cut off. That line is ignored. */
   readonly truncatedAtLine: number | null;
-  /** Values are integers up to this one that stand for themselves (0 = null): the sink's table is empty. */
+  /** If set, values are integers up to this maximum that serve as their own ids (0 = null); the sink's table is empty. */
   readonly integersMax: number | null;
 };

@@ -5,10 +5,10 @@ import { type FailedCalls, never, type Operations, outcomes } from "./operations
 import { takeApart, type ValueForm } from "./value-form.ts";
 import { type Values, ValueTable } from "./values.ts";
 
-/** Code in `outcome` for a row that is to be left out: it did nothing and saw nothing. */
+/** The `outcome` code of a row that will be dropped because the operation did nothing and saw nothing. */
 export const leftOut = 255;
 
-/** Two events each, and both have a position below `never`. */
+/** Each operation has two events, and both need a position below `never`. */
 const operationsMax = 2 ** 30 - 1;
 const firstCapacity = 64;
 
@@ -44,7 +44,7 @@ export class OperationsBuilder implements OperationSink {
   readonly values: ValueTable = new ValueTable();
   readonly #taken: ValueForm = { form: 0, a: 0, b: 0 };
 
-  /** The number of a fresh row: open, without key, argument, times and node. */
+  /** Adds an open row without key, argument, times or node, and returns its number. */
   addRow(): number {
     const row = this.count;
     if (row === operationsMax) {
@@ -61,7 +61,7 @@ export class OperationsBuilder implements OperationSink {
     return row;
   }
 
-  /** Makes room for so many rows in all: columns that grow are copied, and there are two of each then. */
+  /** Allocates space for `rows` rows in total. Growing a column copies it, which briefly doubles its memory. */
   reserve(rows: number): void {
     const length = Math.min(rows, operationsMax);
     if (length > this.index.length) this.#resize(length);
@@ -109,7 +109,7 @@ export class OperationsBuilder implements OperationSink {
     this.outputB[row] = this.#taken.b;
   }
 
-  /** The finished columns, without the rows left out. `values` where the reader has its own. */
+  /** Returns the finished columns without the dropped rows. Pass `values` if the reader has its own table. */
   finish(values: Values = this.values): Operations {
     const failed = this.#failedCalls();
     this.#resize(this.#compact());
@@ -138,7 +138,7 @@ export class OperationsBuilder implements OperationSink {
     };
   }
 
-  /** Copies of the rows that are left out, as far as a sentence needs them; null where there are none. */
+  /** Copies the fields of the dropped rows that explanations need. Returns null if no rows were dropped. */
   #failedCalls(): FailedCalls | null {
     const outcomes = this.outcome.subarray(0, this.count);
     let count = 0;
@@ -163,7 +163,7 @@ export class OperationsBuilder implements OperationSink {
     };
   }
 
-  /** Moves the rows that stay together; how many they are. */
+  /** Moves the remaining rows together and returns their number. */
   #compact(): number {
     let kept = 0;
     const columns = this.#columns();

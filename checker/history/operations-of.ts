@@ -4,10 +4,7 @@ import { never, type Operations, outcomes } from "./operations.ts";
 import { leftOut, OperationsBuilder } from "./operations-builder.ts";
 import { outcomeOf, pairOperations } from "./pairing.ts";
 
-/**
- * The operations of a history as columns, with times and nodes. Throws `HistoryError` like
- * `pairOperations`.
- */
+/** The operations of a history as columns, with times and nodes. Throws `HistoryError` like `pairOperations`. */
 export function operationsOf(ops: readonly Op[]): Operations {
   let operations = known.get(ops);
   if (operations === undefined) {
@@ -17,10 +14,10 @@ export function operationsOf(ops: readonly Op[]): Operations {
   return operations;
 }
 
-/** Several checkers ask for the same history, which never changes. */
+/** A cache, because several checkers convert the same immutable history. */
 const known = new WeakMap<readonly Op[], Operations>();
 
-/** Operations in the order of their calls as columns; with times and nodes where `ops` is given. */
+/** Converts operations, in call order, to columns. Includes times and nodes if `ops` is given. */
 export function toColumns(list: readonly Operation[], ops: readonly Op[] = []): Operations {
   const builder = new OperationsBuilder();
   for (const operation of list) {
@@ -55,7 +52,7 @@ export function toColumns(list: readonly Operation[], ops: readonly Op[] = []): 
   return builder.finish();
 }
 
-/** Of operations that did nothing and saw nothing. */
+/** The invocations of operations that did nothing and saw nothing. */
 function failedInvocations(ops: readonly Op[]): Op[] {
   const failed: Op[] = [];
   const pending = new Map<Op["process"], Op>();

@@ -8,7 +8,7 @@ import { operationsOf } from "./operations-of.ts";
 import { pairOperations } from "./pairing.ts";
 
 for (const model of Object.keys(models)) {
-  t.test(`${model}: operations come back out of the columns as they went in`, async (t) => {
+  t.test(`${model}: operations survive a round trip through columns`, async (t) => {
     const shape = { operations: 300, clients: 5, keys: 3, rotateAfter: 50, lost: 0.1, maybe: 0.1 };
     const ops = generateHistory({ ...shape, model, values: null }, createRandom(3));
     const operations = operationsOf(ops);
@@ -47,7 +47,7 @@ t.test("values of every shape survive, and equal ones have equal fields", async 
   t.equal(new Set(texts).size, values.length);
 });
 
-t.test("rows left out are gone, and parts have the rows of one key in order", async (t) => {
+t.test("dropped rows are removed, and each part has the rows of one key in order", async (t) => {
   const builder = new OperationsBuilder();
   const keys = ["b", "a", undefined, "b", "a", "b"];
   for (const [place, key] of keys.entries()) {
@@ -66,7 +66,7 @@ t.test("rows left out are gone, and parts have the rows of one key in order", as
   t.same([...splitByKey(new OperationsBuilder().finish()).from], [0]);
 });
 
-t.test("a history of more operations than its columns can number is refused", async (t) => {
+t.test("a history with more operations than the columns can number is rejected", async (t) => {
   const builder = new OperationsBuilder();
   builder.count = 2 ** 30 - 1;
   const message = "expected at most 1073741823 operations, got one more";

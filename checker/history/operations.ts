@@ -14,21 +14,21 @@ export const forms = { none: 0, plain: 1, versioned: 2, pair: 3 } as const;
 /** `return` of an operation that never returned. */
 export const never = 0x7fff_ffff;
 
-/** Arguments or results, taken apart as far as the checks need: equal iff all three fields are. */
+/** Arguments or results, decomposed as far as checks need. Two values are equal iff all three fields are. */
 export type ValueColumn = {
   readonly form: Uint8Array;
-  /** Id in `values`: of the value, of a versioned value, of a pair's first. 0 for `none`. */
+  /** The id in `values` of the value, of a versioned value's `value`, or of a pair's first element. 0 for `none`. */
   readonly a: Int32Array;
-  /** The version, or the id of a pair's second; else 0. */
+  /** The version, or the id of a pair's second element; otherwise 0. */
   readonly b: Int32Array;
 };
 
 /**
- * The operations of a history in columns: row i of each is one operation, and there is no object for it.
+ * The operations of a history in columns. Row i of every column describes one operation, with no object per row.
  *
- * Rows are in the order of the calls. Operations that certainly did nothing and saw nothing are not
- * there, nemesis lines neither. `call` and `return` are positions in one total order of all events
- * (distinct, from 0, gaps allowed); only this order counts for a check, times serve people.
+ * Rows are in call order. Nemesis lines and operations that certainly did nothing and saw nothing are omitted. `call` and
+ * `return` are positions in one total order of all events (distinct, from 0, gaps allowed). A check uses only this order;
+ * times are for display.
  */
 export type Operations = {
   readonly count: number;
@@ -40,7 +40,7 @@ export type Operations = {
   /** Id in `keys`, or -1. */
   readonly key: Int32Array;
   readonly input: ValueColumn;
-  /** Of operations that were `ok`, also after `relax`; else form `none`. */
+  /** Set for operations that were `ok`, even after `relax`. Other operations have the form `none`. */
   readonly output: ValueColumn;
   /** Id in `errors`; 0 is none. */
   readonly error: Uint8Array;
@@ -51,29 +51,29 @@ export type Operations = {
   /** Nanoseconds; NaN where the history has no times, and for the return of an open operation. */
   readonly callTime: Float64Array;
   readonly returnTime: Float64Array;
-  /** Id in `nodes` of who answered, or -1. */
+  /** The id in `nodes` of the node that responded, or -1. */
   readonly node: Int16Array;
 
   readonly functions: readonly string[];
   readonly keys: readonly string[];
-  /** The first is "". */
+  /** The first entry is "". */
   readonly errors: readonly string[];
   readonly nodes: readonly string[];
   readonly values: Values;
-  /** Left out above. Absent: there are none, or nobody kept them. */
+  /** The operations omitted from the columns above. Absent if there are none or they were not kept. */
   readonly failed?: FailedCalls;
 };
 
 /**
- * Operations that certainly did nothing and saw nothing, if their clients are right: no check looks at them. A
- * sentence names the one that set what somebody saw all the same.
+ * Operations that, according to their clients, certainly did nothing and saw nothing. No check uses them, but an explanation
+ * names a failed operation if its value was observed anyway.
  */
 export type FailedCalls = Pick<
   Operations,
   "count" | "index" | "process" | "f" | "key" | "call" | "input"
 >;
 
-/** One row as an object, for models and for people. */
+/** Returns one row as an object, for models and for display. */
 export function operationAt(operations: Operations, row: number): Operation {
   const at = operations.return[row] ?? never;
   const operation: { -readonly [field in keyof Operation]: Operation[field] } = {
@@ -111,7 +111,7 @@ export function valueAt(values: Values, { form, a, b }: ValueColumn, row: number
   }
 }
 
-/** Rows by key, each key's in the order of calls; those without a key are one more part. */
+/** Rows grouped by key, in call order within each key. Rows without a key form one more part. */
 export type Parts = {
   /** Part p is `rows[from[p]]` to `rows[from[p + 1] - 1]`; no part is empty. */
   readonly from: Int32Array;

@@ -12,7 +12,7 @@ function history(...lines: readonly Line[]): Op[] {
   return lines.map((line, index) => ({ index, time: index, f: "put", ...line }));
 }
 
-t.test("what became of an operation follows from its last line", async (t) => {
+t.test("an operation's outcome follows from its last line", async (t) => {
   const cases = [
     { last: { type: "ok" }, outcome: "ok", end: 1 },
     { last: { type: "fail", error: "ErrVersion" }, outcome: "refused", end: 1 },
@@ -35,7 +35,7 @@ t.test("what became of an operation follows from its last line", async (t) => {
   t.match(pairOperations(pending), [{ outcome: "open", return: Infinity }]);
 });
 
-t.test("a history that no clients could have recorded is refused with the op", async (t) => {
+t.test("a history that no clients could have recorded is rejected, naming the op", async (t) => {
   const cases = [
     { at: 1, ops: history({ process: 0, type: "invoke" }, { process: 0, type: "invoke" }) },
     { at: 0, ops: history({ process: 0, type: "ok" }) },
@@ -60,7 +60,7 @@ t.test("a history that no clients could have recorded is refused with the op", a
 });
 
 t.test(
-  "a value without a JSON of its own is refused, as it would pass for another one",
+  "a value that JSON cannot represent is rejected, because it could be mistaken for another value",
   async (t) => {
     const circle: unknown[] = [];
     circle.push(circle);
@@ -91,7 +91,7 @@ t.test(
   },
 );
 
-t.test("a field that the format does not allow is refused with what was expected", async (t) => {
+t.test("a field that the format does not allow is rejected with what was expected", async (t) => {
   const model = models["register"];
   if (model === undefined) throw new Error("register is a model");
   const cases = [

@@ -3,14 +3,14 @@ import { foreignPart } from "../base/json.ts";
 import type { Op } from "./history.ts";
 import type { Operation } from "./operation.ts";
 
-/** Errors of a `fail` by which the store told something about its state. */
+/** The errors of a `fail` that reveal something about the store's state. */
 export const refusals: ReadonlySet<string | undefined> = new Set([
   "ErrVersion",
   "ErrNoKey",
-  // Of locks: somebody had it, a later holder had written.
+  // For locks: the lock was held, or a later holder had written.
   "held",
   "fenced",
-  // Of queues: there was nothing to take.
+  // For queues: there was nothing to dequeue.
   "empty",
 ]);
 
@@ -20,16 +20,15 @@ export function isRefusal(error: string | undefined): boolean {
 }
 
 /**
- * Joins each invocation with its completion and checks that the history is one that single-threaded
- * clients could have recorded.
+ * Pairs each invocation with its completion and checks that single-threaded clients could have recorded the history.
  *
- * Operations come in the order of their invocations. Those that certainly did nothing and saw nothing
- * (`fail` without a refusal) are left out, nemesis lines too. An operation without a completion is
- * `open`, like one with `info`; `call` and `return` are positions in `ops`.
+ * Returns operations in invocation order. Omits nemesis lines and operations that certainly did nothing and saw nothing (a
+ * `fail` whose error is not in `refusals`). An operation without a completion is `open`, like one with `info`. `call` and
+ * `return` are positions in `ops`.
  *
- * Throws `HistoryError` for: an index that is not the position, a second invocation while one is
- * pending, a completion without invocation or with another `f` or `key`, and a process that acts
- * after `info`, a field of another type than `Op` says, and a value that is no JSON.
+ * Throws `HistoryError` for an index that differs from the position, a second invocation while one is pending, a completion
+ * without an invocation or with a different `f` or `key`, a process that acts after `info`, a field whose type does not match
+ * `Op`, or a value that is not JSON.
  */
 export function pairOperations(ops: readonly Op[]): readonly Operation[] {
   let operations = paired.get(ops);
@@ -40,7 +39,7 @@ export function pairOperations(ops: readonly Op[]): readonly Operation[] {
   return operations;
 }
 
-/** Every checker pairs the history that it is given, and all are given the same, which never changes. */
+/** A cache, because every checker pairs the same immutable history. */
 const paired = new WeakMap<readonly Op[], readonly Operation[]>();
 
 function pairNow(ops: readonly Op[]): Operation[] {
@@ -82,11 +81,11 @@ function pairNow(ops: readonly Op[]): Operation[] {
   return operations;
 }
 
-/** The highest number of a process: columns have 32 bits for it. */
+/** The highest process number. Columns store it in 32 bits. */
 const processMax = 2 ** 31 - 1;
 const types: ReadonlySet<unknown> = new Set(["invoke", "ok", "fail", "info"]);
 
-/** Refuses fields that are not of the types of `Op`, as the readers do: ops may come from plain JavaScript. */
+/** Rejects fields whose types do not match `Op`, as the readers do, because ops may come from plain JavaScript. */
 export function refuseForeignFields(op: Op): void {
   const { process, type, f, key, error } = op;
   const isProcess = Number.isSafeInteger(process) && Number(process) >= 0;
@@ -105,7 +104,7 @@ function refuseField(op: Op, expected: string, got: unknown): never {
   fail(op, `expected ${expected}, got ${seen}`);
 }
 
-/** Values are compared by their JSON: what has none would be taken for another value. */
+/** Values are compared by their JSON, so a value without a JSON form could be mistaken for another value. */
 export function refuseForeignValue(op: Op): void {
   const foreign = foreignPart(op.value);
   if (foreign !== null) fail(op, `expected a JSON value, got ${foreign}: write it as a string`);
@@ -149,7 +148,7 @@ function judge(completion: Op): Ending | null {
   return outcome === "open" ? open : { outcome, return: completion.index };
 }
 
-/** What a completion says of its operation; null when that did nothing and saw nothing. */
+/** The outcome that a completion records; null if the operation did nothing and saw nothing. */
 export function outcomeOf({ type, error }: Op): Operation["outcome"] | null {
   if (type === "ok") return "ok";
   if (type === "fail") return isRefusal(error) ? "refused" : null;

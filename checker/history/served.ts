@@ -1,6 +1,6 @@
 import type { Op } from "./history.ts";
 
-/** Refusals that tell what the store holds: whoever gives them serves. */
+/** Rejections that reveal the store's contents. A node that returns one is serving requests. */
 const observations: ReadonlySet<string> = new Set([
   "ErrVersion",
   "ErrNoKey",
@@ -10,7 +10,7 @@ const observations: ReadonlySet<string> = new Set([
   "exists",
 ]);
 
-/** Whether the store did what was asked, or said why what it holds forbids that. */
+/** Whether the store performed the operation, or rejected it because of its current contents. */
 export function isServed({ type, error = "" }: Pick<Op, "type" | "error">): boolean {
   return type === "ok" || (type === "fail" && observations.has(error));
 }

@@ -6,7 +6,7 @@ import { TextTable } from "./text-table.ts";
 
 const encoder = new TextEncoder();
 
-t.test("equal texts have one id, in the order in which they were met", async (t) => {
+t.test("equal strings share an id, assigned in order of appearance", async (t) => {
   const random = createRandom(4);
   const table = new TextTable();
   const ids = new Map<string, number>();
@@ -26,14 +26,14 @@ t.test("equal texts have one id, in the order in which they were met", async (t)
   t.throws(() => table.text(-1), RangeError);
 });
 
-t.test("a name has one id, as text and as bytes; there is a limit", async (t) => {
+t.test("a name has one id as a string and as bytes, and names are limited", async (t) => {
   const names = new Names(3, [""]);
   const bytes = encoder.encode("a");
   t.same(
     [names.internBytes(bytes, 0, 1), names.intern("a"), names.internBytes(bytes, 0, 1)],
     [1, 1, 1],
   );
-  // No UTF-8 tells them apart.
+  // UTF-8 cannot distinguish lone surrogates.
   t.not(names.intern("\ud800"), names.intern("a"));
   t.same(names.list, ["", "a", "\ud800"]);
   t.throws(() => names.intern("\ud801"), HistoryError);

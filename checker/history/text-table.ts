@@ -1,4 +1,4 @@
-/** Texts that exist once each, known by a small integer: bytes in one arena, no string for any of them. */
+/** Interns strings as small integers. The bytes live in one arena, and no JavaScript strings are created. */
 
 const textsMax = 2 ** 30;
 const bytesMax = 2 ** 31 - 1;
@@ -6,29 +6,29 @@ const bytesMax = 2 ** 31 - 1;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
-/** Texts in the order in which they were met: ids are 0 to `count` - 1. Open addressing over their UTF-8. */
+/** Assigns ids 0 to `count` - 1 to strings in order of appearance. Uses open addressing over their UTF-8 bytes. */
 export class TextTable {
   count = 0;
   #bytes = new Uint8Array(256);
   /** Text i is `#bytes[#ends[i]]` to `#bytes[#ends[i + 1]]`. */
   #ends = new Int32Array(17);
   #hashes = new Int32Array(16);
-  /** Ids, each plus one; 0 is an empty place. */
+  /** Each slot holds an id plus one; 0 marks an empty slot. */
   #slots = new Int32Array(32);
   #scratch = new Uint8Array(256);
 
-  /** The id of a text. A lone surrogate becomes U+FFFD, so texts that may have one do not belong here. */
+  /** Returns the id of a string. A lone surrogate becomes U+FFFD, so do not pass strings that may contain one. */
   intern(text: string): number {
     if (this.#scratch.length < text.length * 3) this.#scratch = new Uint8Array(text.length * 6);
     const { written } = encoder.encodeInto(text, this.#scratch);
     return this.internBytes(this.#scratch, 0, written);
   }
 
-  /** The id of a text by its UTF-8, from `from` up to before `to`. Throws `RangeError` when it is full. */
+  /** Returns the id of the UTF-8 bytes from `from` to `to` (exclusive). Throws `RangeError` if the table is full. */
   internBytes(bytes: Uint8Array, from: number, to: number): number {
     let hash = to - from;
     for (let at = from; at < to; at++) hash = Math.imul(hash ^ (bytes[at] as number), 0x01000193);
-    // The low bits of a product know nothing of the high ones.
+    // The low bits of a product do not depend on the high bits, so mix those in.
     hash ^= hash >>> 15;
     const mask = this.#slots.length - 1;
     let slot = hash & mask;

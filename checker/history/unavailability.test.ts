@@ -4,7 +4,7 @@ import { silenceAt } from "./unavailability.ts";
 
 type Ended = readonly [Op["type"], number];
 
-/** One operation after another, each with its outcome and the second of its end; and a line at second 10. */
+/** Sequential operations, each with its outcome and its end time in seconds, plus one line at second 10. */
 function historyOf(...operations: readonly Ended[]): {
   readonly ops: readonly Op[];
   readonly place: number;

@@ -2,18 +2,18 @@ import type { Op } from "./history.ts";
 import type { Operation } from "./operation.ts";
 import { pairOperations } from "./pairing.ts";
 
-/** The time around a place of a history in which no client's operation was acknowledged. */
+/** The period around a position in a history during which no client operation was acknowledged. */
 export type Silence = {
-  /** The last one before that place, and the first one after it; `undefined` where there is none. */
+  /** The last acknowledged operation before the position and the first after it; `undefined` if there is none. */
   readonly last: Operation | undefined;
   readonly next: Operation | undefined;
-  /** When the last one was acknowledged, nanoseconds; 0 where there is none. */
+  /** When `last` was acknowledged, in nanoseconds; 0 if there is none. */
   readonly startNs: number;
-  /** `no operation was acknowledged after 6.82 s`. */
+  /** For example, `no operation was acknowledged after 6.82 s`. */
   readonly text: string;
 };
 
-/** `place`: a position in `ops`, of a line that is no client's. */
+/** `place` is the position in `ops` of a non-client line. */
 export function silenceAt(ops: readonly Op[], place: number): Silence {
   let last: Operation | undefined;
   let next: Operation | undefined;
@@ -36,7 +36,7 @@ function textOf(from: string, to: string): string {
   return `no operation was acknowledged ${to === "" ? `after ${from}` : `from ${from} to ${to}`}`;
 }
 
-/** `6.82 s`: since the run began. */
+/** Formats a time since the start of the run, such as `6.82 s`. */
 export function formatTime(ns: number): string {
   return `${(ns / 1e9).toFixed(2)} s`;
 }

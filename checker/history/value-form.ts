@@ -2,10 +2,10 @@ import { isObject } from "../base/json.ts";
 import { forms } from "./operations.ts";
 import type { ValueInterner } from "./values.ts";
 
-/** A value taken apart: code in `forms` and two fields, see `ValueColumn`. */
+/** A decomposed value: a code from `forms` and two fields. See `ValueColumn`. */
 export type ValueForm = { form: number; a: number; b: number };
 
-/** Takes a JSON value (or none: `undefined`) apart and writes the fields of its one form. */
+/** Decomposes a JSON value (or `undefined`) and writes its form and fields to `into`. */
 export function takeApart(value: unknown, values: ValueInterner, into: ValueForm): void {
   into.a = 0;
   into.b = 0;
@@ -25,7 +25,7 @@ export function takeApart(value: unknown, values: ValueInterner, into: ValueForm
   }
 }
 
-/** An object of exactly an own `value` and `version` (integer from 0 to 2^31 - 1). */
+/** True for an object whose only fields are its own `value` and a `version` (integer from 0 to 2^31 - 1). */
 export function isVersioned(value: unknown): value is { value: unknown; version: number } {
   if (!isObject(value)) return false;
   const version = value["version"];

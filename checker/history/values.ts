@@ -1,27 +1,27 @@
 import { canonicalJson } from "../base/json.ts";
 import { TextTable } from "./text-table.ts";
 
-/** The values of a history, each met once and known by a small integer. 0 is JSON `null`. */
+/** The distinct values of a history, each identified by a small integer. 0 is JSON `null`. */
 export interface Values {
   /** Ids are 0 to `count` - 1. */
   readonly count: number;
-  /** Canonical JSON: two values are equal iff their texts are, and iff their ids are. */
+  /** Returns canonical JSON. Two values are equal iff these strings are equal, and iff their ids are. */
   text(id: number): string;
-  /** The value itself: the same object each time, never to be changed. */
+  /** Returns the value. This is the same object each time, so never mutate it. */
   value(id: number): unknown;
 }
 
-/** Gives values numbers as they come. */
+/** Assigns ids to values in order of appearance. */
 export interface ValueInterner {
   /** The id of a JSON value; `undefined` is `null`. */
   intern(value: unknown): number;
   /** The id of a value by its text, which must be canonical JSON. */
   internText(text: string): number;
-  /** The same of a text in UTF-8, from `from` up to before `to`. */
+  /** Like `internText`, for the UTF-8 bytes from `from` to `to` (exclusive). */
   internBytes(bytes: Uint8Array, from: number, to: number): number;
 }
 
-/** Values of any JSON, by their canonical text. */
+/** Arbitrary JSON values, interned by their canonical JSON. */
 export class ValueTable implements Values, ValueInterner {
   readonly #texts = new TextTable();
   readonly #values: unknown[] = [];
@@ -44,7 +44,7 @@ export class ValueTable implements Values, ValueInterner {
     return this.#texts.intern(text);
   }
 
-  /** The same of a text in UTF-8, from `from` up to before `to`. */
+  /** Like `internText`, for the UTF-8 bytes from `from` to `to` (exclusive). */
   internBytes(bytes: Uint8Array, from: number, to: number): number {
     return this.#texts.internBytes(bytes, from, to);
   }
@@ -63,7 +63,7 @@ export class ValueTable implements Values, ValueInterner {
   }
 }
 
-/** Integers from 1 that stand for themselves, and 0 for `null`: what the generator's format has. */
+/** The values of the generator's format: integers from 1 that serve as their own ids, and 0 for `null`. */
 export class IntegerValues implements Values {
   readonly count: number;
 

@@ -21,7 +21,7 @@ const unbounded: Budget = {
 };
 
 for (const [name, model] of Object.entries(models)) {
-  t.test(`${name}: a certificate of either verdict`, async (t) => {
+  t.test(`${name}: both verdicts have a certificate`, async (t) => {
     const random = createRandom(3);
     const verdicts = { valid: 0, invalid: 0, unknown: 0 };
     for (let round = 0; round < 40; round++) {
@@ -46,7 +46,7 @@ for (const [name, model] of Object.entries(models)) {
   });
 }
 
-t.test("a budget that is spent proves nothing", async (t) => {
+t.test("an exhausted budget proves nothing", async (t) => {
   const model = models["kv"];
   if (model === undefined) throw new Error("kv is a model");
   const shape = { model: "kv", operations: 200, clients: 6, keys: 1, rotateAfter: Infinity };
@@ -57,13 +57,13 @@ t.test("a budget that is spent proves nothing", async (t) => {
   });
 });
 
-/** A corrupted answer may be none that the model can read. */
+/** The model may be unable to read a corrupted result. */
 function isMalformed(model: Model, operations: Operations): boolean {
   const rows = Array.from({ length: operations.count }, (_, row) => row);
   return rows.some((row) => model.malformed?.(operationAt(operations, row)) !== undefined);
 }
 
-t.test("an order asked for late is the one of its own history", async (t) => {
+t.test("an order requested later still belongs to its own history", async (t) => {
   const model = models["queue"];
   if (model === undefined) throw new Error("queue is a model");
   const random = createRandom(2);
@@ -79,7 +79,7 @@ t.test("an order asked for late is the one of its own history", async (t) => {
   }
 });
 
-t.test("a certain invalid stays one wherever its explanation is cut off", async (t) => {
+t.test("a certain invalid verdict survives wherever its explanation is cut off", async (t) => {
   const shape = { operations: 60, clients: 5, keys: 1, rotateAfter: Infinity, lost: 0.1, maybe: 0 };
   for (const [name, model] of Object.entries(models)) {
     const random = createRandom(4);
@@ -124,7 +124,7 @@ t.test("a certain invalid stays one wherever its explanation is cut off", async 
   }
 });
 
-t.test("an explanation that was cut off accuses nobody whom it did not find out", async (t) => {
+t.test("an explanation that was cut off does not blame operations without evidence", async (t) => {
   const model = models["register"] as Model;
   const writes = Array.from({ length: 50 }, (_, place) => done(0, "write", place % 3)).flat();
   const operations = operationsOf(script(...writes, ...done(1, "read", undefined, 7), ...writes));

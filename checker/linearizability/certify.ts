@@ -7,7 +7,7 @@ import { decide } from "./decide.ts";
 import { explainInvalid } from "./explain-invalid.ts";
 import { progressOf } from "./progress.ts";
 
-/** The verdict on a history, with what proves it. */
+/** The verdict on a history, with its proof. */
 export type Certificate =
   | {
       readonly verdict: "valid";
@@ -15,7 +15,7 @@ export type Certificate =
       readonly orders: readonly Int32Array[];
     }
   | { readonly verdict: "invalid"; readonly anomaly: Anomaly }
-  /** The budget ended first. */
+  /** The budget ran out first. */
   | {
       readonly verdict: "unknown";
       readonly reason: "time" | "steps" | "memory";

@@ -13,7 +13,7 @@ const unlimited = {
 };
 const shape = { operations: 4000, clients: 10, keys: 5, unknown: 0.05, seed: 3 } as const;
 
-t.test("what the fast path decides is not searched, and has witnesses", async (t) => {
+t.test("a partition that the fast path decides is not searched, and has a witness", async (t) => {
   const operations = generateLarge({ ...shape, model: "versioned-kv" });
 
   const decision = decide(versionedKv, operations, unlimited);
@@ -23,7 +23,7 @@ t.test("what the fast path decides is not searched, and has witnesses", async (t
   t.equal(verifyWitness(versionedKv, operations, decision.witnesses()), null);
 });
 
-t.test("what it does not apply to is searched", async (t) => {
+t.test("a partition that the fast path cannot decide is searched", async (t) => {
   const operations = generateLarge({ ...shape, model: "register", domain: 3 });
 
   const decision = decide(register, operations, unlimited);

@@ -14,24 +14,24 @@ import { replay } from "./replay.ts";
 import type { SearchResult } from "./search/search-progress.ts";
 import { WingGongSearch } from "./search/wing-gong-search.ts";
 
-/** Steps of a partition in the first round: enough to go straight through it. */
+/** A partition's step quota in the first round: enough to pass through it without backtracking. */
 const firstRoundSteps = 300;
 const firstRoundStepsPerRow = 4;
-/** How many times more it gets in each next one. */
+/** The factor by which the quota grows in each round. */
 const roundFactor = 8;
-/** The fast paths are asked to stop after about so many operations. */
+/** The fast paths poll `shouldStop` after about this many operations. */
 const sliceRows = 65_536;
 
-/** A partition whose search is under way. */
+/** A partition whose search is in progress. */
 type Task = { readonly rows: Int32Array; readonly search: WingGongSearch };
 
 type Undecided = Extract<Decision, { verdict: "unknown" }>;
 type Refuted = Extract<Decision, { verdict: "invalid" }>;
 
 /**
- * Decides each partition by the model's fast path where its precondition holds, by a replay where there is
- * one order only, and the others by search, in rounds of growing budgets, so that one which is easily
- * refuted is found before a hard one is finished.
+ * Decides each partition by the model's fast path if its precondition holds, by replay if only one order is possible, and
+ * otherwise by search. Searches run in rounds with growing budgets, so that an easily refuted partition is found before a hard
+ * one finishes.
  */
 export function decide(model: Model, operations: Operations, budget: Budget): Decision {
   return new Deciding(model, operations, budget).run();
@@ -50,10 +50,10 @@ class Deciding {
   readonly #slow: Int32Array[] = [];
   #pending: Task[] = [];
   #undecided = 0;
-  /** For the next partition: its buffers are used again as long as partitions are decided at once. */
+  /** A search for the next partition. Its buffers are reused as long as partitions are decided immediately. */
   #spare: WingGongSearch | null = null;
   #steps = 0;
-  /** Memory of the searches under way, in configurations. */
+  /** The memory of the searches in progress, in configurations. */
   #held = 0;
 
   constructor(model: Model, operations: Operations, budget: Budget) {
@@ -101,7 +101,7 @@ class Deciding {
     return null;
   }
 
-  /** Decides a partition that has one order only, and leaves others to the search. */
+  /** Decides a partition that has only one possible order, and leaves others to the search. */
   #replay(rows: Int32Array): Refuted | null {
     const passed = replay(this.#model, this.#operations, rows, this.#budget.shouldStop);
     if (passed === null) {
@@ -170,7 +170,7 @@ class Deciding {
     return null;
   }
 
-  /** `exhausted`: its quota is used up; `steps`: the budget is. */
+  /** `exhausted` means that the search used up its quota; `steps` means that the whole budget is used up. */
   #advance({ search }: Task, quota: number): SearchResult | "steps" {
     const { stepsMax, configurationsMax, shouldStop } = this.#budget;
     const left = stepsMax - this.#steps;
@@ -194,7 +194,7 @@ class Deciding {
     return { ...this.#common(), engine, verdict: "invalid", rows, core, passed };
   }
 
-  /** Without a search: not even the first operation was looked at. */
+  /** If `search` is null, not even the first operation was examined. */
   #unknown(
     rows: Int32Array,
     search: WingGongSearch | null,
@@ -223,9 +223,9 @@ class Deciding {
     for (const partition of this.#valid) yield partition.witness();
   }
 
-  /** A search of a few hundred steps takes the same ones again, and costs no memory until then. */
+  /** Repeats a short, deterministic search to get its order, which saves storing the order until it is needed. */
   #repeat(rows: Int32Array): Int32Array {
-    // The spare one may be at work for another history by now.
+    // The spare search may be in use for another history by now.
     this.#repeater ??= new WingGongSearch(this.#model, this.#operations);
     const search = this.#repeater;
     search.load(rows);
@@ -238,9 +238,9 @@ function orderOf({ rows, search }: Task): Int32Array {
   return search.witness.map((place) => rows[place] ?? 0);
 }
 
-/** A search of an earlier history, so that small ones cost no new buffers. */
+/** A search left from an earlier history, so that small histories need no new buffers. */
 const spares = new WeakMap<Model, WingGongSearch>();
-/** A spare one larger than this (in configurations) is let go. */
+/** A spare search larger than this (in configurations) is discarded. */
 const spareSizeMax = 16_384;
 
 function takeSpare(model: Model, operations: Operations): WingGongSearch | null {

@@ -1,12 +1,12 @@
 import type { SearchProgress } from "./search/search-progress.ts";
 
-/** The answer for a whole history, whose partitions are decided one by one. */
+/** The result for a whole history, whose partitions are decided one by one. */
 export type Decision =
   | {
       readonly verdict: "valid";
       readonly engine: string;
       readonly partitions: number;
-      /** One order for each partition, made when asked for. */
+      /** One order per partition, computed on demand. */
       witnesses(): Iterable<Int32Array>;
       readonly steps: number;
     }
@@ -18,7 +18,7 @@ export type Decision =
       readonly rows: Int32Array;
       /** From a fast path: rows that cannot be ordered. */
       readonly core: Int32Array | null;
-      /** From the search or a replay: so many returns of the partition can be passed for certain. */
+      /** From the search or a replay: the number of the partition's returns that certainly still have a valid order. */
       readonly passed: number;
       readonly steps: number;
     }

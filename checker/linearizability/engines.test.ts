@@ -4,7 +4,7 @@ import { Comparison } from "../testing/comparison.ts";
 import { toLines } from "../testing/lines.ts";
 import { createRandom } from "../testing/random.ts";
 
-// A part of `npm run fuzz:checker`, which takes a million histories a model.
+// A sample of `npm run fuzz:checker`, which runs a million histories per model.
 
 const historiesCount = 4_000;
 

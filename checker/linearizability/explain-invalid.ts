@@ -10,17 +10,17 @@ import { reasonByOrders } from "./minimal-core/core-reason.ts";
 import { type Core, minimalCore } from "./minimal-core/minimal-core.ts";
 import { cutShortText, unexplained } from "./minimal-core/unexplained.ts";
 
-/** What is known of a partition that has no order. */
+/** The known facts about a partition that has no order. */
 export type Refuted = {
   /** In the order of calls. */
   readonly rows: Int32Array;
   /** Rows that contain a core, from a fast path. */
   readonly core: Int32Array | null;
-  /** So many returns leave an order for certain. */
+  /** The number of returns that certainly still have a valid order. */
   readonly passed: number;
 };
 
-/** Above that a core explains nothing: only its last operation is named then. */
+/** A larger core explains nothing, so only its last operation is named. */
 const shownMax = 32;
 const statesShownMax = 3;
 
@@ -29,8 +29,8 @@ const notSmaller =
   "whether fewer operations have no order either was not settled within the limits";
 
 /**
- * The anomaly of a partition that has no order: its core, and why that has none, in the model's words. Told to
- * stop it gives what was found by then, and the reason says so.
+ * Builds the anomaly for a partition that has no order: its core, and the model's explanation of why the core has none. If
+ * stopped, returns what was found so far and notes that in the reason.
  */
 export function explainInvalid(
   model: Model,
@@ -40,14 +40,14 @@ export function explainInvalid(
 ): Anomaly {
   if (budget.shouldStop()) return cutOff(model, operations, rows, null);
   const core = minimalCore(model, operations, rows, hint, passed, budget);
-  // The model's own words take as long as they take.
+  // The model's explanation cannot be interrupted, so check first.
   if (core === null || budget.shouldStop()) return cutOff(model, operations, rows, core);
   const relaxed = core.relaxed();
   const all = toList(
     relaxed,
     Int32Array.from({ length: relaxed.count }, (_, row) => row),
   );
-  // The same objects: models ask whether another operation is the culprit.
+  // Use the same objects, because models compare operations with the culprit by identity.
   const indexes = new Set(Array.from(core.rows, (row) => operations.index[row]));
   const kept = all.filter(({ index }) => indexes.has(index)).sort((a, b) => a.return - b.return);
   const culprit = kept.at(-1);
@@ -91,7 +91,7 @@ export function explainInvalid(
   return isStopped ? anomaly : nameFailedSetter(anomaly, operations, culprit, all);
 }
 
-/** What is left when it was told to stop: the operations found by then, if they can be shown. */
+/** The anomaly after a stop: the operations found so far, if they can be shown. */
 function cutOff(
   model: Model,
   operations: Operations,
@@ -144,7 +144,7 @@ function tell(
   });
 }
 
-/** What one order of the others has there. */
+/** Describes the states that one order of the other operations has during this row. */
 function statesAt(model: Model, core: Core, row: number): string | null {
   const states = core.statesAt(row).map((state) => model.describeState(state));
   const passed = [...new Set(states)].slice(0, statesShownMax).join(", then ");

@@ -8,13 +8,13 @@ import type { SearchProgress } from "./search/search-progress.ts";
 
 type Undecided = Extract<Decision, { verdict: "unknown" }>;
 
-/** So many open operations are listed. */
+/** The maximum number of open operations listed. */
 export const listedMax = 16;
-/** So many of them are told in a sentence, and so much of each. */
+/** The maximum number of open operations named in a summary, and the maximum length of each. */
 const namedMax = 3;
 const textMax = 100;
 
-/** What is known of a partition that no search was begun on. */
+/** The progress of a partition whose search never started. */
 export function notBegun(model: Model, operations: Operations, rows: Int32Array): SearchProgress {
   let of = 0;
   let due = -1;
@@ -36,7 +36,7 @@ export function notBegun(model: Model, operations: Operations, rows: Int32Array)
   return { ordered: 0, of, state, due, open: Int32Array.from(open) };
 }
 
-/** How far a decision got that its budget ended, in the model's words. */
+/** How far a decision got before its budget ran out, as the model describes it. */
 export function progressOf(
   model: Model,
   operations: Operations,
@@ -59,7 +59,7 @@ export function openOperation(model: Model, operation: Operation): OpenOperation
   return { index: operation.index, text: model.describeOperation(operation) };
 }
 
-/** The same in a few words: how many operations of the key were ordered, and which were open. */
+/** Summarizes progress: how many of the key's operations were ordered, and which were open. */
 export function tellProgress({
   key,
   ordered,

@@ -26,7 +26,7 @@ function replayed(list: readonly Operation[], shouldStop = never): number | null
   return replay(model, operations, rows, shouldStop);
 }
 
-t.test("one operation after the other has one order", async (t) => {
+t.test("sequential operations have exactly one order", async (t) => {
   t.equal(replayed(history("x", [0, 1], [2, 3])), 2);
   t.equal(replayed(history("", [0, 1], [2, 3])), 1);
   t.notOk(isLinearizable(model, history("", [0, 1], [2, 3])));
@@ -48,7 +48,7 @@ t.test("operations that may never have happened are left to the search", async (
   }
 });
 
-t.test("it stops when it is told to", async (t) => {
+t.test("replay stops when shouldStop returns true", async (t) => {
   const [append] = history("", [0, 1], [2, 3]) as [Operation];
   const list = Array.from({ length: 100 }, (_, at) => ({
     ...append,

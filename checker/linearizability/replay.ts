@@ -1,16 +1,16 @@
 import type { Model } from "../contracts/model.ts";
 import { never, type Operations, operationAt, outcomes } from "../history/operations.ts";
 
-/** Calls of `step` between two questions whether to stop: it may be slow. */
+/** Calls of `step` between two polls of `shouldStop`. They may be slow. */
 const callsUnasked = 16;
 
 /**
- * How many of the operations a sequential partition can do one after the other: all of them iff it is
- * linearizable. Null when it is not sequential, or was told to stop.
+ * Counts how many operations of a sequential partition can run one after another. The count is all of them iff the partition
+ * is linearizable. Returns null if the partition is not sequential, or if stopped.
  *
- * Sequential: each operation returned before the next one was called, and none of them may be left out.
- * Then real time leaves one order only, and the first operation that `step` refuses in it ends every order
- * of its prefix too. `rows` are in the order of calls.
+ * Sequential means that each operation returned before the next was called, and that none may be omitted. Real time then
+ * allows only one order, and the first operation that `step` rejects also ends every order of its prefix. `rows` must be in
+ * call order.
  */
 export function replay(
   model: Model,
@@ -33,7 +33,7 @@ function isSequential({ call, return: ends, outcome }: Operations, rows: Int32Ar
   let end = -1;
   for (let place = 0; place < rows.length; place++) {
     const row = rows[place] ?? 0;
-    // Also a `maybe` that a model takes for evaluated: nothing is gained by telling it apart.
+    // This includes a `maybe` that the model treats as evaluated. Distinguishing it would gain nothing.
     if (outcome[row] === outcomes.maybe || outcome[row] === outcomes.open) return false;
     if ((call[row] ?? 0) < end) return false;
     end = ends[row] ?? never;

@@ -25,7 +25,7 @@ const shape: Omit<Shape, "model"> = {
 };
 
 for (const [name, model] of Object.entries(models)) {
-  t.test(`${name}: every witness is one, and none that is spoilt`, async (t) => {
+  t.test(`${name}: valid witnesses pass, and corrupted ones fail`, async (t) => {
     const random = createRandom(11);
     const counts = { histories: 0, accepted: 0 };
     const rejected = { missing: 0, doubled: 0, order: 0, illegal: 0 };
@@ -45,7 +45,7 @@ for (const [name, model] of Object.entries(models)) {
         ["ok", "refused"].includes(outcomeNames[operations.outcome[row] ?? 0] ?? "");
       const victim = random.pick(all.filter(isNeeded));
       const without = all.filter((row) => row !== victim);
-      // Without it another step may fail first: both are rejections.
+      // Without the operation, another step may fail first. Both count as rejections.
       if (verifyWitness(model, operations, [without]) !== null) rejected.missing++;
       const twice = verifyWitness(model, operations, [all, [victim]]);
       if (twice?.endsWith("comes twice") === true) rejected.doubled++;
@@ -59,7 +59,7 @@ for (const [name, model] of Object.entries(models)) {
   });
 }
 
-/** The order with one operation moved behind one on its key that was called after it returned. */
+/** The order with one operation moved after an operation on its key that was called after it returned. */
 function swapInTime(
   operations: Operations,
   order: readonly number[],
@@ -84,7 +84,7 @@ function swapInTime(
   return null;
 }
 
-t.test("says what is wrong", async (t) => {
+t.test("the result describes the problem", async (t) => {
   const model = models["register"];
   if (model === undefined) throw new Error("register is a model");
   const line = (index: number, type: "invoke" | "ok", f: string, value?: unknown) => {

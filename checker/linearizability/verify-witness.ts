@@ -2,12 +2,12 @@ import type { Model } from "../contracts/model.ts";
 import { type Operations, operationAt } from "../history/operations.ts";
 
 /**
- * Why the orders are no proof that the history is linearizable, in one sentence; null when they are one.
+ * Checks that the orders prove the history linearizable. Returns null if they do, and otherwise a one-sentence reason.
  *
- * An order is a list of rows; a history has one for each partition, given one after the other. It must
- * start at `init`, be legal for `step`, keep to real time (nobody comes after one that was called after
- * his return), name no operation twice, and leave out only operations that may never have happened.
- * Reads nothing but the model and the columns: it shares no code with what finds the orders. O(n).
+ * An order is a list of rows, and a history has one order per partition. Each order must start at `init`, be legal for `step`,
+ * respect real time (no operation follows one that was called after it returned), list no operation twice, and omit only
+ * operations that may never have happened. Reads only the model and the columns, and shares no code with the engines that find
+ * the orders. O(n).
  */
 export function verifyWitness(
   model: Model,

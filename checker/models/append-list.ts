@@ -9,8 +9,8 @@ import { reasonOfList } from "../reasons/append-list.ts";
 import { countsOf } from "../reasons/lists.ts";
 
 /**
- * A list as the path from the root of a tree, so that appending costs O(1) and equal lists are the same
- * node: `children` remembers what was appended before. To the outside a node never changes.
+ * A list as a path from the root of a tree, so that appending costs O(1) and equal lists are the same node. `children` caches
+ * earlier appends. From the outside, a node is immutable.
  */
 type List = {
   readonly id: number;
@@ -23,8 +23,8 @@ type List = {
 };
 
 /**
- * A list that only grows: `append` adds one element at the end, `read` answers all of it. A read refused
- * with `ErrNoKey` saw that the list was empty; the value null is the empty list.
+ * A grow-only list: `append` adds one element at the end, and `read` returns the whole list. A read rejected with `ErrNoKey`
+ * saw an empty list. The value null is the empty list.
  */
 export const model: Model<List> = {
   name: "append-list",
@@ -104,7 +104,7 @@ function toElements(list: List): string[] {
   return elements.reverse();
 }
 
-/** Every list on the way is a prefix of the longest one that was read, or goes on from it. */
+/** Every intermediate list is a prefix of the longest list read, or extends it. */
 function lookAhead(operations: readonly Operation[]): LookAhead<List> {
   const longest = longestRead(operations);
   return {
@@ -112,7 +112,7 @@ function lookAhead(operations: readonly Operation[]): LookAhead<List> {
     admits: ({ length, last }) =>
       length === 0 || length > longest.length || isSameJson(last, longest[length - 1]),
     progress: ({ length }) => length,
-    // What is appended behind all that was read changes nothing for anybody.
+    // An append after everything that was read affects no operation.
     isWanted: ({ length }) => length <= longest.length,
     neededUntil: () => -Infinity,
     isUnique: () => false,
@@ -184,7 +184,7 @@ function byElement(appends: readonly Operation[]): Map<string, Operation[]> {
   return operations;
 }
 
-/** An acknowledged append that was read before is not lost: the culprit looked at an old state. */
+/** An acknowledged append that was read before is not lost; the culprit saw a stale state. */
 function explainMissing(
   reads: readonly Operation[],
   culprit: Operation,
@@ -209,7 +209,7 @@ function describeOperation({ process, f, outcome, input, output, error }: Operat
   return `process ${process}: ${does} -> ${error ?? seen}`;
 }
 
-/** At most the last eight elements: a list may be thousands long. */
+/** Shows at most the last eight elements, because a list may have thousands. */
 function formatElements(elements: readonly string[]): string {
   const tail = elements.slice(-8).join(", ");
   return elements.length > 8 ? `[... ${tail}] (${elements.length} elements)` : `[${tail}]`;

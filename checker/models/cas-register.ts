@@ -16,8 +16,8 @@ const words: RegisterWords = { describe: describeOperation, valueSet, valueSeen 
 /**
  * A register with compare-and-set: `cas` carries `[from, to]` and sets `to` iff the value is `from`.
  *
- * An acknowledged cas matched; one refused with `ErrVersion` saw another value. A `maybe` or `open`
- * cas sets `to` if the value is `from` when it is evaluated. Null before the first write.
+ * An acknowledged cas matched, and one rejected with `ErrVersion` saw another value. A `maybe` or `open` cas sets `to` if the
+ * value is `from` when it is evaluated. The value is null before the first write.
  */
 export const model: Model<unknown> = {
   name: "cas-register",

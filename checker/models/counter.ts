@@ -5,7 +5,7 @@ import { type Operations, outcomes, valueAt } from "../history/operations.ts";
 import { fastPath } from "../linearizability/fast-paths/counter/counter.ts";
 import { reasonOfCounter } from "../reasons/counter.ts";
 
-/** A counter from 0: `add` of an integer, negative ones too, and `read`. Null, or no value, is 0. */
+/** A counter that starts at 0, with `add` (any integer, also negative) and `read`. Null, or no value, means 0. */
 export const model: Model<number> = {
   name: "counter",
   summary: "add of integers, read of their sum",
@@ -62,8 +62,8 @@ function prepare({
 }
 
 /**
- * A sum that only grows, or only falls, never comes back: a read of another one has to come before or after.
- * Of amounts of both signs nothing is known.
+ * A sum that only rises, or only falls, never recurs, so a read of another sum must come before or after it. If amounts have
+ * both signs, nothing is known.
  */
 function lookAhead(operations: readonly Operation[]): LookAhead<number> {
   const amounts = operations.flatMap(({ f, outcome, input }) =>
@@ -89,7 +89,7 @@ function lookAhead(operations: readonly Operation[]): LookAhead<number> {
   };
 }
 
-/** What a read must have found for certain. */
+/** The sum that a read certainly saw. */
 function seenBy({ f, outcome, error, output }: Operation): number | undefined {
   if (f !== "read" || outcome === "maybe" || outcome === "open") return undefined;
   if (outcome === "ok") return Number(output ?? 0);

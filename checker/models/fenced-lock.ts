@@ -4,7 +4,7 @@ import type { Operation } from "../history/operation.ts";
 import { fastPath } from "../linearizability/fast-paths/locks/fenced-lock.ts";
 import { reasonOfTokens } from "../reasons/fenced-lock.ts";
 
-/** What the lock granted and what the resource behind it took. */
+/** What the lock has granted and what the guarded resource has accepted. */
 type State = {
   /** The highest token granted so far; 0 before the first. */
   readonly granted: number;
@@ -14,12 +14,11 @@ type State = {
 };
 
 /**
- * A lock with a lease, and a resource that its tokens guard; `key` is the name of both.
+ * A lock with a lease, and a resource that the lock's tokens guard. `key` names both.
  *
- * A lease may end while its holder still believes in it, so holders may overlap; what must hold is that
- * tokens rise from one `acquire` to the next, and that a `write` with an older token than the last
- * write's is `fenced`. `release` succeeds only while its token is the last one. An `acquire` with an
- * unknown outcome changes nothing that anybody could see.
+ * A lease may expire without its holder knowing, so holders may overlap. The model requires that tokens increase from one
+ * `acquire` to the next, and that a `write` with an older token than the last write's is `fenced`. `release` succeeds only
+ * while its token is the latest. An `acquire` with an unknown outcome has no observable effect.
  */
 export const model: Model<State> = {
   name: "fenced-lock",
@@ -60,7 +59,7 @@ function step(state: State, operation: Operation): State | undefined {
   return isState ? state : undefined;
 }
 
-/** One whose token nobody knows changes nothing that anybody could see. */
+/** An acquire whose token is unknown has no observable effect. */
 function stepAcquire(state: State, { outcome, output }: Operation): State | undefined {
   if (output === undefined) return state;
   const granted = tokenOf(output);

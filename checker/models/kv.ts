@@ -10,8 +10,8 @@ const { ok, refused } = outcomes;
 type RuleOf = ReturnType<TextForm["prepare"]>;
 
 /**
- * Keys with strings: `get` answers the text ("" before the first write), `put` sets it, `append` adds to its
- * end. No versions. A get refused with `ErrNoKey` saw the empty text; a refused put or append did nothing.
+ * Keys with string values and no versions. `get` returns the string ("" before the first write), `put` sets it, and `append`
+ * extends it. A get rejected with `ErrNoKey` saw the empty string. A rejected put or append did nothing.
  */
 export const model: Model<string> = {
   name: "kv",
@@ -50,13 +50,13 @@ function textOf(value: unknown): string {
   return typeof value === "string" ? value : "";
 }
 
-/** The text that an operation saw for certain. */
+/** The string that an operation certainly saw. */
 function textSeen({ f, outcome, output }: Operation): string | undefined {
   if (f !== "get" || (outcome !== "ok" && outcome !== "refused")) return undefined;
   return outcome === "ok" ? textOf(output) : "";
 }
 
-/** `step` as rules over texts. */
+/** `step` as rules over strings. */
 function prepare({ functions, f, outcome, input, output, values }: Operations): RuleOf {
   const get = functions.indexOf("get");
   const put = functions.indexOf("put");
@@ -87,7 +87,7 @@ function explain(operations: readonly Operation[], culprit: Operation): Explanat
   const twice = mutations.find(({ input }) => {
     const text = textOf(input);
     const times = text.length > 1 ? seen.split(text).length - 1 : 0;
-    // Its own writer is one: the others are looked for only where there must be more.
+    // One occurrence is explained by its own writer, so look for other writers only if there are more.
     if (times < 2) return false;
     return times > mutations.filter((other) => textOf(other.input).includes(text)).length;
   });
@@ -126,7 +126,7 @@ function describeOperation({ process, f, outcome, input, output, error }: Operat
   return `process ${process}: ${does} -> ${error ?? seen}`;
 }
 
-/** At most the last part: a text may be megabytes long. */
+/** Shows at most the end, because a string may be megabytes long. */
 function shown(text: string): string {
   const end = text.slice(-60);
   return end === text ? JSON.stringify(text) : `...${JSON.stringify(end)} (${text.length} letters)`;

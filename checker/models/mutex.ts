@@ -9,10 +9,10 @@ import { reasonOfMutex } from "../reasons/mutex.ts";
 type State = number | null;
 
 /**
- * A lock, `key` being its name: `acquire` needs it free, `release` needs it held by the same process.
+ * A lock named by `key`. `acquire` needs the lock free, and `release` needs it held by the same process.
  *
- * An `open` acquire may come to hold it at any later time; its process is retired, so nobody releases
- * it then. An acquire that was refused as `held` found it held at some moment; other refusals saw nothing.
+ * An `open` acquire may take the lock at any later time. Its process is retired, so the lock is then never released. An
+ * acquire rejected as `held` found the lock held at some moment. Other rejections observed nothing.
  */
 export const model: Model<State> = {
   name: "mutex",

@@ -5,13 +5,13 @@ import type { Explanation, LookAhead, Model } from "../contracts/model.ts";
 import type { Operation } from "../history/operation.ts";
 import { reasonOfQueue } from "../reasons/queue.ts";
 
-/** What is in it, as canonical JSON, the oldest first. */
+/** The queue's elements as canonical JSON, oldest first. */
 type State = readonly string[];
 
 /**
- * A first-in first-out queue: `enqueue` of an element, `dequeue` of the oldest; refused as `empty` it found
- * nothing. A dequeue of unknown outcome may have taken the oldest, one with a result that one. A `drain` is many dequeues and no
- * operation of this model: checker `queue` knows it.
+ * A FIFO queue. `enqueue` adds an element and `dequeue` removes the oldest, or is rejected as `empty` if there is none. A
+ * dequeue of unknown outcome may have taken the oldest element or, if it has a result, that element. A `drain` is many
+ * dequeues and not an operation of this model; the `queue` checker supports it.
  */
 export const model: Model<State> = {
   name: "queue",
@@ -78,20 +78,20 @@ function explain(operations: readonly Operation[], culprit: Operation): Explanat
   return { kind: "unordered", related: [], expected, observed };
 }
 
-/** How far gone a queue is: see `lookAhead`. */
+/** The queue's progress levels (see `lookAhead`). */
 const clear = 0;
 const neverEmpty = 1;
 const blocked = 2;
 
 /**
- * What is taken more often than it is enqueued cannot be, whatever is tried. An element that no dequeue can
- * take stays for ever: from then on the queue is never empty, and once it is the oldest, nothing is taken.
+ * No order exists if an element is dequeued more often than it is enqueued. An element that no dequeue can take stays forever:
+ * the queue is never empty again, and once that element is the oldest, nothing can be dequeued.
  */
 function lookAhead(operations: readonly Operation[]): LookAhead<State> {
-  /** What some dequeue takes or may have taken; null when one may have taken anything. */
+  /** The elements that some dequeue takes or may have taken; null if a dequeue may have taken anything. */
   const takeable = elementsTaken(operations);
   const isStuck = (element: string): boolean => takeable !== null && !takeable.has(element);
-  /** How often each may be enqueued, less how often it is taken. */
+  /** For each element: how often it may be enqueued, minus how often it is dequeued. */
   const balance = new Map<string, number>();
   const count = (element: string, by: number): void => {
     balance.set(element, (balance.get(element) ?? 0) + by);

@@ -13,8 +13,8 @@ import { registerRules } from "./shared/register-rules.ts";
 const words: RegisterWords = { describe: describeOperation, valueSet, valueSeen };
 
 /**
- * A register: `read` answers the value written last (null before the first write), `write` sets it.
- * A read refused with `ErrNoKey` saw that nothing had been written.
+ * A register: `read` returns the last value written (null before the first write), and `write` sets it. A read rejected with
+ * `ErrNoKey` saw that nothing had been written.
  */
 export const model: Model<unknown> = {
   name: "register",

@@ -9,8 +9,8 @@ import { reasonOfSet } from "../reasons/set.ts";
 type State = readonly string[];
 
 /**
- * A set that only grows: `add` of one element, `read` of all of them in any order, each once. Null, or no
- * value, and a read refused with `ErrNoKey` are the empty set.
+ * A grow-only set: `add` adds one element, and `read` returns each element once, in any order. Null, no value, and a read
+ * rejected with `ErrNoKey` all mean the empty set.
  */
 export const model: Model<State> = {
   name: "set",

@@ -10,11 +10,11 @@ import { versionedRules } from "./shared/versioned-rules.ts";
 type State = { readonly value: unknown; readonly version: number };
 
 /**
- * Conditional puts on versions, as in MIT 6.5840: `get` answers `{value, version}`, `put`
- * carries `{value, version}` and takes effect iff that is the current version, which it raises by one.
+ * Conditional puts on versions, as in MIT 6.5840. `get` returns `{value, version}`. `put` carries `{value, version}`, takes
+ * effect iff that is the current version, and then increments the version.
  *
- * An acknowledged put matched. `ErrVersion`: the key was present with another version; `ErrNoKey`: it
- * was absent. A `maybe` put was evaluated before its return, with or without effect.
+ * An acknowledged put matched. `ErrVersion`: the key was present with another version. `ErrNoKey`: the key was absent. A
+ * `maybe` put was evaluated before its return, with or without effect.
  */
 export const model: Model<State> = {
   name: "versioned-kv",
@@ -85,7 +85,7 @@ function lookAhead(operations: readonly Operation[]): LookAhead<State> {
   const valueRead = new Map<number, unknown>();
   for (const operation of operations) {
     if (operation.outcome !== "ok") continue;
-    // A put that succeeded alone decides its version just as a read does.
+    // A successful put determines its version's value, just as a read does.
     const { value } = fieldsOf(operation.f === "get" ? operation.output : operation.input);
     valueRead.set(versionSeen(operation), value);
   }
@@ -158,7 +158,7 @@ function explain(operations: readonly Operation[], culprit: Operation): Explanat
   return explainRest(operations, culprit, version);
 }
 
-/** Somebody was told another value of the version. */
+/** Whether the operation shows a different value for this version. */
 function isRival(operation: Operation, version: number, value: unknown): boolean {
   if (versionSeen(operation) !== version) return false;
   const { f, input, output } = operation;
@@ -184,7 +184,7 @@ function stale(ahead: Operation, related: readonly Operation[], observed: string
   };
 }
 
-/** What neither an older nor a foreign value explains, such as a wrong refusal. */
+/** Explains the cases that neither a stale nor an unknown value covers, such as a wrong rejection. */
 function explainRest(
   operations: readonly Operation[],
   culprit: Operation,
@@ -219,7 +219,7 @@ function describeOperation({ process, f, outcome, input, output, error }: Operat
   return `${who}: put ${JSON.stringify(value)} if version ${version} -> ${end}`;
 }
 
-/** A value at version 0 is none that a store can have, and is told as it was seen. */
+/** No store can have a value at version 0, so such a value is shown as it was observed. */
 function describeContents({ value, version }: { value: unknown; version: unknown }): string {
   if (version === 0 && (value ?? null) === null) return "absent";
   return `${JSON.stringify(value)} at version ${version}`;

@@ -4,16 +4,16 @@ import { type Mutant, mutants } from "./mutants.ts";
 import { inOrder, testFiles, Workshop } from "./workshop.ts";
 
 /**
- * `npm run mutate:checker`: seeds single-line faults into a copy of the checker, one at a time, and
- * runs its tests, which must notice each.
+ * `npm run mutate:checker`: injects single-line faults into a copy of the checker, one at a time, and runs the tests, which
+ * must detect each fault.
  *
- * Exits with 1 when one survives, and when a test is red without any fault.
+ * Exits with code 1 if a mutant survives, or if a test fails without any fault.
  */
 const usage = `usage: mutate:checker [--only TEXT] [--jobs N]
   --only   only mutants whose name or file contains this
   --jobs   tests at a time (default: one a core)`;
 
-/** Tests that look at the package as a whole, or run programs: slow, and no news about a line. */
+/** Tests that cover the whole package or run programs. They are slow and reveal nothing about a single line. */
 const slow = /^mutation\/|browser|package\.test|bench\/|fuzz\//;
 
 type Outcome = { readonly mutant: Mutant; readonly caughtBy: string | null; readonly how: string };
@@ -47,7 +47,7 @@ async function main(): Promise<void> {
   }
 }
 
-/** Tests that are red without a fault: they would catch every mutant, so they are left out. */
+/** Finds tests that fail without a fault. They would catch every mutant, so they are excluded. */
 async function findRed(
   workshops: readonly Workshop[],
   tests: readonly string[],

@@ -22,7 +22,7 @@ t.test("a fault whose line is gone fails", async (t) => {
   t.throws(() => faulty("aa", mutant), { message: /2 times in f/ });
 });
 
-t.test("a fault is noticed, and gone afterwards", async (t) => {
+t.test("a fault is detected, and removed afterwards", async (t) => {
   const workshop = new Workshop();
   t.teardown(() => workshop.close());
   const test = "history/pairing.test.ts";

@@ -387,7 +387,7 @@ const inStreams: readonly Mutant[] = [
   },
 ];
 
-/** Each must be noticed by the tests of the package. */
+/** The package's tests must detect each of these. */
 export const mutants: readonly Mutant[] = [
   ...inReading,
   ...inModels,

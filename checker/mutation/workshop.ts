@@ -16,13 +16,13 @@ import type { Mutant } from "./mutants.ts";
 /** The repository and the package in it. */
 export const root: string = fileURLToPath(new URL("../..", import.meta.url));
 const ignored = new Set(["dist", "node_modules", ".tap"]);
-/** A fault may make a loop endless: that counts as caught, and must end. */
+/** A fault may cause an infinite loop. That counts as caught, but the test must be ended. */
 const testTimeoutMs = 120_000;
 
-/** What a test says of a mutant: null when it is green, else the first thing that failed. */
+/** A test's result for a mutant: null if it passes, otherwise the first failure. */
 export type Complaint = string | null;
 
-/** A copy of the package in a folder of its own, in which sources are broken and tests run. */
+/** A copy of the package in a separate folder, in which sources are mutated and tests are run. */
 export class Workshop {
   readonly #folder: string;
 
@@ -110,8 +110,8 @@ export function testFiles(): string[] {
 }
 
 /**
- * The tests that are most likely to notice a fault in `file` first: its own, its folder's, the engines'. Those
- * come late, as a fault may keep a search from ever ending.
+ * Sorts first the tests most likely to detect a fault in `file`: its own, then its folder's, then the engines'. The engine
+ * tests come late because a fault may keep a search from ever ending.
  */
 export function inOrder(tests: readonly string[], file: string): string[] {
   const own = file.replace(/\.ts$/, ".test.ts");

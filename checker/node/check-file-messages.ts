@@ -4,9 +4,9 @@ import type { CheckOptions, CheckResult } from "../contracts/checker.ts";
 import type { NilReading } from "../formats/op-lines.ts";
 import type { FunctionMap } from "../history/mapped-sink.ts";
 
-/** What the worker of `checkFile` is started with. */
+/** The input of the `checkFile` worker. */
 export type FileWorkerInput = {
-  /** The open file: descriptors belong to the whole process. */
+  /** The open file. Descriptors are shared by the whole process. */
   readonly fd: number;
   /** For messages. */
   readonly file: string;
@@ -18,38 +18,38 @@ export type FileWorkerInput = {
   readonly functions: FunctionMap;
   readonly timeoutMs: number;
   readonly memoryBytes: number;
-  /** Shared: 1 tells the check to stop and to say how far it got. */
+  /** A shared flag: 1 makes the check stop and report its progress. */
   readonly stop: Int32Array;
 };
 
-/** What is known of a file once it was read. */
+/** Facts about a file, known once it has been read. */
 export type FileFacts = {
   readonly format: string;
-  /** Of the options, or else the one that the file names; null where the checker needs none. */
+  /** The model from the options, or otherwise the one that the file names; null if the checker needs none. */
   readonly model: string | null;
   readonly operationCount: number;
   /** Null when time ran out while a large file was read. */
   readonly lines: number | null;
-  /** Lines of the nemesis, and those of a log that are no operations. */
+  /** The number of nemesis lines and of log lines that are not operations. */
   readonly skipped: number;
-  /** Reads of nil that tell nothing and are left out. */
+  /** The number of nil reads that were dropped because they carry no information. */
   readonly nilReads?: number;
-  /** The names of the clients that have one, by the process number that stands for each. */
+  /** The names of named clients, by the process number assigned to each. */
   readonly clientNames?: Readonly<Record<number, string>>;
   readonly truncatedAtLine: number | null;
   readonly parseMs: number;
 };
 
-/** How much of a file was read until now, and how many operations were called there. */
+/** How much of a file has been read so far, and how many operations were called in that part. */
 export type ReadingProgress = {
   readonly bytes: number;
   readonly fileBytes: number;
   readonly operations: number;
 };
 
-/** An operation of a core, with the times at which its client called and was answered where they are known. */
+/** An operation of a core, with its call and return times if they are known. */
 export type TimedOperation = Omit<CoreOperation, "expected" | "observed"> & {
-  /** What the others of the core allow there, where the checker tells. */
+  /** What the other core operations allow at this point, if the checker reports it. */
   readonly expected?: string;
   readonly observed?: string;
   readonly callTime: number | null;
@@ -57,11 +57,11 @@ export type TimedOperation = Omit<CoreOperation, "expected" | "observed"> & {
 };
 
 export type FileWorkerMessage =
-  /** The file is about to be read; resident bytes of the process. */
+  /** The file is about to be read. `rssBytes` is the resident size of the process. */
   | { readonly kind: "begin"; readonly rssBytes: number }
   | { readonly kind: "reading"; readonly progress: ReadingProgress }
   | { readonly kind: "read"; readonly facts: FileFacts }
-  /** It is `invalid`, whatever becomes of the explanation. */
+  /** The verdict is `invalid`, whether or not the explanation finishes. */
   | { readonly kind: "invalid"; readonly result: CheckResult }
   | {
       readonly kind: "checked";

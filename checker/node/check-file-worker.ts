@@ -30,11 +30,11 @@ import { loadTransactions } from "./load-transactions.ts";
 import { OpReader } from "./op-reader.ts";
 import { readOperations } from "./read-operations.ts";
 
-/** Entry of the worker thread that `checkFile` starts: reads the file and checks it, so nothing is copied. */
+/** The entry point of the `checkFile` worker thread. It both reads and checks the file, so nothing is copied. */
 
 const input = workerData as FileWorkerInput;
 
-/** Of the file, once it was read. */
+/** The file's format, once it has been read. */
 let readFormat: string | null = null;
 let clientNames: ClientNames = {};
 
@@ -44,22 +44,22 @@ type Loaded = Omit<FileFacts, "parseMs"> & {
   readonly operations: Operations | null;
 };
 
-/** Of whatever format: it has no operation and names no model. */
+/** An empty file of any format has no operations and names no model. */
 const emptyFile: Loaded = {
   ...{ format: "auto", model: null, lines: 0, skipped: 0, truncatedAtLine: null },
   ...{ operationCount: 0, operations: null },
   check: () => nothingToJudge,
 };
 
-/** What the search's tables may have of the memory that is left; the resident size is watched beside that. */
+/** The share of the remaining memory that the search's tables may use. The resident size is monitored as well. */
 const tablesShare = 0.8;
-/** What a budget counts as a configuration. */
+/** The bytes that a budget counts as one configuration. */
 const countedBytes = 64;
 
 const sayEveryMs = 1_000;
 let saidMs = performance.now();
 
-/** More operations of one key are not looked at again. */
+/** A key with more operations than this is not read again for an explanation. */
 const explainedMax = 4_000_000;
 
 try {
@@ -70,7 +70,7 @@ try {
   say({ kind: "refused", message: withClientNames(message, clientNames), details });
 }
 
-/** The error of an op with its line; what the reader refuses on the way to it is told instead. */
+/** Adds the line number to an op's error. If the reader fails before that line, returns the reader's error instead. */
 function located(error: HistoryError): HistoryError {
   const { index, line: known } = error.details;
   if (index === undefined || known !== undefined || readFormat === null) return error;
@@ -106,7 +106,7 @@ async function run(): Promise<void> {
   const options = facts.model === null ? input.options : { ...input.options, model: facts.model };
   const { result, tookMs } = checkSafely((budget) => check(options, budget), limits, isBadInput);
   const highest = highestRssBytes();
-  // A mark that did not rise was left by what came before the file: then the size now is what is known.
+  // A high-water mark that did not rise predates the file, so only the current size is known.
   const peakRssBytes = highest > highestBefore ? highest : process.memoryUsage.rss();
   const core = operations === null ? [] : coreOf(result, operations);
   say({ kind: "checked", result, core, checkMs: tookMs, peakRssBytes });
@@ -130,7 +130,7 @@ function chosenChecker(): Checker {
   };
 }
 
-/** With the initial value that was asked for. */
+/** The named model, with the requested initial value. */
 function modelNamed(name: string): Model {
   return beginWith(models[name] as Model, input.initial);
 }
@@ -155,8 +155,8 @@ async function load(checker: Checker): Promise<Loaded> {
 }
 
 /**
- * A file too large for columns is judged while it is read, so that `parseMs` has nearly all of the time. What
- * is found is explained with the operations of its key; null when it has to be read whole after all.
+ * Checks a file that is too large for columns while reading it, so `parseMs` includes nearly all of the time. An anomaly is
+ * explained using the operations of its key. Returns null if the file must be loaded whole after all.
  */
 function loadLarge(checker: Checker): Loaded | null {
   if (checker.name !== "linearizable" || fstatSync(input.fd).size < largeBytes) return null;
@@ -185,7 +185,7 @@ function loadLarge(checker: Checker): Loaded | null {
   };
 }
 
-/** For a checker that reads the lines themselves, fields of our own format included. */
+/** For a checker that reads the lines themselves, including the fields specific to Whitewater's format. */
 async function loadJournal(checker: Checker): Promise<Loaded> {
   const format = input.format === "auto" ? detectFormat(firstBytes()).name : input.format;
   if (format !== "jsonl") {
@@ -230,7 +230,7 @@ function modelFor(checker: Checker, named: string | null, format: string): strin
   return String(model);
 }
 
-/** Whoever has to end this thread while it explains knows the verdict. */
+/** Send the verdict now, in case the parent must terminate this thread during the explanation. */
 function onInvalid(result: CheckResult): void {
   say({ kind: "invalid", result });
 }
@@ -239,7 +239,7 @@ function isBadInput(error: unknown): boolean {
   return error instanceof HistoryError;
 }
 
-/** The core of the first anomaly, or else the operations that it names, in the order of their calls. */
+/** The core of the first anomaly, or otherwise the operations that it names, in call order. */
 function coreOf({ anomalies: [first] }: CheckResult, operations: Operations): TimedOperation[] {
   if (first === undefined) return [];
   const { count, index, callTime, returnTime } = operations;
@@ -266,7 +266,7 @@ function timeOrNull(time: number | undefined): number | null {
   return time === undefined || Number.isNaN(time) ? null : time;
 }
 
-/** Tells at most once in `sayEveryMs`, so that a small file is read without a word. */
+/** Reports at most once per `sayEveryMs`, so that reading a small file prints nothing. */
 function sayReading(progress: ReadingProgress): void {
   if (performance.now() - saidMs < sayEveryMs) return;
   saidMs = performance.now();

@@ -73,7 +73,7 @@ t.test("the example in history-formats.md is invalid, as that page states", asyn
   );
 });
 
-t.test("a function that the checker does not know is refused, mapped or left out", async (t) => {
+t.test("a function that the checker does not support is rejected, mapped or ignored", async (t) => {
   const broadcast = { process: 0, f: "broadcast", value: 7 } as const;
   const reset = { process: 2, f: "reset" } as const;
   const lines: Line[] = [
@@ -103,7 +103,7 @@ t.test("a function that the checker does not know is refused, mapped or left out
   t.match(await streamHistory({ file, functions: both, chooseModel }), found);
 });
 
-t.test("what cannot be checked is refused", async (t) => {
+t.test("input that cannot be checked is rejected", async (t) => {
   const dir = t.testdir({
     bad: textOf(stale),
     orphan: textOf(stale.slice(1)),
@@ -153,31 +153,28 @@ t.test("what cannot be checked is refused", async (t) => {
   });
 });
 
-t.test(
-  "a large file whose time ends while it is read is unknown, with how far it got",
-  async (t) => {
-    const file = join(t.testdir({}), "large");
-    const rows = Array.from({ length: 50_000 }, (_, row) =>
-      [row * 2, row * 2 + 1, 0, 1, row % 9, row + 1, 0, 0, 0, 0].join("\t"),
-    );
-    writeFileSync(file, ['#{"format":"hist1","model":"reg"}', ...rows, ""].join("\n"));
-    // What comes after the first piece is a hole: nobody reads it.
-    truncateSync(file, largeBytes + 1);
-    const { result, facts } = await checkFile({ ...input, file, timeoutMs: 0 });
-    t.match(result, {
-      verdict: "unknown",
-      summary: /^time ran out after [\d,]+ operations, 0 % of/,
-    });
-    t.ok(Number(facts?.operationCount) > 1_000, `${facts?.operationCount} operations`);
-  },
-);
+t.test("a large file that times out while being read is unknown, with its progress", async (t) => {
+  const file = join(t.testdir({}), "large");
+  const rows = Array.from({ length: 50_000 }, (_, row) =>
+    [row * 2, row * 2 + 1, 0, 1, row % 9, row + 1, 0, 0, 0, 0].join("\t"),
+  );
+  writeFileSync(file, ['#{"format":"hist1","model":"reg"}', ...rows, ""].join("\n"));
+  // Everything after the first chunk is a sparse hole that is never read.
+  truncateSync(file, largeBytes + 1);
+  const { result, facts } = await checkFile({ ...input, file, timeoutMs: 0 });
+  t.match(result, {
+    verdict: "unknown",
+    summary: /^time ran out after [\d,]+ operations, 0 % of/,
+  });
+  t.ok(Number(facts?.operationCount) > 1_000, `${facts?.operationCount} operations`);
+});
 
-t.test("memory and time are kept, reading included", async (t) => {
+t.test("memory and time limits hold, including during reading", async (t) => {
   const rows = Array.from({ length: 400_000 }, (_, row) =>
     [row * 2, row * 2 + 1, 0, 1, row % 9, row + 1, 0, 0, 0, 0].join("\t"),
   );
   const big = ['#{"format":"hist1","model":"reg"}', ...rows, ""].join("\n");
-  // Forty appends at once of two elements, and a read that ends with a third.
+  // Forty concurrent appends of two elements, and a read that ends with a third element.
   const processes = Array.from({ length: 40 }, (_, process) => process);
   const appends = processes.map((process) => ({ process, f: "append", value: `v${process % 2}` }));
   const hard: Line[] = [
@@ -226,7 +223,7 @@ t.test("functions are mapped for checkers of whole lines too", async (t) => {
   t.notMatch(JSON.stringify(result.stats), /heartbeat|store|ignored/);
 });
 
-t.test("a read by another name that saw nil has seen nothing, as a read has not", async (t) => {
+t.test("a nil result of a function mapped to read is ignored, like that of a read", async (t) => {
   const lines = ["invoke", "ok"].map(
     (type) => `{:type :${type}, :f :get-x, :value nil, :process 0}\n`,
   );
@@ -239,7 +236,7 @@ t.test("a read by another name that saw nil has seen nothing, as a read has not"
   t.match(facts, { nilReads: 1, operationCount: 0 });
 });
 
-t.test("a history begins with the value that it is said to", async (t) => {
+t.test("a history begins with the given initial value", async (t) => {
   const file = join(
     t.testdir({
       own: textOf([
@@ -259,8 +256,8 @@ t.test("a history begins with the value that it is said to", async (t) => {
   });
 });
 
-t.test("a certain invalid stays one when the time ends while it is explained", async (t) => {
-  // Decided at once; looking at each operation of the one key again takes ten times as long.
+t.test("a certain invalid verdict survives a timeout during the explanation", async (t) => {
+  // The verdict is immediate, but examining each operation of the key again takes ten times as long.
   const rows = Array.from({ length: 300_000 }, (_, row) =>
     [row * 2, row * 2 + 1, 0, 1, 0, row % 5, 0, 0, 0, 0].join("\t"),
   );
@@ -268,11 +265,11 @@ t.test("a certain invalid stays one when the time ends while it is explained", a
   const text = ['#{"format":"hist1","model":"reg"}', ...rows, read, ""].join("\n");
   const file = join(t.testdir({ long: text }), "long");
 
-  // Longer than a timer of Node can be.
+  // Longer than Node's maximum timer.
   const whole = await checkFile({ ...input, file, timeoutMs: 800 * 3_600_000 });
   t.match(whole.result.anomalies, [{ operation: 300_000, isMinimal: true }]);
 
-  // How long either takes is up to the machine, which may stall: towards a limit between the two.
+  // Both durations depend on the machine, which may stall, so bisect for a limit between the two.
   let [tooShort, tooLong] = [0, whole.checkMs];
   for (let attempt = 0; attempt < 20; attempt += 1) {
     const timeoutMs = Math.round((tooShort + tooLong) / 2);

@@ -23,18 +23,18 @@ export type CheckFileInput = {
   readonly file: string;
   /** A name of `formats`, or `auto`. */
   readonly format: string;
-  /** What a read of nil says where the file leaves that open, default `unknown`. */
+  /** The meaning of a nil read if the file leaves that open. Default: `unknown`. */
   readonly nil?: NilReading;
   readonly checker: string;
-  /** Without a `model`, the one that the file names. */
+  /** Without a `model`, the model that the file names is used. */
   readonly options: CheckOptions;
-  /** What each object has before the first operation, see `beginWith`: for `linearizable` only. Default null. */
+  /** Each object's value before the first operation (see `beginWith`). Only for `linearizable`. Default: null. */
   readonly initial?: unknown;
-  /** What functions of the file are taken for. */
+  /** Renames or ignores the file's functions. */
   readonly functions?: FunctionMap;
   /** For the check alone, without reading. */
   readonly timeoutMs: number;
-  /** Resident size of the process above what it was before, reading included. */
+  /** The limit on the growth of the process's resident size, including reading. */
   readonly memoryBytes: number;
   /** Called about once a second while the file is read. */
   readonly onReading?: (progress: ReadingProgress) => void;
@@ -44,33 +44,32 @@ export type CheckFileInput = {
 
 export type CheckedFile = {
   readonly result: CheckResult;
-  /** Null when the memory ended while it was read. */
+  /** Null if memory ran out during reading. */
   readonly facts: FileFacts | null;
-  /** The first anomaly's core, or else the operations that it names, in the order of their calls. */
+  /** The first anomaly's core, or otherwise the operations that it names, in call order. */
   readonly core: readonly TimedOperation[];
   /** The check alone, in a thread that has checked nothing before. */
   readonly checkMs: number;
-  /** Highest resident size over reading and checking, less that before the file was opened. */
+  /** The peak resident size during reading and checking, minus the size before the file was opened. */
   readonly peakRssBytes: number;
 };
 
 /**
- * A check is told to stop at this share of its memory, and has so long to say how far it got unless it grows
- * beyond the other: what it takes between two looks is to stay within a tenth of the limit.
+ * At `toldShare` of its memory limit, a check is asked to stop and has `lastWordMs` to report its progress, unless it exceeds
+ * `endedShare`. This keeps growth between two samples within a tenth of the limit.
  */
 const toldShare = 0.97;
 const endedShare = 1.03;
 const lastWordMs = 250;
-/** How often the resident size is looked at: a large array is written at a megabyte each millisecond. */
+/** How often the resident size is sampled. Writing a large array adds about a megabyte per millisecond. */
 const sampleMs = 5;
 
 /**
- * Reads a history of any format and checks it, in a worker thread within limits of time and memory.
+ * Reads a history of any format and checks it in a worker thread, within time and memory limits.
  *
- * A history without operations is `vacuous`. A check that takes too long or needs too much memory is `unknown`,
- * or `invalid` with less of an explanation once that is certain. Throws `HistoryError` for what is no history,
- * operations that the model does not know and names of nothing, and the error of the file system when the file
- * cannot be read.
+ * A history without operations is `vacuous`. A check that exceeds a limit is `unknown`, or `invalid` with a shorter
+ * explanation if that verdict was already certain. Throws `HistoryError` for an invalid history, unsupported operations and
+ * unknown names. Throws the file system's error if the file cannot be read.
  */
 export async function checkFile(input: CheckFileInput): Promise<CheckedFile> {
   const { file, format, nil, checker, options, initial = null, functions = new Map() } = input;
@@ -84,7 +83,7 @@ export async function checkFile(input: CheckFileInput): Promise<CheckedFile> {
       ...{ fd, file, format, nil, checker, options, initial, functions },
       ...{ timeoutMs, memoryBytes, stop },
     };
-    // The heap is a part of the resident size, which is watched; this limit is for what grows too fast.
+    // The heap is part of the monitored resident size. This limit catches growth that is too fast for sampling.
     const worker = startWorker("check-file-worker", workerInput, memoryBytes);
     try {
       return await watch(worker, input, stop);
@@ -96,7 +95,7 @@ export async function checkFile(input: CheckFileInput): Promise<CheckedFile> {
   }
 }
 
-/** Waits for the worker's answer, or for a limit. */
+/** Waits for the worker's result, or until a limit is reached. */
 function watch(
   worker: Worker,
   { timeoutMs, memoryBytes, onReading, onRead }: CheckFileInput,
@@ -135,7 +134,7 @@ function watch(
           onReading?.(message.progress);
           return;
         case "read": {
-          // What came up between two looks counts as well; it was the reading that needed it.
+          // Sample now, so that growth since the last sample is attributed to reading.
           sample();
           ({ facts } = message);
           checkStart = performance.now();

@@ -33,7 +33,7 @@ const input = {
   shouldStop: () => false,
 };
 
-t.test("a file is judged in pieces, the key that is broken is read again by itself", async (t) => {
+t.test("a file is checked in chunks, and only the invalid key is read again", async (t) => {
   const dir = t.testdir({ good: text(ops), bad: text(bad) });
   const good = checkLarge({ ...input, file: join(dir, "good") });
   t.match(good, { format: "jsonl", lines: ops.length + 1, result: { verdict: "valid" } });
@@ -53,7 +53,7 @@ t.test("a file is judged in pieces, the key that is broken is read again by itse
   t.equal(readKey({ file, format: "auto" }, "k1", 100), null);
 });
 
-t.test("a limit of time leaves a large file unknown, unless something was found", async (t) => {
+t.test("a time limit leaves a large file unknown, unless an anomaly was found", async (t) => {
   const file = join(t.testdir({ good: text(ops) }), "good");
   const told: ReadingProgress[] = [];
   const onProgress = (progress: ReadingProgress) => told.push(progress);

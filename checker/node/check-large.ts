@@ -15,7 +15,7 @@ import { StreamSink } from "../streaming/stream-sink.ts";
 import type { ReadingProgress } from "./check-file-messages.ts";
 import { formatNamed, type Reading } from "./read-operations.ts";
 
-/** Above so many bytes a history is judged while it is read: its columns would take as much again. */
+/** A larger history is checked while it is read, because its columns would need as much memory as the file. */
 export const largeBytes: number = 192 * 2 ** 20;
 
 const chunkBytes = 2 ** 20;
@@ -34,15 +34,15 @@ export type LargeHistory = {
 
 export type LargeInput = Reading & {
   readonly file: string;
-  /** Given what the file names, and its format. */
+  /** Receives the model that the file names, and the file's format. */
   readonly chooseModel: (named: string | null, format: string) => Model;
-  /** Asked once a piece; true ends it with `unknown`. */
+  /** Polled once per chunk. Returning true ends the check with `unknown`. */
   readonly shouldStop: () => boolean;
-  /** Called once a piece. */
+  /** Called once per chunk. */
   readonly onProgress?: (progress: ReadingProgress) => void;
 };
 
-/** Judges a history while it is read, in bounded memory, see `HistoryStream`. Throws as `checkFile` does. */
+/** Checks a history while reading it, in bounded memory (see `HistoryStream`). Throws like `checkFile`. */
 export function checkLarge(input: LargeInput): LargeHistory {
   const { file, format, nil, chooseModel, shouldStop, onProgress } = input;
   const source = openSource(file, format);
@@ -101,10 +101,10 @@ export function readKey(
 
 type Source = {
   readonly name: string;
-  /** Of the whole file. */
+  /** The size of the whole file. */
   readonly bytes: number;
   readonly open: Format["open"];
-  /** False when it was stopped before the end; `shouldStop` is told how many bytes were read. */
+  /** Returns false if stopped before the end. `shouldStop` receives the number of bytes read. */
   feed(reader: HistoryReader, shouldStop: (bytes: number) => boolean): boolean;
   close(): void;
 };
@@ -132,7 +132,7 @@ function openSource(file: string, format: string): Source {
   };
 }
 
-/** Columns of one key only; the values of the others leave no trace. */
+/** Builds columns for one key only, and keeps none of the other keys' values. */
 class KeySink implements OperationSink {
   readonly builder: OperationsBuilder = new OperationsBuilder();
   readonly functions: OperationsBuilder["functions"] = this.builder.functions;
@@ -160,7 +160,7 @@ class KeySink implements OperationSink {
     this.builder.onReturn(row, event);
   }
 
-  /** Gives the event's values numbers that last. */
+  /** Gives the event's values permanent ids. */
   #keep(event: SinkEvent): void {
     if (this.#isInteger || event.form === forms.none) return;
     const { values } = this.builder;

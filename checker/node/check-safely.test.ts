@@ -9,7 +9,7 @@ const invalid: CheckResult = {
   anomalies: [{ kind: "unordered", related: [], reason: "no order explains the 2 operations" }],
 };
 
-t.test("a check that throws has decided nothing, unless it was explaining", async (t) => {
+t.test("a check that throws is unknown, unless it threw during the explanation", async (t) => {
   const { result } = checkSafely(() => {
     throw new Error("broken");
   }, limits);

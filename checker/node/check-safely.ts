@@ -5,16 +5,15 @@ import { isOutOfMemory } from "./limits.ts";
 type Limits = {
   readonly timeoutMs: number;
   readonly configurationsMax: number;
-  /** Whether somebody else wants it to stop. */
+  /** Whether the caller wants the check to stop. */
   readonly isTold?: () => boolean;
-  /** Told of an `invalid` that is certain, before it is explained. */
+  /** Called when `invalid` is certain, before the explanation. */
   readonly onInvalid?: (result: CheckResult) => void;
 };
 
 /**
- * Runs a checker within a time, and tells how long it took. One that throws has decided nothing, unless it was
- * explaining what it had decided.
- * What could not be made for its size is thrown on: the thread ends, and with it what it held.
+ * Runs a checker with a time limit and reports how long it took. A checker that throws is `unknown`, unless it was explaining
+ * a verdict that it had already reached. Allocation failures are rethrown, so that the thread ends and frees its memory.
  */
 export function checkSafely(
   check: (budget: Budget) => CheckResult,
@@ -25,7 +24,7 @@ export function checkSafely(
   const shouldStop = (): boolean => performance.now() - start > timeoutMs || isTold();
   let certain: CheckResult | null = null;
   const onInvalid = (told: CheckResult): void => {
-    // The first one: of a large history, it is the whole that was judged.
+    // Keep the first result. For a large history, that one covers the whole file.
     certain ??= told;
     tell?.(told);
   };
@@ -40,7 +39,7 @@ export function checkSafely(
   return { result, tookMs: performance.now() - start };
 }
 
-/** Of a check that was ended: `unknown`, or what was certain before. */
+/** The result of a terminated check: `unknown`, or the verdict that was already certain. */
 export function endedBy(why: string, certain: CheckResult | null): CheckResult {
   if (certain === null) return { verdict: "unknown", summary: why, anomalies: [] };
   return cutShort(certain, why);

@@ -4,9 +4,9 @@ import { absentMark, EdnOps, ElleTransactions } from "../formats/edn/to-edn.ts";
 import { OpReader } from "./op-reader.ts";
 
 /**
- * Writes a history of JSON lines, with our header or without, as Jepsen's history.edn, one op a line; `transactions`
- * for append lists that Elle is to read. A torn last line is left out. Throws `HistoryError` with the line, or for a
- * compressed file, and the errors of the file system. Answers how many ops were written.
+ * Converts a JSON lines history, with or without our header, to Jepsen's history.edn with one op per line. Set `transactions`
+ * for append lists that Elle will read. Ignores a truncated last line. Returns the number of ops written. Throws
+ * `HistoryError` for a bad line or a compressed file, and file system errors.
  */
 export async function exportEdn(
   file: string,
@@ -19,7 +19,7 @@ export async function exportEdn(
   let isMarked = transactions;
   async function* toEdn(): AsyncGenerator<string> {
     for await (const ops of reader.read(file)) {
-      // What a read of nil says in the files of others is left to who reads them.
+      // For third-party files, leave the meaning of a nil read to the reader.
       if (!isMarked && reader.header !== null) {
         isMarked = true;
         yield `${absentMark}\n`;

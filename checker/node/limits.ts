@@ -1,15 +1,15 @@
-/** What a configuration of the search costs at most in usual histories, its share of frames included. */
+/** The maximum cost of a search configuration in typical histories, including its share of the frames. */
 export const configurationBytes = 128;
 
 /**
- * How much longer than its limit a check that does not ask `shouldStop` in time may take: with what it takes to
- * end it, a tenth of the limit. Of limits below 125 ms a timer is too coarse to keep that.
+ * How long a check that does not poll `shouldStop` in time may overrun its limit. Together with the time to terminate it, this
+ * is a tenth of the limit. For limits below 125 ms, timers are too coarse to guarantee that.
  */
 export function graceMs(timeoutMs: number): number {
   return Math.max(10, timeoutMs * 0.08);
 }
 
-/** The heap of a worker was full, or something could not be made because of its size. */
+/** Whether a worker's heap was full, or an allocation failed because of its size. */
 export function isOutOfMemory(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   if ("code" in error && error.code === "ERR_WORKER_OUT_OF_MEMORY") return true;

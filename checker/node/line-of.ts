@@ -7,8 +7,8 @@ import { formatNamed } from "./read-operations.ts";
 const chunkBytes = 2 ** 20;
 
 /**
- * The line at which the event with this `index` stands, by reading the file again: columns have no room for
- * lines, which only an error asks for. Null when it is not there. Throws `HistoryError` as the reader does.
+ * Finds the line of the event with this `index` by reading the file again. Columns do not store lines, because only errors
+ * need them. Returns null if there is no such event. Throws the reader's `HistoryError`.
  */
 export function lineOf(fd: number, format: string, index: number): number | null {
   const sink = new LineSink(index, () => reader.line);
@@ -24,7 +24,7 @@ export function lineOf(fd: number, format: string, index: number): number | null
   return sink.found;
 }
 
-/** Keeps nothing but where one event was. */
+/** Keeps only the line of one event. */
 class LineSink implements OperationSink {
   readonly functions: Names = new Names(255);
   readonly keys: Names = new Names(2 ** 31 - 1);

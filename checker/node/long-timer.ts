@@ -1,7 +1,7 @@
-/** Node's timers fire at once beyond it: 24 days. */
+/** Node's timers fire immediately if the delay exceeds this (24 days). */
 const timeoutMsMax = 2 ** 31 - 1;
 
-/** Calls `onEnd` once `ms` are over, however many they are; what it answers prevents that. */
+/** Calls `onEnd` after `ms`, however large that is. Returns a function that cancels the timer. */
 export function startLongTimer(ms: number, onEnd: () => void): () => void {
   const end = performance.now() + ms;
   let timer: NodeJS.Timeout | undefined;

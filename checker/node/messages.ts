@@ -10,7 +10,7 @@ export type CheckedResult = CheckResult & {
   readonly tookMs: number;
 };
 
-/** What a worker is started with. */
+/** The input of a worker. */
 export type WorkerInput = {
   readonly ops: readonly Op[];
   readonly checks: readonly Check[];
@@ -19,7 +19,7 @@ export type WorkerInput = {
   readonly configurationsMax: number;
 };
 
-/** What it says: each check when it starts, when it is `invalid` for certain and when it is done, in order. */
+/** The worker's messages, in order: a check started, it is certainly `invalid`, and it is done. */
 export type WorkerMessage =
   | { readonly kind: "start" }
   | { readonly kind: "invalid"; readonly result: CheckResult }

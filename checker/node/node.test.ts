@@ -68,7 +68,7 @@ t.test("a history file is read back, errors name the line", async (t) => {
   t.equal(await exportEdn(join(dir, "windows"), nowhere(), { transactions: false }), ops.length);
 });
 
-t.test("lines that others recorded are exported and counted as they are checked", async (t) => {
+t.test("third-party lines are exported and counted the same way as they are checked", async (t) => {
   const lines = [
     { process: 0, type: "invoke", f: "write", value: ["x", 4] },
     { process: "nemesis", type: "info", f: "start" },
@@ -100,7 +100,7 @@ t.test("lines that others recorded are exported and counted as they are checked"
   await t.rejects(readHistory(at("others")), { message: /^line 1: expected a header/ });
 });
 
-t.test("no reader puts a replacement in the place of a byte that is no UTF-8", async (t) => {
+t.test("no reader replaces an invalid UTF-8 byte with a replacement character", async (t) => {
   const named = text.replace('"process":0', '"node":"Ro\u00f3","process":0');
   const file = join(t.testdir({ latin: Buffer.from(named, "latin1") }), "latin");
   const message = /^line 2: expected UTF-8, got byte 0xF3 \("ó" in Windows-1252\)/;
@@ -109,7 +109,7 @@ t.test("no reader puts a replacement in the place of a byte that is no UTF-8", a
   await t.rejects(exportEdn(file, nowhere, { transactions: false }), { message });
 });
 
-t.test("checks run in a worker and answer in order", async (t) => {
+t.test("checks run in a worker and return results in order", async (t) => {
   const started: string[] = [];
   const results = await runChecks({
     ...limits,
@@ -138,7 +138,7 @@ t.test("a checker that throws is unknown and the others still run", async (t) =>
   ]);
 });
 
-/** Appends of two elements by 40 clients at once, in any order; the list read ends with a third. */
+/** 40 clients append two elements concurrently, in any order. The list that is read ends with a third element. */
 function hardHistory(): Op[] {
   const processes = Array.from({ length: 40 }, (_, process) => process);
   const elements = processes.map((process) => (process % 2 === 0 ? "a" : "b"));
@@ -166,15 +166,15 @@ t.test("time and memory are bounded: unknown, never a crash", async (t) => {
   ]);
 });
 
-t.test("a limit of months is one, though Node's timers end after 24 days", async (t) => {
+t.test("a limit of months works, although Node's timers are limited to 24 days", async (t) => {
   const many = generateHistory({ ...shape, operations: 20_000 }, createRandom(1));
   const timeoutMs = 800 * 3_600_000;
   const results = await runChecks({ ...limits, timeoutMs, ops: many, checks: [linearizable] });
   t.match(results, [{ verdict: "valid" }]);
 });
 
-t.test("a heap that overflows: memory ran out, the limit and what to do", async (t) => {
-  // Far more than the least heap of a worker holds.
+t.test("a heap overflow reports that memory ran out, the limit and what to do", async (t) => {
+  // Far more than a worker's minimum heap holds.
   const long = Array.from({ length: 1000 }, (_, place) => place / 3);
   const ops = Array.from({ length: 20_000 }, (_, index) => {
     const type = index % 2 === 0 ? ("invoke" as const) : ("ok" as const);
@@ -196,13 +196,13 @@ t.test("a heap that overflows: memory ran out, the limit and what to do", async 
   });
 });
 
-t.test("a check that never asks is ended within a tenth of its limit", async (t) => {
+t.test("a check that never polls is terminated within a tenth of its limit", async (t) => {
   for (const limitMs of [200, 500, 1000, 3000, 60_000]) {
     t.ok(graceMs(limitMs) > 0 && graceMs(limitMs) < limitMs / 10, `${limitMs} ms`);
   }
 });
 
-t.test("what cannot be made for its size is memory that ran out", async (t) => {
+t.test("an allocation that fails because of its size counts as out of memory", async (t) => {
   t.ok(isOutOfMemory(new RangeError("Array buffer allocation failed")));
   t.ok(isOutOfMemory(new RangeError("Map maximum size exceeded")));
   t.ok(isOutOfMemory(new RangeError("Invalid string length")));

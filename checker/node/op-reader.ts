@@ -8,12 +8,12 @@ import { parseHeader, parseObject, parseOp } from "../history/op-codec.ts";
 import { uncompressed } from "./refuse-file.ts";
 
 /**
- * Reads the ops of one file of JSON lines, with our header or without, for whoever wants every field of them.
+ * Reads the ops of a JSON lines file, with or without our header, for callers that need every field.
  *
- * A last line without line end that is not JSON is what a killed recorder leaves: it is left out.
+ * A killed recorder may leave a last line that has no line end and is not JSON. That line is ignored.
  */
 export class OpReader {
-  /** Null before the first line, and where somebody else recorded the file. */
+  /** Null before the first line, and for third-party files. */
   header: HistoryHeader | null = null;
   truncatedAtLine: number | null = null;
   #foreign: ForeignOps | null = null;
@@ -29,10 +29,7 @@ export class OpReader {
     return this.#lines.line;
   }
 
-  /**
-   * The ops, piece by piece. Throws `HistoryError` with the line for what is wrong, for a compressed file, and
-   * the error of the file system when the file cannot be read.
-   */
+  /** Yields the ops in chunks. Throws `HistoryError` for a bad line or a compressed file, and file system errors. */
   async *read(file: string): AsyncGenerator<readonly Op[]> {
     for await (const chunk of uncompressed(file)) {
       this.#lines.push(chunk);

@@ -3,11 +3,11 @@ import type { History, Op } from "../history/history.ts";
 import { OpReader } from "./op-reader.ts";
 
 /**
- * Reads a history file of ours, JSON lines below a header, as a stream.
+ * Reads a Whitewater history file (a header followed by JSON lines) as a stream.
  *
- * A last line without line end that is not JSON is what a killed orchestrator leaves: it is left out
- * and reported in `truncatedAtLine`. Throws `HistoryError` with the line for everything else that is
- * wrong, for a compressed file, and the error of the file system when the file cannot be read.
+ * A killed orchestrator may leave a last line that has no line end and is not JSON. That line is ignored and reported in
+ * `truncatedAtLine`. Throws `HistoryError` for any other bad line or a compressed file, and the file system's error if the
+ * file cannot be read.
  */
 export async function readHistory(file: string): Promise<History> {
   const reader = new OpReader();

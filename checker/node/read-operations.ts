@@ -13,7 +13,7 @@ const chunkBytes = 2 ** 20;
 
 export type ReadOperations = ReadFile & { readonly operations: Operations };
 
-/** How a file is to be taken. */
+/** Options for reading a file. */
 export type Reading = {
   /** A name of `formats`, or `auto`. */
   readonly format: string;
@@ -21,7 +21,7 @@ export type Reading = {
   readonly functions?: FunctionMap;
 };
 
-/** A reader's summary, and what the file says of itself. */
+/** A reader's summary, plus the file's metadata. */
 export type ReadFile = ReadSummary & {
   readonly format: string;
   /** The model that the file names. */
@@ -29,9 +29,8 @@ export type ReadFile = ReadSummary & {
 };
 
 /**
- * Reads a history of any format from an open file into columns, chunk by chunk and without waiting for other
- * work. `onProgress` is called after each chunk. Throws
- * `HistoryError`, with the line where there is one.
+ * Synchronously reads a history of any format from an open file into columns, chunk by chunk. Calls `onProgress` after each
+ * chunk. Throws `HistoryError`, with the line if there is one.
  */
 export function readOperations(
   fd: number,
@@ -43,7 +42,7 @@ export function readOperations(
   const summary = readInto(fd, reading, builder, (progress) => {
     onProgress(progress);
     const { bytes, fileBytes, operations } = progress;
-    // Columns that grow are copied: better to know early how long they will be.
+    // Growing a column copies it, so estimate the final length early.
     if (isFirst) builder.reserve(Math.ceil((operations * fileBytes * 1.02) / bytes));
     isFirst = false;
   });
@@ -52,7 +51,7 @@ export function readOperations(
   return { ...summary, operations: builder.finish(values) };
 }
 
-/** The same into any sink, which counts its operations. */
+/** Like `readOperations`, but reads into any sink that counts its operations. */
 export function readInto(
   fd: number,
   { format, nil, functions }: Reading,
@@ -73,7 +72,7 @@ export function readInto(
   return { ...reader.end(), format: name, model: reader.model };
 }
 
-/** The entry of `formats`. Throws `HistoryError` for a name that is none of theirs. */
+/** The entry of `formats`. Throws `HistoryError` for an unknown name. */
 export function formatNamed(name: string): (typeof formats)[string] {
   const format = formats[name];
   if (format !== undefined) return format;

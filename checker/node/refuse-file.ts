@@ -4,8 +4,8 @@ import { ToUtf8 } from "../base/to-utf8.ts";
 import { compressionOf } from "../formats/compressed.ts";
 
 /**
- * Throws `HistoryError` for what is no plain file, with what to do. Asked before it is opened: opening a pipe
- * would wait for whoever writes to it, and a history is read more than once.
+ * Throws `HistoryError`, with advice, if the path is not a regular file. Call this before opening it: opening a pipe would
+ * block until there is a writer, and a history is read more than once.
  */
 export function refuseSpecial(file: string): void {
   const stat = statSync(file);
@@ -16,7 +16,7 @@ export function refuseSpecial(file: string): void {
   throw new HistoryError(`${refusal} ${kind}: write what comes out of it to a file first`);
 }
 
-/** A text file as UTF-8 without a byte order mark, piece by piece, see `ToUtf8`. Throws `HistoryError` for one that is compressed. */
+/** Yields a file in chunks, as UTF-8 without a byte order mark (see `ToUtf8`). Throws `HistoryError` if it is compressed. */
 export async function* uncompressed(file: string): AsyncGenerator<Uint8Array> {
   const converter = new ToUtf8();
   let isFirst = true;
@@ -28,7 +28,7 @@ export async function* uncompressed(file: string): AsyncGenerator<Uint8Array> {
   yield converter.end();
 }
 
-/** Throws `HistoryError` for an open file that is compressed, whatever the format it is said to have. */
+/** Throws `HistoryError` if an open file is compressed, whatever format was specified. */
 export function refuseCompressed(fd: number, file: string): void {
   const start = new Uint8Array(8);
   refuseStart(start.subarray(0, readSync(fd, start, 0, start.length, 0)), file);

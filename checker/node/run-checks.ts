@@ -12,7 +12,7 @@ export type RunChecksInput = {
   readonly checks: readonly Check[];
   /** For each check. */
   readonly timeoutMs: number;
-  /** Of the worker: its heap, and the search's tables beside it. */
+  /** The worker's limit, covering its heap and the search's tables. */
   readonly memoryBytes: number;
   /** Called when a check starts. */
   readonly onProgress?: (progress: CheckProgress) => void;
@@ -34,7 +34,7 @@ export type CheckProgress = {
 export async function runChecks(input: RunChecksInput): Promise<CheckedResult[]> {
   const results: CheckedResult[] = [];
   while (results.length < input.checks.length) {
-    // A worker that was ended takes its check with it; the next one goes on behind.
+    // Terminating a worker ends its current check. The next worker continues with the following check.
     await runWorker(input, results);
   }
   return results;
@@ -46,7 +46,7 @@ function runWorker(input: RunChecksInput, results: CheckedResult[]): Promise<voi
   const worker = startChecks(input, results.length);
   let startedAt = performance.now();
   let stopWaiting = (): void => {};
-  /** Of the check that is running. */
+  /** The certain verdict of the running check, if any. */
   let certain: CheckResult | null = null;
 
   return new Promise((resolve) => {

@@ -4,21 +4,21 @@ import { Worker } from "node:worker_threads";
 
 const heapBytesMin = 64 * 2 ** 20;
 
-/** By module: what a thread runs, when this is no build. */
+/** By module: the bundle that a thread runs when this package runs from source. */
 const packed = new Map<string, URL>();
 
-/** Starts the worker thread of a module of this folder (without its extension), with a limit of its heap. */
+/** Starts a worker thread, with a heap limit, for a module in this folder (named without its extension). */
 export function startWorker(module: string, workerData: unknown, heapBytes: number): Worker {
   const maxOldGenerationSizeMb = Math.ceil(Math.max(heapBytesMin, heapBytes) / 2 ** 20);
   const resourceLimits = { maxOldGenerationSizeMb };
   const isSource = import.meta.url.endsWith(".ts");
   const options = { workerData, resourceLimits };
-  // What this process was started with to read TypeScript, its packed thread does not need.
+  // The bundled thread does not need this process's flags for loading TypeScript.
   if (isSource) return new Worker(packSource(module), { ...options, execArgv: [] });
   return new Worker(new URL(`./${module}.js`, import.meta.url), options);
 }
 
-/** In a checkout: as one file, since a loader of TypeScript in each thread takes ten times as long. */
+/** In a checkout, bundles the module into one file, because a TypeScript loader per thread takes ten times as long. */
 function packSource(module: string): URL {
   const known = packed.get(module);
   if (known !== undefined) return known;

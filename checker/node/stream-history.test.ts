@@ -34,14 +34,14 @@ function textOf(lines: readonly Op[]): string {
   return lines.map((op) => `${formatOp(op)}\n`).join("");
 }
 
-/** The same with one read that answers what nobody has put. */
+/** The same history, with one read that returns a value that was never put. */
 const bad = ops.map((op) =>
   op === ops.findLast(({ f, type }) => f === "get" && type === "ok")
     ? { ...op, value: { value: "never", version: 1 } }
     : op,
 );
 
-t.test("a file is judged while it is read", async (t) => {
+t.test("a file is checked while it is read", async (t) => {
   const dir = t.testdir({
     good: `${formatHeader(header)}\n${textOf(ops)}`,
     bad: `${formatHeader(header)}\n${textOf(bad)}`,
@@ -69,7 +69,7 @@ t.test("a file is judged while it is read", async (t) => {
   await t.rejects(streamHistory({ file: join(dir, "gone"), chooseModel }), { code: "ENOENT" });
 });
 
-t.test("rows that bring their returns along are put in the order of events", async (t) => {
+t.test("rows that include their returns are put in event order", async (t) => {
   const head = `#${JSON.stringify({ format: "hist1", model: "vkv" })}`;
   // call, return, client, op, key, a, b, status, out, outver
   const rows = ["0 9 0 1 0 5 0 0 0 0", "1 2 1 0 0 0 0 0 5 1", "3 -1 2 1 0 6 1 2 0 0"];
@@ -84,7 +84,7 @@ t.test("rows that bring their returns along are put in the order of events", asy
   t.match(broken.result, { verdict: "invalid", anomalies: [{ key: "0", operation: 4 }] });
 });
 
-t.test("a file that grows is followed until it is over", async (t) => {
+t.test("a growing file is followed until it is complete", async (t) => {
   const file = join(t.testdir({}), "h.jsonl");
   writeFileSync(file, "");
   const text = `${formatHeader(header)}\n${textOf(bad)}`;
@@ -99,7 +99,7 @@ t.test("a file that grows is followed until it is over", async (t) => {
     },
     isOver: () => {
       if (written === text.length) return true;
-      // In pieces that end in mid-line.
+      // Write in chunks that end in the middle of a line.
       const next = Math.min(text.length, written + 7001);
       appendFileSync(file, text.slice(written, next));
       written = next;

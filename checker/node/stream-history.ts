@@ -14,25 +14,25 @@ import { refuseCompressed, refuseSpecial } from "./refuse-file.ts";
 
 export type StreamHistoryInput = {
   readonly file: string;
-  /** Absent: by the file's first bytes. */
+  /** Default: detected from the file's first bytes. */
   readonly format?: Format;
-  /** What a read of nil says where the file leaves that open, default `unknown`. */
+  /** The meaning of a nil read if the file leaves that open. Default: `unknown`. */
   readonly nil?: NilReading;
-  /** Given the model that the file names, or null; may throw. */
+  /** Receives the model that the file names, or null. May throw. */
   readonly chooseModel: (named: string | null) => Model;
-  /** What functions of the file are taken for. */
+  /** Renames or ignores the file's functions. */
   readonly functions?: FunctionMap;
-  /** Called at once for each key whose operations no order explains any more. */
+  /** Called immediately for each key whose operations no longer have a valid order. */
   readonly onAnomaly?: (anomaly: Anomaly) => void;
   /** Called after each piece of the file that was read. */
   readonly onProgress?: (progress: StreamProgress) => void;
   /**
-   * At the end of the file: true when nothing more will come, else it is looked at again after
-   * `pollMs`. Absent: the end is the end.
+   * Called at the end of the file. Return true if no more data will come; otherwise the file is polled again after `pollMs`.
+   * By default, reading stops at the end of the file.
    */
   readonly isOver?: () => boolean | Promise<boolean>;
   readonly pollMs?: number;
-  /** What was read until it is aborted counts. */
+  /** On abort, the result covers what has been read so far. */
   readonly signal?: AbortSignal;
 };
 
@@ -40,16 +40,16 @@ export type StreamProgress = { readonly bytes: number; readonly operations: numb
 
 export type StreamedHistory = {
   readonly result: CheckResult;
-  /** `auto` of a file without a byte, whose format was not given. */
+  /** `auto` for an empty file whose format was not given. */
   readonly format: string;
-  /** Null of a file without a byte: it names none. */
+  /** Null for an empty file, which names no model. */
   readonly model: string | null;
   readonly lines: number;
-  /** Lines of the nemesis, and those of a log that are no operations. */
+  /** The number of nemesis lines and of log lines that are not operations. */
   readonly skipped: number;
-  /** Reads of nil that tell nothing and are left out. */
+  /** The number of nil reads that were dropped because they carry no information. */
   readonly nilReads?: number;
-  /** The names of the clients that have one, by the process number that stands for each. */
+  /** The names of named clients, by the process number assigned to each. */
   readonly clientNames?: Readonly<Record<number, string>>;
   readonly truncatedAtLine: number | null;
 };
@@ -58,11 +58,11 @@ const chunkBytes = 2 ** 20;
 const pollEveryMs = 200;
 
 /**
- * Reads a history and judges it at the same time, in memory that does not grow with it, see `HistoryStream`;
- * with `isOver` also one that is being written.
+ * Checks a history while reading it, in memory that does not grow with the history (see `HistoryStream`). With `isOver`, it
+ * also follows a file that is still being written.
  *
- * A history without operations is `vacuous`. Throws `HistoryError` for what is wrong in it (`E_HISTORY`; also
- * when it becomes shorter), and the error of the file system when it cannot be read.
+ * A history without operations is `vacuous`. Throws `HistoryError` (`E_HISTORY`) if the history is malformed or the file
+ * shrinks, and the file system's error if it cannot be read.
  */
 export async function streamHistory(input: StreamHistoryInput): Promise<StreamedHistory> {
   refuseSpecial(input.file);
@@ -111,7 +111,7 @@ async function readAll(handle: FileHandle, input: StreamHistoryInput): Promise<S
   return { result: stream.finish(), format: format.name, model: stream.model.name, ...facts };
 }
 
-/** Two buffers in turn: one is read into while the other is looked at. */
+/** Alternates between two buffers, reading into one while the other is processed. */
 async function* chunksOf(
   handle: FileHandle,
   { file, isOver = () => true, pollMs = pollEveryMs, signal }: StreamHistoryInput,
@@ -131,7 +131,7 @@ async function* chunksOf(
       yield chunk;
       continue;
     }
-    // Asked first, looked at again afterwards: what is written before the end is not missed.
+    // Call `isOver` first and read again afterwards, so that data written just before the end is not missed.
     const isLast = await isOver();
     const { size } = await handle.stat();
     if (size < position) {

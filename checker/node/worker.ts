@@ -4,7 +4,7 @@ import type { CheckResult } from "../contracts/checker.ts";
 import { checkSafely } from "./check-safely.ts";
 import type { WorkerInput, WorkerMessage } from "./messages.ts";
 
-/** Entry of the worker thread that `runChecks` starts: does its checks one after another. */
+/** The entry point of the `runChecks` worker thread, which runs its checks in sequence. */
 
 const { ops, checks, ...limits } = workerData as WorkerInput;
 
@@ -24,7 +24,7 @@ for (const { checker: name, options } of checks) {
   say({ kind: "result", result: { ...result, checker: name, tookMs } });
 }
 
-/** Whoever has to end this thread while it explains knows the verdict. */
+/** Send the verdict now, in case the parent must terminate this thread during the explanation. */
 function onInvalid(result: CheckResult): void {
   say({ kind: "invalid", result });
 }

@@ -5,7 +5,7 @@ import { reasonOfPlaces } from "./list-places.ts";
 import { countsOf, seenBy } from "./lists.ts";
 import { at, isDone, orderOf, pairs, pairsInTime, whom } from "./wording.ts";
 
-/** Why a core of appends and reads has no order; `undefined` where it is of no kind known here. */
+/** Explains why a core of appends and reads has no order; `undefined` if no known pattern matches. */
 export function reasonOfList(
   core: readonly Operation[],
   relaxed: readonly Operation[],
@@ -24,7 +24,7 @@ export function reasonOfList(
   return core.length === 1 && only !== undefined ? reasonOfOne(only, relaxed) : undefined;
 }
 
-/** A read that lacks what was acknowledged or read before. */
+/** A read that lacks an element that was acknowledged or read earlier. */
 function reasonOfShort(
   first: Operation,
   second: Operation,
@@ -53,7 +53,7 @@ function reasonOfShort(
   );
 }
 
-/** Two reads of which neither goes on where the other ends. */
+/** Two reads where neither is a prefix of the other. */
 function reasonOfFork(first: Operation, second: Operation): string | undefined {
   const [one, other] = [seenBy(first), seenBy(second)];
   if (one === undefined || other === undefined) return undefined;

@@ -1,10 +1,10 @@
 import type { Operation } from "../history/operation.ts";
 import { at, indexesOf, isBefore, isDone, orderOf, pairs, pairsInTime } from "./wording.ts";
 
-/** Sums that are looked at, over and over: above that nothing is told. */
+/** The limit on sums examined, counting repeats. Beyond it, no reason is given. */
 const worksMax = 2_000_000;
 
-/** Why a core of adds and reads of a counter has no order; `undefined` where it is of no kind known here. */
+/** Explains why a core of a counter's adds and reads has no order; `undefined` if no known pattern matches. */
 export function reasonOfCounter(
   core: readonly Operation[],
   relaxed: readonly Operation[],
@@ -26,15 +26,15 @@ export function reasonOfCounter(
   return undefined;
 }
 
-/** The adds and reads of a core, and the adds besides. */
+/** The adds and reads of a core, plus the adds outside it. */
 class Counted {
   readonly reads: readonly Operation[];
-  /** Of the core. */
+  /** The core's adds. */
   readonly adds: readonly Operation[];
   readonly #all: readonly Operation[];
   /** No two adds have different signs. */
   readonly isSteady: boolean;
-  /** What no add ever does. */
+  /** Wording for what no add ever does. */
   readonly never: string;
 
   constructor(core: readonly Operation[], relaxed: readonly Operation[]) {
@@ -51,7 +51,7 @@ class Counted {
     this.never = falls ? "no add raises it" : "no add takes anything away";
   }
 
-  /** Amounts of the adds called before a moment, those of the core left out that are given. */
+  /** The amounts of the adds called before `end`, except the core adds in `without`. */
   calledBefore(end: number, without: readonly Operation[] = []): number[] {
     return this.#all.filter((add) => add.call < end && !without.includes(add)).map(amountOf);
   }
@@ -77,7 +77,7 @@ function rangeOf(amounts: readonly number[]): [number, number] {
   ];
 }
 
-/** `2 adds with the sum of 6 (indexes 0 and 2)`; of many only where they begin and end. */
+/** `2 adds with the sum of 6 (indexes 0 and 2)`. For many adds, shows only the first and last index. */
 function told(adds: readonly Operation[]): string {
   const sum = total(adds.map(amountOf));
   const [only] = adds;
@@ -85,7 +85,7 @@ function told(adds: readonly Operation[]): string {
   return `${adds.length} adds with the sum of ${sum} (${indexesOf(adds)})`;
 }
 
-/** A read whose value is not what the adds acknowledged before it and some of the others make. */
+/** A read whose value is not the sum of the adds acknowledged before it plus some of the others. */
 function reasonOfSum(read: Operation, counted: Counted): string | undefined {
   const seen = seenBy(read);
   const certain = counted.adds.filter((add) => isDone(add) && isBefore(add, read));
@@ -149,7 +149,7 @@ function reasonOfRise(before: Operation, after: Operation, counted: Counted): st
   );
 }
 
-/** A read that saw more than another one, although most adds had ended before that other one was called. */
+/** A read that saw more than another read, although the adds that had not ended before that read are too small. */
 function reasonOfShortage(low: Operation, high: Operation, counted: Counted): string | undefined {
   const ended = counted.adds.filter((add) => isBefore(add, low));
   const rest = total(counted.calledBefore(high.return, ended).map(Math.abs));
@@ -162,7 +162,7 @@ function reasonOfShortage(low: Operation, high: Operation, counted: Counted): st
   );
 }
 
-/** False when no choice of the amounts has that sum; true also when there are too many to look at. */
+/** False if no subset of the amounts has that sum. Also true if there are too many sums to examine. */
 function mayMake(amounts: readonly number[], wanted: number): boolean {
   const sums = new Set([0]);
   let left = worksMax;

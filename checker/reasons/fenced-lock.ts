@@ -5,7 +5,7 @@ import { at, isBefore, isDone, orderOf, pairs, pairsInTime, whom } from "./wordi
 /** What a read shows before any write. */
 const untouched = "null with token 0";
 
-/** Why a core of a fenced lock has no order; `undefined` where it is of no kind known here. */
+/** Explains why a core of a fenced lock has no order; `undefined` if no known pattern matches. */
 export function reasonOfTokens(
   core: readonly Operation[],
   relaxed: readonly Operation[],
@@ -75,7 +75,7 @@ function shownBy({ f, input, output }: Operation): string | undefined {
   return `${JSON.stringify(value ?? null)} with token ${token}`;
 }
 
-/** A read of what another write of the same token had replaced, and nobody wrote again. */
+/** A read of a value that another write with the same token had replaced, and that was not written again. */
 function reasonOfReplaced(
   core: readonly Operation[],
   relaxed: readonly Operation[],
@@ -99,7 +99,7 @@ function reasonOfReplaced(
   return undefined;
 }
 
-/** A read of what there is before any write, after a write of token 0 that took effect for certain. */
+/** A read of the initial state after a write with token 0 that certainly took effect. */
 function reasonOfFirst(
   core: readonly Operation[],
   relaxed: readonly Operation[],
@@ -128,7 +128,7 @@ function reasonOfFirst(
   return undefined;
 }
 
-/** What a write that was fenced tells of the tokens seen later. */
+/** What a fenced write implies about the tokens seen later. */
 function reasonOfFenced(core: readonly Operation[]): string | undefined {
   for (const [fenced, later] of pairsInTime(core)) {
     if (!isFenced(fenced)) continue;

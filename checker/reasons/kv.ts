@@ -3,7 +3,7 @@ import { at, isDone, orderOf, pairsInTime, whom } from "./wording.ts";
 
 const shownMax = 40;
 
-/** Why a core of gets, puts and appends has no order; `undefined` where it is of no kind known here. */
+/** Explains why a core of gets, puts and appends has no order; `undefined` if no known pattern matches. */
 export function reasonOfTexts(
   core: readonly Operation[],
   relaxed: readonly Operation[],
@@ -31,7 +31,7 @@ export function reasonOfTexts(
   return undefined;
 }
 
-/** At most the last part. */
+/** Shows at most the end of the string. */
 function shown(text: unknown): string {
   const whole = String(text);
   const end = whole.slice(-shownMax);

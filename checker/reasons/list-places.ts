@@ -3,7 +3,7 @@ import type { Operation } from "../history/operation.ts";
 import { countsOf, seenBy, timesOf } from "./lists.ts";
 import { at, indexesOf, isBefore, isDone, orderOf, pairsInTime, whom } from "./wording.ts";
 
-/** Why a read has no place in an order, by how often elements are in it, and which comes first. */
+/** Explains why a read fits no order, based on how often elements occur in it and which comes first. */
 export function reasonOfPlaces(
   core: readonly Operation[],
   relaxed: readonly Operation[],
@@ -23,7 +23,7 @@ export function reasonOfPlaces(
 }
 
 class Appends {
-  /** Of the core, by element, those that returned first before the others. */
+  /** The core's appends by element, in return order. */
   readonly own: ReadonlyMap<string, readonly Operation[]>;
   readonly #calls = new Map<string, number[]>();
 
@@ -54,7 +54,7 @@ function elementOf({ input }: Operation): string {
   return canonicalJson(input);
 }
 
-/** A read that saw an element less often than it had been appended for certain, or since an earlier read. */
+/** A read that saw an element fewer times than it had certainly been appended, in total or since an earlier read. */
 function reasonOfFew(
   read: Operation,
   seen: readonly string[],
@@ -82,7 +82,7 @@ function reasonOfFew(
   return undefined;
 }
 
-/** A read that saw an element only in front of one whose append had ended before. */
+/** A read that has an element only before another element whose append had ended earlier. */
 function reasonOfTurn(
   read: Operation,
   seen: readonly string[],
@@ -103,14 +103,14 @@ function reasonOfTurn(
   return undefined;
 }
 
-/** A read with an element in front of those that had ended before it was appended. */
+/** A read in which an element precedes elements whose appends had ended before it was appended. */
 function reasonOfPlace(
   read: Operation,
   seen: readonly string[],
   appends: Appends,
 ): string | undefined {
   for (const [own, all] of appends.own) {
-    // Of unknown outcome: they took effect if all appends of their element have to be there.
+    // Appends of unknown outcome took effect if the read needs all appends of their element.
     const total = seen.filter((element) => element === own).length;
     const isThere = total >= appends.called(own, read.return);
     const certain = all.filter((one) => isDone(one) || isThere);
@@ -133,7 +133,7 @@ function reasonOfPlace(
   return undefined;
 }
 
-/** The first place of an element that had not been called so often, with no more than `ended` times `own` before. */
+/** The first position where an element occurs more often than it was called, with `own` at most `ended` times before. */
 function firstLater(
   seen: readonly string[],
   { own, ended }: { readonly own: string; readonly ended: number },
@@ -149,7 +149,7 @@ function firstLater(
   return -1;
 }
 
-/** A read without what another one saw, although all that could have appended it had ended before. */
+/** A read that lacks an element that another read saw, although every append of it had ended earlier. */
 function reasonOfVanished(
   read: Operation,
   seen: readonly string[],

@@ -2,7 +2,7 @@ import { canonicalJson } from "../base/json.ts";
 import { times } from "../base/plural.ts";
 import type { Operation } from "../history/operation.ts";
 
-/** What was read, as canonical JSON of each element; `undefined` for anything but a read. */
+/** The elements that a read saw, as canonical JSON; `undefined` for anything but a read. */
 export function seenBy({ f, outcome, output }: Operation): readonly string[] | undefined {
   if (f !== "read" || outcome === "open" || outcome === "maybe") return undefined;
   return Array.isArray(output) ? output.map(canonicalJson) : [];

@@ -2,7 +2,7 @@ import { times } from "../base/plural.ts";
 import type { Operation } from "../history/operation.ts";
 import { at, indexesOf, isBefore, isDone, orderOf, pairs, whom } from "./wording.ts";
 
-/** Why a core of acquires and releases has no order; `undefined` where it is of no kind known here. */
+/** Explains why a core of acquires and releases has no order; `undefined` if no known pattern matches. */
 export function reasonOfMutex(
   core: readonly Operation[],
   relaxed: readonly Operation[],
@@ -42,7 +42,7 @@ function reasonOfHolders(
   return undefined;
 }
 
-/** Releases that can have ended what a grant began, before a moment. */
+/** The releases that can have ended a grant before a given moment. */
 function releasesOf(
   grant: Operation,
   before: number,
@@ -58,7 +58,7 @@ function releasesOf(
   );
 }
 
-/** A process that has released the lock more often than it can have got it. */
+/** A process that released the lock more often than it can have acquired it. */
 function reasonOfReleases(
   core: readonly Operation[],
   relaxed: readonly Operation[],
@@ -78,12 +78,12 @@ function reasonOfReleases(
   );
 }
 
-/** A refusal as held, although nobody can have had the lock; or a grant after it, although somebody must have it. */
+/** A `held` rejection although no process can have held the lock, or a later grant although one must still hold it. */
 function reasonOfHeld(
   core: readonly Operation[],
   relaxed: readonly Operation[],
 ): string | undefined {
-  // Other refusals saw nothing.
+  // Other rejections observed nothing.
   const refusals = core.filter(
     ({ f, outcome, error }) => f === "acquire" && outcome === "refused" && error === "held",
   );

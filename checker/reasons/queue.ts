@@ -3,7 +3,7 @@ import { times } from "../base/plural.ts";
 import type { Operation } from "../history/operation.ts";
 import { at, isBefore, isDone, orderOf, pairs, pairsInTime, whom } from "./wording.ts";
 
-/** Why a core of enqueues and dequeues has no order; `undefined` where it is of no kind known here. */
+/** Explains why a core of enqueues and dequeues has no order; `undefined` if no known pattern matches. */
 export function reasonOfQueue(
   core: readonly Operation[],
   relaxed: readonly Operation[],
@@ -22,7 +22,7 @@ function mayEnqueue({ f, outcome, input }: Operation, element: string): boolean 
   return f === "enqueue" && outcome !== "refused" && canonicalJson(input) === element;
 }
 
-/** Whether it takes the element, or may have: one without a result took whatever was the oldest. */
+/** Whether the operation takes the element, or may have. One without a result took whichever was oldest. */
 function mayTake({ f, outcome, output }: Operation, element: string): boolean {
   if (f !== "dequeue" || outcome === "refused") return false;
   return (outcome !== "ok" && output === undefined) || canonicalJson(output) === element;
@@ -52,7 +52,7 @@ function reasonOfSupply(
   return undefined;
 }
 
-/** The queue was found empty while it had an element that nobody can have taken. */
+/** The queue was found empty while it held an element that no dequeue can have taken. */
 function reasonOfEmpty(
   core: readonly Operation[],
   relaxed: readonly Operation[],

@@ -17,7 +17,7 @@ import { script, unlimited } from "../testing/script.ts";
 
 const cases = [ofStores, ofLists, ofLocks, ofCollections].flatMap(Object.entries<Case>);
 
-t.test("mutex: who was granted the lock last is not its own holder", async (t) => {
+t.test("mutex: a double grant names the first process as the holder", async (t) => {
   const ops = script(
     [0, "invoke", "acquire"],
     [1, "invoke", "acquire"],
@@ -47,7 +47,7 @@ for (const [name, { model, kind, core, ops, reason }] of cases) {
 }
 
 for (const [name, model] of Object.entries(models)) {
-  t.test(`${name}: what has an order is given no reason for having none`, async (t) => {
+  t.test(`${name}: a history that has an order gets no reason`, async (t) => {
     const random = createRandom(9);
     const wrong: string[] = [];
     let asked = 0;

@@ -3,13 +3,13 @@ import { checkers } from "../checkers.ts";
 import type { CheckResult } from "../contracts/checker.ts";
 import type { Op } from "../history/history.ts";
 
-// Whoever saw what only a failed operation had set is told of that one: nobody else can find it.
+// If a read saw a value that only a failed operation set, the reason must name that operation. Nothing else does.
 
 const budget = { stepsMax: Infinity, configurationsMax: Infinity, shouldStop: () => false };
 
 type Call = readonly [f: string, value: unknown, type?: "ok" | "fail", answer?: unknown];
 
-/** One after another, each by a process of its own. */
+/** Checks sequential calls, each by a separate process. */
 function check(checker: string, model: string, calls: readonly Call[]): CheckResult | undefined {
   const ops = calls.flatMap(([f, value, type = "ok", answer = value], process): Op[] => [
     { index: 2 * process, time: 0, process, type: "invoke", f, value },
@@ -46,7 +46,7 @@ const cases: Record<string, readonly Call[]> = {
 };
 
 for (const [model, calls] of Object.entries(cases)) {
-  t.test(`${model}: what a failed operation set is seen`, async (t) => {
+  t.test(`${model}: a failed operation whose value is seen is named`, async (t) => {
     const f = calls[0]?.[0];
     const [anomaly] = check("linearizable", model, calls)?.anomalies ?? [];
     t.match(anomaly, { kind: "phantom", operation: 2 });
@@ -60,14 +60,14 @@ for (const [model, calls] of Object.entries(cases)) {
 }
 
 for (const checker of ["set", "set-full", "queue"]) {
-  t.test(`checker ${checker} says it too`, async (t) => {
+  t.test(`checker ${checker} also names the failed operation`, async (t) => {
     const calls = cases[checker === "queue" ? "queue" : "set"] ?? [];
     const result = check(checker, "", calls);
     t.match(result, { verdict: "invalid", summary: /at index 0 .* recorded as failed/ });
   });
 }
 
-t.test("an old value that a failed write would have brought back", async (t) => {
+t.test("a stale value is linked to a failed write that would have restored it", async (t) => {
   const calls: Call[] = [
     ["write", 7],
     ["write", 8],
@@ -81,7 +81,7 @@ t.test("an old value that a failed write would have brought back", async (t) => 
   );
 });
 
-t.test("a failed write of another value is no reason", async (t) => {
+t.test("a failed write of a different value is not given as the reason", async (t) => {
   const calls: Call[] = [
     ["write", 8, "fail"],
     ["read", null, "ok", 7],

@@ -6,8 +6,9 @@ import type { Operations } from "../history/operations.ts";
 import { at } from "./wording.ts";
 
 /**
- * Says of an operation that saw what only a failed one had set, or set again, that this one was called: the store or
- * the client is wrong about it. `others`: all operations on the same object. Any other anomaly stays as it is.
+ * If an operation saw a value that only a failed operation set (or set again), names that failed operation in the anomaly,
+ * because the store or the client is wrong about it. `others` are all operations on the same object. Any other anomaly is
+ * returned unchanged.
  */
 export function nameFailedSetter(
   anomaly: Anomaly,
@@ -41,12 +42,12 @@ export function nameFailedSetter(
   return anomaly;
 }
 
-/** How it can be that what a failed operation did is there. */
+/** Explains how a failed operation's effect can be visible. */
 export function whyFailed(f: string): string {
   return `an aborted ${f} became visible, or the client calls a timeout a failure`;
 }
 
-/** What it saw that somebody must have set; `isPhantom`: the elements of a list too. */
+/** The observed values that some operation must have set. With `isPhantom`, includes a list's elements. */
 export function valuesSeenBy({ f, input, output }: Operation, isPhantom: boolean): unknown[] {
   const seen = f === "cas" && Array.isArray(input) ? input[0] : output;
   const parts = Array.isArray(seen) && isPhantom ? [seen, ...seen] : valuesSetBy(seen).slice(-1);

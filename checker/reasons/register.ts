@@ -7,7 +7,7 @@ import { at, isBefore, isDone, orderOf, pairsInTime, whom } from "./wording.ts";
 
 type Values = Pick<RegisterWords, "valueSet" | "valueSeen">;
 
-/** Why a core of reads, writes and cas has no order; `undefined` where it is of no kind known here. */
+/** Explains why a core of reads, writes and cas has no order; `undefined` if no known pattern matches. */
 export function reasonOfRegister(
   core: readonly Operation[],
   relaxed: readonly Operation[],
@@ -36,7 +36,7 @@ export function reasonOfRegister(
   );
 }
 
-/** One after the other they show more comings of a value than there are operations that set it. */
+/** Sequential operations show a value appearing more often than there are operations that set it. */
 function reasonOfCount(
   core: readonly Operation[],
   relaxed: readonly Operation[],
@@ -70,13 +70,13 @@ function settersCalled(count: number): string {
   return count === 1 ? "only one operation that sets it" : `only ${count} operations that set it`;
 }
 
-/** Another value is seen than the one that was there: nothing else was under way that sets one. */
+/** An operation saw a value other than the current one, although no other setter was in flight. */
 function reasonOfCertainty(
   core: readonly Operation[],
   relaxed: readonly Operation[],
   words: Values,
 ): string | undefined {
-  // Only others that kept to their time are over before their value is looked at.
+  // Operations outside the core can have ended before the read only if they are assumed to be timely.
   const indexes = new Set(core.map(({ index }) => index));
   const others = relaxed.filter(({ index }) => !indexes.has(index));
   if (!others.some((other) => Number.isFinite(other.return))) return undefined;
@@ -97,7 +97,7 @@ function reasonOfCertainty(
   return undefined;
 }
 
-/** A value is seen although another one was there before, and nothing can have brought it back. */
+/** A value is seen after another value replaced it, although nothing can have restored it. */
 function reasonOfReturn(
   core: readonly Operation[],
   relaxed: readonly Operation[],
@@ -111,13 +111,13 @@ function reasonOfReturn(
       (other) => other !== reader && sets(other, seen, words) && other.call < reader.return,
     );
     const isGone = setters.every((setter) => isBefore(setter, newer));
-    // A cas saw its value go.
+    // A cas saw the value and replaced it.
     const taken = words.valueSeen(newer);
     const isTaken = taken !== undefined && isSameJson(taken, seen);
     const older = core.find(
       (other) => isBefore(other, newer) && isSameJson(left(other, words), seen),
     );
-    // A relaxed setter may come late, unless who read its value shows that it came early.
+    // A relaxed setter may take effect late, unless a read of its value shows that it took effect early.
     if (!isGone && ((older === undefined && !isTaken) || setters.length > 1 || seen === null))
       continue;
     const since = isTaken
@@ -140,7 +140,7 @@ function allBefore(setters: readonly Operation[], newer: Operation): string {
   return `, all that set it (${indexes}) had returned before ${newer.index} was called`;
 }
 
-/** A cas found another value than one that was there before, and nobody can have set another. */
+/** A cas did not find the value that was there before it, although nothing can have set another value. */
 function reasonOfRefusal(
   core: readonly Operation[],
   relaxed: readonly Operation[],
@@ -196,7 +196,7 @@ function sets(operation: Operation, value: unknown, { valueSet }: Values): boole
   return set !== undefined && isSameJson(set, value);
 }
 
-/** The value that was there when the operation took effect, or that it left. */
+/** The value that the operation set or, failing that, the value that it saw. */
 function left(operation: Operation, { valueSet, valueSeen }: Values): unknown {
   const set = isDone(operation) ? valueSet(operation) : undefined;
   return set === undefined ? valueSeen(operation) : set;

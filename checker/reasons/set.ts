@@ -2,7 +2,7 @@ import { canonicalJson } from "../base/json.ts";
 import type { Operation } from "../history/operation.ts";
 import { at, isDone, orderOf, pairs, pairsInTime, whom } from "./wording.ts";
 
-/** Why a core of adds and reads of a set has no order; `undefined` where it is of no kind known here. */
+/** Explains why a core of a set's adds and reads has no order; `undefined` if no known pattern matches. */
 export function reasonOfSet(
   core: readonly Operation[],
   relaxed: readonly Operation[],
@@ -48,7 +48,7 @@ function seenBy(operation: Operation): ReadonlySet<string> | undefined {
   return outcome === "ok" ? new Set(listOf(operation)) : undefined;
 }
 
-/** Members that were there when it took effect, or came by it. */
+/** The members that were present when the operation took effect, or that it added. */
 function shownBy(operation: Operation): readonly string[] {
   if (operation.f === "add") return isDone(operation) ? [canonicalJson(operation.input)] : [];
   return [...(seenBy(operation) ?? [])];

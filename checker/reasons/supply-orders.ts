@@ -4,16 +4,16 @@ import type { Operation } from "../history/operation.ts";
 
 type Values = Pick<RegisterWords, "valueSet" | "valueSeen">;
 
-/** What an order needs and cannot have. */
+/** A value that an order needs but no remaining operation can set. */
 export type Lack = {
-  /** All operations that set it and were called in time, `supply` many, are used up; null: any value but `cas`. */
+  /** All `supply` setters of this value that were called in time are used up. Null means any value but `cas`. */
   readonly value: string | null;
   readonly supply: number;
-  /** Of the uses, one by a cas from it: `1 to 4`. */
+  /** One use of the value by a cas from it, such as `1 to 4`. */
   readonly cas: string | null;
 };
 
-/** Operations outside of the core that do the same: a write of a value, or a cas to it. */
+/** Equivalent operations outside the core: writes of one value, or cas operations to it. */
 type Setters = {
   readonly value: string;
   /** What a cas has to find. */
@@ -22,15 +22,14 @@ type Setters = {
   readonly calls: readonly number[];
 };
 
-/** The value that there is, and how many of each kind of setters have been used. */
+/** The current value, and how many setters of each kind have been used. */
 type Point = { readonly value: string; readonly used: readonly number[] };
 
 const nodesMax = 20_000;
 
 /**
- * All orders of a core of a register that respect real time, each followed until it needs a value that no
- * operation is left to set. Operations outside of the core come in when a value is needed, once each: coming
- * earlier helps nobody.
+ * Follows every order of a register's core that respects real time until it needs a value that no remaining operation can set.
+ * Each operation outside the core is used once, when its value is needed; using it earlier never helps.
  */
 export class SupplyOrders {
   readonly #core: readonly Operation[];
@@ -58,7 +57,7 @@ export class SupplyOrders {
     this.#setters = [...kinds.values()];
   }
 
-  /** At least one for each order; null when some order lacks nothing, or there are too many. */
+  /** At least one lack per order; null if some order lacks nothing, or if there are too many. */
   lacks(): readonly Lack[] | null {
     const start = { value: "null", used: this.#setters.map(() => 0) };
     return this.#visit(this.#core, start) ? this.#lacks : null;
@@ -81,7 +80,7 @@ export class SupplyOrders {
       });
   }
 
-  /** All ways to come to where the operation is possible. */
+  /** All ways to reach a point at which the operation is possible. */
   #prepare(operation: Operation, point: Point, end: number): Point[] {
     const seen = this.#words.valueSeen(operation);
     if (seen !== undefined) return this.#reach(canonicalJson(seen), point, end);
@@ -99,7 +98,7 @@ export class SupplyOrders {
     return ways;
   }
 
-  /** All ways to come to a value; what is lacking is noted. */
+  /** All ways to reach a value. Records any lack. */
   #reach(target: string, point: Point, end: number): Point[] {
     if (point.value === target) return [point];
     const ways: Point[] = [];
@@ -127,7 +126,7 @@ export class SupplyOrders {
   }
 }
 
-/** What a cas of any outcome compares with; null for what is none. */
+/** The value that a cas of any outcome compares with; null for other operations. */
 function casFrom(operation: Operation, { valueSeen }: Values): string | null {
   if (operation.f !== "cas") return null;
   const from = valueSeen({ ...operation, outcome: "ok" });

@@ -8,8 +8,8 @@ type Values = Pick<RegisterWords, "valueSet" | "valueSeen">;
 const clausesMax = 3;
 
 /**
- * Why a core of a register has no order, by counting: in every order of it some value is needed more often than
- * operations outside of the core set it. `undefined` where that does not tell.
+ * Explains by counting why a register's core has no order: every order needs some value more often than operations outside the
+ * core set it. Returns `undefined` if counting is inconclusive.
  */
 export function reasonOfSupply(
   core: readonly Operation[],
@@ -24,7 +24,7 @@ export function reasonOfSupply(
   return `whatever the order of ${theOperations(core)}, ${told}`;
 }
 
-/** One for each value and number, with its cas only where all have the same. */
+/** Keeps one lack per value and supply, with its cas only if all merged lacks have the same one. */
 function merge(lacks: readonly Lack[]): readonly Lack[] {
   const merged = new Map<string, Lack>();
   for (const lack of lacks) {

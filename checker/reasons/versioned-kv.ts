@@ -2,7 +2,7 @@ import { fieldsOf, isSameJson } from "../base/json.ts";
 import type { Operation } from "../history/operation.ts";
 import { at, isBefore, isDone, orderOf, pairs, pairsInTime, whom } from "./wording.ts";
 
-/** Why a core of versioned puts and gets has no order; `undefined` where it is of no kind known here. */
+/** Explains why a core of versioned puts and gets has no order; `undefined` if no known pattern matches. */
 export function reasonOfVersions(
   core: readonly Operation[],
   relaxed: readonly Operation[],
@@ -33,7 +33,7 @@ function atLeast({ f, outcome, error, input, output }: Operation): number {
   if (f === "get") return outcome === "ok" ? versionOf(output) : 0;
   if (outcome === "ok") return versionOf(input) + 1;
   if (error !== "ErrVersion") return 0;
-  // There was one, and not the one it named.
+  // The key existed, with a version other than the one that the put named.
   return versionOf(input) === 1 ? 2 : 1;
 }
 
@@ -68,14 +68,14 @@ function known({ f, outcome }: Operation): string {
   return outcome === "ok" ? "acknowledged to" : "found to exist by";
 }
 
-/** The key had reached `version`: it was at that of `start`, and each refused put saw it one further. */
+/** The key had reached `version`: it started at the version of `start`, and each rejected put proves one more. */
 type Chain = {
   readonly version: number;
   readonly start: Operation;
   readonly refused: readonly Operation[];
 };
 
-/** Puts that were refused one after the other, each at the version that the one before had left. */
+/** Sequential rejected puts, each at the lowest version that the previous one left possible. */
 function reasonOfChain(core: readonly Operation[]): string | undefined {
   const chains = new Map<Operation, Chain>();
   for (const operation of [...core].sort((a, b) => a.call - b.call)) {
@@ -123,7 +123,7 @@ function describeChain({ version, start, refused }: Chain, second: Operation): s
   );
 }
 
-/** Two puts that were both told that they replaced one version: what they made need not be the next. */
+/** Two acknowledged puts that replaced the same version. The version that they created need not be the next one. */
 function reasonOfRivalPuts(first: Operation, second: Operation): string | undefined {
   if (![first, second].every((put) => put.f === "put" && isDone(put))) return undefined;
   const version = versionOf(first.input);
@@ -136,7 +136,7 @@ function reasonOfRivalPuts(first: Operation, second: Operation): string | undefi
   );
 }
 
-/** Two that tell of the same version, and not the same value. */
+/** Two operations that report the same version with different values. */
 function reasonOfRivalValues(
   first: Operation,
   second: Operation,
@@ -155,7 +155,7 @@ function reasonOfRivalValues(
   return `version ${version} has one value only, but ${told(first, one)} and ${told(second, other)}`;
 }
 
-/** Who can have written what was read. */
+/** Names the put that can have written the value that was read. */
 function originOf(seen: unknown, relaxed: readonly Operation[]): string {
   const put = relaxed.find(
     ({ f, input }) =>
@@ -163,7 +163,7 @@ function originOf(seen: unknown, relaxed: readonly Operation[]): string {
       versionOf(input) === versionOf(seen) - 1 &&
       shownValue(input) === shownValue(seen),
   );
-  // A core without one would be the read alone.
+  // Without such a put, the core would consist of the read alone.
   return put === undefined
     ? "of nobody"
     : `of the put at index ${put.index}, process ${put.process}`;
@@ -202,7 +202,7 @@ function reasonOfOne(only: Operation, relaxed: readonly Operation[]): string | u
     : `${seen}, but nothing that puts ${shownValue(output)} at version ${version - 1} had been called by then`;
 }
 
-/** A refused put, while the key had its version from before the call until after the return. */
+/** A put that was rejected although the key had its version from before the call until after the return. */
 function reasonOfRefusal(
   core: readonly Operation[],
   relaxed: readonly Operation[],
@@ -231,7 +231,7 @@ function reasonOfRefusal(
   return undefined;
 }
 
-/** Whether an operation can have left nothing of the version that a put expected, before that returned. */
+/** Whether `other` can have replaced the version that `put` expected, before `put` returned. */
 function mayRaise(other: Operation, put: Operation): boolean {
   const isOther = other.f === "put" && other.outcome !== "refused" && other.index !== put.index;
   return isOther && versionOf(other.input) === versionOf(put.input) && other.call < put.return;

@@ -23,7 +23,7 @@ export function isDone({ outcome }: Operation): boolean {
   return outcome === "ok";
 }
 
-/** The pairs of which the first returned before the second was called, latest second first. */
+/** The pairs in which the first operation returned before the second was called, latest second operation first. */
 export function pairsInTime(core: readonly Operation[]): [Operation, Operation][] {
   const latest = [...core].sort((a, b) => b.call - a.call);
   return latest.flatMap((second) =>
@@ -43,7 +43,7 @@ export function pairs(core: readonly Operation[]): [Operation, Operation][] {
 
 const listedMax = 6;
 
-/** `the operations at indexes 4, 6 and 8`; of many only how many, and where they begin and end. */
+/** `the operations at indexes 4, 6 and 8`. For many operations, shows only the count and the range. */
 export function theOperations(core: readonly Operation[]): string {
   if (core.length === 1) return `the operation at ${indexesOf(core)}`;
   if (core.length > listedMax) {
@@ -52,7 +52,7 @@ export function theOperations(core: readonly Operation[]): string {
   return `the operations at ${indexesOf(core)}`;
 }
 
-/** `indexes 4, 6 and 8`; of many only `indexes 4 to 80`. */
+/** `indexes 4, 6 and 8`, or `indexes 4 to 80` for many. */
 export function indexesOf(operations: readonly Operation[]): string {
   const indexes = operations.map(({ index }) => index).sort((a, b) => a - b);
   const last = indexes.at(-1);

@@ -3,19 +3,19 @@ import { covers, type FileHistory, type Mutation, padding, textAt } from "./file
 
 type Place = Pick<Damage, "file" | "read" | "region">;
 
-/** Of a piece that is no record, so much is shown. */
+/** The maximum length shown of data that is not a record. */
 const shownMax = 24;
 
 /**
- * Every record that was acknowledged before a read is whole at its offset in each replica; whatever else is there is
- * padding, or a whole record that somebody tried to append. The first damage of each region; `duplicates` is filled with
- * the records that stand at another place too.
+ * Checks that every record acknowledged before a read is intact at its offset in each replica. Everything else must be
+ * padding, or a whole record that a client tried to append. Yields the first damage in each region, and fills `duplicates`
+ * with the records that also appear at another offset.
  */
 export function* checkAppends(file: FileHistory, duplicates: Set<Mutation>): Generator<Damage> {
   const records = new Map(file.appends.map((append) => [append.text, append]));
   const lengths = [...new Set(file.appends.map(({ text }) => text.length))].sort((a, b) => b - a);
 
-  /** Only the one that was acknowledged there, if it is there. */
+  /** The records that match at `offset`. If the record acknowledged at that offset matches, returns only that one. */
   function recordsAt({ region, read }: Place, offset: number): Mutation[] {
     const found: Mutation[] = [];
     for (const length of lengths) {
@@ -27,7 +27,7 @@ export function* checkAppends(file: FileHistory, duplicates: Set<Mutation>): Gen
     return found;
   }
 
-  /** One record may begin like another, so every way to take the region apart is followed. */
+  /** One record may begin like another, so every way to split the region is tried. */
   function findStray(place: Place): Damage | undefined {
     const { from, data } = place.region;
     const reached = new Set(firstOffsets(place));
@@ -84,7 +84,7 @@ function isBeyondRange({ read, region }: Place, offset: number): boolean {
   );
 }
 
-/** Where the first whole record may begin: a range may begin inside of one. */
+/** The offsets at which the first whole record may begin, because a range may start inside a record. */
 function* firstOffsets(place: Place): Generator<number> {
   const { from, to } = place.region;
   yield from;
@@ -98,7 +98,7 @@ function* firstOffsets(place: Place): Generator<number> {
   }
 }
 
-/** Whether one of these records begins there, and the range ends inside of it. */
+/** Whether one of these records begins at `offset` and is cut off by the end of the range. */
 function isCutRecord(place: Place, offset: number, records = place.file.appends): boolean {
   const { region } = place;
   const room = region.to - offset;

@@ -9,7 +9,7 @@ import {
   textAt,
 } from "./files.ts";
 
-/** A place of a replica that holds what it must not. */
+/** A position in a replica that holds wrong data. */
 export type Damage = {
   readonly kind: Anomaly["kind"];
   readonly file: FileHistory;
@@ -17,18 +17,18 @@ export type Damage = {
   readonly region: Region;
   readonly offset: number;
   readonly length: number;
-  /** What belongs there, if anything is known to. */
+  /** The mutation that belongs at this position, if known. */
   readonly due: Mutation | undefined;
   /** The append that wrote what is there, if it was recorded as failed. */
   readonly failed?: Mutation;
-  /** To follow what it holds. */
+  /** The reason, worded to follow a description of the data. */
   readonly why: string;
 };
 
 /** Records shown on each side of the damage. */
 const around = 2;
 
-/** With the replicas side by side. */
+/** Builds an anomaly that shows the replicas side by side. */
 export function anomalyOf(damage: Damage): Anomaly {
   const { kind, file, read, region, offset, length, due, failed, why } = damage;
   const write = due ?? failed;

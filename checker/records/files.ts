@@ -5,8 +5,8 @@ import type { Exchange } from "../history/exchanges.ts";
 import type { Op } from "../history/history.ts";
 
 /**
- * What one replica holds of a file from an offset on: a text, in which a record takes a place for each character, or a
- * list, in which it takes one. Beyond `data` it has nothing, up to `to` or without end.
+ * One replica's contents of a file from an offset on: a string, in which a record takes one position per character, or a list,
+ * in which it takes one position. The replica holds nothing after `data`, up to `to` if that is set.
  */
 export type Region = {
   readonly replica: string;
@@ -23,7 +23,7 @@ export type Mutation = {
   /** The index of its acknowledgement; Infinity without one. */
   readonly done: number;
   readonly text: string;
-  /** Of an append without an acknowledgement: -1. */
+  /** -1 for an append without an acknowledgement. */
   readonly offset: number;
 };
 
@@ -35,7 +35,7 @@ export type FileHistory = {
   readonly failed: readonly Mutation[];
 };
 
-/** What stands where nothing was written. */
+/** Marks a position where nothing was written. */
 export const padding = ".";
 
 /** Throws a `HistoryError` for a value of another form. */
@@ -100,7 +100,7 @@ export function covers({ from, to }: Region, offset: number): boolean {
   return from <= offset && offset < to;
 }
 
-/** What a region has in the place of a text of this length. */
+/** The region's contents at the position of a string of this length. */
 export function textAt({ from, data }: Region, offset: number, length: number): string {
   const at = offset - from;
   return typeof data === "string"

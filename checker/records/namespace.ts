@@ -2,7 +2,7 @@ import { defineModel } from "../contracts/define-model.ts";
 import type { Model } from "../contracts/model.ts";
 import type { Op } from "../history/history.ts";
 
-/** Whether a file of a name is there. */
+/** Models whether a file with a given name exists. */
 export const namespace: Model = defineModel<boolean>({
   name: "namespace",
   functions: ["create", "delete", "stat"],
@@ -17,13 +17,13 @@ export const namespace: Model = defineModel<boolean>({
   describeState: (isThere) => (isThere ? "there" : "absent"),
 }) as Model;
 
-/** The history with only what is about names; every line keeps its index. */
+/** The history reduced to namespace operations. Every line keeps its index. */
 export function namesIn(ops: readonly Op[]): Op[] {
   return ops.map((op) => {
     const { index, time, f, error } = op;
     if (!namespace.functions.includes(f))
       return { index, time, f, process: "nemesis", type: "info" };
-    // By this word the search knows a refusal that has seen the state.
+    // The search recognizes this error as a rejection that observed the state.
     return error === "exists" ? { ...op, error: "ErrVersion" } : op;
   });
 }

@@ -10,9 +10,9 @@ import {
 } from "./files.ts";
 
 /**
- * Writes at offsets that clients choose, place by place. A place holds what one of its writers wrote that no other had
- * replaced before the read: after writes in turn the last one's, after overlapping ones any of theirs. All replicas hold
- * the same, unless a write of it has failed or is under way. The first damage of each region.
+ * Checks writes at client-chosen offsets, position by position. A position must hold data from a write that no other write had
+ * replaced before the read: the last of sequential writes, or any of overlapping ones. All replicas must agree, unless a write
+ * to that position failed or is in flight. Yields the first damage in each region.
  */
 export function* checkWrites(file: FileHistory): Generator<Damage> {
   const writers = new Map<number, Mutation[]>();
@@ -38,7 +38,7 @@ export function* checkWrites(file: FileHistory): Generator<Damage> {
   }
 }
 
-/** `writers`: of this place, in the order of calls. */
+/** `writers` are the writes to this position, in call order. */
 function findHarm(
   { call, end, regions }: Read,
   region: Region,

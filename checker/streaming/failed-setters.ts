@@ -4,7 +4,7 @@ import { valuesSetBy } from "../history/failed-calls.ts";
 import { valuesSeenBy, whyFailed } from "../reasons/recorded-as-failed.ts";
 import { type StreamOperation, toOperation } from "./stream-operation.ts";
 
-/** Of all keys: who saw the value of an older one is not told of it. */
+/** The limit across all keys. An anomaly cannot name a failed operation that is older than this. */
 const keptMax = 10_000;
 
 /** The latest operations that were recorded as failed, by key and by the value that each would have set. */
@@ -23,7 +23,7 @@ export class FailedSetters {
     }
   }
 
-  /** Says of an operation that saw what one of them would have set that this one was called. */
+  /** If `operation` saw a value that one of the failed operations would have set, names that one in the anomaly. */
   nameIn(anomaly: Anomaly, operation: StreamOperation): Anomaly {
     if (this.#setters.size === 0 || anomaly.operation !== operation.index) return anomaly;
     for (const value of valuesSeenBy(toOperation(operation), true)) {

@@ -14,51 +14,49 @@ import {
   toOperation,
 } from "./stream-operation.ts";
 
-/** An operation that may have taken effect by now and need not have before. */
+/** An operation that may have taken effect by now, but did not have to earlier. */
 type Active = {
   readonly operation: Operation;
   readonly isObserver: boolean;
   readonly isOptional: boolean;
   readonly bit: bigint;
   readonly slot: number;
-  /** No state of higher progress has it. */
+  /** The operation is impossible in any state with higher progress. */
   readonly limit: number;
-  /** An earlier open one that does the same. */
+  /** An earlier equivalent open operation. */
   twin: Active | null;
 };
 
-/** Where a machine begins. */
+/** A machine's starting point. */
 export type FrontierStart = {
   readonly states: readonly unknown[];
-  /** Open operations of before, in the order of calls. */
+  /** Earlier open operations, in call order. */
   readonly open: readonly StreamOperation[];
 };
 
-/** Operations that may wait for an older one. */
+/** The maximum number of operations that may wait for an older one. */
 const waitingMax = 200_000;
-/** A probe must cost little. */
+/** A probe must be cheap. */
 const probeConfigurationsMax = 2_000;
 const spentEvery = 64;
-/** So many returns wait for what comes behind them, where a model can make use of it. */
+/** The number of returns that are held back until later events arrive, if the model can use those events. */
 const heldBack = 128;
 
 /**
- * Decides one partition of any model in the order of events, exactly or not at all: breadth first over all
- * configurations, an operation taking effect no earlier than a return needs it (Lowe 2017, just-in-time
- * linearization).
+ * Decides one partition of any model in event order, either exactly or not at all. It searches all configurations breadth
+ * first, and lets an operation take effect only when a return needs it (Lowe 2017, just-in-time linearization).
  *
- * What an operation did is known once it has ended, so the machine follows behind the oldest operation under way.
- * Exact reductions: observers take effect at once where they can; an operation of unknown outcome does only
- * right before one that it makes possible or different, equal ones in the order of their calls, and a
- * configuration that has used more of them than another is dropped. All configurations are kept for as long as
- * operations overlap: above `configurationsMax` the answer is `unknown`.
+ * An operation's result is known only once it has ended, so the machine trails the oldest operation in flight. The reductions
+ * are exact. Observers take effect as soon as they can. An operation of unknown outcome takes effect only right before one
+ * that it enables or changes, and equal ones do so in call order. A configuration that has used more of them than another is
+ * dropped. All configurations are kept while operations overlap; above `configurationsMax` the verdict is `unknown`.
  */
 export class FrontierMachine implements KeyMachine {
   readonly #model: Model;
   #frontier: Frontier;
-  /** Called, in the order of calls; not yet looked at. */
+  /** Called but not yet processed, in call order. */
   #waiting: StreamOperation[] = [];
-  /** Ended, in the order of returns; not yet looked at. */
+  /** Ended but not yet processed, in return order. */
   #ended: StreamOperation[] = [];
   #active: Active[] = [];
   readonly #byOperation = new Map<StreamOperation, Active>();
@@ -120,7 +118,7 @@ export class FrontierMachine implements KeyMachine {
     copy.#slotCount = this.#slotCount;
     copy.#optional = this.#optional;
     const finding = copy.finish();
-    // A machine that comes too far ahead says nothing of one that will know more.
+    // If the probe gives up, that says nothing about the real machine, which will know more.
     return finding?.verdict === "invalid" ? finding : null;
   }
 
@@ -128,7 +126,7 @@ export class FrontierMachine implements KeyMachine {
     return this.#passUntil(never);
   }
 
-  /** Goes over all returns before a position. */
+  /** Processes all returns before `position`. */
   #passUntil(position: number): StreamFinding | null {
     this.#look();
     let done = 0;
@@ -143,7 +141,7 @@ export class FrontierMachine implements KeyMachine {
     return null;
   }
 
-  /** Whatever is known by now rules out states. */
+  /** Rebuilds the look-ahead, so that all operations known by now rule out states. */
   #look(): void {
     const { lookAhead } = this.#model;
     if (lookAhead === undefined) return;
@@ -169,7 +167,7 @@ export class FrontierMachine implements KeyMachine {
     const operation = toOperation(streamed);
     const { outcome } = operation;
     const isObserver = this.#model.isObserver(operation);
-    // Nobody knows what it saw.
+    // Its result is unknown.
     if (isObserver && outcome === "open") return;
     const slot = this.#freeSlots.pop() ?? this.#slotCount++;
     const bit = 1n << BigInt(slot);
@@ -192,7 +190,7 @@ export class FrontierMachine implements KeyMachine {
     this.#optional &= ~active.bit;
   }
 
-  /** Goes over one return: every configuration must have had the operation take effect. */
+  /** Processes one return. The operation must have taken effect in every remaining configuration. */
   #pass(streamed: StreamOperation): StreamFinding | null {
     const target = this.#byOperation.get(streamed);
     if (target === undefined) return null;
@@ -224,7 +222,7 @@ export class FrontierMachine implements KeyMachine {
     return null;
   }
 
-  /** Where it gives up: at the return of `target`. */
+  /** The progress at the point of giving up, which is the return of `target`. */
   #progressAt(target: Active): MachineProgress {
     const model = this.#model;
     const [first] = this.#frontier;
@@ -278,7 +276,7 @@ export class FrontierMachine implements KeyMachine {
     }
   }
 
-  /** Whether an operation goes otherwise in `next` than before it. */
+  /** Whether some other operation behaves differently in `next` than in the state before it. */
   #enables({ state, mask }: Configuration, next: unknown, enabler: Active): boolean {
     const model = this.#model;
     return this.#active.some(({ operation, bit, isObserver }) => {
@@ -291,7 +289,7 @@ export class FrontierMachine implements KeyMachine {
     });
   }
 
-  /** Takes all observers that fit; null when one of those to come has missed its state. */
+  /** Applies all observers that match the state. Returns null if a remaining observer has missed its state. */
   #observe(configuration: Configuration): Configuration | null {
     const { state, key } = configuration;
     let { mask } = configuration;
@@ -304,7 +302,7 @@ export class FrontierMachine implements KeyMachine {
     return { state, key, mask };
   }
 
-  /** Open operations that every configuration has used are of no more interest. */
+  /** Drops the open operations that every configuration has used. */
   #dropSpent(): void {
     let spent = this.#optional;
     for (const { mask } of this.#frontier) spent &= mask;
@@ -332,10 +330,10 @@ export class FrontierMachine implements KeyMachine {
   }
 }
 
-/** Equal for operations that do the same, whoever asks for it. */
+/** A name that is equal for operations that do the same thing, whichever process calls them. */
 function nameOf({ f, input, process }: Operation): string {
   return `${f} ${canonicalJson(input ?? null)} ${lockFunctions.has(f) ? process : ""}`;
 }
 
-/** What these do depends on the process. */
+/** The effect of these functions depends on the process. */
 const lockFunctions: ReadonlySet<string> = new Set(["acquire", "release"]);

@@ -1,4 +1,4 @@
-/** A state, and which of the operations under way have taken effect: a bit for each. */
+/** A state, plus one bit per operation in flight that says whether it has taken effect. */
 export type Configuration = {
   readonly state: unknown;
   /** `Model.key` of the state. */
@@ -7,9 +7,8 @@ export type Configuration = {
 };
 
 /**
- * The configurations that are possible at one moment, without those that another one makes superfluous:
- * the same but for optional operations that have taken effect and need not have. Whatever comes later is
- * possible with less used if it is with more.
+ * The configurations that are possible at one moment, without dominated ones. A configuration is dominated if another is the
+ * same except that it has used fewer optional operations, because any continuation also works with fewer used.
  */
 export class Frontier {
   /** Bits of the operations that need not take effect. */
@@ -21,7 +20,7 @@ export class Frontier {
     this.#optional = optional;
   }
 
-  /** False when it is there already or not needed. */
+  /** Returns false if the configuration is already present or dominated. */
   add(configuration: Configuration): boolean {
     const { key, mask } = configuration;
     const used = mask & this.#optional;

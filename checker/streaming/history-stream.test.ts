@@ -33,7 +33,7 @@ function smallShape(model: string, operationsMax: number, round: number, random:
   };
 }
 
-/** A history of the shape, or the last one with an answer changed; only such as the model can read. */
+/** A new history of this shape, or the last one with a corrupted result. Only returns histories the model can read. */
 function nextHistory(model: Model, shape: Shape, random: Random, last: readonly Op[] | null): Op[] {
   const fresh = generateHistory(shape, random);
   const ops = last === null ? fresh : corrupt(last, random);
@@ -98,7 +98,7 @@ for (const [name, model] of known) {
   });
 }
 
-/** The verdict on operations that are known as a whole, told event by event. */
+/** The verdict for a complete list of operations, fed to the stream event by event. */
 function playOperations(model: Model, operations: readonly Operation[]): string {
   const stream = new HistoryStream(model);
   const events: [position: number, run: () => void][] = [];
@@ -130,7 +130,7 @@ function playOperations(model: Model, operations: readonly Operation[]): string 
 
 for (const name of ["versioned-kv", "register", "cas-register"]) {
   t.test(
-    `${name}: a stream agrees with brute force on operations that no store gave`,
+    `${name}: a stream agrees with brute force on unrealistic random operations`,
     async (t) => {
       const model = models[name] as Model;
       const random = createRandom(14);
@@ -165,7 +165,7 @@ function firstBroken(model: Model, ops: readonly Op[]): number | null {
 }
 
 for (const name of ["versioned-kv", "register", "cas-register"]) {
-  t.test(`${name}: a violation is told at the first return that leaves no order`, async (t) => {
+  t.test(`${name}: a violation is reported at the first return without an order`, async (t) => {
     const model = models[name] as Model;
     const random = createRandom(13);
     let found = 0;
@@ -174,7 +174,7 @@ for (const name of ["versioned-kv", "register", "cas-register"]) {
       const ops = corrupt(generateHistory(shape, random), random);
       const expected = firstBroken(model, ops);
       if (expected !== null) found++;
-      // The general machine looks at what still overlaps when it is asked.
+      // The general machine examines operations that still overlap only when it is probed.
       const { at } = play(model, ops, () => name === "cas-register");
       if (at !== expected) t.same({ at, ops }, { at: expected });
     }
@@ -185,7 +185,7 @@ for (const name of ["versioned-kv", "register", "cas-register"]) {
 const busy = { clients: 20, keys: 4, lost: 0.03, maybe: 0.02, values: null };
 
 for (const name of ["versioned-kv", "register"]) {
-  t.test(`${name}: what is kept does not grow with the history`, async (t) => {
+  t.test(`${name}: stored state does not grow with the history`, async (t) => {
     const model = models[name] as Model;
     const shape = { ...busy, model: name, operations: 20_000, rotateAfter: Infinity };
     const ops = generateHistory(shape, createRandom(5));
@@ -207,7 +207,7 @@ for (const name of ["versioned-kv", "register"]) {
   });
 }
 
-t.test("values that are written again are judged by the general machine", async (t) => {
+t.test("repeated values are checked by the general machine", async (t) => {
   const shape = { ...busy, clients: 5, operations: 3000, rotateAfter: Infinity };
   const values = Array.from({ length: 40 }, (_, value) => `v${value}`);
   for (const lost of [0, 0.01]) {
@@ -220,7 +220,7 @@ t.test("values that are written again are judged by the general machine", async 
   }
 });
 
-t.test("a refusal says later what the version before it cannot have been", async (t) => {
+t.test("a rejection later constrains when the previous version began", async (t) => {
   const model = models["versioned-kv"] as Model;
   const put = { f: "put", key: "k" } as const;
   const get = { f: "get", key: "k" } as const;
@@ -234,7 +234,7 @@ t.test("a refusal says later what the version before it cannot have been", async
     // Either version 2 was not there yet, or "d" had replaced it.
     { ...put, process: 1, type: "fail", error: "ErrVersion" },
     { ...get, process: 3, type: "invoke" },
-    // It was there before the refused put was called, and "d" comes later.
+    // Version 2 existed before the rejected put was called, and "d" comes later.
     { ...get, process: 3, type: "ok", value: { value: "b", version: 2 } },
   ];
   const ops = lines.map((line, index): Op => ({ index, time: index, ...line }));
@@ -243,7 +243,7 @@ t.test("a refusal says later what the version before it cannot have been", async
   t.equal(play(model, ops.slice(0, 8)).verdict, "valid");
 });
 
-t.test("a lost put can only have made the version after the one that it expected", async (t) => {
+t.test("a lost put can only have created the version after the one that it expected", async (t) => {
   const model = models["versioned-kv"] as Model;
   const ops = script(
     ...lost(0, "put", { value: "a", version: 0 }),
@@ -269,7 +269,7 @@ t.test("a lost put takes effect after operations that nothing else overlaps", as
   t.equal(play(model, ops).verdict, "valid");
 });
 
-t.test("an anomaly is told once a key, other keys go on", async (t) => {
+t.test("an anomaly is reported once per key, and other keys continue", async (t) => {
   const lines: Pick<History["ops"][number], "type" | "f" | "key" | "value">[] = [];
   for (const key of ["a", "b", "a", "b", "c"]) {
     const value = key === "c" ? { value: null, version: 0 } : { value: "x", version: 1 };
@@ -325,7 +325,7 @@ t.test("lines that no client could have recorded are errors", async (t) => {
   }
 });
 
-t.test("a key that is given up tells how far it got and what was open", async (t) => {
+t.test("an abandoned key reports its progress and its open operations", async (t) => {
   const stream = new HistoryStream(models["append-list"] as Model, { configurationsMax: 50 });
   const feed = new OpFeed(stream);
   const processes = Array.from({ length: 20 }, (_, process) => process);

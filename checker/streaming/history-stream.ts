@@ -21,9 +21,9 @@ import {
 import { VersionedKvMachine } from "./versioned-kv-machine.ts";
 
 export type StreamOptions = {
-  /** Called at once for each key whose operations no order explains any more. */
+  /** Called immediately for each key whose operations no longer have a valid order. */
   readonly onAnomaly?: (anomaly: Anomaly) => void;
-  /** Of the general machine, one key at a time; more give `unknown`. A thousand take some milliseconds. */
+  /** The general machine's limit per key; more give `unknown`. A thousand take a few milliseconds. */
   readonly configurationsMax?: number;
 };
 
@@ -35,16 +35,16 @@ type GivenUp = {
 
 const configurationsMaxDefault = 50_000;
 
-/** Anomalies that are kept; more are counted. */
+/** The maximum number of anomalies kept. Further ones are only counted. */
 const anomaliesMax = 100;
 
 /**
- * Whether a history is linearizable, told event by event and decided while it grows.
+ * Decides whether a history is linearizable while it grows, event by event.
  *
- * Gives the verdict that the `linearizable` checker gives of the whole history, or `unknown`. Memory grows
- * with the number of keys and, for each, with what is under way: see the machines of `versioned-kv` and
- * `register`, and the one for every other model. A key is refuted at the first return that leaves no
- * order; by the general machine once all operations that overlapped it have ended, or at `probe`.
+ * Gives the same verdict as the `linearizable` checker on the whole history, or `unknown`. Memory grows with the number of
+ * keys and with each key's operations in flight (see the machines for `versioned-kv` and `register`, and the general machine
+ * for other models). A key is refuted at the first return that leaves no order. The general machine does so only once all
+ * operations that overlapped that return have ended, or at `probe`.
  */
 export class HistoryStream {
   readonly model: Model;
@@ -52,11 +52,11 @@ export class HistoryStream {
   readonly #partitions = new Map<string, Partition>();
   #keyless: Partition | undefined = undefined;
   readonly #anomalies: Anomaly[] = [];
-  /** The first key that was given up. */
+  /** The first key that was abandoned. */
   #givenUp: GivenUp | undefined = undefined;
   readonly #configurationsMax: number;
   readonly #isRegister: boolean;
-  /** Two functions that were called and are known: most histories have no third one. */
+  /** Two recently called functions that the model supports. Most histories have no third. */
   #recent: string | null = null;
   #recentBefore: string | null = null;
   readonly #failed = new FailedSetters();
@@ -71,7 +71,7 @@ export class HistoryStream {
     this.#configurationsMax = options.configurationsMax ?? configurationsMaxDefault;
   }
 
-  /** Operations that were called until now. */
+  /** The number of operations called so far. */
   get operations(): number {
     return this.#operations;
   }
@@ -80,14 +80,14 @@ export class HistoryStream {
     return this.#anomalies;
   }
 
-  /** Operations, values and configurations that are kept: what memory depends on, beside the keys. */
+  /** The number of stored operations, values and configurations. Memory depends on this and on the number of keys. */
   get size(): number {
     let size = 0;
     for (const { machine } of this.#all()) size += machine?.size ?? 0;
     return size;
   }
 
-  /** Operations under way, key by key in the order of calls: how many, and at most 16 of them. */
+  /** The number of operations in flight, and at most 16 of them, key by key in call order. */
   get underWay(): { readonly open: readonly OpenOperation[]; readonly openCount: number } {
     const open: OpenOperation[] = [];
     let openCount = 0;
@@ -101,8 +101,8 @@ export class HistoryStream {
   }
 
   /**
-   * An operation of a partition (see `partitionOf`) is called at `position`, which is later than every event before. Throws `HistoryError` for
-   * a function that the model does not know; `index` serves messages and anomalies.
+   * Records a call on a partition (see `partitionOf`) at `position`, which must be later than all earlier events. Throws
+   * `HistoryError` for a function that the model does not support. `index` is used in messages and anomalies.
    */
   call(
     partition: Partition,
@@ -146,8 +146,8 @@ export class HistoryStream {
   }
 
   /**
-   * An operation that is under way ends at `position`; with `open` nobody will ever know how. Throws
-   * `HistoryError` for an answer that the model cannot read.
+   * Records that an operation in flight ends at `position`. The outcome `open` means that the result will never be known.
+   * Throws `HistoryError` for a result that the model cannot read.
    */
   end(
     position: number,
@@ -183,14 +183,14 @@ export class HistoryStream {
     }
   }
 
-  /** Looks as far ahead as can be at this moment; costs time, changes nothing but what is known. */
+  /** Looks as far ahead as is possible now. This costs time, and only makes verdicts known sooner. */
   probe(): void {
     for (const partition of this.#all()) {
       this.#take(partition, partition.machine?.probe() ?? null);
     }
   }
 
-  /** What is under way stays open. */
+  /** Ends the stream. Operations in flight stay open. */
   finish(): CheckResult {
     for (const partition of this.#all()) {
       this.#take(partition, partition.machine?.finish() ?? null);
@@ -198,7 +198,7 @@ export class HistoryStream {
     return this.result();
   }
 
-  /** The verdict on what was told until now, as far as it is known. */
+  /** The verdict on the events so far, as far as it is known. */
   result(): CheckResult {
     const operations = this.#operations;
     const partitions = this.#partitions.size + (this.#keyless === undefined ? 0 : 1);
@@ -231,7 +231,7 @@ export class HistoryStream {
     return { verdict: "valid", summary, anomalies, stats };
   }
 
-  /** Where the operations of a key belong. */
+  /** The partition that a key's operations belong to. */
   partitionOf(key: string | undefined): Partition {
     const isKeyless = key === undefined || !this.model.partitionByKey;
     let partition = isKeyless ? this.#keyless : this.#partitions.get(key);
@@ -269,7 +269,7 @@ export class HistoryStream {
     this.#givenUp ??= { key: partition.key, reason, progress };
   }
 
-  /** Values written twice are beyond the register's machine: the general one takes up from where it can. */
+  /** The register machine cannot handle values written twice, so the general machine resumes from its restart point. */
   #replace(partition: Partition, machine: RegisterMachine): void {
     const { restart } = machine;
     if (restart === null) {

@@ -7,8 +7,8 @@ import type { HistoryStream } from "./history-stream.ts";
 import type { StreamOperation, Token } from "./stream-operation.ts";
 
 /**
- * Hands the lines of a growing history to a stream, in journal order. Throws `HistoryError` for lines that
- * no single-threaded clients could have recorded, as `pairOperations` does.
+ * Feeds the lines of a growing history to a stream, in journal order. Like `pairOperations`, throws `HistoryError` for lines
+ * that single-threaded clients could not have recorded.
  */
 export class OpFeed {
   readonly #stream: HistoryStream;
@@ -51,7 +51,7 @@ export class OpFeed {
   }
 }
 
-/** A JSON value as streams know it. */
+/** Converts a JSON value to the form that streams use. */
 export function toToken(value: unknown): { token: Token | undefined; version: number } {
   if (value === undefined) return { token: undefined, version: -1 };
   if (!isVersioned(value)) return { token: canonicalJson(value), version: -1 };

@@ -9,8 +9,8 @@ const cached = 2 ** 14;
 const cachedLengthMax = 32;
 
 /**
- * Texts of values for as long as the event that brings them is at hand: an id is good until a few more
- * have been given. Texts that come again soon are found in a cache of fixed size, compared byte by byte.
+ * Holds the JSON of values only while their event is processed: an id stays valid until a few more have been assigned. Values
+ * that recur soon are found in a fixed-size cache and compared byte by byte.
  */
 export class PassingValues implements ValueInterner {
   readonly #texts: string[] = new Array<string>(places).fill("null");
@@ -48,7 +48,7 @@ export class PassingValues implements ValueInterner {
   }
 }
 
-/** Only ASCII is ever found equal: of it, bytes and characters are the same. */
+/** Only ASCII ever compares equal, because only there are bytes and characters the same. */
 function isText(text: string, bytes: Uint8Array, from: number, to: number): boolean {
   if (text.length !== to - from) return false;
   for (let at = from, place = 0; at < to; at++, place++) {

@@ -15,39 +15,39 @@ import {
 type Cluster = {
   readonly value: Token;
   readonly write: StreamOperation | null;
-  /** The first return of one that certainly took part; `never` while nobody did. */
+  /** The earliest return of a member that certainly took effect; `never` while there is none. */
   first: number;
   firstFrom: StreamOperation | null;
   /** The latest call. */
   last: number;
   lastFrom: StreamOperation | null;
-  /** Return of a write that took effect before it or never (ErrMaybe). */
+  /** The return of a write that took effect before that return or never (ErrMaybe). */
   maybeUntil: number;
 };
 
-/** How another machine goes on, which can judge values that were written twice. */
+/** The data that another machine needs to take over, so that values written twice can be checked. */
 export type Restart = {
-  /** The values of which one was current where the history is to be taken up again. */
+  /** The values that may have been current at the restart point. */
   readonly values: readonly Token[];
-  /** Writes of before that may still take effect. */
+  /** Earlier writes that may still take effect. */
   readonly open: readonly StreamOperation[];
-  /** Each operation since at its call, and again at its end. */
+  /** Each operation since the restart point, listed at its call and again at its end. */
   readonly events: readonly StreamOperation[];
 };
 
-/** Events that are kept at most, and that there must be before older ones are dropped. */
+/** The maximum number of events kept, and the number needed before older ones are dropped. */
 const replayMax = 2048;
 const settleAfter = 32;
 const firstSweep = 4;
 
 /**
- * Decides one key of `register` by zones in the order of events, exactly while no value is written again
- * that could still be read (Gibbons & Korach 1997).
+ * Decides one key of `register` by zones, in event order (Gibbons & Korach 1997). It is exact as long as no value is written
+ * again while it could still be read.
  *
- * A cluster must come before another iff its first return is before the other's last call; an order
- * exists iff no two must come before each other. A cluster that must come before one with a return
- * before every call under way cannot be read any more: it is forgotten but for the latest call of all such. What
- * stays are the clusters that may be current, and writes of unknown outcome whose value nobody has read.
+ * A cluster must come before another iff its first return is before the other's last call. An order exists iff no two clusters
+ * must each come before the other. A cluster can no longer be read if it must precede one that has a return before every call
+ * in flight. Such clusters are discarded, except for their latest call. The machine keeps only clusters that may be current,
+ * and unread writes of unknown outcome.
  */
 export class RegisterMachine implements KeyMachine {
   readonly #live = new Map<Token, Cluster>();
@@ -59,7 +59,7 @@ export class RegisterMachine implements KeyMachine {
   #oldest = beforeAll;
   #lastCall = beforeAll;
   #isRepeated = false;
-  /** The latest moment when nothing was under way: what was possible then, and all that came since. */
+  /** The latest moment with nothing in flight: what was possible then, and everything that has happened since. */
   #settled: { values: Token[]; lastCall: number; open: StreamOperation[] } | null;
   #events: StreamOperation[] = [];
 
@@ -71,12 +71,12 @@ export class RegisterMachine implements KeyMachine {
     this.#settled = { values: [nullToken], lastCall: beforeAll, open: [] };
   }
 
-  /** True once a value was written again: from then on nothing that the machine says counts. */
+  /** True once a value was written again. From then on, the machine's results are meaningless. */
   get isRepeated(): boolean {
     return this.#isRepeated;
   }
 
-  /** From where another machine can go on; null when that is too long ago. */
+  /** The point from which another machine can continue; null if it is too long ago. */
   get restart(): Restart | null {
     if (this.#settled === null) return null;
     const { values, lastCall, open } = this.#settled;
@@ -169,7 +169,7 @@ export class RegisterMachine implements KeyMachine {
       cluster.lastFrom = operation;
     }
     const { first, last } = cluster;
-    // What is forgotten returned before this call.
+    // Every discarded cluster returned before this call.
     let rival = this.#forgotten !== null && this.#forgotten.last > first ? this.#forgotten : null;
     for (const other of this.#returned) {
       if (other.last > first && other.first < last && other !== cluster) rival = other;
@@ -187,7 +187,7 @@ export class RegisterMachine implements KeyMachine {
     return explain(operation, isRead ? "stale-read" : "unordered", related, expected);
   }
 
-  /** Forgets what nobody can read any more. */
+  /** Discards the clusters that can no longer be read. */
   #sweep(oldest: number): void {
     let highest = this.#forgotten;
     let second: Cluster | null = null;
@@ -225,7 +225,7 @@ export class RegisterMachine implements KeyMachine {
     this.#events = [];
   }
 
-  /** Nothing is under way, so one of the live values is current: another machine could begin here. */
+  /** Nothing is in flight, so one of the live values is current and another machine could start here. */
   #settle(oldest: number): void {
     if (this.#settled !== null && this.#events.length < settleAfter) return;
     this.#sweep(oldest);
@@ -235,7 +235,7 @@ export class RegisterMachine implements KeyMachine {
   }
 }
 
-/** An unknown outcome of an operation that was called by then. */
+/** Whether the write has an unknown outcome and was called by `lastCall`. */
 function isOpenSince(
   write: StreamOperation | null,
   lastCall: number | undefined,

@@ -5,20 +5,20 @@ const ringMin = 1024;
 const ringMax = 2 ** 16;
 
 /**
- * Slots by the positions of their returns, which are distinct and mostly a few hundred events ahead: a ring
- * with one place for each position. Walking it costs less than ordering what is in it.
+ * Slots ordered by return position, in a ring with one entry per position. Positions are distinct and mostly a few hundred
+ * events ahead, so walking the ring is cheaper than sorting its contents.
  */
 export class ReturnQueue {
   /** Slots, each plus one, by the last bits of the position. */
   #ring = new Int32Array(ringMin);
-  /** What is before was taken. */
+  /** Everything before this position has been taken. */
   #from = 0;
   #size = 0;
   #heap: PositionHeap | null = null;
-  /** Of the slot that was taken last. */
+  /** The position of the slot that was taken last. */
   position: number = -1;
 
-  /** `position` is later than everything that was taken or asked about. */
+  /** `position` must be later than every position that was taken or queried. */
   push(slot: number, position: number): void {
     if (position - this.#from >= this.#ring.length) this.#extend(position);
     if (this.#heap !== null) {

@@ -4,8 +4,8 @@ import type { Operation } from "../history/operation.ts";
 import { never } from "../history/operations.ts";
 
 /**
- * A value in a stream: canonical JSON, or a number that stands for itself. Equal iff `===`. Nothing is
- * interned: what no operation of the open window refers to any more is garbage.
+ * A value in a stream: canonical JSON, or a number that represents itself. Tokens are equal iff `===`. Nothing is interned, so
+ * a value is garbage-collected once no operation in the open window refers to it.
  */
 export type Token = string | number;
 
@@ -14,20 +14,20 @@ export const nullToken = "null";
 /** Before every event. Positions are integers below `never`, so that none is boxed. */
 export const beforeAll = -1;
 
-/** What became of an operation; `leftOut`: it did nothing and saw nothing. */
+/** An operation's outcome. `leftOut` means that it did nothing and saw nothing. */
 export type StreamOutcome = Operation["outcome"] | "leftOut";
 
-/** What the operations of one key have in common; of the whole history where keys are not independent. */
+/** The state shared by the operations of one key, or of the whole history if keys are not independent. */
 export type Partition = {
   readonly key: string | undefined;
-  /** Null once it is refuted or given up. */
+  /** Null once the partition is refuted or abandoned. */
   machine: KeyMachine | null;
-  /** Operations under way, in the order of calls. */
+  /** The operations in flight, in call order. */
   first: StreamOperation | null;
   last: StreamOperation | null;
 };
 
-/** An operation on its way through a stream. `call` and `return` are positions in the order of all events. */
+/** An operation in a stream. `call` and `return` are positions in the order of all events. */
 export class StreamOperation {
   readonly index: number;
   readonly process: number;
@@ -37,16 +37,15 @@ export class StreamOperation {
   readonly input: Token | undefined;
   readonly inputVersion: number;
   readonly call: number;
-  /** `never` while it is under way, and for ever when nobody knows how it ended. */
+  /** `never` while the operation is in flight, and permanently if its outcome is unknown. */
   return: number = never;
-  /** `open` while it is under way. */
+  /** `open` while the operation is in flight. */
   outcome: StreamOutcome = "open";
   output: Token | undefined = undefined;
   outputVersion: number = -1;
   error: string | undefined = undefined;
-  /** Where it belongs. */
   readonly partition: Partition;
-  /** The operations of the same key that are under way, in the order of their calls. */
+  /** Links the in-flight operations of the same key, in call order. */
   previous: StreamOperation | null = null;
   next: StreamOperation | null = null;
 
@@ -71,7 +70,7 @@ export class StreamOperation {
   }
 }
 
-/** The operation as models know it. One that is under way is open. */
+/** Converts an operation to the form that models use. An operation in flight is open. */
 export function toOperation(operation: StreamOperation): Operation {
   const { index, process, f, key, input, inputVersion, output, outputVersion } = operation;
   const { call, return: end, error } = operation;
@@ -96,34 +95,33 @@ function valueOfToken(token: Token | undefined, version: number): unknown {
   return version < 0 ? value : { value, version };
 }
 
-/** Judges the operations of one partition while they come. */
+/** Checks the operations of one partition as they arrive. */
 export interface KeyMachine {
-  /** An operation was called; nothing else is known of it yet. */
+  /** An operation was called. Nothing else is known about it yet. */
   call(operation: StreamOperation): void;
   /**
-   * An operation ended, or it is known that nobody will know (`open`). `oldest` is the earliest call that is
-   * still under way, or the present: what comes to be known from here on was called there or later.
-   * The first answer that is not null ends the machine.
+   * An operation ended, or its outcome will never be known (`open`). `oldest` is the earliest call still in flight, or the
+   * present; every operation that ends from now on was called then or later. The first non-null result ends the machine.
    */
   end(operation: StreamOperation, oldest: number): StreamFinding | null;
-  /** What can be said beyond what `end` has said, were every operation under way to stay open. */
+  /** Any finding beyond those of `end`, assuming that every operation in flight stays open. */
   probe(): StreamFinding | null;
-  /** The same, once and for all. */
+  /** Like `probe`, but final. */
   finish(): StreamFinding | null;
-  /** What is kept of the past: operations, values, configurations. */
+  /** The number of past operations, values and configurations that are stored. */
   readonly size: number;
 }
 
 export type StreamFinding =
-  /** No order explains what was seen until now. */
+  /** No order explains the events so far. */
   | { readonly verdict: "invalid"; readonly anomaly: Anomaly }
-  /** The machine cannot go on; the sentence says why. */
+  /** The machine cannot continue, and `reason` says why. */
   | { readonly verdict: "unknown"; readonly reason: string; readonly progress?: MachineProgress };
 
-/** What a machine that gives up knows of how far it came. */
+/** The progress that a machine reports when it gives up. */
 export type MachineProgress = Omit<Progress, "key" | "undecidedKeys">;
 
-/** An anomaly at `operation`; `related` may have gaps and repetitions. */
+/** An anomaly at `operation`. `related` may have gaps and duplicates. */
 export function invalid(
   operation: StreamOperation,
   kind: Anomaly["kind"],

@@ -8,21 +8,21 @@ import { ReturnQueue } from "./return-queue.ts";
 import { nullToken, type Partition, type StreamOperation, type Token } from "./stream-operation.ts";
 
 export type StreamSinkOptions = {
-  /** Called once, at the first event: the reader knows by then what its header says. */
+  /** Called once, at the first event, when the reader has read its header. */
   readonly createStream: () => HistoryStream;
   /**
-   * True of the generator's format: values are integers that stand for themselves, and an operation comes
-   * with its return, ahead of the calls between. Else returns come in the order of positions.
+   * True for the generator's format, where values are integers that serve as their own ids, and each operation arrives with
+   * its return, ahead of the calls in between. Otherwise returns arrive in position order.
    */
   readonly isWholeRows: boolean;
 };
 
 type SinkReturn = Pick<SinkEvent, "outcome" | "error" | "form" | "a" | "b">;
 
-/** Of a row that never returned. */
+/** The return of a row that never returned. */
 const unknown: SinkReturn = { outcome: outcomes.open, error: 0, form: forms.none, a: 0, b: 0 };
 
-/** Feeds a stream with what a reader reads; keeps what is under way, and the names of keys. */
+/** Feeds a reader's events to a stream. Keeps the operations in flight and the names of keys. */
 export class StreamSink implements OperationSink {
   readonly functions: Names = new Names(255);
   readonly keys: Names = new Names(2 ** 31 - 1);
@@ -32,14 +32,14 @@ export class StreamSink implements OperationSink {
   readonly #options: StreamSinkOptions;
   readonly #isWholeRows: boolean;
   #stream: HistoryStream | null = null;
-  /** By slot, as are the returns that lie ahead of whole rows. */
+  /** Indexed by slot, as are the pending returns of whole rows. */
   readonly #operations: StreamOperation[] = [];
   readonly #returns: (SinkEvent | undefined)[] = [];
   readonly #free: number[] = [];
   /** By the number of the key. */
   readonly #partitions: Partition[] = [];
   readonly #ahead = new ReturnQueue();
-  /** A whole row whose return has not been told, or -1. */
+  /** A whole row whose return has not been reported, or -1. */
   #unreturned = -1;
 
   constructor(options: StreamSinkOptions) {
@@ -87,14 +87,14 @@ export class StreamSink implements OperationSink {
     this.#ahead.push(slot, event.position);
   }
 
-  /** After the reader's end: returns that lie behind the last call. */
+  /** Call after the reader ends, to process the returns that come after the last call. */
   end(): void {
     if (this.#stream !== null && this.#isWholeRows) this.#returnUntil(never);
   }
 
   #returnUntil(position: number): void {
     if (this.#unreturned >= 0) {
-      // Nobody will ever know: it is open, at once.
+      // Its outcome will never be known, so mark it open immediately.
       this.#return(this.#unreturned, position, unknown);
       this.#unreturned = -1;
     }

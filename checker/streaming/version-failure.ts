@@ -8,15 +8,15 @@ import {
 import type { Version } from "./version.ts";
 
 /**
- * Why the constraints on a version have no solution. `order`: it came too late. `writer`: nobody can have made
- * it, or two did. `value`: two values of it are known.
+ * Why the constraints on a version have no solution. `order`: it began too late. `writer`: no put can have created it, or two
+ * did. `value`: two different values of it are known.
  */
 export type VersionFailure = {
   readonly version: Version;
   readonly kind: "order" | "writer" | "value";
 };
 
-/** What the operation that showed the failure is told. */
+/** Builds the finding for the operation that revealed the failure. */
 export function explain(
   operation: StreamOperation,
   { version, kind }: VersionFailure,

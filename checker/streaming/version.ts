@@ -1,32 +1,32 @@
 import { never } from "../history/operations.ts";
 import { beforeAll, type StreamOperation, type Token } from "./stream-operation.ts";
 
-/** One version of a key, and when it can have come to be. */
+/** One version of a key, and when it can have begun. */
 export type Version = {
   number: number;
-  /** The least moment that the constraints known so far allow; `never`: not yet, if ever. */
+  /** The earliest start that the constraints so far allow; `never` means not yet, if ever. */
   least: number;
   /** A lower bound other than the writers' calls, and the operation that it comes from. */
   low: number;
   lowFrom: StreamOperation | null;
-  /** The return of the first operation that knew of this version or of a later one; else `never`. */
+  /** The return of the first operation that proves this version or a later one; otherwise `never`. */
   bound: number;
   boundFrom: StreamOperation | null;
-  /** Once somebody has read it, or was told that he wrote it. */
+  /** Set once the version has been read, or its write has been acknowledged. */
   value: Token | undefined;
   isWritten: boolean;
-  /** Puts that may have made it. */
+  /** Puts that may have created it. */
   writers: StreamOperation[];
   /**
-   * Refused puts that expected the version before: if this one came after their return, then that one
-   * came after their call.
+   * Rejected puts that expected the previous version. If this version began after such a put's return, the previous version
+   * began after its call.
    */
   links: readonly StreamOperation[];
 };
 
 export const noLinks: readonly StreamOperation[] = [];
 
-/** A version that nobody wrote, saw or waits for yet. */
+/** Creates a version that no operation has written, seen or is waiting for yet. */
 export function create(number: number, least: number): Version {
   return {
     number,

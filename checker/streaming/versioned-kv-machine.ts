@@ -13,31 +13,30 @@ import { create, leastOf, noLinks, type Version } from "./version.ts";
 import { explain, type VersionFailure } from "./version-failure.ts";
 
 /**
- * Decides one key of `versioned-kv` in the order of events, exactly.
+ * Decides one key of `versioned-kv` exactly, in event order.
  *
- * Let t_i be the moment at which version i comes to be. What is observed bounds the t_i from below and
- * above; the constraints are closed under minimum, so there is a least solution, and an order exists iff that
- * solution keeps the upper bounds. Lower bounds only rise and upper bounds only fall, so it is kept up to
- * date in amortized constant time. Of a version it is kept who may have written it, its value, and
- * refusals that are not decided yet.
+ * Let t_i be the moment at which version i begins. Observations bound each t_i from below and above. The constraints are
+ * closed under minimum, so there is a least solution, and an order exists iff that solution satisfies the upper bounds. Lower
+ * bounds only rise and upper bounds only fall, so the solution is updated in amortized constant time. For each version, the
+ * machine stores its possible writers, its value, and the undecided rejections.
  *
- * The upper bound of t_i is the first return that knew of version i or more. Once that is before every
- * call that is under way, nobody can come to see an earlier version, or to have written it:
- * the versions before are forgotten, and lost puts that expected them too. What stays are the versions
- * from the oldest operation under way on, and lost puts that expected a version still to come.
+ * The upper bound of t_i is the first return that proves version i or later. Once that is before every call in flight, no
+ * operation can still see or have written an earlier version. Earlier versions are then discarded, along with lost puts that
+ * expected them. The machine keeps only the versions since the oldest operation in flight, and lost puts that expected a
+ * future version.
  */
 export class VersionedKvMachine implements KeyMachine {
-  /** From the oldest version that matters to the first that nobody knows of, without gaps. */
+  /** From the oldest relevant version to the first one that is not known to exist, without gaps. */
   readonly #window: Version[] = [create(0, beforeAll), create(1, never)];
   /** The first version of the window, and the highest that is known to have existed. */
   #base = 0;
   #top = 0;
-  /** Versions beyond the window for which somebody is waiting. */
+  /** Versions beyond the window that some operation is waiting for. */
   readonly #ahead = new Map<number, Version>();
   #failure: VersionFailure | null = null;
-  /** Nothing is under way, and the version is known with its value: `#window` has it and the next. */
+  /** Nothing is in flight, and the version and its value are known. `#window` holds this version and the next. */
   #isQuiet = true;
-  /** The one operation that was called since; `call` has not looked at it. */
+  /** The only operation called since then. `call` has not processed it. */
   #alone: StreamOperation | null = null;
 
   constructor() {
@@ -66,7 +65,7 @@ export class VersionedKvMachine implements KeyMachine {
   #call(operation: StreamOperation): void {
     if (operation.f !== "put") return;
     const number = operation.inputVersion + 1;
-    // Who is called after it is known that the version exists has not made it.
+    // A put that is called after the version is known to exist did not create it.
     if (number <= this.#top) return;
     const version = this.#find(number) ?? this.#createAhead(number);
     version.writers.push(operation);
@@ -105,8 +104,8 @@ export class VersionedKvMachine implements KeyMachine {
   }
 
   /**
-   * Does an operation that nothing overlapped, if it had its outcome for certain. Else it changes nothing,
-   * and the rest of the machine has to say what follows.
+   * Applies an operation that nothing overlapped, if its outcome is certainly consistent. Otherwise changes nothing, and
+   * leaves the decision to the rest of the machine.
    */
   #endAlone(operation: StreamOperation): boolean {
     const current = this.#window[0] as Version;
@@ -127,7 +126,7 @@ export class VersionedKvMachine implements KeyMachine {
     return true;
   }
 
-  /** The put has made the next version. Nobody can see the current one any more, so its object is used again. */
+  /** The put created the next version. The current one can no longer be seen, so its object is reused. */
   #advance(current: Version, put: StreamOperation): void {
     const window = this.#window;
     const next = window[1] as Version;
@@ -136,7 +135,7 @@ export class VersionedKvMachine implements KeyMachine {
     next.boundFrom = put;
     next.value = put.input ?? nullToken;
     next.isWritten = true;
-    // Both arrays are used again: the one of the next version is empty.
+    // Both arrays are reused. The next version's array is empty.
     const { writers } = current;
     current.writers = next.writers;
     if (writers.length === 1) writers[0] = put;
@@ -155,7 +154,7 @@ export class VersionedKvMachine implements KeyMachine {
     this.#top = next.number;
   }
 
-  /** Of a moment at which nothing is under way: whether nothing that is lost can take effect later either. */
+  /** Given that nothing is in flight: whether no lost put can take effect later either. */
   #isSettled(): boolean {
     const [current, next] = this.#window;
     if (current === undefined || next === undefined || this.#window.length !== 2) return false;
@@ -186,7 +185,7 @@ export class VersionedKvMachine implements KeyMachine {
           if (expected === 0) this.#fail(this.#window[0], "order");
           else this.#see(put, 0, nullToken);
         } else if (expected <= 1) {
-          // It was there, and not at its first version.
+          // The key existed, and was not at its first version.
           this.#know(put, expected + 1);
         } else {
           this.#know(put, 1);
@@ -213,17 +212,17 @@ export class VersionedKvMachine implements KeyMachine {
     return version;
   }
 
-  /** Somebody saw the version with this value between his call and his return. */
+  /** `operation` saw the version with this value between its call and its return. */
   #see(operation: StreamOperation, number: number, value: Token): void {
     this.#know(operation, number);
     const version = this.#find(number);
-    // Forgotten: a later version was there before this call.
+    // The version was discarded, because a later version existed before this call.
     if (version === undefined) this.#fail(this.#window[0], "order");
     else this.#settleValue(version, value);
     if (number >= this.#base - 1) this.#raise(this.#find(number + 1), operation.call, operation);
   }
 
-  /** Somebody was told that he wrote the version. */
+  /** The put was acknowledged as the writer of the version. */
   #write(put: StreamOperation, number: number): void {
     this.#know(put, number);
     const version = this.#find(number);
@@ -261,7 +260,7 @@ export class VersionedKvMachine implements KeyMachine {
     this.#update(version);
   }
 
-  /** Nothing came of this put. */
+  /** This put had no effect. */
   #withdraw(put: StreamOperation, number: number): void {
     const version = this.#find(number);
     const place = version?.writers.indexOf(put) ?? -1;
@@ -293,7 +292,7 @@ export class VersionedKvMachine implements KeyMachine {
     if (number < this.#base) return;
     const version = this.#find(number);
     if (version === undefined || version.least >= put.call) return;
-    // Already there at the call, so it was gone by the return.
+    // The version already existed at the call, so it must have been replaced by the return.
     if (version.bound < put.call) {
       this.#know(put, number + 1);
       return;
@@ -310,7 +309,7 @@ export class VersionedKvMachine implements KeyMachine {
     this.#update(version);
   }
 
-  /** Finds the least moment anew, and carries its rise to the versions around. */
+  /** Recomputes the earliest start, and propagates any increase to the neighbouring versions. */
   #update(version: Version | undefined): void {
     if (version === undefined || this.#failure !== null) return;
     const least = leastOf(version);
@@ -325,7 +324,7 @@ export class VersionedKvMachine implements KeyMachine {
       version.links = version.links.filter((put) => put.return >= least);
       for (const put of broken) this.#raise(this.#find(version.number - 1), put.call, put);
     }
-    // Later versions that nobody knows of need not exist either.
+    // If this version never starts, later versions that are not known to exist need not start either.
     if (least < never) this.#raise(this.#find(version.number + 1), least, version.lowFrom);
   }
 
@@ -333,7 +332,7 @@ export class VersionedKvMachine implements KeyMachine {
     if (version !== undefined) this.#failure ??= { version, kind };
   }
 
-  /** Drops the versions that nobody can come to see or to have made. */
+  /** Drops the versions that no operation can still see or have created. */
   #forget(oldest: number): void {
     const window = this.#window;
     let cut = 0;
@@ -341,7 +340,7 @@ export class VersionedKvMachine implements KeyMachine {
       const version = window[place] as Version;
       if (version.bound >= oldest) break;
       if (version.links.length > 0) {
-        // They still matter while this version may come to be moved up.
+        // The links still matter while this version's start may move later.
         const isFrozen = version.value !== undefined && window[place + 1]?.links.length === 0;
         if (!isFrozen) continue;
         version.links = noLinks;

@@ -7,8 +7,8 @@ export function isOptional(model: Model, { outcome }: Operation): boolean {
 }
 
 /**
- * Whether the operations of one partition are linearizable, by trying every order: the oracle of all
- * engines. Straight from the definition, without any of their reductions; for up to about nine operations.
+ * Whether one partition's operations are linearizable, by trying every order. This is the oracle for all engines. It follows
+ * the definition directly, without any of their reductions, and handles up to about nine operations.
  */
 export function isLinearizable(
   model: Model,
@@ -29,7 +29,7 @@ export function isLinearizable(
       const earlier = before[place] ?? 0;
       if ((left & own) === 0 || (left & earlier & needed) !== 0) continue;
       const next = model.step(state, operation);
-      // Who returned before this call and has not happened by now never will.
+      // An operation that returned before this call and has not happened by now never will.
       if (next !== undefined && canFinish(next, left & ~own & ~earlier)) return true;
     }
     return false;

@@ -34,23 +34,23 @@ export type Tally = {
   witnesses: number;
   cores: number;
   minimalCores: number;
-  /** Of these, cores that were not shown to be minimal: the budget of their probes ended. */
+  /** How many of these cores were not proven minimal, because the budget of their probes ran out. */
   unproven: number;
-  /** Searched in fewer steps because what no text seen has a trace of went at once. */
+  /** Searches that took fewer steps because writes with no observed trace were ordered immediately. */
   vain: number;
   streamed: number;
   /** Batches in which a stream had too many configurations at one return: `unknown`. */
   givenUp: number;
 };
 
-/** Histories that are checked together, each under a key of its own. */
+/** The number of histories checked together, each under a separate key. */
 const batchSize = 16;
-/** What judges a whole batch costs more than all else: it is asked about every second one only. */
+/** Checking a whole batch costs more than everything else, so it is done only for every second batch. */
 const wholeEvery = 2;
-/** A batch with one invalid history is invalid: so every eighth one is of a correct store only. */
+/** One invalid history makes a batch invalid, so every eighth batch contains only correct histories. */
 const correctEvery = 8;
 const processesMax = 64;
-/** Of the events: a probe looks at every key of the batch. */
+/** The share of events that trigger a probe. A probe examines every key of the batch. */
 const probeRate = 0.005;
 const unlimited = {
   stepsMax: Infinity,
@@ -58,7 +58,7 @@ const unlimited = {
   shouldStop: (): boolean => false,
 };
 
-/** Judges random small histories by every engine there is and compares them with the oracle. */
+/** Checks small random histories with every engine, and compares the results with the oracle. */
 export class Comparison {
   readonly tally: Tally = {
     histories: 0,
@@ -78,9 +78,9 @@ export class Comparison {
   readonly #random: Random;
   readonly #histories: SmallHistories;
   #batches = 0;
-  // They go over from one history to the next: their buffers would take most of the time.
+  // Searches are reused across histories, because allocating their buffers would take most of the time.
   readonly #search: ReusedSearch;
-  /** Of texts: with the rule that otherwise only larger partitions are searched by. */
+  /** For string models: a search with the optimization that normally applies only to larger partitions. */
   readonly #vainSearch: ReusedSearch | null;
 
   constructor(model: Model, random: Random) {
@@ -162,7 +162,7 @@ export class Comparison {
     }
   }
 
-  /** A minimal core is one, and no operation of it can be spared where it claims so. */
+  /** Verifies that the core is a core and, if it claims to be minimal, that no operation can be removed. */
   #judgeCore(
     operations: Operations,
     rows: Int32Array,
@@ -189,7 +189,7 @@ export class Comparison {
     }
   }
 
-  /** How many steps it took. */
+  /** Returns the number of steps taken. */
   #judgeSearch(
     engine: string,
     search: WingGongSearch,
@@ -214,7 +214,7 @@ export class Comparison {
     if (problem !== null) this.#report(engine, `witness: ${problem}`, list);
   }
 
-  /** The whole history at once: what users call. */
+  /** Checks the whole history at once, as users do. */
   #judgeDecide(
     operations: Operations,
     all: readonly Operation[],
@@ -240,7 +240,7 @@ export class Comparison {
     }
   }
 
-  /** Event by event, looking ahead now and then: the keys refuted must be those without an order. */
+  /** Checks event by event, with occasional probes. The refuted keys must be exactly those without an order. */
   #judgeStream(all: readonly Operation[], invalid: ReadonlySet<string>): void {
     const refuted = new Set<string>();
     const onAnomaly = ({ key = "" }: Anomaly): void => void refuted.add(key);
@@ -255,7 +255,7 @@ export class Comparison {
     for (const key of new Set([...all.map((operation) => operation.key ?? "")])) {
       this.tally.streamed++;
       if (refuted.has(key) === invalid.has(key)) continue;
-      // A key that it gave up is not refuted; what it refutes must be invalid all the same.
+      // An abandoned key need not be refuted, but every refuted key must still be invalid.
       if (isGivenUp && !refuted.has(key)) continue;
       const says = refuted.has(key) ? "invalid" : "valid";
       const own = all.filter((operation) => (operation.key ?? "") === key);
@@ -268,7 +268,7 @@ export class Comparison {
   }
 }
 
-/** A search that goes over to another history where it can. */
+/** A search that is reused for another history when possible. */
 class ReusedSearch {
   readonly #model: Model;
   readonly #tuning: SearchTuning;
@@ -287,7 +287,7 @@ class ReusedSearch {
   }
 }
 
-/** One history of all, whose events alternate; history i is that of key `ki`. */
+/** Interleaves all histories into one, in which history i uses the key `ki`. */
 function interleave(batch: readonly SmallHistory[]): Operation[] {
   const all: Operation[] = [];
   for (const [place, { operations }] of batch.entries()) {

@@ -1,7 +1,7 @@
 import type { Op } from "../history/history.ts";
 import type { Random } from "./random.ts";
 
-/** The history with one answer changed at random: usually, but not always, no longer linearizable. */
+/** The history with one result changed at random. It is usually, but not always, no longer linearizable. */
 export function corrupt(ops: readonly Op[], random: Random): Op[] {
   const changed = [...ops];
   const answers = ops.filter(({ type }) => type === "ok" || type === "fail");
@@ -23,7 +23,7 @@ function changeAnswer(answer: Op, others: readonly Op[], random: Random): Op {
   return { ...rest, type: "fail", error: random.pick(["ErrVersion", "ErrNoKey", "refused"]) };
 }
 
-/** Another value of the same kind, near it. */
+/** A similar value of the same kind. */
 export function tweak(value: unknown, random: Random): unknown {
   if (Array.isArray(value)) {
     if (value.length === 0) return ["a"];

@@ -5,7 +5,7 @@ type Client = {
   process: number;
   f: "enqueue" | "dequeue" | "drain" | null;
   value: number;
-  /** What it took, and whether it is done but for the answer. */
+  /** The elements taken so far, and whether only the response is still outstanding. */
   taken: number[];
   isDone: boolean;
 };
@@ -13,9 +13,8 @@ type Client = {
 const clientsCount = 4;
 
 /**
- * A history of clients of one correct queue, first in first out, `operations` long. A drain takes one element
- * after the other, other clients in between, until it finds the queue empty. Some clients never get their
- * answer, having done all, nothing, or half of it.
+ * A history of `operations` operations on one correct FIFO queue. A drain takes elements one by one, interleaved with other
+ * clients, until it finds the queue empty. Some operations never get a response, after doing all, none or half of their work.
  */
 export function drainingHistory(operations: number, random: Random): Op[] {
   const ops: Op[] = [];
@@ -48,7 +47,7 @@ export function drainingHistory(operations: number, random: Random): Op[] {
   return ops;
 }
 
-/** One step of what a client asked for. */
+/** Performs one step of a client's request. */
 function work(client: Client, queue: number[]): void {
   if (client.f === "enqueue") queue.push(client.value);
   else {

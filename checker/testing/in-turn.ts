@@ -1,9 +1,12 @@
 import type { Op } from "../history/history.ts";
 
-/** An operation by its completion; `given` is the value of its invocation. `overlaps`: it is called before the one before has ended. */
+/**
+ * An operation, described by its completion. `given` is the value of its invocation. With `overlaps`, it is called before the
+ * previous operation has ended.
+ */
 export type Turn = Partial<Op> & { readonly given?: unknown; readonly overlaps?: true };
 
-/** A history on the key `k`, each operation by a process of its own and `ok` unless told, its lines a second apart. */
+/** A history on the key `k`, with lines a second apart. Each operation has its own process and defaults to `ok`. */
 export function inTurn(...turns: readonly Turn[]): Op[] {
   const lines: object[] = [];
   for (const [process, { f, key = "k", given, overlaps, ...end }] of turns.entries()) {

@@ -23,15 +23,15 @@ function count(column: Uint8Array, code: number): number {
   return column.reduce((sum, other) => sum + (other === code ? 1 : 0), 0);
 }
 
-t.test("large histories are linearizable, and not with a corrupt read", async (t) => {
+t.test("large histories are linearizable, unless they have a corrupt read", async (t) => {
   for (const shape of shapes) {
     t.equal(verdictOf(shape), "valid", JSON.stringify(shape));
-    // Values that come again may excuse a stale read.
+    // A repeated value may make a stale read legal.
     if (shape.domain === undefined) t.equal(verdictOf({ ...shape, corrupt: 1 }), "invalid");
   }
 });
 
-t.test("large histories are well-formed and as asked for", async (t) => {
+t.test("large histories are well-formed and have the requested shape", async (t) => {
   for (const shape of shapes) {
     const history: Operations = generateLarge(shape);
     const ends = Array.from(history.return).filter((position) => position !== never);

@@ -7,14 +7,14 @@ export type LargeShape = {
   readonly operations: number;
   readonly clients: number;
   readonly keys: number;
-  /** Share of operations without an answer; half of them take effect soon, a quarter late, a quarter never. */
+  /** Share of operations without a response. Half take effect soon, a quarter late, and a quarter never. */
   readonly unknown?: number;
   /**
-   * Reads that answer an acknowledged write although another one was called after it and acknowledged
-   * before the read: wrong where values are unique. Spread over the second half.
+   * The number of reads that return an acknowledged write although a later write was acknowledged before the read. They are
+   * wrong if values are unique, and are spread over the second half of the history.
    */
   readonly corrupt?: number;
-  /** Values are drawn from 1 to this; absent: each is written once. */
+  /** Values are chosen at random from 1 to this number. If absent, each value is written once. */
   readonly domain?: number;
   readonly seed?: number;
 };
@@ -25,10 +25,10 @@ const effected = 2;
 const lateFactor = 25;
 
 /**
- * The history of clients that call correct stores, as columns: a million operations in about a second.
+ * Generates a history of clients that call correct stores, as columns. A million operations take about a second.
  *
- * There is no clock: at each tick one client, drawn at random, goes one step on (calls, takes effect,
- * returns), so latencies are geometric and some four fifths of the clients are under way at any time.
+ * There is no clock. At each tick, one random client advances by one step (call, take effect, return), so latencies are
+ * geometric and about four fifths of the clients have an operation in flight at any time.
  */
 export function generateLarge(shape: LargeShape): Operations {
   return new Generator(shape).run();
@@ -51,14 +51,14 @@ class Generator {
   readonly #phase: Uint8Array;
   readonly #row: Int32Array;
   readonly #process: Int32Array;
-  /** By client and key: what it saw last, -1 for nothing. */
+  /** By client and key: the last value seen, or -1. */
   readonly #seen: Int32Array;
   readonly #value: Int32Array;
   readonly #version: Int32Array;
-  /** By key, the row of an acknowledged write, and one before it that it surely replaced; or -1. */
+  /** By key: the row of an acknowledged write, and of an earlier write that it certainly replaced; or -1. */
   readonly #settled: Int32Array;
   readonly #replaced: Int32Array;
-  /** By client, what was replaced on its key when it called. */
+  /** By client: a write on its key that had already been replaced when it called. */
   readonly #stale: Int32Array;
   readonly #ghosts: { at: number; row: number }[] = [];
   #ghostNext = Infinity;
@@ -104,7 +104,7 @@ class Generator {
         case effected:
           this.#return(client);
           busy--;
-          // Every other one goes on at once, the rest pause.
+          // Half of the clients continue immediately, and the rest pause.
           if (this.#chance(0.5) && this.#call(client, tick)) busy++;
           break;
         default:
@@ -114,14 +114,14 @@ class Generator {
     return this.#finish();
   }
 
-  /** Whether the client waits for an answer now. */
+  /** Returns whether the client is now waiting for a response. */
   #call(client: number, tick: number): boolean {
     const { operations, keys, clients, unknown = 0 } = this.#shape;
     if (this.#rows === operations) return false;
     const key = this.#below(keys);
     const f = this.#chooseFunction(this.#seen[client * keys + key] ?? -1);
     const isLost = unknown > 0 && this.#chance(unknown);
-    // A read without an answer tells nothing and is left out of histories.
+    // A read without a response carries no information, so histories omit it.
     if (isLost && f === read) return false;
     const row = this.#rows++;
     const columns = this.#columns;
@@ -171,7 +171,7 @@ class Generator {
     return domain === undefined ? ++this.#values : 1 + this.#below(domain);
   }
 
-  /** One that a cas may expect: the first value where values are unique. */
+  /** A value that a cas may expect. If values are unique, this is the initial value. */
   #someValue(): number {
     return this.#shape.domain === undefined ? 0 : this.#newValue();
   }
@@ -202,7 +202,7 @@ class Generator {
     this.#version[key] = version + 1;
   }
 
-  /** Makes the answer of a read a stale one, when it is time for that and one is known. */
+  /** Makes a read return a stale value, if a corruption is due and a stale value is known. */
   #corrupt(row: number, stale: number): void {
     if (this.#corruptLeft === 0 || row < this.#corruptFrom || stale < 0) return;
     const { operations, corrupt = 0 } = this.#shape;
@@ -213,7 +213,7 @@ class Generator {
     if (this.#isVersioned) output.b[row] = (input.b[stale] ?? 0) + 1;
   }
 
-  /** Notes an acknowledged write, and what it replaced: one acknowledged before it was called. */
+  /** Records an acknowledged write, and the write that it replaced: one that was acknowledged before it was called. */
   #settle(row: number): void {
     const { key, call, return: end } = this.#columns;
     const at = key[row] ?? 0;
@@ -243,7 +243,7 @@ class Generator {
     else this.#seen[place] = (columns.f[row] === cas ? input.b : input.a)[row] ?? 0;
   }
 
-  /** Lets lost operations take effect whose time has come; nobody learns their outcome. */
+  /** Applies the lost operations that are due. Their outcome is never recorded. */
   #haunt(tick: number): void {
     const columns = this.#columns;
     this.#ghostNext = Infinity;
@@ -283,7 +283,7 @@ class Generator {
   }
 
   #below(bound: number): number {
-    // Xorshift: three shifts a draw, good enough to choose among clients.
+    // Xorshift needs three shifts per number, and is good enough to choose among clients.
     let state = this.#state;
     state ^= state << 13;
     state ^= state >>> 17;

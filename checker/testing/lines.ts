@@ -2,7 +2,7 @@ import type { Op } from "../history/history.ts";
 import { formatOp } from "../history/op-codec.ts";
 import type { Operation } from "../history/operation.ts";
 
-/** The history that the operations come from, in their order of time: for messages, and to paste into a test. */
+/** Converts operations back to history lines in time order, for messages and for pasting into a test. */
 export function toOps(operations: readonly Operation[]): Op[] {
   const events = operations.flatMap((operation) => {
     const { process, f, key } = operation;

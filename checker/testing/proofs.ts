@@ -2,9 +2,9 @@ import type { Model } from "../contracts/model.ts";
 import type { Operation } from "../history/operation.ts";
 import { isLinearizable, isOptional } from "./brute-force.ts";
 
-// Certificates checked straight from their definitions, by nothing that made them.
+// Verifies certificates directly from their definitions, without any of the code that produced them.
 
-/** What is wrong with an order of the operations of one partition, or null: it is a linearization. */
+/** Describes what is wrong with an order of one partition's operations; null if it is a linearization. */
 export function witnessProblem(
   model: Model,
   operations: readonly Operation[],

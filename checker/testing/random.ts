@@ -1,4 +1,4 @@
-/** Seeded draws for tests (mulberry32): the same on every machine. */
+/** A seeded random generator for tests (mulberry32), with the same output on every machine. */
 export type Random = {
   /** Uniform in [0, 1). */
   next(): number;

@@ -1,7 +1,7 @@
 import type { HistoryReader, ReadSummary } from "../history/operation-sink.ts";
 import type { Random } from "./random.ts";
 
-/** Gives a reader a text or bytes, cut at random places if it may. */
+/** Feeds a string or bytes to a reader, optionally split at random positions. */
 export function readInChunks(
   reader: HistoryReader,
   content: string | Uint8Array,
@@ -12,7 +12,7 @@ export function readInChunks(
   while (from < bytes.length) {
     const size =
       random === undefined ? bytes.length : 1 + random.below(random.chance(0.5) ? 9 : 999);
-    // A copy that is wiped afterwards: readers keep nothing of a chunk.
+    // The copy is wiped afterwards, to verify that readers keep no reference to a chunk.
     const chunk = bytes.slice(from, from + size);
     reader.push(chunk);
     chunk.fill(0);

@@ -28,7 +28,7 @@ export function done(process: number, f: string, input?: unknown, output?: unkno
   ];
 }
 
-/** An operation that is refused at once. */
+/** An operation that is rejected at once. */
 export function failed(process: number, f: string, input: unknown, error: string): Line[] {
   return [
     [process, "invoke", f, input],
@@ -36,7 +36,7 @@ export function failed(process: number, f: string, input: unknown, error: string
   ];
 }
 
-/** An operation whose outcome nobody knows. */
+/** An operation with an unknown outcome. */
 export function lost(process: number, f: string, input?: unknown): Line[] {
   return [
     [process, "invoke", f, input],

@@ -6,25 +6,25 @@ import type { Random } from "./random.ts";
 import { type Answer, type Domain, type Store, stores } from "./stores.ts";
 
 /**
- * `correct`: what clients of a correct store saw, linearizable by construction. `corrupted`: the same with
- * one or two changes. `blind`: invocations and answers drawn without looking at each other.
+ * `correct`: a history of a correct store, linearizable by construction. `corrupted`: the same with one or two changes.
+ * `blind`: invocations and results are chosen at random, independently of each other.
  */
 export type SmallHistory = {
   readonly kind: "correct" | "corrupted" | "blind";
-  /** One key's, in the order of their calls; positions are dense from 0. */
+  /** The operations of one key, in call order. Positions are dense from 0. */
   readonly operations: readonly Operation[];
 };
 
 type Draft = { -readonly [field in keyof Operation]: Operation[field] };
 
-/** A client's operation under way; `answer` is null before it took effect. */
+/** A client's operation in flight. `answer` is null until it takes effect. */
 type Pending = { readonly draft: Draft; answer: Answer | null };
 
 const errMaybe: Answer = { type: "info", error: "ErrMaybe" };
 const operationsMax = 9;
 const poolMax = 64;
 const domains: readonly Domain[] = [
-  // Written once each: what most fast paths ask for.
+  // Each value is written once, as most fast paths require.
   null,
   null,
   ["a", "b"],
@@ -35,15 +35,15 @@ const crashRates = [0, 0.1, 0.4];
 const maybeRates = [0, 0.15];
 
 /**
- * Draws histories of 2 to 9 operations on one key, fast: a random walk over calls, effects and returns,
- * without a clock. Some operations never return, some of those take effect late; some end with ErrMaybe.
+ * Quickly generates histories of 2 to 9 operations on one key, as a random walk over calls, effects and returns without a
+ * clock. Some operations never return, and some of those take effect late. Some end with ErrMaybe.
  */
 export class SmallHistories {
   readonly #model: Model;
   readonly #random: Random;
-  /** Answers seen lately by function: what corrupted and blind histories draw from. */
+  /** Recent results by function. Corrupted and blind histories pick their results from here. */
   readonly #pool = new Map<string, Answer[]>();
-  /** Results of this history: a client knows nothing of others. */
+  /** The results in this history. A client knows nothing about other histories. */
   #seen: unknown[] = [];
   #position = 0;
   #processes = 0;
@@ -153,7 +153,7 @@ export class SmallHistories {
     setAnswer(draft, type, value, error);
   }
 
-  /** Changes one or two answers, or the order of two events that follow each other. */
+  /** Changes one or two results, or swaps two adjacent events. */
   #corrupt(drafts: Draft[]): Draft[] {
     const changes = this.#random.chance(0.3) ? 2 : 1;
     for (let change = 0; change < changes; change++) {
@@ -182,7 +182,7 @@ export class SmallHistories {
     }
   }
 
-  /** What the client of an operation did later, it did as another process. */
+  /** Moves the later operations of this operation's client to a new process. */
   #retire({ process, return: end }: Draft, drafts: readonly Draft[]): void {
     const next = this.#processes++;
     for (const later of drafts) {
@@ -203,7 +203,7 @@ export class SmallHistories {
     drafts.sort((a, b) => a.call - b.call);
   }
 
-  /** Without what did nothing and saw nothing, and without what the model cannot read. */
+  /** Drops operations that did nothing and saw nothing, and those that the model cannot read. */
   #clean(drafts: Draft[]): Draft[] {
     return drafts.filter((draft) => {
       if (draft.outcome === "refused" && !isRefusal(draft.error)) return false;
@@ -213,7 +213,7 @@ export class SmallHistories {
 }
 
 function setAnswer(draft: Draft, type: Answer["type"], value: unknown, error?: string): void {
-  // What was never there is not deleted: that would make every object a slow one.
+  // Delete only if present, because `delete` would make every object slow.
   if (draft.output !== undefined) delete draft.output;
   if (draft.error !== undefined) delete draft.error;
   if (error !== undefined && type !== "ok") draft.error = error;

@@ -1,17 +1,14 @@
 import type { Op } from "../history/history.ts";
 import type { Random } from "./random.ts";
 
-/** What a store answered, and how the client's line ends. */
+/** A store's response, as the fields of the completion line. */
 export type Answer = Pick<Op, "type" | "value" | "error">;
 
-/**
- * One correct copy of an object, written without the models so that each tests the other, and what
- * clients ask of it.
- */
+/** A correct object and a generator of requests for it. It does not use the models, so that each tests the other. */
 export type Store = {
-  /** What a client asks next; `last` is what it was answered last on this key. */
+  /** A client's next request. `last` is its last result on this key. */
   ask(random: Random, last: unknown, fresh: () => string): Pick<Op, "f" | "value">;
-  /** Does it, at one moment. */
+  /** Executes the request atomically. */
   answer(call: Pick<Op, "f" | "value">, process: number): Answer;
 };
 
@@ -119,7 +116,7 @@ function lockStore(): Store {
   };
 }
 
-/** Its lock may be taken by anyone at any time: leases end when they like. */
+/** Any client may take the lock at any time, because leases expire arbitrarily. */
 function fencedStore(): Store {
   let granted = 0;
   let written: { value: string | null; token: number } = { value: null, token: 0 };
@@ -167,7 +164,7 @@ function counterStore(): Store {
   };
 }
 
-/** Answers its members in an order of its own. */
+/** Returns its members in an arbitrary order. */
 function setStore(values: Domain): Store {
   const members = new Set<string | null>();
   return {

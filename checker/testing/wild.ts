@@ -5,7 +5,7 @@ export type WildShape = {
   readonly model: string;
   readonly operations: number;
   readonly clients: number;
-  /** Share of operations that end `open`, `maybe` and refused, each. */
+  /** The share of operations that end with each of `open`, `maybe` and `refused`. */
   readonly odd: number;
   /** Share of arguments that repeat an earlier one, null among them. */
   readonly repeated: number;
@@ -14,8 +14,8 @@ export type WildShape = {
 type Draft = { -readonly [field in keyof Operation]: Operation[field] };
 
 /**
- * Operations on one object with arguments, results, outcomes and times at random, which no store ever gave:
- * seldom linearizable, and full of cases that a correct store and one corrupted answer never show.
+ * Operations on one object with random arguments, results, outcomes and times. They are seldom linearizable, and cover many
+ * cases that a correct store with one corrupted result never produces.
  */
 export function wildOperations(shape: WildShape, random: Random): Operation[] {
   const list: Draft[] = [];
@@ -58,7 +58,7 @@ const functions: Readonly<Record<string, readonly string[]>> = {
   queue: ["enqueue", "dequeue"],
 };
 
-/** Mostly of one amount, as the fast path wants them. */
+/** Mostly one amount, as the fast path requires. */
 const amounts = [2, 2, 2, 2, 2, 2, 4, 0, -2, undefined];
 
 const refusals: Readonly<Record<string, readonly string[]>> = {

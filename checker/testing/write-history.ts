@@ -3,7 +3,7 @@ import { never, type Operations, operationAt, outcomes, valueAt } from "../histo
 
 const flushAt = 1 << 20;
 
-/** Text that goes to a file in large pieces. */
+/** A buffered writer for a text file. */
 class Output {
   readonly #file: number;
   #text = "";
@@ -66,7 +66,7 @@ export function writeJsonLines(path: string, model: string, operations: Operatio
   out.close();
 }
 
-/** Twice the row at the position of its call, and one more at that of its return; positions are dense. */
+/** Holds 2 * row at the position of each call, and 2 * row + 1 at the position of its return. Positions are dense. */
 function rowsByEvent({ count, call, return: end }: Operations): Int32Array {
   let events = count;
   for (let row = 0; row < count; row++) if (end[row] !== never) events++;

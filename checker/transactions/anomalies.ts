@@ -2,7 +2,7 @@ import type { Level } from "./levels.ts";
 
 type CycleName = "G0" | "G1c" | "G-single" | "G-nonadjacent" | "G2-item";
 
-/** What can be wrong with transactions, by the field's names (Adya 1999; Kingsbury & Alvaro 2020). */
+/** Transaction anomalies, by their standard names (Adya 1999; Kingsbury & Alvaro 2020). */
 export type AnomalyName =
   | "garbage-read"
   | "duplicate-elements"
@@ -18,7 +18,7 @@ export type AnomalyName =
   | `${CycleName}-process`
   | `${CycleName}-realtime`;
 
-/** The weakest levels that do not allow it. */
+/** For each anomaly, the weakest levels that do not allow it. */
 export const excludedBy: Readonly<Record<AnomalyName, readonly Level[]>> = {
   "garbage-read": ["read-uncommitted"],
   "duplicate-elements": ["read-uncommitted"],
@@ -47,7 +47,7 @@ export const excludedBy: Readonly<Record<AnomalyName, readonly Level[]>> = {
   "G2-item-realtime": ["strict-serializable"],
 };
 
-/** What each is called, and what people would have seen. */
+/** Each anomaly's plain name and its typical effect on users. */
 const titles: Readonly<Record<string, readonly [title: string, effect: string]>> = {
   "garbage-read": ["garbage read", "a value was there that nobody ever wrote"],
   "duplicate-elements": ["duplicate elements", "one booking is on the list twice"],
@@ -69,7 +69,7 @@ const titles: Readonly<Record<string, readonly [title: string, effect: string]>>
   "G2-item": ["write skew", "two people booked the same seat, as each saw it free"],
 };
 
-/** An anomaly's plain name, and its effect on people in half a sentence. */
+/** An anomaly's plain name, and its typical effect on users as a clause. */
 export function describeName(name: AnomalyName): {
   readonly title: string;
   readonly effect: string;

@@ -183,14 +183,14 @@ for (const { name, excluded, ops, assume = [] } of examples) {
   });
 }
 
-t.test("what an isolation level allows is no anomaly of it", async (t) => {
+t.test("a behaviour that an isolation level allows is not an anomaly at that level", async (t) => {
   const skew = examples.find(({ name }) => name === "G2-item")?.ops ?? [];
   const result = check(skew, { consistency: "snapshot-isolation" });
   t.match(result, { verdict: "valid", anomalies: [], stats: { excluded: ["repeatable-read"] } });
   t.same(result.stats?.["strongest"], ["strong-snapshot-isolation"]);
 });
 
-t.test("an aborted write that was read is told with who wrote it", async (t) => {
+t.test("a read of an aborted write is reported with the writer", async (t) => {
   const aborted = begin([["append", "x", 1]], 0);
   const read = [["r", "x", [1]]] as const;
   const ops = numbered([aborted, { ...aborted, type: "fail" }, begin(read, 1), commit(read, 1)]);
@@ -214,7 +214,7 @@ t.test("each edge of a cycle has its reason, with the values that prove it", asy
   ]);
 });
 
-t.test("a transaction of unknown outcome took effect only if somebody saw it", async (t) => {
+t.test("a transaction of unknown outcome took effect only if it was observed", async (t) => {
   const both = begin(
     [
       ["append", "x", 1],
@@ -234,7 +234,7 @@ t.test("a transaction of unknown outcome took effect only if somebody saw it", a
   const seen = numbered([...unknown, begin(half, 1), commit(half, 1)]);
   t.match(check(seen), { verdict: "invalid", anomalies: [{ isolation: { name: "G-single" } }] });
   t.equal(check(numbered([...unknown, begin(none, 1), commit(none, 1)])).verdict, "valid");
-  // The same of one that is open when the history ends.
+  // The same applies to a transaction that is still open when the history ends.
   t.equal(check(numbered([both, begin(half, 1), commit(half, 1)])).verdict, "invalid");
 });
 
@@ -243,7 +243,7 @@ t.test("transactions that do not depend on each other prove nothing", async (t) 
   t.equal(check([]).verdict, "vacuous");
 });
 
-t.test("what is no history of transactions is refused with the operation", async (t) => {
+t.test("an operation that is not a transaction is rejected and named", async (t) => {
   const refused: readonly [ops: readonly Op[], message: RegExp][] = [
     [
       together([["w", "x", 1]], [["w", "x", 1]]),

@@ -22,18 +22,19 @@ import { addRegisterOrder, type CyclicVersions } from "./orders/add-register-ord
 import type { AssumptionName } from "./orders/assumptions.ts";
 
 export type TransactionOptions = {
-  /** What the database promises: what it allows is no anomaly. */
+  /** The level that the database claims. Anything that this level allows is not an anomaly. */
   readonly consistency: Level;
-  /** What is known of its registers. */
+  /** What may be assumed about its registers. */
   readonly assume: readonly AssumptionName[];
 };
 
-/** Anomalies of one name that are explained. */
+/** The maximum number of anomalies explained per name. */
 const explainedMax = 10;
 
 /**
- * Which isolation levels a history of transactions excludes, and why (Adya 1999). It is `invalid` iff `consistency` is one of them, and `vacuous`
- * where no transaction depends on another, so that nothing could have shown.
+ * Determines which isolation levels a history of transactions excludes, and why (Adya 1999). The verdict is `invalid` iff
+ * `consistency` is one of them. It is `vacuous` if no transaction depends on another, because no anomaly could then have
+ * appeared.
  */
 export function checkTransactions(
   transactions: Transactions,
@@ -101,7 +102,8 @@ function* findingsOf(transactions: Transactions, roles: Roles): Generator<Findin
 }
 
 /**
- * Whether one transaction depends on another. Of registers both have to be committed: one of unknown outcome has no place in their order.
+ * Whether any transaction depends on another. For registers both must be committed, because a transaction of unknown outcome
+ * has no place in their order.
  */
 function isTelling({ keyKind, ending }: Transactions, graph: Graph): boolean {
   const { junctions, offsets, kinds, targets } = graph;

@@ -1,4 +1,4 @@
-/** Each isolation level and the next weaker ones: whoever keeps it keeps those. */
+/** Each isolation level and the next weaker levels, which it implies. */
 const weaker = {
   "strict-serializable": ["strong-session-serializable", "strong-snapshot-isolation"],
   "strong-session-serializable": ["serializable", "strong-session-snapshot-isolation"],
@@ -22,7 +22,7 @@ const weaker = {
 
 export type Level = keyof typeof weaker;
 
-/** The levels that can be told apart, the strongest first. */
+/** The levels that can be distinguished, strongest first. */
 export const levels = Object.keys(weaker) as readonly Level[];
 
 /** A set of levels, one bit each. */
@@ -39,7 +39,7 @@ for (const level of [...levels].reverse()) {
   );
 }
 
-/** Levels that fall with any of these: each of them, and all that imply it. */
+/** The levels that are excluded along with these: each of them, and all levels that imply one. */
 export function fallWith(excluded: readonly Level[]): LevelSet {
   const fallen = levels.filter((level) => excluded.some((one) => has(impliedBy(level), one)));
   return fallen.reduce((all, level) => all | (1 << levels.indexOf(level)), 0);
@@ -49,12 +49,12 @@ export function has(set: LevelSet, level: Level): boolean {
   return (set & (1 << levels.indexOf(level))) !== 0;
 }
 
-/** Of the levels that fell, those that imply no other one. */
+/** The excluded levels that imply no other excluded level. */
 export function weakestOf(fallen: LevelSet): Level[] {
   return levels.filter((level) => has(fallen, level) && only(impliedBy(level) & fallen, level));
 }
 
-/** Of the levels that did not fall, those that no other one implies. */
+/** The remaining levels that no other remaining level implies. */
 export function strongestLeft(fallen: LevelSet): Level[] {
   const left = levels.filter((level) => !has(fallen, level));
   return left.filter((level) => !left.some((one) => one !== level && has(impliedBy(one), level)));

@@ -3,7 +3,7 @@ import type { TransactionOptions } from "./check-transactions.ts";
 import { type Level, levels } from "./levels.ts";
 import { type AssumptionName, assumptions } from "./orders/assumptions.ts";
 
-/** The options of the checker as a workload or the command line gives them. Throws `RangeError` for an unknown name. */
+/** Parses the checker's options from a workload or the command line. Throws `RangeError` for an unknown name. */
 export function parseOptions({
   consistency = "strict-serializable",
   assume = [],

@@ -25,20 +25,20 @@ for (const kind of ["list-append", "rw-register"] as const) {
     "read-committed",
   ];
   for (const isolation of isolations) {
-    t.test(`${kind}: a database that keeps ${isolation} is not accused`, async (t) => {
+    t.test(`${kind}: a database that provides ${isolation} passes`, async (t) => {
       t.same(accusedSeeds({ ...shape, kind, isolation }, 50), []);
     });
   }
 }
 
-/** Where a weakness breaks the promise: the others do so under snapshot isolation. */
+/** The level that each weakness violates. Weaknesses that are not listed violate snapshot isolation. */
 const promised: Partial<Record<Weakness, Isolation>> = {
   "reads-not-validated": "strict-serializable",
   "dirty-reads": "read-committed",
 };
 
 for (const weakness of weaknesses) {
-  t.test(`a database with ${weakness} is found out`, async (t) => {
+  t.test(`a database with ${weakness} is detected`, async (t) => {
     const isolation = promised[weakness] ?? "strong-snapshot-isolation";
     const bad = { ...shape, kind: "list-append", isolation, weakness } as const;
     t.not(accusedSeeds(bad, 20).length, 0);

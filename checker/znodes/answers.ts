@@ -11,27 +11,27 @@ export const writes: readonly string[] = [
   "set",
   "delete",
 ];
-/** They change nothing in the service. */
+/** These functions change nothing in the service. */
 export const sessionFunctions: readonly string[] = ["move-session", "drop-session"];
 
 const refusals: ReadonlySet<string | undefined> = new Set(["ErrVersion", "ErrNoKey", "exists"]);
 
-/** The value of a completion, a refusal too. */
+/** The value of a completion, including a rejection. */
 type Told = {
   readonly session?: string | number;
   readonly zxid?: number;
-  /** Of a read; see `isAbsent`. */
+  /** For a read (see `isAbsent`). */
   readonly value?: unknown;
   readonly version?: number;
   /** The zxid of the write that a read saw. */
   readonly mzxid?: number;
-  /** The session of an ephemeral znode; null: it is none. */
+  /** The session that owns an ephemeral znode; null if the znode is not ephemeral. */
   readonly owner?: string | number | null;
-  /** Of a sequential name. */
+  /** The number in a sequential name. */
   readonly number?: number;
 };
 
-/** What a server said to an operation, at a place in the order of all writes. */
+/** A server's response to an operation, at a position in the order of all writes. */
 export type Answer = {
   readonly call: Op;
   readonly end: Op;
@@ -39,12 +39,12 @@ export type Answer = {
   readonly given: { readonly value?: unknown; readonly ifVersion?: number };
   readonly told: Told;
   readonly session: string;
-  /** Of a write its own. Else the last that its server had applied, or, where that is not told, `mzxid`. */
+  /** For a write, its own zxid. Otherwise the last zxid that the server had applied or, if that is missing, `mzxid`. */
   readonly zxid: number;
   readonly kind: "read" | "write" | "refusal";
 };
 
-/** What a client heard unasked. `disconnected` ends the watches of its session. */
+/** A notification that a client received. `disconnected` ends the watches of its session. */
 export type SessionEvent = {
   readonly type: "changed" | "deleted" | "disconnected" | "expired";
   readonly session: string | number;
@@ -56,9 +56,9 @@ export type ZnodeHistory = {
   readonly answers: readonly Answer[];
   /** The acknowledged writes, by zxid. */
   readonly written: readonly Answer[];
-  /** Invocations that may have done something, at a place that nobody knows, by key. */
+  /** By key: invocations that may have taken effect at an unknown position. */
   readonly unplaced: ReadonlyMap<string, readonly Op[]>;
-  /** How many of them were answered, without a zxid or a session. */
+  /** How many of those had a response without a zxid or a session. */
   readonly incomplete: number;
 };
 
@@ -97,13 +97,13 @@ function answerOf(call: Op, end: Op): Answer | null {
   };
 }
 
-/** A value alone stands for `{ value }`. Version -1 is any, as in ZooKeeper. */
+/** A bare value means `{ value }`. Version -1 matches any version, as in ZooKeeper. */
 export function givenBy({ value }: Op): Answer["given"] {
   if (!isObject(value)) return { value };
   return (value["ifVersion"] ?? -1) === -1 ? { value: value["value"] } : value;
 }
 
-/** Of a read. A znode without data still has a version, and a write that made it. */
+/** Whether a read found no znode. A znode without data still has a version and the zxid of a write. */
 export function isAbsent({ value, version = -1, mzxid = 0 }: Told): boolean {
   return (value ?? null) === null && !(version >= 0 && mzxid > 0);
 }
@@ -121,7 +121,7 @@ export function epochOf(zxid: number): number {
   return Math.floor(zxid / 2 ** 32);
 }
 
-/** The last of writes in their order that is not after this zxid. */
+/** The last of the ordered writes that is not after this zxid. */
 export function lastUpTo(written: readonly Answer[], zxid: number): Answer | undefined {
   return written[countUpTo(written, zxid) - 1];
 }

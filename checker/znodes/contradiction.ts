@@ -2,16 +2,16 @@ import type { Anomaly } from "../contracts/anomaly.ts";
 import { storyOf } from "../contracts/story.ts";
 import { type Answer, isAbsent } from "./answers.ts";
 
-/** An answer that cannot be true with the others. */
+/** A response that contradicts other responses. */
 export type Contradiction = {
   readonly kind: Anomaly["kind"];
   readonly wrong: Answer;
   readonly others: readonly Answer[];
-  /** What is wrong with it, to follow its description. */
+  /** The problem, worded to follow the response's description. */
   readonly why: string;
 };
 
-/** Of the same session, in a story. */
+/** The maximum number of earlier responses of the same session shown in a story. */
 const earlierMax = 3;
 
 /** `zxid 0x200000017`, as ZooKeeper's logs have it. */
@@ -47,7 +47,7 @@ function outcomeOf({ kind, end, told }: Answer): string {
   return version === undefined ? "" : `made version ${version}, `;
 }
 
-/** With the way of its session over the servers. `answers`: all, in the order of calls. */
+/** Builds an anomaly that includes the session's path across servers. `answers` lists all responses in call order. */
 export function anomalyOf(
   { kind, wrong, others, why }: Contradiction,
   answers: readonly Answer[],

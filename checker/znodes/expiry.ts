@@ -3,8 +3,8 @@ import { countUpTo, epochOf, eventsOf, lastUpTo, toldBy, type ZnodeHistory } fro
 import type { Contradiction } from "./contradiction.ts";
 
 /**
- * An ephemeral znode goes within a bound after its session was dropped, or told that it had expired. A new leader gives
- * every session its whole time again, so only the time between two writes of one epoch counts.
+ * Checks that an ephemeral znode disappears within a bound after its session was dropped or notified of its expiry. A new
+ * leader resets every session's timeout, so only the time between two writes of one epoch counts.
  */
 export function* checkExpiry(
   ops: readonly Op[],

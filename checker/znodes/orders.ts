@@ -2,11 +2,11 @@ import { groupBy } from "../base/group-by.ts";
 import { type Answer, epochOf, lastUpTo, reads, type ZnodeHistory } from "./answers.ts";
 import { type Contradiction, describe } from "./contradiction.ts";
 
-/** Which reads see all that was acknowledged before they were asked. */
+/** Which reads must see every write that was acknowledged before their call. */
 export const freshReads = ["after-sync-in-epoch", "after-sync", "all"] as const;
 export type FreshReads = (typeof freshReads)[number];
 
-/** Tells of each answer, asked in the order of calls, the one of `earlier` with the highest zxid that had come before. */
+/** Returns a function, to be used in call order, that finds the highest-zxid response in `earlier` before a given call. */
 function newestBefore(earlier: readonly Answer[]): (answer: Answer) => Answer | undefined {
   const byEnd = [...earlier].sort((a, b) => a.end.index - b.end.index);
   let at = 0;
@@ -23,7 +23,7 @@ function newestBefore(earlier: readonly Answer[]): (answer: Answer) => Answer | 
   };
 }
 
-/** Writes have one order, which keeps to real time; sequential names rise in it. */
+/** Checks that writes have one order that respects real time, and that sequential names increase in that order. */
 export function* checkWrites({ answers, written }: ZnodeHistory): Generator<Contradiction> {
   const before = newestBefore(answers);
   for (const wrong of answers) {
@@ -54,7 +54,7 @@ export function* checkWrites({ answers, written }: ZnodeHistory): Generator<Cont
   }
 }
 
-/** Writes that were refused, and reads that have to be fresh, have missed no write of their key. */
+/** Checks that rejected writes, and reads that must be fresh, missed no write of their key. */
 export function* checkFresh(
   { answers, written }: ZnodeHistory,
   fresh: FreshReads,
@@ -68,7 +68,7 @@ export function* checkFresh(
     const newest = before(wrong);
     const missed = newest && missedBy(wrong, newest.zxid);
     if (missed === undefined) continue;
-    // A leader that was deposed, and does not know it yet, answers a sync by itself.
+    // A deposed leader that does not know it yet responds to a sync on its own.
     if (isRead && fresh === "after-sync-in-epoch" && epochOf(wrong.zxid) < epochOf(missed.zxid))
       continue;
     yield {
@@ -80,7 +80,7 @@ export function* checkFresh(
   }
 }
 
-/** The last write of a read's key up to a zxid, if the read is from before it. */
+/** The last write of a read's key up to a zxid, if the read predates it. */
 function missedWrites(
   written: readonly Answer[],
 ): (read: Answer, zxid: number) => Answer | undefined {
@@ -95,9 +95,9 @@ function missedWrites(
 }
 
 /**
- * A session never goes back, whichever server it asks, and what it has outstanding is done in the order in which it was
- * sent. So who has seen a znode that says "ready" sees all that was written before that. `onOverlap` hears of two
- * requests that were under way at different servers, which have no order.
+ * Checks that a session never goes backwards on any server, and that its outstanding requests execute in the order sent. A
+ * session that has seen a "ready" znode therefore sees everything written before it. `onOverlap` is called for two requests
+ * that were in flight at different servers, which have no order.
  */
 export function* checkSessions(
   { answers, written }: ZnodeHistory,

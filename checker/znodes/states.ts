@@ -4,9 +4,9 @@ import type { Op } from "../history/history.ts";
 import { type Answer, givenBy, isAbsent, writes, type ZnodeHistory } from "./answers.ts";
 import { type Contradiction, describe } from "./contradiction.ts";
 
-/** What a key holds since an answer; `znode` is null when nothing. */
+/** A key's state since a given response. `znode` is null if there is no znode. */
 type State = { readonly by: Answer; readonly znode: Znode | null };
-/** `owner`: the session of an ephemeral one, null of any other; undefined: not known. */
+/** `owner` is the session of an ephemeral znode, null for any other znode, and undefined if unknown. */
 type Znode = {
   readonly value: unknown;
   readonly version: number | undefined;
@@ -14,9 +14,9 @@ type Znode = {
 };
 
 /**
- * Follows each key through its answers in the order of zxids: a read shows the last write, a conditional write is done iff
- * the version matches, and an ephemeral znode stays while its session writes. Where a write of unknown outcome may have
- * come between two answers, the later one is believed.
+ * Follows each key through its responses in zxid order. A read must show the last write, a conditional write succeeds iff the
+ * version matches, and an ephemeral znode stays while its session writes. If a write of unknown outcome may have come between
+ * two responses, the later response is trusted.
  */
 export function* checkStates({
   answers,
@@ -71,7 +71,7 @@ function foundNothing({ kind, call, end, told }: Answer): boolean {
   return kind === "refusal" ? end.error === "ErrNoKey" : call.f.startsWith("create");
 }
 
-/** Whether this is what a key that holds `znode` answers. */
+/** Whether a key that holds `znode` would give this response. */
 function fits(answer: Answer, znode: Znode | null): boolean {
   if (znode === null || foundNothing(answer)) return znode === null && foundNothing(answer);
   const {
@@ -114,7 +114,7 @@ function* contradict(
     };
     return;
   }
-  // It may have gone with its session.
+  // The znode may have been deleted when its session ended.
   const alive = lastWrites.get(znode.owner ?? "");
   if (alive === undefined || alive.zxid < wrong.zxid) return;
   const why = `found the ephemeral znode of session ${znode.owner} gone, though that session went on: ${describe(alive)}`;
@@ -126,7 +126,7 @@ function* contradict(
   };
 }
 
-/** Null where the answer does not tell. `untold`: the owner, where it names none. */
+/** Null if the response does not reveal the state. `untold` is the owner to use if the response names none. */
 function stateAfter(by: Answer, untold: Znode["owner"]): State | null {
   const { kind, call, given, told, session } = by;
   if (kind === "write" ? call.f === "delete" : foundNothing(by)) return { by, znode: null };

@@ -10,11 +10,11 @@ import { type Contradiction, describe } from "./contradiction.ts";
 
 type Watch = { readonly set: Answer; hasFired: boolean };
 
-/** The event of a watch comes once, and before its session sees what has changed. */
+/** Checks that a watch's event arrives once, and before its session sees the change. */
 export class Watches {
-  /** Events that came as they should. */
+  /** The number of events that arrived correctly. */
   fired = 0;
-  /** Those of which the history has no watch: they cannot be judged. */
+  /** The number of events that cannot be checked, because the history has no watch for them. */
   unasked = 0;
   readonly contradictions: Contradiction[] = [];
   /** By session and key. */
@@ -63,7 +63,7 @@ export class Watches {
       const why = `showed the new state before the event of ${describe(watch.set)} had come`;
       this.contradictions.push({ kind: "broken-watch", wrong: answer, others: [watch.set], why });
     }
-    // Nothing is watched where there is no znode.
+    // No watch is set if the znode does not exist.
     if (call.f === "watch" && !isAbsent(told)) own.set(key, { set: answer, hasFired: false });
   }
 }

@@ -4,7 +4,7 @@ import { checker } from "./counter.ts";
 
 const read = (process: number, value: unknown) => done(process, "read", undefined, value);
 
-t.test("a read lies between what was acknowledged and what was possible", async (t) => {
+t.test("a read must be between the acknowledged sum and the possible sum", async (t) => {
   // 5 acknowledged; 3 and -2 may have happened.
   const before = [...done(0, "add", 5), ...lost(1, "add", 3), ...lost(2, "add", -2)];
   for (const [value, verdict] of [
@@ -22,7 +22,7 @@ t.test("a read lies between what was acknowledged and what was possible", async 
   }
 });
 
-t.test("an add that failed did nothing, one in flight may have happened", async (t) => {
+t.test("a failed add did nothing, but an add in flight may have happened", async (t) => {
   const failedAdd = script(...done(0, "add", 1), ...failed(0, "add", 4, "refused"), ...read(1, 5));
   const beside = (value: number) =>
     script(
@@ -37,7 +37,7 @@ t.test("an add that failed did nothing, one in flight may have happened", async 
   t.equal(checker.check(beside(5), {}, unlimited).verdict, "valid");
 });
 
-t.test("a later read lies within bounds of an earlier one", async (t) => {
+t.test("an earlier read bounds a later read", async (t) => {
   const ops = (second: number) =>
     script(
       ...done(3, "add", 0),
@@ -56,7 +56,7 @@ t.test("a later read lies within bounds of an earlier one", async (t) => {
   t.match(anomalies, [{ operation: 6, related: [4] }]);
 });
 
-t.test("what was taken away before a read does not come back after it", async (t) => {
+t.test("an amount subtracted before a read does not come back after it", async (t) => {
   const ops = (second: number) =>
     script(...done(0, "add", 10), ...lost(1, "add", -4), ...read(2, 6), ...read(2, second));
   t.equal(checker.check(ops(6), {}, unlimited).verdict, "valid");
@@ -66,14 +66,14 @@ t.test("what was taken away before a read does not come back after it", async (t
   });
 });
 
-t.test("what was acknowledged between two reads must show in the second", async (t) => {
+t.test("an add acknowledged between two reads must show in the second", async (t) => {
   const ops = (second: number) =>
     script(...lost(0, "add", 8), ...read(2, 8), ...done(3, "add", 2), ...read(2, second));
   t.equal(checker.check(ops(8), {}, unlimited).verdict, "invalid");
   t.equal(checker.check(ops(10), {}, unlimited).verdict, "valid");
 });
 
-t.test("no choice among adds of 5 comes to 7", async (t) => {
+t.test("no subset of adds of 5 sums to 7", async (t) => {
   const ops = script(...done(0, "add", 5), ...lost(1, "add", 5), ...read(2, 7));
   t.match(checker.check(ops, {}, unlimited), {
     verdict: "invalid",
@@ -82,7 +82,7 @@ t.test("no choice among adds of 5 comes to 7", async (t) => {
 });
 
 t.test(
-  "vacuous without a read after an acknowledged add; an answer that is no integer is an error",
+  "vacuous without a read after an acknowledged add; a non-integer result is an error",
   async (t) => {
     const cases = {
       "no read": script(...done(0, "add", 1)),
@@ -101,13 +101,13 @@ t.test(
   },
 );
 
-t.test("the bounds told are possible ones", async (t) => {
+t.test("the reported bounds are possible values", async (t) => {
   const ops = script(...done(0, "add", 1), ...lost(1, "add", 2), ...read(2, 3), ...read(2, 1));
   const { anomalies } = checker.check(ops, {}, unlimited);
   t.match(anomalies, [{ expected: /^3 after a read before/ }]);
 });
 
-t.test("what was read so long after the last add must have caught up", async (t) => {
+t.test("a read settledMs after the last add must have caught up", async (t) => {
   const late = [...done(0, "add", 5), ...read(1, 0), ...lost(2, "add", 3), ...done(0, "add", 1)];
   const judge = (last: number) =>
     checker.check(script(...late, ...read(1, last)), { settledMs: 10 }, unlimited).verdict;

@@ -10,16 +10,14 @@ import { settledOption, settledReads } from "../evidence/settled-reads.ts";
 import { sweep, timelines } from "../evidence/timelines.ts";
 
 /**
- * A counter from 0: `add` of an integer, negative ones too, and `read`. Each key is a counter of its own.
+ * Checks a counter that starts at 0, with `add` (any integer, also negative) and `read`. Each key is a separate counter.
  *
- * A read must answer what the adds acknowledged before its call come to, plus any of those that may have
- * happened by its return (in flight beside it, or of unknown outcome); and the same against the last read
- * that had returned before its call, with the adds since. It is also a multiple of the greatest common
- * divisor of all adds. `invalid`: a read cannot be explained so; then the history is not linearizable.
- * These bounds are necessary, not sufficient: model `counter` of `linearizable` is exact, and slower.
- * `vacuous`: no read was called after an acknowledged add. An amount or answer
- * that is no integer is a `HistoryError`. With `settledMs` only reads count that were called so long after the
- * last add.
+ * A read must return the sum of the adds acknowledged before its call, plus any adds that may have happened by its return
+ * (concurrent, or of unknown outcome). The same applies relative to the last read that returned before its call, with the adds
+ * since then. The result must also be a multiple of the greatest common divisor of all adds. `invalid`: a read breaks these
+ * bounds, so the history is not linearizable. The bounds are necessary but not sufficient; the `counter` model of
+ * `linearizable` is exact but slower. `vacuous`: no read was called after an acknowledged add. A non-integer amount or result
+ * is a `HistoryError`. With `settledMs`, only reads called at least that long after the last add count.
  */
 export const checker: Checker = {
   name: "counter",
@@ -63,27 +61,27 @@ function checkOperations(operations: Operations, options: CheckOptions, _: Budge
   return { verdict: "valid", summary, anomalies: [], stats };
 }
 
-/** Sums of what was added, up and down apart. */
+/** The sums of positive and negative amounts, kept separately. */
 type Sums = { up: number; down: number };
 
-/** What holds when a read is called. */
+/** The counter's state at the time a read is called. */
 type Begun = {
-  /** Of the adds acknowledged by now. */
+  /** The sums of the adds acknowledged so far. */
   readonly done: Readonly<Sums>;
   /** The last read that had returned, if any. */
   readonly before: Returned | null;
-  /** Of the adds called after it returned and acknowledged by now. */
+  /** The sums of the adds called after `before` returned and acknowledged so far. */
   readonly since: Readonly<Sums>;
 };
 
 type Returned = { readonly row: number; readonly value: number; readonly done: Readonly<Sums> };
 
-/** Goes through the events of one counter. */
+/** Checks the events of one counter. */
 class Judge {
   adds: number = 0;
   reads: number = 0;
   judged: number = 0;
-  /** Of the bounds of a read, greatest less least. */
+  /** The widest gap between the upper and lower bound of a read. */
   widest: number = 0;
   readonly #operations: Operations;
   readonly #findings: Findings;
@@ -91,7 +89,7 @@ class Judge {
   readonly #counts: (row: number) => boolean;
   readonly #add: number;
   readonly #read: number;
-  /** Of all adds that were called. */
+  /** The sums of all adds that were called. */
   readonly #called: Sums = { up: 0, down: 0 };
   readonly #done: Sums = { up: 0, down: 0 };
   #since: Sums = { up: 0, down: 0 };
@@ -139,7 +137,7 @@ class Judge {
     if (begun === undefined) return;
     this.#begun.delete(row);
     const { output, values } = this.#operations;
-    // A register or a list that nobody added to: not ours.
+    // A register or list without adds is not a counter, so skip it.
     if (this.adds === 0 && !Number.isSafeInteger(valueAt(values, output, row) ?? 0)) return;
     const value = this.#integerAt(output, row);
     this.#judgeRead(row, value, begun);
@@ -150,7 +148,7 @@ class Judge {
 
   #judgeRead(row: number, value: number, { done, before, since }: Begun): void {
     const { up, down } = this.#called;
-    // All that was called by now may have happened; only what was done before the call must have.
+    // Every add called by now may have happened, but only those acknowledged before the call must have.
     const [least, greatest] = [done.up + down, done.down + up];
     this.widest = Math.max(this.widest, greatest - least);
     if (value < least || value > greatest) {

@@ -40,7 +40,7 @@ t.test(
   },
 );
 
-t.test("a loss comes before redeliveries, and names no option", async (t) => {
+t.test("a loss is listed before redeliveries, and names no option", async (t) => {
   const { anomalies, summary, stats } = check({}, enqueue("a", "b"), dequeue("a", "a"), empty);
   t.same(
     anomalies.map(({ kind }) => kind),
@@ -69,7 +69,7 @@ t.test("each interrupted dequeue explains one message that came late", async (t)
   t.equal(tooLate.verdict, "invalid", "the dequeue began after the message was overtaken");
 });
 
-t.test("a FIFO broker that requeues unacknowledged messages is never accused", async (t) => {
+t.test("a FIFO broker that requeues unacknowledged messages passes", async (t) => {
   const random = createRandom(7);
   let requeued = 0;
   for (let round = 0; round < 300; round++) {

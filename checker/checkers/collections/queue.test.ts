@@ -11,7 +11,7 @@ const drain = (process: number, list: unknown) => done(process, "drain", undefin
 const empty = (process: number) => failed(process, "dequeue", undefined, "empty");
 const atLeastOnce = { delivery: "at-least-once" };
 
-t.test("what comes out as it went in is valid", async (t) => {
+t.test("dequeuing exactly what was enqueued is valid", async (t) => {
   const ops = script(
     ...enqueue(0, "a"),
     ...enqueue(0, "b"),
@@ -26,7 +26,7 @@ t.test("what comes out as it went in is valid", async (t) => {
   });
 });
 
-t.test("an acknowledged element that nobody took before the queue was empty is lost", async (t) => {
+t.test("an acknowledged element is lost if the queue empties without it", async (t) => {
   const start = [...enqueue(0, "a"), ...enqueue(0, "b"), ...dequeue(1, "a")];
   const drained = checker.check(script(...start, ...drain(1, [])), {}, unlimited);
   const found = checker.check(script(...start, ...empty(1)), {}, unlimited);
@@ -72,7 +72,7 @@ t.test("a dequeue of unknown outcome may have taken one element, a drain any num
 });
 
 t.test(
-  "an element taken twice is duplicated, unless it was enqueued twice or that may be",
+  "an element dequeued twice is duplicated, unless it was enqueued twice or duplicates are allowed",
   async (t) => {
     const twice = [...dequeue(1, "a"), ...dequeue(2, "a")];
     const once = script(...enqueue(0, "a"), ...twice);
@@ -94,7 +94,7 @@ t.test(
   },
 );
 
-t.test("phantoms: never enqueued, failed, or taken before that", async (t) => {
+t.test("an element is a phantom if its enqueue is missing, failed or too late", async (t) => {
   const cases = {
     never: script(...dequeue(0, "x")),
     failed: script(...failed(0, "enqueue", "x", "refused"), ...dequeue(0, "x")),
@@ -108,13 +108,13 @@ t.test("phantoms: never enqueued, failed, or taken before that", async (t) => {
   }
 });
 
-t.test("what was lost on the way in may come out: recovered", async (t) => {
+t.test("an unacknowledged element that is dequeued counts as recovered", async (t) => {
   const ops = script(...lost(0, "enqueue", "a"), ...dequeue(1, "a"));
   t.match(checker.check(ops, {}, unlimited), { verdict: "valid", stats: { recovered: 1 } });
 });
 
 t.test(
-  "first in, first out: by dequeues, within a drain, and for what is left behind",
+  "FIFO order is checked across dequeues, within a drain, and for elements left behind",
   async (t) => {
     const start = [...enqueue(0, "a"), ...enqueue(0, "b")];
     const cases = {
@@ -132,7 +132,7 @@ t.test(
 );
 
 t.test(
-  "no order is known where enqueues or dequeues overlap, or one may have taken the other",
+  "no order is assumed if enqueues or dequeues overlap, or an unknown dequeue may have taken the element",
   async (t) => {
     const overlap = script(
       [0, "invoke", "enqueue", "a"],
@@ -153,7 +153,7 @@ t.test(
   },
 );
 
-t.test("a queue found empty while an element was in it all the time hid that", async (t) => {
+t.test("an element is hidden if the queue was found empty while it was there", async (t) => {
   const ops = script(...enqueue(0, "a"), ...empty(1), ...dequeue(1, "a"));
   t.match(checker.check(ops, {}, unlimited), {
     verdict: "invalid",
@@ -168,7 +168,7 @@ t.test("vacuous when nothing was taken", async (t) => {
   t.equal(checker.check(script(...empty(0)), {}, unlimited).verdict, "vacuous");
 });
 
-/** Forgets one element that was taken, as if the queue had lost it, or has it taken twice. */
+/** Corrupts a drain by dropping one element, as if the queue had lost it, or by repeating the element. */
 function spoil(ops: readonly Op[], isLoss: boolean, random: Random): Op[] {
   const drains = ops.filter(
     ({ f, type, value }) => f === "drain" && type === "ok" && (value as unknown[]).length > 1,
@@ -181,7 +181,7 @@ function spoil(ops: readonly Op[], isLoss: boolean, random: Random): Op[] {
 }
 
 t.test(
-  "a correct queue is never accused, whatever is lost and however a drain overlaps",
+  "a correct queue causes no false positive, despite lost responses and overlapping drains",
   async (t) => {
     const random = createRandom(3);
     const found = { lost: 0, duplicated: 0 };

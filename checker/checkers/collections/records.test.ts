@@ -16,7 +16,7 @@ const read = (...replicas: unknown[]): Turn => ({
   value: replicas.map((data, at) => ({ replica: `n${at + 1}`, data })),
 });
 
-t.test("an acknowledged record is whole at its offset, and may stand elsewhere too", async (t) => {
+t.test("an acknowledged record is intact at its offset, and may be duplicated", async (t) => {
   const done = [append("<one>", 0), append("<two>", 10)];
   t.match(check(...done, read("<one><two><two>", "<one>.....<two>")), {
     verdict: "valid",
@@ -31,7 +31,7 @@ t.test("an acknowledged record is whole at its offset, and may stand elsewhere t
   t.equal(found(read(""), ...done), "vacuous");
 });
 
-t.test("a record of unknown outcome may stand anywhere, one that failed nowhere", async (t) => {
+t.test("a record of unknown outcome may appear anywhere, but a failed one nowhere", async (t) => {
   const seen = read("<one><two>", "<one>");
   t.equal(found(append("<one>", 0), { ...append("<two>", 0), type: "info" }, seen), "valid");
   t.equal(found(append("<one>", 0), { ...append("<two>", 0), type: "fail" }, seen), "corrupt-data");
@@ -44,7 +44,7 @@ t.test("a record whose append was recorded as failed is named with that append",
   ]);
 });
 
-t.test("records need no marks between them, and a range may cut them", async (t) => {
+t.test("records need no separators, and a range may cut them", async (t) => {
   const done = [append("ab", 0), append("cd", 2), append("abc", 4)];
   t.match(check(...done, read("abcdabc")), { verdict: "valid", stats: { duplicates: 0 } });
   t.equal(found(...done, read("abcdabcabcd")), "valid");
@@ -59,13 +59,13 @@ t.test("records need no marks between them, and a range may cut them", async (t)
   t.not(found(...done, range("bcdab", { from: 6, data: "" })), "valid");
 });
 
-t.test("in a list a record takes one place", async (t) => {
+t.test("in a list, a record occupies one position", async (t) => {
   const done = [append("v1", 0), append("v12", 1)];
   t.equal(found(...done, read(["v1", "v12"])), "valid");
   t.equal(found(...done, read(["v1", "v1", "v12"])), "lost-write");
 });
 
-t.test("the replicas stand side by side, the wrong one marked", async (t) => {
+t.test("the replicas are shown side by side, with the wrong one marked", async (t) => {
   const { story } = check(append("<one>", 0), read("<one>", "<on")).anomalies[0] ?? {};
   t.same(story?.columns, ["acknowledged", "n1", "n2"]);
   t.same(story?.rows, [
@@ -77,7 +77,7 @@ t.test("the replicas stand side by side, the wrong one marked", async (t) => {
 });
 
 t.test(
-  "writes in turn define a region, writes at once mix, and one that failed parts the replicas",
+  "sequential writes define a region, concurrent writes may mix, and a failed write lets replicas differ",
   async (t) => {
     const [first, second] = [write("aaaa"), write("bbbb", 1)];
     t.equal(found(first, second, read("abbbb", "abbbb")), "valid");
@@ -97,7 +97,7 @@ t.test("names are linearizable", async (t) => {
   t.not(check(create, { f: "delete", type: "info" }, absent).verdict, "invalid");
 });
 
-t.test("answers of another form are refused, not judged", async (t) => {
+t.test("results of the wrong shape are rejected, not checked", async (t) => {
   t.throws(() => check(append("<one>", -1)), { message: /op 1: expected an offset/ });
   t.throws(() => check(append("<one>", 0), { f: "delete" }), { message: /never deleted/ });
   t.throws(() => check({ f: "append", given: "<one>" }), { message: /op 1: expected an offset/ });

@@ -13,9 +13,9 @@ import { Findings } from "../evidence/findings.ts";
 import { checkLinearizable } from "../order/linearizable.ts";
 
 /**
- * What the Google File System promises (Ghemawat et al. 2003), of any log or store of files: an acknowledged record is whole
- * at its offset on every replica, and may stand elsewhere too. Names are linearizable. `vacuous`: no read came after an
- * acknowledged mutation of its file.
+ * Checks any log or file store against the guarantees of the Google File System (Ghemawat et al. 2003). An acknowledged record
+ * is intact at its offset on every replica, and may also appear elsewhere. Names are linearizable. `vacuous`: no read followed
+ * an acknowledged mutation of its file.
  */
 export const checker: Checker = {
   name: "records",
@@ -38,7 +38,7 @@ function check(ops: readonly Op[], _: CheckOptions, budget: Budget): CheckResult
     const found = [
       ...(file.writes.length > 0 ? checkWrites(file) : checkAppends(file, duplicates)),
     ];
-    // Every later read finds it again: one that has the other replicas too shows most.
+    // Every later read shows the same damage. Prefer a read that includes the other replicas.
     const best = found.find(({ read }) => read.regions.length > 1) ?? found[0];
     if (best !== undefined) {
       damages.push(best);

@@ -2,7 +2,7 @@ import t from "tap";
 import { done, lost, script, unlimited } from "../../testing/script.ts";
 import { checker } from "./set-full.ts";
 
-t.test("an element that is seen no more is lost, whatever was read before", async (t) => {
+t.test("an element that disappears for good is lost, even if it was read before", async (t) => {
   const ops = script(
     ...done(0, "add", 1),
     ...done(0, "read", undefined, [1]),
@@ -18,7 +18,7 @@ t.test("an element that is seen no more is lost, whatever was read before", asyn
 });
 
 t.test(
-  "an element that is late to show is stale from when it was known to the last read without it",
+  "an element that appears late is stale from when it was known until the last read without it",
   async (t) => {
     const ops = script(
       ...done(0, "add", 1),
@@ -55,7 +55,7 @@ t.test("an element of unknown outcome is known from the first read that lists it
   t.match(checker.check(unseen, {}, unlimited), { verdict: "vacuous", stats: { lost: 0 } });
 });
 
-t.test("a read beside the one that lacks it leaves it open which was first", async (t) => {
+t.test("an element is stale, not lost, if a concurrent read lists it", async (t) => {
   const ops = script(
     ...done(0, "add", 1),
     [1, "invoke", "read"],
@@ -78,7 +78,7 @@ t.test("a read called before the acknowledgement may lack the element", async (t
   t.match(checker.check(ops, options, unlimited), { verdict: "valid", stats: { stale: 0 } });
 });
 
-t.test("every read is looked through for duplicates and phantoms", async (t) => {
+t.test("every read is scanned for duplicates and phantoms", async (t) => {
   const ops = script(
     ...done(0, "add", 1),
     ...done(1, "read", undefined, [1, 1]),
@@ -93,7 +93,7 @@ t.test("every read is looked through for duplicates and phantoms", async (t) => 
   ]);
 });
 
-t.test("acknowledged elements that no later read could show are counted, not judged", async (t) => {
+t.test("acknowledged elements without a later read are counted, not checked", async (t) => {
   const ops = script(
     ...done(0, "add", 1),
     ...done(1, "read", undefined, [1]),

@@ -44,7 +44,7 @@ t.test("an element that one read lists twice is duplicated", async (t) => {
   t.match(anomalies, [{ kind: "duplicate", operation: 4, related: [0] }]);
 });
 
-t.test("what was appended twice may stand twice, what was added twice may not", async (t) => {
+t.test("an element appended twice may appear twice, but one added twice may not", async (t) => {
   const reads = (f: string) =>
     script(...done(0, f, 1), ...done(0, f, 1), ...done(0, "read", undefined, [1, 1]));
 
@@ -52,7 +52,7 @@ t.test("what was appended twice may stand twice, what was added twice may not", 
   t.equal(checker.check(reads("add"), {}, unlimited).verdict, "invalid");
 });
 
-t.test("phantoms: never added, failed, or read before it was asked for", async (t) => {
+t.test("an element is a phantom if its add is missing, failed or too late", async (t) => {
   const read = done(1, "read", undefined, [1, 7]);
   const cases = {
     "never added": script(...done(0, "add", 1), ...read),
@@ -68,7 +68,7 @@ t.test("phantoms: never added, failed, or read before it was asked for", async (
   }
 });
 
-t.test("an add of unknown outcome accuses nobody, there or not", async (t) => {
+t.test("an add of unknown outcome may be present or absent", async (t) => {
   const ops = script(
     ...lost(0, "add", 1),
     ...lost(1, "add", 2),
@@ -83,7 +83,7 @@ t.test("an add of unknown outcome accuses nobody, there or not", async (t) => {
 });
 
 t.test(
-  "without a read after all adds the last read counts, and only what was known by then",
+  "without a read after all adds, the last read counts, but only for elements known by then",
   async (t) => {
     const concurrent = script(
       [0, "invoke", "add", 1],
@@ -114,7 +114,7 @@ t.test("vacuous: no read, no acknowledged add, or another kind of history", asyn
   }
 });
 
-t.test("keys are sets of their own", async (t) => {
+t.test("each key is a separate set", async (t) => {
   const ops = script(
     ...done(0, "add", 1),
     ...done(0, "add", 1),
@@ -125,7 +125,7 @@ t.test("keys are sets of their own", async (t) => {
   t.match(checker.check(other, {}, unlimited), { verdict: "valid", stats: { judged: 1 } });
 });
 
-t.test("a read that is no list is an error of the history", async (t) => {
+t.test("a read that does not return a list is a history error", async (t) => {
   const ops = script(...done(0, "add", 1), ...done(0, "read", undefined, "1"));
   t.throws(() => checker.check(ops, {}, unlimited), { code: "E_HISTORY", details: { index: 2 } });
 });

@@ -9,16 +9,15 @@ import { settledOption, settledReads } from "../evidence/settled-reads.ts";
 import { timelines } from "../evidence/timelines.ts";
 
 /**
- * A set that only grows, judged by its final reads: `add` of one element, `read` of all of them
- * (`append` counts as `add`, so lists can be judged too). Each key is a set of its own.
+ * Checks a grow-only set by its final reads. `add` adds one element and `read` returns all of them. `append` counts as `add`,
+ * so lists can be checked too. Each key is a separate set.
  *
- * The final reads of a key are those called after every add that returned; without one, the last read.
- * `invalid`: a final read lacks an element whose add had been acknowledged before it was called (`lost` if
- * the last of them lacks it, else `stale`), lists one more often than it was added (`duplicated`: an
- * `add` counts once, each `append` counts), or lists one that nobody had added by then (`phantom`; an add
- * that failed added nothing). An add with unknown outcome may be there or not (`recovered` if it is).
- * `vacuous`: no acknowledged element was looked for. With `settledMs` only reads count that were called so long
- * after the last add of any key: a store that may be behind must have caught up by then.
+ * A key's final reads are those called after every add that returned or, if there are none, its last read. `invalid`: a final
+ * read lacks an element acknowledged before its call (`lost` if the last final read lacks it, otherwise `stale`), lists one
+ * more often than it was added (`duplicated`; all `add`s count as one, but each `append` counts), or lists one that had not
+ * been added yet (`phantom`; a failed add adds nothing). An add of unknown outcome may be present (`recovered`) or absent.
+ * `vacuous`: no acknowledged element was looked for. With `settledMs`, only reads called at least that long after the last add
+ * to any key count, which gives a lagging store time to catch up.
  */
 export const checker: Checker = {
   name: "set",
@@ -85,7 +84,7 @@ function checkOperations(operations: Operations, options: CheckOptions, _: Budge
 
 type Subject = {
   readonly set: SetTimeline;
-  /** The final ones. */
+  /** The final reads. */
   readonly reads: readonly number[];
   readonly findings: Findings;
   readonly counts: Counts;
@@ -96,7 +95,7 @@ function judge(operations: Operations, { set, reads, findings, counts }: Subject
   const impossible = new Impossible(operations, set, findings);
   for (const read of reads) impossible.inspect(read);
 
-  /** The last of the final reads that lists it, or -1. By element, like what follows. */
+  /** The last final read that lists the element, or -1. Indexed by element, like the arrays below. */
   const presentAt = new Int32Array(set.elements.count).fill(-1);
   for (const read of reads) for (const element of set.listAt(read)) presentAt[element] = read;
   const absentAt = lastAbsences(operations, set, { reads, knownBy: set.acknowledged });

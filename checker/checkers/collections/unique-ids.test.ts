@@ -4,7 +4,7 @@ import { checker } from "./unique-ids.ts";
 
 const generate = (process: number, id: unknown) => done(process, "generate", undefined, id);
 
-t.test("an id that was given before is a duplicate, and names who had it", async (t) => {
+t.test("a repeated id is a duplicate, and the anomaly names its first recipient", async (t) => {
   const ops = script(...generate(0, 5), ...generate(1, 7), ...generate(2, 5), ...generate(3, 5));
 
   const { verdict, anomalies, stats } = checker.check(ops, {}, unlimited);
@@ -33,7 +33,7 @@ t.test("the range of ids is the least and the greatest, as numbers or as strings
   t.match(checker.check(strings, {}, unlimited).stats, { range: ["10", "9"] });
 });
 
-t.test("each key gives ids of its own", async (t) => {
+t.test("each key has its own ids", async (t) => {
   const ops = script(...generate(0, 1), ...generate(0, 2), ...generate(1, 1));
   const other = ops.map((op) => (op.index < 4 ? op : { ...op, key: "k2" }));
 

@@ -8,11 +8,11 @@ import { anomalyAt, describeRow, Findings } from "../evidence/findings.ts";
 import { timelines } from "../evidence/timelines.ts";
 
 /**
- * No two acknowledged `generate`s of one key answered the same id. Ids are any JSON values.
+ * Checks that no two acknowledged `generate`s on one key returned the same id. Ids may be any JSON values.
  *
- * `invalid`: an id came twice; the anomaly names the second answer and the first. `vacuous`: fewer than two
- * ids of one key to compare. `range` is the least and the greatest id, where all are numbers or all
- * are strings. An id whose answer was lost is not known and cannot be compared.
+ * `invalid`: an id was returned twice; the anomaly names both operations. `vacuous`: no key has two ids to compare. `range` is
+ * the smallest and largest id, if all are numbers or all are strings. An id whose response was lost is unknown and cannot be
+ * compared.
  */
 export const checker: Checker = {
   name: "unique-ids",
@@ -79,7 +79,7 @@ function checkOperations(operations: Operations, _: CheckOptions, __: Budget): C
   };
 }
 
-/** The least and the greatest of values of one type that has an order. */
+/** The minimum and maximum of values that share one ordered type. */
 class Range {
   #least: unknown = undefined;
   #greatest: unknown = undefined;

@@ -23,7 +23,7 @@ t.test("every read of a bank has its total", async (t) => {
   t.throws(() => check(bank, [read({ a: "5" })]), { code: "E_HISTORY", message: /whole numbers/ });
 });
 
-t.test("one insert a key succeeds", async (t) => {
+t.test("only one insert per key may succeed", async (t) => {
   const insert = { f: "insert" };
   const refused = { ...insert, type: "fail", error: "exists" } as const;
   t.equal(check(predicate, [insert, refused, { ...insert, type: "info" }]).verdict, "valid");

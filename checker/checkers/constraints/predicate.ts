@@ -6,10 +6,10 @@ import { operationsOf } from "../../history/operations-of.ts";
 import { anomalyAt, Findings } from "../evidence/findings.ts";
 
 /**
- * An `insert` is a transaction that looks for rows of its key, and adds one if there is none. In any serial order only
- * the first of a key succeeds (G2 of Adya 1999, which locks on rows that exist do not prevent).
+ * An `insert` is a transaction that looks for rows with its key and adds one if there is none. In any serial order only the
+ * first insert of a key succeeds. A violation is G2 (Adya 1999), which locks on existing rows do not prevent.
  *
- * `invalid`: two of one key were acknowledged. `vacuous`: no key that got its row was asked for by another one.
+ * `invalid`: two inserts of one key were acknowledged. `vacuous`: no successful insert had a competitor on its key.
  */
 export const checker: Checker = {
   name: "predicate",

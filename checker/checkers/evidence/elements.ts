@@ -2,10 +2,10 @@ import { HistoryError } from "../../base/errors.ts";
 import { canonicalJson } from "../../base/json.ts";
 import { type Operations, outcomes, valueAt } from "../../history/operations.ts";
 
-/** Small integers for JSON values, from 0 in the order in which they were met: equal iff the values are. */
+/** Numbers JSON values from 0 in order of appearance. Two ids are equal iff their values are. */
 export class Elements {
   readonly #simple = new Map<unknown, number>();
-  /** Apart, so that no text is taken for the string of the same characters. */
+  /** Kept separately, so that a compound value's JSON is not confused with an identical string. */
   readonly #compound = new Map<string, number>();
   readonly #values: unknown[] = [];
 
@@ -24,7 +24,7 @@ export class Elements {
     return this.#values[id];
   }
 
-  /** As JSON, for people. */
+  /** The element as JSON, for display. */
   text(id: number): string {
     return canonicalJson(this.value(id));
   }
@@ -40,7 +40,7 @@ export class Elements {
   }
 }
 
-/** The list that an operation answered; null and no value are the empty one. Throws `HistoryError`. */
+/** The list that an operation returned. Null or no value means an empty list. Throws `HistoryError`. */
 export function listAt(operations: Operations, row: number): readonly unknown[] {
   const output = valueAt(operations.values, operations.output, row) ?? [];
   if (Array.isArray(output)) return output;
@@ -48,7 +48,7 @@ export function listAt(operations: Operations, row: number): readonly unknown[] 
   throw new HistoryError(`op ${index}: expected a list, got ${JSON.stringify(output)}`, { index });
 }
 
-/** Whether a read told something: it was acknowledged, or refused because the key was absent. */
+/** Whether a read observed the state: it was acknowledged, or rejected because the key was absent. */
 export function hasAnswer({ outcome, error, errors }: Operations, row: number): boolean {
   if (outcome[row] === outcomes.ok) return true;
   return outcome[row] === outcomes.refused && errors[error[row] ?? 0] === "ErrNoKey";

@@ -1,13 +1,13 @@
 import { fieldsOf } from "../../base/json.ts";
 import type { Op } from "../../history/history.ts";
 
-/** A stretch of a run, nanoseconds, both ends included. */
+/** A time range in a run, in nanoseconds, including both ends. */
 export type Stretch = { readonly fromNs: number; readonly toNs: number };
 
-/** A machine that stood still for longer may have been the reason. */
+/** A longer machine stall may explain a delay. */
 const stallMsMax = 500;
 
-/** When the machine itself stood still, or had no core for a node, for so long that it explains what was late. */
+/** The periods in which the machine stalled, or had no CPU for a node, for long enough to explain a delay. */
 export function stallsIn(ops: readonly Op[]): Stretch[] {
   return ops.flatMap(({ process, f, time, value }) => {
     if (process !== "nemesis" || f !== "stall") return [];
@@ -22,7 +22,7 @@ export function majorityIn({ process, f, value }: Op): boolean | null {
   return fieldsOf(value)["majority"] === true;
 }
 
-/** When no majority was connected, by lines that say so: whatever is asked then, no store must answer. */
+/** The periods in which nemesis lines report no connected majority. A store need not respond during them. */
 export function outagesIn(ops: readonly Op[]): Stretch[] {
   const outages: Stretch[] = [];
   let lostNs: number | null = null;

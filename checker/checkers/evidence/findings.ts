@@ -3,13 +3,13 @@ import type { Anomaly } from "../../contracts/anomaly.ts";
 import type { Totals } from "../../contracts/totals.ts";
 import { type Operations, operationAt } from "../../history/operations.ts";
 
-/** Anomalies that a result lists; all are counted. */
+/** The maximum number of anomalies that a result lists. All are counted. */
 const anomaliesMax = 20;
 
 /** The name of a key, or its id in `Operations.keys`. A checker uses one of the two throughout. */
 type Key = string | number | undefined;
 
-/** What a checker found wrong: how often each thing, and the first of them in full. */
+/** Collects a checker's anomalies. Counts all of them and keeps the first few in full. */
 export class Findings {
   readonly anomalies: Anomaly[] = [];
   count: number = 0;
@@ -17,7 +17,7 @@ export class Findings {
   readonly #keysWithLoss = new Set<Key>();
   #lostWrites = 0;
 
-  /** Counts one more; `describe` is asked only while there is room. `key` is needed for `totals`. */
+  /** Counts an anomaly. Calls `describe` only while the list has space. `key` is needed for `totals`. */
   add(describe: () => Anomaly, key?: Key): void {
     this.count++;
     this.#keys.add(key);
@@ -39,7 +39,7 @@ export class Findings {
   }
 }
 
-/** An anomaly from rows: `related` in the order of calls. */
+/** Builds an anomaly from rows, with `related` in call order. */
 export function anomalyAt(
   { index, key, keys }: Operations,
   row: number,
@@ -55,17 +55,17 @@ export function anomalyAt(
   };
 }
 
-/** One operation in a few words, for the sentences of an anomaly. */
+/** A short description of one operation, for an anomaly's text. */
 export function describeRow(operations: Operations, row: number): string {
   const { process, f, input, output, outcome, error } = operationAt(operations, row);
   const asked = input === undefined || input === null ? "" : ` ${shorten(input)}`;
-  // Jepsen's clients give the argument back.
+  // Jepsen's clients echo the argument in the completion.
   const isTold = outcome === "ok" && output !== undefined && !isSameJson(output, input);
   const answered = isTold ? shorten(output) : (error ?? outcome);
   return `process ${process}: ${f}${asked} -> ${answered}`;
 }
 
-/** A list may be thousands long: only its end is told. */
+/** A list may have thousands of elements, so only its end is shown. */
 function shorten(value: unknown): string {
   if (!Array.isArray(value) || value.length <= 8) return JSON.stringify(value);
   const tail = value.slice(-8).map((element) => JSON.stringify(element));

@@ -2,7 +2,7 @@ import { failedSetterOf } from "../../history/failed-calls.ts";
 import { never, type Operations } from "../../history/operations.ts";
 import { whyFailed } from "../../reasons/recorded-as-failed.ts";
 
-/** What was expected where `row` saw `value`, if an operation that was recorded as failed had brought it; else null. */
+/** The `expected` text for a `row` that saw `value`, if an operation recorded as failed wrote it; otherwise null. */
 export function expectedOfPhantom(
   operations: Operations,
   row: number,

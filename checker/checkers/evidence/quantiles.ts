@@ -1,4 +1,4 @@
-/** Quantiles of some figures, each one of them; absent of none. */
+/** Quantiles of a list of numbers. Each quantile is one of the numbers. */
 export type Quantiles = {
   readonly min: number;
   readonly p50: number;
@@ -7,7 +7,7 @@ export type Quantiles = {
   readonly max: number;
 };
 
-/** Nearest-rank quantiles; null of no figures. Figures that are NaN do not count. */
+/** Nearest-rank quantiles, ignoring NaN. Returns null if there are no numbers. */
 export function quantilesOf(figures: readonly number[]): Quantiles | null {
   const sorted = Float64Array.from(figures.filter((figure) => !Number.isNaN(figure))).sort();
   if (sorted.length === 0) return null;

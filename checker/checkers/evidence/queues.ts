@@ -2,13 +2,13 @@ import { type Operations, outcomes, valueAt } from "../../history/operations.ts"
 import { Elements, listAt } from "./elements.ts";
 import type { Timeline } from "./timelines.ts";
 
-/** Scratch by row, shared by the queues of a history: no row belongs to two of them. */
+/** Scratch columns, indexed by row. All queues of a history share them, because no row belongs to two queues. */
 export type QueueColumns = {
-  /** The element that an enqueue put in, or that a dequeue took; -1 for all else. */
+  /** The element that was enqueued or dequeued; -1 for other operations. */
   readonly element: Int32Array;
   /** 1 for dequeues and drains that took something. */
   readonly isTaker: Uint8Array;
-  /** Of a taker, the element that was put in last of those taken before its call; -1 for none. */
+  /** For a taker: the most recently enqueued element among those taken before its call; -1 for none. */
   readonly ahead: Int32Array;
 };
 
@@ -20,16 +20,16 @@ export function queueColumns({ count }: Operations): QueueColumns {
   };
 }
 
-/** What was put into one queue and taken out of it, by element. */
+/** The enqueues and dequeues of one queue, by element. */
 export class QueueTimeline {
   readonly elements: Elements = new Elements();
-  /** Row of the enqueue that was called first; -1 for none. By element, like what follows. */
+  /** The row of the enqueue that was called first; -1 for none. Indexed by element, like the arrays below. */
   readonly enqueuedBy: number[] = [];
-  /** Row of the dequeue or drain that was called first of those that took it; -1 for none. */
+  /** The row of the earliest-called dequeue or drain that took the element; -1 for none. */
   readonly takenBy: number[] = [];
-  /** The same of the one that was called last. */
+  /** Like `takenBy`, for the one that was called last. */
   readonly lastTakenBy: number[] = [];
-  /** How often it was asked for, acknowledged, and taken. */
+  /** How often the element's enqueue was attempted and acknowledged, and how often it was taken. */
   readonly attempts: number[] = [];
   readonly acknowledged: number[] = [];
   readonly taken: number[] = [];
@@ -61,7 +61,7 @@ export class QueueTimeline {
     return this.#drained.get(row) ?? [this.columns.element[row] ?? -1];
   }
 
-  /** Put in by one operation at most, and taken out by exactly one: who took what is certain. */
+  /** Whether the element was enqueued at most once and taken exactly once, so that the match is certain. */
   isUnique(element: number): boolean {
     return this.attempts[element] === 1 && this.taken[element] === 1;
   }

@@ -8,7 +8,7 @@ export type Guarantee =
   | "monotonic-writes"
   | "writes-follow-reads";
 
-/** What a process had done, in the words of a promise. */
+/** For each guarantee, the wording for what the process had done before. */
 const promises: Readonly<Record<Guarantee, string>> = {
   "monotonic-reads": "nothing older than what this process had read",
   "read-your-writes": "nothing older than what this process had written",
@@ -16,7 +16,7 @@ const promises: Readonly<Record<Guarantee, string>> = {
   "writes-follow-reads": "a place after what this process had read",
 };
 
-/** Session guarantees that were broken: how often each, and the first in full. */
+/** Counts the violations of each session guarantee, and keeps the first few in full. */
 export class SessionFindings {
   /** Operations that were compared with earlier ones of their process. */
   compared: number = 0;
@@ -41,7 +41,7 @@ export class SessionFindings {
     return this.#findings.totals();
   }
 
-  /** The operation `row` is older than `before` of the same process; `missing`: an element it lacks. */
+  /** Records that `row` is older than `before` of the same process. `missing` is an element that it lacks. */
   add(guarantee: Guarantee, row: number, before: number, missing?: string): void {
     this.broken[guarantee]++;
     this.#findings.add(() => {

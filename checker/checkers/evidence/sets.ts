@@ -5,8 +5,8 @@ import { expectedOfPhantom } from "./phantoms.ts";
 import type { Timeline } from "./timelines.ts";
 
 /**
- * The adds to one set and the reads of it, by element. `append` counts as `add`: a list is a set too, in
- * which what was appended twice may stand twice.
+ * The adds and reads of one set, by element. `append` counts as `add`: a list is treated as a set in which an element appended
+ * twice may appear twice.
  */
 export class SetTimeline {
   readonly elements: Elements = new Elements();
@@ -14,9 +14,9 @@ export class SetTimeline {
   readonly firstAdd: number[] = [];
   /** Row of the add that was acknowledged first; -1 for none. By element. */
   readonly acknowledged: number[] = [];
-  /** Rows of the reads that were answered, in the order of their calls. */
+  /** The rows of the reads that observed the state, in call order. */
   readonly reads: number[] = [];
-  /** When the last of the adds that returned did so; -1 for none. */
+  /** The latest return of an add; -1 for none. */
   lastReturn: number = -1;
   readonly #operations: Operations;
   /** How many adds of it may have happened. By element. */
@@ -38,7 +38,7 @@ export class SetTimeline {
     }
   }
 
-  /** False for a key that nobody added to and whose reads answered something else than lists. */
+  /** False for a key without adds whose reads returned something other than lists. */
   get isSet(): boolean {
     return this.elements.count > 0 || this.holdsLists;
   }
@@ -56,7 +56,7 @@ export class SetTimeline {
   /** The elements that a read listed, in its order. */
   listAt(row: number): Int32Array {
     const { form, a } = this.#operations.output;
-    // Reads that answered the same are one list.
+    // Reads with the same result share one list.
     const name = form[row] === forms.plain ? (a[row] ?? 0) : -1 - row;
     let list = this.#lists.get(name);
     if (list === undefined) {
@@ -66,7 +66,7 @@ export class SetTimeline {
     return list;
   }
 
-  /** Whether the element was asked for at all before `row` returned. */
+  /** Whether any add of the element was called before `row` returned. */
   isPossible(element: number, row: number): boolean {
     const { call, return: returned } = this.#operations;
     const add = this.firstAdd[element] ?? -1;
@@ -115,7 +115,7 @@ export class SetTimeline {
   }
 }
 
-/** Elements that no correct set answers, whatever it lost: each is found once. */
+/** Finds elements that no correct set can return, even one that lost data. Reports each element once. */
 export class Impossible {
   readonly duplicated: Set<number> = new Set();
   readonly phantom: Set<number> = new Set();
@@ -129,7 +129,7 @@ export class Impossible {
     this.#findings = findings;
   }
 
-  /** Looks through what one read answered. */
+  /** Scans the result of one read. */
   inspect(row: number): void {
     const set = this.#set;
     for (const element of set.repeatedAt(row)) {
@@ -164,11 +164,11 @@ export class Impossible {
 }
 
 /**
- * By element, the row of the last of `reads` that was called after `knownBy` (a row by element, -1 for
- * none) had returned and does not list it; -1 for none. `reads` come in the order of their calls.
+ * For each element, the row of the last of `reads` that lacks it although it was called after `knownBy` returned; -1 for none.
+ * `knownBy` holds a row per element, or -1. `reads` must be in call order.
  *
- * Goes through the reads backwards with the elements that all later ones list: no more than the next
- * read lists, hence linear in what they list.
+ * Scans the reads backwards, tracking the elements that all later reads list. These are never more than the next read lists,
+ * so the time is linear in the listed elements.
  */
 export function lastAbsences(
   { call, return: returned }: Operations,
@@ -187,7 +187,7 @@ export function lastAbsences(
     for (const element of set.listAt(read)) listedBy[element] = read;
     const left: number[] = [];
     for (const element of open) {
-      // What was not known yet at this read was not at an earlier one either.
+      // An element that was not yet known at this read was not known at an earlier read either.
       if ((returned[knownBy[element] ?? 0] ?? never) > at) continue;
       if (listedBy[element] === read) left.push(element);
       else absentAt[element] = read;
@@ -197,7 +197,7 @@ export function lastAbsences(
   return absentAt;
 }
 
-/** The longest read of a list, and where each element stands in it: -1 if it is not there, or there twice. */
+/** The longest read of a list, and each element's position in it (-1 if it is absent or appears twice). */
 export function positionsInLongest(list: SetTimeline): {
   readonly longest: Int32Array;
   readonly positions: Int32Array;

@@ -2,14 +2,14 @@ import type { Operations } from "../../history/operations.ts";
 import { sweep, type Timeline } from "./timelines.ts";
 import { type Order, roles, type Versions } from "./versions.ts";
 
-/** A read that was called when a newer version than the one it answered was known. */
+/** A read that returned an old version although a newer one was known at its call. */
 export type StaleRead = {
   readonly row: number;
-  /** Row of the operation by whose return a newer version was known first. */
+  /** The row of the operation whose return first made a newer version known. */
   readonly since: number;
   /** Newer versions known at its call, at least 1. */
   readonly versions: number;
-  /** From when the first of them was known to the call of the read; NaN without times. */
+  /** The time from when the first newer version was known until the read's call; NaN without times. */
   readonly ms: number;
 };
 
@@ -48,7 +48,7 @@ export function findStaleReads(
   return stale;
 }
 
-/** The first of `rows` whose value is above `bound`; their values rise. */
+/** The first of `rows` whose value is above `bound`. Their values must be ascending. */
 function firstAbove(rows: ArrayLike<number>, bound: number, values: ArrayLike<number>): number {
   let [low, high] = [0, rows.length];
   while (low < high) {
@@ -59,7 +59,7 @@ function firstAbove(rows: ArrayLike<number>, bound: number, values: ArrayLike<nu
   return low;
 }
 
-/** Moments of writes that are known to have happened: a Fenwick tree over the calls of one key. */
+/** The call positions of writes that are known to have happened, as a Fenwick tree over the calls of one key. */
 class KnownMoments {
   readonly #timeline: Timeline;
   readonly #call: Int32Array;
@@ -75,7 +75,7 @@ class KnownMoments {
     this.#sums = new Int32Array(timeline.calls.length + 1);
   }
 
-  /** The write called at `moment` happened. */
+  /** Records that the write called at `moment` happened. */
   add(moment: number): void {
     const place = this.#placeAfter(moment - 1);
     if (moment < 0 || this.#isKnown[place] === 1) return;
@@ -92,7 +92,7 @@ class KnownMoments {
     return this.#count - before;
   }
 
-  /** Of the first call after `moment`. */
+  /** The index of the first call after `moment`. */
   #placeAfter(moment: number): number {
     return firstAbove(this.#timeline.calls, moment, this.#call);
   }

@@ -24,7 +24,7 @@ export function timelines(operations: Operations): Timeline[] {
   return found;
 }
 
-/** Both kinds of event of a timeline in the order in which they happened. */
+/** Visits the calls and returns of a timeline in the order in which they happened. */
 export function sweep(
   { call, return: returned }: Operations,
   { calls, returns }: Timeline,
@@ -69,7 +69,7 @@ function byReturn({ count, return: returned }: Operations): Int32Array {
   return rows;
 }
 
-/** `rows` by key, each key's in their order: part 0 has no key, part i + 1 is key i. */
+/** Splits `rows` by key, keeping their order. Part 0 has no key, and part i + 1 is key i. */
 function split({ key, keys }: Operations, rows: Int32Array): (part: number) => Int32Array {
   const ends = new Int32Array(keys.length + 2);
   for (const row of rows) {
@@ -85,6 +85,6 @@ function split({ key, keys }: Operations, rows: Int32Array): (part: number) => I
     sorted[place] = row;
     ends[part] = place + 1;
   }
-  // By now every part's place is its end.
+  // By now each part's write position has reached its end.
   return (part) => sorted.subarray(part === 0 ? 0 : ends[part - 1], ends[part]);
 }

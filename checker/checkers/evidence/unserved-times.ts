@@ -10,19 +10,19 @@ export type UnservedTimes = {
 };
 
 /**
- * The stretches in which somebody asked and nobody was served, in order of time. One ends when an operation is
- * served; where clients rest in between, with the last that was not. Time without a connected majority is none.
+ * Finds the periods in which clients were waiting and none was served, in time order. A period ends when an operation is
+ * served or, if clients pause before that, with the last unserved one. Time without a connected majority is excluded.
  */
 export function unservedTimes(): UnservedTimes {
   const times: Stretch[] = [];
   let lastNs = 0;
   let hasMajority = true;
   let inFlight = 0;
-  /** When the stretch began; null while nobody waits. */
+  /** When the period began; null while no client is waiting. */
   let sinceNs: number | null = null;
-  /** When the last operation of the stretch ended without being served. */
+  /** When the period's last operation ended without being served. */
   let failedNs: number | null = null;
-  /** When clients asked again after a rest; null once one of these was not served either. */
+  /** When clients resumed after a pause; null once one of the new operations also went unserved. */
   let resumedNs: number | null = null;
 
   function end(atNs: number | null): void {

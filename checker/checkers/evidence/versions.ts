@@ -8,8 +8,8 @@ import type { Timeline } from "./timelines.ts";
 export const roles = { none: 0, read: 1, write: 2 } as const;
 
 /**
- * The versions that operations saw or made, as intervals on a line: x is known to be older than y iff
- * `to` of x is less than `from` of y. By row; `from` and `to` count where the role is not `none`.
+ * The versions that operations saw or created, as intervals on a line: x is known to be older than y iff `to` of x is less
+ * than `from` of y. Indexed by row; `from` and `to` are meaningful only if the role is not `none`.
  */
 export type Versions = {
   readonly role: Uint8Array;
@@ -18,14 +18,14 @@ export type Versions = {
 };
 
 /**
- * Those of every model. What is done to a key says how its versions are found, and locks and queues have none; of
- * any other function nobody knows what it changes.
+ * The functions of all models. The operations on a key determine how its versions are found; locks and queues have none. The
+ * effect of any other function is unknown.
  */
 export const versionedFunctions: readonly string[] = [
   ...new Set(Object.values(models).flatMap(({ functions }) => functions)),
 ];
 
-/** What the versions of a key are: numbers, one more each, or moments at which something was written. */
+/** The kind of a key's versions: consecutive numbers, or the moments at which values were written. */
 export type Order = "numbers" | "moments";
 
 export function emptyVersions({ count }: Operations): Versions {
@@ -37,15 +37,15 @@ export function emptyVersions({ count }: Operations): Versions {
 }
 
 /**
- * Writes the versions of one key into `versions`; null if no order is known of what is done to it.
+ * Writes the versions of one key into `versions`. Returns null if no order is known for the key's operations.
  *
  * - `get` and `put` with versions: the version itself.
- * - `append` and `read` of lists: of a read that is a prefix of the longest one, its length; of an append,
- *   the place of its element there, if it was appended once and is there once.
- * - `write` (or `put`), `cas` and `read` (or `get`) of values: from the call of the write to the first return
- *   of it or of a read that saw it; so two writes are in order only if the one was known before
- *   the other was called. Values written more than once or by nobody are passed over; null is
- *   older than all unless it was written. A `cas` counts as the write of its second value.
+ * - `append` and `read` of lists: for a read that is a prefix of the longest read, its length. For an append, its element's
+ *   position in that read, if it was appended once and appears once.
+ * - `write` (or `put`), `cas` and `read` (or `get`) of values: from the write's call to the first return of the write or of a
+ *   read that saw it. Two writes are therefore ordered only if one was known before the other was called. Values written more
+ *   than once or never are skipped. Null is older than all values unless it was written. A `cas` counts as a write of its
+ *   second value.
  */
 export function findVersions(
   operations: Operations,
@@ -144,7 +144,7 @@ function orderWrites(operations: Operations, { calls, returns }: Timeline, into:
       continue;
     }
     const from = call[value.by] ?? Infinity;
-    // A value that was read before it was written tells nothing.
+    // A value that was read before it was written gives no information.
     if (from <= value.knownAt) place(into, row, { role, from, to: value.knownAt });
   }
 }
@@ -152,7 +152,7 @@ function orderWrites(operations: Operations, { calls, returns }: Timeline, into:
 /** `Values`: 0 is null. */
 const nullId = 0;
 
-/** Whether it is what a key holds that was never written: null, or the empty text (model `kv`). */
+/** Whether the value is that of a key that was never written: null, or the empty string (model `kv`). */
 function isAbsent({ values }: Operations, name: number | string): boolean {
   return name === nullId || (typeof name === "number" && values.text(name) === '""');
 }
@@ -165,7 +165,7 @@ function rolesOfRegister({ functions, f }: Operations): (row: number) => number 
   return (row) => byFunction[f[row] ?? 0] ?? roles.none;
 }
 
-/** The value that a register's operation wrote or saw, by a name that is equal iff it is. */
+/** An identifier for the value that a register operation wrote or saw. Identifiers are equal iff the values are. */
 function valueAtRow(operations: Operations, row: number, role: number): number | string {
   const { functions, f, input, output } = operations;
   const isCas = functions[f[row] ?? 0] === "cas";

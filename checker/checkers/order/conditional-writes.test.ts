@@ -6,7 +6,7 @@ const put = (process: number, value: string, version: number) =>
   done(process, "put", { value, version });
 const cas = (process: number, from: string | null, to: string) => done(process, "cas", [from, to]);
 
-t.test("of two acknowledged writes that replaced the same version one is lost", async (t) => {
+t.test("if two acknowledged writes replaced the same version, one is lost", async (t) => {
   const histories = {
     versions: script(...put(0, "a", 0), ...put(1, "b", 1), ...put(2, "c", 1)),
     values: script(...cas(0, null, "a"), ...cas(1, "a", "b"), ...cas(2, "a", "c")),
@@ -24,7 +24,7 @@ t.test("of two acknowledged writes that replaced the same version one is lost", 
   }
 });
 
-t.test("who was refused, or never heard, replaced nothing for certain", async (t) => {
+t.test("a rejected or unacknowledged write is not known to have replaced anything", async (t) => {
   const ops = script(
     ...put(0, "a", 0),
     ...failed(1, "put", { value: "b", version: 0 }, "ErrVersion"),

@@ -8,12 +8,11 @@ import { type Timeline, timelines } from "../evidence/timelines.ts";
 import { versionedFunctions } from "../evidence/versions.ts";
 
 /**
- * What a write names as the version that it replaces is replaced once: of two such writes that were both
- * acknowledged one is lost. That holds however far behind reads may be.
+ * Checks that each version is replaced only once. If two acknowledged writes name the same version to replace, one of them is
+ * lost. This holds however stale reads may be.
  *
- * Judged are `put` with a version, and `cas` from a value that was written once at most (null counts as written at the
- * start). `invalid`: something was replaced twice; no linearizable history shows that. `vacuous`: no such write was
- * acknowledged.
+ * Checks `put` with a version, and `cas` from a value that was written at most once (null counts as written at the start).
+ * `invalid`: a version was replaced twice, which no linearizable history allows. `vacuous`: no such write was acknowledged.
  */
 export const checker: Checker = {
   name: "conditional-writes",
@@ -67,7 +66,7 @@ function checkOperations(operations: Operations, _: CheckOptions, __: Budget): C
   return { verdict: "valid", summary, anomalies: [], stats };
 }
 
-/** What a write replaced, in words that are equal iff it is; null where it named nothing, or what may come again. */
+/** A string that identifies what a write replaced; null if it named nothing, or named a value that may recur. */
 function replacements(
   { functions, f, input, outcome, values }: Operations,
   { calls }: Timeline,
@@ -76,7 +75,7 @@ function replacements(
   const isCas = (row: number): boolean => f[row] === cas && input.form[row] === forms.pair;
   /** How often each value may have been written; 0 is null, which every key begins with. */
   const times = new Map<number, number>([[0, 1]]);
-  /** A list of two that was written as it is has no number of its own here: then no value is known to be written once. */
+  /** A two-element list written as a plain value has no id here. In that case no value is known to be written once. */
   let areNumbered = true;
   for (const row of calls) {
     if (outcome[row] === outcomes.refused || (f[row] !== write && !isCas(row))) continue;

@@ -28,7 +28,7 @@ function answer(process: number, f: string, value?: unknown): Line {
   return { process, type: "ok", f, value };
 }
 
-t.test("a read older than what was acknowledged before is a stale read", async (t) => {
+t.test("a read older than an earlier acknowledged write is a stale read", async (t) => {
   const ops = history(
     call(0, "put", { value: "a", version: 0 }),
     answer(0, "put"),
@@ -111,7 +111,7 @@ t.test("kinds of anomaly name what went wrong", async (t) => {
   }
 });
 
-t.test("ErrMaybe ends at its line, a timeout never does", async (t) => {
+t.test("ErrMaybe cannot take effect after its line, but a timeout can", async (t) => {
   const put = { value: "a", version: 0 };
   for (const [error, verdict] of [
     ["ErrMaybe", "invalid"],
@@ -129,14 +129,14 @@ t.test("ErrMaybe ends at its line, a timeout never does", async (t) => {
   }
 });
 
-t.test("an operation that the model does not know is an error of the history", async (t) => {
+t.test("an operation that the model does not support is a history error", async (t) => {
   const ops = history(call(0, "pop"));
   const check = () => checker.check(ops, { model: "register" }, unbounded);
   t.throws(check, { code: "E_HISTORY", details: { index: 0 } });
 });
 
-t.test("a budget that ends first gives unknown, and how far it came", async (t) => {
-  // Values that come again are for the search.
+t.test("an exhausted budget gives unknown and reports the progress", async (t) => {
+  // Repeated values force the search.
   const shape = { ...hotKeys, model: "register", operations: 2000, values: ["a", "b"] };
   const ops = generateHistory(shape, createRandom(5));
   const options = { model: "register" };
@@ -155,7 +155,7 @@ t.test("a budget that ends first gives unknown, and how far it came", async (t) 
   }
 });
 
-t.test("what was open where a search ended is told, of much only the first", async (t) => {
+t.test("a stopped search reports the open operations, or only the first few of many", async (t) => {
   const writers = Array.from({ length: 20 }, (_, process) => call(process, "write", process % 2));
   const lost: Line = { process: 19, type: "info", f: "write" };
   const last = [answer(7, "write"), call(7, "read"), answer(7, "read", 1)];
@@ -175,7 +175,7 @@ t.test("what was open where a search ended is told, of much only the first", asy
   );
 });
 
-t.test("one operation on one key is one", async (t) => {
+t.test("the summary uses the singular for one operation on one key", async (t) => {
   const { summary } = checker.check(
     history(call(0, "read"), answer(0, "read", null)),
     register,

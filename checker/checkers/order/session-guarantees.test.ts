@@ -102,7 +102,7 @@ const broken = {
 };
 
 for (const [name, { ops, operation, related }] of Object.entries(broken)) {
-  t.test(`broken: ${name}`, async (t) => {
+  t.test(`violated: ${name}`, async (t) => {
     const { verdict, anomalies, stats } = checker.check(ops, {}, unlimited);
     const guarantee = name.match(/monotonic-\w+|read-your-writes|writes-follow-reads/)?.[0] ?? "";
     t.equal(verdict, "invalid");
@@ -159,12 +159,12 @@ const kept = {
 };
 
 for (const [name, ops] of Object.entries(kept)) {
-  t.test(`kept: ${name}`, async (t) => {
+  t.test(`satisfied: ${name}`, async (t) => {
     t.match(checker.check(ops, {}, unlimited), { verdict: "valid", anomalies: [] });
   });
 }
 
-t.test("vacuous where no process did two things, or no order of versions is known", async (t) => {
+t.test("vacuous if no process has two operations, or no version order is known", async (t) => {
   const cases = {
     "once each": script(...put(0, "a", 0), ...get(1, "b", 1)),
     locks: script(...done(0, "acquire"), ...done(0, "release")),

@@ -15,22 +15,21 @@ import {
 } from "../evidence/versions.ts";
 
 /**
- * What each process may expect of a key from what it did itself before (Terry et al. 1994):
+ * Checks what each process may expect of a key, given its own earlier operations (Terry et al. 1994):
  *
- * - monotonic reads: a read is not older than what the process had read;
- * - read your writes: a read is not older than what the process had written;
- * - monotonic writes: a write comes after the process's earlier ones;
+ * - monotonic reads: a read is not older than the process's earlier reads;
+ * - read your writes: a read is not older than the process's earlier writes;
+ * - monotonic writes: a write comes after the process's earlier writes;
  * - writes follow reads: a write comes after what the process had read.
  *
- * Which version is older is known, by what is done to a key: `get` and `put` with versions: by version. `read` and
- * `write`, `cas` of values written once: where the one was acknowledged or read before the write
- * of the other was called (real time; then only reads can be wrong), and null is oldest. `append`, or `add`, and
- * `read` of lists: a read must list what the process had read and written; and in the longest read of
- * the key an append comes after what its process had read and appended before (of adds: if it is there, so
- * are they). What is not known to be older accuses nobody.
+ * The operations on a key determine the version order. `get` and `put` with versions are ordered by version. For `read`,
+ * `write` and `cas` of values written once, a value is older if it was acknowledged or read before the other's write was
+ * called, and null is oldest (this uses real time, so only reads can be wrong). For `append` or `add` and `read` of lists, a
+ * read must list what the process had read and written. In the key's longest read, an append must also follow what its process
+ * had read and appended (for adds: if it is present, so are they). An unknown order is never a violation.
  *
- * Only acknowledged operations of one process on one key count; a process is a session. `invalid`: a
- * guarantee is broken; no linearizable history is. `vacuous`: nothing could be compared.
+ * A process is a session, and only its acknowledged operations on one key are compared. `invalid`: a guarantee is violated,
+ * which no linearizable history does. `vacuous`: nothing could be compared.
  */
 export const checker: Checker = {
   name: "session-guarantees",
@@ -70,7 +69,7 @@ function checkOperations(operations: Operations, _: CheckOptions, __: Budget): C
   return { verdict: "valid", summary, anomalies, stats };
 }
 
-/** The newest that a process has read and written of one key: the versions' `from`, and the rows. */
+/** The newest versions that a process has read and written on one key: their `from`, and their rows. */
 type Session = { read: number; readRow: number; written: number; writtenRow: number };
 
 function judgeVersions(
@@ -121,9 +120,9 @@ function listOf(operations: Operations, timeline: Timeline): SetTimeline | null 
 type ListSession = {
   /** Its last read, or -1. */
   readRow: number;
-  /** Acknowledged adds since that read: it must show them. */
+  /** Adds acknowledged since that read. The next read must include them. */
   readonly own: number[];
-  /** Of what it read and of what it added: the last place in the longest read, and who put or saw it there. */
+  /** The last position in the longest read of anything that the process read or added, and the row responsible. */
   readPlace: number;
   ownPlace: number;
   ownRow: number;
@@ -196,8 +195,8 @@ function judgeLists(
 }
 
 /**
- * Where each element stands in the longest read, which is a state of the key: Infinity if it is not
- * there, -1 if that is not known. Elements of a set stand nowhere in particular: all at 0.
+ * Each element's position in the longest read, which is a state of the key: Infinity if it is absent, -1 if that is unknown.
+ * The elements of a set have no order, so all are at 0.
  */
 function placesOf(list: SetTimeline, { functions, f }: Operations): Float64Array {
   const { longest, positions } = positionsInLongest(list);

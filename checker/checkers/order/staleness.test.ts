@@ -59,7 +59,7 @@ const behind = {
 };
 
 for (const [name, { ops, worst, since }] of Object.entries(behind)) {
-  t.test(`${name}: by how many versions and how long a read was stale`, async (t) => {
+  t.test(`${name}: staleness is measured in versions and in time`, async (t) => {
     const open = checker.check(ops, {}, unlimited);
     const strict = checker.check(ops, { versionsMax: worst.versions - 1 }, unlimited);
     const late = checker.check(ops, { withinMs: worst.ms - 1 }, unlimited);
@@ -80,7 +80,7 @@ for (const [name, { ops, worst, since }] of Object.entries(behind)) {
   });
 }
 
-t.test("no read is stale that overlaps the newer write, or whose order is not known", async (t) => {
+t.test("a read is not stale if it overlaps the newer write or has no known order", async (t) => {
   const cases = {
     overlap: script(
       ...put(0, "a", 0),
@@ -114,14 +114,14 @@ t.test("no read is stale that overlaps the newer write, or whose order is not kn
   }
 });
 
-t.test("a stale read does not make the newest version known older", async (t) => {
+t.test("a stale read does not lower the newest known version", async (t) => {
   const puts = [...put(0, "a", 0), ...put(0, "b", 1), ...put(0, "c", 2)];
   const ops = script(...puts, ...get(1, "b", 2), ...get(1, "a", 1));
   const { stats } = checker.check(ops, {}, unlimited);
   t.match(stats, { reads: 2, stale: 2, worst: [{ operation: 8, versions: 2 }, { versions: 1 }] });
 });
 
-t.test("null that somebody may have written is not known to be old", async (t) => {
+t.test("null is not known to be old if it may have been written", async (t) => {
   const ops = script(
     [0, "invoke", "write", null],
     ...read(1, null),
@@ -132,13 +132,13 @@ t.test("null that somebody may have written is not known to be old", async (t) =
   t.match(checker.check(ops, {}, unlimited), { verdict: "valid", stats: { reads: 1 } });
 });
 
-t.test("a list that is no prefix of the longest has no version", async (t) => {
+t.test("a list that is not a prefix of the longest list has no version", async (t) => {
   const appends = [1, 2, 3].flatMap((element) => done(0, "append", element));
   const ops = script(...appends, ...read(1, [1, 2, 3]), ...read(1, [3]));
   t.match(checker.check(ops, {}, unlimited), { verdict: "valid", stats: { reads: 1 } });
 });
 
-t.test("a history without times cannot be judged by time", async (t) => {
+t.test("a time bound cannot be checked on a history without times", async (t) => {
   const ops = script(...put(0, "a", 0), ...get(1, null, 0)).map((op) => ({ ...op, time: NaN }));
   const { verdict, stats } = checker.check(ops, { withinMs: 5 }, unlimited);
   t.equal(verdict, "unknown");
@@ -156,7 +156,7 @@ t.test("vacuous where no read's version is known", async (t) => {
   }
 });
 
-t.test("what was read so long after the last write must have caught up", async (t) => {
+t.test("a read settledMs after the last write must have caught up", async (t) => {
   const behind = [...put(0, "a", 0), ...put(0, "b", 1), ...get(1, "a", 1), ...put(0, "c", 2)];
   const judge = (settledMs: number, ...last: ReturnType<typeof get>) =>
     checker.check(script(...behind, ...last), { versionsMax: 0, settledMs }, unlimited);

@@ -14,7 +14,7 @@ const write = (f: string, zxid: number, told = {}, given = {}): Turn => ({
   given: { value: `v${zxid}`, ...given },
   value: { session: "writer", zxid, ...told },
 });
-/** Of what was written at `mzxid`. */
+/** A read of the value written at `mzxid`. */
 const read = (f: string, mzxid: number, told = {}): Turn => ({
   f,
   value: { session: "reader", zxid: mzxid, mzxid, value: `v${mzxid}`, ...told },
@@ -22,7 +22,7 @@ const read = (f: string, mzxid: number, told = {}): Turn => ({
 const [create, set] = [write("create", 1), write("set", 2, { version: 1 })];
 const event = (type: string) => ({ type, session: "reader", key: "k" });
 
-t.test("a plain read may be stale, one after a sync only at a deposed leader", async (t) => {
+t.test("a plain read may be stale, but a read after a sync only at a deposed leader", async (t) => {
   t.equal(found([create, set, read("get", 1)]), "valid");
   t.equal(found([create, set, read("get", 1)], { fresh: "all" }), "stale-read");
   t.equal(found([create, set, read("sync-get", 1)]), "stale-read");
@@ -31,7 +31,7 @@ t.test("a plain read may be stale, one after a sync only at a deposed leader", a
   t.equal(found(deposed, { fresh: "after-sync" }), "stale-read");
 });
 
-t.test("writes keep to real time, to their conditions, and to rising names", async (t) => {
+t.test("writes respect real time, their conditions, and ascending sequential names", async (t) => {
   t.equal(
     found([write("create", 2), { ...write("create", 1, { session: "other" }), key: "j" }]),
     "unordered",
@@ -50,7 +50,7 @@ t.test("writes keep to real time, to their conditions, and to rising names", asy
   );
 });
 
-t.test("nothing is seen before it is asked for, or refused by an old state", async (t) => {
+t.test("a write is not visible before its call, or rejected based on an old state", async (t) => {
   t.equal(found([create, read("get", 2), set]), "unordered");
   const refused = write("set", 1, { session: "other" }, { ifVersion: 1 });
   t.equal(found([create, set, { ...refused, type: "fail", error: "ErrVersion" }]), "stale-read");
@@ -63,7 +63,7 @@ t.test("values are read as ZooKeeper's clients mean them", async (t) => {
   t.equal(found([create, read("get", 1), read("get", 1, { zxid: -1 })]), "valid");
 });
 
-t.test("a session goes forward, also with requests outstanding and over servers", async (t) => {
+t.test("a session never goes backwards, even with pipelining and across servers", async (t) => {
   const [newer, older] = [
     { ...read("get", 2), node: "n1" },
     { ...read("get", 1), node: "n2" },
@@ -80,7 +80,7 @@ t.test("a session goes forward, also with requests outstanding and over servers"
 });
 
 t.test(
-  "who has seen ready sees what was written before, even where reads tell only mzxid",
+  "a session that saw the ready znode sees all earlier writes, even if reads have only an mzxid",
   async (t) => {
     const ready = [write("create", 3), read("get", 3, { zxid: undefined })].map((turn) => ({
       ...turn,
@@ -91,7 +91,7 @@ t.test(
   },
 );
 
-t.test("an event comes once, and first", async (t) => {
+t.test("a watch event arrives once, and before the new state", async (t) => {
   const after = (...types: string[]) => [
     create,
     read("watch", 1),
@@ -108,7 +108,7 @@ t.test("an event comes once, and first", async (t) => {
   });
 });
 
-t.test("a lock goes with its session, and only then", async (t) => {
+t.test("a lock is released when its session ends, and only then", async (t) => {
   const held = write("create-ephemeral", 1, { session: "holder" });
   const elsewhere = (zxid: number, session: string) => ({
     ...write("create", zxid, { session }),
@@ -132,7 +132,7 @@ t.test("a lock goes with its session, and only then", async (t) => {
   );
 });
 
-t.test("what has no zxid is told, and blames nobody", async (t) => {
+t.test("a response without a zxid is counted in the summary, but is not a violation", async (t) => {
   const bare = { ...set, value: {} };
   t.match(check([bare]), { verdict: "vacuous", summary: /no write has a zxid/ });
   t.match(check([create, bare, read("get", 2)]), {

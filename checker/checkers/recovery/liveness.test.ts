@@ -21,7 +21,7 @@ const late = {
   missing: "n4 had applied 7 of 12 committed entries",
 };
 
-t.test("a core that leads, writes and catches up in time is alive", async (t) => {
+t.test("a core that elects a leader, writes and catches up in time is live", async (t) => {
   const value = { core, writtenMs: 120, caughtUpMs: 400.4, missing: null };
 
   const { verdict, summary } = checker.check([line("liveness", value)], {}, unbounded);
@@ -30,7 +30,7 @@ t.test("a core that leads, writes and catches up in time is alive", async (t) =>
   t.equal(summary, "n1, n2, n4 led, wrote and caught up within 400 ms");
 });
 
-t.test("what did not happen, or too late, is invalid and says what was missing", async (t) => {
+t.test("a missing or late step is invalid, and the result names the step", async (t) => {
   const missed = checker.check([line("liveness", late)], { withinMs: 5000 }, unbounded);
   const slow = { core, writtenMs: 120, caughtUpMs: 5000.4, missing: null };
   const tooLate = checker.check([line("liveness", slow)], { withinMs: 5000 }, unbounded);
@@ -42,7 +42,7 @@ t.test("what did not happen, or too late, is invalid and says what was missing",
   t.match(tooLate.summary, /5000 ms after n1, n2, n4 .* 1 ms more were needed$/);
 });
 
-t.test("a core that served nobody is told since when that was so", async (t) => {
+t.test("for a core that served no client, the result says when the outage began", async (t) => {
   const client = (index: number, at: number, type: Op["type"]): Op => {
     return { index, time: at * 1e9, process: 0, type, f: "get", key: "k" };
   };
@@ -70,7 +70,7 @@ t.test("a core that served nobody is told since when that was so", async (t) => 
   );
 });
 
-t.test("a leader that its core heard and deposed nevertheless is invalid", async (t) => {
+t.test("deposing a leader that its core could reach is invalid", async (t) => {
   const deposed = "n1, which had led term 3, was follower in term 5";
   const value = { core, writtenMs: 120, caughtUpMs: 400, missing: null, deposed };
 
@@ -95,7 +95,7 @@ t.test("a leader that its core heard and deposed nevertheless is invalid", async
   t.match(told.anomalies[0]?.expected, / heard leads on while n3 was cut off from them$/);
 });
 
-t.test("a stalled machine or a run without that phase decides nothing", async (t) => {
+t.test("a stalled machine or a run without the liveness phase gives no verdict", async (t) => {
   const stalled = [line("stall", { ms: 900 }), line("liveness", late, 1)];
 
   t.equal(checker.check(stalled, {}, unbounded).verdict, "unknown");

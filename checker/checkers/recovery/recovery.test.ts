@@ -7,7 +7,7 @@ const options = { withinMs: 10_000 };
 
 type Line = readonly [seconds: number, line: Partial<Op>];
 
-/** A history from lines at seconds; client lines are gets of one process after another. */
+/** Builds a history from lines with times in seconds. Client lines are gets, each by the next process. */
 function history(...lines: readonly Line[]): Op[] {
   return lines.map(([seconds, line], index) => {
     return { index, time: seconds * 1e9, process: "nemesis", type: "info", f: "get", ...line };
@@ -21,7 +21,7 @@ const ok = { process: 0, type: "ok" } as const;
 const refused = (error: string): Partial<Op> => ({ process: 0, type: "fail", error });
 const end = { f: "end" };
 
-t.test("the first answer after a majority is back decides", async (t) => {
+t.test("the first response after a majority returns decides the verdict", async (t) => {
   const cases: { name: string; ops: Op[]; verdict: string; counted: object }[] = [
     {
       name: "answered in time",
@@ -127,7 +127,7 @@ t.test("where no recovery was seen, the summary says why", async (t) => {
 });
 
 t.test(
-  "a missed recovery tells since when nobody was served, and names who waited first",
+  "a missed recovery reports when the outage began, and names the first waiting operation",
   async (t) => {
     const served = [
       [0.2, invoke],

@@ -4,11 +4,11 @@ import type { Op } from "../../history/history.ts";
 import { unlimited } from "../../testing/script.ts";
 import { checker } from "./service.ts";
 
-/** From when to when, in milliseconds, and how it ended. */
+/** The start and end in milliseconds, and the outcome. */
 type Call = readonly [from: number, to: number, end?: "ok" | "info" | string];
 type Line = readonly [ms: number, f: "stall" | "quorum", value: object];
 
-/** A history of calls, each by a process of its own, and of nemesis lines. */
+/** A history of nemesis lines and of calls, each by a separate process. */
 function history(calls: readonly Call[], lines: readonly Line[] = []): Op[] {
   const ofClients = calls.flatMap(([from, to, end = "ok"], process) => {
     const error = end === "ok" || end === "info" ? {} : { error: end };
@@ -26,7 +26,7 @@ function history(calls: readonly Call[], lines: readonly Line[] = []): Op[] {
     .map(({ at, ...op }, index) => ({ ...op, index, time: at * 1e6 }) as Op);
 }
 
-/** So many calls, one every 10 ms from `from` on, each of which took so long. */
+/** `count` calls, one every 10 ms starting at `from`, each lasting `tookMs`. */
 function calls(count: number, tookMs: number, end = "ok", from = 0): Call[] {
   return Array.from({ length: count }, (_, at) => [from + 10 * at, from + 10 * at + tookMs, end]);
 }
@@ -50,7 +50,7 @@ t.test("p99 is below its bound if fewer than 1 of 100 took longer", async (t) =>
   t.equal(judge(...calls(170, 5), ...reset), "valid: p99 is 5.0 ms", "a quick reset is no answer");
 });
 
-t.test("errors are what is neither done nor refused for what the store holds", async (t) => {
+t.test("a rejection based on the store's contents is not an error, but others are", async (t) => {
   const judge = (...all: readonly Call[]) => verdictOf(history(all), { errorsBelow: "1%" });
 
   t.match(judge(...calls(199, 5), [0, 5, "not-leader"]), /^valid: 1 of 200 .* \(0\.50 %\)/);
@@ -60,7 +60,7 @@ t.test("errors are what is neither done nor refused for what the store holds", a
   t.match(judge(...calls(2, 5, "info")), /^invalid/);
 });
 
-t.test("nobody is served for too long, from the last answer to the next one", async (t) => {
+t.test("an outage lasts from the last response to the next one", async (t) => {
   const judge = (...all: readonly Call[]) => verdictOf(history(all), { goneAtMostMs: 3000 });
   const before = calls(10, 5);
 
@@ -71,7 +71,7 @@ t.test("nobody is served for too long, from the last answer to the next one", as
   t.match(judge(...before), /^vacuous: clients asked for 95 ms/);
 });
 
-t.test("while nobody asks, nobody is without service", async (t) => {
+t.test("time without requests is not an outage", async (t) => {
   const judge = (...all: readonly Call[]) => verdictOf(history(all), { goneAtMostMs: 3000 });
   const failed = calls(200, 5, "ECONNREFUSED", 100);
   const before = [...calls(10, 5), ...failed];
@@ -80,22 +80,19 @@ t.test("while nobody asks, nobody is without service", async (t) => {
   t.match(judge(...before, [9000, 9005, "info"], [9100, 9105]), /^invalid/, "it was still gone");
 });
 
-t.test(
-  "nothing is blamed on a store while the machine stalls or no majority is there",
-  async (t) => {
-    const options = { p99BelowMs: 200, errorsBelow: "1%", goneAtMostMs: 3000 };
-    const slow = [...calls(200, 5), ...calls(20, 4000, "info", 2500), ...calls(200, 5, "ok", 7000)];
-    const stall: Line = [5000, "stall", { ms: 900 }];
-    const outage: readonly Line[] = [
-      [2400, "quorum", { majority: false }],
-      [6800, "quorum", { majority: true }],
-    ];
+t.test("the store is not blamed while the machine stalls or there is no majority", async (t) => {
+  const options = { p99BelowMs: 200, errorsBelow: "1%", goneAtMostMs: 3000 };
+  const slow = [...calls(200, 5), ...calls(20, 4000, "info", 2500), ...calls(200, 5, "ok", 7000)];
+  const stall: Line = [5000, "stall", { ms: 900 }];
+  const outage: readonly Line[] = [
+    [2400, "quorum", { majority: false }],
+    [6800, "quorum", { majority: true }],
+  ];
 
-    t.match(verdictOf(history(slow), options), /^invalid: .*; .*; /);
-    t.match(verdictOf(history(slow, [stall]), options), /^unknown: .*while the machine stalled/);
-    t.match(verdictOf(history(slow, outage), options), /^valid/);
-  },
-);
+  t.match(verdictOf(history(slow), options), /^invalid: .*; .*; /);
+  t.match(verdictOf(history(slow, [stall]), options), /^unknown: .*while the machine stalled/);
+  t.match(verdictOf(history(slow, outage), options), /^valid/);
+});
 
 t.test("without a bound nothing is claimed", async (t) => {
   t.match(verdictOf(history(calls(200, 5)), {}), /^unknown: no bound is given/);

@@ -2,7 +2,7 @@ import { HistoryError } from "../../base/errors.ts";
 import { excerpt } from "../excerpt.ts";
 import { refuse } from "../journal.ts";
 
-/** A longer one is no operation of any client. */
+/** No client operation is longer than this. */
 const formBytesMax = 64 * 2 ** 20;
 
 const code = (char: string): number => char.charCodeAt(0);
@@ -17,10 +17,10 @@ const opening = new Set([..."([{"].map(code));
 const closing = new Set([...")]}"].map(code));
 const space = new Set([..." \t\r,"].map(code));
 
-/** Takes the text of one map, and the line at which it begins. */
+/** Receives the text of one map and the line on which it begins. */
 export type TakeForm = (bytes: Uint8Array, from: number, to: number, line: number) => void;
 
-/** By byte: 1 for what is a part of a word or of white space in a line, wherever it stands inside a map. */
+/** By byte: 1 for bytes that are part of a word or of inline white space anywhere inside a map. */
 const isPlain = Uint8Array.from({ length: 256 }, (_, byte) => {
   const isSpecial = [newline, quote, backslash, semicolon].includes(byte);
   return isSpecial || opening.has(byte) || closing.has(byte) ? 0 : 1;
@@ -30,21 +30,21 @@ const tags = { none: 0, afterHash: 1, afterDiscard: 2 };
 const states = { plain: 0, string: 1, stringEscape: 2, comment: 3, character: 4, tag: 5 };
 
 /**
- * Cuts chunks of bytes into maps: one after another, or those of one big vector or list. Tags before a map are
- * left out, and so is a map (or a word) after `#_`. It only counts brackets: whether a map is a good one is the parser's affair.
+ * Splits chunks of bytes into maps, which either follow each other or are inside one big vector or list. Drops tags before a
+ * map, and a map or word after `#_`. It only counts brackets; the parser validates each map.
  */
 export class EdnForms {
-  /** At which it is, from 1. */
+  /** The current line, from 1. */
   line = 1;
   /** Where the last map begins. */
   formLine = 0;
   readonly #take: TakeForm;
   #state = states.plain;
-  /** Open brackets, the one around all maps included. */
+  /** The number of open brackets, including the one around all maps. */
   #depth = 0;
   #isInVector = false;
   #hadVector = false;
-  /** How many maps to come are left out, and where a tag is in that. */
+  /** The number of upcoming maps to discard, and the scanner's state within a tag. */
   #discards = 0;
   #tag = tags.none;
   #rest = new Uint8Array(0);
@@ -77,7 +77,7 @@ export class EdnForms {
     if (start !== -1) this.#keep(chunk.subarray(start));
   }
 
-  /** Lines so far; a line end begins none by itself. */
+  /** The number of lines so far. A trailing line end does not start a new line. */
   get lines(): number {
     return this.#endsLine ? this.line - 1 : this.line;
   }
@@ -155,7 +155,7 @@ export class EdnForms {
       this.#discards++;
       return tags.afterDiscard;
     }
-    // A word was left out, not a map.
+    // The discarded form was a word, not a map.
     if (this.#tag === tags.afterDiscard) this.#discards--;
     return tags.none;
   }

@@ -9,7 +9,7 @@
 
 const depthMax = 200;
 const delimiters = new Set(' \t\r\n,()[]{}";');
-/** Of a list, a vector and a set. */
+/** The closing brackets of lists, vectors and sets. */
 const closing: Readonly<Record<string, string>> = { "(": ")", "[": "]", "{": "}" };
 const escapes: Readonly<Record<string, string>> = {
   ...{ n: "\n", t: "\t", r: "\r", b: "\b", f: "\f", '"': '"', "\\": "\\" },
@@ -17,7 +17,7 @@ const escapes: Readonly<Record<string, string>> = {
 const characters: Readonly<Record<string, string>> = {
   ...{ newline: "\n", return: "\r", space: " ", tab: "\t", formfeed: "\f", backspace: "\b" },
 };
-/** Where an object lies in memory: `#object[java.net.SocketTimeoutException 0x1ab2 "timeout"]`. */
+/** An object's memory address: `#object[java.net.SocketTimeoutException 0x1ab2 "timeout"]`. */
 const addressPattern = /^0x[0-9a-f]+$/i;
 const noBreakSpace = "\u00a0";
 const digitsMax = 15;
@@ -25,18 +25,18 @@ const namesMax = 1000;
 const zero = 0x30;
 const numberPattern = /^([+-]?)(0|[1-9]\d*)(\.\d*)?([eE][+-]?\d+)?([NM]?)$/;
 
-/** What stands where a value does not: the end of a collection or of the text. */
+/** Returned instead of a value at the end of a collection or of the input. */
 const none = Symbol("none");
 
 export class EdnParser {
   /** Arrays that were written as `#jepsen.independent.Tuple [key value]`. */
   readonly tuples: WeakSet<object> = new WeakSet();
-  /** Of keywords, without their colon. */
+  /** A cache of keyword names, without their colon. */
   readonly #names = new Map<string, string>();
   #text = "";
   #at = 0;
 
-  /** All values of a text, one after another. Throws `SyntaxError` with what was expected. */
+  /** Parses all values in a string. Throws `SyntaxError` with what was expected. */
   parse(text: string): unknown[] {
     this.#text = text;
     this.#at = 0;
@@ -50,7 +50,7 @@ export class EdnParser {
     return values;
   }
 
-  /** The first value of a text (`undefined` where there is none), and where it ends. Throws as `parse` does. */
+  /** Parses the first value (`undefined` if there is none) and returns where it ends. Throws like `parse`. */
   parseFirst(text: string): { readonly value: unknown; readonly end: number } {
     this.#text = text;
     this.#at = 0;
@@ -87,7 +87,7 @@ export class EdnParser {
     }
   }
 
-  /** The values up to the bracket that closes the one here. */
+  /** Parses the values up to the matching closing bracket. */
   #list(depth: number): unknown[] {
     const close = closing[this.#text[this.#at] ?? ""] ?? "";
     this.#at++;
@@ -124,7 +124,7 @@ export class EdnParser {
     return fields;
   }
 
-  /** Of a key that is no string. Each map has the same ones: a name that is known is the very same text, which is faster to use. */
+  /** The field name for a map key. All maps have the same keys, and reusing one string object per name is faster. */
   #nameOf(key: unknown): string {
     if (typeof key !== "string") return JSON.stringify(key);
     let name = this.#names.get(key);
@@ -172,7 +172,7 @@ export class EdnParser {
     return characters[name] ?? name;
   }
 
-  /** A set, a number that is none, or a tagged value. */
+  /** Parses a set, a symbolic number such as `##NaN`, or a tagged value. */
   #dispatch(depth: number): unknown {
     this.#at++;
     const next = this.#text[this.#at];
@@ -189,7 +189,7 @@ export class EdnParser {
     return value;
   }
 
-  /** What Clojure prints and does not read again, as it stands: a pattern, an object of older versions (`#<Foo ...>`). */
+  /** Returns, verbatim, a form that Clojure prints but EDN cannot read: a regex, or an old-style `#<Foo ...>` object. */
   #until(end: RegExp, skipped: number): string {
     const start = this.#at;
     end.lastIndex = start + skipped;
@@ -205,7 +205,7 @@ export class EdnParser {
   }
 
   #atom(token: string): unknown {
-    // Most are keywords and short integers: these need no pattern.
+    // Most tokens are keywords and short integers, which need no regex.
     if (token.startsWith(":") && !token.includes(noBreakSpace)) return token;
     if (isShortInteger(token)) return Number(token);
     if (token === "nil") return null;

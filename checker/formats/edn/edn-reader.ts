@@ -11,15 +11,15 @@ import { EdnParser } from "./edn-parser.ts";
 import { absentMark } from "./to-edn.ts";
 
 /**
- * Jepsen's history.edn: one map an operation, one after another or in one big vector, see `OpLines`. The first
- * line of our own export says that a read of nil found nothing.
+ * Reads Jepsen's history.edn: one map per operation, in sequence or in one big vector (see `OpLines`). In Whitewater's
+ * exports, the first line declares that a nil read means the key was absent.
  */
 export class EdnReader implements HistoryReader {
   readonly model: string | null = null;
   readonly #lines: OpLines;
   readonly #forms: EdnForms;
   readonly #parser = new EdnParser();
-  /** How much of the mark was there; -1 when the file begins with something else. */
+  /** How much of the mark has matched; -1 if the file begins with something else. */
   #marked = 0;
 
   constructor(sink: OperationSink, options: OpLinesOptions = {}) {

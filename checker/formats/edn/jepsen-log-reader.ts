@@ -9,25 +9,25 @@ import { OpLines, type OpLinesOptions } from "../op-lines.ts";
 import { EdnParser } from "./edn-parser.ts";
 
 /**
- * Process, type, f and the rest, behind whatever the logger wrote before. A client's name must start the line, follow
- * the logger's `- ` or `: `, or end with a tab, because the analysis at the end of a log prints maps such as `{:type :ok :f :read}`.
+ * Process, type, f and the rest, after the logger's prefix. A client's name must start the line, follow the logger's `- ` or
+ * `: `, or end with a tab, because the analysis at the end of a log prints maps such as `{:type :ok :f :read}`.
  */
 const pattern =
   /(?:(?:^|\s)(\d+|:nemesis)|(?:^|[-:]\s|\s(?=\S+\t))(?!:type\s)"?(:?\w[\w.:@/-]*)"?)\s+:(invoke|ok|fail|info)\s+:([^\s:]\S*)(?:\s(.*))?$/s;
-/** An operation stands near the start of its line. */
+/** An operation appears near the start of its line. */
 const searchedMax = 4096;
 
-/** Whether a line of text is one of Jepsen's log that tells of an operation. */
+/** Whether a line is an operation line of a Jepsen log. */
 export function isJepsenLogLine(text: string): boolean {
   return pattern.test(text.slice(0, searchedMax));
 }
 
 /**
- * What Jepsen logs of each operation, times unknown: `INFO  jepsen.util - PROCESS :TYPE :F VALUE [ERROR]`,
- * with tabs between. The value is EDN; an error is whatever text it has, without quotes.
+ * Reads Jepsen's log, which has no times: `INFO  jepsen.util - PROCESS :TYPE :F VALUE [ERROR]`, separated by tabs. The value
+ * is EDN, and the error is unquoted text.
  *
- * Where a completion has a keyword for its value (`:timed-out`), that is its error. Every other line of the
- * log is skipped and counted; a text of nothing else is no log.
+ * If a completion's value is a keyword (`:timed-out`), that keyword is its error. All other lines are skipped and counted. A
+ * file without any operation line is not a log.
  */
 export class JepsenLogReader implements HistoryReader {
   readonly model: string | null = null;
@@ -78,11 +78,11 @@ export class JepsenLogReader implements HistoryReader {
     const [, number, name, type = "", f, rest = ""] = pattern.exec(text) ?? [];
     const written = number ?? name ?? "";
     const process = /^\d+$/.test(written) ? Number(written) : written;
-    // What the nemesis logs need not be EDN.
+    // Nemesis lines need not be EDN.
     const fields: OpFields = this.#operations.isClient(process, type, this.#lines.line)
       ? this.#valueAndError(type, rest, excerpt(bytes, from, to))
       : {};
-    // A replacement in the place of what is no UTF-8 could make two values one; in an error it does not matter.
+    // Replacing invalid UTF-8 could make two values equal. In an error message that does not matter.
     if (JSON.stringify(fields["value"])?.includes("\ufffd")) textOfUtf8(bytes.subarray(from, to));
     this.#operations.add({ process, type, f, ...fields }, this.#lines.line);
   }
@@ -97,7 +97,7 @@ export class JepsenLogReader implements HistoryReader {
       : { value };
   }
 
-  /** Some loggers write it as EDN, which tells the same as `:error` in a history.edn. */
+  /** Some loggers write the error as EDN, which then means the same as `:error` in a history.edn. */
   #errorIn(text: string): unknown {
     try {
       const values = this.#parser.parse(text);

@@ -11,16 +11,13 @@ import { readInChunks } from "../../testing/read-in-chunks.ts";
 import { EdnReader } from "./edn-reader.ts";
 import { absentMark, EdnOps, ElleTransactions } from "./to-edn.ts";
 
-/** As it is exported, with the first line. */
+/** The exported form, including the first line. */
 function toEdn(ops: readonly Op[]): string {
   const edn = new EdnOps();
   return [absentMark, ...ops.map((op) => edn.format(op))].join("\n");
 }
 
-/**
- * Operations as texts; a value that is absent equals null, as everywhere. A completion in EDN has the value of its
- * call where it has none of its own.
- */
+/** Operations as strings. An absent value equals null. In EDN, a completion without a value repeats its call's value. */
 function rowsOf(operations: Operations): string[] {
   return Array.from({ length: operations.count }, (_, row) => {
     const { input = null, output: own, ...operation } = operationAt(operations, row);
@@ -43,7 +40,7 @@ function readEdn(text: string): Operations {
 }
 
 for (const model of Object.keys(models)) {
-  t.test(`${model}: what is exported as EDN is read back as the same operations`, async (t) => {
+  t.test(`${model}: an EDN export is read back as the same operations`, async (t) => {
     const random = createRandom(8);
     const values = ["a b", 'quo"te', "back\\slash", "new\nline", "ü\u2028", ":keyword", "nil", "7"];
     const shape = { operations: 120, clients: 4, keys: 3, rotateAfter: 30, lost: 0.1, maybe: 0.1 };
@@ -54,7 +51,7 @@ for (const model of Object.keys(models)) {
   });
 }
 
-t.test("values of any JSON survive, without a key too", async (t) => {
+t.test("any JSON value survives, with or without a key", async (t) => {
   const values = [null, 0, -1.5, 1e21, true, "", "\u0001", [], [1, 2, 3], [[]], {}, { a: null }];
   const odd = [{ ":a": 1, "b c": 2, "": 3 }, { value: "v", version: 3 }, { __proto__x: [1] }];
   const ops = [...values, ...odd].flatMap((value, place): Op[] => {
@@ -67,7 +64,7 @@ t.test("values of any JSON survive, without a key too", async (t) => {
   t.same(rowsOf(readEdn(toEdn(ops))), rowsOf(operationsOf(ops)));
 });
 
-t.test("a line is what Knossos reads: keywords, [key value], the nemesis", async (t) => {
+t.test("lines have the form that Knossos reads: keywords, [key value], the nemesis", async (t) => {
   const op = { index: 3, time: 9, process: 1, type: "info", f: "cas", key: "k", error: "timeout" };
   const edn = new EdnOps();
   t.equal(
@@ -154,7 +151,7 @@ t.test("keys of Jepsen's independent histories, tagged or not, and cas on them",
 });
 
 t.test(
-  "a transaction keeps its steps, named as Elle names them, also where it ends without an answer",
+  "a transaction keeps its steps, with Elle's names, even if it ends without a response",
   async (t) => {
     const call = { index: 0, time: 0, process: 0, type: "invoke", f: "txn" } as const;
     for (const edn of [new EdnOps(), new ElleTransactions()]) {

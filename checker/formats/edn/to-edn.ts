@@ -2,20 +2,20 @@ import { isObject } from "../../base/json.ts";
 import { transactionFunction } from "../../contracts/refuse-foreign.ts";
 import type { Op } from "../../history/history.ts";
 
-/** A keyword that every reader of EDN takes. */
+/** A keyword that every EDN reader accepts. */
 const keywordPattern = /^[A-Za-z_*!?+-][\w*!?+.-]*$/;
 
 /**
- * First line of what is exported, a comment: `EdnReader` takes reads of nil as it says. Others, for whom they tell
- * nothing, pass over it.
+ * The first line of an export. This comment makes `EdnReader` treat a nil read as absent. Other tools, for which nil reads
+ * carry no information, ignore it.
  */
 export const absentMark = "; whitewater: a read of nil found nothing (check --nil absent)";
 
 /**
- * Ops as lines of Jepsen's history.edn, without line end: what Knossos reads, and `EdnReader`.
+ * Formats ops as lines of Jepsen's history.edn, without line ends, for Knossos and `EdnReader`.
  *
- * A key becomes part of the value, `[key value]`, as `jepsen.independent` has it. A completion without a value has
- * that of its call: Knossos takes what was written from there. Every other field keeps its name.
+ * A key becomes part of the value, `[key value]`, as in `jepsen.independent`. A completion without a value repeats the value
+ * of its call, because Knossos takes the written value from there. Every other field keeps its name.
  */
 export class EdnOps {
   readonly #calls = new Calls();
@@ -41,7 +41,7 @@ export class ElleTransactions {
     const call = this.#calls.of({ ...op, f, value });
     if (f === transactionFunction)
       return formatFields({ ...op, f, value: withKeywords(value ?? call?.value) });
-    // Elle wants the element again where an append ends, and no list before a read has ended well.
+    // Elle expects the element again in an append's completion, and a list only in a read's `ok` completion.
     const isRead = f === "read";
     const seen = op.type === "ok" ? (value ?? []) : null;
     const element = op.type === "invoke" ? value : call?.value;

@@ -3,15 +3,15 @@ import { forms, never, type Operations, outcomes, valueAt } from "../../history/
 import { orderOf } from "./moments.ts";
 
 /**
- * Decides `append-list` where every element that was seen was appended once.
+ * Decides `append-list` if every observed element was appended once.
  *
- * All reads have to be prefixes of the longest one, which gives each element seen its place; element i
- * cannot be there before the call of its append nor before its predecessor, nor before a read of i - 1
- * elements was called, and must be there by the return of its append and of each read of i. Acknowledged
- * appends that nobody saw come after them all, others that nobody saw are left out. The earliest times
- * that keep the lower bounds decide. Linear in the elements of all different lists read.
+ * All reads must be prefixes of the longest read, which gives each observed element its position. Element i cannot be present
+ * before its append was called, before its predecessor, or before a read of i - 1 elements was called. It must be present by
+ * the return of its append and of each read of i. Acknowledged appends that were never observed come last, and other
+ * unobserved appends are omitted. The earliest times that satisfy the lower bounds decide the verdict. Linear in the elements
+ * of all distinct lists read.
  *
- * Left to the search: an element seen and appended twice, and elements that are arrays or objects.
+ * Left to the search: an observed element that was appended twice, and elements that are arrays or objects.
  */
 export const fastPath: FastPath = {
   name: "prefixes",
@@ -27,7 +27,7 @@ type Bound = { readonly at: number; readonly row: number };
 type Layout = {
   /** By place in the longest list, from 1: the row that appended the element there. */
   readonly writers: readonly number[];
-  /** When the element of this place is there at the earliest, and the row that says so. */
+  /** The earliest time at which the element at each position is present, and the row that implies it. */
   readonly earliest: readonly Bound[];
   readonly unseen: readonly number[];
 };
@@ -35,7 +35,7 @@ type Layout = {
 class AppendList {
   readonly #operations: Operations;
   readonly #append: number;
-  /** Lists by form and ids, as they are read again and again. */
+  /** A cache of lists by form and ids, because the same lists are read repeatedly. */
   readonly #lists = new Map<number, readonly unknown[] | null>();
 
   constructor(operations: Operations) {
@@ -56,7 +56,7 @@ class AppendList {
     return invalid(this.#explainLate(late, layout, longest.row));
   }
 
-  /** The longest list read; null when one is of another form. */
+  /** The longest list read; null if a result has another form. */
   #longest(rows: Int32Array): { row: number; elements: readonly unknown[] } | null {
     let row = -1;
     let elements: readonly unknown[] = [];
@@ -71,7 +71,7 @@ class AppendList {
     return { row, elements };
   }
 
-  /** A read that saw something. */
+  /** Whether the row is a read that observed the state. */
   #isRead(row: number): boolean {
     const { f, outcome } = this.#operations;
     return f[row] !== this.#append && (outcome[row] ?? 0) <= outcomes.refused;
@@ -93,7 +93,7 @@ class AppendList {
     return list;
   }
 
-  /** Appends by element; null when one that was seen is there twice, or is not a plain value. */
+  /** Appends by element; null if an observed element occurs twice or is not a plain value. */
   #appends(rows: Int32Array, seen: readonly unknown[]): Map<unknown, number> | null {
     const { f, outcome, input, values } = this.#operations;
     const appends = new Map<unknown, number>();
@@ -109,7 +109,7 @@ class AppendList {
     return isClear ? appends : null;
   }
 
-  /** A core when the lists contradict each other or show what nobody appended; else null. */
+  /** Returns a core if the lists contradict each other or contain an element that was never appended; otherwise null. */
   #compare(
     rows: Int32Array,
     longest: { row: number; elements: readonly unknown[] },
@@ -158,7 +158,7 @@ class AppendList {
     return { writers, earliest, unseen };
   }
 
-  /** An operation that returned before what it shows can have been there; null when all is well. */
+  /** Finds an operation that returned before the state it shows could have existed; null if there is none. */
   #findLate(rows: Int32Array, { writers, earliest, unseen }: Layout): Late | null {
     const end = this.#operations.return;
     const isLate = (row: number, place: number): boolean => {
@@ -182,10 +182,10 @@ class AppendList {
     const { f, outcome } = this.#operations;
     const cause = earliest[place]?.row ?? -1;
     const isAppend = f[row] === this.#append;
-    // Calls count even where a core leaves the rest open, so an append that began too late is not needed.
+    // Relaxed operations keep their call times, so the core does not need an append that began too late.
     const isRead = this.#isRead(cause);
     const core = isRead ? [row, cause] : [row];
-    // An append's place is known from a list that shows it, or one that should.
+    // An append's position is known from a list that contains its element, or should.
     if (isAppend && (!isRead || outcome[row] !== outcomes.ok)) core.push(longest);
     return core;
   }
@@ -199,7 +199,7 @@ class AppendList {
       const from = call[row] ?? 0;
       if (place !== undefined) {
         const at = earliest[place]?.at ?? 0;
-        // Those that nobody saw go in any order, none before its call.
+        // Unobserved appends may go in any order, but not before their calls.
         const time = place === writers.length ? Math.max(at, from) : at;
         return { row, time, version: place, isWrite: true };
       }

@@ -6,7 +6,7 @@ import { relax } from "../minimal-core/relax.ts";
 import { WingGongSearch } from "../search/wing-gong-search.ts";
 import { verifyWitness } from "../verify-witness.ts";
 
-// Beyond what the oracle can decide: many clients, long chains of versions, arrays that grow.
+// These histories are too large for the oracle: many clients, long chains of versions, and growing arrays.
 
 const unlimited = {
   stepsMax: Infinity,

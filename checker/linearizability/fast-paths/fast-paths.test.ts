@@ -11,11 +11,11 @@ import { createRandom } from "../../testing/random.ts";
 import { failed, lost, script } from "../../testing/script.ts";
 import { wildOperations } from "../../testing/wild.ts";
 
-// `engines.test.ts` draws what clients of stores see; here are outcomes that no store ever gave.
+// `engines.test.ts` generates realistic histories. This file covers outcomes that no store would produce.
 
 const historiesCount = 3000;
 
-/** What is wrong with the answer of the fast path; "" when nothing is; null when it gave none. */
+/** Describes what is wrong with the fast path's result; "" if it is correct; null if there was none. */
 function problemOf(model: Model, list: readonly Operation[], isValid: boolean): string | null {
   const operations = toColumns(list);
   const decision = model.fastPath?.prepare(operations)(asOnePart(operations).rows) ?? null;
@@ -32,7 +32,7 @@ function problemOf(model: Model, list: readonly Operation[], isValid: boolean): 
 
 for (const [name, model] of Object.entries(models)) {
   if (model.fastPath === undefined) continue;
-  t.test(`${name}: the fast path is right about operations at random`, async (t) => {
+  t.test(`${name}: the fast path is correct on random operations`, async (t) => {
     const random = createRandom(3);
     let valid = 0;
     let invalid = 0;
@@ -56,12 +56,12 @@ for (const [name, model] of Object.entries(models)) {
     }
     t.ok(valid > historiesCount / 50, `${valid} are valid`);
     t.ok(invalid > historiesCount / 10, `${invalid} are invalid`);
-    // Most: of `kv` all in which a text is written twice.
+    // The worst case is `kv`, where this includes every history that writes a string twice.
     t.ok(undecided < historiesCount * 0.6, `${undecided} are left to the search`);
   });
 }
 
-t.test("versioned-kv: a version that one below pushes up is looked at again", async (t) => {
+t.test("versioned-kv: a version that an earlier version delays is examined again", async (t) => {
   const model = models["versioned-kv"] as Model;
   const put = (value: string, version: number) => ({ value, version });
   const before = [
@@ -69,14 +69,14 @@ t.test("versioned-kv: a version that one below pushes up is looked at again", as
     [1, "invoke", "put", put("b", 1)],
     [1, "info", "put", "ErrMaybe"],
     [0, "ok", "put"],
-    // Version 2 has not begun, as 3 cannot have: so `b` was never written, and 2 begins with `c`.
+    // Version 2 has not begun, because 3 cannot have. So `b` was never written, and 2 begins with `c`.
     ...failed(0, "put", put("x", 2), "ErrVersion"),
     [2, "invoke", "put", put("d", 2)],
     [3, "invoke", "put", put("e", 3)],
     [3, "info", "put", "ErrMaybe"],
     ...lost(4, "put", put("c", 1)),
   ] as const;
-  // Too late for `e`, so version 4 begins with `f`, and 3 after the call of the put refused there.
+  // Too late for `e`, so version 4 begins with `f`, and version 3 begins after the call of its rejected put.
   const refusal = failed(0, "put", put("y", 3), "ErrVersion");
   const ending = [[2, "ok", "put"]] as const;
   const after = lost(5, "put", put("f", 3));

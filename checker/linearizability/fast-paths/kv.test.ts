@@ -21,7 +21,7 @@ function history(seed: number): Op[] {
   return generateHistory(shape, createRandom(seed));
 }
 
-t.test("many appends under way beside a put: no search, and the witness holds", async (t) => {
+t.test("many appends concurrent with a put need no search, and the witness is valid", async (t) => {
   for (const seed of [1, 2, 3]) {
     const operations = operationsOf(history(seed));
     const decision = decide(model, operations, unlimited);
@@ -31,7 +31,7 @@ t.test("many appends under way beside a put: no search, and the witness holds", 
   }
 });
 
-t.test("a read that saw another text: a minimal core that the search refutes too", async (t) => {
+t.test("a read of a wrong string gives a minimal core that the search also refutes", async (t) => {
   let fast = 0;
   const budget = { ...unlimited, stepsMax: 100_000 };
   for (const seed of [1, 2, 3]) {

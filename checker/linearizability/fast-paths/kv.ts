@@ -3,19 +3,18 @@ import { never, type Operations, outcomes, valueAt } from "../../history/operati
 import { TextParts } from "./text-parts.ts";
 import { findConflict, sortByKey } from "./zones.ts";
 
-/** Letters looked at in all, some tenths of a second: longer texts are left to the search. */
+/** The limit on characters examined (a few tenths of a second). Longer strings are left to the search. */
 const looksMax = 4_000_000;
-/** The put of what is there from the beginning on. */
+/** A stand-in for the put of the initial value. */
 const beginning = -1;
 
 /**
- * Decides `kv` where every text is put or appended once, and every text seen is made of those in one way.
+ * Decides `kv` if every string is put or appended once, and every observed string splits into those in only one way.
  *
- * A text seen tells the put that it begins with, and the appends behind it in their order. So all that belongs
- * to one put up to the longest text seen is in one order, and contiguous: whatever nobody saw, and was
- * acknowledged, comes between two such stretches, where it is lost. Stretches can be ordered iff no two are in
- * conflict, see `findConflict`. What is of unknown outcome happened iff it was seen. O(n log n) besides the
- * letters of what was seen.
+ * An observed string identifies the put that it begins with and the order of the appends after it. So a put and its operations
+ * up to the longest observed string form a contiguous, fully ordered `Stretch`. Acknowledged writes that were never observed
+ * go between two stretches, where they are overwritten. Stretches can be ordered iff no two conflict (see `findConflict`). A
+ * write of unknown outcome happened iff it was observed. O(n log n), plus the characters read.
  */
 export const fastPath: FastPath = {
   name: "stretches",
@@ -28,7 +27,7 @@ export const fastPath: FastPath = {
 
 type Seen = { readonly row: number; readonly parts: readonly number[] };
 
-/** What belongs to one put, up to the longest text that was seen of it. */
+/** One put and the operations that follow it, up to the longest observed string that begins with it. */
 type Stretch = {
   readonly put: number;
   readonly seen: Seen[];
@@ -78,7 +77,7 @@ class TextPath {
     return this.#order(lines, ends);
   }
 
-  /** Null when two of them are the same, or one was refused: then nothing is known. */
+  /** Null if two mutations are equal or one was rejected. In that case nothing is known. */
   #mutations(rows: Int32Array): Mutations | null {
     const { f, outcome, input, values } = this.#operations;
     const parts = new TextParts();
@@ -93,7 +92,7 @@ class TextPath {
     return { rows: own, parts };
   }
 
-  /** What the reads saw; null when a text cannot be told to be made in one way. */
+  /** The reads' results; null if a string cannot be shown to split in exactly one way. */
   #read(rows: Int32Array, parts: TextParts): Seen[] | null {
     const { f } = this.#operations;
     const texts = this.#texts(rows);
@@ -121,7 +120,7 @@ class TextPath {
     });
   }
 
-  /** Puts a read into its stretch; the rows of two reads that do not go together, or null. */
+  /** Adds a read to its stretch. Returns the rows of two incompatible reads, or null. */
   #place(
     seen: Seen,
     stretches: Map<number, Stretch>,
@@ -144,7 +143,7 @@ class TextPath {
     return null;
   }
 
-  /** The rows of a stretch in the order that they have. */
+  /** The rows of a `Stretch` in their required order. */
   #line({ put, seen, longest }: Stretch): number[] {
     const { call } = this.#operations;
     const readers = longest.parts.map((): number[] => []);
@@ -156,7 +155,7 @@ class TextPath {
     return put === beginning ? [beginning, ...line] : line;
   }
 
-  /** Two rows of a line of which the second had returned before the first was called, or null. */
+  /** Two rows of `line` where the later one returned before the earlier one was called, or null. */
   #late(line: readonly number[]): readonly number[] | null {
     let last = beginning;
     for (const row of line) {

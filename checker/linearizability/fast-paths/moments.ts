@@ -1,4 +1,4 @@
-/** Where an operation goes in an order: by time, then by version. */
+/** An operation's position in the witness, sorted by time and then by version. */
 export type Moment = {
   readonly row: number;
   readonly time: number;

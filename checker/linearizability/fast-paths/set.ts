@@ -4,13 +4,12 @@ import { never, type Operations, outcomes, valueAt } from "../../history/operati
 import { orderOf } from "./moments.ts";
 
 /**
- * Decides `set`, which only grows: the lists that were read have to be a chain, each within the next.
+ * Decides the grow-only `set`. The lists that were read must form a chain, each a subset of the next.
  *
- * Each list of the chain is a level. An element comes in with the first of its adds to take effect: after
- * the reads of the levels without it, before those of the levels with it. The least times that keep
- * to this and lie within call and return of some add of the element decide, as all these constraints are
- * closed under the pointwise minimum of two solutions. Exact for all histories; linear in the elements of
- * all different lists read.
+ * Each list in the chain is a level. An element enters with the first of its adds to take effect: after the reads of the
+ * levels without it, and before those of the levels with it. The earliest such times that are also within the call and return
+ * of some add of the element decide the verdict, because all these constraints are closed under the pointwise minimum of two
+ * solutions. Exact for all histories, and linear in the elements of all distinct lists read.
  */
 export const fastPath: FastPath = {
   name: "levels",
@@ -18,25 +17,25 @@ export const fastPath: FastPath = {
 };
 
 type Element = {
-  /** Adds that were not refused, in the order of calls. */
+  /** Adds that were not rejected, in call order. */
   readonly adds: number[];
-  /** Of the first list that has it; for one that nobody saw, that after the last. */
+  /** The level of the first list that contains it; one past the last level if it was never observed. */
   level: number;
-  /** When all reads without it are over at the earliest. */
+  /** The earliest time by which all reads without it can have taken effect. */
   bound: number;
-  /** Since when it is there, and by which add; `never` and -1 when nobody can have added it in time. */
+  /** When it entered the set, and by which add; `never` and -1 if no add can have taken effect in time. */
   time: number;
   writer: number;
 };
 
 type Level = {
   readonly size: number;
-  /** Those that the level before does not have. */
+  /** The elements that the previous level lacks. */
   readonly elements: readonly Element[];
-  /** The read of it that returned first, and the one that was called last. */
+  /** This level's read that returned first, and its read that was called last. */
   first: number;
   last: number;
-  /** Since when its elements are there. */
+  /** The time from which its elements are present. */
   time: number;
 };
 
@@ -47,7 +46,7 @@ class SetPath {
   readonly #add: number;
   readonly #noKey: number;
   readonly #elements = new Map<string, Element>();
-  /** By form and ids of the list; null for one that nobody can have seen. */
+  /** By the list's form and ids; null for an impossible list. */
   readonly #lists = new Map<string, readonly Element[] | null>();
   readonly #levels: Level[] = [];
   readonly #levelOf = new Map<number, number>();
@@ -65,7 +64,7 @@ class SetPath {
     return { verdict: "invalid", core: () => distinct };
   }
 
-  /** Sorts the reads into levels; rows that contradict each other, or null. */
+  /** Sorts the reads into levels. Returns rows that contradict each other, or null. */
   #read(rows: Int32Array): readonly number[] | null {
     const { f, outcome, input, values } = this.#operations;
     for (const row of rows) {
@@ -93,7 +92,7 @@ class SetPath {
     return null;
   }
 
-  /** A read that saw something: a refusal other than that of a key that is not there says nothing. */
+  /** Whether the row is a read that observed the state. Among rejections, only "no such key" does. */
   #isRead(row: number): boolean {
     const { f, outcome, error } = this.#operations;
     if (f[row] === this.#add) return false;
@@ -101,7 +100,7 @@ class SetPath {
     return ending === outcomes.ok || (ending === outcomes.refused && error[row] === this.#noKey);
   }
 
-  /** What a read saw; null for an element twice, or one that nobody added. */
+  /** The elements that a read saw; null if one is repeated or was never added. */
   #listAt(row: number): readonly Element[] | null {
     const { output, outcome, values } = this.#operations;
     if (outcome[row] !== outcomes.ok) return [];
@@ -124,7 +123,7 @@ class SetPath {
     return new Set(list).size === list.length ? list : null;
   }
 
-  /** Puts a read on its level, the levels below being complete; false when the one below is not within it. */
+  /** Puts a read on its level, once the lower levels are complete. False if the level below is not a subset of it. */
   #place({ row, list }: Seen): boolean {
     const { call, return: end } = this.#operations;
     const below = this.#levels.at(-1);
@@ -142,7 +141,7 @@ class SetPath {
     return true;
   }
 
-  /** Finds the least times; rows that rule them out, or null. */
+  /** Finds the earliest times. Returns the rows that rule them out, or null. */
   #solve(): readonly number[] | null {
     const { call, return: end } = this.#operations;
     let bound = -1;
@@ -168,7 +167,7 @@ class SetPath {
     return null;
   }
 
-  /** Finds the first moment from `bound` on; an acknowledged add that returned before it, or -1. */
+  /** Finds the element's earliest time from `bound` on. Returns an acknowledged add that returned before it, or -1. */
   #bringIn(element: Element, bound: number): number {
     const { call, return: end, outcome } = this.#operations;
     const writer = element.adds.find((row) => (end[row] ?? 0) >= bound) ?? -1;
@@ -179,12 +178,12 @@ class SetPath {
     return element.adds.find((row) => outcome[row] === outcomes.ok && isLate(row)) ?? -1;
   }
 
-  /** Rows that keep the element from being there at `after`, however free the others are. */
+  /** Rows that prevent the element from being present at `after`, even if all other operations are relaxed. */
   #blame({ adds, level, bound }: Element, after: number): readonly number[] {
     const { call, return: end } = this.#operations;
     const early = bound > after ? [] : adds.filter((row) => (call[row] ?? 0) <= after);
     if (bound <= after && early.length === 0) return [];
-    // To be shown: the reads without it are not over by then.
+    // It remains to show that the reads without the element have not all taken effect by this time.
     const due =
       bound > after ? after : early.reduce((last, row) => Math.max(last, end[row] ?? 0), -1);
     const below = this.#levels.slice(0, level);
@@ -213,7 +212,7 @@ class SetPath {
         return { row, time: Math.max(from, time), version: level, isWrite: true };
       }
       if ((outcome[row] ?? 0) > outcomes.refused) return null;
-      // A refusal that saw nothing has no level.
+      // A rejection that observed nothing has no level.
       const level = this.#levelOf.get(row) ?? -1;
       const time = Math.max(from, this.#levels[level]?.time ?? -1);
       return { row, time, version: level, isWrite: false };

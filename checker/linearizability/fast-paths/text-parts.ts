@@ -1,14 +1,14 @@
-/** Texts that are put together of parts, each of which is there once. */
+/** Splits strings into known parts, each of which is unique. */
 export class TextParts {
   readonly #ids = new Map<string, number>();
   readonly #lengths: number[] = [];
 
-  /** How often each letter of a text is looked at. */
+  /** How often each character of a string is examined. */
   get looks(): number {
     return this.#lengths.length;
   }
 
-  /** False for a part that is there already, or empty. */
+  /** Returns false if the part is empty or was already added. */
   add(part: string, id: number): boolean {
     if (part === "" || this.#ids.has(part)) return false;
     this.#ids.set(part, id);
@@ -16,10 +16,10 @@ export class TextParts {
     return true;
   }
 
-  /** The ids of the parts that a text is made of; null when there is not exactly one such way. */
+  /** The ids of the parts that make up `text`; null unless there is exactly one way to split it. */
   idsOf(text: string): number[] | null {
     const { length } = text;
-    // By place: ways to come there, 2 for many, and the length of the part that ends there.
+    // By position: the number of ways to reach it (2 for many), and the length of the part that ends there.
     const ways = new Uint8Array(length + 1);
     const ends = new Int32Array(length + 1);
     ways[0] = 1;

@@ -1,20 +1,20 @@
 import { never, type Operations } from "../../history/operations.ts";
 
 /**
- * When the versions of objects came to be: the least solution of constraints on their start times.
+ * Computes when each version of an object began, as the least solution of constraints on the start times.
  *
- * Version 0 is there from the beginning; version i starts at t(i) >= t(i-1), or never. Several objects
- * share the arrays, each with slots of its own: its version i is slot `from + i`. Constraints:
+ * Version 0 exists from the beginning; version i starts at t(i) >= t(i-1), or never. Several objects share the arrays, each
+ * with its own slots: an object's version i is slot `from + i`. The constraints are:
  *
- * - `writer`: t(i) is within call and return of one of its writers, or never; a `sure` one is alone, and
- *   its version has started by its return;
- * - `low`, `up`: a bound on one t(i);
- * - `either`: an operation has found another version than j: its call <= t(j), or t(j+1) <= its return.
+ * - `writer`: t(i) is between the call and return of one of its writers, or never. A `sure` writer is the only one, and its
+ *   version has started by its return.
+ * - `low`, `up`: a bound on one t(i).
+ * - `either`: an operation found a version other than j, so its call <= t(j), or t(j+1) <= its return.
  *
- * Each is closed under the pointwise minimum of two solutions (of `either`: when both t(j+1) are after
- * the return, both t(j) are after the call). So all but the upper bounds have a least solution, and there
- * is a solution iff that one keeps the upper bounds. Linear after grouping, as long as no start jumps
- * over a gap between writers; each jump leaves a writer behind for good.
+ * Each is closed under the pointwise minimum of two solutions (for `either`: if both t(j+1) are after the return, both t(j)
+ * are after the call). So the constraints without the upper bounds have a least solution, and a solution exists iff that one
+ * satisfies the upper bounds. Linear after grouping, as long as no start jumps over a gap between writers; each jump discards
+ * a writer for good.
  */
 export class VersionTimes {
   /** Start of each version, by position in the history: -1 is the beginning, `never` is never. */
@@ -47,7 +47,7 @@ export class VersionTimes {
     this.#argument = input.a;
   }
 
-  /** Forgets everything; room for so many slots. Each operation is a writer and an `either` once at most. */
+  /** Clears everything and allocates `slots` slots. Each operation is a writer and an `either` at most once. */
   begin(slots: number, operations: number): void {
     const used = this.#slots;
     this.#slots = slots;
@@ -102,7 +102,7 @@ export class VersionTimes {
     this.#upRow[version] = row;
   }
 
-  /** `row` wrote `version`, and nobody else. The other sure writer, or -1. */
+  /** Records that only `row` wrote `version`. Returns a conflicting sure writer, or -1. */
   sure(version: number, row: number): number {
     const other = this.#sure[version] ?? -1;
     this.#sure[version] = row;
@@ -111,7 +111,7 @@ export class VersionTimes {
     return other;
   }
 
-  /** `row` has seen that `version` has the value with this id. A row that has seen another, or -1. */
+  /** Records that `row` saw the value with this id at `version`. Returns a row that saw a different value, or -1. */
   value(version: number, value: number, row: number): number {
     const other = this.#valueRow[version] ?? -1;
     if (other !== -1) return this.#value[version] === value ? -1 : other;
@@ -120,7 +120,7 @@ export class VersionTimes {
     return -1;
   }
 
-  /** `row` may have written `version`, unless another value was seen there. In the order of calls. */
+  /** Records that `row` may have written `version`, unless another value was seen there. Add writers in call order. */
   writer(version: number, row: number): void {
     const entry = this.#enter(row, 0);
     if (this.#first[version] === 0) {
@@ -130,7 +130,7 @@ export class VersionTimes {
     this.#last[version] = entry;
   }
 
-  /** `row` has found another version than `version`. */
+  /** Records that `row` found a version other than `version`. */
   either(version: number, row: number): void {
     this.#eithers[version] = this.#enter(row, this.#eithers[version] ?? 0);
   }
@@ -143,8 +143,8 @@ export class VersionTimes {
   }
 
   /**
-   * Finds the least solution for the versions 0 to `count` of the object at `from`; false when it breaks an
-   * upper bound. Nobody writes the version after: it never starts. Once for each object and `begin`.
+   * Finds the least solution for versions 0 to `count` of the object at `from`. Returns false if it breaks an upper bound. The
+   * version after those has no writer and never starts. Call once per object after each `begin`.
    */
   solve(from: number, count: number): boolean {
     const { t } = this;
@@ -167,7 +167,7 @@ export class VersionTimes {
     return true;
   }
 
-  /** Moves a start to the first moment from `bound` on at which somebody can have written it. */
+  /** Moves a start to the first moment from `bound` on at which some writer can have written the version. */
   #raise(version: number, bound: number, why: number): void {
     const start = this.#least(version, bound);
     this.t[version] = start;
@@ -180,7 +180,7 @@ export class VersionTimes {
     if (this.#first[version] === 0) return never;
     const end = this.#return;
     let entry = this.#alive[version] ?? 0;
-    // Those that returned before the bound or wrote another value are out for good; of the others the first counts.
+    // Discard writers that returned before the bound or wrote another value. The first remaining writer counts.
     for (; entry !== 0; entry = this.#entryNext[entry] ?? 0) {
       const row = this.#entryRow[entry] ?? 0;
       if ((end[row] ?? 0) >= bound && this.#fits(version, row)) break;
@@ -202,7 +202,7 @@ export class VersionTimes {
       const need = row === -1 ? -1 : (this.#call[row] ?? 0);
       if (need <= (t[version] ?? 0)) continue;
       this.#raise(version, need, row);
-      // Over a gap it may have jumped past later versions: those go up too, and are looked at again.
+      // A jump over a gap may have passed later versions, so raise those too and examine them again.
       let last = version;
       for (; last < to && (t[last + 1] ?? 0) < (t[last] ?? 0); last++) {
         this.#raise(last + 1, t[last] ?? 0, inherited);
@@ -211,7 +211,7 @@ export class VersionTimes {
     }
   }
 
-  /** The last called of the `either`s that returned before `next`, or -1. */
+  /** The last-called `either` that returned before `next`, or -1. */
   #needed(first: number, next: number): number {
     let latest = -1;
     let needed = -1;
@@ -225,7 +225,7 @@ export class VersionTimes {
     return needed;
   }
 
-  /** The writer that can have started `version` at its time, or -1. After `solve`. */
+  /** The writer that can have started `version` at its start time, or -1. Call after `solve`. */
   writerOf(version: number): number {
     const sure = this.#sure[version] ?? -1;
     if (sure !== -1 || this.#first[version] === 0) return sure;
@@ -233,30 +233,30 @@ export class VersionTimes {
     return entry === 0 ? -1 : (this.#entryRow[entry] ?? -1);
   }
 
-  /** From now on `solve` notes why each start is where it is, for `core`. */
+  /** Makes later calls of `solve` record the reason for each start time, for `core`. */
   noteReasons(): void {
     this.#reasons = new Reasons();
   }
 
   /**
-   * Rows that break the bound on their own, after a `solve` with reasons that was false: that holds
-   * with the other observers dropped, and with the other writers free to act at any time after their call.
+   * After a failed `solve` with reasons: rows that break the bound on their own, even if the other observers are dropped and
+   * the other writers may act at any time after their calls.
    */
   core(): Int32Array {
     const rows = new Set([this.#upRow[this.#broken] ?? 0]);
     let version = this.#broken;
-    /** To be shown: `version` starts after `after`. */
+    /** It remains to show that `version` starts after `after`. */
     let after = this.#up[version] ?? 0;
     for (;;) {
       const reason = this.#reasons?.first(version, after);
-      // Nobody can have written the version after the last.
+      // The version after the last has no writer.
       if (reason === undefined) break;
       if (after >= reason.bound) after = this.#exclude(version, after, rows);
       if (after === -1) break;
       if (reason.why === inherited) version--;
       else if (reason.why === bounded) {
         const row = this.#lowRow[version] ?? 0;
-        // Its call counts without it, unless another writer could have come earlier.
+        // A relaxed writer keeps its call time, so include it only if another writer could have come earlier.
         if (row !== this.#sure[version] || this.#hasWriterBefore(version, after)) rows.add(row);
         break;
       } else {
@@ -269,8 +269,8 @@ export class VersionTimes {
   }
 
   /**
-   * Adds what keeps every writer called until `after` from having written `version`. Of those that
-   * returned too early: the last return, after which the version is still to be shown to start; else -1.
+   * Adds the rows that prevent each writer called by `after` from having written `version`. If some writers returned too
+   * early, returns their last return, which the version must still be shown to start after. Otherwise returns -1.
    */
   #exclude(version: number, after: number, rows: Set<number>): number {
     let last = -1;
@@ -292,7 +292,7 @@ export class VersionTimes {
   }
 }
 
-/** Why a start was raised to a bound: beside these, the row of an `either`. */
+/** The reason why a start was raised to a bound: one of these codes, or the row of an `either`. */
 const inherited = -1;
 const bounded = -2;
 
@@ -313,7 +313,7 @@ class Reasons {
     else list.push(reason);
   }
 
-  /** What first made the version start after a moment: it rests on earlier raises only. */
+  /** The raise that first made the version start after `after`. It depends only on earlier raises. */
   first(version: number, after: number): Reason | undefined {
     return this.#byVersion.get(version)?.find(({ start }) => start > after);
   }

@@ -4,12 +4,12 @@ import { type Moment, orderOf } from "./moments.ts";
 import { VersionTimes } from "./version-times.ts";
 
 /**
- * Decides `versioned-kv` by the least start times of its versions, see `VersionTimes`.
+ * Decides `versioned-kv` from the earliest start times of its versions (see `VersionTimes`).
  *
- * A put on version j is a writer of version j + 1, alone if it was acknowledged; a get of version k means
- * that k had started by its return and k + 1 had not before its call; a refused or a `maybe` put found
- * another version, unless the latter was itself the writer. Values may repeat. Given the times, the
- * operations go in their order, and an order gives the times: exact.
+ * A put on version j is a writer of version j + 1, and the only one if it was acknowledged. A get of version k means that k
+ * had started by its return and that k + 1 had not started before its call. A rejected or `maybe` put found another version,
+ * unless the `maybe` put was itself the writer. Values may repeat. The method is exact, because the times determine an order
+ * and an order determines the times.
  *
  * Applies to all histories whose arguments and results are `{value, version}` with 32-bit versions.
  */
@@ -21,7 +21,7 @@ export const fastPath: FastPath = {
   },
 };
 
-/** Reading the rows goes on; or the rows are not of the form; or the core is found. */
+/** The results of reading a row: continue, the row has an unsupported form, or a core was found. */
 const readable = 0;
 const foreign = 1;
 const refuted = 2;
@@ -31,18 +31,18 @@ class VersionedKv {
   readonly #get: number;
   readonly #noKey: number;
   /**
-   * How many rows each key has, how many of them can have made a version, and where its slots begin; the
-   * first is of the rows without a key.
+   * By key: its number of rows, how many of them can have created a version, and where its slots begin. The first entry is for
+   * rows without a key.
    */
   readonly #counts: Int32Array;
   readonly #writers: Int32Array;
   readonly #from: Int32Array;
-  /** Of the whole history, all keys side by side, so that it is read once and in order. */
+  /** Covers all keys of the whole history, so that the history is read once and in order. */
   readonly #all: VersionTimes;
-  /** What `#all` has found out by key: `readable`, `foreign` or `refuted`; null before it is read. */
+  /** By key, the result from `#all`: `readable`, `foreign` or `refuted`. Null until the history is read. */
   #ends: Uint8Array | null = null;
   readonly #cores = new Map<number, readonly number[]>();
-  /** Of some rows, for cores and witnesses. */
+  /** Covers a subset of the rows, for cores and witnesses. */
   #own: VersionTimes | null = null;
   /** The one that is being filled. */
   #times: VersionTimes;
@@ -90,7 +90,7 @@ class VersionedKv {
     return { verdict: "invalid", core: () => this.#findCore(rows) };
   }
 
-  /** Where two rows disagree about a version, two puts that were both told that they made it say more. */
+  /** If two rows disagree about a version, two acknowledged puts that both created it make a clearer core. */
   #plainest(rows: Int32Array, core: readonly number[]): Int32Array {
     const [version, other] = core.map((row) => this.#versionMade(row));
     if (version !== undefined && version === other) {
@@ -211,7 +211,7 @@ class VersionedKv {
       times.low(from + 1, row);
       return readable;
     }
-    // Another version than 0 and than its own: of 0 and 1, that is the one after or a later one.
+    // The version is neither 0 nor the put's own. If the put named 0 or 1, it must therefore be a later one.
     const least = version <= 1 ? version + 1 : 1;
     if (least > versionMax) return this.#refute(row);
     times.up(from + least, row);
@@ -251,7 +251,7 @@ class VersionedKv {
       }
       if (ending === outcomes.open) return null;
       if (isRefused && error[row] === this.#noKey) return see(-1, 0);
-      // Another version than its own: after that one, or else before it.
+      // The put saw a version other than its own, so it goes after that version, or otherwise before it.
       if (made <= (end[row] ?? 0)) return see(made, version + 1);
       return see(isRefused ? startOf(1) : -1, version - 1);
     });

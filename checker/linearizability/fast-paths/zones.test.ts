@@ -2,7 +2,7 @@ import t from "tap";
 import { createRandom } from "../../testing/random.ts";
 import { findConflict, sortByKey } from "./zones.ts";
 
-t.test("ids are sorted by key, nearly in order or not at all", async (t) => {
+t.test("ids are sorted by key, whether or not they are nearly in order", async (t) => {
   const random = createRandom(5);
   for (const disorder of [0, 3, 1e6]) {
     const key = Int32Array.from({ length: 3000 }, (_, id) => id * 4 + random.below(disorder + 1));

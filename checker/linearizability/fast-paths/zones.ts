@@ -1,7 +1,4 @@
-/**
- * Sorts ids by a key, in place. Ids that are nearly in order already, as those of a history are, take
- * linear time.
- */
+/** Sorts ids by a key, in place. Takes linear time if the ids are nearly in order, as those of a history are. */
 export function sortByKey(ids: Int32Array, key: Int32Array): void {
   let movesLeft = 32 * ids.length + 64;
   for (let place = 1; place < ids.length; place++) {
@@ -21,12 +18,12 @@ export function sortByKey(ids: Int32Array, key: Int32Array): void {
 }
 
 /**
- * Two groups of operations that cannot be ordered one after the other, or null when all groups can be.
+ * Finds two groups of operations that cannot be put in either order. Returns null if all groups can be ordered.
  *
- * Each group is to be contiguous. With `first` its least return and `last` its greatest call, A has to
- * come before B iff first(A) < last(B). The relation is of Ferrers type, so it has a cycle iff it has one
- * of two groups (Gibbons & Korach 1997: two forward zones that overlap, or a backward zone inside a
- * forward one). `byFirst`: the groups in the order of `first`. Linear.
+ * Each group must be contiguous. With `first` its earliest return and `last` its latest call, A has to come before B iff
+ * first(A) < last(B). The relation is of Ferrers type, so it has a cycle iff it has a cycle of two groups (Gibbons & Korach
+ * 1997: two forward zones that overlap, or a backward zone inside a forward one). `byFirst` lists the groups in the order of
+ * `first`. Linear.
  */
 export function findConflict(
   byFirst: Int32Array,

@@ -16,7 +16,7 @@ import { relax } from "./relax.ts";
 const coresWanted = 24;
 
 for (const [name, model] of Object.entries(models)) {
-  t.test(`${name}: every order of a core dies, and where it is said to`, async (t) => {
+  t.test(`${name}: every order of a core fails at the reported place`, async (t) => {
     const random = createRandom(11);
     const seen = { cores: 0, orders: 0, impossible: 0, twice: 0 };
     const wrong = { count: 0, alive: 0 };
@@ -58,13 +58,13 @@ for (const [name, model] of Object.entries(models)) {
       if (ended !== found.orders) wrong.count++;
     }
     t.same(wrong, { count: 0, alive: 0 });
-    // Adds lead a counter to more states than are looked at.
+    // Adds lead a counter to more states than the limit allows.
     if (name !== "counter") t.ok(seen.impossible > 0);
     t.comment(JSON.stringify(seen));
   });
 }
 
-/** Orders that keep to real time, from the definition. */
+/** All orders that respect real time, straight from the definition. */
 function allOrders(core: readonly Operation[]): Operation[][] {
   if (core.length === 0) return [[]];
   return core.flatMap((first) => {
@@ -74,7 +74,7 @@ function allOrders(core: readonly Operation[]): Operation[][] {
   });
 }
 
-/** Whether the core can begin in this order, each of the others happening at most once: by trying all. */
+/** Whether the core can begin in this order if each other operation happens at most once. Uses brute force. */
 function isPossible(
   model: Model,
   core: readonly Operation[],
@@ -99,7 +99,7 @@ function isPossible(
   return go(model.init(), 0, others);
 }
 
-t.test("a stale read has one order, which dies at the read", async (t) => {
+t.test("a stale read has one order, which fails at the read", async (t) => {
   const ops = script(
     ...done(0, "put", { value: "a", version: 0 }),
     ...done(0, "put", { value: "b", version: 1 }),
@@ -118,7 +118,7 @@ t.test("a stale read has one order, which dies at the read", async (t) => {
 });
 
 t.test(
-  "writes of others come in between: reads that need one of them twice die of that",
+  "other writes may come in between, but an order fails if its reads need one of them twice",
   async (t) => {
     const model = models["register"] as Model;
     const operations = operationsOf(

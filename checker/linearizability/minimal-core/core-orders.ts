@@ -2,25 +2,24 @@ import type { CoreOrders, DeadEnd } from "../../contracts/anomaly.ts";
 import type { Model } from "../../contracts/model.ts";
 import type { Operation } from "../../history/operation.ts";
 
-/** Above that there are too many orders to look at. */
+/** A larger core has too many orders to examine. */
 const coreMax = 6;
 const deadEndsMax = 12;
 const statesMax = 500;
 const statesShownMax = 3;
-/** Calls of `step` in all. */
+/** The limit on calls of `step`. */
 const stepsMax = 400_000;
-/** Of them between two questions whether to stop: they may be slow. */
+/** Calls of `step` between two polls of `shouldStop`. They may be slow. */
 const stepsUnasked = 64;
 
 /**
- * Every order of a core that keeps to real time, followed until it dies: the dead ends, grouped by the two
- * operations between which there is no way, those that end most orders first.
+ * Follows every order of a core that respects real time until it fails. Returns the dead ends, grouped by the two operations
+ * that cannot be connected, starting with those that end the most orders.
  *
- * The relaxed operations may come in between, each as often as it likes, which only leaves more orders alive:
- * a dead end is one for certain. An order that lives on in spite of it is impossible because some mutation
- * would have to take effect twice (`kind: "twice"`), given that the core has no order. `relaxed`: the
- * relaxed history, the core among it. Null for a large core, for operations of it that may never have
- * happened, beyond a bound of steps, and when told to stop.
+ * Relaxed operations may come in between any number of times. That can only keep more orders alive, so every dead end is real.
+ * Because the core has no order, an order that survives anyway must need some mutation to take effect twice (`kind: "twice"`).
+ * `relaxed` is the relaxed history, including the core. Returns null if the core is large, if one of its operations may never
+ * have happened, if the step limit is reached, or if stopped.
  */
 export function ordersOf(
   model: Model,
@@ -64,7 +63,7 @@ class Walk {
     return { orders: this.#orders, deadEnds: shown, more: all.length - shown.length };
   }
 
-  /** False when it was given up. */
+  /** Returns false if it gave up. */
   #visit(
     left: readonly Operation[],
     placed: readonly Operation[],
@@ -89,14 +88,14 @@ class Walk {
       });
   }
 
-  /** The states that the others lead to and that may yet lead to `next`; null beyond a bound. */
+  /** The states that other operations can reach and that may still lead to `next`; null if a limit is reached. */
   #reach(
     from: readonly unknown[],
     next: Operation,
     since: number,
     end: number,
   ): readonly unknown[] | null {
-    // Possible in each and the same after each.
+    // The operation is possible in every state, and leads to the same state from each.
     if (this.#isBlind(next)) return from;
     const operations = this.#others.filter((other) => other.call < end && other.return > since);
     const ahead = this.#model.lookAhead?.([next, ...operations]);
@@ -104,7 +103,7 @@ class Walk {
       ahead === undefined || (ahead.admits(state) && ahead.progress(state) <= ahead.limit(next));
     const known = new Set(from.map((state) => this.#model.key(state)));
     const reached = [...from];
-    // What is possible in every state and does the same in each needs to be tried in one of them only.
+    // An operation that is possible in every state and does the same in each needs to be tried in only one.
     const blind = operations.filter(this.#isBlind);
     const seeing = operations.filter((operation) => !this.#isBlind(operation));
     for (const [at, state] of reached.entries()) {
@@ -158,7 +157,7 @@ class Walk {
   }
 }
 
-/** In how many orders that keep to real time the operations can go on. */
+/** The number of orders of the remaining operations that respect real time. */
 function countOrders(left: readonly Operation[]): number {
   if (left.length === 0) return 1;
   const end = Math.min(...left.map((operation) => operation.return));

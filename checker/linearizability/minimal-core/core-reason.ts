@@ -7,8 +7,8 @@ const listedMax = 2;
 const deadEndsMax = 3;
 
 /**
- * Why a core has no order, for any model, in one sentence: where each of its orders ends, if there are few
- * places and one state at each. `orders`: of the core, null when they are not known.
+ * A one-sentence reason, for any model, why a core has no order. It says where each order fails, provided there are few such
+ * places and each has one state. `orders` are the core's orders, or null if they are unknown.
  */
 export function reasonByOrders(
   model: Model,

@@ -18,7 +18,7 @@ export class Timeline {
     for (const place of order) {
       const operation = operationAt(operations, place);
       const state = this.#states.at(-1);
-      // What was relaxed in this order is legal as it was, or as one that did nothing.
+      // An operation that was relaxed in this order is legal either as recorded or as one that did nothing.
       let next = model.step(state, operation);
       if (next === undefined) next = model.step(state, relaxed(operation));
       this.#stepOf.set(place, this.#states.length);
@@ -27,7 +27,7 @@ export class Timeline {
     }
   }
 
-  /** Whether the operation can have its own outcome in this order, every other one left where it is. */
+  /** Whether the operation can have its recorded outcome in this order without moving any other operation. */
   fulfils(operation: Operation, place: number, isObserver: boolean): boolean {
     if (isObserver) return this.between(operation).some((state) => this.#allows(state, operation));
     const step = this.#stepOf.get(place);

@@ -25,7 +25,7 @@ const unbounded: Budget = {
 const coresWanted = 60;
 
 for (const [name, model] of Object.entries(models)) {
-  t.test(`${name}: cores are minimal, and as small as any in what had returned`, async (t) => {
+  t.test(`${name}: cores are minimal, and the smallest among returned operations`, async (t) => {
     const random = createRandom(5);
     const sizes: number[] = [];
     const wrong = { core: 0, search: 0, spare: 0, larger: 0, unproven: 0 };
@@ -54,7 +54,7 @@ for (const [name, model] of Object.entries(models)) {
   });
 }
 
-// Where nothing but the search could judge them, relaxed histories of this size were too hard.
+// Relaxed histories of this size were too hard when only the search could decide them.
 for (const name of ["set", "fenced-lock", "versioned-kv", "mutex"]) {
   t.test(`${name}: cores of long histories are small and minimal`, async (t) => {
     const model = models[name] as Model;
@@ -75,7 +75,7 @@ for (const name of ["set", "fenced-lock", "versioned-kv", "mutex"]) {
   });
 }
 
-t.test("where few values are written again and again, two operations are enough", async (t) => {
+t.test("two operations are enough when a few values are written repeatedly", async (t) => {
   for (const name of ["register", "cas-register"]) {
     const model = models[name] as Model;
     const rounds = Array.from({ length: 30 }, (_, place) => done(0, "write", place % 5)).flat();
@@ -154,7 +154,7 @@ t.test("a core ends at the first return that leaves no order, wherever that is",
   }
 });
 
-t.test("of what contradicts an answer, the acknowledged is told before the refused", async (t) => {
+t.test("a core prefers an acknowledged operation to a rejected one", async (t) => {
   const model = models["versioned-kv"] as Model;
   const made = (value: string, version: number) => ({ value, version });
   const writes = [...done(0, "put", made("a", 0)), ...done(0, "put", made("b", 1))];
@@ -169,13 +169,13 @@ t.test("of what contradicts an answer, the acknowledged is told before the refus
     return Array.from(core.rows, (row) => operations.index[row] ?? -1);
   };
 
-  // The refused put returned last before the answer: nearer than the read, which says the same.
+  // The rejected put returned last before the stale read, so it is nearer than the read that proves the same.
   t.same(invocations(...writes, ...read, ...refused, ...stale), [4, 8], "the read");
   const unknown = [...done(0, "put", made("a", 0)), ...lost(4, "put", made("b", 1))];
   t.same(invocations(...unknown, ...refused, ...stale), [4, 6], "nothing acknowledged does");
 });
 
-t.test("a dequeue that lost its result is not the twin of one that never had one", async (t) => {
+t.test("a dequeue that lost its result differs from one that never had a result", async (t) => {
   const lines = [
     [0, "invoke", "enqueue", "b"],
     [0, "ok", "enqueue"],
@@ -215,7 +215,7 @@ t.test("a dequeue acknowledged without a result took null, relaxed or not", asyn
   const rows = Int32Array.from({ length: operations.count }, (_, row) => row);
   const [last = -1] = rows.slice(-1);
 
-  // Were it free to take anything it would take "a".
+  // If it could take any element, it would take "a".
   t.equal(
     decide(model, relax(model, operations, rows, [1, 2, last]), unbounded).verdict,
     "invalid",
@@ -223,7 +223,7 @@ t.test("a dequeue acknowledged without a result took null, relaxed or not", asyn
 });
 
 for (const [name, model] of Object.entries(models)) {
-  t.test(`${name}: relaxing keeps every order, and leaves a mutation its effect`, async (t) => {
+  t.test(`${name}: relaxing keeps every order and each mutation's effect`, async (t) => {
     const random = createRandom(6);
     let differences = 0;
     for (let round = 0; round < 100; round++) {
@@ -256,7 +256,7 @@ for (const [name, model] of Object.entries(models)) {
   });
 }
 
-t.test("a core is given up at once when the time is over, whatever its size", async (t) => {
+t.test("the search for a core of any size stops at once when time runs out", async (t) => {
   const model = models["counter"] as Model;
   const ops = script(
     ...Array.from({ length: 400 }, () => done(0, "add", 1)).flat(),
@@ -267,14 +267,17 @@ t.test("a core is given up at once when the time is over, whatever its size", as
   let asked = 0;
   const shouldStop = (): boolean => asked++ >= 0;
 
-  const core = minimalCore(model, operations, rows, null, 0, { ...unbounded, shouldStop }) as Core;
+  const core = minimalCore(model, operations, rows, null, 0, {
+    ...unbounded,
+    shouldStop,
+  }) as Core;
 
   t.equal(core.isMinimal, false);
   t.equal(core.rows.length, operations.count);
   t.ok(asked < 20, `asked ${asked} times whether to stop`);
 });
 
-t.test("a slow read of what was written after the contradiction is not taken for it", async (t) => {
+t.test("a slow read of a later write is not mistaken for the contradiction", async (t) => {
   const put = (version: number) => ({ value: `v${version + 1}`, version });
   const versions = [1, 2, 3, 4, 5, 6, 7];
   const operations = operationsOf(
@@ -282,7 +285,7 @@ t.test("a slow read of what was written after the contradiction is not taken for
       [20, "invoke", "get"],
       ...done(0, "put", put(0)),
       ...versions.flatMap((version) => lost(version, "put", put(version))),
-      // So long a chain that a shorter core is looked for.
+      // This chain is long enough to trigger a search for a smaller core.
       ...versions.flatMap((version) => failed(0, "put", { value: "x", version }, "ErrVersion")),
       ...done(0, "get", undefined, { value: "v7", version: 7 }),
       ...done(0, "put", put(8)),

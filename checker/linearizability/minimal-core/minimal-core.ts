@@ -9,48 +9,48 @@ import { lastReturn, returnOf, shrinkCore } from "./shrink-core.ts";
 import { smallerCore } from "./smaller-core.ts";
 
 /**
- * Operations that cannot be ordered even when everything else is relaxed (see `relax`). Minimal when
- * none of them can be relaxed as well.
+ * Operations that cannot be ordered even if everything else is relaxed (see `relax`). A core is minimal if none of its
+ * operations can also be relaxed.
  */
 export type Core = {
   /** In the order of calls; all of them have returned. */
   readonly rows: Int32Array;
-  /** False when a limit was reached before that was shown. */
+  /** False if a limit was reached before minimality was proven. */
   readonly isMinimal: boolean;
-  /** The others are relaxed less: each takes effect before its return, or never. */
+  /** The other operations are relaxed less: each takes effect before its return, or never. */
   readonly areOthersTimely: boolean;
-  /** The history in which all else is relaxed, see `relax`. */
+  /** The history with all other operations relaxed (see `relax`). */
   relaxed(): Operations;
   /**
-   * The states through which one order of the core without this row passes between its call and its
-   * return. An observer is not possible in any of them. Empty when none is known.
+   * The states between this row's call and return, in one order of the core without the row. If the row is an observer, it is
+   * impossible in all of them. Empty if no such order is known.
    */
   statesAt(row: number): readonly unknown[];
 };
 
-/** Units of `Probe`: to make the core minimal, and to look for one that is smaller still. */
+/** The cost limit, in `Probe` units, for making the core minimal and then looking for a smaller one. */
 const minimalCostMax = 4_000_000;
 const smallestCostMax = 100_000;
-/** The same for a core that can be read as it is. */
+/** The corresponding limit for a core that is already small enough to read. */
 const smallerCostMax = 3_000;
-/** To look in the whole partition for a core that can be read: what comes later may contradict itself more plainly. */
+/** The limit for searching the whole partition for a readable core. Later operations may show a clearer conflict. */
 const widerCostMax = 500_000;
 const readableMax = 6;
-/** To find acknowledged operations for those of a core that were not. */
+/** The limit for replacing a core's unacknowledged operations with acknowledged ones. */
 const firmerCostMax = 500_000;
 
 /**
- * A minimal core of a partition (`rows`, in the order of calls) that is known to have no order.
+ * Finds a minimal core of a partition (`rows`, in call order) that is known to have no order.
  *
- * `hint`: rows that contain a core, from a fast path; null when it is to be looked for: up to the first
- * return that no order passes (by bisection, prefixes of a history that has an order have one), from
- * there by Junker's QuickXplain (2004), the operations nearest to that return kept with preference, as
- * what can be relaxed is monotone. Then smaller ones are looked for among the operations that
- * had returned by then, and for a core that nobody can read among all; and what was refused or ended as a maybe
- * gives way to what was acknowledged, where that does as well. `passed`: so many returns leave an order for certain.
- * A core that nobody can read gives way to one that can be, which takes it that the others kept to their time: where few
- * values are written again and again, each of them could else come late and bring an old one back.
- * Told to stop, it gives the least that it found, or null for nothing.
+ * `hint` holds rows that contain a core, from a fast path. If it is null, bisection finds the first return that leaves no
+ * order (every prefix of a valid history is valid). Junker's QuickXplain (2004), which applies because relaxation is monotone,
+ * then shrinks the set, preferring operations near that return. Next, smaller cores are sought among the operations that had
+ * returned by then, or among all operations if the core is too large to read. Acknowledged operations replace rejected and
+ * `maybe` ones where possible. `passed` is the number of returns that certainly leave an order.
+ *
+ * A core too large to read is replaced by a readable one that assumes that the other operations were timely. Otherwise, if a
+ * few values are written repeatedly, any of those writes could take effect late and restore an old value. If stopped, returns
+ * the smallest core found so far, or null.
  */
 export function minimalCore(
   model: Model,
@@ -73,7 +73,7 @@ export function minimalCore(
   return timely?.isMinimal === true && timely.rows.length <= readableMax ? timely : core;
 }
 
-/** Null when it was told to stop. */
+/** Returns null if the search was stopped. */
 function unlessStopped<T>(search: () => T): T | null {
   try {
     return search();
@@ -94,7 +94,7 @@ function coreOfHint(
   const end = hint.reduce((last, row) => Math.max(last, operations.return[row] ?? 0), 0);
   const before = rows.filter((row) => (operations.call[row] ?? 0) < end);
   const probe = new Probe(model, operations, before, budget, minimalCostMax);
-  // What returned later may have seen a write that is not among these.
+  // An operation that returned later may have seen a write that is not among these rows.
   const all = withOutcome(probe).filter(
     (place) => (operations.return[before[place] ?? 0] ?? 0) <= end,
   );
@@ -116,7 +116,7 @@ function finish(probe: Probe, start: readonly number[], all = withOutcome(probe)
   return describe(probe, firmerCore(probe, all, core, firmerCostMax));
 }
 
-/** Places of operations for which being relaxed makes a difference, by return. */
+/** The places of the operations that relaxing would change, sorted by return. */
 function withOutcome(probe: Probe): number[] {
   const { outcome, count } = probe.relaxation.operations;
   const places = Array.from({ length: count }, (_, place) => place);

@@ -2,20 +2,21 @@ import { outcomes } from "../../history/operations.ts";
 import type { Probe } from "./probe.ts";
 import { explain, lastReturn, returnOf, shrinkCore } from "./shrink-core.ts";
 
-/** Of those that could take a place, so many are looked at: the ones that returned last. */
+/** The number of replacement candidates to examine, taken from those that returned last. */
 const candidatesMax = 256;
-/** Two a halving of those. */
+/** Two probes for each halving of the candidates. */
 const probesToFind = 2 * Math.log2(candidatesMax);
-/** For each operation of a core: to shrink it, and to show that it is minimal. */
+/** Probes per operation of a core, to shrink the core and prove it minimal. */
 const probesToShow = 4;
 
 /**
- * A minimal core with as few operations as `core`, or fewer, in which one that was refused gave way to one that was
- * acknowledged, and one that ended as a maybe to either, wherever that leaves no order. What was
- * acknowledged convinces; of a refusal a reader has to know what it says of the state. The operation that
- * no order passes stays. `core` itself when nothing firmer is found.
+ * Returns a minimal core, no larger than `core`, in which rejected operations are replaced by acknowledged ones, and `maybe`
+ * operations by either kind, wherever that still leaves no order. An acknowledged operation is more convincing, because a
+ * reader must work out what a rejection implies about the state. The operation at which every order fails is kept. Returns
+ * `core` itself if nothing better is found.
  *
- * Each takes one bisection (see `explain`) over the candidates and a few more probes, all of them together at most `costMax` units.
+ * Each replacement takes one bisection (see `explain`) over the candidates and a few more probes. The total cost is at most
+ * `costMax` units.
  */
 export function firmerCore(
   probe: Probe,
@@ -36,12 +37,12 @@ export function firmerCore(
   return firmer;
 }
 
-/** The codes rise: acknowledged, refused, maybe. */
+/** The outcome codes ascend: acknowledged, refused, maybe. */
 function weaknessOf(probe: Probe, place: number): number {
   return probe.relaxation.operations.outcome[place] ?? outcomes.open;
 }
 
-/** The core with another operation in this place, or as it is. */
+/** The core with this operation replaced by another, or unchanged if that is impossible. */
 function without(
   probe: Probe,
   universe: readonly number[],
@@ -60,7 +61,7 @@ function without(
   if (!probe.ask([...others, ...candidates]).isInvalid) return [...core];
   const instead = explain(probe, others, false, candidates);
   if (instead.length > 1) return [...core];
-  // With the new one an old one may be spared.
+  // The new operation may make an old one unnecessary.
   const found = shrinkCore(probe, [...others, ...instead]);
   return found.length <= core.length && isMinimalCore(probe, found) ? found : [...core];
 }

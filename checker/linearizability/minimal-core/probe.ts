@@ -4,26 +4,26 @@ import type { Operations } from "../../history/operations.ts";
 import { decide } from "../decide.ts";
 import { Relaxation } from "./relax.ts";
 
-/** Steps that one probe may take: a hard one is given up, and counts as no proof. */
+/** The step limit of one probe. A probe that exceeds it is abandoned and proves nothing. */
 const probeStepsMax = 20_000;
 
-/** What is known of a set of places that is kept. */
+/** The result of probing a set of kept places. */
 export type Probed = {
   /** No order of the relaxed history exists: the set contains a core. */
   readonly isInvalid: boolean;
-  /** Gives the places in an order that exists; null when none does, or the probe was given up. */
+  /** Returns the places in a valid order; null if there is none, or the probe was abandoned. */
   readonly order: (() => Int32Array) | null;
 };
 
 /**
- * Asks of sets of places whether the history stays without an order when only they are kept. Costs are
- * counted, not timed: a unit is an operation copied or a step of the search.
+ * Tests whether the history still has no order when only a given set of places is kept. Costs are counted, not timed: one unit
+ * is one copied operation or one search step.
  */
 export class Probe {
   readonly model: Model;
   readonly relaxation: Relaxation;
   cost = 0;
-  /** The fewest places that were asked of and have no order. */
+  /** The smallest probed set of places that has no order. */
   smallest: readonly number[] | null = null;
   readonly #budget: Budget;
   readonly #known = new Map<string, Probed>();
@@ -46,7 +46,7 @@ export class Probe {
     this.#costMax = costMax;
   }
 
-  /** Nothing more is found out: what is asked from now on is "not proven". */
+  /** Whether the budget is used up, so that every further probe returns "not proven". */
   get isSpent(): boolean {
     return this.cost > this.#costMax || this.#budget.shouldStop();
   }

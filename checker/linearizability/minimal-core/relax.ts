@@ -11,12 +11,12 @@ import type { Values } from "../../history/values.ts";
 import { stopSignal } from "../search/machines/machine.ts";
 
 /**
- * The history of one partition in which `kept` stays as it is and all else is relaxed: every other
- * observer is gone, every other mutation may take effect at any time after its call, or never (with
- * the result that it had). An order of the history is an order of this one, so if this one has none, neither
- * has the history. Mutations called after the last return of `kept` are left out: they change nothing.
+ * The history of one partition with `kept` unchanged and everything else relaxed. Every other observer is dropped, and every
+ * other mutation may take effect (with its recorded result) at any time after its call, or never. Any order of the original is
+ * an order of the relaxed history, so if the relaxed history has none, neither has the original. Mutations called after the
+ * last return of `kept` are omitted because they change nothing.
  *
- * With `areOthersTimely` every other mutation takes effect before its return, or never.
+ * With `areOthersTimely`, every other mutation takes effect before its return, or never.
  */
 export function relax(
   model: Model,
@@ -34,7 +34,7 @@ export function relax(
   return new Relaxation(model, operations, rows, { areOthersTimely }).keep(keptPlaces).operations;
 }
 
-/** Rows looked at between two questions whether to stop. */
+/** Rows processed between two polls of `shouldStop`. */
 const rowsUnasked = 4096;
 
 export type RelaxationOptions = {
@@ -51,7 +51,7 @@ export class Relaxation {
   readonly isObserver: Uint8Array;
   readonly areOthersTimely: boolean;
 
-  /** `rows` in the order of calls. Throws `stopSignal` when it was told to stop. */
+  /** `rows` must be in call order. Throws `stopSignal` if `shouldStop` returns true. */
   constructor(
     model: Model,
     operations: Operations,
@@ -88,7 +88,7 @@ export class Relaxation {
     const operations = pick(all, chosen);
     for (let row = 0; row < count; row++) {
       if (isKept[chosen[row] ?? 0] === 1) continue;
-      // It keeps its result: none at all is null for who was acknowledged, and unknown for others.
+      // The operation keeps its result. A missing result means null if it was acknowledged, and unknown otherwise.
       const hasNone = operations.output.form[row] === forms.none;
       if (hasNone && operations.outcome[row] === outcomes.ok)
         operations.output.form[row] = forms.plain;
@@ -105,7 +105,7 @@ export class Relaxation {
   }
 }
 
-/** The rows alone, their values numbered anew: what follows costs as much as they are many. */
+/** Copies only these rows and renumbers their values, so that later work depends only on the number of rows. */
 function select(operations: Operations, rows: Int32Array): Operations {
   const values = new SomeValues(operations.values);
   const own = pick(operations, rows);
@@ -160,7 +160,7 @@ function gather<C extends Column>(from: C, to: C, rows: Int32Array): C {
   return to;
 }
 
-/** Some of the values of a history, numbered in the order in which they are asked for. */
+/** A subset of a history's values, numbered in the order of first use. */
 class SomeValues implements Values {
   readonly #all: Values;
   readonly #ids: number[] = [0];

@@ -9,22 +9,22 @@ export function lastReturn(probe: Probe, places: readonly number[]): number {
   return places.reduce((last, place) => Math.max(last, returnOf(probe, place)), -1);
 }
 
-/** A minimal core within a prefix or a hint: the last one to return is in it, or stays if nothing is proven. */
+/** A minimal core within a prefix or a hint. The last operation to return is in it, or stays if nothing is proven. */
 export function shrinkCore(probe: Probe, start: readonly number[]): number[] {
   const end = lastReturn(probe, start);
   const byDistance = [...start].sort((a, b) => returnOf(probe, b) - returnOf(probe, a));
   const found = explain(probe, [], false, byDistance).sort((a, b) => a - b);
   const isFound = found.length > 0 && probe.ask(found).isInvalid;
   if (isFound && lastReturn(probe, found) <= end) return found;
-  // It was cut short: the least that is known to have no order, up to the same return.
+  // Shrinking was cut short. Use the smallest set known to have no order, up to the same return.
   const least = probe.smallest;
   const isLess = least !== null && least.length < start.length && lastReturn(probe, least) <= end;
   return isLess ? [...least].sort((a, b) => a - b) : [...start];
 }
 
 /**
- * QuickXplain: which of `left` are needed for a contradiction with `kept`. First ones are preferred; all of
- * them, once nothing more is found out.
+ * QuickXplain: finds which of `left` are needed for a contradiction with `kept`, preferring earlier entries. Returns all of
+ * them once the probe's budget is used up.
  */
 export function explain(
   probe: Probe,
@@ -33,7 +33,7 @@ export function explain(
   left: readonly number[],
 ): number[] {
   if (hasGrown && probe.ask(kept).isInvalid) return [];
-  // Naming what is asked costs as much as it is: a large core would take minutes beyond the end.
+  // Even building a probe's input takes linear time, so a large core would overrun the limit by minutes.
   if (left.length <= 1 || probe.isSpent) return [...left];
   const middle = left.length >> 1;
   const near = left.slice(0, middle);

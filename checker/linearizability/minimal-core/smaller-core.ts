@@ -3,12 +3,11 @@ import { Timeline } from "./forced-operations.ts";
 import type { Probe } from "./probe.ts";
 
 /**
- * The smallest core among the places of `universe`, if it is smaller than `core`; null when there is none
- * or `isSpent` came first.
+ * The smallest core among the places in `universe`, if it is smaller than `core`. Returns null if there is none, or if
+ * `isSpent` becomes true first.
  *
- * By hitting sets: the complement of a set that has an order must be hit by every core. The smallest set
- * that hits all the complements seen so far either is a core, and then none is smaller, or has an
- * order, which is grown and gives another complement.
+ * Uses hitting sets: every core must hit the complement of any set that has an order. The smallest set that hits all
+ * complements so far is either a smallest core, or has an order, in which case it is grown to give another complement.
  */
 export function smallerCore(
   probe: Probe,
@@ -17,7 +16,7 @@ export function smallerCore(
   isSpent: () => boolean,
 ): number[] | null {
   const complements: number[][] = [];
-  // Nearest to the end first: of equally small cores that is the one to read.
+  // Try the places nearest to the end first. Among equally small cores, that one is the easiest to read.
   const nearest = [...universe].reverse();
   for (let size = 1; size < core.length && !isSpent(); ) {
     const hitting = hittingSet(complements, size, []);
@@ -36,7 +35,7 @@ export function smallerCore(
   return null;
 }
 
-/** Keeps as many as have an order together; those that are left. */
+/** Keeps as many places as can be ordered together, and returns the rest. */
 function grow(
   probe: Probe,
   universe: readonly number[],

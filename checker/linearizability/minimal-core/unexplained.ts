@@ -3,7 +3,7 @@ import type { Anomaly } from "../../contracts/anomaly.ts";
 import type { CheckResult } from "../../contracts/checker.ts";
 import type { Operations } from "../../history/operations.ts";
 
-/** What is certain of a partition without an order (`rows`) before anything else is found out. */
+/** The anomaly for a partition without an order (`rows`), before any explanation is computed. */
 export function unexplained(operations: Operations, rows: Int32Array): Anomaly {
   const key = operations.keys[operations.key[rows[0] ?? -1] ?? -1];
   const where = key === undefined ? "" : ` on key ${key}`;
@@ -15,12 +15,12 @@ export function unexplained(operations: Operations, rows: Int32Array): Anomaly {
   };
 }
 
-/** A sentence of an explanation, and why there is no more of it. */
+/** Appends to an explanation the reason why it is incomplete. */
 export function cutShortText(text: string, why: string): string {
   return `${text}; the explanation was cut short: ${why}`;
 }
 
-/** A result that is certain, whose explanation had to end. */
+/** Marks a result whose verdict is certain but whose explanation was cut short. */
 export function cutShort(result: CheckResult, why: string): CheckResult {
   const anomalies = result.anomalies.map((anomaly) => {
     const text = anomaly.reason ?? anomaly.observed;

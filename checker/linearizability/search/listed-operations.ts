@@ -11,10 +11,7 @@ export type ListedOperations = {
   operationOf(row: number): Operation;
 };
 
-/**
- * Operations in any order, with any numbers as positions: of equal ones calls come before returns, so that
- * intervals are closed.
- */
+/** Accepts any order and any numeric positions. At equal positions calls precede returns, so intervals are closed. */
 export function listOf(list: readonly Operation[]): ListedOperations {
   const places = Int32Array.from(list, (_, place) => place);
   if (!isInOrder(list)) places.sort((a, b) => (list[a]?.call ?? 0) - (list[b]?.call ?? 0));

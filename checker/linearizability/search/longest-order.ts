@@ -1,13 +1,13 @@
 import { atLeast, grown } from "./tuple-set.ts";
 
-/** How far a search got: the configuration in which most completed operations were ordered, and the order. */
+/** Tracks how far a search got: the configuration with the most completed operations ordered, and that order. */
 export class LongestOrder {
   /** How many were; -1 before there is a configuration. */
   e: number = -1;
   frame: Int32Array<ArrayBuffer> = new Int32Array(16);
   #order = new Int32Array(64);
   #length = 0;
-  /** How much of it is still the beginning of the search's order: keeping the next one copies the rest. */
+  /** The length of the prefix still shared with the search's order. Saving the next order copies only the rest. */
   #shared = 0;
 
   clear(): void {
@@ -26,7 +26,7 @@ export class LongestOrder {
     this.#length = length;
   }
 
-  /** The search's order is another one from `length` on. */
+  /** Records that the search's order differs from `length` on. */
   part(length: number): void {
     if (length < this.#shared) this.#shared = length;
   }

@@ -2,42 +2,41 @@ import { never, type Operations } from "../../history/operations.ts";
 import { sortedByReturn } from "./sort-by-return.ts";
 import { atLeast, grown } from "./tuple-set.ts";
 
-/** How many operations are laid out between two questions whether to stop. */
+/** The number of operations laid out between two polls of `shouldStop`. */
 const stride = 1 << 12;
 
 /**
- * The operations of one partition, laid out for the search. Each has an *id*: completed operations by
- * return, then the open ones by call.
+ * The operations of one partition, laid out for the search. Each has an *id*: first the completed operations in return order,
+ * then the open ones in call order.
  *
- * A configuration of the search is "every operation whose return is before the e-th was ordered, and of
- * those under way at the e-th return, the ones in a mask". The mask has one bit a *slot*; operations that
- * are never under way together share a slot, so its size is the concurrency plus the number of open
- * operations that matter, whatever the length of the history.
+ * A search configuration means "every operation that returns before the e-th return is ordered, as are the operations in a
+ * mask among those in flight at that return". The mask has one bit per *slot*. Operations that never overlap share a slot, so
+ * the mask's size is the concurrency plus the number of relevant open operations, regardless of the history's length.
  *
- * The arrays are used again for the next partition, so only their first `count` (or `completed`) fields
- * mean anything. Order of calls: `load`, then flags are written, then `sweep`.
+ * The arrays are reused for the next partition, so only their first `count` (or `completed`) entries are meaningful. Call
+ * `load`, then write the flags, then call `sweep`.
  */
 export class Partition {
   count: number = 0;
-  /** How many of them are completed: ids from there on are open. */
+  /** The number of completed operations. Ids from this number on are open. */
   completed: number = 0;
   /** Place in the rows given, by id. */
   places: Int32Array<ArrayBuffer> = new Int32Array(64);
   call: Int32Array<ArrayBuffer> = new Int32Array(64);
   /** Ids in the order of calls. */
   idsByCall: Int32Array<ArrayBuffer> = new Int32Array(64);
-  /** Of completed operations. */
+  /** For completed operations only. */
   return: Int32Array<ArrayBuffer> = new Int32Array(64);
   /** 1 for an operation that may also never have happened. */
   isOptional: Uint8Array = new Uint8Array(64);
   isObserver: Uint8Array = new Uint8Array(64);
-  /** 1 for one that takes no slot: it has no part in the search, or never needs to be remembered. */
+  /** 1 for an operation without a slot: it takes no part in the search, or never needs to be remembered. */
   isSlotless: Uint8Array = new Uint8Array(64);
   /** -1 for none. */
   slots: Int32Array<ArrayBuffer> = new Int32Array(64);
-  /** 32-bit words of a mask. */
+  /** The number of 32-bit words in a mask. */
   words: number = 1;
-  /** Completed operations under way at return e: `underWay[from[e]]` to `underWay[from[e + 1]]`. */
+  /** Completed operations in flight at return e: `underWay[from[e]]` to `underWay[from[e + 1]]`. */
   from: Int32Array<ArrayBuffer> = new Int32Array(64);
   underWay: Int32Array<ArrayBuffer> = new Int32Array(64);
   /** How many open operations were called before return e. */
@@ -53,7 +52,7 @@ export class Partition {
     return 4 * (9 * this.places.length + this.underWay.length);
   }
 
-  /** Gives out ids to `rows`, which are in the order of calls. False when it was told to stop. */
+  /** Assigns ids to `rows`, which must be in call order. Returns false if stopped. */
   load(operations: Operations, rows: Int32Array, shouldStop: () => boolean): boolean {
     const count = rows.length;
     this.count = count;
@@ -79,10 +78,7 @@ export class Partition {
     return true;
   }
 
-  /**
-   * Goes through the calls and returns in time order, giving out slots and noting what is under way.
-   * False when it was told to stop.
-   */
+  /** Visits calls and returns in time order, assigning slots and recording what is in flight. False if stopped. */
   sweep(shouldStop: () => boolean): boolean {
     const { count, completed, places, call, from, openBefore, slots } = this;
     const ids = this.idsByCall;

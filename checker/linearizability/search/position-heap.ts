@@ -1,9 +1,9 @@
 import { never } from "../../history/operations.ts";
 
-/** Slots by a position each, the earliest first: a binary heap. A slot is in it once at most. */
+/** A binary heap of slots, earliest position first. Each slot is in it at most once. */
 export class PositionHeap {
   #heap = new Int32Array(64);
-  /** Of each slot. */
+  /** The position of each slot. */
   #positions = new Int32Array(64);
   #size = 0;
 

@@ -1,27 +1,21 @@
 import type { Partition } from "./partition.ts";
 
-/**
- * `exhausted`: the steps are used up. `full`: it would need more memory than allowed. `stopped`: it was told
- * to stop.
- */
+/** `exhausted`: out of steps. `full`: more memory is needed than allowed. `stopped`: `shouldStop` returned true. */
 export type SearchResult = "valid" | "invalid" | "exhausted" | "full" | "stopped";
 
 export type SearchProgress = {
-  /** How many completed operations were ordered at most, of how many. */
+  /** The highest number of completed operations that were ordered, and their total. */
   readonly ordered: number;
   readonly of: number;
-  /** The state there. */
+  /** The state at that point. */
   readonly state: string;
-  /** Place of the first to return that was not; -1 when all were. */
+  /** The place of the unordered operation that returned first; -1 if all were ordered. */
   readonly due: number;
-  /**
-   * Places of the others that were under way at its return and not ordered, in the order of calls, those that
-   * never returned last.
-   */
+  /** The places of the other unordered operations in flight at its return, in call order, with those that never returned last. */
   readonly open: Int32Array;
 };
 
-/** The `open` of a search that waits for return `e`, of those operations that are left. */
+/** Computes `open` from the remaining operations, for a search that is waiting at return `e`. */
 export function openAt(
   { completed, from, underWay, openBefore }: Partition,
   e: number,

@@ -1,13 +1,13 @@
-/** Moves of the insertion sort, in multiples of the length, before it gives up. */
+/** The insertion sort gives up after this many moves per element. */
 const movesMax = 32;
 const digitBits = 11;
 const digitMask = (1 << digitBits) - 1;
 
 /**
- * Sorts the first `count` returns, and their places along with them.
+ * Sorts the first `count` returns, together with their places.
  *
- * They come in the order of calls, so each is only as far from its place as operations overlap: insertion
- * is linear then. A history that overlaps very much is sorted by digits.
+ * The input is in call order, so each return is out of place only as far as operations overlap, which makes insertion sort
+ * linear. A history with very high overlap is radix-sorted instead.
  */
 export function sortedByReturn(returns: Int32Array, places: Int32Array, count: number): void {
   let moves = movesMax * count;

@@ -28,7 +28,7 @@ export class TimeLimits {
     }
   }
 
-  /** Whether everything to come is still possible at this progress. */
+  /** Whether all remaining operations are still possible at this progress. */
   isInTime(partition: Partition, configuration: Configuration, progress: number): boolean {
     const { e } = configuration;
     if (progress > (this.#limitsLater[e] ?? Infinity)) return false;

@@ -4,14 +4,14 @@ const emptyTable = 64;
 const soonCount = 512;
 
 /**
- * Tuples of 32-bit integers, all of one width, each met once and known by its number: open addressing in
- * one array, exact comparison. Can be emptied and used again without new arrays.
+ * Interns fixed-width tuples of 32-bit integers as numbers. Uses open addressing in one array, with exact comparison. It can
+ * be cleared and reused without allocating new arrays.
  */
 export class TupleSet {
   size: number = 0;
   #width: number;
   #tuples: Ints;
-  /** Index of the tuple plus one, or 0. A power of two, of which the first `#mask` + 1 are in use. */
+  /** Holds a tuple's index plus one, or 0. The length is a power of two; the first `#mask` + 1 entries are in use. */
   #table: Ints = new Int32Array(emptyTable);
   #mask: number = emptyTable - 1;
 
@@ -25,7 +25,7 @@ export class TupleSet {
     return 4 * (this.#tuples.length + this.#table.length);
   }
 
-  /** Bytes held after a few hundred more. */
+  /** Bytes held after a few hundred more tuples are added. */
   get bytesSoon(): number {
     const soon = this.size + soonCount;
     const tuples = soon * this.#width > this.#tuples.length ? 3 : 1;
@@ -33,7 +33,7 @@ export class TupleSet {
     return 4 * (tuples * this.#tuples.length + table * this.#table.length);
   }
 
-  /** Forgets all tuples; those to come may have another width. */
+  /** Removes all tuples. Later tuples may have a different width. */
   clear(width: number = this.#width): void {
     this.#table.fill(0, 0, this.#mask + 1);
     this.#mask = emptyTable - 1;
@@ -41,14 +41,14 @@ export class TupleSet {
     this.size = 0;
   }
 
-  /** Adds the tuple that starts at `offset`; false when it was there. */
+  /** Adds the tuple that starts at `offset`. Returns false if it was already present. */
   add(source: Int32Array, offset: number): boolean {
     const size = this.size;
     this.intern(source, offset);
     return this.size > size;
   }
 
-  /** The number of the tuple that starts at `offset`, from 0 in the order of their coming. */
+  /** The number of the tuple that starts at `offset`, from 0 in order of insertion. */
   intern(source: Int32Array, offset: number): number {
     const place = this.#placeOf(source, offset);
     const entry = this.#table[place] ?? 0;
@@ -63,7 +63,7 @@ export class TupleSet {
     return this.size - 1;
   }
 
-  /** The number of the tuple, or -1 when it has not come. */
+  /** The number of the tuple, or -1 if it is absent. */
   find(source: Int32Array, offset: number): number {
     return (this.#table[this.#placeOf(source, offset)] ?? 0) - 1;
   }
@@ -114,7 +114,7 @@ export class TupleSet {
   }
 }
 
-/** A copy of at least twice the length, with room for `length` integers. */
+/** A copy of at least twice the length, with space for `length` integers. */
 export function grown(array: Ints, length: number = 0): Ints {
   const longer = new Int32Array(Math.max(array.length * 2, length));
   longer.set(array);

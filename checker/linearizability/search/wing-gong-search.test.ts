@@ -14,7 +14,7 @@ import { WingGongSearch } from "./wing-gong-search.ts";
 
 const unlimited = { stepsMax: Infinity, configurationsMax: Infinity, shouldStop: () => false };
 
-/** The model without what decides before the search does. */
+/** The model without the shortcuts that would decide before the search. */
 function searched(name: string): Model {
   const { fastPath: _, ...model } = models[name] as Model;
   return model;
@@ -29,7 +29,7 @@ function read(index: number, output: unknown): Operation {
   return { ...at, f: "read", input: null, output, outcome: "ok" };
 }
 
-t.test("thousands of open operations cost nothing when nobody wants them", async (t) => {
+t.test("thousands of open operations cost nothing if no operation needs them", async (t) => {
   const count = 5000;
   const writes = Array.from({ length: count }, (_, i) => open(i, "write", i + 1));
   const links = 300;
@@ -52,7 +52,7 @@ t.test("thousands of open operations cost nothing when nobody wants them", async
   }
 });
 
-t.test("a slow step does not outlast the time limit by a tenth", async (t) => {
+t.test("a slow step overruns the time limit by less than a tenth", async (t) => {
   let now = 0;
   const model = defineModel<unknown>({
     init: () => null,
@@ -74,7 +74,7 @@ t.test("a slow step does not outlast the time limit by a tenth", async (t) => {
   t.ok(now <= 2200, `stopped at ${now}`);
 });
 
-t.test("laying out a large partition asks whether to stop", async (t) => {
+t.test("laying out a large partition polls shouldStop", async (t) => {
   const shape = { model: "register", operations: 200_000, clients: 20, keys: 1, seed: 7 } as const;
   const operations = generateLarge({ ...shape, unknown: 0 });
   for (const name of ["register", "cas-register"]) {
@@ -86,7 +86,7 @@ t.test("laying out a large partition asks whether to stop", async (t) => {
   }
 });
 
-t.test("what is unknown says how far it got, and what was open there", async (t) => {
+t.test("an unknown result reports its progress and the open operations", async (t) => {
   const operations = [open(0, "cas", [1, 2]), read(1, null), read(2, 2), open(3, "write", 1)];
   const search = new WingGongSearch(searched("cas-register"), operations);
   t.equal(search.advance(Infinity, Infinity), "invalid");
@@ -95,7 +95,7 @@ t.test("what is unknown says how far it got, and what was open there", async (t)
   t.same([...places], [0], "not the write, which is called later");
 });
 
-t.test("a search over columns is used again for every partition", async (t) => {
+t.test("a search over columns is reused for every partition", async (t) => {
   const shape = {
     model: "versioned-kv",
     operations: 3000,
@@ -111,7 +111,7 @@ t.test("a search over columns is used again for every partition", async (t) => {
   t.ok(ordered > 2500 && ordered <= operations.count, `${ordered} operations ordered`);
 });
 
-t.test("orders are right also when another history was decided in between", async (t) => {
+t.test("orders stay correct if another history is decided in between", async (t) => {
   const shape = { model: "register", operations: 300, clients: 5, keys: 5 } as const;
   const model = searched("register");
   const operations = generateLarge({ ...shape, unknown: 0.05, seed: 1 });
@@ -121,8 +121,8 @@ t.test("orders are right also when another history was decided in between", asyn
   t.equal(verifyWitness(model, operations, decision.witnesses()), null);
 });
 
-t.test("an unknown outcome before its return may need what only it asks for", async (t) => {
-  // The read is called after the cas returned, so nothing else asks for "a" while the cas is open.
+t.test("a maybe operation may need a state that no other operation tests for", async (t) => {
+  // The read is called after the cas returned, so nothing else tests for "a" while the cas is open.
   const maybe = { ...open(1, "cas", ["a", "b"]), outcome: "maybe", call: 4, return: 5 } as const;
   const operations = [open(0, "write", "a"), open(2, "write", "a"), maybe, read(8, "b")];
   const model = searched("cas-register");
@@ -130,7 +130,7 @@ t.test("an unknown outcome before its return may need what only it asks for", as
   t.equal(new WingGongSearch(model, operations).advance(Infinity, Infinity), "valid");
 });
 
-t.test("a text that a put made may have grown from nothing before", async (t) => {
+t.test("a string that a put set may also have grown from the empty string earlier", async (t) => {
   const at = (index: number) => ({ index, process: 0, call: index, return: index + 0.5 });
   const ok = { outcome: "ok", output: null } as const;
   const operations: Operation[] = [
@@ -143,7 +143,7 @@ t.test("a text that a put made may have grown from nothing before", async (t) =>
   t.equal(new WingGongSearch(searched("kv"), operations).advance(Infinity, Infinity), "valid");
 });
 
-t.test("texts: what somebody saw waits for its place, though the text is lost", async (t) => {
+t.test("strings: an observed write waits for its place in an unobserved state", async (t) => {
   const at = { input: null, output: null, outcome: "ok" } as const;
   const own = (index: number, f: string, input: string, call: number, end: number): Operation => {
     return { ...at, index, process: index, f, input, call, return: end };
@@ -173,7 +173,7 @@ t.test("texts: what somebody saw waits for its place, though the text is lost", 
 });
 
 t.test(
-  "texts that are replaced: appends that nobody saw cost no choice once the text is lost",
+  "replaced strings: unobserved appends add no choices once the state is unobserved",
   async (t) => {
     const shape = { model: "kv", operations: 1000, clients: 14, keys: 1, rotateAfter: Infinity };
     const ops = generateHistory({ ...shape, lost: 0, maybe: 0, values: null }, createRandom(2));

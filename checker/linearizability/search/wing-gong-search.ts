@@ -21,50 +21,48 @@ const headLength = 6;
 const eAt = 0;
 const stateAt = 1;
 const witnessAt = 2;
-/** The next choice, where they end, and where they begin. The due operation comes before them. */
+/** The next choice, and the end and start of the choices. The due operation is tried before them. */
 const cursorAt = 3;
 const choicesEndAt = 4;
 const choicesAt = 5;
 /** At `cursorAt` of a fresh frame: the due operation was not tried. */
 const untried = -1;
-/** At `cursorAt`: the due operation was tried, other choices were not looked for. */
+/** At `cursorAt`: the due operation was tried, but the other choices are not listed yet. */
 const unlisted = -2;
 
-/** Steps between two questions whether to stop. */
+/** Steps between two polls of `shouldStop`. */
 const sliceSteps = 4096;
-/** Configurations between two looks at the memory. */
+/** Configurations between two memory checks. */
 const sliceConfigurations = 256;
-/** What `configurationsMax` of a budget counts. */
+/** The size of the unit that a budget's `configurationsMax` counts. */
 const configurationBytes = 64;
 const noStop = (): boolean => false;
 
 /**
  * Decides whether one partition of a history is linearizable.
  *
- * Depth-first search over configurations (Wing & Gong 1993) with a memo of those met (Lowe 2017). The
- * memo's key is not the set of all ordered operations but its compact form, see `Partition`. Exact
- * reductions:
+ * Runs a depth-first search over configurations (Wing & Gong 1993) and memoizes the visited ones (Lowe 2017). The memo key is
+ * a compact form of the set of ordered operations (see `Partition`). The search uses these exact reductions:
  *
- * - An *observer* that is legal is ordered at once: moving an operation that changes nothing to an
- *   earlier place keeps every later step legal.
- * - An *optional* operation (open, or lax `maybe`) is used only right before one that it enables: one
- *   that is legal after it and ends in another state than without it. Take an order with the fewest
- *   optional operations: one whose successor does not care can be dropped or moved behind it. Only
- *   a lax `maybe` cannot be moved behind its return, so there both cases are tried.
- * - A *blind* operation goes at once when neither the state before nor the one after it is needed by an
- *   operation to come: taken out of its later place it is missed there by nobody.
- * - Of equal open operations the earliest goes first.
- * - States that the model's look-ahead rules out are not entered, nor those that are not told apart.
+ * - A legal *observer* is ordered immediately. It changes nothing, so moving it earlier keeps every later step legal.
+ * - An *optional* operation (open, or lax `maybe`) is used only right before an operation that it enables, that is, one that
+ *   is legal after it and ends in a different state than without it. In an order with the fewest optional operations, one
+ *   whose successor is unaffected can be dropped or moved after that successor. Only a lax `maybe` cannot be moved past its
+ *   return, so both cases are tried there.
+ * - A *blind* operation is ordered immediately if no remaining operation needs the state before or after it, because nothing
+ *   then depends on it in its later place.
+ * - Among equal open operations, the earliest goes first.
+ * - States that the model's look-ahead rules out are not entered, nor are states indistinguishable from visited ones.
  *
- * Worst case exponential in the concurrency, as the problem is NP-complete: hence the budget. Does not
- * give a smallest counterexample. A search can be loaded with another partition when it is done.
+ * The problem is NP-complete, so the worst case is exponential in the concurrency, and the search needs a budget. It does not
+ * produce a smallest counterexample. A finished search can be loaded with another partition.
  */
 export class WingGongSearch {
-  /** Choices looked at, of all partitions loaded. */
+  /** The number of choices examined, over all loaded partitions. */
   steps: number = 0;
   readonly #model: Model;
   #columns: Operations;
-  /** Of a list: place in it by row. */
+  /** If the search was built from a list: each row's place in that list. */
   readonly #places: Int32Array | null;
   readonly #partition = new Partition();
   readonly #machine: Machine;
@@ -75,21 +73,18 @@ export class WingGongSearch {
   #stride = headLength + 1;
   #frames = new Int32Array(256);
   #depth = 0;
-  /** The configuration being made; memo keys are its first two fields and the mask. */
+  /** The configuration being built. Its first two fields and its mask form the memo key. */
   #draft = new Int32Array(headLength + 1);
   #key = new Int32Array(3);
   #witness = new Int32Array(64);
   readonly #furthest = new LongestOrder();
   #isBroken = false;
-  // The configuration whose choices are asked for.
+  // The configuration whose choices are being listed.
   e: number = 0;
   state: number = 0;
   #base = 0;
 
-  /**
-   * Over operations in columns, to be loaded with the rows of a partition; or over a list, which is one
-   * partition and loaded at once.
-   */
+  /** Takes either columns, whose rows you `load` later, or a list, which is loaded immediately as one partition. */
   constructor(
     model: Model,
     operations: readonly Operation[] | Operations,
@@ -104,14 +99,14 @@ export class WingGongSearch {
     if (list !== null) this.load(list.rows);
   }
 
-  /** Goes over to another history of the same model, to be loaded. False when that takes a new search. */
+  /** Switches to another history of the same model; call `load` next. Returns false if a new search is needed. */
   turnTo(operations: Operations): boolean {
     if (this.#places !== null || !turnMachine(this.#machine, this.#model, operations)) return false;
     this.#columns = operations;
     return true;
   }
 
-  /** Takes the rows of a partition, in the order of calls. False when it was told to stop. */
+  /** Loads the rows of a partition, in call order. Returns false if stopped. */
   load(rows: Int32Array, shouldStop: () => boolean = noStop): boolean {
     this.#rows = rows;
     this.#isBroken = false;
@@ -133,13 +128,13 @@ export class WingGongSearch {
     return Math.ceil(bytes / configurationBytes);
   }
 
-  /** The order found, after `valid`, as places in the rows: without those that never happened. */
+  /** After `valid`: the order found, as places in the rows. Omits operations that never happened. */
   get witness(): Int32Array {
     const length = this.#draft[witnessAt] ?? 0;
     return this.#witness.subarray(0, length).map((id) => this.#placeOf(id));
   }
 
-  /** How many completed operations were ordered at most. */
+  /** The highest number of completed operations that were ordered. */
   get ordered(): number {
     return Math.max(0, this.#furthest.e);
   }
@@ -157,8 +152,8 @@ export class WingGongSearch {
   }
 
   /**
-   * Goes on for about `stepsMax` more steps. `full`: it would need more than `sizeMax` configurations.
-   * `shouldStop` is asked every few thousand steps, and every few calls of the model's functions.
+   * Continues for about `stepsMax` more steps. Returns `full` if it would need more than `sizeMax` configurations. Polls
+   * `shouldStop` every few thousand steps, and every few calls of the model's functions.
    */
   advance(stepsMax: number, sizeMax: number, shouldStop: () => boolean = noStop): SearchResult {
     if (this.#isBroken) return "stopped";
@@ -168,7 +163,7 @@ export class WingGongSearch {
     );
   }
 
-  /** What `act` gives, or null when it was told to stop in the middle of something. */
+  /** Returns the result of `act`, or null if it was stopped partway. */
   #untilStopped<T>(shouldStop: () => boolean, act: () => T): T | null {
     this.#machine.shouldStop = shouldStop;
     try {
@@ -226,7 +221,7 @@ export class WingGongSearch {
     return true;
   }
 
-  /** After an operation that was taken for an observer changed a state. */
+  /** Restarts the search after a presumed observer changed a state. */
   #startAgain(): void {
     this.#machine.load(this.#partition, this.#rows, noStop);
     this.#partition.sweep(noStop);
@@ -319,7 +314,7 @@ export class WingGongSearch {
     draft[witnessAt] = length + 1;
   }
 
-  /** Pushes the draft as a frame; false when it was met before or leads nowhere. */
+  /** Pushes the draft as a frame. Returns false if it was visited before or is a dead end. */
   #enter(): boolean {
     const draft = this.#draft;
     this.#passReturns();
@@ -349,7 +344,7 @@ export class WingGongSearch {
     return true;
   }
 
-  /** Orders what can go without a choice, and goes on to the first return that is not settled. */
+  /** Orders the operations that need no choice, and advances to the first return that is not settled. */
   #passReturns(): void {
     const { completed, slots } = this.#partition;
     const draft = this.#draft;
@@ -378,7 +373,7 @@ export class WingGongSearch {
     }
   }
 
-  /** Orders one blind operation that nobody can tell from having gone later; false if there is none. */
+  /** Orders one blind operation if doing so now is indistinguishable from doing so later. False if there is none. */
   #orderBlind(e: number): boolean {
     const { from, underWay } = this.#partition;
     const machine = this.#machine;

@@ -4,9 +4,9 @@ import { forms, type Operations, outcomes, type ValueColumn } from "../../histor
 const { ok, refused } = outcomes;
 
 /**
- * `read`, `write` and `cas` of single values as rules: the state is the id of the value, and 0.
+ * `read`, `write` and `cas` of single values as rules. The state is the pair (value id, 0).
  *
- * A history in which a value itself has the form of a pair or of a versioned value has no such form.
+ * A history cannot be expressed as these rules if one of its values is itself a pair or a versioned value.
  */
 export const registerRules: RuleForm = {
   rises: false,
@@ -48,7 +48,7 @@ function writeCas(rule: Rule, from: number, outcome: number | undefined, sawNone
     rule.onMiss = outcome === ok ? effects.impossible : effects.stay;
     return;
   }
-  // Refused: it saw another value, or no value at all.
+  // Rejected: the operation saw another value, or no value at all.
   rule.a = sawNone ? 0 : from;
   rule.onHit = sawNone ? effects.stay : effects.impossible;
   rule.onMiss = sawNone ? effects.impossible : effects.stay;

@@ -4,9 +4,9 @@ import { forms, type Operations, outcomes } from "../../history/operations.ts";
 const { ok, refused } = outcomes;
 
 /**
- * `get` and conditional `put` as rules: the state is the id of the value, and the version.
+ * `get` and conditional `put` as rules. The state is the pair (value id, version).
  *
- * A history with other arguments or results than values with versions has no such form.
+ * A history can be expressed as these rules only if all its arguments and results are versioned values.
  */
 export const versionedRules: RuleForm = {
   rises: true,
@@ -41,7 +41,7 @@ export const versionedRules: RuleForm = {
   describe: ({ values }, a, b) => (b === 0 ? "absent" : `${values.text(a)} at version ${b}`),
 };
 
-/** `ErrNoKey` is said of an absent key only, every other refusal of a present one with another version. */
+/** `ErrNoKey` means that the key is absent. Any other rejection means that it exists with another version. */
 function writeRefused(rule: Rule, version: number, sawNone: boolean): void {
   if (!sawNone) {
     rule.test = tests.secondOrZero;
@@ -59,7 +59,7 @@ function writeRefused(rule: Rule, version: number, sawNone: boolean): void {
 function isVersioned({ count, f, input, output, outcome }: Operations, get: number): boolean {
   for (let row = 0; row < count; row++) {
     if (f[row] !== get) {
-      // One more than a version must fit too.
+      // The version plus one must also fit.
       if (input.form[row] !== forms.versioned || input.b[row] === 0x7fff_ffff) return false;
     } else if (outcome[row] === ok && output.form[row] !== forms.versioned) return false;
   }

@@ -1,6 +1,6 @@
 import type { Op } from "../../history/history.ts";
 
-/** A history of one key that has no order, and what is to be said of it. */
+/** A single-key history that has no order, with its expected explanation. */
 export type Case = {
   readonly model: string;
   readonly kind: string;
@@ -12,7 +12,7 @@ export type Case = {
 /** Each operation: process, f, value of the invocation, and of the completion (or its error). */
 export type Step = readonly [process: number, f: string, asked: unknown, answer?: unknown];
 
-/** Operations one after the other; `error` in an answer ends it with `fail`. */
+/** Sequential operations. A result that has `error` ends its operation with `fail`. */
 export function inTurn(...steps: readonly Step[]): Op[] {
   return steps.flatMap(([process, f, asked, answer], place): Op[] => {
     const common = { process, f, key: "k" };

@@ -2,7 +2,7 @@ import type { Op } from "../../history/history.ts";
 import { script } from "../script.ts";
 import { type Case, inTurn, type Step } from "./case.ts";
 
-/** The same after an add of 1 that ended with ErrMaybe. */
+/** Sequential operations after an add of 1 that ended with ErrMaybe. */
 function afterErrMaybe(...steps: readonly Step[]): Op[] {
   const common = { time: 0, process: 7, f: "add", key: "k" } as const;
   const add: readonly Op[] = [
@@ -23,7 +23,7 @@ function readsSideBySide(): Op[] {
   );
 }
 
-/** Of sets, counters and queues. */
+/** Cases for sets, counters and queues. */
 export const ofCollections: Readonly<Record<string, Case>> = {
   "element that nobody added": {
     model: "set",

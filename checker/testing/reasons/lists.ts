@@ -1,7 +1,7 @@
 import { lost, script } from "../script.ts";
 import { type Case, inTurn } from "./case.ts";
 
-/** Of lists with elements that were appended more than once. */
+/** Cases for lists with elements that were appended more than once. */
 export const ofLists: Readonly<Record<string, Case>> = {
   "one of two equal elements is lost": {
     model: "append-list",

@@ -2,7 +2,7 @@ import type { Op } from "../../history/history.ts";
 import { done, failed, lost, script } from "../script.ts";
 import { type Case, inTurn } from "./case.ts";
 
-/** Nobody knows what became of the first acquire. */
+/** The outcome of the first acquire is unknown. */
 function heldBeforeGranted(): Op[] {
   return script(
     [7, "invoke", "acquire"],
@@ -14,7 +14,7 @@ function heldBeforeGranted(): Op[] {
   );
 }
 
-/** Of locks. */
+/** Cases for locks. */
 export const ofLocks: Readonly<Record<string, Case>> = {
   "two holders": {
     model: "mutex",

@@ -4,7 +4,7 @@ import { type Case, inTurn, type Step } from "./case.ts";
 
 const at = (value: string | null, version: number) => ({ value, version });
 
-/** The same while writes of "a" and "b" are under way for ever. */
+/** Sequential operations, while writes of "a" and "b" stay in flight forever. */
 function besideWriters(...steps: readonly Step[]): Op[] {
   const writers = ["a", "b", "a", "b"].map((value, place): Op => {
     return {
@@ -20,7 +20,7 @@ function besideWriters(...steps: readonly Step[]): Op[] {
   return [...writers, ...inTurn(...steps)].map((op, index) => ({ ...op, index }));
 }
 
-/** The same while puts are under way for ever. */
+/** Sequential operations, while `puts` stay in flight forever. */
 function beside(puts: readonly unknown[], ...steps: readonly Step[]): Op[] {
   const lost = puts.map((value, place): Op => {
     const common = { index: place, time: 0, process: 7 + place, key: "k" } as const;
@@ -29,7 +29,7 @@ function beside(puts: readonly unknown[], ...steps: readonly Step[]): Op[] {
   return [...lost, ...inTurn(...steps)].map((op, index) => ({ ...op, index }));
 }
 
-/** A put that is refused at the version that the key has, while another one at that version is under way. */
+/** A put that is rejected at the key's current version, while another put at that version is in flight. */
 function refusedBesideAnother(): Op[] {
   return script(
     [0, "invoke", "put", at("a", 0)],
@@ -45,7 +45,7 @@ function refusedBesideAnother(): Op[] {
   );
 }
 
-/** Two puts at version 1 side by side, the second of which ends so, and then a read. */
+/** Two concurrent puts at version 1, the second of which ends with `end`, followed by a read. */
 function rivals(end: "ok" | "info"): Op[] {
   return script(
     [0, "invoke", "put", at("a", 0)],
@@ -59,7 +59,7 @@ function rivals(end: "ok" | "info"): Op[] {
   );
 }
 
-/** Of registers, stores of keys and lists. */
+/** Cases for registers, key-value stores and lists. */
 export const ofStores: Readonly<Record<string, Case>> = {
   "stale read of a version": {
     model: "versioned-kv",

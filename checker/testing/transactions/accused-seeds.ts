@@ -3,7 +3,7 @@ import { transactionsOf } from "../../transactions/history/transactions-of.ts";
 import { createRandom } from "../random.ts";
 import { type DatabaseShape, playTransactions } from "./simulated-database.ts";
 
-/** Which of so many seeds show a database break the isolation that it promises. */
+/** The seeds, out of `count`, for which a database violates the isolation level that it claims. */
 export function accusedSeeds(shape: DatabaseShape, count: number): number[] {
   const options = { consistency: shape.isolation, assume: [] };
   return Array.from({ length: count }, (_, at) => at + 1).filter((seed) => {

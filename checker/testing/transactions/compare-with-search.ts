@@ -13,9 +13,9 @@ import {
 
 export type Comparison = {
   readonly histories: number;
-  /** Seeds of histories of which the checker excluded a level that is possible. */
+  /** Seeds of histories for which the checker excluded a level that is possible. */
   readonly tooStrict: readonly string[];
-  /** Histories of which it left a level that is impossible. */
+  /** The number of histories for which it allowed a level that is impossible. */
   readonly tooLenient: number;
   /** Histories that exclude a level. */
   readonly excluded: number;
@@ -27,7 +27,7 @@ const isolations: readonly Isolation[] = [
   "read-committed",
 ];
 
-/** Small histories of good and bad databases, judged by the checker and by exhaustive search. */
+/** Compares the checker with exhaustive search on small histories of correct and faulty databases. */
 export function compareWithSearch(
   kind: DatabaseShape["kind"],
   { seeds, from = 1 }: { readonly seeds: number; readonly from?: number },
@@ -62,7 +62,7 @@ export function compareWithSearch(
   return { histories: seeds, tooStrict, tooLenient, excluded };
 }
 
-/** The same with one read that shows an earlier value. */
+/** The same history, with one read that returns an earlier value. */
 function makeStale(ops: readonly Op[], random: Random): readonly Op[] {
   const read = random.pick(ops.filter(({ type }) => type === "invoke")).process;
   return ops.map((op) => {

@@ -2,7 +2,7 @@ import type { Op } from "../../history/history.ts";
 
 type Accesses = readonly (readonly [f: "append" | "w" | "r", key: string, value: unknown])[];
 
-/** Committed transactions, each of a process of its own; all of them begin before the first one ends. */
+/** Committed transactions, each in a separate process. All of them begin before the first one ends. */
 export function together(...transactions: readonly Accesses[]): Op[] {
   return numbered([...transactions.map(begin), ...transactions.map(commit)]);
 }

@@ -2,7 +2,7 @@ import { isSameJson } from "../../base/json.ts";
 import type { Op } from "../../history/history.ts";
 import type { Level } from "../../transactions/levels.ts";
 
-/** Levels that an exhaustive search can tell. */
+/** The levels that the exhaustive search can decide. */
 export const searchedLevels: readonly SearchedLevel[] = [
   "strict-serializable",
   "strong-session-serializable",
@@ -22,14 +22,14 @@ type State = ReadonlyMap<number, unknown>;
 type Transaction = {
   readonly process: number;
   readonly call: number;
-  /** Infinity: nobody knows whether it took effect, and when. */
+  /** Infinity if it is unknown whether and when the transaction took effect. */
   readonly end: number;
   readonly accesses: readonly Access[];
 };
 
 /**
- * Whether a small history could have come from a database of that level: tries every order of commits and, for snapshot isolation,
- * every snapshot. It knows nothing of graphs.
+ * Whether a small history could have come from a database at this level. Tries every commit order and, for snapshot isolation,
+ * every snapshot. Uses no dependency graphs.
  */
 export function isPossible(ops: readonly Op[], level: SearchedLevel): boolean {
   const transactions = transactionsOf(ops);
@@ -50,7 +50,7 @@ type Search = {
   isBefore(a: Transaction, b: Transaction): boolean;
   readonly isSnapshot: boolean;
   readonly committed: readonly Transaction[];
-  /** Before the first commit, after it, and so on. */
+  /** The states before the first commit and after each commit. */
   readonly states: readonly State[];
 };
 
@@ -91,7 +91,7 @@ function isEmptyList(value: unknown): boolean {
   return Array.isArray(value) && value.length === 0;
 }
 
-/** Without those that failed. */
+/** Omits failed transactions. */
 function transactionsOf(ops: readonly Op[]): Transaction[] {
   const transactions: Transaction[] = [];
   for (const op of ops) {

@@ -1,10 +1,10 @@
 import type { Op, OpType } from "../../history/history.ts";
 import type { Random } from "../random.ts";
 
-/** What the database promises, each kept as real ones do. */
+/** The isolation level that the database claims. Each is implemented the way real databases do it. */
 export type Isolation = "strict-serializable" | "strong-snapshot-isolation" | "read-committed";
 
-/** What is wrong with it. */
+/** The bugs that the database can have. */
 export const weaknesses = [
   "reads-not-validated",
   "writes-not-validated",
@@ -27,35 +27,35 @@ export type DatabaseShape = {
   readonly transactions: number;
   readonly processes: number;
   readonly keys: number;
-  /** Micro-operations of a transaction at most. */
+  /** The maximum number of micro-operations per transaction. */
   readonly length: number;
-  /** Share of transactions of which nobody hears; half of these take effect, perhaps later. */
+  /** Share of transactions with an unknown outcome. Half of these take effect, possibly later. */
   readonly unknown: number;
 };
 
 type Value = readonly number[] | number | null;
 type Access = readonly [f: "r" | "append" | "w", key: number, value: Value];
 
-/** A transaction under way. */
+/** A transaction in flight. */
 type Actor = {
   process: number;
   readonly accesses: readonly Access[];
-  /** With what was read. */
+  /** The accesses performed so far, with the values read. */
   readonly done: Access[];
-  /** Commits that it sees. */
+  /** The number of commits that it sees. */
   snapshot: number;
   isBegun: boolean;
-  /** Keys whose new value others see. */
+  /** The number of keys whose new value is visible to others. */
   installed: number;
   /** Null until it is decided. */
   outcome: "ok" | "fail" | null;
-  /** Its client heard nothing and went on as another process. */
+  /** Its client got no response and continued as another process. */
   isAbandoned: boolean;
 };
 
 type Version = { readonly commit: number; readonly value: Value };
 
-/** Plays clients against a database, step by step in an order that `random` draws, and answers the history that they record. */
+/** Runs clients against a database, step by step in an order chosen by `random`, and returns their history. */
 export function playTransactions(shape: DatabaseShape, random: Random): Op[] {
   const database = new Database(shape, random);
   const ops: Op[] = [];
@@ -105,9 +105,9 @@ class Database {
   readonly #shape: DatabaseShape;
   readonly #random: Random;
   readonly #versions: Version[][];
-  /** Values that were written to each key. */
+  /** The number of values written to each key. */
   readonly #written: number[];
-  /** Who may write a key until it commits: read committed needs no more. */
+  /** The transaction that holds each key's write lock until it commits. Read committed needs nothing more. */
   readonly #locks = new Map<number, Actor>();
   #commits = 0;
 
@@ -130,7 +130,7 @@ class Database {
     return { process, accesses, done: [], ...state };
   }
 
-  /** One step: to begin, one access, or to commit. */
+  /** Performs one step: begin, one access, or commit. */
   advance(actor: Actor): void {
     if (!actor.isBegun) {
       const isOld = this.#has("old-snapshots") && this.#random.chance(0.5);
@@ -205,12 +205,12 @@ class Database {
     });
   }
 
-  /** Whether all keys are done. */
+  /** Returns whether all keys are installed. */
   #install(actor: Actor): boolean {
     const { done } = actor;
     const keys = [...new Set(done.filter(([f]) => f !== "r").map(([, key]) => key))];
     if (keys.length > 1 && this.#has("forgotten-keys") && this.#random.chance(0.5)) keys.pop();
-    // Torn: others may begin between the first key and the last.
+    // With torn commits, other transactions may begin between the first key and the last.
     const count = this.#has("torn-commits") ? 1 : keys.length;
     this.#commits++;
     for (const key of keys.slice(actor.installed, actor.installed + count)) {

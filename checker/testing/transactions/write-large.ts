@@ -9,7 +9,7 @@ export type LargeTransactions = {
 const clients = 10;
 const keysInUse = 10;
 const operations = 4;
-/** Writes of a key before another one takes its place. */
+/** The number of writes to a key before another key replaces it. */
 const writesPerKey = 16;
 const flushAt = 2 ** 20;
 
@@ -41,7 +41,7 @@ export function writeLarge(path: string, { kind, transactions }: LargeTransactio
     if (key.asked === writesPerKey) keys[at] = fresh();
     return [kind === "list-append" ? "append" : "w", key, key.asked];
   };
-  /** All of it happens at the moment of its return. */
+  /** The whole transaction takes effect at the moment of its return. */
   const commit = (process: number): void => {
     const value = open[process]?.map(([f, { name, values }, written]) => {
       if (written !== null) values.push(written);

@@ -4,7 +4,7 @@ import type { NamedTransaction } from "./isolation-anomaly.ts";
 /** By code of `endings`. */
 const outcomes = ["ok", "fail", "info"] as const;
 
-/** How sentences call a transaction: by the index of its invocation. */
+/** A transaction's name in explanations, based on the index of its invocation. */
 export function nameOf({ index }: Transactions, t: number): string {
   return `T${index[t]}`;
 }
@@ -48,7 +48,7 @@ export function readAt(transactions: Transactions, at: number): unknown {
 
 const elementsMax = 6;
 
-/** A value for a sentence: of a long list its end. */
+/** Shortens a value for an explanation. For a long list, shows the end. */
 export function shorten(value: unknown): string {
   if (!Array.isArray(value) || value.length <= elementsMax) return JSON.stringify(value);
   const end = value.slice(-elementsMax).map((element) => JSON.stringify(element));

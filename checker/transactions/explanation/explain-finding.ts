@@ -4,7 +4,7 @@ import type { Transactions } from "../history/transactions.ts";
 import { nameOf, readAt, shorten, versionValue } from "./describe-transaction.ts";
 
 type Words = {
-  /** The transaction that shows it, and the first that it contradicts. */
+  /** The transaction that shows the anomaly, and the first one that it contradicts. */
   readonly first: string;
   readonly second: string;
   readonly key: string;
@@ -35,7 +35,7 @@ const sentences: Partial<Record<AnomalyName, (words: Words) => string>> = {
     `${second} and ${first} both read ${key} = ${seen} and then wrote it: one did not know of the other`,
 };
 
-/** An anomaly without a cycle, in a sentence. */
+/** Explains an anomaly without a cycle in one sentence. */
 export function explainFinding(transactions: Transactions, finding: Finding): string {
   const {
     name,

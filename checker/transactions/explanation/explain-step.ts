@@ -9,11 +9,11 @@ const names = new Map<number, DependencyName>(
   Object.entries(dependencies).map(([name, kind]) => [kind, name as DependencyName]),
 );
 
-/** What two transactions did to one key: the accesses of it that make a dependency. */
+/** The accesses of one key that create a dependency between two transactions. */
 type Meeting = {
   readonly from: number;
   readonly to: number;
-  /** How many elements lie between: the nearest tells most. Infinity where `to` appended what nobody read. */
+  /** The number of elements in between; the nearest pair is the clearest. Infinity if `to`'s append was never read. */
   readonly distance: number;
 };
 
@@ -90,7 +90,7 @@ function* meetingsOf(
         if (left !== right && areSeen) yield { from: a, to: b, distance: 0 };
         continue;
       }
-      // Of a read, the place of the first element that it did not show.
+      // For a read, the position of the first element that it did not show.
       const start = kind === "rw" ? left : (place[left] as number) + 1;
       const end = place[right] === -1 ? Infinity : (place[right] as number);
       if (end >= start && start >= (kind === "rw" ? 0 : 1))
@@ -99,14 +99,14 @@ function* meetingsOf(
   }
 }
 
-/** The version that a read showed: of a list its last element. */
+/** The version that a read showed. For a list, this is its last element. */
 function lastSeen({ keyKind, key, value, strays, trunks }: Transactions, at: number): number {
   const seen = value[at] as number;
   if (keyKind !== "list-append") return seen;
   return (strays.get(at) ?? trunks[key[at] as number]?.elements)?.[seen - 1] ?? nothing;
 }
 
-/** Index of the transaction that first showed what was appended there; null where nobody did. */
+/** The index of the transaction that first read the element appended at `at`; null if none did. */
 function witnessOf(transactions: Transactions, at: number): number | null {
   const { place, value, key, trunks, count, from, to, index } = transactions;
   const shown = place[value[at] as number] ?? -1;

@@ -5,7 +5,7 @@ import type { Level } from "../levels.ts";
 /** One step of a transaction: `["append", key, element]`, `["w", key, value]` or `["r", key, what was read]`. */
 export type MicroOperation<Key = unknown> = readonly [f: string, key: Key, value: unknown];
 
-/** A transaction that an anomaly names. Sentences call it T and the index of its invocation. */
+/** A transaction that an anomaly names. Explanations call it T followed by the index of its invocation. */
 export type NamedTransaction = {
   /** `index` of the invocation in the history. */
   readonly index: number;
@@ -21,27 +21,27 @@ export type Dependency = {
   readonly from: number;
   readonly to: number;
   readonly kind: DependencyName;
-  /** What the two have in common; absent for `process` and `realtime`. */
+  /** The key that the two share; absent for `process` and `realtime`. */
   readonly key?: unknown;
-  /** The value that `from` wrote or read last there; null: nothing. */
+  /** The value that `from` last wrote or read on that key; null for no value. */
   readonly before?: unknown;
   /** The value that `to` wrote. */
   readonly after?: unknown;
   /** Index of the transaction whose read shows the order of the two values. */
   readonly shownBy?: number;
-  /** The same in a sentence. */
+  /** The dependency, described in a sentence. */
   readonly reason: string;
 };
 
-/** What the sentences of an anomaly of transactions say, in fields. */
+/** A machine-readable form of a transaction anomaly. */
 export type IsolationAnomaly = {
   readonly name: AnomalyName;
   readonly title: string;
-  /** What people would have seen. */
+  /** The typical effect on users. */
   readonly effect: string;
   /** The weakest isolation levels that do not allow it. */
   readonly excludes: readonly Level[];
   readonly transactions: readonly NamedTransaction[];
-  /** A cycle, each leading to the next and the last to the first; empty where it shows without one. */
+  /** A cycle in which each edge leads to the next and the last to the first; empty if the anomaly needs no cycle. */
   readonly cycle: readonly Dependency[];
 };

@@ -1,7 +1,7 @@
 import { endings, type Transactions } from "../history/transactions.ts";
 import type { Finding } from "./finding.ts";
 
-/** Lists in which a committed element follows one of an aborted transaction: what was undone became part of what stays. */
+/** Finds lists in which a committed element follows an aborted one, so that an aborted write became permanent. */
 export function* findDirtyUpdates({ trunks, writer, ending }: Transactions): Generator<Finding> {
   for (const [key, { elements, length }] of trunks.entries()) {
     let aborted = -1;

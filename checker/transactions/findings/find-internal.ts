@@ -2,16 +2,17 @@ import { access, endings, nothing, type Transactions } from "../history/transact
 import type { Finding } from "./finding.ts";
 
 /**
- * Committed transactions that disagree with themselves: a read that does not show what they read and wrote of the key before
- * (`internal`), or shows what they write only later (`future-read`). After an append without a read before only the end of the list is known.
+ * Finds committed transactions that contradict themselves: a read that does not reflect their earlier reads and writes of the
+ * key (`internal`), or that shows a value they write only later (`future-read`). After an append with no earlier read, only
+ * the end of the list is known.
  */
 export function* findInternal(transactions: Transactions): Generator<Finding> {
   const { count, keyKind, ending, from, to, kind, key, keyCount } = transactions;
   const isRight = keyKind === "list-append" ? isListRight : isRegisterRight;
-  /** By key: the last access of it, good for the transaction in `by`. */
+  /** By key: its last access, valid for the transaction in `by`. */
   const last = new Int32Array(keyCount);
   const by = new Int32Array(keyCount).fill(-1);
-  /** By access of one transaction: the one of the same key before, or -1. */
+  /** For each access of one transaction: the previous access of the same key, or -1. */
   let before: number[] = [];
   for (let t = 0; t < count; t++) {
     const start = from[t] as number;
@@ -47,7 +48,7 @@ function isRegisterRight({ value }: Transactions, at: number, previous: Previous
   return value[at] === value[previous(at)];
 }
 
-/** Walks back over the own appends to the read before them, while the list is compared from its end. */
+/** Walks back over the transaction's own appends to the preceding read, comparing the list from its end. */
 function isListRight(transactions: Transactions, at: number, previous: Previous): boolean {
   const { kind, value } = transactions;
   let length = value[at] as number;
@@ -67,7 +68,7 @@ function isListRight(transactions: Transactions, at: number, previous: Previous)
   return true;
 }
 
-/** Of a register only the read itself can have shown it; of a list the last one has all that those before had. */
+/** For a register, only the read itself can have shown the value. For a list, the last read includes all earlier ones. */
 function lastReadBefore({ kind }: Transactions, at: number, previous: Previous): number {
   let earlier = previous(at);
   while (earlier !== -1 && kind[earlier] === access.write) earlier = previous(earlier);

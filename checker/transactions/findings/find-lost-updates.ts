@@ -4,12 +4,12 @@ import { access, endings, type Transactions } from "../history/transactions.ts";
 import type { Finding } from "./finding.ts";
 
 /**
- * Two committed transactions that read the same version of a key and both wrote the key after it: the second did not know of the first
- * (`lost-update`). That needs no order of versions.
+ * Finds two committed transactions that read the same version of a key and then both wrote the key, so the second did not see
+ * the first (`lost-update`). This needs no version order.
  */
 export function* findLostUpdates(transactions: Transactions, roles: Roles): Generator<Finding> {
   const { count, ending, from, to, kind, key, value, strays } = transactions;
-  /** What was read of a key, and who wrote the key after that: of a list its length tells, as strays are left out. */
+  /** Each read of a key, and who then wrote the key. A list is identified by its length, because strays are skipped. */
   const seen = new PairTable();
   const updatedBy: number[] = [];
   for (let t = 0; t < count; t++) {

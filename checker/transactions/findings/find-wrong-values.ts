@@ -3,8 +3,9 @@ import { access, endings, nothing, type Transactions } from "../history/transact
 import type { Finding } from "./finding.ts";
 
 /**
- * Committed reads of what was never there for them: written by nobody (`garbage-read`), by an aborted transaction (`G1a`), overwritten
- * by its own writer (`G1b`), twice in a list (`duplicate-elements`), or in another order than elsewhere (`incompatible-order`).
+ * Finds committed reads of values that they should never have seen: never written (`garbage-read`), written by an aborted
+ * transaction (`G1a`), overwritten by their own writer (`G1b`), repeated in a list (`duplicate-elements`), or ordered
+ * differently than in other reads (`incompatible-order`).
  */
 export function* findWrongValues(transactions: Transactions, roles: Roles): Generator<Finding> {
   const { count, keyKind, ending, from, to, kind, key, value, strays, trunks, writer } =
@@ -71,7 +72,7 @@ function* findWrongElements(transactions: Transactions): Generator<Finding> {
   }
 }
 
-/** One element, where it shows first. */
+/** Checks one element at the read in which it first appears. */
 function* judge(transactions: Transactions, at: number, version: number): Generator<Finding> {
   const by = transactions.writer[version] as number;
   if (by !== -1 && transactions.ending[by] !== endings.aborted) return;
@@ -85,7 +86,7 @@ function shown(transactions: Transactions, at: number): Omit<Finding, "name"> {
   return { key, transactions: [ownerOf(transactions, at)], access: at };
 }
 
-/** The transaction of an access. Only what is shown asks for it. */
+/** The transaction that an access belongs to. Needed only for reported anomalies. */
 function ownerOf({ count, from, to }: Transactions, at: number): number {
   for (let t = 0; t < count; t++) {
     if ((from[t] as number) <= at && at < (to[t] as number)) return t;

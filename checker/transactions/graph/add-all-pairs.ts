@@ -1,8 +1,9 @@
 import type { GraphBuilder } from "./graph.ts";
 
 /**
- * Adds an edge from each of `sources` to each of `targets` but itself. Where that would be many, junctions take their place: two
- * chains lead to all targets up to one, and to all from one on, so that a source that is a target too passes itself by.
+ * Adds an edge from each of `sources` to each of `targets` other than itself. If that would take many edges, uses junctions
+ * instead: one chain leads to all targets up to a position, and another to all targets from a position on. A source that is
+ * also a target can thus skip itself.
  */
 export function addAllPairs(
   graph: GraphBuilder,
@@ -27,7 +28,7 @@ export function addAllPairs(
   }
 }
 
-/** Junctions: the one at a place leads to the target there and to all before. */
+/** Builds a chain of junctions, each leading to the target at its position and to all earlier targets. */
 function chain(graph: GraphBuilder, targets: readonly number[], kind: number): number[] {
   const junctions: number[] = [];
   for (const target of targets) {

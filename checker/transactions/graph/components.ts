@@ -1,12 +1,12 @@
 import type { Graph } from "./graph.ts";
 
 /**
- * The strongly connected components of two vertices or more (Tarjan 1972), over edges of the kinds in `mask`: there is a cycle of them
- * iff there is one. Linear, without recursion.
+ * The strongly connected components of two or more vertices (Tarjan 1972), over edges of the kinds in `mask`. These edges form
+ * a cycle iff such a component exists. Linear, and without recursion.
  */
 export function components({ count, offsets, targets, kinds }: Graph, mask: number): Int32Array[] {
   const found: Int32Array[] = [];
-  /** 1 + the order in which it was met; `done` once its component is known. */
+  /** 1 + the order in which the vertex was visited; `done` once its component is known. */
   const order = new Int32Array(count);
   const lowest = new Int32Array(count);
   const next = new Int32Array(count);

@@ -1,9 +1,9 @@
 import { dependencies, type Graph, GraphBuilder } from "./graph.ts";
 
-/** What is left of a graph among some of its vertices: vertex i there is `vertices[i]` here. */
+/** A subgraph. Its vertex i is `vertices[i]` in the original graph. */
 export type Part = { readonly graph: Graph; readonly vertices: Int32Array };
 
-/** The part of a graph between these vertices, over edges of the kinds in `mask`. */
+/** The subgraph on these vertices, with the edges of the kinds in `mask`. */
 export function partOf(graph: Graph, within: Iterable<number>, mask: number): Part {
   const vertices = Int32Array.from(within).sort();
   const { offsets, targets, kinds, junctions } = graph;
@@ -26,8 +26,8 @@ export function partOf(graph: Graph, within: Iterable<number>, mask: number): Pa
 }
 
 /**
- * The graph whose cycles are those in which no two `rw` follow each other: each vertex v is there twice, as 2v + 1 where one came by
- * `rw`, and as 2v where one did not.
+ * The graph whose cycles are those without two consecutive `rw` edges. Each vertex v appears twice: as 2v + 1 when reached by
+ * an `rw` edge, and as 2v otherwise.
  */
 export function withRwApart({ count, junctions, offsets, targets, kinds }: Graph): Graph {
   const builder = new GraphBuilder(2 * junctions);

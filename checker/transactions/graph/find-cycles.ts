@@ -9,26 +9,26 @@ import type { Step } from "./shortest-way.ts";
 
 export type Cycle = { readonly name: AnomalyName; readonly steps: readonly Step[] };
 
-/** Cycles of one kind that are shown. */
+/** The maximum number of cycles shown per kind. */
 const shownMax = 10;
 
 type Search = {
   readonly mask: number;
   /** `one`: exactly one `rw`. `apart`: never two in a row. */
   readonly rw: "any" | "one" | "apart";
-  /** What falls with the cycles that it finds. */
+  /** The levels excluded by the cycles that this search finds. */
   readonly fallen: LevelSet;
 };
 
 const { ww, wr, rw, process, realtime } = dependencies;
 
-/** The worst first: a cycle that a search finds has no worse name. */
+/** Most severe first, so that a cycle found by one search does not also match a more severe anomaly. */
 const searches: readonly Search[] = (["", "-process", "-realtime"] as const).flatMap((suffix) => {
   const more = { "": 0, "-process": process, "-realtime": realtime }[suffix];
   const fall = (name: "G0" | "G1c" | "G-single" | "G-nonadjacent" | "G2-item"): LevelSet =>
     fallWith(excludedBy[`${name}${suffix}`]);
   const all = ww | wr | rw | more;
-  // With sessions or real time, the same levels fall with one `rw` as with several apart.
+  // With sessions or real time, one `rw` excludes the same levels as several nonadjacent ones.
   const single: Search[] =
     suffix === "" ? [{ mask: all, rw: "one", fallen: fall("G-single") }] : [];
   return [
@@ -41,8 +41,8 @@ const searches: readonly Search[] = (["", "-process", "-realtime"] as const).fla
 });
 
 /**
- * For each level that the cycles of a graph exclude, a short cycle that does: within each strongly connected component the worst,
- * and others as far as more levels fall with them. `graph` has edges of all kinds.
+ * For each level that the graph's cycles exclude, finds a short cycle that excludes it. In each strongly connected component,
+ * returns the most severe cycle plus any that exclude more levels. `graph` has edges of all kinds.
  */
 export function findCycles(graph: Graph): Cycle[] {
   const tangled = components(graph, ww | wr | rw | realtime);
@@ -54,7 +54,7 @@ export function findCycles(graph: Graph): Cycle[] {
     everything,
   );
   const apart = withRwApart(core.graph);
-  /** By vertex: what falls with the cycles that were found around it. */
+  /** By vertex: the levels excluded by the cycles found around it. */
   const fallen = new Int32Array(core.graph.count);
   const shown = new Map<string, number>();
   const cycles: Cycle[] = [];
@@ -87,14 +87,14 @@ export function findCycles(graph: Graph): Cycle[] {
   return cycles;
 }
 
-/** The same cycle, told from the transaction that began first. */
+/** The same cycle, starting at the transaction that began first. */
 function fromFirst(steps: readonly Step[]): Step[] {
   const first = Math.min(...steps.map(({ from }) => from));
   const at = steps.findIndex(({ from }) => from === first);
   return [...steps.slice(at), ...steps.slice(0, at)];
 }
 
-/** By the worst that its edges can be read as. */
+/** Names a cycle after the most severe anomaly that its edges match. */
 function nameOf(steps: readonly Step[]): AnomalyName {
   const has = (name: DependencyName): boolean =>
     steps.some(({ kind }) => kind === dependencies[name]);

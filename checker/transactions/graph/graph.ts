@@ -1,20 +1,21 @@
 import { grown } from "../history/grown.ts";
 
 /**
- * Why one transaction comes before another, in every order that explains the history (Adya 1999): it wrote the version before the
- * other's (`ww`), wrote what the other read (`wr`), or read what the other overwrote (`rw`); the same process was done with it
- * (`process`), or it had ended before the other began (`realtime`). Bits, so that a set of them is a number.
+ * Why one transaction precedes another in every order that explains the history (Adya 1999): it wrote the version before the
+ * other's (`ww`), wrote what the other read (`wr`), read what the other overwrote (`rw`), ran earlier in the same process
+ * (`process`), or ended before the other began (`realtime`). The codes are bits, so that a set of them is a number.
  */
 export const dependencies = { ww: 1, wr: 2, rw: 4, process: 8, realtime: 16 } as const;
 
 export type DependencyName = keyof typeof dependencies;
 
 /**
- * Edges in compressed rows: those of vertex v go to `targets[offsets[v]]` up to before `targets[offsets[v + 1]]`, with their
- * dependency beside it.
+ * Edges in compressed sparse rows. The edges of vertex v lead to `targets[offsets[v]]` up to, but excluding,
+ * `targets[offsets[v + 1]]`. `kinds` holds their dependencies.
  *
- * Vertices from `junctions` on are no transactions: a way through them stands for an edge from the transaction before to the one
- * behind, of the kind by which it came in. So many edges from each of these to each of those cost their sum, not their product.
+ * Vertices from `junctions` on are not transactions. A path through them represents one edge between the transactions at its
+ * ends, with the kind of the edge that entered it. Connecting every vertex of one set to every vertex of another thus costs
+ * the sum of their sizes, not the product.
  */
 export type Graph = {
   readonly count: number;
@@ -24,7 +25,7 @@ export type Graph = {
   readonly kinds: Uint8Array;
 };
 
-/** Edges as they are found; one to itself is dropped. */
+/** Collects edges as they are found, and drops self-loops. */
 export class GraphBuilder {
   /** Vertices, junctions included. */
   count: number;
@@ -34,7 +35,6 @@ export class GraphBuilder {
   #to = new Int32Array(1024);
   #kind = new Uint8Array(1024);
 
-  /** With so many transactions. */
   constructor(transactions: number) {
     this.count = transactions;
     this.#junctions = transactions;

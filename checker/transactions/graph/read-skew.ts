@@ -1,13 +1,13 @@
 import { dependencies, type Graph, GraphBuilder } from "./graph.ts";
 import { ShortestWays, type Step } from "./shortest-way.ts";
 
-/** So many edges are followed at once, one bit each. */
+/** The number of edges followed at once, one bit each. */
 const batchSize = 32;
 
 /**
- * A cycle with exactly one `rw`, of a graph whose other edges make no cycle; null where there is none. Whether one exists cannot be seen
- * from components: for each `rw` a -> b it takes a way from b to a over the other edges. These are looked for 32 at a time,
- * in the order of the others, and only between the two ends.
+ * Finds a cycle with exactly one `rw` edge in a graph whose other edges are acyclic; null if there is none. Components do not
+ * reveal such a cycle: each `rw` edge a -> b needs a path from b to a over the other edges. These paths are searched 32 at a
+ * time, in the topological order of the other edges, and only between the two ends.
  */
 export function readSkew(graph: Graph): readonly Step[] | null {
   const { count, junctions, offsets, targets, kinds } = graph;
@@ -15,7 +15,7 @@ export function readSkew(graph: Graph): readonly Step[] | null {
   const order = topologicalOrder(others);
   const places = new Int32Array(count);
   for (const [place, vertex] of order.entries()) places[vertex] = place;
-  /** Only one that leads back can be closed. */
+  /** Only an edge that leads backwards in the order can close a cycle. */
   const back: { source: number; target: number }[] = [];
   for (let source = 0; source < junctions; source++) {
     for (let edge = offsets[source] as number; edge < (offsets[source + 1] as number); edge++) {
@@ -37,7 +37,7 @@ export function readSkew(graph: Graph): readonly Step[] | null {
   return null;
 }
 
-/** Edges of the other kinds. Junctions keep theirs: nothing but an `rw` leads into them. */
+/** The edges of all other kinds. Junctions keep their edges, because only `rw` edges lead into them. */
 function withoutRw({ count, junctions, offsets, targets, kinds }: Graph): Graph {
   const builder = new GraphBuilder(junctions);
   builder.count = count;
@@ -51,7 +51,7 @@ function withoutRw({ count, junctions, offsets, targets, kinds }: Graph): Graph 
   return builder.finish();
 }
 
-/** Every edge leads to a later one (Kahn 1962). */
+/** An order in which every edge leads to a later vertex (Kahn 1962). */
 function topologicalOrder({ count, offsets, targets }: Graph): Int32Array {
   const before = new Int32Array(count);
   for (const target of targets) before[target] = (before[target] as number) + 1;
@@ -74,11 +74,11 @@ type Ordered = {
   readonly others: Graph;
   readonly order: Int32Array;
   readonly places: Int32Array;
-  /** All 0, before and after. */
+  /** Scratch space that is all 0 before and after each use. */
   readonly bits: Int32Array;
 };
 
-/** Those of at most 32 edges whose target leads to their source. */
+/** The edges in a batch of at most 32 whose target has a path to their source. */
 function closedOf(batch: readonly Edge[], { others, order, places, bits }: Ordered): Edge[] {
   const { offsets, targets } = others;
   let last = 0;
@@ -107,7 +107,7 @@ function closedOf(batch: readonly Edge[], { others, order, places, bits }: Order
 function close(ways: ShortestWays, source: number, target: number): Step[] {
   const way = ways.find(target, source, Number.MAX_SAFE_INTEGER) ?? [];
   const [first] = way;
-  // Where the target is a junction, the way begins behind it.
+  // If the target is a junction, the path begins after it.
   const to = first === undefined ? target : first.from;
   return [{ from: source, kind: dependencies.rw, to }, ...way];
 }

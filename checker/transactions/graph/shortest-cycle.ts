@@ -1,10 +1,10 @@
 import type { Graph } from "./graph.ts";
 import { ShortestWays, type Step } from "./shortest-way.ts";
 
-/** More edges are not looked at for the sake of a shorter cycle: some tenths of a second. */
+/** The limit on edges examined in search of a shorter cycle (a few tenths of a second). */
 const edgesMax = 10_000_000;
 
-/** The shortest cycle of a strongly connected graph; of a very large one a short cycle. */
+/** The shortest cycle of a strongly connected graph. For a very large graph, just a short cycle. */
 export function shortestCycle(graph: Graph): readonly Step[] {
   const ways = new ShortestWays(graph);
   let shortest: readonly Step[] | null = null;

@@ -4,13 +4,13 @@ import type { Graph } from "./graph.ts";
 export type Step = { readonly from: number; readonly kind: number; readonly to: number };
 
 /**
- * Shortest ways through one graph, breadth first; a way through junctions is one step. `edgesSeen` counts what it took, for
- * whoever has to bound it.
+ * Finds shortest paths in one graph, breadth first. A path through junctions is one step. `edgesSeen` counts the work done, so
+ * that callers can limit it.
  */
 export class ShortestWays {
   edgesSeen = 0;
   readonly #graph: Graph;
-  /** Steps from the start; -1: not met. */
+  /** Steps from the start; -1 if not visited. */
   readonly #distance: Int32Array;
   readonly #cameFrom: Int32Array;
   readonly #cameBy: Uint8Array;
@@ -23,7 +23,7 @@ export class ShortestWays {
     this.#cameBy = new Uint8Array(graph.count);
   }
 
-  /** The shortest way of at least one and at most `most` steps; null where there is none. From a vertex to itself it is a cycle. */
+  /** The shortest path of 1 to `most` steps; null if there is none. A path from a vertex to itself is a cycle. */
   find(from: number, to: number, most: number): Step[] | null {
     const distance = this.#distance;
     let level = [from];
@@ -36,7 +36,7 @@ export class ShortestWays {
     return way;
   }
 
-  /** Meets what is one step behind a level, and answers it. The level grows: what lies behind a junction is as near as that. */
+  /** Visits and returns the vertices one step beyond `level`. `level` itself grows, because a junction adds no distance. */
   #expand(level: number[], steps: number, most: number): number[] {
     const { junctions, offsets, targets, kinds } = this.#graph;
     const next: number[] = [];
@@ -61,7 +61,7 @@ export class ShortestWays {
     return next;
   }
 
-  /** Found backwards. A way through junctions has the kind by which it came in. */
+  /** Traces the path backwards. A path through junctions has the kind of the edge that entered it. */
   #wayTo(from: number, to: number): Step[] {
     const { junctions } = this.#graph;
     const way: Step[] = [];

@@ -5,16 +5,16 @@ import { grown } from "./grown.ts";
 import { PairTable } from "./pair-table.ts";
 import { Trunk } from "./trunk.ts";
 
-/** What a micro-operation says, as `MicroOperations` writes it. */
+/** The kinds of micro-operation, as `MicroOperations` encodes them. */
 export const words = { append: 0, write: 1, readNothing: 2, readValue: 3, readList: 4 } as const;
 
-/** In the place of the number of micro-operations: the value is none. */
+/** Stored instead of the number of micro-operations if the value is not a transaction. */
 export const malformed = -1;
 
-/** Integers below stand for themselves as values; the others are known by their text. */
+/** Smaller integers serve as their own ids. Other values are identified by their JSON. */
 const integersMax = 2 ** 30;
 const digitsMax = 9;
-/** Keys that are smaller integers are found without their text. */
+/** Smaller integer keys are looked up without their JSON. */
 const integerKeysMax = 2 ** 20;
 
 const quote = 0x22;
@@ -29,25 +29,25 @@ const closeBrace = 0x7d;
 const letter = { a: 0x61, n: 0x6e, r: 0x72, w: 0x77 } as const;
 
 /**
- * Takes the values of transactions, `[["append",3,1],["r",3,[1]]]`, apart into integers while they are read, so that neither a
- * string nor an object is made of them. What it answers in the place of a value's id is where its record begins in
- * `record`: the number of micro-operations, then of each `word key value`. The value of `readList` is `length known rest...`: the first
- * `known` elements are those of the key's trunk. Records are good until `clear`.
+ * Decodes transaction values such as `[["append",3,1],["r",3,[1]]]` into integers while they are read, without creating
+ * strings or objects. Instead of a value id, it returns the start of the value's record in `record`. A record is the number of
+ * micro-operations, followed by `word key value` for each. The value of `readList` is `length known rest...`, where the first
+ * `known` elements are those of the key's trunk. Records stay valid until `clear`.
  */
 export class MicroOperations implements ValueInterner {
   record: Int32Array = new Int32Array(1024);
   readonly versions: PairTable = new PairTable();
   readonly trunks: Trunk[] = [];
-  /** What came in the place of the last malformed value. */
+  /** The last malformed value, as it was received. */
   refused: string = "";
   readonly #keys = new TextTable();
   readonly #texts = new TextTable();
   readonly #encoder = new TextEncoder();
   #end = 0;
   #bytes: Uint8Array = new Uint8Array(0);
-  /** Behind what was taken last. */
+  /** The position after the last parsed item. */
   #at = 0;
-  /** Numbers of keys that are small integers; -1: not met. */
+  /** The ids of keys that are small integers; -1 if not seen yet. */
   #integerKeys = new Int32Array(64).fill(-1);
 
   get keyCount(): number {
@@ -68,7 +68,7 @@ export class MicroOperations implements ValueInterner {
   }
 
   intern(value: unknown): number {
-    // Only objects have more than one text.
+    // Only objects have more than one JSON form.
     const text = JSON.stringify(value) ?? "null";
     return this.internText(text.includes("{") ? canonicalJson(value) : text);
   }
@@ -101,7 +101,7 @@ export class MicroOperations implements ValueInterner {
     return start;
   }
 
-  /** Behind the end of the one at `from`, or `malformed`. */
+  /** The position after the micro-operation at `from`, or `malformed`. */
   #microOperation(from: number, to: number): number {
     const bytes = this.#bytes;
     if (bytes[from] !== openBracket || bytes[from + 1] !== quote) return malformed;
@@ -120,7 +120,7 @@ export class MicroOperations implements ValueInterner {
       this.#at = at + "null".length;
       this.#put(words.readNothing, key, 0);
     } else {
-      // A written null could not be told from nothing.
+      // A written null would be indistinguishable from an absent value.
       if (isNull) return malformed;
       const word = first === letter.a ? words.append : words.write;
       const version = this.versions.intern(key, this.#valueAt(at, to));
@@ -129,7 +129,7 @@ export class MicroOperations implements ValueInterner {
     return bytes[this.#at] === closeBracket ? this.#at + 1 : malformed;
   }
 
-  /** The number of the key there; `#at` is behind it then. */
+  /** Returns the id of the key at `from`, and moves `#at` past it. */
   #keyAt(from: number, to: number): number {
     const integer = this.#integerAt(from);
     if (integer >= 0 && integer < this.#integerKeys.length) {
@@ -174,7 +174,7 @@ export class MicroOperations implements ValueInterner {
     this.#at = at + 1;
   }
 
-  /** The number of the value there; `#at` is behind it then. */
+  /** Returns the id of the value at `from`, and moves `#at` past it. */
   #valueAt(from: number, to: number): number {
     const integer = this.#integerAt(from);
     if (integer >= 0) return integer;
@@ -182,7 +182,7 @@ export class MicroOperations implements ValueInterner {
     return integersMax + this.#texts.internBytes(this.#bytes, from, this.#at);
   }
 
-  /** The integer from 0 there, and `#at` behind it; -1 for anything else, and for a long one. */
+  /** Returns the non-negative integer at `from`, and moves `#at` past it. Returns -1 for long integers and other values. */
   #integerAt(from: number): number {
     const bytes = this.#bytes;
     let at = from;
@@ -213,7 +213,7 @@ export class MicroOperations implements ValueInterner {
     return to;
   }
 
-  /** At the closing quote. */
+  /** The position of the closing quote. */
   #stringEnd(from: number, to: number): number {
     let at = from;
     while (at < to && this.#bytes[at] !== quote) at += this.#bytes[at] === backslash ? 2 : 1;

@@ -1,8 +1,6 @@
 import { grown } from "./grown.ts";
 
-/**
- * Numbers for pairs of integers, in the order in which they are met: a hash table without an object for a pair.
- */
+/** Numbers pairs of integers in order of appearance. This hash table allocates no object per pair. */
 export class PairTable {
   count: number = 0;
   /** The pair of each number. */
@@ -47,7 +45,7 @@ export class PairTable {
   }
 }
 
-/** Pairs with the same first and a second near by lie together: values of one key mostly come one after another. */
+/** Keeps pairs with the same first and a nearby second close together, because a key's values mostly come in sequence. */
 function hashOf(first: number, second: number): number {
   const mixed = Math.imul(first, 0x9e3779b1) ^ Math.imul(second >> 4, 0x85ebca6b);
   return ((mixed ^ (mixed >>> 15)) << 4) | (second & 15);

@@ -1,8 +1,8 @@
 import { access, endings, type Transactions } from "./transactions.ts";
 
-/** What accesses are for other transactions. */
+/** The roles that accesses have for other transactions. */
 export type Roles = {
-  /** By access: 1 for a committed read that was the first of its transaction on that key, so that it shows what others left there. */
+  /** By access: 1 for a committed read that is its transaction's first access of the key, and so shows others' writes. */
   readonly isExternal: Uint8Array;
   /** By version: 1 for the last value that its writer gave to the key, which is what others may see. */
   readonly isFinal: Uint8Array;

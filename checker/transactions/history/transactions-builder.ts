@@ -9,14 +9,15 @@ import { MicroOperations, malformed, words } from "./micro-operations.ts";
 import { access, endings, type KeyKind, nothing, type Transactions } from "./transactions.ts";
 import type { Trunk } from "./trunk.ts";
 
-/** Which words tell what keys hold; a read of `null` does not. */
+/** The kind of key that each word implies. A read of `null` implies none. */
 const kindOfWord: readonly (KeyKind | null)[] = [
   ...(["list-append", "rw-register", null, "rw-register", "list-append"] as const),
 ];
 
 /**
- * Makes columns of the transactions that a reader reads. Throws `HistoryError` for what is no transaction, for one value that two
- * transactions write to a key (nobody could tell whose write was read), and for lists and registers in one history.
+ * Builds columns from the transactions that a reader reads. Throws `HistoryError` for a value that is not a transaction, for a
+ * history that mixes lists and registers, and if two transactions write the same value to a key (a read could not then be
+ * attributed to one writer).
  */
 export class TransactionsBuilder implements OperationSink {
   readonly functions: Names = new Names(255);
@@ -40,12 +41,12 @@ export class TransactionsBuilder implements OperationSink {
   #key = new Int32Array(256);
   #value = new Int32Array(256);
 
-  /** By version: who wrote it, and its place in the trunk of its key; -1 for none. */
+  /** By version: its writer, and its place in its key's trunk; -1 for none. */
   #writer = new Int32Array(256).fill(-1);
   #place = new Int32Array(256).fill(-1);
   readonly #strays = new Map<number, Int32Array>();
   #keyKind: KeyKind | null = null;
-  /** The operation that told it. */
+  /** The operation that determined the kind of keys. */
   #toldBy = 0;
 
   onCall(event: SinkEvent): number {
@@ -72,7 +73,7 @@ export class TransactionsBuilder implements OperationSink {
     if (outcome === outcomes.ok) {
       const end = this.#accesses;
       const from = this.#from[row] as number;
-      // Usually as many as were asked for: they take their places.
+      // A completion usually has as many accesses as its invocation, and then overwrites them in place.
       const isSame = this.#countOf(event) === (this.#to[row] as number) - from;
       if (isSame) this.#accesses = from;
       else this.#from[row] = end;
@@ -92,7 +93,7 @@ export class TransactionsBuilder implements OperationSink {
     const { values, count } = this;
     this.#writer = grown(this.#writer, values.versions.count, -1);
     this.#place = grown(this.#place, values.versions.count, -1);
-    // A list that is not there is an empty one.
+    // An absent list is an empty list.
     if (this.#keyKind === "list-append") {
       for (let at = 0; at < this.#accesses; at++)
         if (this.#value[at] === nothing) this.#value[at] = 0;
@@ -126,7 +127,7 @@ export class TransactionsBuilder implements OperationSink {
     return form === forms.pair ? 2 : (this.values.record[a] as number);
   }
 
-  /** The accesses of one line; a value of two micro-operations comes as a pair. */
+  /** Stores the accesses of one line. A value of two micro-operations arrives as a pair. */
   #take(row: number, event: SinkEvent, isCommitted: boolean): void {
     const { form, a, b } = event;
     if (form !== forms.plain && form !== forms.pair) {
@@ -188,7 +189,7 @@ export class TransactionsBuilder implements OperationSink {
     if (version >= this.#writer.length) this.#writer = grown(this.#writer, version + 1, -1);
     const before = this.#writer[version] as number;
     if (before === -1) this.#writer[version] = row;
-    // What was invoked comes again when it is committed.
+    // The completion repeats the writes of the invocation.
     if (before === -1 || (before === row && isCommitted)) return;
     const { versions } = this.values;
     const key = this.values.keyText(versions.first[version] ?? 0);
@@ -197,7 +198,7 @@ export class TransactionsBuilder implements OperationSink {
     throw new HistoryError(message, { index });
   }
 
-  /** Keeps a list that was read: as a beginning of its key's trunk, which it may make longer, or by itself. */
+  /** Stores a list that was read, either as a prefix of its key's trunk (which it may extend) or separately. */
   #takeList(reader: number, key: number, at: number): void {
     const { record, trunks } = this.values;
     const trunk = trunks[key] as Trunk;
@@ -213,7 +214,7 @@ export class TransactionsBuilder implements OperationSink {
       const before = same;
       while (same < length && this.#extend(trunk, record[rest + same] as number, reader)) same++;
       if (same === length) return;
-      // An element came twice: this list is not to be trusted.
+      // An element occurs twice, so this list is unreliable.
       while (trunk.length > before) this.#place[trunk.elements[--trunk.length] as number] = -1;
     }
     const list = new Int32Array(length);

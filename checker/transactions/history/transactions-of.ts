@@ -7,9 +7,9 @@ import { takeApart } from "../../history/value-form.ts";
 import type { Transactions } from "./transactions.ts";
 import { TransactionsBuilder } from "./transactions-builder.ts";
 
-/** The transactions of a history. Throws `HistoryError` like `pairOperations`, and for what is no transaction. */
+/** The transactions of a history. Throws `HistoryError` like `pairOperations`, and for other kinds of operation. */
 export function transactionsOf(ops: readonly Op[]): Transactions {
-  // It refuses what no single-threaded clients could have recorded.
+  // This rejects histories that single-threaded clients could not have recorded.
   pairOperations(ops);
   const builder = new TransactionsBuilder();
   const open = new Map<number, number>();

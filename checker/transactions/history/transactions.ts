@@ -2,46 +2,45 @@ import type { PairTable } from "./pair-table.ts";
 import type { Trunk } from "./trunk.ts";
 
 /**
- * What became of a transaction. `unknown`: its writes happened at any time after its call, or never. That needs no guess: nothing follows
- * from it but from what a committed transaction read of it.
+ * A transaction's outcome. `unknown` means that its writes happened at any time after its call, or never. No guess is needed,
+ * because such a transaction counts only through what committed transactions read from it.
  */
 export const endings = { committed: 0, aborted: 1, unknown: 2 } as const;
 
 /** Codes of the column `kind`. */
 export const access = { read: 0, write: 1 } as const;
 
-/** A register's read of `null`: nothing was there. */
+/** A register's read of `null`, which means that the key had no value. */
 export const nothing = -1;
 
 /** What the keys of a history hold. */
 export type KeyKind = "list-append" | "rw-register";
 
 /**
- * The transactions of a history in columns, in the order of their invocations, aborted ones too. Those of `t` are the accesses
- * from `from[t]` up to before `to[t]`.
+ * The transactions of a history in columns, in invocation order, including aborted ones. Transaction `t` has the accesses from
+ * `from[t]` to `to[t]` (exclusive).
  *
- * A version is a value that was written to a key, or read there: it has one number in the whole history, and one
- * writer.
+ * A version is a value that was written to or read from a key. It has one number in the whole history, and one writer.
  */
 export type Transactions = {
   readonly count: number;
-  /** What keys hold; null where no transaction tells. */
+  /** What the keys hold; null if no transaction reveals it. */
   readonly keyKind: KeyKind | null;
   /** `index` of the invocation in the history. */
   readonly index: Int32Array;
   readonly process: Int32Array;
   /** Code in `endings`. */
   readonly ending: Uint8Array;
-  /** Positions in the order of all events; `return` is `never` where nobody knows when it ended. */
+  /** Positions in the order of all events. `return` is `never` if it is unknown when the transaction ended. */
   readonly call: Int32Array;
   readonly return: Int32Array;
   readonly from: Int32Array;
   readonly to: Int32Array;
 
-  /** Of each access: code in `access`, key, and what was written or read. */
+  /** By access: its code in `access`, its key, and the value written or read. */
   readonly kind: Uint8Array;
   readonly key: Int32Array;
-  /** A write: its version. A read of a register: the version or `nothing`; of a list: how many elements it had. */
+  /** For a write: its version. For a register read: the version or `nothing`. For a list read: its length. */
   readonly value: Int32Array;
 
   readonly keyCount: number;
@@ -51,12 +50,12 @@ export type Transactions = {
   readonly versions: PairTable;
   /** JSON of a version's value. */
   readonly valueText: (version: number) => string;
-  /** Who wrote a version; -1: nobody. */
+  /** The writer of each version; -1 for none. */
   readonly writer: Int32Array;
-  /** Where a version stands in the trunk of its key, from 0; -1: nowhere. */
+  /** Each version's position in its key's trunk, from 0; -1 if it is not there. */
   readonly place: Int32Array;
-  /** Of each key of lists, what its reads have in common. */
+  /** For each list key, the common part of its reads. */
   readonly trunks: readonly Trunk[];
-  /** Lists that are no beginning of their key's trunk, by the access that read them: versions. */
+  /** The versions of each list that is not a prefix of its key's trunk, by the access that read it. */
   readonly strays: ReadonlyMap<number, Int32Array>;
 };

@@ -1,8 +1,8 @@
 import { grown } from "./grown.ts";
 
 /**
- * The longest list that was read of a key, while all of its reads were beginnings of it: a read of `n` elements is its first
- * `n`, so that nothing but this number has to be kept. What contradicts it is kept beside it, see `strays`.
+ * The longest list read from a key, as long as all its reads are prefixes of that list. A read of `n` elements is then the
+ * first `n` elements, so only the number needs to be stored. Contradicting reads are stored in `strays`.
  */
 export class Trunk {
   length: number = 0;

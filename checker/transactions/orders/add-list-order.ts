@@ -5,23 +5,23 @@ import { access, endings, type Transactions } from "../history/transactions.ts";
 
 const { ww, wr, rw } = dependencies;
 
-/** What is known of the order of one key's versions. */
+/** The known order of one key's versions. */
 type KeyOrder = {
-  /** So many elements of the trunk are in the order in which they were appended. */
+  /** The number of leading trunk elements that are certainly in append order. */
   readonly sure: number;
-  /** By place up to `sure`: who appended the next element from there on, aborted ones passed over; -1: nobody. */
+  /** By place up to `sure`: the writer of the next element from there on, skipping aborted ones; -1 for none. */
   readonly next: Int32Array;
-  /** Who appended the last one; -1: nobody. */
+  /** The writer of the last such element; -1 for none. */
   readonly last: number;
-  /** Appended what nobody read, so after all that was; null where reads contradict each other, which tells nothing of these. */
+  /** Writers of elements that were never read, and so follow all that were. Null if reads contradict each other. */
   readonly unread: number[] | null;
-  /** Read all there was. */
+  /** The transactions that read the whole list. */
   readonly readers: number[];
 };
 
 /**
- * Dependencies between transactions on lists. The longest read of a key tells in which order its elements were appended, as far as
- * no other read contradicts it.
+ * Adds the dependencies between transactions on lists. A key's longest read gives the order in which its elements were
+ * appended, as far as no other read contradicts it.
  */
 export function addListOrder(transactions: Transactions, roles: Roles, graph: GraphBuilder): void {
   const { count, ending, from, to, kind, key, value, writer, trunks, strays } = transactions;
@@ -82,7 +82,7 @@ function ordersOf(transactions: Transactions, roles: Roles, graph: GraphBuilder)
   return orders;
 }
 
-/** Of keys whose reads contradict each other: how many elements all of them begin with. */
+/** For keys whose reads contradict each other: the length of the prefix that all reads share. */
 function agreedLengths({ key, trunks, strays }: Transactions): Map<number, number> {
   const agreed = new Map<number, number>();
   for (const [at, list] of strays) {

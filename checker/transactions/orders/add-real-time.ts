@@ -2,11 +2,11 @@ import { dependencies, type GraphBuilder } from "../graph/graph.ts";
 import { endings, type Transactions } from "../history/transactions.ts";
 
 /**
- * What the recorder's clock and the sessions tell: a committed transaction comes before the next one of its process (`process`), and
- * before all that began after it had ended (`realtime`). Nothing follows one of unknown outcome, which may take effect later.
+ * Adds session and real-time edges. A committed transaction precedes the next one of its process (`process`), and all that
+ * began after it ended (`realtime`). Nothing follows a transaction of unknown outcome, because it may take effect later.
  *
- * Real time takes two edges a transaction: returns lead to a moment, each moment to the next one and to what begins before
- * that.
+ * Real time needs two edges per transaction: each return leads to a moment, and each moment leads to the next moment and to
+ * the transactions that begin before that.
  */
 export function addRealTime(
   { count, process, ending, call, return: returns }: Transactions,

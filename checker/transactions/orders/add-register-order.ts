@@ -12,15 +12,16 @@ export type CyclicVersions = {
   readonly key: number;
   /** Versions, or `nothing`: each before the next one, and the last before the first. */
   readonly versions: readonly number[];
-  /** What was assumed when it showed, the last one made the cycle. */
+  /** The assumptions in force when the cycle appeared. The last one created it. */
   readonly assumed: readonly AssumptionName[];
 };
 
 type Pair = { readonly key: number; readonly before: number; readonly after: number };
 
 /**
- * Dependencies between transactions on registers. That a key holds nothing before its first value is certain; what else is known of
- * the order of its values follows from `assumed`, one after another. One that makes a key's order cyclic is told, and left out for that key.
+ * Adds the dependencies between transactions on registers. A key is certainly empty before its first value. The rest of its
+ * version order follows from `assumed`, applied one by one. An assumption that makes a key's order cyclic is reported, and
+ * then ignored for that key.
  */
 export function addRegisterOrder(
   transactions: Transactions,
@@ -29,7 +30,7 @@ export function addRegisterOrder(
   assumed: readonly AssumptionName[],
 ): CyclicVersions[] {
   const { versions, keyCount, writer, ending } = transactions;
-  /** Behind the versions, the nothing that each key begins with. */
+  /** The vertices after the versions represent each key's initial empty state. */
   const vertexOf = (key: number, version: number): number =>
     version === nothing ? versions.count + key : version;
   const isKnown = (version: number): boolean =>
@@ -75,7 +76,7 @@ export function addRegisterOrder(
   return cyclic;
 }
 
-/** From the order of versions to that of the transactions that wrote and read them. */
+/** Derives, from the version order, the order of the transactions that wrote and read those versions. */
 function addDependencies(
   { versions, writer, ...transactions }: Transactions,
   roles: Roles,

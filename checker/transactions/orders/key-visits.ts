@@ -1,19 +1,19 @@
 import type { Roles } from "../history/roles.ts";
 import { access, endings, nothing, type Transactions } from "../history/transactions.ts";
 
-/** What a transaction found in a key when it came and left there when it went: versions, or `nothing`. */
+/** A key's state when a transaction first accessed it and after its last access: versions, or `nothing`. */
 export type KeyVisit = {
   readonly transaction: number;
   readonly key: number;
-  /** What it read first; what it wrote where it did not read before. */
+  /** The first value read, or the value written if there was no earlier read. */
   readonly first: number;
-  /** What it wrote last; what it read where it did not write. */
+  /** The last value written, or the value read if there was no write. */
   readonly last: number;
   /** Whether `first` was read. */
   readonly isRead: boolean;
 };
 
-/** The visits of one transaction, one for each key that tells something. Of one of unknown outcome its reads tell nothing. */
+/** One visit per key on which the transaction gives information. The reads of an unknown outcome give none. */
 export function visitsOf(transactions: Transactions, roles: Roles, t: number): KeyVisit[] {
   const { from, to, kind, key, value, ending } = transactions;
   const isCommitted = ending[t] === endings.committed;

@@ -2,20 +2,19 @@ import { never, type Operations, outcomes } from "../../../history/operations.ts
 import type { Add } from "./cores.ts";
 import type { SumSeen } from "./levels.ts";
 
-/** Reads and adds looked at in all: above that the fewest rows found so far have to do. */
+/** The limit on reads and adds examined. Beyond it, the smallest set of rows found so far is used. */
 const looksMax = 4_000_000;
 
-/** Where every history begins. */
+/** The initial state of every history. */
 const start: SumSeen = { row: -1, sum: 0 };
 
 /**
- * Rows of a read, of one that had returned before it was called (or of none: the beginning), and of as few
- * adds as can be that leave no order: the sum rises less, or more, from one read to the other than it must.
- * Null when there are no such reads.
+ * Finds two reads between which the sum rises by less, or more, than it must. The first read returned before the second was
+ * called, or is the initial state. Returns their rows and the fewest adds that leave no order, or null.
  *
- * At least, it rises by what raises it and was both called and acknowledged between the two, less all that
- * lowers it and was called before the second returned; without that which had ended before the first was
- * called. Amounts may be of both signs. O(n log n) when there are none.
+ * The minimum rise is the sum of the positive adds that were both called and acknowledged between the reads, minus all
+ * negative adds called before the second read returned, except those that ended before the first was called. Amounts may have
+ * both signs. O(n log n) if there are no such reads.
  */
 export function outOfBounds(
   operations: Operations,
@@ -32,12 +31,12 @@ export function outOfBounds(
 
 class Bounds {
   readonly #operations: Operations;
-  /** The beginning first. */
+  /** The initial state comes first. */
   readonly #byReturn: readonly SumSeen[];
   readonly #byCall: readonly SumSeen[];
-  /** Acknowledged ones. */
+  /** Acknowledged positive adds. */
   readonly #raising: readonly Add[];
-  /** Those that ended, by size, the largest first. */
+  /** Negative adds that ended, largest first. */
   readonly #lowering: readonly Add[];
   readonly #lowered: Totals;
   readonly #ended: Totals;
@@ -68,7 +67,7 @@ class Bounds {
     return best.length === 0 ? null : best;
   }
 
-  /** The reads that saw less than some read before them, or the beginning, leaves. */
+  /** The reads that saw less than an earlier read, or the initial state, allows. */
   #tooLow(): SumSeen[] {
     const highest = new Highest(this.#byReturn.length);
     const raising = [...this.#raising].sort((a, b) => this.#return(a) - this.#return(b));
@@ -89,7 +88,7 @@ class Bounds {
     });
   }
 
-  /** Rows that end with this read, if they are fewer than `rowsMax`. */
+  /** A core that ends with this read, if it has fewer than `rowsMax` rows. */
   #fewest(read: SumSeen, rowsMax: number): readonly number[] | null {
     const until = this.#call(read);
     const lowest = read.sum - this.#lowered.before(this.#return(read));
@@ -108,7 +107,7 @@ class Bounds {
         between.push(add);
         raised += add.size;
       }
-      // What the adds chosen have to be more than.
+      // The chosen adds must exceed this amount.
       const rise = lowest - first.sum;
       const reads = first === start ? [read.row] : [first.row, read.row];
       const least = reads.length + Math.max(0, Math.ceil((rise + 1) / this.#largest));
@@ -121,7 +120,7 @@ class Bounds {
     return best;
   }
 
-  /** The largest ones of what was added between and what was taken away before, until they are more than `rise`. */
+  /** Picks the largest of the adds in between and the earlier subtractions, until they exceed `rise`. */
   #largestOf(between: readonly Add[], before: number, rise: number): number[] {
     const ended = this.#lowering.filter((add) => this.#return(add) < before);
     this.#looks += between.length + this.#lowering.length;
@@ -135,7 +134,7 @@ class Bounds {
     return chosen;
   }
 
-  /** How many reads, and the beginning, had returned by then. */
+  /** How many reads, including the initial state, had returned by `position`. */
   #returnedBefore(position: number): number {
     const reads = this.#byReturn;
     return countBefore(reads.length, (at) => this.#return(reads[at] as SumSeen) < position);
@@ -154,7 +153,7 @@ function bySize(a: Add, b: Add): number {
   return Math.abs(b.size) - Math.abs(a.size);
 }
 
-/** What adds come to, up to a position. */
+/** Prefix sums of adds by position. */
 class Totals {
   readonly #positions: Float64Array;
   readonly #sums: Float64Array;
@@ -175,10 +174,10 @@ class Totals {
   }
 }
 
-/** The highest of some values, of which the first ones are raised together: a tree over their places. */
+/** A tree that tracks the maximum of a list of values and can raise a whole prefix of them at once. */
 class Highest {
   readonly #leaves: number;
-  /** By node: what the values of all nodes left of it are raised by here, and the highest value within it. */
+  /** By node: the amount that it adds to the values of all nodes to its left, and the highest value within it. */
   readonly #raised: Float64Array;
   readonly #best: Float64Array;
 
@@ -198,7 +197,7 @@ class Highest {
     this.#pull(leaf);
   }
 
-  /** Raises the first `count` values, one at least. */
+  /** Raises the first `count` values; `count` must be at least 1. */
   raise(count: number, size: number): void {
     const leaf = this.#leaves + count - 1;
     this.#raised[leaf] = (this.#raised[leaf] ?? 0) + size;
@@ -216,7 +215,7 @@ class Highest {
   }
 }
 
-/** How many of the first places hold, where none holds after one that does not. */
+/** The number of leading positions at which `holds` is true. Once false, it must stay false. */
 function countBefore(count: number, holds: (place: number) => boolean): number {
   let low = 0;
   let high = count;

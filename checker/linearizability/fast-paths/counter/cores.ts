@@ -1,7 +1,7 @@
 import { type Operations, outcomes } from "../../../history/operations.ts";
 import type { CounterLevels } from "./levels.ts";
 
-/** Adds looked at in all: above that the best core found so far has to do. */
+/** The limit on adds examined. Beyond it, the best core found so far is used. */
 const looksMax = 4_000_000;
 
 export type Add = { readonly row: number; readonly size: number };
@@ -9,9 +9,8 @@ export type Add = { readonly row: number; readonly size: number };
 type Found = { readonly rows: readonly number[]; readonly adds: number };
 
 /**
- * Rows of two reads and as few adds as can be: the adds were called after the first read had returned and
- * had been acknowledged when the second was called, and are more than its sum rose. `level`: one whose
- * reads have too little for certain.
+ * Finds two reads and the fewest adds that exceed the rise between them. The adds were called after the first read returned,
+ * and acknowledged before the second was called. `level` is a level whose reads are certainly too low.
  */
 export function lostAdds(
   operations: Operations,
@@ -38,7 +37,7 @@ class LostAdds {
   looks = 0;
   readonly #operations: Operations;
   readonly #levels: CounterLevels;
-  /** Those called last first. */
+  /** In reverse call order. */
   readonly #adds: readonly Add[];
 
   constructor(operations: Operations, levels: CounterLevels, adds: readonly Add[]) {
@@ -47,7 +46,7 @@ class LostAdds {
     this.#adds = adds;
   }
 
-  /** The fewest rows whose second read is of this level, its sum less than `riseMax` above that of the first. */
+  /** The smallest core whose second read is on this level and less than `riseMax` above the first read. */
   endingAt(level: number, riseMax: number): Found | null {
     const { call, return: end } = this.#operations;
     const levels = this.#levels;
@@ -94,7 +93,7 @@ class LostAdds {
   }
 }
 
-/** The largest ones, until they are more than `rise`. */
+/** Picks the largest adds until they exceed `rise`. */
 function fewest(adds: readonly Add[], rise: number): Add[] {
   const chosen: Add[] = [];
   let sum = 0;

@@ -17,13 +17,13 @@ const model = models["counter"] as Model;
 
 type Shape = { readonly clients: number; readonly operations: number; readonly lost: number };
 
-/** What clients of one correct counter saw; the seed decides whether all its adds are of one amount. */
+/** A history of one correct counter. The seed decides whether all adds have the same amount. */
 function history({ lost, ...shape }: Shape, seed: number): Op[] {
   const rest = { model: "counter", keys: 1, rotateAfter: Infinity, maybe: lost, values: null };
   return generateHistory({ ...shape, ...rest, lost }, createRandom(seed));
 }
 
-/** The same counter, which forgot an add that it had acknowledged: all reads called later are without it. */
+/** The same history, but the counter lost an acknowledged add, so all reads called later lack it. */
 function forgetful(ops: readonly Op[]): Op[] {
   const adds = ops.filter(({ f, type }) => f === "add" && type === "ok");
   const forgotten = adds[adds.length >> 1] as Op;
@@ -40,7 +40,7 @@ function forgetful(ops: readonly Op[]): Op[] {
 
 const seeds = Array.from({ length: 12 }, (_, place) => place + 1);
 
-t.test("large histories: adds of one amount need no search, and the witness holds", async (t) => {
+t.test("large histories: equal amounts need no search, and the witness is valid", async (t) => {
   let fast = 0;
   for (const seed of seeds) {
     const lost = seed % 2 === 0 ? 0.05 : 0;
@@ -54,22 +54,19 @@ t.test("large histories: adds of one amount need no search, and the witness hold
   t.ok(fast >= seeds.length / 3, `${fast} of ${seeds.length} needed no search`);
 });
 
-t.test(
-  "amounts that differ, under 20 clients: the search goes nearly straight through",
-  async (t) => {
-    // Amounts of one sign, and of both. Adds that nobody can tell apart are no choice.
-    for (const seed of [6, 10, 13, 17, 18]) {
-      const ops = history({ clients: 20, operations: 1000, lost: 0.03 }, seed);
-      const operations = operationsOf(ops);
-      const decision = decide(model, operations, { ...unlimited, stepsMax: 150_000 });
-      t.match(decision, { verdict: "valid", engine: "search" }, `seed ${seed}`);
-      if (decision.verdict !== "valid") continue;
-      t.equal(verifyWitness(model, operations, decision.witnesses()), null);
-    }
-  },
-);
+t.test("different amounts with 20 clients: the search hardly backtracks", async (t) => {
+  // Amounts of one sign and of both signs. Indistinguishable adds do not multiply the choices.
+  for (const seed of [6, 10, 13, 17, 18]) {
+    const ops = history({ clients: 20, operations: 1000, lost: 0.03 }, seed);
+    const operations = operationsOf(ops);
+    const decision = decide(model, operations, { ...unlimited, stepsMax: 150_000 });
+    t.match(decision, { verdict: "valid", engine: "search" }, `seed ${seed}`);
+    if (decision.verdict !== "valid") continue;
+    t.equal(verifyWitness(model, operations, decision.witnesses()), null);
+  }
+});
 
-t.test("an add that was forgotten: a minimal core that another engine refutes too", async (t) => {
+t.test("a lost add gives a minimal core that another engine also refutes", async (t) => {
   let small = 0;
   for (const seed of seeds) {
     const operations = operationsOf(
@@ -89,10 +86,10 @@ t.test("an add that was forgotten: a minimal core that another engine refutes to
   t.ok(small >= seeds.length / 2, `${small} of ${seeds.length} cores are minimal and small`);
 });
 
-t.test("of all pairs of reads the one that needs the fewest adds is told", async (t) => {
+t.test("the pair of reads that needs the fewest adds is reported", async (t) => {
   const add = (): ReturnType<typeof done> => done(0, "add", 1);
   const ops = script(
-    // Five adds, of which a read knows three: a core of five. Further on one of three.
+    // Five adds, of which a read sees three, give a core of five. A core of three follows later.
     ...[...add(), ...add(), ...add(), ...add(), ...add(), ...done(1, "read", undefined, 3)],
     ...[...done(1, "read", undefined, 4), ...add(), ...done(1, "read", undefined, 4)],
   );
@@ -104,7 +101,7 @@ t.test("of all pairs of reads the one that needs the fewest adds is told", async
   t.equal(decision.core?.length, 3, "reads of 4 and 4, and the add between them");
 });
 
-t.test("amounts that differ: two sums that nothing leads from one to the other", async (t) => {
+t.test("different amounts: a step between two sums that no adds make is invalid", async (t) => {
   const add = (amount: number): ReturnType<typeof done> => done(0, "add", amount);
   const read = (sum: number): ReturnType<typeof done> => done(1, "read", undefined, sum);
   const many = Array.from({ length: 40 }, () => [...add(10), ...add(25)]).flat();

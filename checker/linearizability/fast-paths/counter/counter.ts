@@ -8,17 +8,16 @@ import { CounterLevels, type SumSeen } from "./levels.ts";
 import { impossibleStep } from "./steps.ts";
 
 /**
- * Decides `counter` where all adds are of one amount (0 aside): adds commute, so the reads in the order of
- * their sums are levels, and between two levels as many adds have to take effect as the sum rises, after the
- * reads of lower levels were called and before one of a higher level returned. Which adds may do it is
- * a question of matching: each gap takes a stretch of time, each add fits a stretch of gaps. All gaps can be
- * filled, and all acknowledged adds put into gaps, iff each can be alone (Mendelsohn & Dulmage 1958); both
- * go by the earliest end first. O(n log n).
+ * Decides `counter` if all nonzero adds have the same amount. Adds commute, so the reads sorted by sum form levels. Between
+ * two levels, as many adds must take effect as the sum rises, after the reads of lower levels were called and before any read
+ * of a higher level returned. Choosing those adds is a matching problem: each gap covers a time range, and each add fits a
+ * range of gaps. All gaps can be filled and all acknowledged adds placed iff each of the two is possible alone (Mendelsohn &
+ * Dulmage 1958). Both are solved earliest end first, in O(n log n).
  *
- * With amounts of one sign but not all the same, the same two conditions on sums are necessary, and that some
- * adds make the step from each sum to the next one; with amounts of both signs, that no read is out of the bounds
- * that another one and the adds between set. What breaks one is a violation, else the search decides: which adds
- * have a sum is a question of subset sums.
+ * With different amounts of one sign, the same two conditions on sums are necessary, and some subset of adds must make each
+ * step from one sum to the next. With both signs, no read may be outside the bounds set by another read and the adds between
+ * them. Breaking a condition is a violation. Otherwise the search decides, because finding the adds that make up a sum is a
+ * subset-sum problem.
  */
 export const fastPath: FastPath = {
   name: "sums",
@@ -29,7 +28,7 @@ export const fastPath: FastPath = {
 };
 
 type Counted = {
-  /** Those that add something and were not refused, in the order of calls. */
+  /** The nonzero adds that were not rejected, in call order. */
   readonly adds: readonly Add[];
   readonly reads: readonly SumSeen[];
   /** All amounts have this sign; 0 for both. */
@@ -75,7 +74,7 @@ class CounterPath {
     };
     const capacities = [0, ...levels.sums.slice(1).map((sum, at) => sum - levels.sumOf(at))];
     capacities.push(Infinity);
-    // By call is by first gap.
+    // Call order is also the order of first gaps.
     const ids = Int32Array.from(adds.keys());
     const { outcome } = this.#operations;
     const required = ids.filter((id) => outcome[adds[id]?.row ?? 0] === outcomes.ok);
@@ -121,7 +120,7 @@ class CounterPath {
     return { adds, reads, sign, divisor, isUniform };
   }
 
-  /** A read whose sum nothing called by its return makes, or -1. */
+  /** A read whose sum the adds called before its return cannot make, or -1. */
   #impossibleAlone({ adds, reads, divisor }: Counted): number {
     const { call, return: end } = this.#operations;
     const byReturn = [...reads].sort((a, b) => (end[a.row] ?? 0) - (end[b.row] ?? 0));
@@ -138,7 +137,7 @@ class CounterPath {
     return -1;
   }
 
-  /** What was called before a moment, and returned: a gap that is over by then is short of that alone. */
+  /** The completed rows called before `moment`. They alone show that a gap that has ended by then is underfilled. */
   #until(rows: Int32Array, moment: number): readonly number[] {
     const { call, return: end } = this.#operations;
     return Array.from(rows).filter(
@@ -154,7 +153,7 @@ class CounterPath {
         ? []
         : [{ row, time: Math.max(call[row] ?? 0, levels.calledBelow(gap - 1)) }];
     });
-    // Gaps begin and end in turn: the adds fill them in the order of their moments as well.
+    // Gaps begin and end in order, so the adds can also fill them in time order.
     const timed = used.sort((a, b) => a.time - b.time);
     const placeOf = new Map(timed.map(({ row, time }, at) => [row, { time, version: 2 * at + 1 }]));
     const sumOf = new Map(reads.map(({ row, sum }) => [row, sum]));
@@ -164,7 +163,7 @@ class CounterPath {
       const place = placeOf.get(row);
       if (place !== undefined) return { row, ...place, isWrite: true };
       if (isAdd.has(row) || (outcome[row] ?? 0) > outcomes.refused) return null;
-      // What adds nothing and sees nothing goes anywhere.
+      // An operation that adds nothing and sees nothing can go anywhere.
       const count = (sumOf.get(row) ?? 0) / unit;
       const time = Math.max(from, timed[count - 1]?.time ?? -1);
       return { row, time, version: 2 * count, isWrite: false };

@@ -1,16 +1,16 @@
 import { never } from "../../../history/operations.ts";
 import { PositionHeap } from "../../search/position-heap.ts";
 
-/** What is to be put into gaps, by job: `size` of it, into gaps `first` to `last`; into none if `first > last`. */
+/** The jobs to place: `size` units of each go into gaps `first` to `last`, or nowhere if `first > last`. */
 export type Jobs = {
   readonly size: Float64Array;
-  /** From 1 on. */
+  /** Counted from 1. */
   readonly first: Int32Array;
   readonly last: Int32Array;
 };
 
 export type Filling = {
-  /** By job: the gap that took the last of it, or 0. */
+  /** By job: the gap that took its last part, or 0. */
   readonly gaps: Int32Array;
   /** A job that could not be put where it must be, or -1. */
   readonly late: number;
@@ -19,12 +19,12 @@ export type Filling = {
 };
 
 /**
- * Puts jobs into gaps, those that end first before the others: if any way puts all of each job into its
- * gaps, this one does, parts of a job in different gaps allowed, and so it does if any way fills every gap
- * but the last one. Gap g takes `capacities[g]` (0 is not used). `ids`: the jobs, in the order of `first`.
+ * Puts jobs into gaps, earliest end first. A job may be split across gaps. If any assignment places every job completely, this
+ * one does. The same holds for filling every gap but the last. Gap g holds `capacities[g]` (index 0 is unused). `ids` lists
+ * the jobs in the order of `first`.
  *
- * `all`: ends at the first job that is late. `gaps`: late ones are left out, and it ends at the first gap
- * before the last one that stays short.
+ * Mode `all` stops at the first late job. Mode `gaps` skips late jobs, and stops at the first gap before the last that stays
+ * underfilled.
  */
 export function fill(
   want: "all" | "gaps",
@@ -60,8 +60,8 @@ export function fill(
 }
 
 /**
- * For jobs of size 1, by job: its gap, or 0, in a filling that does what two others do. It puts in all jobs that
- * `all` put in, and fills every gap but the last one as `full` did (Mendelsohn & Dulmage 1958).
+ * Merges two fillings for jobs of size 1, and returns each job's gap or 0. The result places every job that `all` placed, and
+ * fills every gap but the last as `full` did (Mendelsohn & Dulmage 1958).
  */
 export function merge(
   all: Int32Array,
@@ -72,7 +72,7 @@ export function merge(
   const end = capacities.length - 1;
   const room = [...capacities];
   for (const gap of all) room[gap] = (room[gap] ?? 0) - 1;
-  /** Of each gap: jobs that only `full` put there. */
+  /** By gap: the jobs that only `full` put there. */
   const others = capacities.map((): number[] => []);
   full.forEach((gap, id) => {
     if (gap !== all[id]) others[gap]?.push(id);
@@ -84,7 +84,7 @@ export function merge(
       if (id === undefined) throw new Error("a full gap has a job for each place");
       room[gap] = (room[gap] ?? 0) - 1;
       merged[id] = gap;
-      // It leaves room where it was; from nowhere, or from the end, nobody is missed.
+      // The job frees space in its old gap, unless it was unplaced or in the last gap.
       const before = all[id] ?? 0;
       if (before > 0 && before < end) room[before] = (room[before] ?? 0) + 1;
       gap = before > 0 && before < end ? before : start;

@@ -4,14 +4,14 @@ import { never } from "../../../history/operations.ts";
 export type SumSeen = { readonly row: number; readonly sum: number };
 
 /**
- * The sums that were read of a counter that only grows, from 0 on; the gap before level g is where what makes
- * it out of level g - 1 takes effect. The gap behind the last level has no end.
+ * The sums read from a grow-only counter, as levels from 0. The gap before level g is where the adds that lead from level g -
+ * 1 to g take effect. The gap after the last level has no end.
  */
 export class CounterLevels {
   readonly sums: readonly number[];
-  /** Rows: of the reads of this level or one below, the one called last; -1 when there is none. */
+  /** By level: the row of the last-called read on this level or below; -1 if there is none. */
   readonly lastBelow: readonly number[];
-  /** Rows: of the reads of this level or one above, the one that returned first; -1 when there is none. */
+  /** By level: the row of the first read to return on this level or above; -1 if there is none. */
   readonly firstAbove: readonly number[];
   readonly #call: Int32Array;
   readonly #return: Int32Array;
@@ -43,7 +43,7 @@ export class CounterLevels {
       if (this.#returnOf(row) < this.#returnOf(first)) first = row;
       firstAbove[level] = first;
     }
-    // Whatever happens comes after the beginning, a read of 0 or not.
+    // Everything comes after the initial state, whether or not there is a read of 0.
     firstAbove[0] = -1;
     this.sums = sums;
     this.lastBelow = lastBelow;
@@ -58,12 +58,12 @@ export class CounterLevels {
     return this.sums[level] ?? 0;
   }
 
-  /** When the last read of this level or one below was called: what leads to the next one comes after. */
+  /** When the last read on this level or below was called. The adds that lead to the next level come after that. */
   calledBelow(level: number): number {
     return this.#callOf(this.lastBelow[level] ?? -1);
   }
 
-  /** When the first read of this level or one above returned; -1 for level 0, `never` behind the last one. */
+  /** When the first read on this level or above returned; -1 for level 0, `never` past the last level. */
   returnedAbove(level: number): number {
     return level === 0 ? -1 : this.#returnOf(this.firstAbove[level] ?? -1);
   }
@@ -78,7 +78,7 @@ export class CounterLevels {
     return firstFrom(1, this.count + 1, (gap) => this.calledBelow(gap - 1) > end) - 1;
   }
 
-  /** Two reads of which the one of the higher level returned before the other was called, or null. */
+  /** Two reads where the one on the higher level returned before the other was called, or null. */
   fall(): readonly [number, number] | null {
     for (let level = 1; level < this.count; level++) {
       if (this.calledBelow(level - 1) <= this.returnedAbove(level)) continue;
@@ -96,7 +96,7 @@ export class CounterLevels {
   }
 }
 
-/** The first place from `from` on that holds, where none fails after one that holds; `to` when none does. */
+/** The first position from `from` at which `holds` is true, or `to`. Once true, `holds` must stay true. */
 function firstFrom(from: number, to: number, holds: (place: number) => boolean): number {
   let low = from;
   let high = to;

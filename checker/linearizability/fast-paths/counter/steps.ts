@@ -2,15 +2,15 @@ import type { Operations } from "../../../history/operations.ts";
 import type { Add } from "./cores.ts";
 import type { SumSeen } from "./levels.ts";
 
-/** Larger steps are taken to be possible. */
+/** Larger steps are assumed to be possible. */
 const stepMax = 1024;
-/** Sums looked at in all: what comes after that is taken to be possible. */
+/** The limit on sums examined. Steps after that are assumed to be possible. */
 const worksMax = 1_000_000;
 
 /**
- * Rows of two reads (of one and the beginning: of one) whose sums differ by what no choice of the adds called
- * by then makes, or null. `adds` are positive, in the order of calls; reads come in the order of their sums as
- * a counter that only grows has them. Looks at neighbours, and at small differences only.
+ * Finds two reads (or one read and the initial state) whose sums differ by an amount that no subset of the adds called by then
+ * can make. Returns their rows, or null. `adds` are positive and in call order. Reads are in the order of their sums, as in a
+ * grow-only counter. Checks only neighbouring sums and small differences.
  */
 export function impossibleStep(
   operations: Operations,
@@ -36,7 +36,7 @@ export function impossibleStep(
 
 type Step = { readonly rows: readonly number[]; readonly rise: number; readonly row: number };
 
-/** From each sum to the next one, in the order of the first return of a read of that. */
+/** The steps from each sum to the next, ordered by the first return of a read of the next sum. */
 function stepsOf({ return: end }: Operations, reads: readonly SumSeen[]): Step[] {
   const returnOf = (row: number): number => end[row] ?? 0;
   const sorted = [...reads].sort((a, b) => a.sum - b.sum || returnOf(a.row) - returnOf(b.row));
@@ -52,10 +52,10 @@ function stepsOf({ return: end }: Operations, reads: readonly SumSeen[]): Step[]
   return steps.sort((a, b) => returnOf(a.row) - returnOf(b.row));
 }
 
-/** What some choice of amounts comes to, up to a bound. */
+/** The subset sums of some amounts, up to a bound. */
 class SumsMade {
   readonly #isMade: Uint8Array;
-  /** Amounts of which one more makes nothing new. */
+  /** Amounts for which another copy creates no new sums. */
   readonly #isClosed = new Set<number>();
   #works = 0;
 
@@ -68,7 +68,7 @@ class SumsMade {
     return this.#isMade[sum] === 1;
   }
 
-  /** False when that is too much to look at. */
+  /** Returns false if that would be too much work. */
   include(amount: number): boolean {
     const isMade = this.#isMade;
     if (amount >= isMade.length || this.#isClosed.has(amount)) return true;

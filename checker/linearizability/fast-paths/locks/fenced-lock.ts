@@ -5,10 +5,10 @@ import { TokensGranted } from "./tokens-granted.ts";
 import { TokensWritten } from "./tokens-written.ts";
 
 /**
- * Decides `fenced-lock`: what grants tokens and what takes writes know nothing of each other, so the history
- * has an order iff each of the two halves has one (Herlihy & Wing 1990: linearizability is local).
+ * Decides `fenced-lock`. Granting tokens and accepting writes are independent, so the history has an order iff each of the two
+ * halves has one (Herlihy & Wing 1990: linearizability is local).
  *
- * Left to the search: what `TokensWritten` leaves undecided.
+ * Left to the search: the cases that `TokensWritten` leaves undecided.
  */
 export const fastPath: FastPath = {
   name: "tokens",
@@ -43,7 +43,7 @@ class FencedLock {
     return orderOf(rows, (row) => {
       const known = moments.get(row);
       if (known !== undefined) return known;
-      // Refusals that saw nothing.
+      // Rejections that observed nothing.
       if (outcome[row] !== outcomes.refused) return null;
       return { row, time: call[row] ?? 0, version: -1, isWrite: false };
     });

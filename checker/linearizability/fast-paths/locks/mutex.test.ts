@@ -6,7 +6,7 @@ import { fastPath } from "./mutex.ts";
 const base = { process: 0, input: undefined, outcome: "ok" } as const;
 
 t.test(
-  "a process that acts after an unknown outcome, or while it waits, is for the search",
+  "a process that acts after an unknown outcome, or while it waits, is left to the search",
   async (t) => {
     const open: Operation[] = [
       { ...base, f: "acquire", outcome: "open", index: 0, call: 0, return: Infinity },

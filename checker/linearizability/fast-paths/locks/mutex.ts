@@ -5,16 +5,15 @@ import { VersionTimes } from "../version-times.ts";
 import { findConflict, sortByKey } from "../zones.ts";
 
 /**
- * Decides `mutex`: an acquire and the next release by the same process are a session, from the return
- * of the one to the call of the other the lock is certainly held, and sessions can be ordered iff no two of
- * these overlap (as zones of a register do not). A release of unknown outcome ends its session: that only
- * helps the others. An acquire of unknown outcome, whose process never acts again, is left out.
+ * Decides `mutex`. An acquire and the same process's next release form a session. The lock is certainly held from the
+ * acquire's return to the release's call, and sessions can be ordered iff no two of these periods overlap (like the zones of a
+ * register). A release of unknown outcome ends its session, which can only help the others. An acquire of unknown outcome,
+ * whose process never acts again, is omitted.
  *
- * The order of the sessions is then the only one, so `held` is checked exactly against the least start
- * times of "held" and "free" in turn; there the acquires and releases of unknown outcome count.
+ * The sessions then have only one order, so each `held` rejection is checked exactly against the earliest start times of the
+ * alternating "held" and "free" states. Acquires and releases of unknown outcome count in that step.
  *
- * Left to the search: a `held` that no such times explain, and a process that acts after an unknown
- * outcome or while it waits.
+ * Left to the search: a `held` that no such times explain, and a process that acts after an unknown outcome or while it waits.
  */
 export const fastPath: FastPath = {
   name: "sessions",
@@ -34,7 +33,7 @@ type Sessions = {
   readonly all: readonly Session[];
   /** Acquires of unknown outcome. */
   readonly open: readonly number[];
-  /** Refused as `held`. */
+  /** Acquires rejected as `held`. */
   readonly held: readonly number[];
   readonly core: readonly number[] | null;
 };
@@ -62,7 +61,7 @@ class Mutex {
     return { verdict: "valid", witness: () => this.#witness(rows) };
   }
 
-  /** Sessions in the order of their acquires; null when a process is not what it should be. */
+  /** The sessions in the order of their acquires; null if a process breaks the assumptions above. */
   #read(rows: Int32Array): Sessions | null {
     const { f, outcome, process, error, call, return: end } = this.#operations;
     const all: Session[] = [];
@@ -84,7 +83,7 @@ class Mutex {
         if (error[row] === this.#held) held.push(row);
       } else if (f[row] === this.#acquire) {
         if (ending !== outcomes.ok) {
-          // Nobody else can have released what it holds.
+          // No other process can have released the lock that this one holds.
           if (session === undefined) open.push(row);
           continue;
         }
@@ -101,8 +100,8 @@ class Mutex {
   }
 
   /**
-   * Rows that show that a process has one acquire or release too many: it has acquired or released as
-   * often as that, and had the occasion less often, up to `last`.
+   * The rows that show that a process has one acquire or release too many: its acknowledged operations of that kind up to
+   * `last`, which outnumber its opportunities for them.
    */
   #own(rows: Int32Array, last: number): number[] {
     const { f, outcome, process } = this.#operations;
@@ -125,8 +124,8 @@ class Mutex {
   }
 
   /**
-   * Both acquires, and earlier releases by the same processes: left open, one of these could end a
-   * session that the process has entered again. The calls of the releases count as they are.
+   * Both acquires, plus earlier releases by the same processes. If relaxed, one of those releases could end a session that its
+   * process entered later. Relaxed releases keep their call times.
    */
   #span(rows: Int32Array, conflict: readonly Session[]): readonly number[] {
     const { f, outcome, process } = this.#operations;
@@ -142,7 +141,7 @@ class Mutex {
     });
   }
 
-  /** Finds when the lock was held: version 2k - 1 is the k-th session, 2k is free. False if it cannot. */
+  /** Finds when the lock was held: version 2k - 1 is the k-th session, and 2k is free. Returns false on failure. */
   #place(rows: Int32Array, order: readonly Session[], { open, held }: Sessions): boolean {
     const { call, return: end, outcome } = this.#operations;
     const times = this.#times;
@@ -151,13 +150,13 @@ class Mutex {
       times.sure(2 * place + 1, acquire);
       if (release === -1) return;
       const isLast = place === order.length - 1;
-      // The last session may last for ever when nobody knows what became of its release.
+      // The last session may last forever if the outcome of its release is unknown.
       if (outcome[release] === outcomes.ok || !isLast) times.sure(2 * place + 2, release);
       else times.writer(2 * place + 2, release);
     });
     for (const row of open) times.writer(2 * order.length + 1, row);
     for (const row of held) {
-      // Only one time between two sessions can be the whole of its own.
+      // Only one gap between two sessions can cover this operation's whole duration.
       const free = countWhile(order.length, (place) => {
         const release = order[place]?.release ?? -1;
         return release !== -1 && (call[release] ?? 0) < (call[row] ?? 0);
@@ -192,7 +191,7 @@ class Mutex {
       if (outcome[row] !== outcomes.refused) return null;
       let version = 0;
       if (held.has(row)) {
-        // The first session that had not ended at its call.
+        // The first session that had not ended when this operation was called.
         version = 1 + 2 * countWhile(top, (place) => startOf(2 * place + 2) < from);
       }
       const time = Math.max(from, startOf(version));
@@ -201,7 +200,7 @@ class Mutex {
   }
 }
 
-/** How many of the places from 0 on hold, where none does after one that does not. */
+/** The number of leading positions at which `holds` is true. Once false, it must stay false. */
 function countWhile(places: number, holds: (place: number) => boolean): number {
   let low = 0;
   let high = places;

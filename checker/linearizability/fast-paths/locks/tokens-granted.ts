@@ -2,23 +2,23 @@ import { fieldsOf } from "../../../base/json.ts";
 import { never, type Operations, outcomes, valueAt } from "../../../history/operations.ts";
 import type { Moment } from "../moments.ts";
 
-/** A token that certainly was the last one granted at some time. */
+/** A token that was certainly the latest grant at some time. */
 type Grant = {
   readonly token: number;
   /** Row of the acknowledged acquire, or -1. */
   acquire: number;
-  /** The first of the others that may have been granted it; by its call, it never returned. */
+  /** The earliest-called acquire that never returned and may have been granted this token. */
   open: number;
   /** Rows of acknowledged releases. */
   readonly releases: number[];
-  /** Since when it is the last one. */
+  /** The time from which it is the latest token. */
   time: number;
 };
 
 /**
- * The half of a fenced lock that grants tokens: tokens rise, and a release takes the last one.
+ * The half of a fenced lock that grants tokens. Tokens increase, and a release needs the latest token.
  *
- * Exact: with the tokens in order, the least times at which each can be granted decide.
+ * Exact: with the tokens in order, the earliest time at which each can be granted decides the verdict.
  */
 export class TokensGranted {
   readonly #operations: Operations;
@@ -68,7 +68,7 @@ export class TokensGranted {
     return this.#place();
   }
 
-  /** Finds the least times; rows that rule them out, or null. */
+  /** Finds the earliest times. Returns the rows that rule them out, or null. */
   #place(): readonly number[] | null {
     const { call, return: end } = this.#operations;
     let time = -1;
@@ -84,13 +84,13 @@ export class TokensGranted {
     return null;
   }
 
-  /** A row that keeps the token of this place from being granted by `after`; none when nobody can have done so. */
+  /** A row that prevents this token from being granted by `after`; empty if no acquire can have granted it. */
   #blame(place: number, after: number): readonly number[] {
     const { call } = this.#operations;
     for (const { acquire, releases, time } of this.#grants.slice(0, place)) {
       const [first] = releases;
       const known = acquire === -1 ? first : acquire;
-      // Nobody else can have granted it either before that.
+      // No other acquire can have granted it earlier either.
       if (time > after && known !== undefined) return [known];
       const release = releases.find((row) => (call[row] ?? 0) > after);
       if (release !== undefined) return [release];
@@ -98,7 +98,7 @@ export class TokensGranted {
     return [];
   }
 
-  /** When each row takes effect; left out: those whose token made no difference. */
+  /** When each row takes effect. Omits rows whose token made no difference. */
   moments(into: Map<number, Moment>): void {
     const { call } = this.#operations;
     this.#grants.forEach(({ acquire, open, releases, time, token }, place) => {

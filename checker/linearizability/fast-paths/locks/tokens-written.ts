@@ -3,17 +3,17 @@ import { never, type Operations, outcomes, valueAt } from "../../../history/oper
 import type { Moment } from "../moments.ts";
 import { findConflict, sortByKey } from "../zones.ts";
 
-/** A value with its token: what wrote it, and all that saw it. */
+/** A value with its token: the write, and all reads that saw it. */
 type Cluster = {
   readonly token: number;
-  /** Row of the write; -1 for nobody, and for what is there at the beginning. */
+  /** The row of the write; -1 if there is none, and for the initial value. */
   writer: number;
-  /** Several writes of it: whose it was is not known where it was read. */
+  /** The value was written more than once, so it is unknown which write a read saw. */
   isRepeated: boolean;
   readonly reads: number[];
 };
 
-/** A token was the one written last at some moment between call and end, as these rows show. */
+/** These rows show that `token` was the last token written at some moment between `call` and `end`. */
 type Shown = {
   readonly token: number;
   readonly rows: readonly number[];
@@ -21,16 +21,15 @@ type Shown = {
   readonly end: number;
 };
 
-/** Rows that cannot be ordered; or nothing is known. */
+/** Either rows that cannot be ordered, or no verdict. */
 type Ended = { readonly core: readonly number[] } | "undecided";
 
 /**
- * The half of a fenced lock behind which the resource is: tokens of writes never fall, reads see the last one.
+ * The half of a fenced lock that guards the resource. The tokens of writes never decrease, and reads see the last write.
  *
- * A write and the reads of it are contiguous in every order, and come in the order of their tokens; those
- * of one token are the zones of a register, see `findConflict`. Exact where every value that was read was
- * written once with its token. Writes of unknown outcome that nobody read are left out; a refusal as `fenced`
- * that only one of these, or another order, explains is undecided.
+ * A write and its reads are contiguous in every order, and such clusters are ordered by token. The clusters of one token are
+ * the zones of a register (see `findConflict`). Exact if every value read was written once with its token. Unread writes of
+ * unknown outcome are omitted. A `fenced` rejection is undecided if only such a write, or another order, explains it.
  */
 export class TokensWritten {
   readonly #operations: Operations;
@@ -49,7 +48,7 @@ export class TokensWritten {
     this.#fenced = operations.errors.indexOf("fenced");
   }
 
-  /** Null when there is an order. */
+  /** Returns null if a valid order exists. */
   solve(rows: Int32Array): Ended | null {
     const clusters = this.#group(rows);
     if (!Array.isArray(clusters)) return clusters;
@@ -97,7 +96,7 @@ export class TokensWritten {
     return reads.length > 0 || this.#operations.outcome[writer] === outcomes.ok;
   }
 
-  /** What is wrong with a cluster that was read. */
+  /** Checks a cluster that was read. */
   #judgeReads(cluster: Cluster, initial: Cluster): Ended | null {
     const { call, return: end } = this.#operations;
     const { writer, reads, isRepeated } = cluster;
@@ -108,7 +107,7 @@ export class TokensWritten {
     return early === undefined ? null : { core: [early] };
   }
 
-  /** By token, and by time within one; rows of two clusters of one token that cannot be ordered, or null. */
+  /** Sorts by token, then by time. Returns the rows of two same-token clusters that cannot be ordered, or null. */
   #sort(clusters: readonly Cluster[]): readonly number[] | null {
     const { call, return: end } = this.#operations;
     const rowsOf = ({ writer, reads }: Cluster): readonly number[] =>
@@ -145,7 +144,7 @@ export class TokensWritten {
     return null;
   }
 
-  /** The first to return of those that show an older token than was known before their call; or null. */
+  /** Finds the first operation to return that shows an older token than was known before its call, or null. */
   #findFallen(clusters: readonly Cluster[]): readonly number[] | null {
     const shown = clusters.flatMap((cluster) => this.#shownBy(cluster));
     const byEnd = [...shown].sort((a, b) => a.end - b.end);
@@ -173,13 +172,13 @@ export class TokensWritten {
     if (outcome[writer] === outcomes.ok) {
       return [...shown, { token, rows: [writer], call: from, end: own }];
     }
-    // It is known to have happened by the first read of it.
+    // The write is known to have happened by the time of its first read.
     const first = shown.reduce((least, one) => (one.end < least.end ? one : least));
     const rows = own === never ? first.rows : [writer, ...first.rows];
     return [...shown, { token, rows, call: from, end: Math.min(own, first.end) }];
   }
 
-  /** Each as early as the order allows. */
+  /** Places each cluster as early as the order allows. */
   #place(): void {
     const { call } = this.#operations;
     this.#moments.clear();
@@ -192,7 +191,7 @@ export class TokensWritten {
     });
   }
 
-  /** Whether each refusal found a write with a newer token. */
+  /** Checks that each rejection is explained by a write with a newer token. */
   #judgeRefused(rows: Int32Array): Ended | null {
     const { f, outcome, call, return: end } = this.#operations;
     for (const row of this.#refused) {
@@ -219,7 +218,7 @@ export class TokensWritten {
     return null;
   }
 
-  /** In the order found. */
+  /** The first cluster in the found order with a token above `token`. */
   #firstAbove(token: number): Cluster | undefined {
     let low = 0;
     let high = this.#order.length;
@@ -236,7 +235,7 @@ export class TokensWritten {
     return Number(fieldsOf(valueAt(values, input, write))["token"]);
   }
 
-  /** When each row takes effect, where there is an order; left out: writes that never happened. */
+  /** When each row takes effect, if a valid order exists. Omits writes that never happened. */
   moments(into: Map<number, Moment>): void {
     for (const [row, moment] of this.#moments) into.set(row, moment);
   }

@@ -2,15 +2,15 @@ import { never, type Operations, outcomes } from "../../../history/operations.ts
 import { type Clusters, initially, nobody } from "./clusters.ts";
 
 /**
- * Clusters joined to blocks: the cas that found a value comes right after those that saw it, so a block is
- * a write (or the initial null), its readers, the cas that followed, its readers, and so on.
+ * Joins clusters into blocks. A cas that found a value comes right after the reads of that value, so a block is a write (or
+ * the initial null), its readers, the next cas, its readers, and so on.
  *
- * A mutation of unknown outcome is part of it iff its value was seen, or found by a cas that is.
+ * A mutation of unknown outcome belongs to a block iff its value was read, or was found by a cas that belongs to it.
  */
 export class Blocks {
-  /** By cluster: the one that a cas made of it, or -1. */
+  /** By cluster: the cluster that a cas turned it into, or -1. */
   next: Int32Array = new Int32Array(0);
-  /** By the first cluster of a block: its least return and its greatest call. */
+  /** By a block's first cluster: the block's earliest return and latest call. */
   first: Int32Array = new Int32Array(0);
   last: Int32Array = new Int32Array(0);
   readonly #call: Int32Array;
@@ -18,12 +18,12 @@ export class Blocks {
   readonly #outcome: Uint8Array;
   readonly #clusters: Clusters;
   #isThere = new Uint8Array(0);
-  /** The cluster that shows that this one was there, when neither a reader nor an answer does. */
+  /** The cluster that proves that this value existed, if neither a read nor a response does. */
   #cause = new Int32Array(0);
   /** Place in its block; -1 before that is known. */
   #depth = new Int32Array(0);
   #root = new Int32Array(0);
-  /** The operation of the least return (-1: the beginning), of the greatest call (-1: a setter). */
+  /** The row with the earliest return (-1: the initial state), and with the latest call (-1: a setter). */
   #firstRow = new Int32Array(0);
   #firstCluster = new Int32Array(0);
   #lastRow = new Int32Array(0);
@@ -45,7 +45,7 @@ export class Blocks {
     return this.#roots.subarray(0, this.#rootCount);
   }
 
-  /** Joins the clusters just read. A core, empty when there is none yet; null: the values do not tell. */
+  /** Joins the clusters just read. Returns a core, empty if none is found yet, or null if the values are ambiguous. */
   build(): readonly number[] | null {
     const core = this.#join();
     if (core === null || core.length > 0) return core;
@@ -58,7 +58,7 @@ export class Blocks {
       if (broken !== null) return broken;
     }
     for (let cluster = 0; cluster < count; cluster++) {
-      // A circle of cas, each of which found the value that the next one made.
+      // A cycle of cas operations, each of which found the value that the next one set.
       if (this.#isThere[cluster] === 1 && this.#depth[cluster] === -1) return this.#force(cluster);
     }
     return [];
@@ -82,7 +82,7 @@ export class Blocks {
     return [];
   }
 
-  /** Joins a cluster that was there to the one before it, which was there too then. */
+  /** Joins a cluster whose value existed to its predecessor, whose value must then have existed too. */
   #link(cluster: number): readonly number[] | null {
     const { parent, setter, isRepeated, last } = this.#clusters;
     const before = parent[cluster] ?? -1;
@@ -125,7 +125,7 @@ export class Blocks {
     this.#depth.fill(-1, 0, count);
   }
 
-  /** Bounds of one block; a core when its operations are not in the order of their values. */
+  /** Computes one block's bounds. Returns a core if its operations are not in the order of their values. */
   #walk(root: number): readonly number[] | null {
     const clusters = this.#clusters;
     let least = never;
@@ -186,7 +186,7 @@ export class Blocks {
     return this.#ends;
   }
 
-  /** Rows that show how far a block reaches. Calls count even where a core leaves the rest open. */
+  /** The rows that show a block's extent. Relaxed operations keep their call times. */
   span(root: number): readonly number[] {
     const rows: number[] = [];
     const firstRow = this.#firstRow[root] ?? -1;
@@ -197,19 +197,19 @@ export class Blocks {
       rows.push(...this.#exactly(firstCluster));
     } else if (firstRow !== -1) rows.push(firstRow);
     if (lastRow !== -1) rows.push(lastRow);
-    // What comes before the cluster of the least return was there for certain.
+    // Values before the cluster with the earliest return certainly existed.
     else if ((this.#depth[lastCluster] ?? 0) > (this.#depth[firstCluster] ?? 0)) {
       rows.push(...this.#force(lastCluster));
     }
     return rows;
   }
 
-  /** The first cluster of the block of a cluster that was there. */
+  /** The first cluster in the block of a cluster whose value existed. */
   rootOf(cluster: number): number {
     return this.#root[cluster] ?? 0;
   }
 
-  /** Clusters that may never have been there, because nobody saw them. */
+  /** Clusters whose values may never have existed, because they were never observed. */
   unseen(): number[] {
     const { count, setter } = this.#clusters;
     const unseen: number[] = [];
@@ -219,7 +219,7 @@ export class Blocks {
     return unseen;
   }
 
-  /** Whether the cluster is the last of its block, and was certainly there before a moment. */
+  /** Whether the cluster is the last in its block, and its value certainly existed before `moment`. */
   isLastBefore(cluster: number, moment: number): boolean {
     if (this.#isThere[cluster] === 0 || this.next[cluster] !== -1) return false;
     const setter = this.#clusters.setter[cluster] ?? nobody;
@@ -228,7 +228,7 @@ export class Blocks {
     return Math.min(set, this.#clusters.first[cluster] ?? never) < moment;
   }
 
-  /** Rows that show that the value was there from the call of `row` to its return; else null. */
+  /** Rows that show that the register held the value from the call of `row` to its return; otherwise null. */
   tenure(cluster: number, row: number): readonly number[] | null {
     const clusters = this.#clusters;
     if (this.#isThere[cluster] === 0) return null;
@@ -247,12 +247,12 @@ export class Blocks {
     return [...rows, ...this.#exactly(cluster)];
   }
 
-  /** The setter with its return, and that it happened. */
+  /** The setter, which fixes its return time, plus evidence that it happened. */
   #exactly(cluster: number): readonly number[] {
     return [this.#clusters.setter[cluster] ?? 0, ...this.#force(cluster)];
   }
 
-  /** A row that shows that the cluster's value was there. */
+  /** A row that shows that the cluster's value existed. */
   #force(cluster: number): readonly number[] {
     const { setter, last, lastRow } = this.#clusters;
     let shown = cluster;

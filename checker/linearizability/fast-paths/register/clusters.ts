@@ -1,14 +1,14 @@
 import { forms, never, type Operations, outcomes } from "../../../history/operations.ts";
 
-/** Setter of cluster 0: nobody. */
+/** The setter of cluster 0, which no operation set. */
 export const initially = -2;
 export const nobody = -1;
 
 /**
- * The operations of a register by value: a cluster is what set a value and all that saw it.
+ * Groups a register's operations by value. A cluster is the operation that set a value plus all that saw it.
  *
- * Cluster 0 is the initial null. A value that was set twice has a cluster for each setter; what saw it is
- * in the first one, which is marked: whose value it saw is not known.
+ * Cluster 0 is the initial null. A value that was set twice has one cluster per setter. Its readers go into the first cluster,
+ * which is marked because it is unknown which setter they saw.
  */
 export class Clusters {
   count: number = 0;
@@ -17,18 +17,18 @@ export class Clusters {
   /** The cluster that the cas found, or -1 for a write. */
   parent: Int32Array = new Int32Array(0);
   isRepeated: Uint8Array = new Uint8Array(0);
-  /** Least return and greatest call of those that saw the value, and their rows; `never` and -1 if none did. */
+  /** The earliest return and latest call among the value's readers, and their rows; `never` and -1 if it has none. */
   first: Int32Array = new Int32Array(0);
   last: Int32Array = new Int32Array(0);
   firstRow: Int32Array = new Int32Array(0);
   lastRow: Int32Array = new Int32Array(0);
-  /** Rows of refused cas: each has found another value than its `from`. */
+  /** The rows of rejected cas operations. Each found a value other than its `from`. */
   refused: number[] = [];
   readonly #operations: Operations;
   readonly #read: number;
   readonly #cas: number;
   readonly #noKey: number;
-  /** By value: its cluster plus `#base`; less than `#base` is of an earlier partition. */
+  /** By value: its cluster plus `#base`. Entries below `#base` belong to an earlier partition. */
   readonly #clusterOf: Int32Array;
   #base = 1;
 
@@ -72,7 +72,7 @@ export class Clusters {
     return true;
   }
 
-  /** The value that an `ok` or a refused operation saw, other than the `refused` cas: null for nothing. */
+  /** The value that an `ok` or rejected operation saw (null if the key was absent). Not for a cas in `refused`. */
   seenBy(row: number): number {
     const { f, outcome, input, output } = this.#operations;
     if (outcome[row] !== outcomes.ok) return 0;
@@ -87,7 +87,7 @@ export class Clusters {
     }
     this.count = 0;
     this.refused = [];
-    // Each operation makes up to two clusters: a cas one for what it found, one for what it set.
+    // Each operation creates up to two clusters: a cas has one for the value found and one for the value set.
     const needed = 2 * rows + 1;
     if (needed > this.setter.length) {
       const length = Math.max(needed, 2 * this.setter.length);

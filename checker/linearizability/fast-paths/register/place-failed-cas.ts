@@ -2,17 +2,17 @@ import type { Operations } from "../../../history/operations.ts";
 import type { Blocks } from "./blocks.ts";
 import type { Clusters } from "./clusters.ts";
 
-/** How far a block is moved. */
+/** The maximum distance that a block is moved. */
 const movesMax = 16;
 const rounds = 2;
 
 /**
- * Moves blocks in an order that is free of conflicts, so that the values that refused cas missed are gone
- * in time: a value that was there before the call has to be followed by another one before the return.
- * The order stays free of conflicts; that it explains every refusal is not promised.
+ * Rearranges a conflict-free order of blocks so that the values that rejected cas operations missed are replaced in time: a
+ * value present before the call must be replaced before the return. The order stays conflict-free, but is not guaranteed to
+ * explain every rejection.
  *
- * Where no block may move, a mutation of unknown outcome that nobody saw may have done it: the answer is
- * those, by the cluster that each comes right after. The start times tell whether that can be.
+ * If no block can move, an unobserved mutation of unknown outcome may have replaced the value. Returns those mutations, keyed
+ * by the cluster that each directly follows. The start times later show whether that is possible.
  */
 export function makeWay(
   order: Int32Array,
@@ -56,7 +56,7 @@ export function makeWay(
     unseen.splice(found, 1);
   }
 
-  /** Takes one of the blocks before to the place behind. */
+  /** Moves an earlier block to just after the block at `at`. */
   function moveBehind(list: Int32Array, at: number, until: number): boolean {
     for (let from = at - 1; from >= 0 && from >= at - movesMax; from--) {
       const moved = list[from] ?? 0;
@@ -69,7 +69,7 @@ export function makeWay(
     return false;
   }
 
-  /** Takes one of the blocks to come to the place behind. */
+  /** Moves a later block to just after the block at `at`. */
   function moveAhead(list: Int32Array, at: number, until: number): boolean {
     for (let from = at + 2; from < list.length && from <= at + movesMax; from++) {
       const moved = list[from] ?? 0;

@@ -8,17 +8,16 @@ import { Clusters, initially } from "./clusters.ts";
 import { makeWay } from "./place-failed-cas.ts";
 
 /**
- * Decides `register` and `cas-register` where every value that was seen was set once.
+ * Decides `register` and `cas-register` if every observed value was set once.
  *
- * Who saw a value is in one cluster with what set it, and a cas joins two clusters, so that the history
- * falls into blocks, each contiguous in every order; blocks can be ordered iff no two of them are in
- * conflict, see `findConflict`. A mutation of unknown outcome happened iff its value was seen; others
- * are left out, as nobody can tell. A refused cas has found another value than one: it is checked against
- * the start times that the order of the blocks allows, and where these do not explain it, it is only
- * `invalid` when the value was certainly there all the time. O(n) for histories of bounded concurrency.
+ * A value's readers form a cluster with its setter, and a cas joins two clusters. The history thus splits into blocks, each
+ * contiguous in every order. Blocks can be ordered iff no two conflict (see `findConflict`). A mutation of unknown outcome
+ * happened iff its value was observed; the others are undetectable and omitted. A rejected cas found a value other than its
+ * `from`, and is checked against the start times that the order of the blocks allows. If these do not explain it, it is
+ * `invalid` only if the value was certainly present the whole time. O(n) for bounded concurrency.
  *
- * Left to the search: a value that was seen and set twice (or null, set again), and refused cas that
- * another order of the blocks, or a mutation that nobody saw, may explain.
+ * Left to the search: an observed value that was set twice (or null, set again), and a rejected cas that another order of the
+ * blocks, or an unobserved mutation, may explain.
  */
 export const fastPath: FastPath = {
   name: "zones",
@@ -32,7 +31,7 @@ class RegisterPath {
   readonly #operations: Operations;
   readonly #clusters: Clusters;
   readonly #blocks: Blocks;
-  /** Made when it is needed: for refused cas, and for a witness. */
+  /** Created on demand, for a rejected cas or a witness. */
   #times: VersionTimes | null = null;
   /** By cluster: its version in the order found, or -1. */
   #version = new Int32Array(0);
@@ -60,7 +59,7 @@ class RegisterPath {
     return { verdict: "valid", witness: () => this.#witness(rows) };
   }
 
-  /** Invalid where a refused cas found its value gone though it was there; else nothing is known. */
+  /** Invalid if a rejected cas missed a value that was certainly present. Otherwise nothing is known. */
   #judgeRefused(): FastDecision | null {
     const { refused } = this.#clusters;
     const { input } = this.#operations;
@@ -73,7 +72,7 @@ class RegisterPath {
     return null;
   }
 
-  /** Gives each cluster its version and solves for the start times; false when that cannot be. */
+  /** Assigns each cluster its version and solves for the start times. Returns false if there is no solution. */
   #place(rows: Int32Array, side: "low" | "high"): boolean {
     const clusters = this.#clusters;
     const blocks = this.#blocks;
@@ -86,7 +85,7 @@ class RegisterPath {
     sortByKey(order, blocks.ends(side));
     const followers =
       clusters.refused.length > 0 ? makeWay(order, this.#operations, clusters, blocks) : null;
-    // The initial value is there first, whether or not somebody saw it.
+    // The initial value comes first, whether or not it was observed.
     this.#version[0] = 0;
     let version = 0;
     for (const root of order) {
@@ -144,7 +143,7 @@ class RegisterPath {
         const seen = versionOf(clusters.seenBy(row));
         return { row, time: Math.max(from, startOf(seen)), version: seen, isWrite: false };
       }
-      // Another value than this: before it came, or after it went.
+      // The cas saw a different value, so it ran before this value was set or after it was replaced.
       const other = versionOf(input.a[row] ?? 0);
       const gone = other === -1 ? never : startOf(other + 1);
       const isAfter = gone <= (end[row] ?? 0);

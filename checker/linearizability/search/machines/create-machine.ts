@@ -7,9 +7,9 @@ import { StateMachine } from "./state-machine.ts";
 import { SumMachine } from "./sum-machine.ts";
 import { TextMachine } from "./text-machine.ts";
 
-/** What a search does only where it pays. Tests set it to have it done in small histories too. */
+/** Thresholds for optimizations that only pay off in large histories. Tests lower them to cover small ones. */
 export type SearchTuning = {
-  /** Texts: how many operations a partition has, to be looked through for what nobody saw a trace of. */
+  /** For string models: the partition size from which the search looks for writes that were never observed. */
   readonly vainFrom?: number;
 };
 
@@ -27,7 +27,7 @@ export function createMachine(
   return new TextMachine(model, model.texts, operations, vainFrom);
 }
 
-/** Turns the machine to another history of the model; false when that takes another kind of machine. */
+/** Switches the machine to another history of the model. Returns false if that needs another kind of machine. */
 export function turnMachine(machine: Machine, model: Model, operations: Operations): boolean {
   if (machine instanceof TextMachine || machine instanceof SumMachine) {
     machine.turnTo(operations);

@@ -1,15 +1,15 @@
 import type { Partition } from "../partition.ts";
 import { type ChoiceList, type Configuration, impossible, neverHappened } from "./machine.ts";
 
-/** What a machine of which nothing but its steps is known says of the operations that may go next. */
+/** The interface that `listChoices` needs from a machine of which only the steps are known. */
 type Steps = {
   next(state: number, id: number): number;
-  /** Whether an optional operation, which leads to the state `next`, is worth while. */
+  /** Whether an optional operation, which leads to the state `next`, is worth trying. */
   isUseful(configuration: Configuration, id: number, next: number): boolean;
 };
 
 /**
- * Writes what may be ordered next, see `Machine.choices`: first what enables the due operation, then "it
+ * Lists the operations that may be ordered next (see `Machine.choices`): first those that enable the due operation, then "it
  * never happened", then everything else.
  */
 export function listChoices(
@@ -38,7 +38,7 @@ export function listChoices(
   return candidates;
 }
 
-/** Whether the operation, which leads to `next`, makes another one possible, or makes it end otherwise. */
+/** Whether the operation, which leads to `next`, enables another operation or changes its resulting state. */
 export function enablesAny(
   machine: Pick<Steps, "next">,
   partition: Partition,

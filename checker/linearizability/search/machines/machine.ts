@@ -3,13 +3,13 @@ import type { Partition } from "../partition.ts";
 /** Result of `Machine.next`: the operation cannot have had its outcome in this state. */
 export const impossible = -1;
 
-/** Thrown out of a search that was told to stop in the middle of a step. It cannot go on then. */
+/** Thrown when a search is stopped in the middle of a step. The search cannot resume afterwards. */
 export const stopSignal: unique symbol = Symbol("stopped");
 
-/** Among the choices of a configuration: the due operation, an optional one, never happened. */
+/** The choice that the due operation, which is optional, never happened. */
 export const neverHappened = -1;
 
-/** The configuration whose choices are asked for. */
+/** The configuration whose choices are being listed. */
 export type Configuration = {
   /** The first return that is not settled. */
   readonly e: number;
@@ -19,8 +19,8 @@ export type Configuration = {
 };
 
 /**
- * A model over the operations of one partition, in integers: operations are the ids of the partition,
- * states are numbered as they are met. One machine serves one partition at a time.
+ * An integer form of a model over one partition. Operations are the partition's ids, and states are numbered in order of
+ * appearance. A machine serves one partition at a time.
  */
 export type Machine = {
   /** State before the first operation. */
@@ -29,39 +29,36 @@ export type Machine = {
   readonly hasLimits: boolean;
   /** True when `isBlind` is ever true. */
   readonly hasBlind: boolean;
-  /** Asked between calls of the model's own functions, which may be slow; true makes one throw `stopSignal`. */
+  /** Polled between calls of the model's functions, which may be slow. True makes the machine throw `stopSignal`. */
   shouldStop: () => boolean;
-  /** True when observers are only taken for such, so that their steps are to be looked at everywhere. */
+  /** True if observers are only presumed, so that their steps must be verified in every configuration. */
   readonly findsObservers: boolean;
-  /** True when an operation taken for an observer changed a state: the search has to begin again. */
+  /** True if a presumed observer changed a state, so that the search must restart. */
   readonly isMistaken: boolean;
   /** Bytes held. */
   readonly bytes: number;
 
-  /** Takes the operations of a partition, and sets its flags. False when it was told to stop. */
+  /** Loads a partition's operations and sets its flags. Returns false if stopped. */
   load(partition: Partition, rows: Int32Array, shouldStop: () => boolean): boolean;
   /** The state after the operation, or `impossible`. */
   next(state: number, id: number): number;
   /** False when no order of all operations passes through the state. */
   isAdmitted(state: number): boolean;
-  /** How far the state has moved on: no step lowers it. */
+  /** How far the state has advanced. No step lowers this number. */
   progress(state: number): number;
   /** The highest progress at which a required operation is still possible. */
   limit(id: number): number;
   /** The latest call of an operation that is possible in this state only; -Infinity for none. */
   neededUntil(state: number): number;
-  /** True when the state, once left, cannot come about again. */
+  /** True if the state cannot recur once it has been left. */
   isUnique(state: number): boolean;
   /** True when the operation is possible in every state, with the same result, see `LookAhead`. */
   isBlind(id: number): boolean;
-  /**
-   * Writes what may be ordered next, other than the due operation, most promising first. How many operations
-   * it looked at.
-   */
+  /** Lists the operations that may go next, except the due one, most promising first. Returns how many it examined. */
   choices(configuration: Configuration, out: ChoiceList): number;
-  /** Looks, if `findsObservers`, whether one that was ordered could change the state if it went now. */
+  /** If `findsObservers`, checks whether an already ordered observer would change the state if it ran now. */
   checkObservers(configuration: Configuration): void;
-  /** The state after operations in an order that is possible, for people. */
+  /** A human-readable description of the state after a valid order of operations. */
   describe(order: Int32Array): string;
 };
 

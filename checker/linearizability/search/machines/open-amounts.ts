@@ -10,20 +10,19 @@ export type Run = {
 };
 
 /**
- * The open adds of a partition, in groups of one amount, the largest first. Of a group the one called first goes
- * first. A run uses the groups in their order, and none of what it uses cancels out: without that it would
- * come to the same sum.
+ * The open adds of a partition, grouped by amount, largest first. Within a group, the add called first goes first. A run uses
+ * the groups in order, and contains no adds that cancel out, because it would reach the same sum without them.
  */
 export class OpenAmounts {
   readonly #amounts: number[] = [];
   /** Ids by group, in the order of calls. */
   readonly #members: number[][] = [];
-  /** Of open operations, from the first of them on. */
+  /** The group of each open operation, indexed from the first open id. */
   readonly #groups: number[] = [];
   #completed = 0;
   readonly #runs = new Map<string, Run>();
   readonly #used: number[] = [];
-  /** By group: what is left of it and of the groups behind it comes to at least, and at most. */
+  /** By group: the minimum and maximum sum of the remaining adds in this and later groups. */
   readonly #least: number[] = [];
   readonly #most: number[] = [];
 
@@ -35,7 +34,7 @@ export class OpenAmounts {
     return 16 * this.#groups.length + 96 * this.#runs.size;
   }
 
-  /** `amountOf`: 0 for what adds nothing. */
+  /** `amountOf` returns 0 for an operation that adds nothing. */
   load({ completed, count }: Partition, amountOf: (id: number) => number): void {
     const groups = new Map<number, number[]>();
     for (let id = completed; id < count; id++) {
@@ -59,7 +58,7 @@ export class OpenAmounts {
     }
   }
 
-  /** -1 for what is not open, or adds nothing. */
+  /** -1 if the operation is not open, or adds nothing. */
   groupOf(id: number): number {
     return this.#groups[id - this.#completed] ?? -1;
   }
@@ -68,7 +67,7 @@ export class OpenAmounts {
     return this.#amounts[group] ?? 0;
   }
 
-  /** The run with one more of a group; null when it comes too late, or cancels out with others. */
+  /** Extends the run by one add from `group`. Returns null if the group is out of order, or the add cancels out. */
   longer(run: Run | null, group: number): Run | null {
     const counts = run?.counts ?? [];
     if (run !== null && group < run.last) return null;
@@ -86,7 +85,7 @@ export class OpenAmounts {
     return longer;
   }
 
-  /** Looks at what is left in a configuration, of groups from `first` on. */
+  /** Scans the adds that remain in a configuration, for the groups from `first` on. */
   lookAt(partition: Partition, configuration: Configuration, first: number): void {
     const end = partition.completed + (partition.openBefore[configuration.e] ?? 0);
     let [least, most] = [0, 0];
@@ -109,7 +108,7 @@ export class OpenAmounts {
     return used === -1 ? -1 : (this.#members[group]?.[used] ?? -1);
   }
 
-  /** After `lookAt`: the bounds of what this group and those behind it can still add. */
+  /** After `lookAt`: the bounds on what this and later groups can still add. */
   leastFrom(group: number): number {
     return group < this.count ? (this.#least[group] ?? 0) : 0;
   }
@@ -137,7 +136,7 @@ function commonDivisor(a: number, b: number): number {
   return x;
 }
 
-/** How many of the first ids hold, where none holds after one that does not. */
+/** The number of leading ids for which `holds` is true. Once false, it must stay false. */
 function countWhile(ids: readonly number[], holds: (id: number) => boolean): number {
   let low = 0;
   let high = ids.length;

@@ -21,17 +21,16 @@ type Next = {
 const impossible = -1;
 
 /**
- * The optional operations of a partition, by the state that they set, so that a configuration looks only
- * at those on the way to something that a required operation asks for.
+ * Indexes a partition's optional operations by the state that they set, so that a configuration considers only those that lead
+ * to a state that a required operation tests for.
  *
- * Why no other is needed: take an order with the fewest optional operations, and in it a run of optional
- * ones before a required one, r, which is open at return e since e is still to come. One whose successor
- * does the same without it can be dropped, so each one in the run sets what the next one tests for, and the
- * last one what r does. So going backwards from the tests of the open required operations meets all of
- * them. If r asks for *another* state than the present one, any that changes the state may serve. An r that
- * is called after return e can be what a run leads to only if the run contains e, an optional operation
- * that returned: so its test is asked for as well. Of operations with the same rule that never return the
- * earliest goes first.
+ * No others are needed. Take an order with the fewest optional operations, and in it a run of optional ones before a required
+ * operation r, which is open at return e because e is still to come. An operation whose successor behaves the same without it
+ * could be dropped, so each one in the run sets what the next one tests for, and the last sets what r tests for. Working
+ * backwards from the tests of the open required operations therefore finds them all. If r requires a state *different* from
+ * the current one, any operation that changes the state may serve. A run can lead to an r that is called after return e only
+ * if it contains e, an optional operation that returned, so the test of e is included too. Among operations with the same rule
+ * that never return, the earliest goes first.
  */
 export class OptionalIndex {
   readonly #classes = new TupleSet(5);
@@ -56,11 +55,11 @@ export class OptionalIndex {
   #anchorAsked = new Int32Array(64);
   #stamp = 0;
   #anyMayServe = false;
-  /** States asked for as they are, anchors as -1 - anchor. */
+  /** The states that are tested for. An anchor is stored as -1 - anchor. */
   readonly #asked = new ChoiceList();
   readonly #found = new ChoiceList();
 
-  /** How many states and second fields the last call of `candidates` went back to. */
+  /** How many states and second fields the last call of `candidates` visited. */
   get looked(): number {
     return this.#count === 0 ? 0 : this.#asked.length;
   }
@@ -93,13 +92,13 @@ export class OptionalIndex {
     if (this.#count > 0) this.#findRelevant(partition);
   }
 
-  /** False for an open operation that no required one can ever want. */
+  /** False for an open operation that no required operation can ever need. */
   isRelevant(id: number): boolean {
     const own = this.#classOf[id] ?? -1;
     return own !== -1 && this.#isRelevant[own] === 1;
   }
 
-  /** Optional operations that may go next. The list is used again at the next call. */
+  /** The optional operations that may go next. The next call reuses the list. */
   candidates(machine: Next, partition: Partition, configuration: Configuration): ChoiceList {
     const found = this.#found;
     found.length = 0;
@@ -156,7 +155,7 @@ export class OptionalIndex {
     }
   }
 
-  /** False when it cannot go in this state, or changes nothing. */
+  /** Returns false if the operation is impossible in this state, or changes nothing. */
   #take(own: number, id: number, machine: Next, state: number): boolean {
     const next = machine.next(state, id);
     if (next === impossible || next === state) return false;
@@ -172,7 +171,7 @@ export class OptionalIndex {
     }
   }
 
-  /** The first of a class that was called and is not ordered yet, or -1. */
+  /** The first member of a class that was called and is not ordered yet, or -1. */
   #earliest(own: number, partition: Partition, configuration: Configuration): number {
     const { completed, openBefore, call } = partition;
     const { e } = configuration;
@@ -213,7 +212,7 @@ export class OptionalIndex {
     this.#byAnchor[group] = own;
   }
 
-  /** Goes backwards from what all required operations together ask for. */
+  /** Works backwards from the tests of all required operations. */
   #findRelevant(partition: Partition): void {
     const { test, when, hit, miss } = this.#rules as LoadedRules;
     this.#begin();

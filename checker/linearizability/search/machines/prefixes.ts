@@ -1,23 +1,23 @@
 import { grown } from "../tuple-set.ts";
 
-/** The state that no text seen begins with: nobody can tell one such text from another. */
+/** The state for every string that is not a prefix of an observed string. No operation can distinguish these. */
 export const unseen = 0;
 
 /**
- * The beginnings of some texts as integers, so that a text which grows is never built.
+ * Represents the prefixes of some strings as integers, so that a growing string is never built.
  *
- * Kept are the texts that no other one begins with, sorted; a beginning is known by the first of them that
- * has it and by its length. Adding and finding take a binary search, appending looks at the texts that share
- * the beginning: one, where the texts were seen one after the other without a put.
+ * Stores, sorted, the strings that are not a prefix of another. A prefix is identified by its length and by the first stored
+ * string that has it. Adding and finding take a binary search. Appending examines the strings that share the prefix, which is
+ * just one if they were observed in sequence without a put.
  */
 export class Prefixes {
   readonly #texts: string[] = [];
-  /** By place: the branch that the text is on, and the number of its empty beginning. */
+  /** By place: the string's branch, and the number of its empty prefix. */
   readonly #branches: number[] = [];
   #starts = new Int32Array(16);
   /** The place of a branch. */
   readonly #places: number[] = [];
-  /** Where the last one was added: texts that were seen one after the other mostly go on from there. */
+  /** The place of the last added string. A string observed next usually extends it. */
   #latest = 0;
 
   clear(): void {
@@ -25,14 +25,14 @@ export class Prefixes {
     this.#branches.length = 0;
   }
 
-  /** The branch that the text is on. All texts have to be added before anything else is asked. */
+  /** Returns the string's branch. Add all strings before calling any other method. */
   add(text: string): number {
     const place = this.#makePlace(text);
     this.#latest = place;
     return this.#branches[place] ?? 0;
   }
 
-  /** Gives out the numbers. */
+  /** Assigns the prefix numbers. */
   number(): void {
     const texts = this.#texts;
     if (texts.length > this.#starts.length) this.#starts = grown(this.#starts, texts.length);
@@ -44,7 +44,7 @@ export class Prefixes {
     }
   }
 
-  /** The number of a text that was added. */
+  /** The number of a string that was added. */
   ofAdded(text: string, branch: number): number {
     const texts = this.#texts;
     const place = this.#places[branch] ?? 0;
@@ -52,14 +52,14 @@ export class Prefixes {
     return (this.#starts[place] ?? 0) + text.length;
   }
 
-  /** The number of a beginning, or `unseen`. */
+  /** The number of a prefix, or `unseen`. */
   of(text: string): number {
     const place = this.#placeOf(text);
     if (this.#texts[place]?.startsWith(text) !== true) return unseen;
     return (this.#starts[place] ?? 0) + text.length;
   }
 
-  /** The number of a beginning with a text behind it. */
+  /** The number of `prefix` with `text` appended. */
   after(prefix: number, text: string): number {
     if (prefix === unseen) return unseen;
     const texts = this.#texts;
@@ -82,7 +82,7 @@ export class Prefixes {
     return prefix - (this.#starts[this.textOf(prefix)] ?? 0);
   }
 
-  /** The place of the first text with this beginning, which is not `unseen`. */
+  /** The place of the first string with this prefix, which must not be `unseen`. */
   textOf(prefix: number): number {
     let low = 0;
     let high = this.#texts.length - 1;
@@ -94,12 +94,12 @@ export class Prefixes {
     return low;
   }
 
-  /** All of them in one, with something between. */
+  /** All strings joined by a separator. */
   joined(): string {
     return this.#texts.join("\n");
   }
 
-  /** The text at a place. */
+  /** The string at a place. */
   at(place: number): string {
     return this.#texts[place] ?? "";
   }
@@ -113,7 +113,7 @@ export class Prefixes {
     }
     const place = this.#placeOf(text);
     if (texts[place]?.startsWith(text) === true) return place;
-    // What `text` begins with comes right before it: of all others between the two it would be a beginning.
+    // A stored prefix of `text` sorts directly before it, because it would be a prefix of any string in between.
     const before = texts[place - 1];
     if (before !== undefined && text.startsWith(before)) return this.#replace(place - 1, text);
     texts.splice(place, 0, text);
@@ -126,7 +126,7 @@ export class Prefixes {
     return place;
   }
 
-  /** Of the first text that is not less. */
+  /** The place of the first string that is not less than `text`. */
   #placeOf(text: string): number {
     const texts = this.#texts;
     let low = 0;

@@ -18,18 +18,18 @@ import {
 } from "./machine.ts";
 import { OptionalIndex } from "./optional-index.ts";
 
-/** In `#hit` and `#miss`: the state stays what it is. */
+/** In `#hit` and `#miss`: the state does not change. */
 const stay = -2;
 /** In `#when`: no state passes the test. */
 const noState = -3;
-/** First field of "a state of which nothing but the second field is ever asked". */
+/** The first field of a state for which only the second field is ever tested. */
 const anyA = -0x8000_0000;
 const stride = 1 << 12;
 
 /**
- * A model in the form of rules. Only states that some operation of the partition asks for are told apart;
- * all others with the same second field are one state. That is exact: no operation can tell them apart,
- * neither now nor after the same operations were ordered on both.
+ * A machine for a model in rule form. It distinguishes only the states that some operation in the partition tests for, and
+ * merges all others that share a second field. This is exact, because no operation can distinguish the merged states, either
+ * now or after the same operations are applied to both.
  */
 export class RuleMachine implements Machine {
   readonly hasLimits: boolean;
@@ -57,7 +57,7 @@ export class RuleMachine implements Machine {
   #second = new Int32Array(64);
   #setters = new Int32Array(64);
   #needed = new Float64Array(64);
-  /** Of the anchor of a second field: the one state with that field which there can be, or -1. */
+  /** For the anchor of a second field: the only possible state with that field, or -1. */
   #fixed = new Int32Array(64);
   #anchor = new Int32Array(64);
 
@@ -69,7 +69,7 @@ export class RuleMachine implements Machine {
     this.hasLimits = form.rises;
   }
 
-  /** Goes over to another history. */
+  /** Switches to another history. */
   turnTo(operations: Operations, ruleOf: RuleOf): void {
     this.#operations = operations;
     this.#ruleOf = ruleOf;
@@ -150,9 +150,7 @@ export class RuleMachine implements Machine {
     );
   }
 
-  /**
-   * Of the optional operations only those on the way to what a required one asks for, see `OptionalIndex`.
-   */
+  /** Includes only the optional operations that lead to a state that a required one needs (see `OptionalIndex`). */
   choices(configuration: Configuration, out: ChoiceList): number {
     const partition = this.#partition as Partition;
     const { e, state } = configuration;
@@ -256,7 +254,7 @@ export class RuleMachine implements Machine {
     return this.#states.intern(this.#pair, 0);
   }
 
-  /** The state itself if some test asks for it, else the one for all of which nobody does. */
+  /** The state itself if some operation tests for it; otherwise the merged state for all untested ones. */
   #stateOf(a: number, b: number): number {
     this.#pair[0] = a;
     this.#pair[1] = b;
@@ -264,7 +262,7 @@ export class RuleMachine implements Machine {
     return known === -1 ? this.#intern(anyA, b) : known;
   }
 
-  /** What the operations together say of each state. */
+  /** Derives each state's properties from all operations. */
   #loadStates(partition: Partition): void {
     if (this.hasLimits) {
       for (let state = 0; state < this.#states.size; state++) {
@@ -291,7 +289,7 @@ export class RuleMachine implements Machine {
     const when = this.#when[id] ?? 0;
     const made = hit >= 0 ? hit : miss;
     if (made >= 0) this.#setters[made] = (this.#setters[made] ?? 0) + 1;
-    // A test of an operation that changes the state, or for another state than one.
+    // The operation has a test, and either changes the state on a hit or requires a different state.
     if (when !== noState && (hit >= 0 || hit === impossible)) this.hasBlind = false;
     if (partition.isOptional[id] === 1 || miss !== impossible) return;
     if (this.#test[id] === tests.state && hit !== impossible) {
@@ -311,7 +309,7 @@ export class RuleMachine implements Machine {
       return this.#states.find(this.#pair, 0);
     });
     for (let id = completed; id < count; id++) {
-      // What rises takes effect once at most by itself.
+      // If the state only rises, each operation takes effect at most once even without a slot.
       if (this.hasLimits || !this.#index.isRelevant(id)) isSlotless[id] = 1;
     }
   }
@@ -339,7 +337,7 @@ function isAmong(list: ChoiceList, start: number, end: number, id: number): bool
 
 type RuleOf = NonNullable<ReturnType<RuleForm["prepare"]>>;
 
-/** Of each history: that takes a look at every row, and a history may have thousands of partitions. */
+/** A cache per history, because preparing scans every row and a history may have thousands of partitions. */
 const prepared = new WeakMap<Operations, Map<RuleForm, RuleOf | null>>();
 
 /** The rules of a history; null when the model, or an operation of the history, has none. */

@@ -15,22 +15,22 @@ import { TransitionMemo, unknownTransition } from "./transition-memo.ts";
 import { watched } from "./watched-model.ts";
 
 const stride = 1 << 12;
-/** Calls of `step` between two questions whether to stop: it may be slow. */
+/** Calls of `step` between two polls of `shouldStop`. They may be slow. */
 const callsUnasked = 4;
 const noStop = (): boolean => false;
 
-/** The operation of a row as the model wants it. */
+/** Returns a row's operation in the form that the model expects. */
 export type OperationOf = (row: number) => Operation;
 
 /**
- * A model of TypeScript functions: states are interned by the model's `key`, `step` is called once for each
- * state and operation.
+ * A machine for a model written as TypeScript functions. States are interned by the model's `key`, and `step` is called once
+ * per state and operation.
  *
- * A model that does not say which operations are observers has them found: the completed operations of one
- * `f` and outcome are taken for observers until one of them changes a state; then the search begins again
- * without the mistake. No verdict rests on one: if an order has such an operation o at a place where it
- * changes the state s, the search, which may have ordered o before, comes to s by the same other steps,
- * all of them called before o returned; and in every configuration it tries all that could go there.
+ * If the model does not declare its observers, the machine detects them. Completed operations with the same `f` and outcome
+ * are presumed to be observers until one changes a state; the search then restarts without that assumption. No verdict depends
+ * on a wrong assumption. Suppose that an order has such an operation o where it changes the state s. The search, which may
+ * have ordered o earlier, reaches s by the same other steps, all called before o returned, and in every configuration it tries
+ * every operation that could go there.
  */
 export class StateMachine implements Machine {
   readonly first: number = 0;
@@ -43,13 +43,13 @@ export class StateMachine implements Machine {
   readonly findsObservers: boolean;
   /** `f` and outcome of operations that were seen to change a state. */
   readonly #mutations = new Set<string>();
-  /** Whether `step` looked at who called an operation or when: then no two are alike. */
+  /** Whether `step` has read an operation's caller or times. If so, no two operations are interchangeable. */
   #seesCaller = false;
   readonly #memo = new TransitionMemo();
   #partition: Partition | null = null;
   #list: Operation[] = [];
   #twin = new Int32Array(64);
-  /** The latest call of a required operation that is no observer and returned before return e; -1 for none. */
+  /** The latest call of a required non-observer that returned before return e; -1 for none. */
   #latestCall = new Int32Array(64);
   #calls = 0;
   #lookAhead: LookAhead<unknown> | undefined;
@@ -64,7 +64,7 @@ export class StateMachine implements Machine {
     this.findsObservers = model.findsObservers === true;
   }
 
-  /** States of a model take what they take; this is a guess of 64 bytes each. */
+  /** The size of a model's states is unknown, so this assumes 64 bytes each. */
   get bytes(): number {
     return this.#memo.bytes + 64 * this.#states.length + 128 * this.#list.length;
   }
@@ -181,7 +181,7 @@ export class StateMachine implements Machine {
     for (let other = this.#twin[id] ?? -1; other !== -1; other = this.#twin[other] ?? -1) {
       if (!configuration.isSettled(other) && this.next(state, other) === next) return false;
     }
-    // Also those that were ordered: what is no observer after all may need this one.
+    // Include ordered observers, because one that turns out to be a mutation may need this operation.
     if (this.findsObservers) this.#checkObserversIn(next, configuration);
     return enablesAny(this, this.#partition as Partition, configuration, { id, next });
   }
@@ -211,7 +211,7 @@ export class StateMachine implements Machine {
     return next;
   }
 
-  /** So that twins are given up when the model looks at more than what twins have in common. */
+  /** Detects a model that reads fields in which equivalent operations differ, so that they are no longer merged. */
   #watch(operation: Operation): Operation {
     if (!this.findsObservers || this.#seesCaller || operation.outcome !== "open") return operation;
     return watched(operation, () => {
@@ -256,7 +256,7 @@ export class StateMachine implements Machine {
     }
   }
 
-  /** Links each open operation to the previous one that does the same: a relaxed one has a result besides. */
+  /** Links each open operation to the previous equivalent one. A relaxed operation also has a result to compare. */
   #findTwins({ completed, count }: Partition): void {
     this.#twin = atLeast(this.#twin, count);
     this.#twin.fill(-1, 0, count);

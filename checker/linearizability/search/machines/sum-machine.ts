@@ -14,17 +14,17 @@ import { OpenAmounts, type Run } from "./open-amounts.ts";
 const stride = 1 << 12;
 
 /**
- * A model whose state is a sum. Adds commute and are always possible, so more can be left out than of other
- * models; it is enough to find one of the orders with the fewest open adds:
+ * A machine for a model whose state is a sum. Adds commute and are always possible, so it can prune more than other machines.
+ * It is enough to find one of the orders with the fewest open adds:
  *
- * - An open add can be moved behind an add that follows it. So all of them are in *runs* that end with a
- *   read, and within a run their order is free, see `OpenAmounts`. A run is a state of its own: nothing but
- *   open adds, and a read of its sum, which ends it, goes there.
- * - Of two equal adds under way the one that returns first goes first if it must happen, or if neither must:
- *   they can change places. So an open add waits for equal ones that are under way.
- * - When a read is due, all that was called and is left must be able to make up the difference.
+ * - An open add can be moved after an add that follows it. So all open adds form *runs* that end with a read, and their order
+ *   within a run is free (see `OpenAmounts`). A run is a separate state that allows only open adds and a read of its sum,
+ *   which ends it.
+ * - Two equal adds in flight can swap places, so the first to return goes first if it must happen, or if neither must. An open
+ *   add therefore waits for equal adds that are in flight.
+ * - When a read is due, the remaining called adds must be able to make up the difference.
  *
- * What comes nearest to the sum that is due is tried first, open adds after the others.
+ * The add that comes closest to the due sum is tried first, and open adds are tried after the others.
  */
 export class SumMachine implements Machine {
   readonly first: number = 0;
@@ -46,7 +46,7 @@ export class SumMachine implements Machine {
   #kinds = new Uint8Array(64);
   #amounts = new Float64Array(64);
   readonly #open = new OpenAmounts();
-  /** Of the sums, and of those within a run. */
+  /** The states of plain sums, and of sums within a run. */
   readonly #plain = new Map<number, number>();
   readonly #within = new Map<Run, Map<number, number>>();
   // By state.
@@ -65,7 +65,7 @@ export class SumMachine implements Machine {
     this.#ruleOf = form.prepare(operations);
   }
 
-  /** Goes over to another history. */
+  /** Switches to another history. */
   turnTo(operations: Operations): void {
     this.#operations = operations;
     this.#ruleOf = this.#form.prepare(operations);
@@ -184,7 +184,7 @@ export class SumMachine implements Machine {
     this.#found.length = 0;
   }
 
-  /** The next one of a group goes if a read under way can still come at the end of the run. */
+  /** Tries the group's next add if a read in flight can still end the run. */
   #tryGroup(group: number, sum: number, run: Run | null): void {
     const id = this.#open.nextOf(group);
     const amount = this.#open.amountOf(group);
@@ -223,7 +223,7 @@ export class SumMachine implements Machine {
     const { kind, amount } = rule;
     const outcome = this.#operations.outcome[row];
     const isOpen = outcome === outcomes.open;
-    // To add nothing is to do nothing.
+    // Adding 0 changes nothing.
     const isObserver = kind !== sumKinds.add || amount === 0;
     this.#kinds[id] = kind === sumKinds.add && amount === 0 ? sumKinds.stay : kind;
     this.#amounts[id] = amount;
@@ -236,16 +236,16 @@ export class SumMachine implements Machine {
   }
 }
 
-/** What is under way and not settled in a configuration. */
+/** The operations that are in flight and not settled in a configuration. */
 class Around {
   looks = 0;
-  /** What the due operation, a read, saw; null for another one. */
+  /** The sum that the due operation saw; null if it is not a read. */
   due: number | null = null;
-  /** What reads saw. */
+  /** The sums that reads saw. */
   readonly wanted: number[] = [];
-  /** Adds that may go now, the due one left out: of equal ones only the first. */
+  /** The adds that may go now, except the due one. Includes only the first of several equal adds. */
   readonly adds: number[] = [];
-  /** What all adds come to at least, and at most. */
+  /** The minimum and maximum sum of all adds. */
   least = 0;
   most = 0;
   readonly #readers: number[] = [];
@@ -291,7 +291,7 @@ class Around {
     return this.#required.has(amount) || this.#optional.has(amount);
   }
 
-  /** How far a sum is from the one that is due, or from the nearest one that is wanted. */
+  /** The distance from `sum` to the due sum, or to the nearest wanted sum. */
   distance(sum: number): number {
     if (this.due !== null) return Math.abs(this.due - sum);
     return this.wanted.reduce((least, wanted) => Math.min(least, Math.abs(wanted - sum)), Infinity);

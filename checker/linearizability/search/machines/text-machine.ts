@@ -8,23 +8,23 @@ import { type ChoiceList, type Configuration, impossible, type Machine } from ".
 import { Prefixes, unseen } from "./prefixes.ts";
 
 const stride = 1 << 12;
-/** Letters looked at for traces of appends: some tenths of a second. */
+/** The limit on characters scanned for traces of appends (a few tenths of a second). */
 const vainCostMax = 400_000_000;
-/** Of fewer operations the search is over before that is found out. */
+/** With fewer operations, the search finishes faster than that scan. */
 const vainFromDefault = 64;
 
 /**
- * A model whose state is a text. Only texts that somebody saw the beginning of are told apart, see
- * `Prefixes`; all others are one state, as no operation can tell them apart, neither now nor after the same
- * operations were ordered on both.
+ * A machine for a model whose state is a string. It distinguishes only the prefixes of observed strings (see `Prefixes`) and
+ * merges all others into one state. No operation can distinguish the merged strings, either now or after the same operations
+ * are applied to both.
  *
- * What nobody saw a trace of goes as soon as the text is one that nobody sees, see `#markVain`.
+ * A write that left no observed trace is ordered as soon as the state is an unobserved string (see `#markVain`).
  *
- * A text that was seen must stay until all who saw it have been called, if it cannot come about again: it
- * grows from one put, or from the beginning, and from there it only gets longer.
+ * An observed string that cannot recur must remain until all its readers have been called. It cannot recur if it grows from a
+ * single put, or from the initial state, because from there the string only gets longer.
  */
 export class TextMachine implements Machine {
-  /** Without puts the text never gets shorter. */
+  /** Without puts the string never gets shorter. */
   hasLimits: boolean = false;
   readonly hasBlind: boolean = false;
   shouldStop: () => boolean = () => false;
@@ -44,20 +44,20 @@ export class TextMachine implements Machine {
   // By id.
   #kinds = new Uint8Array(64);
   readonly #texts: string[] = [];
-  /** The state that it sees or puts; before there are any, the branch of the text that it sees. */
+  /** The state that the operation sees or puts. Until states are numbered, the branch of the string that it sees. */
   #states = new Int32Array(64);
-  /** The previous open operation that does the same, or -1. */
+  /** The previous equivalent open operation, or -1. */
   #twins = new Int32Array(64);
   readonly #puts: string[] = [];
-  /** The states that were seen, and by their number there: the latest call, and whether it is unique. */
+  /** The observed states and, indexed by their number in this set, the latest call and whether each is unique. */
   readonly #seen = new TupleSet(1);
   #needed = new Float64Array(64);
   #unique = new Int8Array(64);
-  /** By text of the prefixes: the shortest append that it begins with; -1 when nobody asked yet. */
+  /** For each string in the prefixes: the shortest append that it begins with; -1 if not computed yet. */
   readonly #grows: number[] = [];
   readonly #one = new Int32Array(1);
 
-  /** Partitions of `vainFrom` operations and more are looked through for what nobody saw a trace of. */
+  /** Partitions of at least `vainFrom` operations are scanned for writes that left no observed trace. */
   constructor(
     model: Model,
     form: TextForm,
@@ -72,7 +72,7 @@ export class TextMachine implements Machine {
     this.#ruleOf = form.prepare(operations);
   }
 
-  /** Goes over to another history. */
+  /** Switches to another history. */
   turnTo(operations: Operations): void {
     this.#operations = operations;
     this.#ruleOf = this.#form.prepare(operations);
@@ -158,7 +158,7 @@ export class TextMachine implements Machine {
     return listChoices(this, this.#partition as Partition, configuration, out);
   }
 
-  /** Before the next put, or the end, some get must see what was made of it: else nobody misses it. */
+  /** The operation is needed only if some get sees its effect before the next put or the end. */
   isUseful(configuration: Configuration, id: number, next: number): boolean {
     const { state } = configuration;
     if (next === state || next === unseen) return false;
@@ -223,9 +223,9 @@ export class TextMachine implements Machine {
   }
 
   /**
-   * A mutation that no text seen has a trace of leads to `unseen` wherever it goes, and nobody sees anything
-   * from there to the next put. So in `unseen` it goes at once, like an observer: missed in its later place,
-   * it lets a state stay that nobody sees before that put either.
+   * A mutation with no trace in any observed string leads to `unseen` wherever it is placed, and nothing can be read from
+   * there until the next put. So in `unseen` it is ordered immediately, like an observer. Removing it from its later place
+   * only preserves a state that is not read before that put either.
    */
   #markVain(partition: Partition): void {
     const seen = this.#prefixes.joined();
@@ -242,7 +242,7 @@ export class TextMachine implements Machine {
     }
   }
 
-  /** Whether at most one put, or the beginning, can have grown into the state. */
+  /** Whether the state can have grown from at most one put, or from the initial state. */
   #comesOnce(state: number): boolean {
     if (this.#puts.length === 0) return true;
     const place = this.#prefixes.textOf(state);
@@ -254,7 +254,7 @@ export class TextMachine implements Machine {
     return length > 0 && this.#shortestGrowth(place) > length;
   }
 
-  /** The length of the shortest append that the text begins with: what may grow from nothing. */
+  /** The length of the shortest append that the string begins with. That much may grow from the empty string. */
   #shortestGrowth(place: number): number {
     let shortest = this.#grows[place];
     if (shortest !== undefined) return shortest;

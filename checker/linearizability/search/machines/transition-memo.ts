@@ -1,12 +1,12 @@
-/** What `get` answers for a transition that is not known. */
+/** Returned by `get` for an unknown transition. */
 export const unknownTransition = -2;
 
 const entriesMin = 64;
 const entriesMax = 1 << 20;
-/** So many stay for what comes next: growing again would cost more than clearing them. */
+/** The capacity kept for the next use, because growing again would cost more than clearing. */
 const entriesKept = 512;
 
-/** Remembers next states by state and operation: open addressing. A full one is forgotten, it only saves time. */
+/** Caches next states by state and operation, with open addressing. It only saves time, so it is cleared when full. */
 export class TransitionMemo {
   /** Triples of state + 1, operation, next state. */
   #entries = new Int32Array(3 * entriesMin);

@@ -1,6 +1,6 @@
 import type { Operation } from "../../../history/operation.ts";
 
-/** A copy of the operation that tells when anybody reads who called it, or when. */
+/** A copy of the operation that calls `onRead` when its caller or times are read. */
 export function watched(operation: Operation, onRead: () => void): Operation {
   const { index, process, call, return: end, ...rest } = operation;
   return {
