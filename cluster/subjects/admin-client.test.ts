@@ -24,7 +24,7 @@ function give(order: Order, outcome: Outcome): { request: Request; answer: Order
 
 const ok: Outcome = { kind: "response", status: 200, body: {} };
 
-t.test("orders are what the API of an administrator takes", async (t) => {
+t.test("formats admin commands as requests to the admin API", async (t) => {
   const cases: readonly [Order, Request][] = [
     [
       { order: "transfer", node: "n3" },
@@ -47,7 +47,7 @@ t.test("orders are what the API of an administrator takes", async (t) => {
     t.same(give(order, ok), { request, answer: { kind: "done" } });
 });
 
-t.test("only a refusal says that nothing came of it", async (t) => {
+t.test("only a rejection proves that an admin command had no effect", async (t) => {
   const order = { order: "remove", node: "n3" } as const;
   const refused = (status: number, error: string): Outcome => ({
     kind: "response",

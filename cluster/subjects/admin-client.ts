@@ -2,7 +2,7 @@ import type { Outcome, Request } from "../interfaces/node-env.ts";
 import type { GiveOrder, Order, OrderAnswer } from "../interfaces/subject.ts";
 import { fieldsOf } from "./body-fields.ts";
 
-/** `Subject.order` over `POST /transfer` and `POST /members`. */
+/** Implements `Subject.order` with `POST /transfer` and `POST /members`. */
 export const giveKvOrder: GiveOrder = (env, to, order, timeoutMs, done) => {
   env.requester.request(to, formatOrder(order), timeoutMs, (outcome) => done(judgeOrder(outcome)));
 };
@@ -12,7 +12,7 @@ export function formatOrder({ order, node }: Order): Request {
   return { method: "POST", path: "/members", body: { [order]: node } };
 }
 
-/** Only the refusals of the API say that nothing was begun; an aborted transfer was, and is over. */
+/** Only a rejection by the API proves that nothing started. An aborted transfer did start, but is over. */
 export function judgeOrder(outcome: Outcome): OrderAnswer {
   if (outcome.kind === "not-sent") return { kind: "refused", reason: "nobody listens" };
   if (outcome.kind === "lost") return { kind: "unknown", reason: outcome.error };

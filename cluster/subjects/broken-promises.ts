@@ -3,18 +3,18 @@ import type { NodeName } from "../interfaces/node-env.ts";
 
 const anomaliesMax = 10;
 
-/** What the traces show against a promise of a protocol. */
+/** A violation of a protocol invariant, found in the traces. */
 export type Breach<Name extends string> = {
   readonly promise: Name;
   readonly time: number;
   readonly nodes: readonly NodeName[];
-  /** What happened, to follow "At 3.20 s". */
+  /** What happened, worded to follow "At 3.20 s". */
   readonly observed: string;
-  /** Asked of the first few only. */
+  /** Called only for the first few violations. */
   readonly story: () => Story;
 };
 
-/** The verdict of a `ProtocolWatch`. `promises` says what each is; `kept`, what was seen where none is broken. */
+/** Builds the verdict of a `ProtocolWatch`. `promises` describes each invariant. `kept` is the summary if all hold. */
 export function resultOfWatch<Name extends string>(
   promises: Readonly<Record<Name, string>>,
   breaches: readonly Breach<Name>[],
@@ -35,13 +35,13 @@ export function resultOfWatch<Name extends string>(
   return { verdict: "invalid", summary, anomalies, stats: { violations: breaches.length } };
 }
 
-/** When the nemesis last did anything to the nodes, in nanoseconds. */
+/** Returns the time of the nemesis's last action on the nodes, in nanoseconds. */
 export function healedAt(ops: readonly Op[]): number {
   const isFinalCheck = (f: string): boolean => f === "liveness" || f === "availability";
   return ops.findLast(({ process, f }) => process === "nemesis" && !isFinalCheck(f))?.time ?? 0;
 }
 
-/** What a client asked with this invocation, and what it was told. */
+/** Returns the story events for a client's invocation and its completion. */
 export function seenByClient(ops: readonly Op[], call: Op | undefined): StoryEvent[] {
   if (call === undefined) return [];
   const { process, f, key, value, index, time } = call;

@@ -1,19 +1,17 @@
 /**
- * What the copies of one operation prove, taken together. Pure; `README.md` has the argument.
+ * Pure functions that derive the outcome of an operation from its attempts. `README.md` has the reasoning.
  *
- * A clerk may send several copies of an operation. The outcome of each proves its *effect*, by itself
- * (`effectOf`); then the operation is completed with regard to all copies sent before (`complete`,
- * `giveUp`). The one thing remembered of earlier copies is the *doubt*: why the first copy that may
- * have taken effect, or still may, was left without an answer; null while every copy is known to have
- * done nothing.
+ * A clerk may send an operation several times. `effectOf` classifies the *effect* of each attempt on its own. `complete` and
+ * `giveUp` then also take the earlier attempts into account. Only the *doubt* is kept from earlier attempts: the error of the
+ * first attempt that may have taken effect or still may. It is null while every attempt is known to have had no effect.
  *
- * A clerk takes these decisions from a table (`clerkRules`), of which a planted bug replaces one.
+ * The clerk calls these functions through a table (`clerkRules`), so that a planted bug can replace one of them.
  */
 import type { NodeName, Outcome, Request } from "../interfaces/node-env.ts";
 import { type Fields, fieldsOf, isCount } from "./body-fields.ts";
 import { pathOf } from "./key-path.ts";
 
-/** An operation of the store's API, the same on all its copies. */
+/** An operation of the store's API. It is the same in every attempt. */
 export type Call =
   | { readonly f: "get"; readonly key: string }
   | { readonly f: "put"; readonly key: string; readonly value: string; readonly version: number }
@@ -21,33 +19,33 @@ export type Call =
       readonly f: "append";
       readonly key: string;
       readonly text: string;
-      /** Session and position in it: all copies together take effect once. */
+      /** The session and sequence number, which make all attempts together take effect once. */
       readonly client: string;
       readonly sequence: number;
-      /** What the store said last when the session had expired there. */
+      /** The epoch that the store returned when the session last expired. */
       readonly epoch: number;
     };
 
-/** What one copy of an operation did to the store, as its outcome proves. */
+/** The effect of one attempt on the store, as far as its outcome proves. */
 export type CopyEffect =
-  /** It took effect. `value` is what a get read (null = absent, version 0), else null. */
+  /** The attempt took effect. `value` is the result of a get (null = absent, version 0), and otherwise null. */
   | { readonly kind: "done"; readonly value: string | null; readonly version: number }
-  /** It was executed and changed nothing. `version`: the key's at that moment, where the server tells. */
+  /** The attempt was executed and changed nothing. `version` is the key's version then, if the server reports it. */
   | {
       readonly kind: "refused";
       readonly error: "ErrVersion" | "ErrNoKey";
       readonly version: number | null;
     }
-  /** Its session has expired: it did nothing; in a new session from this epoch on it may be sent again. */
+  /** The session has expired and the attempt had no effect. It may be retried in a new session with this epoch. */
   | { readonly kind: "expired"; readonly error: "ErrSession"; readonly epoch: number }
-  /** It certainly did and will do nothing, and no other node would take it. */
+  /** The attempt had no effect and never will. No other node would accept it. */
   | { readonly kind: "malformed"; readonly error: string }
-  /** It certainly did and will do nothing; another node, or this one later, may take it. */
+  /** The attempt had no effect and never will. Another node may accept a retry, and so may this node later. */
   | { readonly kind: "nothing"; readonly error: string; readonly leader: NodeName | null }
-  /** It may have taken effect, or may yet. */
+  /** The attempt may have taken effect, or may take effect later. */
   | { readonly kind: "unknown"; readonly error: string };
 
-/** How the operation ended, in the words of a history: `fail` certainly did nothing, `info` may have. */
+/** The outcome of the operation in a history's terms: `fail` had no effect, and `info` may have had one. */
 export type CallCompletion =
   | { readonly type: "ok"; readonly value: string | null; readonly version: number }
   | { readonly type: "fail"; readonly error: string }
@@ -67,7 +65,7 @@ export function formatRequest(call: Call): Request {
   }
 }
 
-/** The decisions of a clerk. */
+/** The clerk's replaceable rules. */
 export type ClerkRules = {
   readonly effectOf: (call: Call, outcome: Outcome) => CopyEffect;
   readonly complete: (
@@ -80,7 +78,7 @@ export type ClerkRules = {
   readonly sessionOf: (client: { readonly process: number; readonly thread: number }) => string;
 };
 
-/** Only an answer in exactly the form of the API proves anything; every other one is `unknown`. */
+/** Only a response that exactly matches the API proves anything. Any other response is `unknown`. */
 export function effectOf(call: Call, outcome: Outcome): CopyEffect {
   if (outcome.kind === "not-sent") return { kind: "nothing", error: "refused", leader: null };
   if (outcome.kind === "lost") return { kind: "unknown", error: outcome.error };
@@ -121,10 +119,10 @@ function judgeDone(call: Call, body: Fields): CopyEffect | null {
 }
 
 /**
- * How the operation ended with this copy's answer; or what is to be sent next: the call itself, to
- * the letter, but for the epoch of a session that expired.
+ * Returns the completion if this attempt decides the operation. Otherwise, returns the call to send next, which is the same
+ * call except for a new epoch if the session expired.
  *
- * `doubt` regards the copies *before* this one.
+ * `doubt` covers only the attempts *before* this one.
  */
 export function complete(
   call: Call,
@@ -141,7 +139,7 @@ export function complete(
       if (doubt === null) return { type: "fail", error: effect.error };
       return { type: "info", error: doubt };
     case "expired":
-      // What an earlier copy did went with the session: sent again, it could be done twice.
+      // The record of earlier attempts expired with the session, so a retry could execute twice.
       if (doubt !== null) return { type: "info", error: doubt };
       return call.f === "append" ? { ...call, epoch: effect.epoch } : call;
     case "nothing":
@@ -150,25 +148,25 @@ export function complete(
   }
 }
 
-/** The doubt about all copies, this one included: the first reason stands, whatever follows. */
+/** Returns the doubt including this attempt. The first reason is kept, whatever follows. */
 function doubtAfter(effect: CopyEffect, doubt: string | null): string | null {
   return doubt ?? (effect.kind === "unknown" ? effect.error : null);
 }
 
-/** The name of a client's session with the store: a process has one, and numbers its appends in it. */
+/** Names a client's session with the store. Each process has one session, and numbers its appends within it. */
 function sessionOf({ process }: { readonly process: number }): string {
   return `p${process}`;
 }
 
-/** How the operation ended when no time is left to send it again. */
+/** Returns the completion of an operation that has no time left for a retry. */
 export function giveUp(doubt: string | null, lastError: string): CallCompletion {
   if (doubt !== null) return { type: "info", error: doubt };
   return { type: "fail", error: lastError };
 }
 
 /**
- * Versions only rise: once the key is beyond the version a put asks for, no copy of the put can take
- * effect any more. At a lower version an earlier copy may still be on its way and may yet match.
+ * Versions only increase, so no attempt of a put can take effect once the key is past the put's version. At a lower version,
+ * an earlier attempt may still be in flight and match later.
  */
 function isOvertaken(call: Call, versionSeen: number | null): boolean {
   return call.f === "put" && versionSeen !== null && versionSeen > call.version;

@@ -2,7 +2,7 @@ import { type ClerkRules, clerkRules } from "./clerk-rules.ts";
 import { type ResourceRules, resourceRules } from "./fenced-resource.ts";
 import { type LockRules, lockRules } from "./lock-client.ts";
 
-/** Every decision of the clients, by the part that makes it. */
+/** The clients' replaceable rules, grouped by component. */
 export type ClientRules = {
   readonly clerk: ClerkRules;
   readonly lock: LockRules;

@@ -1,4 +1,4 @@
-/** The entries that a map has now, for later; its values must never change. Many times as fast as a copy of the map. */
+/** Captures a map's current entries for later use, much faster than copying the map. The values must be immutable. */
 export function copyEntries<Key, Value>(map: ReadonlyMap<Key, Value>): () => [Key, Value][] {
   const keys = [...map.keys()];
   const values = [...map.values()];

@@ -12,7 +12,7 @@ import { createVirtualNetwork, type Fate } from "./testing/virtual-network.ts";
 
 const key = "lock";
 const timeoutMs = 1000;
-/** No operation of a history begins later. */
+/** No operation in a history starts after this time. */
 const endNs = 8e9;
 const onTime: Fate = { kind: "sent", requestMs: 1, replyMs: 1 };
 
@@ -44,7 +44,7 @@ function createWorld(fateOf: () => Fate, rules: ClientRules = clientRules) {
 const acquire: Invocation = { f: "acquire", key };
 const tokenOf = ({ value }: Completion): number => (value as { readonly token: number }).token;
 
-/** One operation after the other, with nobody else about. */
+/** Runs one operation to completion, with no other client active. */
 function perform(clock: { run(): void }, client: Client, operation: Invocation): Completion {
   const completions: Completion[] = [];
   client.invoke(operation, (completion) => completions.push(completion));
@@ -54,7 +54,7 @@ function perform(clock: { run(): void }, client: Client, operation: Invocation):
   return completion;
 }
 
-t.test("a lock that is not given back is taken over after a lease, not before", async (t) => {
+t.test("a lock that is not released is taken over only after its lease expires", async (t) => {
   const { clock, open } = createWorld(() => onTime);
   const [first, second] = [open(1), open(2)];
   const token = tokenOf(perform(clock, first, acquire));
@@ -73,7 +73,7 @@ t.test("a lock that is not given back is taken over after a lease, not before", 
   t.match(perform(clock, first, release), { type: "fail", error: "not-held" });
 });
 
-t.test("a holder that is late is fenced once its successor has written", async (t) => {
+t.test("a late holder is fenced once its successor has written", async (t) => {
   const { clock, open } = createWorld(() => onTime);
   const [first, second] = [open(1), open(2)];
   const write = (client: Client, value: string, token: number): Completion =>
@@ -93,7 +93,7 @@ const way = fc.oneof(
   { weight: 1, arbitrary: fc.constant(null) },
 );
 
-/** Four clients that take the lock, write twice and give it back, some of them slow. */
+/** Runs four clients, some of them slow, that acquire the lock, write twice and release it. */
 function playHistory(fateOf: () => Fate, pauses: () => number, rules?: ClientRules): Op[] {
   const { clock, open } = createWorld(fateOf, rules);
   const ops: Op[] = [];
@@ -138,36 +138,33 @@ function playHistory(fateOf: () => Fate, pauses: () => number, rules?: ClientRul
   return ops;
 }
 
-t.test(
-  "tokens keep their promise whatever becomes of messages; without them it breaks",
-  async (t) => {
-    const budget = { stepsMax: 1e7, configurationsMax: 1e6, shouldStop: () => false };
-    const counts = { ok: 0, fenced: 0, broken: 0 };
-    fc.assert(
-      fc.property(
-        fc.infiniteStream(
-          fc.record({ kind: fc.constant("sent" as const), requestMs: way, replyMs: way }),
-        ),
-        fc.infiniteStream(fc.integer({ min: 0, max: 400 })),
-        (fates, pauses) => {
-          const play = (rules?: ClientRules): Op[] =>
-            playHistory(
-              () => fates.next().value ?? onTime,
-              () => pauses.next().value ?? 0,
-              rules,
-            );
-          const judge = (ops: readonly Op[]): string | undefined =>
-            checkers["linearizable"]?.check(ops, { model: "fenced-lock" }, budget).verdict;
-          const ops = play();
-          counts.ok += ops.filter(({ f, type }) => f === "write" && type === "ok").length;
-          counts.fenced += ops.filter(({ error }) => error === "fenced").length;
-          if (judge(play(M37.plantClient(clientRules))) === "invalid") counts.broken += 1;
-          return judge(ops) === "valid";
-        },
+t.test("fencing holds under any message faults with tokens, and breaks without them", async (t) => {
+  const budget = { stepsMax: 1e7, configurationsMax: 1e6, shouldStop: () => false };
+  const counts = { ok: 0, fenced: 0, broken: 0 };
+  fc.assert(
+    fc.property(
+      fc.infiniteStream(
+        fc.record({ kind: fc.constant("sent" as const), requestMs: way, replyMs: way }),
       ),
-      { numRuns: 60 },
-    );
-    t.ok(counts.ok > 100 && counts.fenced > 0, JSON.stringify(counts));
-    t.ok(counts.broken > 0, `M37 shows in ${counts.broken} of 60`);
-  },
-);
+      fc.infiniteStream(fc.integer({ min: 0, max: 400 })),
+      (fates, pauses) => {
+        const play = (rules?: ClientRules): Op[] =>
+          playHistory(
+            () => fates.next().value ?? onTime,
+            () => pauses.next().value ?? 0,
+            rules,
+          );
+        const judge = (ops: readonly Op[]): string | undefined =>
+          checkers["linearizable"]?.check(ops, { model: "fenced-lock" }, budget).verdict;
+        const ops = play();
+        counts.ok += ops.filter(({ f, type }) => f === "write" && type === "ok").length;
+        counts.fenced += ops.filter(({ error }) => error === "fenced").length;
+        if (judge(play(M37.plantClient(clientRules))) === "invalid") counts.broken += 1;
+        return judge(ops) === "valid";
+      },
+    ),
+    { numRuns: 60 },
+  );
+  t.ok(counts.ok > 100 && counts.fenced > 0, JSON.stringify(counts));
+  t.ok(counts.broken > 0, `M37 shows in ${counts.broken} of 60`);
+});

@@ -4,22 +4,22 @@ import type { Done } from "./lock-client.ts";
 import type { Clerk } from "./retrying-clerk.ts";
 
 /**
- * A resource that a lock guards: a key that keeps the token of its last writer beside its value, and
- * takes no write with an older one.
+ * A resource guarded by a lock: a key that stores its last writer's token with its value, and rejects writes with an older
+ * token.
  *
- * Its guard is a conditional put: what a write saw and what it replaces are one version, so no
- * writer comes between the comparison of tokens and the write.
+ * A write uses a conditional put on the version that it read, so no other writer can come between the token check and the
+ * write.
  */
 export type Resource = {
-  /** `fail` with `fenced` when a newer token has written; `info` when its put may have been taken. */
+  /** Completes as `fail` with `fenced` if a newer token has written, and as `info` if the put may have succeeded. */
   write(key: string, entry: Guarded, timeoutMs: number, done: Done): void;
-  /** The value and its writer's token; null and 0 before the first write. */
+  /** Reads the value and its writer's token. They are null and 0 before the first write. */
   read(key: string, timeoutMs: number, done: Done): void;
 };
 
 export type Guarded = { readonly value: string | null; readonly token: number };
 
-/** The decisions of the resource; a planted bug replaces one. */
+/** The resource's rules. A planted bug replaces one of them. */
 export type ResourceRules = {
   /** Whether a writer with `token` may replace what the holder of `tokenSeen` wrote. */
   readonly mayWrite: (token: number, tokenSeen: number) => boolean;
@@ -30,11 +30,10 @@ export const resourceRules: ResourceRules = {
 };
 
 /**
- * How long a holder may count on its lock.
+ * How long a holder may rely on its lock.
  *
- * Nobody compares what two clocks show: who waits for the lock takes it over once one version has
- * stood for this long on its own monotonic clock. A clock that runs fast, or a holder that is slow,
- * cost the holder its lock too early, never the resource its order: that is what tokens are for.
+ * Clocks are never compared. A waiting client takes over once it has seen the same version for this long on its own monotonic
+ * clock. A fast clock or a slow holder can end a lease early, but the tokens still keep the resource's writes in order.
  */
 export const leaseMs = 500;
 
@@ -57,7 +56,7 @@ export function openResource(
 
     function look(): void {
       clerk.get(key, leftMs(), (completion, node) => {
-        // No put was sent, or all were refused: this write did nothing.
+        // No put was sent, or all puts were rejected, so this write had no effect.
         if (completion.type === "info") return done({ type: "fail", error: "not-tried", node });
         if (completion.type === "fail")
           return done({ type: "fail", error: completion.error, node });
@@ -79,7 +78,7 @@ export function openResource(
     }
 
     function again(node: NodeName): void {
-      // The put was refused for certain; said in our own word, for it told nothing of tokens.
+      // The put was definitely rejected. The store's error says nothing about tokens, so report `overtaken`.
       if (leftMs() <= 0) done({ type: "fail", error: "overtaken", node });
       else look();
     }

@@ -1,7 +1,7 @@
-/** Paths of the store's API: `/kv/KEY`, the key percent-encoded, and perhaps an action after it. */
+/** The store's paths are `/kv/KEY`, with the key percent-encoded, optionally followed by an action. */
 const prefix = "/kv/";
 
-/** Keys and paths that were seen lately: finding one again is faster than encoding or taking it apart. */
+/** The size of the caches of recent keys and paths. A lookup is faster than encoding or parsing again. */
 const recentMax = 1024;
 const paths = new Map<string, string>();
 const places = new Map<string, Place>();
@@ -23,7 +23,7 @@ export function pathOf(key: string): string {
   return remembered(paths, key, encode);
 }
 
-/** What a path names: null for no key, undefined for no action. */
+/** A parsed path. `key` is null if there is no key, and `action` is undefined if there is no action. */
 type Place = { readonly key: string | null; readonly action: string | undefined };
 
 export function placeOf(path: string): Place {
@@ -41,12 +41,12 @@ function takeApart(path: string): Place {
   return { key: path.startsWith(prefix) ? decode(part) : null, action };
 }
 
-/** Null when the text is empty or not valid percent-encoding. */
+/** Returns null if the string is empty or is not valid percent-encoding. */
 function decode(part: string): string | null {
   try {
     return decodeURIComponent(part) || null;
   } catch {
-    // The only error it throws is the one we ask about.
+    // Decoding throws only for invalid percent-encoding.
     return null;
   }
 }

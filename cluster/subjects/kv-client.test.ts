@@ -4,7 +4,7 @@ import type { Completion, Invocation } from "../interfaces/subject.ts";
 import { openKvClient } from "./kv-client.ts";
 import { createVirtualClock } from "./testing/virtual-clock.ts";
 
-/** Runs one operation against a node that answers everything alike. */
+/** Runs one operation against a node that gives the same response to every request. */
 function invoke(model: string, operation: Invocation, status: number, body: Json) {
   const clock = createVirtualClock();
   const requests: Request[] = [];
@@ -34,7 +34,7 @@ function invoke(model: string, operation: Invocation, status: number, body: Json
   return { completions, request: requests[0] };
 }
 
-t.test("versioned-kv: completions are what a history holds", async (t) => {
+t.test("versioned-kv: completions have the format of a history", async (t) => {
   const get: Invocation = { f: "get", key: "k" };
   const put: Invocation = { f: "put", key: "k", value: { value: "v", version: 2 } };
   const cases: readonly [Invocation, number, Json, object][] = [
@@ -64,7 +64,7 @@ t.test("versioned-kv: completions are what a history holds", async (t) => {
   }
 });
 
-t.test("append-list: elements go in and come out, text stays the store's", async (t) => {
+t.test("append-list: elements survive a round trip through the store's text", async (t) => {
   const elements = ["a", "with\nnewline", 7, { nested: [null] }];
   let text = "";
   for (const value of elements) {
@@ -90,7 +90,7 @@ t.test("append-list: elements go in and come out, text stays the store's", async
   );
 });
 
-t.test("what a client cannot do is said at once", async (t) => {
+t.test("throws immediately for an unsupported model or operation", async (t) => {
   t.throws(() => invoke("register", { f: "read", key: "k" }, 200, null), /no client for register/);
   for (const model of ["versioned-kv", "append-list", "mutex"]) {
     t.throws(() => invoke(model, { f: "frobnicate", key: "k" }, 200, null), /frobnicate/);

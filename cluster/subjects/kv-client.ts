@@ -6,12 +6,12 @@ import { type Guarded, leaseMs, openResource } from "./fenced-resource.ts";
 import { type Done, openLock } from "./lock-client.ts";
 import { type Clerk, type OnCompletion, openClerk } from "./retrying-clerk.ts";
 
-/** What a client can do, by the names that a history has for it. */
+/** A client's operations, by the names that they have in a history. */
 type Functions = {
   readonly [f: string]: (key: string, value: unknown, done: Done) => void;
 };
 
-/** Clients of a versioned store, by model. A subject lists the models whose calls it answers. */
+/** Opens a client of a versioned store for one model. A subject lists the models that it supports. */
 type Opener = (context: ClientContext, clerk: Clerk, rules: ClientRules) => Functions;
 
 const openers: Readonly<Record<string, Opener>> = {
@@ -41,9 +41,9 @@ export function openKvClient(
   };
 }
 
-/** `get` gives `{ value, version }`, `{ value: null, version: 0 }` when absent; `put` takes both. */
+/** `get` returns `{ value, version }`, or `{ value: null, version: 0 }` for an absent key. `put` takes both fields. */
 function openVersioned({ timeoutMs }: ClientContext, clerk: Clerk): Functions {
-  // Of the one operation in flight: shared by all, for this is what clients do most.
+  // The state of the operation in flight. All operations reuse it, because this is the clients' hot path.
   let written: unknown = null;
   let done: Done = () => undefined;
 
@@ -68,10 +68,10 @@ function openVersioned({ timeoutMs }: ClientContext, clerk: Clerk): Functions {
   };
 }
 
-/** An element is stored as its JSON and this separator, which JSON never contains bare. */
+/** An element is stored as JSON followed by this separator, which JSON never contains unescaped. */
 const separator = "\n";
 
-/** `append` takes one element; `read` gives the list, `[]` when the key is absent. */
+/** `append` takes one element. `read` returns the list, or `[]` for an absent key. */
 function openList({ timeoutMs }: ClientContext, clerk: Clerk): Functions {
   return {
     read: (key, _, done) =>
@@ -85,11 +85,11 @@ function openList({ timeoutMs }: ClientContext, clerk: Clerk): Functions {
   };
 }
 
-/** Text that no client wrote is kept as it is: the checker knows no such element and says so. */
+/** Text that no client wrote is kept unchanged, so that the checker reports it as an unknown element. */
 function parseList(text: string): unknown[] {
   const lines = text.split(separator);
   if (lines.at(-1) === "") lines.pop();
-  // All at once is several times faster.
+  // Parsing all lines at once is several times faster.
   const all = parsed(`[${lines.join()}]`);
   return Array.isArray(all) && all.length === lines.length ? all : lines.map(parsed);
 }
@@ -110,7 +110,7 @@ function openMutex(context: ClientContext, clerk: Clerk, rules: ClientRules): Fu
   };
 }
 
-/** `acquire` gives `{ token }`; `write` takes `{ value, token }`, `read` gives them. */
+/** `acquire` returns `{ token }`. `write` takes `{ value, token }`, and `read` returns them. */
 function openFencedLock(context: ClientContext, clerk: Clerk, rules: ClientRules): Functions {
   const { timeoutMs } = context;
   const lock = openLock(context, clerk, { rules: rules.lock, leaseMs });
@@ -128,7 +128,7 @@ function openFencedLock(context: ClientContext, clerk: Clerk, rules: ClientRules
   };
 }
 
-/** The clerk's completion as a history has it: with the value that the model knows. */
+/** Converts the clerk's completion to a history's completion, with the value that the model expects. */
 function complete(
   completion: CallCompletion,
   node: NodeName,

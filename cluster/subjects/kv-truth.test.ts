@@ -9,16 +9,16 @@ import { createVirtualNetwork, type Fate } from "./testing/virtual-network.ts";
 import { type MachineRules, machineRules, type Reply } from "./versioned-store/machine-rules.ts";
 import { type Command, createKvMachine } from "./versioned-store/state-machine.ts";
 
-// A client never lies, now or later: whatever becomes of the copies of an operation (delivered,
-// delayed beyond the operation's end, lost on either way, refused, answered without knowledge), and
-// whatever other clients do meanwhile, `ok` has happened, `fail` never happens, ErrMaybe happens
-// before the answer or never. A store that counts what it does to each value is the judge.
+// Tests that a client never reports a false outcome. Attempts may be delivered, delayed past the end of the operation, lost in
+// either direction, rejected or given an `outcome-unknown` response, while other clients write. Even so, `ok` has happened,
+// `fail` never happens, and ErrMaybe happens before the response or never. The oracle is a store that counts its effects on
+// each value.
 
 type Append = Extract<Command, { f: "append" }>;
 
 const timeoutMs = 300;
 
-/** Milliseconds on the way, or never there; several attempts fit into a timeout, or none does. */
+/** The network delay in milliseconds, or null for a lost message. Several attempts may fit into a timeout, or none. */
 const way: fc.Arbitrary<number | null> = fc.oneof(
   { weight: 4, arbitrary: fc.integer({ min: 0, max: 20 }) },
   { weight: 3, arbitrary: fc.integer({ min: 50, max: 1500 }) },
@@ -31,7 +31,7 @@ const copyFate: fc.Arbitrary<CopyFate> = fc.oneof(
     arbitrary: fc.record({ kind: fc.constant("sent" as const), requestMs: way, replyMs: way }),
   },
   { weight: 1, arbitrary: fc.constant({ kind: "redirected" } as const) },
-  // Appended, then leadership lost: it takes effect late or never, and nobody says which.
+  // The node appended the command and then lost leadership. It takes effect late or never, and nobody reports which.
   { weight: 2, arbitrary: fc.record({ kind: fc.constant("unknown" as const), effectMs: way }) },
 );
 type CopyFate =
@@ -39,7 +39,7 @@ type CopyFate =
   | { readonly kind: "redirected" }
   | { readonly kind: "unknown"; readonly effectMs: number | null };
 
-/** Carries copy number i as `fates[i]` says; what comes after the list arrives at once. */
+/** Applies `fates[i]` to attempt i. Attempts beyond the list arrive immediately. */
 function carry(
   clock: VirtualClock,
   fates: readonly CopyFate[],
@@ -75,7 +75,7 @@ function count({ type, ...rest }: CallCompletion): void {
   endings.set(name, (endings.get(name) ?? 0) + 1);
 }
 
-/** Whether the ending agrees with the moments at which the operation really took effect. */
+/** Whether the reported outcome agrees with the times at which the operation really took effect. */
 function isTrue({ result, atNs }: Ending, effectsAtNs: readonly number[]): boolean {
   count(result);
   if (effectsAtNs.length > 1) return false;
@@ -85,7 +85,7 @@ function isTrue({ result, atNs }: Ending, effectsAtNs: readonly number[]): boole
   return result.error !== "ErrMaybe" || effectAtNs === undefined || effectAtNs <= atNs;
 }
 
-t.test("what a put says of itself is never contradicted, then or later", async (t) => {
+t.test("the reported outcome of a put is never contradicted, even later", async (t) => {
   const otherPutAtMs = fc.oneof(
     fc.constant(0),
     fc.integer({ min: 1, max: 40 }),
@@ -104,7 +104,7 @@ t.test("what a put says of itself is never contradicted, then or later", async (
         if (response.status === 200) effectsAtNs.push(clock.now());
         return response;
       });
-      // The others never fail: each of their puts raises the version by one.
+      // The other clients never fail, so each of their puts increases the version by one.
       let putByOthers = 0;
       const putByOther = (): void => {
         const body = { value: "other", version: putByOthers + effectsAtNs.length };
@@ -145,7 +145,7 @@ t.test("what a put says of itself is never contradicted, then or later", async (
   }
 });
 
-/** Two appends of one client, among others whose sessions push its own out. */
+/** One client appends twice, while the sessions of other clients evict its session. */
 function appendProperty(rules: MachineRules): fc.IPropertyWithHooks<[CopyFate[], number[]]> {
   const otherAtMs = fc.integer({ min: 1, max: 2000 });
   return fc.property(
@@ -205,7 +205,7 @@ function appendProperty(rules: MachineRules): fc.IPropertyWithHooks<[CopyFate[],
 }
 
 t.test(
-  "what an append says of itself is never contradicted, and it happens at most once",
+  "the reported outcome of an append is never contradicted, and it takes effect at most once",
   async (t) => {
     endings.clear();
     fc.assert(appendProperty(machineRules), { numRuns: 3000 });

@@ -12,7 +12,7 @@ import { createVirtualNetwork, type Fate } from "./testing/virtual-network.ts";
 
 const key = "lock";
 
-/** A store, and clients of its locks whose copies meet the fates that `fateOf` gives. */
+/** Creates a store and lock clients. `fateOf` decides what happens to each request. */
 function createWorld(fateOf: () => Fate) {
   const clock = createVirtualClock();
   const node = startKvsrv(clock);
@@ -31,7 +31,7 @@ function createWorld(fateOf: () => Fate) {
       seed: `${process}`,
       timeoutMs,
     });
-  /** Who holds the lock in the store itself: the process that its value names. */
+  /** The lock's holder according to the store: the process named in the key's value. */
   const holder = (): number | null => {
     let value: unknown = "";
     node({ method: "GET", path: `/kv/${key}` }, ({ status, body }) => {
@@ -47,36 +47,33 @@ const acquire: Invocation = { f: "acquire", key };
 const release: Invocation = { f: "release", key };
 const onTime: Fate = { kind: "sent", requestMs: 1, replyMs: 1 };
 
-t.test(
-  "one holder at a time: a second client waits, and fails when the time is over",
-  async (t) => {
-    const { clock, open, holder } = createWorld(() => onTime);
-    const ends: string[] = [];
-    const note =
-      (name: string) =>
-      ({ type, error }: Completion) =>
-        ends.push(`${name} ${type} ${error ?? ""} ${Math.round(clock.now() / 1e9)} s`);
-    const [first, second] = [open(1, 1000), open(2, 1000)];
+t.test("a second client waits for a held lock, and fails at its timeout", async (t) => {
+  const { clock, open, holder } = createWorld(() => onTime);
+  const ends: string[] = [];
+  const note =
+    (name: string) =>
+    ({ type, error }: Completion) =>
+      ends.push(`${name} ${type} ${error ?? ""} ${Math.round(clock.now() / 1e9)} s`);
+  const [first, second] = [open(1, 1000), open(2, 1000)];
 
-    first.invoke(acquire, note("first"));
-    clock.setTimer(500, () => second.invoke(acquire, note("second")));
-    clock.setTimer(2000, () => second.invoke(acquire, note("second")));
-    clock.setTimer(2600, () => first.invoke(release, note("first release")));
-    clock.setTimer(3000, () => first.invoke(release, note("first release")));
-    clock.run();
+  first.invoke(acquire, note("first"));
+  clock.setTimer(500, () => second.invoke(acquire, note("second")));
+  clock.setTimer(2000, () => second.invoke(acquire, note("second")));
+  clock.setTimer(2600, () => first.invoke(release, note("first release")));
+  clock.setTimer(3000, () => first.invoke(release, note("first release")));
+  clock.run();
 
-    t.same(ends, [
-      "first ok  0 s",
-      "second fail held 1 s",
-      "first release ok  3 s",
-      "second ok  3 s",
-      "first release fail not-held 3 s",
-    ]);
-    t.equal(holder(), 2);
-  },
-);
+  t.same(ends, [
+    "first ok  0 s",
+    "second fail held 1 s",
+    "first release ok  3 s",
+    "second ok  3 s",
+    "first release fail not-held 3 s",
+  ]);
+  t.equal(holder(), 2);
+});
 
-t.test("an unanswered put of an acquire is decided by looking at the key", async (t) => {
+t.test("an acquire whose put gets no response is decided by reading the key", async (t) => {
   const replyLost: Fate = { kind: "sent", requestMs: 1, replyMs: null };
   const requestLost: Fate = { kind: "sent", requestMs: null, replyMs: null };
   for (const fate of [replyLost, requestLost]) {
@@ -91,7 +88,7 @@ t.test("an unanswered put of an acquire is decided by looking at the key", async
 });
 
 t.test(
-  "an acquire that cannot be decided in time is info, and may yet take the lock",
+  "an acquire that is undecided at its timeout is info, and may still take the lock",
   async (t) => {
     const late: Fate = { kind: "sent", requestMs: 5000, replyMs: 1 };
     const fates = [onTime];
@@ -107,7 +104,7 @@ t.test(
   },
 );
 
-t.test("an acquire that could not even look is fail", async (t) => {
+t.test("an acquire that could not even read the key is fail", async (t) => {
   const lost: Fate = { kind: "sent", requestMs: 1, replyMs: null };
   const { clock, open } = createWorld(() => lost);
   const ends: Completion[] = [];
@@ -116,7 +113,7 @@ t.test("an acquire that could not even look is fail", async (t) => {
   t.match(ends, [{ type: "fail", error: "not-tried" }]);
 });
 
-t.test("a refused second put does not make up for a first one that is still out", async (t) => {
+t.test("a rejected second put does not resolve a first put that is still in flight", async (t) => {
   const clock = createVirtualClock();
   const free = { type: "ok", value: "", version: 5 } as const;
   const puts: CallCompletion[] = [
@@ -160,7 +157,7 @@ const way = fc.oneof(
   { weight: 1, arbitrary: fc.constant(null) },
 );
 
-t.test("mutual exclusion and true endings, whatever becomes of the messages", async (t) => {
+t.test("mutual exclusion holds and outcomes are true under any message faults", async (t) => {
   const endings = new Map<string, number>();
   const property = fc.property(
     fc.infiniteStream(
@@ -173,14 +170,14 @@ t.test("mutual exclusion and true endings, whatever becomes of the messages", as
       const failed = new Set<number>();
       let problem = "";
 
-      /** A client that takes and gives back until an ending is unknown; the next one then goes on. */
+      /** Runs a client that acquires and releases until an outcome is unknown. A new client then continues. */
       const live = (process: number, client: Client): void => {
         if (clock.now() > 3e9) return;
         client.invoke(acquire, ({ type, error }) => {
           count(`acquire ${type} ${error ?? ""}`);
           if (type === "info") return live(process + 10, open(process + 10, 400));
           if (type === "fail") {
-            // Its client tries no more, so that a late copy would be seen for what it is.
+            // This client stops trying, so that a late attempt that takes the lock would be detected.
             failed.add(process);
             return live(process + 10, open(process + 10, 400));
           }

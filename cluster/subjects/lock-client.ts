@@ -2,33 +2,33 @@ import type { NodeName } from "../interfaces/node-env.ts";
 import type { ClientContext, Completion } from "../interfaces/subject.ts";
 import type { Clerk, OnCompletion } from "./retrying-clerk.ts";
 
-/** Told how an operation ended, as a history has it. */
+/** Receives the completion of an operation, in the format of a history. */
 export type Done = (completion: Completion) => void;
 
 /**
- * A lock on top of versions: a key that holds the id of its holder, or `""` when nobody has it.
+ * A lock built on versions: a key that contains the ID of its holder, or `""` if the lock is free.
  *
- * The version at which it was taken is the holder's token: each later holder has a higher one.
- * Without a lease only its holder changes a lock that is held, which is why a look at the key
- * decides what an unanswered put did; and a holder that never comes back keeps it.
+ * The holder's token is the version at which it took the lock, so each later holder has a higher token. Without a lease, only
+ * the holder changes a held lock. Reading the key therefore reveals the outcome of a put that got no response, and a holder
+ * that never returns keeps the lock.
  */
 export type Lock = {
   /**
-   * Waits until the lock is free. `fail` (`held`, `not-tried`, ...) only when no copy of an attempt can still
-   * take it; an attempt that cannot be decided in time is `info`, and may take the lock yet.
+   * Waits until the lock is free. The result is `fail` (`held`, `not-tried`, ...) only if no attempt can still take the lock.
+   * An acquire that is undecided at its timeout is `info`, and may take the lock later.
    */
   acquire(key: string, timeoutMs: number, done: Done): void;
-  /** `fail` with `not-held` when this client does not have the lock. */
+  /** Completes as `fail` with `not-held` if this client does not hold the lock. */
   release(key: string, timeoutMs: number, done: Done): void;
-  /** Of the last acquire that succeeded and was not released. */
+  /** Returns the token of the last successful acquire, unless the lock was released. */
   token(key: string): number | undefined;
 };
 
-/** The decisions of a lock's client; a planted bug replaces one. */
+/** The lock client's rules. A planted bug replaces one of them. */
 export type LockRules = {
-  /** Whether the key holds what this acquire put there. */
+  /** Whether the key contains the ID that this acquire wrote. */
   readonly isOwn: (value: string | null, id: string) => boolean;
-  /** Whether a put of which nobody knows whether it took the lock counts as having taken it. */
+  /** Whether a put with an unknown outcome counts as having taken the lock. */
   readonly countsAsTaken: (error: string) => boolean;
   /** Frees a lock that was taken at `version`. */
   readonly free: (
@@ -39,7 +39,7 @@ export type LockRules = {
   ) => void;
 };
 
-/** The value of a lock that nobody has. */
+/** The value of a free lock. */
 export const free = "";
 
 export const lockRules: LockRules = {
@@ -51,11 +51,11 @@ export const lockRules: LockRules = {
 
 export type LockOptions = {
   readonly rules: LockRules;
-  /** How long a holder may count on the lock; absent: for ever. */
+  /** How long a holder may rely on the lock. If omitted, the lock never expires. */
   readonly leaseMs?: number;
 };
 
-/** Between two looks at a lock that somebody else holds. */
+/** The interval between reads of a lock that another client holds. */
 const pollMs = 50;
 
 export function openLock(
@@ -73,7 +73,7 @@ export function openLock(
     acquireCount += 1;
     const id = `p${context.process}-${acquireCount}`;
     const deadlineNs = clock.now() + timeoutMs * 1e6;
-    /** The version that an undecided put of our id asks for: it may take effect at that one only. */
+    /** The version named by this acquire's undecided put. The put can take effect only at that version. */
     let doubtful: { readonly version: number; readonly error: string } | null = null;
 
     function leftMs(): number {
@@ -93,9 +93,9 @@ export function openLock(
       });
     }
 
-    /** Whether a put that asks for `asked` never was and never will be, the key being another's now. */
+    /** Whether a put at version `asked` did not and cannot succeed, given that the key does not contain this client's ID. */
     function isRefuted(asked: number, version: number): boolean {
-      // Under a lease, ours may have been taken over: only the next version proves that it was not.
+      // With a lease, the lock may have been taken and then lost. Only the very next version rules that out.
       return leaseMs === Infinity ? version > asked : version === asked + 1;
     }
 
@@ -137,8 +137,7 @@ export function openLock(
       return;
     }
     rules.free(clerk, { key, version }, timeoutMs, (completion, node) => {
-      // ErrMaybe: the key is beyond our version. Without a lease only our own copy can have
-      // brought it there.
+      // ErrMaybe means that the key is past this client's version. Without a lease, only its own attempt can cause that.
       const isFreed =
         completion.type === "ok" || (completion.error === "ErrMaybe" && leaseMs === Infinity);
       if (isFreed) {
@@ -155,10 +154,10 @@ export function openLock(
 }
 
 /**
- * Tells whether a version of a key has stood for a whole lease since this client first saw it.
+ * Detects when a key's version has been unchanged for a whole lease since this client first saw it.
  *
- * Durations on the client's own monotonic clock: no two clients compare what their clocks show, and
- * the holder's lease began before anyone saw it.
+ * It measures durations on the client's own monotonic clock. Clients never compare clocks, and the holder's lease started
+ * before any other client saw that version.
  */
 function watchLeases(
   now: () => number,

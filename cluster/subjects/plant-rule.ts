@@ -1,4 +1,4 @@
-/** What plants a bug: the tables of a program or a client, with one rule of one of them replaced. */
+/** Plants a bug by replacing one rule in one of the rule tables of a program or client. */
 export function plantRule<Tables, Table extends keyof Tables, Name extends keyof Tables[Table]>(
   table: Table,
   name: Name,

@@ -3,12 +3,12 @@ import type { BugInfo } from "../interfaces/subject.ts";
 import { type ClientRules, clientRules } from "./client-rules.ts";
 import { openKvClient } from "./kv-client.ts";
 
-/** What the files of a subject's bugs export, by family and id. */
+/** The exports of a subject's bug files, by family and ID. */
 type Families = {
   readonly [family in BugFamily]?: Readonly<Record<string, Bug<unknown> | ClientBug<ClientRules>>>;
 };
 
-/** The bugs of a subject, by id; `fileOf` tells the path of a family's module. */
+/** Lists a subject's bugs by ID. `fileOf` returns the path of a family's module. */
 export function plantedBugs(families: Families, fileOf: (family: string) => string): BugInfo[] {
   return Object.entries(families)
     .flatMap(([family, bugs]) =>

@@ -24,7 +24,7 @@ function probe(outcome: Outcome): unknown {
   return found.length === 1 ? found[0] : found;
 }
 
-t.test("a node answers, refuses or is silent", async (t) => {
+t.test("a probe distinguishes a response, a refused connection and silence", async (t) => {
   const answers = { kind: "answers", status: full };
   const body = { ...full, lastLogIndex: 9 };
   t.same(probe({ kind: "response", status: 200, body }), answers, "more fields do not disturb");
@@ -35,7 +35,7 @@ t.test("a node answers, refuses or is silent", async (t) => {
   t.same(probe({ kind: "lost", error: "timeout" }), { kind: "silent" });
 });
 
-t.test("a node that knows of members says who they are", async (t) => {
+t.test("reports the members if the node lists them", async (t) => {
   const told = (fields: object): unknown =>
     probe({ kind: "response", status: 200, body: { ...full, ...fields } });
   const members = { voters: ["n1", "n2"], learners: ["n3"], isSettled: true };
@@ -44,7 +44,7 @@ t.test("a node that knows of members says who they are", async (t) => {
   t.same(told({ voters: "n1", learners: [] }), { kind: "answers", status: full });
 });
 
-t.test("an answer that is no status counts as silence", async (t) => {
+t.test("a response that is not a status counts as silence", async (t) => {
   const silent = { kind: "silent" };
   t.same(probe({ kind: "response", status: 503, body: full }), silent);
   for (const body of [
@@ -60,7 +60,7 @@ t.test("an answer that is no status counts as silence", async (t) => {
   }
 });
 
-t.test("kvsrv says that it is single, and how many puts it took", async (t) => {
+t.test("kvsrv reports the role single and its number of successful puts", async (t) => {
   const clock = createVirtualClock();
   const node = startKvsrv(clock);
   node({ method: "PUT", path: "/kv/k", body: { value: "v", version: 0 } }, () => {});

@@ -4,7 +4,7 @@ import { type Fields, fieldsOf } from "./body-fields.ts";
 
 const request: Request = { method: "GET", path: "/status" };
 
-/** `Subject.status` over `GET /status`. An answer that is not a status counts as silence. */
+/** Implements `Subject.status` with `GET /status`. A response that is not a status counts as silence. */
 export function probeStatus(
   env: ClientEnv,
   node: NodeName,
@@ -30,7 +30,7 @@ function parseStatus(body: Json): NodeStatus | null {
     term,
     leader,
     wallMs,
-    // Who keeps no operations has no place among them.
+    // A node that stores no operations has no log position.
     ...(typeof commitIndex === "number" && { commitIndex }),
     ...(typeof lastApplied === "number" && { lastApplied }),
     ...(members !== null && { members }),
@@ -41,7 +41,7 @@ function isRole(role: unknown): role is NonNullable<NodeStatus["role"]> {
   return role === "leader" || role === "follower" || role === "candidate" || role === "single";
 }
 
-/** Null where members never change. */
+/** Returns null for a system with fixed membership. */
 function parseMembers({ voters, learners, settled }: Fields): Membership | null {
   if (!areNames(voters) || !areNames(learners)) return null;
   return { voters, learners, isSettled: settled === true };

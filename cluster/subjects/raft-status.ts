@@ -1,7 +1,7 @@
 import type { NodeEnv, Response } from "../interfaces/node-env.ts";
 import type { Raft } from "../raft/core/raft-state.ts";
 
-/** The answer to `GET /status` of a node whose members never change; null: it is reading its disk. */
+/** The response to `GET /status` on a node with fixed membership. `raft` is null while the node reads its disk. */
 export function raftStatus({ clock }: NodeEnv, raft: Raft | null): Response {
   if (raft === null) return { status: 503, body: { error: "starting" } };
   const { role, currentTerm: term, leader, commitIndex, lastApplied } = raft;
@@ -11,7 +11,7 @@ export function raftStatus({ clock }: NodeEnv, raft: Raft | null): Response {
   };
 }
 
-/** Nothing was done, and the leader may. */
+/** The response for a request that had no effect, and that the leader may accept. */
 export function notLeader(raft: Raft | null): Response {
   return { status: 421, body: { error: "not-leader", leader: raft?.leader ?? null } };
 }

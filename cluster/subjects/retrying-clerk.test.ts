@@ -8,7 +8,7 @@ import { createVirtualClock } from "./testing/virtual-clock.ts";
 
 const nodes = ["n1", "n2", "n3"];
 
-/** Answers copy number i with `script[i]`, and every later one with silence. */
+/** Gives attempt i the outcome `script[i]`. Later attempts get no response. */
 function scripted(script: readonly Outcome[], given: Partial<ClientContext> = {}) {
   const clock = createVirtualClock();
   const asked: { readonly node: NodeName; readonly request: Request; readonly atMs: number }[] = [];
@@ -38,7 +38,7 @@ function answer(status: number, body: Json): Outcome {
   return { kind: "response", status, body };
 }
 
-/** Every kind of thing that can become of one copy of a put at version 3. */
+/** Every possible outcome of one attempt of a put at version 3. */
 const copies = {
   ok: answer(200, { version: 4 }),
   higher: answer(409, { error: "ErrVersion", version: 5 }),
@@ -64,7 +64,7 @@ function runPut(script: readonly Copy[]): CallCompletion[] {
   return results;
 }
 
-t.test("a put ends as all its copies together prove", async (t) => {
+t.test("the outcome of a put follows from all of its attempts", async (t) => {
   const table: readonly [readonly Copy[], string][] = [
     [["ok"], "ok"],
     [["higher"], "fail ErrVersion"],
@@ -95,43 +95,46 @@ t.test("a put ends as all its copies together prove", async (t) => {
   }
 });
 
-t.test("fail needs proof for every copy, in every order of up to three outcomes", async (t) => {
-  const names = Object.keys(copies) as Copy[];
-  const final = new Set<Copy>(["ok", "higher", "lower", "untold", "noKey", "bad"]);
-  const harmless = new Set<Copy>(["redirect", "leaderless", "notSent"]);
-  let count = 0;
-  for (const first of names) {
-    for (const second of names) {
-      for (const third of names) {
-        const script = [first, second, third];
-        const results = runPut(script);
-        // Silence follows a script that nothing ended: a lost copy like any other.
-        const ended = script.findIndex((name) => final.has(name));
-        const last = ended === -1 ? "lost" : (script[ended] as Copy);
-        const before = ended === -1 ? script : script.slice(0, ended);
-        const isProved = before.every((name) => harmless.has(name));
-        const expected =
-          last === "ok"
-            ? "ok"
-            : isProved && last !== "lost"
-              ? "fail"
-              : last === "higher"
-                ? "ErrMaybe"
-                : "info";
-        const [result] = results;
-        const actual =
-          result?.type === "info" && result.error === "ErrMaybe" ? "ErrMaybe" : result?.type;
-        if (results.length !== 1 || actual !== expected) {
-          t.fail(`${script}: expected ${expected}, got ${results.map(describe)}`);
+t.test(
+  "fail requires proof for every attempt, in every sequence of up to three outcomes",
+  async (t) => {
+    const names = Object.keys(copies) as Copy[];
+    const final = new Set<Copy>(["ok", "higher", "lower", "untold", "noKey", "bad"]);
+    const harmless = new Set<Copy>(["redirect", "leaderless", "notSent"]);
+    let count = 0;
+    for (const first of names) {
+      for (const second of names) {
+        for (const third of names) {
+          const script = [first, second, third];
+          const results = runPut(script);
+          // If no outcome in the script ends the operation, the next attempt is lost like any other.
+          const ended = script.findIndex((name) => final.has(name));
+          const last = ended === -1 ? "lost" : (script[ended] as Copy);
+          const before = ended === -1 ? script : script.slice(0, ended);
+          const isProved = before.every((name) => harmless.has(name));
+          const expected =
+            last === "ok"
+              ? "ok"
+              : isProved && last !== "lost"
+                ? "fail"
+                : last === "higher"
+                  ? "ErrMaybe"
+                  : "info";
+          const [result] = results;
+          const actual =
+            result?.type === "info" && result.error === "ErrMaybe" ? "ErrMaybe" : result?.type;
+          if (results.length !== 1 || actual !== expected) {
+            t.fail(`${script}: expected ${expected}, got ${results.map(describe)}`);
+          }
+          count += 1;
         }
-        count += 1;
       }
     }
-  }
-  t.equal(count, 13 ** 3);
-});
+    t.equal(count, 13 ** 3);
+  },
+);
 
-t.test("an operation that no node took in time is fail, and says why", async (t) => {
+t.test("an operation that no node accepted in time is fail, with the reason", async (t) => {
   const refusals = (outcome: Outcome) => new Array<Outcome>(500).fill(outcome);
   for (const [outcome, error] of [
     [copies.notSent, "refused"],
@@ -153,7 +156,7 @@ t.test("an operation that no node took in time is fail, and says why", async (t)
   }
 });
 
-t.test("silence ends with info at the timeout, whatever the operation", async (t) => {
+t.test("any operation without a response is info at its timeout", async (t) => {
   for (const timeoutMs of [0.5, 100, 1000, 5000]) {
     const { clock, clerk } = scripted([]);
     const results: CallCompletion[] = [];
@@ -164,7 +167,7 @@ t.test("silence ends with info at the timeout, whatever the operation", async (t
   }
 });
 
-t.test("a redirect is followed at once; a loop of redirects is not chased", async (t) => {
+t.test("follows a redirect immediately, but backs off in a redirect loop", async (t) => {
   const toSecond = answer(421, { error: "not-leader", leader: "n2" });
   const toFirst = answer(421, { error: "not-leader", leader: "n1" });
   const { clock, clerk, asked } = scripted([toSecond, toFirst, toSecond, copies.ok]);
@@ -179,7 +182,7 @@ t.test("a redirect is followed at once; a loop of redirects is not chased", asyn
   t.ok((asked[2]?.atMs ?? 0) >= 10, "after a pause");
 });
 
-t.test("a hint that names no node, or the node itself, leads to the next one", async (t) => {
+t.test("tries the next node if the hint names no node or the same node", async (t) => {
   const hint = (leader: Json) => answer(421, { error: "not-leader", leader });
   const { clock, clerk, asked } = scripted([hint("n9"), hint("n2"), hint(5), copies.ok]);
   clerk.put("k", { value: "v", version: 3 }, 1000, () => {});
@@ -191,7 +194,7 @@ t.test("a hint that names no node, or the node itself, leads to the next one", a
 });
 
 t.test(
-  "once two in a row knew no leader, one node is asked after each pause, and whom it names",
+  "after two nodes in a row know no leader, each pause is followed by one node and the leader that it names",
   async (t) => {
     const toFirst = answer(421, { error: "not-leader", leader: "n1" });
     const leaderless = new Array<Outcome>(4).fill(copies.leaderless);
@@ -208,43 +211,35 @@ t.test(
   },
 );
 
-t.test(
-  "routes: leader remembers, pinned begins at home, follow after a silence, random draws",
-  async (t) => {
-    const toThird = answer(421, { error: "not-leader", leader: "n3" });
-    const nodesAskedByTwoGets = (route: Route, script: readonly Outcome[]) => {
-      const { clock, clerk, asked } = scripted(script, { route, thread: 4 });
-      clerk.get("k", 1000, () => clerk.get("k", 1000, () => {}));
-      clock.run();
-      return asked.map(({ node }) => node);
-    };
-    const found = answer(200, { value: "v", version: 1 });
-
-    t.same(nodesAskedByTwoGets("leader", [toThird, found, found]), ["n2", "n3", "n3"]);
-    t.same(nodesAskedByTwoGets("pinned", [toThird, found, toThird, found]), [
-      "n2",
-      "n3",
-      "n2",
-      "n3",
-    ]);
-    t.same(nodesAskedByTwoGets("follow", [toThird, found, found]), ["n2", "n3", "n3"]);
-    const silence = [toThird, copies.lost, found, found];
-    t.same(nodesAskedByTwoGets("follow", silence), ["n2", "n3", "n1", "n2"], "home again");
-
-    const { clock, clerk, asked } = scripted(new Array<Outcome>(60).fill(found), {
-      route: "random",
-    });
-    const getAgain = (left: number): void => {
-      if (left > 0) clerk.get("k", 1000, () => getAgain(left - 1));
-    };
-    getAgain(60);
+t.test("each route starts at the right node: leader, pinned, follow and random", async (t) => {
+  const toThird = answer(421, { error: "not-leader", leader: "n3" });
+  const nodesAskedByTwoGets = (route: Route, script: readonly Outcome[]) => {
+    const { clock, clerk, asked } = scripted(script, { route, thread: 4 });
+    clerk.get("k", 1000, () => clerk.get("k", 1000, () => {}));
     clock.run();
-    t.equal(new Set(asked.map(({ node }) => node)).size, 3);
-  },
-);
+    return asked.map(({ node }) => node);
+  };
+  const found = answer(200, { value: "v", version: 1 });
+
+  t.same(nodesAskedByTwoGets("leader", [toThird, found, found]), ["n2", "n3", "n3"]);
+  t.same(nodesAskedByTwoGets("pinned", [toThird, found, toThird, found]), ["n2", "n3", "n2", "n3"]);
+  t.same(nodesAskedByTwoGets("follow", [toThird, found, found]), ["n2", "n3", "n3"]);
+  const silence = [toThird, copies.lost, found, found];
+  t.same(nodesAskedByTwoGets("follow", silence), ["n2", "n3", "n1", "n2"], "home again");
+
+  const { clock, clerk, asked } = scripted(new Array<Outcome>(60).fill(found), {
+    route: "random",
+  });
+  const getAgain = (left: number): void => {
+    if (left > 0) clerk.get("k", 1000, () => getAgain(left - 1));
+  };
+  getAgain(60);
+  clock.run();
+  t.equal(new Set(asked.map(({ node }) => node)).size, 3);
+});
 
 t.test(
-  "all copies of an append have one place in the session, the next append another",
+  "retries of an append share a sequence number, and the next append gets a new one",
   async (t) => {
     const done = answer(200, { version: 1 });
     const { clock, clerk, asked } = scripted([copies.lost, copies.unknown, done, done]);
@@ -268,7 +263,7 @@ t.test(
   },
 );
 
-t.test("a session that expired begins anew, at once and at the same node", async (t) => {
+t.test("an expired session restarts immediately at the same node", async (t) => {
   const done = answer(200, { version: 1 });
   const expired = answer(409, { error: "ErrSession", epoch: 12 });
   const { clock, clerk, asked } = scripted([expired, done, done]);
@@ -283,7 +278,7 @@ t.test("a session that expired begins anew, at once and at the same node", async
   ]);
 });
 
-t.test("a closed clerk sends nothing more and calls nobody back", async (t) => {
+t.test("a closed clerk sends no more requests and calls no callbacks", async (t) => {
   fc.assert(
     fc.property(fc.integer({ min: 0, max: 1200 }), (closeAtMs) => {
       const { clock, clerk, asked } = scripted([]);

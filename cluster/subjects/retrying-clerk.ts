@@ -10,18 +10,18 @@ import {
   formatRequest,
 } from "./clerk-rules.ts";
 
-/** Told how a call ended, and the node that answered or was asked last. */
+/** Receives the completion of a call, and the node that responded or was tried last. */
 export type OnCompletion = (completion: CallCompletion, node: NodeName) => void;
 
-/** What may be asked of a clerk. */
+/** The public interface of a clerk. */
 export type Clerk = Pick<ResendingClerk, "get" | "put" | "append" | "close">;
 
-/** A copy without an answer for so long is given up and sent again, elsewhere if there is one. */
+/** An attempt that gets no response for this long is abandoned and retried, on another node if there is one. */
 const attemptMsMax = 500;
 const attemptsWithinTimeout = 3;
-/** So many in a row that know no leader are enough: the others hardly know one either. */
+/** Back off after this many nodes in a row know no leader, because the others are unlikely to know one either. */
 const leaderlessMax = 2;
-/** Pauses once nobody is left to ask: drawn from half of the bound up to it, doubling. */
+/** The backoff when no node is left to try is random, between half of a bound and the bound. The bound doubles. */
 const pauseMsFirst = 160;
 const pauseMsMax = 320;
 
@@ -30,10 +30,10 @@ export function openClerk(context: ClientContext, rules: ClerkRules = clerkRules
 }
 
 /**
- * Talks to a versioned store until it answers: one call at a time, resent until the answer decides
- * it or its time is over. The only place where anything is ever sent twice.
+ * A client of a versioned store. It makes one call at a time, and retries the call until a response decides it or its timeout
+ * expires. No other code retries.
  *
- * Its fields after the first few are those of the call in progress, used again for the next one.
+ * The fields from `#call` onwards describe the call in progress, and are reused for the next call.
  */
 class ResendingClerk {
   readonly #context: ClientContext;
@@ -44,21 +44,21 @@ class ResendingClerk {
   #appendCount = 0;
   #epoch = 0;
   #isClosed = false;
-  /** Who is asked next, or now. */
+  /** The node for the current or next attempt. */
   #target: NodeName;
-  /** Whether the last call had an answer, and no copy of it was left without one. */
+  /** Whether every attempt of the last call got a response, and the call did not time out. */
   #isServed = false;
   #call: Call = { f: "get", key: "" };
   #request: Request = formatRequest(this.#call);
   #done: OnCompletion = () => undefined;
   #timeoutMs = 0;
   #deadlineNs = 0;
-  /** Who was asked since it began, or since the last pause: so many of the list, no node twice. */
+  /** The first `#askedCount` items are the distinct nodes tried since the call started or since the last pause. */
   readonly #asked: NodeName[] = [];
   #askedCount = 0;
-  /** How many of them, one after another, knew no leader. */
+  /** How many of those nodes in a row knew no leader. */
   #leaderlessCount = 0;
-  /** Once there was a pause: from here on one node after each, and whom it names. */
+  /** After the first pause, the clerk tries only one node per pause, plus any leader that the node names. */
   #hasPaused = false;
   #doubt: string | null = null;
   #lastError = "timeout";
@@ -87,7 +87,7 @@ class ResendingClerk {
     this.#begin({ f: "put", key, value, version }, timeoutMs, done);
   }
 
-  /** Adds `text` at the end, exactly once however often it is sent. */
+  /** Appends `text` exactly once, however often the request is retried. */
   append(key: string, text: string, timeoutMs: number, done: OnCompletion): void {
     this.#appendCount += 1;
     const session = { client: this.#session, sequence: this.#appendCount, epoch: this.#epoch };
@@ -185,12 +185,12 @@ class ResendingClerk {
   }
 }
 
-/** It answered, and waits for a leader itself. */
+/** Whether the node responded that it knows no leader. */
 function isLeaderless(effect: CopyEffect): boolean {
   return effect.kind === "nothing" && effect.error === "not-leader" && effect.leader === null;
 }
 
-/** The leader that the last node named, else the next node in the ring. */
+/** Returns the leader that the last node named, or otherwise the next node in the ring. */
 function nextAfter(nodes: readonly NodeName[], last: NodeName, hint: NodeName | null): NodeName {
   if (hint !== null && hint !== last && nodes.includes(hint)) return hint;
   return nodes[(nodes.indexOf(last) + 1) % nodes.length] ?? last;

@@ -2,20 +2,20 @@ import type { NodeName, Outcome, Request } from "../interfaces/node-env.ts";
 import type { ClientContext, Completion } from "../interfaces/subject.ts";
 import { type Fields, fieldsOf } from "./body-fields.ts";
 
-/** Once nobody is left to ask. */
+/** The backoff when no node is left to try. */
 const pauseMs = 100;
 
-/** A completion whose value, where it is `ok`, is the body of the answer. */
+/** A completion whose value is the response body if it is `ok`. */
 export type Answer = Completion & { readonly value?: Fields };
 
 /**
- * A clerk for requests that must not be executed twice: it goes on to another node only while every copy certainly did
- * nothing (not sent, or 421). 200 is `ok`, 400 and 409 are `fail`, all else is `info`.
+ * A clerk for requests that must not be executed twice. It tries another node only while every attempt definitely had no
+ * effect (not sent, or 421). 200 is `ok`, 400 and 409 are `fail`, and anything else is `info`.
  */
 export class OnceClerk {
-  /** Who is asked next. */
+  /** The node for the next attempt. */
   target: NodeName;
-  /** How often that has changed. */
+  /** How often `target` has changed. */
   moves = 0;
   readonly #context: ClientContext;
   #isClosed = false;
@@ -23,18 +23,18 @@ export class OnceClerk {
   constructor(context: ClientContext) {
     const { nodes, process } = context;
     this.#context = context;
-    // By process, not by thread: who follows one that got no answer begins elsewhere.
+    // Use the process, not the thread, so that the successor of a client that got no response starts at another node.
     this.target = nodes[process % nodes.length] ?? "";
   }
 
-  /** To this node, or to the next one. */
+  /** Switches to the given node, or by default to the next node. */
   moveOn(to?: NodeName): void {
     const { nodes } = this.#context;
     this.target = to ?? nodes[(nodes.indexOf(this.target) + 1) % nodes.length] ?? this.target;
     this.moves += 1;
   }
 
-  /** `request` is asked for each copy. */
+  /** Calls `request` to build each attempt. */
   send(
     request: () => Request,
     done: (answer: Answer) => void,
@@ -71,7 +71,7 @@ export class OnceClerk {
   }
 }
 
-/** What the outcome of one copy proves. */
+/** Converts the outcome of one attempt to a completion. */
 export function answerOf(outcome: Outcome, node: NodeName): Answer {
   if (outcome.kind === "not-sent") return { type: "fail", error: "refused", node };
   if (outcome.kind === "lost") return { type: "info", error: outcome.error, node };

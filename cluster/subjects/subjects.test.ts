@@ -8,7 +8,7 @@ import type { Client, Completion, Invocation, OwnSubject } from "../interfaces/s
 import { clientRules } from "./client-rules.ts";
 import { createVirtualClock } from "./testing/virtual-clock.ts";
 
-// The contract of a subject, over every folder that has a subject.ts.
+// Tests the contract of a subject for every folder that has a subject.ts.
 
 const folder = fileURLToPath(new URL(".", import.meta.url));
 const subjects: OwnSubject[] = [];
@@ -19,10 +19,10 @@ for (const name of readdirSync(folder)) {
   subjects.push(module.subject);
 }
 
-/** A value that any model's functions take. */
+/** A value that the functions of every model accept. */
 const value = { value: "v", version: 0 };
 
-/** Every rule of the tables, by its path. */
+/** Returns every rule in the tables, by its path. */
 function leavesOf(rules: unknown, path = ""): Map<string, unknown> {
   if (typeof rules !== "object" || rules === null) return new Map([[path, rules]]);
   const parts = Object.entries(rules).map(([name, part]) => leavesOf(part, `${path}.${name}`));

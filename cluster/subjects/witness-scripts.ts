@@ -1,6 +1,6 @@
 import type { Call, Stage, StageClient, Witness } from "../interfaces/witness.ts";
 
-/** Two clients of n1 show an anomaly. */
+/** Builds a witness in which two clients of n1 observe an anomaly. */
 export function twoClients(
   setting: Required<Pick<Witness, "nodes" | "model">>,
   play: (stage: Stage, a: StageClient, b: StageClient) => void,
@@ -12,7 +12,7 @@ export function twoClients(
   };
 }
 
-/** What n1 and its clients send each other one way is lost while `begin` sends, and for so long after. */
+/** Drops one direction of the traffic between n1 and its clients while `begin` sends, and for a given time afterwards. */
 export function losing(
   stage: Stage,
   lost: "requests" | "replies",
@@ -27,7 +27,7 @@ export function losing(
   return call;
 }
 
-/** The answer to a put of `a` is lost; before it is sent again, `b` has written. */
+/** The response to a put of `a` is lost, and `b` writes before the retry. */
 export function overtakePut(stage: Stage, a: StageClient, b: StageClient): void {
   stage.ok(a.begin("put", { value: "first", version: 0 }));
   const put = losing(stage, "replies", () => a.begin("put", { value: "a", version: 1 }));

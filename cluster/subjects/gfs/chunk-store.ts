@@ -3,7 +3,7 @@ import { hashText } from "../../raft/hash.ts";
 import { padding, type Report } from "./messages.ts";
 import type { FileRules } from "./rules.ts";
 
-/** `serial`: of the last mutation in this version. */
+/** `serial` is the number of the last mutation in this version. */
 export type Replica = {
   readonly id: number;
   readonly version: number;
@@ -13,15 +13,15 @@ export type Replica = {
 type Stored = Replica & { readonly checksum: number };
 
 const file = "chunks";
-/** Records beyond which the file is written anew. */
+/** The file is rewritten after this many appended records. */
 const recordsMax = 2000;
 
-/** The replicas of one chunkserver, each with a checksum. On its disk they are a log, in which the last record of an id counts. */
+/** The checksummed replicas of one chunkserver. On disk they form a log, in which the last record for each ID wins. */
 export class ChunkStore {
   readonly #env: NodeEnv;
   readonly #rules: FileRules;
   readonly #replicas = new Map<number, Stored>();
-  /** They are kept until they are stale, so that no late copy of their version brings back less than they had. */
+  /** Corrupt replicas are kept until they are stale, so that a late copy of their version cannot restore older data. */
   readonly #corrupt = new WeakSet<Stored>();
   #records = 0;
   #lastSaved = 0;
@@ -44,12 +44,12 @@ export class ChunkStore {
     });
   }
 
-  /** 0: it has none. */
+  /** Returns 0 if this chunkserver has no replica of the chunk. */
   versionOf(id: number): number {
     return this.#replicas.get(id)?.version ?? 0;
   }
 
-  /** Undefined where there is none, or its checksum is wrong. */
+  /** Returns undefined if there is no replica or its checksum is wrong. */
   open(id: number, use: Parameters<FileRules["verifies"]>[0]): Replica | undefined {
     const stored = this.#replicas.get(id);
     if (stored === undefined || !this.#rules.verifies(use) || isWhole(stored)) return stored;
@@ -69,7 +69,7 @@ export class ChunkStore {
     this.#write(id, () => undefined);
   }
 
-  /** Finds damage in replicas that nobody uses. */
+  /** Detects corruption in unused replicas. */
   scrub(): void {
     for (const id of this.#replicas.keys()) this.open(id, "scrub");
   }
@@ -81,7 +81,7 @@ export class ChunkStore {
     return { sound, corrupt };
   }
 
-  /** A fault: one bit of the replica that was written last changes, also on the disk. Without any data, of the next one. */
+  /** Injects a fault: flips a bit in the last written replica, also on disk. If there is no data, waits for a write. */
   flipBit(): void {
     const sound = [...this.#replicas.values()].filter((one) => one.data !== "" && isWhole(one));
     const stored = sound.find(({ id }) => id === this.#lastSaved) ?? sound.at(-1);
@@ -126,7 +126,7 @@ function isWhole({ id, data, checksum }: Stored): boolean {
   return hashText(data, id) === checksum;
 }
 
-/** Data with a text at an offset, and padding up to there. */
+/** Returns `data` with `text` written at `offset`, padded up to that offset if necessary. */
 export function withText(data: string, offset: number, text: string): string {
   return data.slice(0, offset).padEnd(offset, padding) + text + data.slice(offset + text.length);
 }

@@ -12,7 +12,7 @@ import type { FileRules } from "./rules.ts";
 
 type Respond = (response: Response) => void;
 type Frame<Type> = ToChunkserver & { readonly type: Type };
-/** A mutation that the secondaries have been sent. */
+/** A mutation that was forwarded to the secondaries. */
 type Forwarded = {
   readonly placement: Placement;
   readonly offset: number;
@@ -24,8 +24,8 @@ type Forwarded = {
 const scrubEveryTicks = 5;
 
 /**
- * Keeps replicas of chunks. Of those whose lease it has, it chooses the offset and the order of mutations, and answers when
- * all replicas have one on disk. It never sends a mutation again: the client does, which is how duplicates and holes come about.
+ * Stores replicas of chunks. For chunks whose lease it holds, it chooses the offset and order of mutations, and responds when
+ * all replicas have a mutation on disk. Only the client retries a mutation, which causes duplicates and holes.
  */
 export class Chunkserver {
   readonly store: ChunkStore;
@@ -34,7 +34,7 @@ export class Chunkserver {
   readonly #send: Send;
   readonly #masterOf: () => NodeName | null;
   readonly #leases = new Map<number, { readonly placement: Placement; readonly sentMs: number }>();
-  /** By chunk, version and serial. */
+  /** Keyed by chunk, version and serial. */
   readonly #forwarded = new Map<string, Forwarded>();
   #isReady = false;
   #ticks = 0;
@@ -84,7 +84,7 @@ export class Chunkserver {
   }
 
   #actAsPrimary({ id, version }: Replica): Placement | undefined {
-    // Its moment is one at which the lease held, however long the process stands still after the look at the clock.
+    // Trace before the lease check: a valid lease then held at this time, however long the process pauses afterwards.
     this.#env.trace({ kind: "asked" });
     const placement = this.#leaseOf(id, version);
     if (placement !== undefined) this.#env.trace({ kind: "primary", id, version });
@@ -113,7 +113,7 @@ export class Chunkserver {
       return;
     }
     const [serial, text] = [last + 1, whole.slice(0, chunkSize - offset)];
-    // Its own disk first: after a restart it must not give out this offset or this serial again.
+    // Write locally first, so that the primary does not reuse this offset or serial after a restart.
     this.store.save({ id, version, serial, data: withText(data, offset, text) }, () => {
       this.#env.reach("before-forward");
       this.#forwarded.set(`${id}/${version}/${serial}`, {

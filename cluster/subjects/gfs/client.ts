@@ -3,20 +3,20 @@ import type { Client, ClientContext, Completion, Invocation } from "../../interf
 import { type Answer, answerOf, OnceClerk } from "../send-once.ts";
 import { type ChunkCall, chunkSize, type MasterCall, type Placement } from "./messages.ts";
 
-/** For one answer. A primary gives up on its secondaries sooner. */
+/** The timeout of one request. A primary gives up on its secondaries sooner. */
 const attemptMs = 600;
 const pauseMsFirst = 15;
 
 /**
- * Asks the master where chunks are, keeps that until it no longer works, and talks to the chunkservers itself. An append is
- * sent again until it is acknowledged, so it happens at least once; a write only while it certainly did not.
+ * Gets chunk locations from the master, caches them until they fail, and contacts the chunkservers directly. An append is
+ * retried until it is acknowledged (at least once). A write is retried only if it definitely had no effect.
  */
 export class FileClient implements Client {
   readonly #context: ClientContext;
   readonly #master: OnceClerk;
   readonly #located = new Map<string, readonly Placement[]>();
   #isClosed = false;
-  // Of the operation in progress.
+  // The state of the operation in progress.
   #key = "";
   #done: (completion: Completion) => void = () => undefined;
   #deadlineNs = 0;
@@ -54,7 +54,7 @@ export class FileClient implements Client {
     this.#master.close();
   };
 
-  /** To the last chunk of a file that has `count` at least. */
+  /** Appends to the last chunk of the file, which is first extended to at least `count` chunks. */
   #append(text: string, count: number): void {
     this.#locate(count, (chunks) =>
       this.#askPrimary(chunks.at(-1), { f: "append", text }, (answer) => {
@@ -67,7 +67,7 @@ export class FileClient implements Client {
     );
   }
 
-  /** Chunk by chunk: other writes may come between. */
+  /** Writes one chunk at a time, so other writes may interleave. */
   #write({ offset, value }: { readonly offset: number; readonly value: string }): void {
     const index = Math.floor(offset / chunkSize);
     const text = value.slice(0, chunkSize - (offset % chunkSize));
@@ -86,7 +86,7 @@ export class FileClient implements Client {
     );
   }
 
-  /** The last chunk that this client knows of, from its primary, whose lease says that it has all. */
+  /** Reads the last chunk that this client knows from its primary, whose lease guarantees that it is up to date. */
   #readTail(): void {
     this.#locate(1, (chunks) =>
       this.#askPrimary(chunks.at(-1), { f: "read-tail" }, (answer) => {
@@ -97,14 +97,14 @@ export class FileClient implements Client {
     );
   }
 
-  /** Every replica that answers, of every chunk that the master names now. */
+  /** Reads every responding replica of every chunk that the master currently lists. */
   #read(): void {
     this.#located.delete(this.#key);
     this.#locate(0, (chunks) => {
       const asked = chunks.flatMap((chunk, index) =>
         chunk.replicas.map((node) => ({ chunk, index, node })),
       );
-      // The master's word that nothing lies beyond.
+      // An empty region records the master's claim that the file ends here.
       const regions: object[] = [
         { replica: "the master", from: chunks.length * chunkSize, data: "" },
       ];
@@ -172,7 +172,7 @@ export class FileClient implements Client {
     );
   }
 
-  /** After a pause, and with what the master says then; or not at all, when the time is over. */
+  /** Retries after a pause, with fresh locations from the master. Gives up if too little time is left. */
   #again(last: Completion, retry: () => void): void {
     this.#located.delete(this.#key);
     if (this.#attemptMs() < 2 * this.#pauseMs) {

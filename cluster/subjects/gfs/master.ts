@@ -3,7 +3,7 @@ import { notLeader, outcomeUnknown } from "../raft-status.ts";
 import type { MasterCall, ToMaster } from "./messages.ts";
 import { type MasterParts, Placer } from "./placer.ts";
 
-/** Whoever leads the operation log is the master: it answers clients, and has a placer for as long as its term lasts. */
+/** The leader of the operation log is the master. It serves clients, and has a placer for the duration of its term. */
 export class Master {
   readonly #parts: MasterParts;
   #placer: Placer | null = null;

@@ -1,21 +1,21 @@
 import type { NodeName } from "../../interfaces/node-env.ts";
 
-/** Characters; so few that a short run crosses many boundaries. */
+/** In characters. Chunks are small so that a short run crosses many chunk boundaries. */
 export const chunkSize = 256;
 export const replicaCount = 3;
 export const padding = ".";
 export const tickMs = 200;
-/** From when its heartbeat was sent, by the primary's clock. */
+/** Measured on the primary's clock, from the time when it sent its heartbeat. */
 export const leaseMs = 1000;
 
-/** Where a chunk is, its primary first. Version 0: nowhere yet. */
+/** The nodes that store a chunk, with the primary first. Version 0 means that the chunk is not placed yet. */
 export type Placement = {
   readonly id: number;
   readonly version: number;
   readonly replicas: readonly NodeName[];
 };
 
-/** By id, the version of each sound replica that a chunkserver has. */
+/** The version of each intact replica on a chunkserver, by chunk ID. */
 export type Report = Readonly<Record<number, number>>;
 
 export type ToMaster =
@@ -28,14 +28,14 @@ export type ToMaster =
   | { readonly type: "copied"; readonly id: number; readonly version: number };
 
 export type ToChunkserver =
-  /** The answer to a heartbeat: of which chunks it is primary, and which replicas are of no use. */
+  /** The response to a heartbeat: the chunks whose primary the chunkserver is, and its garbage replicas. */
   | {
       readonly type: "leases";
       readonly sentMs: number;
       readonly leases: readonly Placement[];
       readonly garbage: readonly (readonly [id: number, version: number])[];
     }
-  /** To one replica of version `from`: take no more mutations, and give your data to those of the next version. */
+  /** Sent to one replica of version `from`: stop accepting mutations, and copy the data to the next version's replicas. */
   | { readonly type: "seal"; readonly from: number; readonly next: Placement }
   | {
       readonly type: "copy";
@@ -44,7 +44,7 @@ export type ToChunkserver =
       readonly data: string;
       readonly master: NodeName;
     }
-  /** From the primary, which numbers the mutations of its version. */
+  /** Sent by the primary, which numbers the mutations within its version. */
   | ({
       readonly type: "mutate";
       readonly id: number;
@@ -58,7 +58,7 @@ export type ToChunkserver =
       readonly serial: number;
     };
 
-/** `offset` counts within the chunk. */
+/** `offset` is relative to the start of the chunk. */
 export type Mutation = {
   readonly isAppend: boolean;
   readonly offset: number;
@@ -74,7 +74,7 @@ export type ChunkCall = {
   readonly text?: string;
 };
 
-/** The body of `POST /master`. `locate` tells the chunks of a file, which it first makes `count` at least. */
+/** The body of `POST /master`. `locate` extends a file to at least `count` chunks, and returns their locations. */
 export type MasterCall = {
   readonly f: "create" | "delete" | "stat" | "locate";
   readonly key: string;
@@ -83,7 +83,7 @@ export type MasterCall = {
 
 export type Send = (to: NodeName, frame: ToMaster | ToChunkserver) => void;
 
-/** Where the fault `crash` can end the master, a primary and a secondary. */
+/** The steps at which the `crash` fault can kill the master, a primary or a secondary. */
 export const steps = [
   "after-log",
   "after-new-version",

@@ -2,20 +2,20 @@ import type { Json } from "../../interfaces/node-env.ts";
 import type { StateMachine } from "../../raft/raft-node.ts";
 import type { MasterCall, Placement } from "./messages.ts";
 
-/** `reserved`: the highest version that any replica may have. */
+/** `reserved` is the highest version that any replica may have. */
 export type Chunk = { placement: Placement; reserved: number };
 
-/** An entry of the master's operation log. A version is reserved before any replica hears of it, and placed once all have it. */
+/** An entry in the master's log. A version is reserved before any replica learns of it, and placed once all have it. */
 export type Entry =
   | MasterCall
   | { readonly f: "reserve"; readonly id: number }
   | { readonly f: "place"; readonly placement: Placement };
 
-/** The namespace, and where chunks are. It replies whether an entry changed anything. */
+/** The namespace and the chunk locations. The reply to an entry says whether the entry changed anything. */
 export class Metadata implements StateMachine<boolean> {
   files: Map<string, readonly number[]> = new Map();
   chunks: Map<number, Chunk> = new Map();
-  /** Ids are never used again: a replica whose id is unknown is garbage. */
+  /** IDs are never reused, so a replica with an unknown ID is garbage. */
   #lastId = 0;
 
   apply(command: Json): boolean {

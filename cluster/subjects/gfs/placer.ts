@@ -15,23 +15,23 @@ export type MasterParts = {
 };
 
 type Heartbeat = ToMaster & { readonly type: "heartbeat" };
-/** A chunk on its way to a new version; `next` once that is reserved. */
+/** A chunk that is moving to a new version. `next` is set once that version is reserved. */
 type Move = { readonly begunMs: number; next: Placement | null; readonly copied: Set<NodeName> };
 
-/** A chunkserver that is silent for so long has its chunks copied to others. */
+/** The chunks of a chunkserver that is silent for this long are copied to other chunkservers. */
 const silentMs = 700;
 const moveMs = 700;
 
 /**
- * What the master of one term does for chunks: it grants leases, names garbage, and gives a chunk a new version on three
- * chunkservers whenever it has not three that are sound and heard. A replica that misses this keeps the old version, by
- * which it is known to be stale.
+ * Manages chunks for the master of one term. It grants leases and identifies garbage. If a chunk has fewer than three intact,
+ * reachable replicas, it places a new version on three chunkservers. A replica that misses this keeps the old version, which
+ * marks it as stale.
  */
 export class Placer {
   readonly term: number;
   readonly #parts: MasterParts;
   readonly #rng: Rng;
-  /** The master before may have granted any lease until then. */
+  /** The previous master may have granted any lease up to this time. */
   readonly #sinceMs: number;
   readonly #heard = new Map<NodeName, { readonly atMs: number; readonly heartbeat: Heartbeat }>();
   readonly #leasedMs = new WeakMap<Chunk, number>();
@@ -48,7 +48,7 @@ export class Placer {
     const { raft, metadata } = this.#parts;
     if (frame.type === "heartbeat") {
       this.#heard.set(from, { atMs: this.#nowMs(), heartbeat: frame });
-      // A master that was deposed must neither grant a lease nor call anything garbage.
+      // A deposed master must not grant leases or declare replicas garbage.
       raft.read((refusal) => refusal === null && this.#grant(from, frame));
       return;
     }
@@ -92,7 +92,7 @@ export class Placer {
     this.mend();
   }
 
-  /** Begins to move the chunks that need it. */
+  /** Starts moving the chunks that need a new version. */
   mend(): void {
     const { env, raft, metadata } = this.#parts;
     const nowMs = this.#nowMs();
@@ -114,7 +114,7 @@ export class Placer {
   }
 
   #seal(chunk: Chunk, move: Move): void {
-    // Asked again: a lease may have been granted before the version was reserved.
+    // Choose the source again, because a lease may have been granted before the version was reserved.
     const source = this.#sourceOf(chunk);
     if (source === undefined) return;
     const { id, version: from, replicas } = chunk.placement;
@@ -124,7 +124,7 @@ export class Placer {
     this.#parts.send(source, { type: "seal", from, next: move.next });
   }
 
-  /** Whose data the next version gets, and who is its primary: the present one, or another once its lease is over. */
+  /** Chooses the next version's data source and primary: the current primary, or another node once the lease expires. */
   #sourceOf(chunk: Chunk): NodeName | undefined {
     const {
       id,

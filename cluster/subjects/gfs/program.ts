@@ -19,13 +19,13 @@ import {
 import { Metadata } from "./metadata.ts";
 import { type FileRules, fileRules } from "./rules.ts";
 
-/** Every decision of the program, by the part that makes it. */
+/** The program's replaceable rules, grouped by component. */
 export type Rules = { readonly raft: RaftRules; readonly files: FileRules };
 
 const chunksMax = 10_000;
 const expected = `GET /status, POST /master with f, key and a count up to ${chunksMax}, or POST /chunk with f, id and version`;
 
-/** A file system after GFS. Every node is a chunkserver and has the master's operation log; who leads that log is the master. */
+/** A GFS-style file system. Every node is a chunkserver and replicates the operation log, whose leader is the master. */
 export const program: NodeProgram<Rules> = {
   rules: { raft: raftRules, files: fileRules },
   start(env, { nodes, options }, rules) {
@@ -37,7 +37,7 @@ export const program: NodeProgram<Rules> = {
       if (to === env.node) env.clock.setTimer(0, () => receive(to, frame));
       else env.network.send(to, frame);
     };
-    // Of all frames only Raft's have a term.
+    // Only Raft frames have a term.
     const onFrame: NodeEnv["network"]["onFrame"] = (toRaft) =>
       env.network.onFrame((from, frame) =>
         "term" in fieldsOf(frame) ? toRaft(from, frame) : receive(from, frame as never),

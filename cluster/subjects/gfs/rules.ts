@@ -1,25 +1,25 @@
 import type { Clock } from "../../interfaces/node-env.ts";
 import { chunkSize, leaseMs, type Mutation } from "./messages.ts";
 
-/** The decisions of master and chunkservers; a planted bug replaces one. */
+/** The rules of the master and the chunkservers. A planted bug replaces one of them. */
 export type FileRules = {
-  /** Whether a replica of this version has all that was acknowledged in that one. */
+  /** Whether a replica at `version` has everything that was acknowledged in version `wanted`. */
   isCurrent(version: number, wanted: number): boolean;
-  /** Whether another primary may be named so long after the last lease was granted. */
+  /** Whether another primary may be appointed `sinceMs` after the last lease was granted. */
   isLeaseOver(sinceMs: number): boolean;
-  /** Whether a change of the namespace is answered only from the log. */
+  /** Whether the response to a namespace change waits for the log. */
   waitsForLog(): boolean;
-  /** Whether a chunk is copied anew of which a replica is corrupt. */
+  /** Whether a chunk with a corrupt replica is re-replicated. */
   replacesCorrupt(): boolean;
-  /** What a primary measures its lease by, and whether that holds so long after its heartbeat. */
+  /** The clock that a primary measures its lease with, and whether the lease holds this long after its heartbeat. */
   leaseClockMs(clock: Clock): number;
   holdsLease(sinceMs: number): boolean;
-  /** Whether a record is appended to a chunk of this length, or belongs into the next. */
+  /** Whether a record fits into a chunk of this length. If not, it goes into the next chunk. */
   fits(length: number, record: number): boolean;
   mayAnswer(acknowledged: number, secondaries: number): boolean;
-  /** Whether a secondary takes a mutation after that one; it may have missed some between. */
+  /** Whether a secondary accepts mutation `serial` after `last`. It may have missed mutations in between. */
   isInOrder(serial: number, last: number): boolean;
-  /** Where a secondary puts it, whose replica has this length. */
+  /** The offset at which a secondary writes the mutation, given the length of its replica. */
   offsetOf(mutation: Mutation, length: number): number;
   acknowledgesFromDisk(): boolean;
   /** Whether the checksum of a replica is verified before this use. */

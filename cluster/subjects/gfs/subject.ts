@@ -11,11 +11,11 @@ import { steps } from "./messages.ts";
 import { program } from "./program.ts";
 import { ChunkWatch } from "./watch-chunks.ts";
 
-/** A file system after the paper on GFS. */
+/** A file system modelled on the GFS paper. */
 export const subject: OwnSubject = {
   name: "gfs",
   summary: "files in chunks of three replicas, with a master, leases and record append",
-  // Three are a majority for the master's log, and have one replica of every chunk at least.
+  // Any three nodes are a majority for the master's log, and have at least one replica of every chunk.
   nodeCounts: [5],
   nodesDefault: 5,
   models: { records: ["append", "write", "read", "read-tail", "create", "delete", "stat"] },

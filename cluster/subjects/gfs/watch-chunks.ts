@@ -9,20 +9,20 @@ const promises = {
   "replicas-restored": "4 s after all is healed, every chunk has three sound replicas",
   "garbage-collected": "4 s after all is healed, the chunks of deleted files are gone",
 } as const;
-/** Of a master that hears all chunkservers. Time is counted in these, so that a machine that stalls is not blamed on it. */
+/** A round is a tick in which the master reaches all chunkservers. Counting rounds, not time, tolerates host stalls. */
 const roundsMax = 20;
 
 type Held = { readonly version: number; readonly isSound: boolean; readonly time: number };
 type Acted = { readonly node: NodeName; readonly version: number; readonly time: number };
 type Found = Breach<keyof typeof promises>;
 
-/** Follows who acts as the primary of each chunk, and who holds it. */
+/** Tracks which node acts as the primary of each chunk, and which nodes store the chunk. */
 export class ChunkWatch implements ProtocolWatch {
   readonly #askedAt = new Map<NodeName, number>();
-  /** By chunk: who first acted in its highest version. */
+  /** For each chunk, the first node that acted as primary in its highest version. */
   readonly #primaries = new Map<number, Acted>();
   readonly #holders = new Map<number, Map<NodeName, Held>>();
-  /** The last ones, each with the chunks that the master knew. */
+  /** The most recent rounds, each with the chunks that the master knew. */
   readonly #rounds: { readonly time: number; readonly chunks: readonly number[] }[] = [];
   readonly #breaches: Found[] = [];
   #flips = 0;
@@ -94,7 +94,7 @@ export class ChunkWatch implements ProtocolWatch {
     for (const [id, holders] of isDue ? this.#holders : []) {
       const held = [...holders.values()];
       const isKnown = last?.chunks.includes(id) === true;
-      // What has changed lately may be on its way.
+      // Skip chunks that changed recently, because their repair may still be in progress.
       if (isKnown !== first?.chunks.includes(id) || held.some(({ time }) => time > first.time))
         continue;
       const newest = Math.max(...held.map(({ version }) => version));

@@ -1,7 +1,7 @@
 import type { NodeName } from "../../interfaces/node-env.ts";
 import type { Call, Stage, StageClient, Witness } from "../../interfaces/witness.ts";
 
-/** `client` has appended a record to `k`, and knows where its chunk is. */
+/** `client` has appended a record to `k`, and has cached the location of its chunk. */
 type Cast = {
   readonly client: StageClient;
   readonly primary: NodeName;
@@ -11,7 +11,7 @@ type Cast = {
 const ask = (stage: Stage, f: string, value?: unknown, key?: string): Call =>
   stage.client(stage.nodes, 6000).begin(f, value, key);
 
-/** The primary of the first chunk of `k`, and a secondary. */
+/** Returns the primary and one secondary of the first chunk of `k`. */
 function replicasAfter(stage: Stage, append: Call): Omit<Cast, "client"> {
   stage.ok(append);
   const read = ask(stage, "read");
@@ -21,7 +21,7 @@ function replicasAfter(stage: Stage, append: Call): Omit<Cast, "client"> {
   return { primary, secondary: regions.find(({ replica }) => replica !== primary)?.replica ?? "" };
 }
 
-/** In the end a client reads all replicas. */
+/** Builds a witness that ends with a client reading all replicas. */
 function witness(
   play: (stage: Stage, cast: Cast) => void,
   shows: Witness["shows"] = "anomaly",
@@ -38,7 +38,7 @@ function witness(
   };
 }
 
-/** Holds the next mutation that a primary sends, for one secondary. */
+/** Holds back the next mutation that a primary sends to one secondary. */
 function holdMutation(stage: Stage): () => void {
   let count = 0;
   return stage.hold(({ type }) => type === "mutate" && count++ === 0);
@@ -54,7 +54,7 @@ function flipBit(stage: Stage, node: NodeName): void {
   stage.must(() => answer.status === 200, "a bit is flipped");
 }
 
-/** The master no longer hears the primary; once another has taken a record, the client reads from the old one. */
+/** The master loses contact with the primary. After a new primary accepts a record, the client reads from the old one. */
 const outliveLease = (offsetMs: number): Witness =>
   witness((stage, { client, primary }) => {
     stage.split(stage.others(primary));
@@ -67,7 +67,7 @@ const outliveLease = (offsetMs: number): Witness =>
     stage.settle(client.begin("read-tail"));
   });
 
-/** What shows each bug to a client, by id. */
+/** The scripts that expose each bug to a client, by bug ID. */
 export const witnesses: Readonly<Record<string, Witness>> = {
   G1: loseMutation,
   G2: outliveLease(0),

@@ -8,11 +8,11 @@ import { startKvsrv } from "../testing/kvsrv-node.ts";
 import { createVirtualClock, type VirtualClock } from "../testing/virtual-clock.ts";
 import { createVirtualNetwork } from "../testing/virtual-network.ts";
 
-// The scenarios of MIT 6.5840 (2025), lab 2, in virtual time, each for several seeds.
+// The scenarios of MIT 6.5840 (2025), lab 2. Each runs in virtual time with several seeds.
 
 type World = { readonly clock: VirtualClock; readonly env: ClientEnv };
 
-/** Unreliable as labrpc is: requests and replies lost in one of ten cases each, delays of 0..26 ms. */
+/** The unreliable network matches labrpc: it drops 10% of requests and 10% of replies, with delays of 0..26 ms. */
 function createWorld(seed: number, isReliable: boolean): World {
   const clock = createVirtualClock();
   const rng = createRng(seed);
@@ -29,7 +29,7 @@ function createWorld(seed: number, isReliable: boolean): World {
   return { clock, env: { clock, requester } };
 }
 
-/** Long enough that every call is answered in the end, as the lab's clerk waits for ever. */
+/** Long enough for every call to get a response eventually, because the lab's clerk waits forever. */
 const timeoutMs = 60_000;
 
 function openLabClerk(env: ClientEnv, process: number): Clerk {
@@ -45,7 +45,7 @@ function openLabClerk(env: ClientEnv, process: number): Clerk {
   });
 }
 
-t.test("TestReliablePut: one client's calls end as the lab says", async (t) => {
+t.test("TestReliablePut: one client's calls have the results that the lab specifies", async (t) => {
   const { clock, env } = createWorld(1, true);
   const clerk = openLabClerk(env, 0);
   const call = (act: (done: (result: CallCompletion) => void) => void): CallCompletion[] => {
@@ -65,7 +65,7 @@ t.test("TestReliablePut: one client's calls end as the lab says", async (t) => {
   t.match(get("y"), [{ type: "ok", value: null, version: 0 }]);
 });
 
-/** Writes down a history; after `info` a client goes on as another process. */
+/** Records a history. After `info`, a client continues as a new process. */
 function createJournal(clock: VirtualClock) {
   const ops: Op[] = [];
   let processCount = 0;
@@ -91,7 +91,7 @@ function judge(ops: readonly Op[]): string | undefined {
   return checkers["linearizable"]?.check(ops, { model: "versioned-kv" }, budget).verdict;
 }
 
-/** Ten clients, for 1 s each: look, then put onto the version seen. Counts how the puts ended. */
+/** Runs ten clients for 1 s. Each reads and then puts at the version that it saw. Counts the outcomes of the puts. */
 function runConcurrentPuts({ clock, env }: World) {
   const journal = createJournal(clock);
   const ended = { ok: 0, fail: 0, info: 0 };
@@ -139,49 +139,58 @@ function runConcurrentPuts({ clock, env }: World) {
   return { ended, errors: [...errors].sort(), finalVersion, ops: journal.ops };
 }
 
-t.test("TestPutConcurrentReliable: as many versions as acknowledged puts", async (t) => {
-  for (let seed = 1; seed <= 3; seed++) {
-    const { ended, errors, finalVersion, ops } = runConcurrentPuts(createWorld(seed, true));
-    t.equal(finalVersion, ended.ok);
-    t.same(errors, ["ErrVersion"]);
-    t.ok(ended.ok >= 100 && ended.info === 0, `${ended.ok} puts taken, ${ended.fail} refused`);
-    t.equal(judge(ops), "valid");
-  }
-});
+t.test(
+  "TestPutConcurrentReliable: the version equals the number of acknowledged puts",
+  async (t) => {
+    for (let seed = 1; seed <= 3; seed++) {
+      const { ended, errors, finalVersion, ops } = runConcurrentPuts(createWorld(seed, true));
+      t.equal(finalVersion, ended.ok);
+      t.same(errors, ["ErrVersion"]);
+      t.ok(ended.ok >= 100 && ended.info === 0, `${ended.ok} puts taken, ${ended.fail} refused`);
+      t.equal(judge(ops), "valid");
+    }
+  },
+);
 
-t.test("put concurrently, unreliable: acknowledged <= versions <= with ErrMaybe", async (t) => {
-  for (let seed = 1; seed <= 5; seed++) {
-    const { ended, errors, finalVersion, ops } = runConcurrentPuts(createWorld(seed, false));
-    t.ok(ended.ok <= finalVersion && finalVersion <= ended.ok + ended.info, `seed ${seed}`);
-    t.same(errors, ["ErrMaybe", "ErrVersion"], "nothing else, when all is answered in the end");
-    t.equal(judge(ops), "valid");
-  }
-});
+t.test(
+  "concurrent puts on an unreliable network: acknowledged <= version <= acknowledged + ErrMaybe",
+  async (t) => {
+    for (let seed = 1; seed <= 5; seed++) {
+      const { ended, errors, finalVersion, ops } = runConcurrentPuts(createWorld(seed, false));
+      t.ok(ended.ok <= finalVersion && finalVersion <= ended.ok + ended.info, `seed ${seed}`);
+      t.same(errors, ["ErrMaybe", "ErrVersion"], "nothing else, when all is answered in the end");
+      t.equal(judge(ops), "valid");
+    }
+  },
+);
 
-t.test("TestUnreliableNet: ErrMaybe of a client alone means that its put was taken", async (t) => {
-  for (let seed = 1; seed <= 5; seed++) {
-    const { clock, env } = createWorld(seed, false);
-    const clerk = openLabClerk(env, 0);
-    const ends: string[] = [];
-    const seen: { readonly value: string | null; readonly version: number }[] = [];
-    const round = (version: number): void => {
-      if (version === 100) return;
-      const mine = { value: `${version}`, version };
-      clerk.put("k", mine, timeoutMs, (result) => {
-        ends.push(result.type === "ok" ? "ok" : result.error);
-        clerk.get("k", timeoutMs, (found) => {
-          if (found.type === "ok") seen.push({ value: found.value, version: found.version });
-          round(version + 1);
+t.test(
+  "TestUnreliableNet: with a single client, ErrMaybe means that the put succeeded",
+  async (t) => {
+    for (let seed = 1; seed <= 5; seed++) {
+      const { clock, env } = createWorld(seed, false);
+      const clerk = openLabClerk(env, 0);
+      const ends: string[] = [];
+      const seen: { readonly value: string | null; readonly version: number }[] = [];
+      const round = (version: number): void => {
+        if (version === 100) return;
+        const mine = { value: `${version}`, version };
+        clerk.put("k", mine, timeoutMs, (result) => {
+          ends.push(result.type === "ok" ? "ok" : result.error);
+          clerk.get("k", timeoutMs, (found) => {
+            if (found.type === "ok") seen.push({ value: found.value, version: found.version });
+            round(version + 1);
+          });
         });
-      });
-    };
-    round(0);
-    clock.run();
+      };
+      round(0);
+      clock.run();
 
-    t.same(
-      seen,
-      Array.from({ length: 100 }, (_, at) => ({ value: `${at}`, version: at + 1 })),
-    );
-    t.same([...new Set(ends)].sort(), ["ErrMaybe", "ok"], `seed ${seed}: at least one ErrMaybe`);
-  }
-});
+      t.same(
+        seen,
+        Array.from({ length: 100 }, (_, at) => ({ value: `${at}`, version: at + 1 })),
+      );
+      t.same([...new Set(ends)].sort(), ["ErrMaybe", "ok"], `seed ${seed}: at least one ErrMaybe`);
+    }
+  },
+);

@@ -1,7 +1,7 @@
 import type { NodeProgram } from "../../interfaces/program.ts";
 import { createServer, type KvsrvRules, rules } from "./server.ts";
 
-/** One server in memory: a kill loses everything, and so breaks every promise it made. */
+/** A single in-memory server. A kill loses all data, including acknowledged writes. */
 export const program: NodeProgram<KvsrvRules> = {
   rules,
 

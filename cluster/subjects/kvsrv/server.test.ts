@@ -6,7 +6,7 @@ import { createBareKvsrv } from "../testing/bare-kvsrv.ts";
 const get = (path: string): Request => ({ method: "GET", path });
 const put = (path: string, body: Json): Request => ({ method: "PUT", path, body });
 
-t.test("get and conditional put, by the table of the lab", async (t) => {
+t.test("get and conditional put follow the lab's specification", async (t) => {
   const { answer } = createBareKvsrv();
   const steps: readonly [string, Request, object][] = [
     ["absent", get("/kv/k"), { status: 404, body: { error: "ErrNoKey" } }],
@@ -42,7 +42,7 @@ t.test("get and conditional put, by the table of the lab", async (t) => {
   for (const [name, request, expected] of steps) t.same(answer(request), expected, name);
 });
 
-t.test("keys are any text, percent-encoded", async (t) => {
+t.test("a key can be any percent-encoded string", async (t) => {
   const { answer } = createBareKvsrv();
   for (const key of ["a/b", "ü ?#%", "__proto__", "constructor", "..", "\u0000"]) {
     const path = `/kv/${encodeURIComponent(key)}`;
@@ -52,7 +52,7 @@ t.test("keys are any text, percent-encoded", async (t) => {
   }
 });
 
-t.test("malformed requests are told so and change nothing", async (t) => {
+t.test("malformed requests are rejected and change nothing", async (t) => {
   const { answer, putCount } = createBareKvsrv();
   const requests: readonly Request[] = [
     get("/kv/"),
@@ -77,7 +77,7 @@ t.test("malformed requests are told so and change nothing", async (t) => {
   t.equal(putCount(), 0);
 });
 
-t.test("there is an answer to every request", async (t) => {
+t.test("every request gets a response", async (t) => {
   const { answer } = createBareKvsrv();
   const path = fc.oneof(
     fc.string({ unit: "binary" }),

@@ -3,20 +3,20 @@ import { fieldsOf, isCount } from "../body-fields.ts";
 import { decidePut, type PutDecision, type Stored } from "../conditional-put.ts";
 import { placeOf } from "../key-path.ts";
 
-/** Everything the server decides: a planted bug replaces one entry. */
+/** The server's rules. A planted bug replaces one of them. */
 export type KvsrvRules = {
-  /** Whether a put may store. */
+  /** Decides whether a put succeeds. */
   decidePut(entry: Stored | undefined, version: number): PutDecision;
-  /** The version of a key after a put that was taken: how many there have been. */
+  /** The version of a key after a successful put, which is the number of successful puts. */
   nextVersion(entry: Stored | undefined): number;
-  /** What a get sees, value and version of one write. */
+  /** Reads the value and version for a get. Both must come from the same write. */
   readEntry(
     entries: ReadonlyMap<string, Stored>,
     key: string,
     clock: Clock,
     done: (entry: Stored | undefined) => void,
   ): void;
-  /** Stores what a put was found to be allowed: nothing else happens between check and act. */
+  /** Stores a put that passed the version check. Nothing else may happen between the check and the store. */
   storeChecked(store: () => void, clock: Clock): void;
 };
 
@@ -30,15 +30,15 @@ export const rules: KvsrvRules = {
 type Respond = (response: Response) => void;
 
 export type KvServer = {
-  /** Total: whatever the request, there is an answer, and before this returns. */
+  /** Responds to every request, valid or not, before it returns. */
   answer(request: Request, respond: Respond): void;
-  /** Puts that were taken since the start. */
+  /** The number of successful puts since the start. */
   putCount(): number;
 };
 
 /**
- * A map of versioned values. A put that was taken raises its key's version, so a second copy of it
- * is refused: at-most-once needs no memory of clients, and memory is O(keys).
+ * A map of versioned values. A successful put increases the key's version, so a duplicate of the put is rejected. At-most-once
+ * semantics therefore need no per-client state, and memory is O(keys).
  */
 export function createServer(rules: KvsrvRules, clock: Clock): KvServer {
   const entries = new Map<string, Stored>();
@@ -59,7 +59,7 @@ export function createServer(rules: KvsrvRules, clock: Clock): KvServer {
         respond({ status: 404, body: { error: decision } });
         return;
       case "ErrVersion":
-        // The version tells a clerk whether an earlier copy of its put can still take effect.
+        // The clerk uses the version to decide whether an earlier attempt of its put can still take effect.
         respond({ status: 409, body: { error: decision, version: entry?.version } });
         return;
       case "store": {

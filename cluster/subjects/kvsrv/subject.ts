@@ -8,7 +8,7 @@ import * as locks from "./bugs/locks.ts";
 import * as server from "./bugs/server.ts";
 import { program } from "./program.ts";
 
-/** A single versioned key-value server in memory: linearizable as long as it is never killed. */
+/** A single in-memory, versioned key-value server. It is linearizable as long as it is never killed. */
 export const subject: OwnSubject = {
   name: "kvsrv",
   summary: "one server, in memory, conditional puts by version",

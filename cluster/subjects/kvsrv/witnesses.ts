@@ -3,7 +3,7 @@ import * as clients from "./bugs/clients-witnesses.ts";
 import * as locks from "./bugs/locks-witnesses.ts";
 import * as server from "./bugs/server-witnesses.ts";
 
-/** What shows each planted bug, by the bug's id. */
+/** The scripts that expose each planted bug, by bug ID. */
 export const witnesses: Readonly<Record<string, Witness>> = {
   ...clients,
   ...locks,

@@ -3,8 +3,8 @@ import { type ArbiterRules, viewFile } from "./rules.ts";
 import type { Frame, View } from "./view.ts";
 
 /**
- * Decides who is primary, by a test-and-set of the view: of two nodes that each believe the other dead, one is told
- * that it is. It knows nothing of the store, and is not needed while primary and backup hear each other.
+ * Chooses the primary with a test-and-set on the view: if two nodes each believe that the other is dead, only one wins. The
+ * arbiter knows nothing about the store, and is not needed while the primary and the backup can communicate.
  */
 export function startArbiter(
   env: NodeEnv,
@@ -36,7 +36,7 @@ export function startArbiter(
 
   env.network.onFrame((from, json: Json) => {
     const frame = json as unknown as Frame;
-    // Who hears nothing asks again.
+    // Ignoring the frame is safe, because the sender retries.
     if (view === null || isKeeping) return;
     if (frame.type === "propose") propose(view, frame.view, from);
     else if (frame.type === "look") env.network.send(from, { type: "view", view });

@@ -4,9 +4,9 @@ type Respond = (response: Response) => void;
 
 type Held = { readonly index: number; readonly response: Response; readonly respond: Respond };
 
-/** Answers that were computed, and that nobody may hear yet; in the order of their operations. */
+/** Responses that are computed but must not be sent yet, in the order of their operations. */
 export class HeldAnswers {
-  /** The last operation whose answer was let go. */
+  /** The last operation whose response was released. */
   answered: number;
   #held: Held[] = [];
 
@@ -18,7 +18,7 @@ export class HeldAnswers {
     this.#held.push(held);
   }
 
-  /** Lets go what may be heard, up to the first that may not. */
+  /** Sends responses in order, up to the first that must still wait. */
   release(mayAnswer: (index: number) => boolean): void {
     let count = 0;
     while (count < this.#held.length && mayAnswer(this.#held[count]?.index ?? 0)) count += 1;
@@ -28,7 +28,7 @@ export class HeldAnswers {
     }
   }
 
-  /** Another node decides what became of the operations. */
+  /** Sends a substitute for each held response, because another node now decides the outcome of these operations. */
   giveUp(insteadOf: (response: Response) => Response): void {
     for (const { response, respond } of this.#held.splice(0)) respond(insteadOf(response));
   }

@@ -2,15 +2,15 @@ import type { Json, NodeEnv } from "../../interfaces/node-env.ts";
 import type { Operation } from "./view.ts";
 
 const logFile = "operations";
-/** Operations beyond which the file is written anew, as one state. */
+/** After this many operations, the file is rewritten as a single state. */
 const operationsMax = 2000;
 
-/** A whole state: that after so many operations, by whom it was sent (`View.since`). */
+/** The complete state after `index` operations. `since` identifies the primary that it came from (`View.since`). */
 export type State = { readonly since: number; readonly index: number; readonly text: string };
 
 export type Recovered = { readonly state: State | null; readonly operations: readonly Operation[] };
 
-/** Reads what an earlier incarnation left; of a torn last write nothing, which was never confirmed. */
+/** Reads the log from before a restart. A torn last write is dropped, because it was never acknowledged. */
 export function readLog(env: NodeEnv, done: (recovered: Recovered) => void): void {
   env.disk.read(logFile, (content) => {
     if (content.kind === "error") env.fatal(`cannot read operations: ${content.error.message}`);
@@ -21,8 +21,8 @@ export function readLog(env: NodeEnv, done: (recovered: Recovered) => void): voi
 }
 
 /**
- * Keeps operations on disk: one write is under way, and what comes meanwhile goes into the next. `durable` is the last
- * operation that a restart finds again; `onDurable` is called when it has risen.
+ * Stores operations on disk. One write is in flight at a time, and operations that arrive meanwhile go into the next write.
+ * `durable` is the last operation that survives a restart. `onDurable` is called when it increases.
  */
 export class OperationLog {
   durable = -1;
@@ -34,7 +34,7 @@ export class OperationLog {
   #isWriting = false;
   #countSinceState = 0;
 
-  /** The file is written anew from this state first. */
+  /** Starts by rewriting the file from this state. */
   constructor(env: NodeEnv, state: State, onDurable: () => void) {
     this.#env = env;
     this.#onDurable = onDurable;
@@ -53,7 +53,7 @@ export class OperationLog {
     return this.#countSinceState >= operationsMax;
   }
 
-  /** Everything before it goes. */
+  /** Replaces the whole log with this state. */
   replace(state: State): void {
     this.durable = -1;
     this.#state = state;
@@ -70,7 +70,7 @@ export class OperationLog {
     const onWritten = (error: Error | null): void => {
       if (error !== null) this.#env.fatal(`cannot write operations: ${error.message}`);
       this.#isWriting = false;
-      // Another state is about to take the place of what was written.
+      // If a new state is pending, it is about to replace the data that was just written.
       if (this.#state === null) {
         this.durable = state === null ? last : state.index;
         this.#onDurable();

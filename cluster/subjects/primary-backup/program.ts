@@ -9,14 +9,14 @@ import { Replica } from "./replica.ts";
 import { type ArbiterRules, arbiterRules, type ReplicaRules, replicaRules } from "./rules.ts";
 import { StampedStore } from "./stamped-store.ts";
 
-/** Every decision of the program, by the part that makes it. */
+/** The program's replaceable rules, grouped by component. */
 export type Rules = {
   readonly arbiter: ArbiterRules;
   readonly replica: ReplicaRules;
   readonly machine: MachineRules;
 };
 
-/** A hot standby: the first node decides who is primary, the others are primary and backup. */
+/** A hot standby. The first node is the arbiter, and the other two are the primary and the backup. */
 export const program: NodeProgram<Rules> = {
   rules: { arbiter: arbiterRules, replica: replicaRules, machine: machineRules },
   start: (env, { nodes }, rules) => {

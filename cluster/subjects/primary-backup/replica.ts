@@ -10,25 +10,25 @@ import type { Frame, Stamp, View } from "./view.ts";
 type Respond = (response: Response) => void;
 
 const beatMs = 50;
-/** A primary that hears nothing of its backup for so long asks to go on alone. */
+/** A primary that has no contact with its backup for this long asks to continue alone. */
 const backupSilentMs = 400;
-/** A backup waits longer: the primary should win where both live. */
+/** A backup waits longer, so that the primary wins if both are alive. */
 const primarySilentMs = 600;
 const joinEveryMs = 200;
-/** A follower that asks for the state again is on its way to have it. */
+/** For this long after the state was sent, the primary assumes that it is in transit and ignores requests to join. */
 const stateOnItsWayMs = 1000;
 
 export type ReplicaSetup = {
-  /** The arbiter first. */
+  /** The first node is the arbiter. */
   readonly nodes: readonly NodeName[];
   readonly rules: ReplicaRules;
   readonly machine: StampedStore;
 };
 
 /**
- * A node that keeps the store. As primary it executes each operation at once and passes it on, but lets an answer go only
- * when the backup has it too; so a take-over contradicts nobody. As backup it executes what it is sent. Else it asks the
- * primary for its state, to become the backup.
+ * A node that stores the data. As primary, it executes and forwards each operation immediately, but responds only when the
+ * backup also has the operation, so a failover never contradicts a response. As backup, it executes the operations that it
+ * receives. Otherwise, it asks the primary for its state in order to become the backup.
  */
 export class Replica {
   view: View | null = null;
@@ -39,13 +39,13 @@ export class Replica {
   readonly #log: OperationLog;
   readonly #answers: HeldAnswers;
   #role: "primary" | "backup" | "outside" = "outside";
-  /** Since which view this state is that of its primary; -1: of none that could be continued. */
+  /** The `View.since` of the primary that this state belongs to, or -1 if the state cannot be continued. */
   #since: number;
-  /** Of a primary: to its backup, or to who will be. */
+  /** On a primary, the stream to its current or future backup. */
   #stream: Stream | null = null;
-  /** Whether answers wait for the stream: from before the follower is named backup until it is dropped. */
+  /** Whether responses wait for the stream. True from before the follower is named backup until it is dropped. */
   #waitsForFollower = false;
-  /** What the arbiter was asked for, and has not decided yet. */
+  /** The view that was proposed to the arbiter and is not decided yet. */
   #proposed: View | null = null;
   #primaryHeardMs = 0;
   #joinedMs = Number.NEGATIVE_INFINITY;
@@ -69,7 +69,7 @@ export class Replica {
     return this.#role === "primary" ? "leader" : "follower";
   }
 
-  /** The last operation that no take-over can undo. */
+  /** The last operation that no failover can undo. */
   get answered(): number {
     return this.#answers.answered;
   }
@@ -104,7 +104,7 @@ export class Replica {
     tag: this.#env.randomSeed(),
   });
 
-  /** Answers the operation that is executed next, and leaves a record of it. */
+  /** Wraps `respond` for the next operation, so that it also traces the response. */
   #traced(call: Exclude<StoreCall, BadRequest>, respond: Respond): Respond {
     const value = call.f === "get" ? null : call.f === "put" ? call.value : call.text;
     const record = {
@@ -143,7 +143,7 @@ export class Replica {
     }
   }
 
-  /** Tells the primary what a restart would find again. */
+  /** Reports the last durable operation to the primary. */
   #confirm(): void {
     if (this.view === null || this.#since !== this.view.since) return;
     const index = this.#setup.rules.received(this.executed, this.#log.durable);
@@ -160,7 +160,7 @@ export class Replica {
     this.#send(this.#setup.nodes[0] ?? "", frame);
   }
 
-  /** Anybody may know the view: the arbiter may be gone. */
+  /** Asks every node for the view, because the arbiter may be down. */
   #look(): void {
     const { node } = this.#env;
     for (const other of this.#setup.nodes) if (other !== node) this.#send(other, { type: "look" });
@@ -180,7 +180,7 @@ export class Replica {
   }
 
   #receive(from: NodeName, frame: Frame): void {
-    // After a restart the other server may know less than our disk.
+    // After a restart, the other server's view may be older than the state on this node's disk.
     const isPast = this.view === null && "view" in frame && frame.view.number < this.#since;
     if (isPast && from !== this.#setup.nodes[0]) return;
     switch (frame.type) {
@@ -203,7 +203,7 @@ export class Replica {
     }
   }
 
-  /** A view that the arbiter has decided, whoever tells of it. */
+  /** Adopts a view that the arbiter has decided, whichever node reports it. */
   #learn(view: View): void {
     const { node } = this.#env;
     const proposed = this.#proposed;
@@ -211,7 +211,7 @@ export class Replica {
     if (this.view !== null && view.number <= this.view.number) return;
     this.view = view;
     if (view.primary === node) {
-      // Of an earlier incarnation's view others may have more than the disk kept: a new one begins.
+      // In a view from before a restart, other nodes may have more than this disk kept, so start a new view.
       const isOwn =
         this.#role === "primary" ||
         proposed?.number === view.number ||
@@ -239,7 +239,7 @@ export class Replica {
     this.#env.log(`primary since view ${view.number}, after ${this.executed} operations`);
   }
 
-  /** What was executed ahead may be unknown to the new primary: this state is worth nothing. */
+  /** Invalidates the state, because the new primary may not have the operations that were executed ahead. */
   #stepDown(): void {
     this.#since = -1;
     this.#answers.giveUp(this.#setup.rules.deposed);
@@ -253,7 +253,7 @@ export class Replica {
     this.#release();
   }
 
-  /** Who does not hear the arbiter would never know that it is primary: so it asks first. */
+  /** Contacts the arbiter first: a node that cannot receive from it would never learn that it had become primary. */
   #propose(view: View): void {
     this.#proposed = view;
     this.#askArbiter({ type: "look" });
@@ -265,7 +265,7 @@ export class Replica {
     if (view?.number === number + 1) this.#askArbiter({ type: "propose", view });
   }
 
-  /** To begin anew as the only one: after a restart, or in the place of a primary that is silent. */
+  /** Proposes this node as the primary without a backup, after a restart or to replace a silent primary. */
   #proposeAlone({ number }: View): void {
     const next = number + 1;
     this.#propose({ number: next, primary: this.#env.node, backup: null, since: next });
@@ -299,11 +299,11 @@ export class Replica {
     if (nowMs - this.#joinedMs < joinEveryMs) return;
     this.#joinedMs = nowMs;
     this.#send(view.primary, { type: "join" });
-    // The primary may be another one by now.
+    // The primary may have changed by now.
     this.#askArbiter({ type: "look" });
   }
 
-  /** Begins to send the state to a node that is not in the view. */
+  /** Starts sending the state to a node that is not in the view. */
   #admit(from: NodeName): void {
     const { view } = this;
     if (this.#role !== "primary" || view === null || view.backup !== null) return;
@@ -319,7 +319,7 @@ export class Replica {
     const stream = this.#stream;
     if (this.#role !== "primary" || since !== this.view?.since || stream?.to !== from) return;
     stream.confirm(index, sentMs, this.#nowMs());
-    // From here on it has all that is answered, so that it can be named backup at any time.
+    // From now on, the follower has every acknowledged operation, so it can be named backup at any time.
     this.#waitsForFollower = true;
     this.#release();
   }
@@ -334,7 +334,7 @@ export class Replica {
     if (this.#role === "primary") return;
     const isContinued = this.#since === view.since;
     if (frame.type === "operations") {
-      // A primary that does not hear us cannot answer anybody: it counts as silent.
+      // A primary that does not receive this node's messages cannot respond to clients, so it counts as silent.
       this.#primaryHeardMs = Math.max(this.#primaryHeardMs, frame.heardMs);
       if (isContinued) this.#executeNext(frame);
     } else if (!isContinued || frame.index > this.executed) {

@@ -1,52 +1,52 @@
 import type { Disk, Response } from "../../interfaces/node-env.ts";
 import type { Operation, Stamp, View } from "./view.ts";
 
-/** The decisions of the arbiter; a planted bug replaces one. */
+/** The arbiter's rules. A planted bug replaces one of them. */
 export type ArbiterRules = {
   /** The test of the test-and-set. */
   mayFollow(present: View, proposed: View): boolean;
-  /** The view must outlive the arbiter before anybody hears of it. */
+  /** Persists the view, which must be durable before any node learns of it. */
   keep(disk: Disk, view: View, done: (error: Error | null) => void): void;
 };
 
-/** How far an operation has come. */
+/** The replication progress of an operation. */
 export type Progress = {
   readonly index: number;
   /** The last operation that the primary has on disk. */
   readonly durable: number;
-  /** The last one that the backup has on disk; null where the primary is alone. */
+  /** The last operation that the backup has on disk, or null if the primary is alone. */
   readonly received: number | null;
 };
 
-/** What a primary knows of the node that follows it. */
+/** The primary's knowledge of its follower. */
 export type Follower = {
-  /** The last operation that it has on disk; -1 until it has the state. */
+  /** The last operation that the follower has on disk, or -1 until it has the state. */
   readonly received: number;
 };
 
-/** The decisions of primary and backup. */
+/** The rules of the primary and the backup. */
 export type ReplicaRules = {
-  /** The output rule: an answer leaves once no take-over can contradict it. */
+  /** The output rule: a response is sent only when no failover can contradict it. */
   mayAnswer(progress: Progress): boolean;
-  /** Whether an operation is passed on before it is answered. */
+  /** Whether an operation is forwarded to the backup before the client gets a response. */
   isPassedOn(operation: Operation): boolean;
-  /** Whether a follower may be named backup, which lets it take over; `answered`: the last that clients heard of. */
+  /** Whether a follower may become backup, which lets it take over. `answered` is the last acknowledged operation. */
   mayBeBackup(follower: Follower, answered: number): boolean;
-  /** Whether a view that was proposed counts only once the arbiter has decided it. */
+  /** Whether a proposed view takes effect only after the arbiter has accepted it. */
   waitsForArbiter(): boolean;
-  /** Whether a primary that was started again may go on in the view that names it. */
+  /** Whether a restarted primary may continue in the view that names it. */
   mayResume(): boolean;
-  /** Whether a take-over is on disk before anything is answered. */
+  /** Whether a failover is persisted before the first response. */
   recordsTakeOver(): boolean;
-  /** What becomes of an answer that waited when the view named somebody else. */
+  /** Returns what is sent in place of a held response when the primary is deposed. */
   deposed(answer: Response): Response;
-  /** What a follower is sent of an operation, also while the state is on its way to it. */
+  /** Returns the operation to send to a follower, even while the state is in transit. */
   forwarded(operation: Operation, follower: Follower): Operation;
-  /** What a follower executes of an operation; `draw` gives a stamp of its own. */
+  /** Returns the operation that a follower executes. `draw` generates a local stamp. */
   replayed(operation: Operation, draw: () => Stamp): Operation;
-  /** What a follower says that it has received. */
+  /** Returns the index that a follower acknowledges. */
   received(executed: number, durable: number): number;
-  /** The operations of a message that come next for who has executed so many. */
+  /** Returns the operations in a message that a follower should execute next, after `executed` operations. */
   next(first: number, operations: readonly Operation[], executed: number): readonly Operation[];
 };
 
@@ -70,10 +70,10 @@ export const replicaRules: ReplicaRules = {
 
   waitsForArbiter: () => true,
 
-  // Its backup may have operations that its own disk did not keep.
+  // The backup may have operations that the primary's own disk lost.
   mayResume: () => false,
 
-  // A node that is started again knows no view, and the first to tell it one may be the primary that it replaced.
+  // A restarted node knows no view, and the first view that it receives may come from the primary that it replaced.
   recordsTakeOver: () => true,
 
   deposed: () => ({ status: 503, body: { error: "outcome-unknown" } }),

@@ -5,7 +5,7 @@ import type { Operation, Stamp } from "./view.ts";
 
 /** The versioned store, in which each key also has the stamp of its last write. */
 export class StampedStore {
-  /** Of every write so far, with its stamp and its reply: equal on nodes that are in the same state. */
+  /** A hash of all writes so far, with their stamps and replies. It is equal on nodes in the same state. */
   digest = 0;
   readonly #machine: KvMachine;
   #stamps = new Map<string, Stamp>();
@@ -33,7 +33,7 @@ export class StampedStore {
     return answerReply(reply);
   }
 
-  /** Two lines. */
+  /** The snapshot consists of two lines. */
   snapshot(): string {
     return `${JSON.stringify([this.digest, [...this.#stamps]])}\n${this.#machine.snapshot()}`;
   }

@@ -1,24 +1,24 @@
 import type { NodeEnv, NodeName } from "../../interfaces/node-env.ts";
 import type { Frame, Operation, View } from "./view.ts";
 
-/** One message holds at most so many. */
+/** The maximum number of operations in one message. */
 const operationsMax = 256;
 
 /**
- * What a primary sends to the node that follows it: its state once, then every operation. What was not confirmed since
- * the last beat is sent again.
+ * The stream from a primary to its follower: the state once, and then every operation. If nothing was acknowledged since the
+ * last heartbeat, the unacknowledged operations are sent again.
  */
 export class Stream {
   readonly to: NodeName;
-  /** The last operation that the follower has on disk; -1 until it has the state. */
+  /** The last operation that the follower has on disk, or -1 until it has the state. */
   received = -1;
-  /** When it was heard last, and when its state was sent. */
+  /** When the follower's last message arrived, and when the state was sent to it. */
   heardMs: number;
   readonly begunMs: number;
-  /** When the follower sent what was heard of it last, by its own clock. */
+  /** When the follower sent its latest received message, on the follower's clock. */
   #followerMs = 0;
   readonly #env: NodeEnv;
-  /** Not yet confirmed, the first with its index. */
+  /** The unacknowledged operations, and the index of the first. */
   #operations: Operation[] = [];
   #first: number;
   #sent: number;
@@ -39,7 +39,7 @@ export class Stream {
     this.#send({ type: "state", view, index, state });
   }
 
-  /** The next operation of the primary. */
+  /** Adds the primary's next operation. */
   push(operation: Operation, view: View): void {
     this.#operations.push(operation);
     if (this.received >= 0) this.#sendRest(view);
@@ -56,7 +56,7 @@ export class Stream {
     this.#sent = Math.max(this.#sent, this.#first - 1);
   }
 
-  /** A sign of life, with what may have been lost. */
+  /** Sends a heartbeat, which includes any operations that may have been lost. */
   beat(view: View): void {
     if (this.received < 0) return;
     if (this.received === this.#receivedAtBeat) this.#sent = this.#first - 1;

@@ -11,7 +11,7 @@ import { program } from "./program.ts";
 import { steps } from "./view.ts";
 import { TakeOverWatch } from "./watch-take-overs.ts";
 
-/** The store of raft-kv, kept by a primary and its backup. */
+/** The store of raft-kv, replicated by a primary and its backup. */
 export const subject: OwnSubject = {
   name: "primary-backup",
   summary: "versioned key-value store of a primary and a hot standby, with an arbiter between them",

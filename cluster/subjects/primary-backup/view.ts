@@ -1,53 +1,53 @@
 import type { NodeName } from "../../interfaces/node-env.ts";
 import type { Command } from "../versioned-store/state-machine.ts";
 
-/** Who answers clients, and who could at once. One view follows another by a test-and-set of the arbiter. */
+/** The primary, and the backup that can replace it immediately. The arbiter changes the view with a test-and-set. */
 export type View = {
   readonly number: number;
   readonly primary: NodeName;
-  /** Has everything that was answered; null: the primary is alone. */
+  /** Has every acknowledged operation. Null if the primary is alone. */
   readonly backup: NodeName | null;
-  /** The view in which this primary began: what it sent since then can be continued. */
+  /** The view in which this primary took over. Any state that it sent since then can be continued. */
   readonly since: number;
 };
 
-/** What nodes send each other. */
+/** The messages between nodes. */
 export type Frame =
-  /** To the arbiter: what is the view? */
+  /** To the arbiter: requests the current view. */
   | { readonly type: "look" }
-  /** To the arbiter: this view, if it follows the present one. */
+  /** To the arbiter: adopt this view if it follows the current view. */
   | { readonly type: "propose"; readonly view: View }
-  /** The view that the sender knows: from the arbiter the answer to both. */
+  /** The view that the sender knows. This is the arbiter's response to both `look` and `propose`. */
   | { readonly type: "view"; readonly view: View }
-  /** To the primary: send me your state. */
+  /** To the primary: requests its state. */
   | { readonly type: "join" }
-  /** From the primary: its whole state after so many operations. */
+  /** From the primary: its complete state after `index` operations. */
   | { readonly type: "state"; readonly view: View; readonly index: number; readonly state: string }
-  /** From the primary: operations in their order, the first with its index. None: a sign of life. */
+  /** From the primary: consecutive operations, and the index of the first. An empty list is a heartbeat. */
   | {
       readonly type: "operations";
       readonly view: View;
       readonly first: number;
       readonly operations: readonly Operation[];
-      /** `sentMs` of the latest `received`: whether the primary hears who follows it. */
+      /** The `sentMs` of the latest `received`, which shows whether the follower's messages reach the primary. */
       readonly heardMs: number;
     }
-  /** To the primary: what was sent since that view is on disk here, up to this index. */
+  /** To the primary: everything sent since view `since` is on disk, up to this index. */
   | {
       readonly type: "received";
       readonly since: number;
       readonly index: number;
-      /** By the sender's monotonic clock. */
+      /** On the sender's monotonic clock. */
       readonly sentMs: number;
     };
 
-/** An operation as the primary passes it on. Reads too: who confirms one follows this primary still. */
+/** A forwarded operation. Reads are forwarded too, because their acknowledgement proves that no failover happened. */
 export type Operation = (Command & { readonly stamp: Stamp }) | null;
 
-/** What a write gets that no other node could compute: the time of day, and a tag drawn by chance. */
+/** The part of a write that no other node could compute: the wall clock time and a random tag. */
 export type Stamp = { readonly writtenAtMs: number; readonly tag: number };
 
-/** Where the fault `crash` can end the primary, and then who follows it. */
+/** The steps at which the `crash` fault can kill the primary, followed by those for its follower. */
 export const steps = [
   "after-log-sent",
   "before-answer",

@@ -16,14 +16,14 @@ type Answer = Place & { readonly f: string; readonly key: string; readonly value
 type Seen<Record> = { readonly record: Record; readonly node: NodeName; readonly time: number };
 type Executed = Seen<Place & { readonly hash: number }>;
 
-/** One node as primary, from the place of the log at which it began. */
+/** One node's period as primary, with the log position at which it started. */
 type Reign = Seen<Place> & { readonly answers: Seen<Answer>[]; readonly executed: Executed[] };
 
-/** Holds what each primary has answered against what the next one began with. */
+/** Checks the responses of each primary against the state that the next primary started with. */
 export class TakeOverWatch implements ProtocolWatch {
   readonly #reigns: Reign[] = [];
   readonly #views: Seen<View>[] = [];
-  /** The first place at which a backup differed from its primary: all later ones follow from it. */
+  /** The first position at which a backup differed from its primary. All later differences follow from it. */
   #unequal: readonly [primary: Executed, backup: Executed] | null = null;
 
   observe(node: NodeName, record: TraceRecord, time: number): void {
@@ -48,7 +48,7 @@ export class TakeOverWatch implements ProtocolWatch {
     const breaches: Breach<keyof typeof promises>[] =
       this.#unequal === null ? [] : [this.#differ(...this.#unequal)];
     const silencesMs: number[] = [];
-    // Who died before it answered anything may not remember that it led, and rightly be the backup again.
+    // A primary that died before its first response may not remember its role, and may correctly be the backup again.
     const reigns = this.#reigns.filter(({ answers }) => answers.length > 0);
     for (const [at, next] of reigns.entries()) {
       const old = reigns[at - 1];
@@ -56,7 +56,7 @@ export class TakeOverWatch implements ProtocolWatch {
       const [last, first] = [old.answers.at(-1), next.answers[0]];
       if (old.node !== next.node && last && first)
         silencesMs.push(Math.round((first.time - last.time) / 1e6));
-      // A read that is forgotten has harmed nobody.
+      // A lost read is harmless.
       const lost = old.answers.find(
         ({ record: { index, f }, time }) =>
           index > next.record.index && (f !== "get" || time > next.time),
@@ -131,7 +131,7 @@ export class TakeOverWatch implements ProtocolWatch {
     };
   }
 
-  /** With the view in which it began, and those that came until it ended. */
+  /** Builds the story, with the view in which it started and all later views until it ended. */
   #story(events: readonly StoryEvent[]): Story {
     const times = events.map(({ time }) => time);
     const first = this.#views.findLastIndex(({ time }) => time <= Math.min(...times));

@@ -4,7 +4,7 @@ import * as persistence from "./bugs/persistence-witnesses.ts";
 import * as reads from "./bugs/reads-witnesses.ts";
 import * as replication from "./bugs/replication-witnesses.ts";
 
-/** What shows each planted bug, by the bug's id. */
+/** The scripts that expose each planted bug, by bug ID. */
 export const witnesses: Readonly<Record<string, Witness>> = {
   ...elections,
   ...persistence,

@@ -7,7 +7,7 @@ import { machineRules, type Reply } from "../versioned-store/machine-rules.ts";
 import { createKvMachine } from "../versioned-store/state-machine.ts";
 import { createHandler } from "./http.ts";
 
-/** A handler over a node that executes at once, or refuses everything. */
+/** Creates a handler for a node that either executes commands immediately or rejects them all. */
 function createServer(refusal: Refusal | null = null, sessionsMax?: number) {
   const machine = createKvMachine(machineRules, sessionsMax);
   const node: RaftNode<Reply> = {
@@ -28,7 +28,7 @@ function createServer(refusal: Refusal | null = null, sessionsMax?: number) {
   };
 }
 
-t.test("the API answers with the status and body that it promises", async (t) => {
+t.test("the API responds with the documented status and body", async (t) => {
   const call = createServer();
   const text = { text: "z", client: "c1", sequence: 1 };
 
@@ -49,7 +49,7 @@ t.test("the API answers with the status and body that it promises", async (t) =>
 });
 
 t.test(
-  "an append of an expired session is refused, and told where a new one may begin",
+  "an append in an expired session is rejected with the epoch for a new session",
   async (t) => {
     const call = createServer(null, 1);
     const body = { text: "z", client: "c1", sequence: 1 };
@@ -77,7 +77,7 @@ t.test("a key is percent-encoded in the path", async (t) => {
   t.equal(call("GET", "/kv/a")?.status, 404);
 });
 
-t.test("not-leader and outcome-unknown are different refusals", async (t) => {
+t.test("not-leader and outcome-unknown are different responses", async (t) => {
   const body = { value: "x", version: 0 };
 
   const notLeader = { status: 421, body: { error: "not-leader", leader: "n3" } };
@@ -89,7 +89,7 @@ t.test("not-leader and outcome-unknown are different refusals", async (t) => {
   });
 });
 
-t.test("an order that cannot be carried out is answered with the reason", async (t) => {
+t.test("an admin command that cannot be executed is rejected with the reason", async (t) => {
   const orders: readonly (readonly [string, Json])[] = [
     ["/transfer", { to: "n2" }],
     ["/members", { add: "n4" }],
@@ -106,44 +106,47 @@ t.test("an order that cannot be carried out is answered with the reason", async 
   }
 });
 
-t.test("what is malformed is refused with what was expected, and changes nothing", async (t) => {
-  const call = createServer();
-  const cases: readonly (readonly [Request["method"], string, Json?])[] = [
-    ["GET", "/"],
-    ["GET", ""],
-    ["GET", "/kv"],
-    ["GET", "/kv/"],
-    ["GET", "/kv/%zz"],
-    ["GET", "/kv/a/append"],
-    ["GET", "/kv/a/b/c"],
-    ["POST", "/kv/a", { value: "x", version: 0 }],
-    ["PUT", "/status", {}],
-    ["POST", "/transfer", {}],
-    ["POST", "/transfer", { to: 2 }],
-    ["GET", "/transfer"],
-    ["POST", "/members", {}],
-    ["POST", "/members", { add: 4 }],
-    ["POST", "/members", { add: "n4", remove: "n4" }],
-    ["PUT", "/members", { add: "n4" }],
-    ["PUT", "/kv/a"],
-    ["PUT", "/kv/a", null],
-    ["PUT", "/kv/a", []],
-    ["PUT", "/kv/a", "x"],
-    ["PUT", "/kv/a", { value: 1, version: 0 }],
-    ["PUT", "/kv/a", { value: "x" }],
-    ["PUT", "/kv/a", { value: "x", version: -1 }],
-    ["PUT", "/kv/a", { value: "x", version: 0.5 }],
-    ["PUT", "/kv/a", { value: "x", version: 2 ** 53 }],
-    ["PUT", "/kv/a", { value: "x", version: "0" }],
-    ["POST", "/kv/a/append", { text: "x", client: "c" }],
-    ["POST", "/kv/a/append", { text: "x", client: 1, sequence: 1 }],
-    ["POST", "/kv/a/append", { text: "x", client: "c", sequence: 1, epoch: -1 }],
-    ["POST", "/kv/a/append", { text: {}, client: "c", sequence: 1 }],
-  ];
-  for (const [method, path, body] of cases) {
-    const answer = call(method, path, body);
-    const name = `${method} ${path} ${JSON.stringify(body)}`;
-    t.match(answer, { status: 400, body: { error: "bad-request", expected: String } }, name);
-  }
-  t.equal(call("GET", "/kv/a")?.status, 404);
-});
+t.test(
+  "a malformed request is rejected with the expected format, and changes nothing",
+  async (t) => {
+    const call = createServer();
+    const cases: readonly (readonly [Request["method"], string, Json?])[] = [
+      ["GET", "/"],
+      ["GET", ""],
+      ["GET", "/kv"],
+      ["GET", "/kv/"],
+      ["GET", "/kv/%zz"],
+      ["GET", "/kv/a/append"],
+      ["GET", "/kv/a/b/c"],
+      ["POST", "/kv/a", { value: "x", version: 0 }],
+      ["PUT", "/status", {}],
+      ["POST", "/transfer", {}],
+      ["POST", "/transfer", { to: 2 }],
+      ["GET", "/transfer"],
+      ["POST", "/members", {}],
+      ["POST", "/members", { add: 4 }],
+      ["POST", "/members", { add: "n4", remove: "n4" }],
+      ["PUT", "/members", { add: "n4" }],
+      ["PUT", "/kv/a"],
+      ["PUT", "/kv/a", null],
+      ["PUT", "/kv/a", []],
+      ["PUT", "/kv/a", "x"],
+      ["PUT", "/kv/a", { value: 1, version: 0 }],
+      ["PUT", "/kv/a", { value: "x" }],
+      ["PUT", "/kv/a", { value: "x", version: -1 }],
+      ["PUT", "/kv/a", { value: "x", version: 0.5 }],
+      ["PUT", "/kv/a", { value: "x", version: 2 ** 53 }],
+      ["PUT", "/kv/a", { value: "x", version: "0" }],
+      ["POST", "/kv/a/append", { text: "x", client: "c" }],
+      ["POST", "/kv/a/append", { text: "x", client: 1, sequence: 1 }],
+      ["POST", "/kv/a/append", { text: "x", client: "c", sequence: 1, epoch: -1 }],
+      ["POST", "/kv/a/append", { text: {}, client: "c", sequence: 1 }],
+    ];
+    for (const [method, path, body] of cases) {
+      const answer = call(method, path, body);
+      const name = `${method} ${path} ${JSON.stringify(body)}`;
+      t.match(answer, { status: 400, body: { error: "bad-request", expected: String } }, name);
+    }
+    t.equal(call("GET", "/kv/a")?.status, 404);
+  },
+);

@@ -1,9 +1,9 @@
 /**
- * The client API: `GET|PUT /kv/KEY`, `POST /kv/KEY/append`, `GET /status`; and the administrator's:
- * `POST /transfer`, `POST /members`.
+ * The client API is `GET|PUT /kv/KEY`, `POST /kv/KEY/append` and `GET /status`. The admin API is `POST /transfer` and `POST
+ * /members`.
  *
- * Two refusals that a client must not confuse: 421 `not-leader` (nothing was appended) and 503
- * `outcome-unknown` (appended, then leadership was lost: it may still take effect).
+ * A client must distinguish two errors. 421 `not-leader` means that nothing was appended. 503 `outcome-unknown` means that the
+ * node lost leadership after it appended the command, which may still take effect.
  */
 import type { Json, NodeEnv, NodeName, Request, Response } from "../../interfaces/node-env.ts";
 import type { MemberChange, Refusal } from "../../raft/core/inputs-and-effects.ts";
@@ -93,7 +93,7 @@ function status(env: NodeEnv, node: RaftNode<Reply>): Response {
   };
 }
 
-/** The members are committed, and an entry of the leader's own term: what older terms left is void. */
+/** Whether the configuration and an entry of the leader's own term are committed, which voids leftovers of old terms. */
 function isSettled({ role, configuration, commitIndex, log, currentTerm }: Raft): boolean {
   const isCommitted = configuration.index <= commitIndex;
   return role === "leader" && isCommitted && log.termAt(commitIndex) === currentTerm;
@@ -108,7 +108,7 @@ type Call =
 const expected =
   "GET or PUT /kv/KEY, POST /kv/KEY/append, the key percent-encoded, GET /status, POST /transfer or /members";
 
-/** Never throws: what is not understood is `bad`, with what was expected. */
+/** Never throws. An invalid request becomes `bad`, with a description of what was expected. */
 function parseRequest(request: Request): Call {
   const { method, path, body } = request;
   if (method === "GET" && path === "/status") return { f: "status" };

@@ -7,7 +7,7 @@ import { M28 } from "./bugs/reads.ts";
 import { M20 } from "./bugs/replication.ts";
 import { program, type Rules } from "./program.ts";
 
-// The whole program, its clients included, in virtual time.
+// Tests the whole program, including its clients, in virtual time.
 
 const nodes = ["n1", "n2", "n3"];
 
@@ -18,7 +18,7 @@ function startThree(rules: Rules = program.rules, seed = 1, options: NodeOptions
   return world;
 }
 
-/** The node that leads the highest term. */
+/** Returns the leader of the highest term. */
 function leaderOf(world: FakeWorld): string {
   const elections = world.trace.filter((one) => one.kind === "role" && one["role"] === "leader");
   const latest = elections.reduce((a, b) => (Number(a["term"]) > Number(b["term"]) ? a : b));
@@ -39,7 +39,7 @@ function openClient(world: FakeWorld, process: number, model = "versioned-kv") {
   });
 }
 
-/** Sends one operation to one node only, and waits 1 s at the most for its end. */
+/** Sends one operation to a single node, and waits up to 1 s for its completion. */
 function callAt(world: FakeWorld, node: string, operation: Op): Completion {
   let end: Completion = { type: "info", error: "never ended" };
   let hasEnded = false;
@@ -68,7 +68,7 @@ const put = (value: string, version: number): Op => ({
   value: { value, version },
 });
 
-/** Three clients work through a partition and a crash; returns all that was seen. */
+/** Runs three clients through a partition and a crash, and returns everything that they observed. */
 function runPartition(seed: number, options: NodeOptions = {}, rules: Rules = program.rules) {
   const world = startThree(rules, seed, options);
   const seen: unknown[] = [];
@@ -110,7 +110,7 @@ function runPartition(seed: number, options: NodeOptions = {}, rules: Rules = pr
   return { trace: world.trace, seen, acknowledged, list: list as readonly string[], first, second };
 }
 
-t.test("three nodes, their clerks and a partition run the same way twice", async (t) => {
+t.test("a run with three nodes, their clerks and a partition is deterministic", async (t) => {
   const one = runPartition(5);
   const two = runPartition(5);
   const other = runPartition(6);
@@ -121,10 +121,10 @@ t.test("three nodes, their clerks and a partition run the same way twice", async
   t.not(JSON.stringify(one.trace), JSON.stringify(other.trace), "another seed, another run");
 });
 
-/** Snapshots all the time, and in parts. */
+/** Forces frequent snapshots, which are sent in chunks. */
 const compacting = { snapshotEntriesMax: 7, snapshotChunkChars: 300 };
 
-/** What an acknowledged append may not suffer: to be lost, or to be there twice. */
+/** Lists the acknowledged appends that were lost or duplicated. */
 function damageOf({ list, acknowledged }: ReturnType<typeof runPartition>): string[] {
   const present = new Set(list);
   const lost = acknowledged.filter((value) => !present.has(value));
@@ -132,7 +132,7 @@ function damageOf({ list, acknowledged }: ReturnType<typeof runPartition>): stri
   return [...lost.map((value) => `${value} lost`), ...doubled.map((value) => `${value} doubled`)];
 }
 
-t.test("a partition and a crash lose no acknowledged append and repeat none", async (t) => {
+t.test("a partition and a crash neither lose nor duplicate acknowledged appends", async (t) => {
   for (const options of [{}, compacting, { ...compacting, sessionsMax: 2 }]) {
     for (const seed of [1, 2]) {
       const run = runPartition(seed, options);
@@ -146,7 +146,7 @@ t.test("a partition and a crash lose no acknowledged append and repeat none", as
   }
 });
 
-t.test("a node that restarts has what it acknowledged", async (t) => {
+t.test("a restarted node still has the writes that it acknowledged", async (t) => {
   const world = startThree();
   t.match(callAt(world, leaderOf(world), put("a", 0)), { type: "ok" });
 
@@ -157,13 +157,13 @@ t.test("a node that restarts has what it acknowledged", async (t) => {
   t.match(callAt(world, leaderOf(world), get), { type: "ok", value: { value: "a", version: 1 } });
 });
 
-/** An old leader that is cut off, and its successor that has written meanwhile. */
+/** Sets up an old leader that is cut off, and a successor that has written since. */
 function splitBrain(rules: Rules) {
   const world = startThree(rules);
   const old = leaderOf(world);
   callAt(world, old, put("first", 0));
   world.network.isolated = [old];
-  // Before check-quorum makes the old one step down.
+  // Stop before CheckQuorum makes the old leader step down.
   while (leaderOf(world) === old) world.run(10);
   return { world, old, successor: leaderOf(world) };
 }

@@ -7,10 +7,10 @@ import { createKvMachine } from "../versioned-store/state-machine.ts";
 import { createHandler } from "./http.ts";
 import { raftOptionsOf, sessionsMaxOf } from "./options.ts";
 
-/** Every decision of the program, by the part that makes it. */
+/** The program's replaceable rules, grouped by component. */
 export type Rules = { readonly raft: RaftRules; readonly machine: MachineRules };
 
-/** A replicated, versioned key-value store: puts and appends go through Raft, gets by ReadIndex. */
+/** A replicated, versioned key-value store. Puts and appends go through Raft, and gets use ReadIndex. */
 export const program: NodeProgram<Rules> = {
   rules: { raft: raftRules, machine: machineRules },
   start: (env, config, rules) => {

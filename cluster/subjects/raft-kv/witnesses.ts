@@ -8,7 +8,7 @@ import * as reads from "./bugs/reads-witnesses.ts";
 import * as replication from "./bugs/replication-witnesses.ts";
 import * as snapshots from "./bugs/snapshots-witnesses.ts";
 
-/** What shows each planted bug, by the bug's id. */
+/** The scripts that expose each planted bug, by bug ID. */
 export const witnesses: Readonly<Record<string, Witness>> = {
   ...clients,
   ...elections,

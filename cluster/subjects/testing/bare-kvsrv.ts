@@ -2,7 +2,7 @@ import type { Request, Response } from "../../interfaces/node-env.ts";
 import { createServer, rules } from "../kvsrv/server.ts";
 import { createVirtualClock } from "./virtual-clock.ts";
 
-/** The server of kvsrv without a node around it: it answers before the call returns. */
+/** The kvsrv server without a node around it. It responds synchronously. */
 export function createBareKvsrv(): {
   readonly answer: (request: Request) => Response;
   readonly putCount: () => number;

@@ -4,7 +4,7 @@ import type { KvsrvRules } from "../kvsrv/server.ts";
 
 export type KvsrvNode = (request: Request, respond: (response: Response) => void) => void;
 
-/** kvsrv as its program starts it, in an environment that has a clock and a door. */
+/** Starts the kvsrv program in a minimal environment with only a clock and a request handler. */
 export function startKvsrv(clock: Clock, rules: KvsrvRules = program.rules): KvsrvNode {
   let node: KvsrvNode | null = null;
   const env: NodeEnv = {

@@ -1,8 +1,8 @@
 import type { Clock } from "../../interfaces/node-env.ts";
 
-/** A clock that stands still until `run` takes it from one timer to the next. */
+/** A clock that advances only when `run` moves it from one timer to the next. */
 export type VirtualClock = Clock & {
-  /** Fires timers in order of time, then of setting, until none is left. */
+  /** Fires timers until none is left, ordered by time and then by creation. */
   run(): void;
 };
 

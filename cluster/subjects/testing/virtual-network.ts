@@ -7,13 +7,13 @@ import type {
   Response,
 } from "../../interfaces/node-env.ts";
 
-/** What becomes of one copy of a request, in milliseconds from now; `null` = never. */
+/** What happens to one request. Times are in milliseconds from now, and `null` means never. */
 export type Fate =
-  /** Nobody listens. */
+  /** The connection is refused. */
   | { readonly kind: "not-sent" }
-  /** Answered without reaching the handler. */
+  /** The request gets this response without reaching the handler. */
   | { readonly kind: "answered"; readonly response: Response }
-  /** Reaches the node after `requestMs`; the answer comes back `replyMs` later. */
+  /** The request reaches the node after `requestMs`, and the response arrives `replyMs` later. */
   | {
       readonly kind: "sent";
       readonly requestMs: number | null;
@@ -26,7 +26,7 @@ export type Handler = (
   respond: (response: Response) => void,
 ) => void;
 
-/** A requester over a virtual clock: `fateOf` is asked once for each copy. */
+/** A requester on a virtual clock. It calls `fateOf` once for each request. */
 export function createVirtualNetwork(
   clock: Clock,
   handler: Handler,

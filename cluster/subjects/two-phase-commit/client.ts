@@ -3,7 +3,7 @@ import type { Invocation, OpenClient } from "../../interfaces/subject.ts";
 import { OnceClerk } from "../send-once.ts";
 import type { Step } from "./messages.ts";
 
-/** Sends each transaction whole, and once. A bank has a key for each account. */
+/** Sends each transaction in one request, without retries. The bank model uses one key for each account. */
 export const openTransactionClient: OpenClient = (_model, context) => {
   const clerk = new OnceClerk(context);
   let count = 0;

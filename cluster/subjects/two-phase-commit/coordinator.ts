@@ -6,15 +6,15 @@ import type { Groups } from "./groups.ts";
 import type { Site, Step, ToCoordinator, ToSite, TransactionRecord } from "./messages.ts";
 import type { CoordinatorRules } from "./rules.ts";
 
-/** What one site has to do with a transaction. */
+/** One site's part of a transaction. */
 type Part = {
   readonly site: Site;
   readonly prepare: ToSite & { readonly steps: Step[] };
-  /** What its steps read or wrote; null until it has voted. */
+  /** The values that its steps read or wrote, or null until the site has voted. */
   results: readonly Json[] | null;
 };
 
-/** A transaction that this node has begun, and not yet answered. */
+/** A transaction that this node has started and not yet responded to. */
 type Open = {
   readonly id: number;
   readonly term: number;
@@ -24,14 +24,14 @@ type Open = {
   ticks: number;
 };
 
-/** Without all votes by then a transaction is aborted. */
+/** A transaction is aborted if a vote is still missing after this many ticks. */
 const ticksMax = 8;
-/** One node leads a term, and numbers its transactions in it. */
+/** Each term has one leader, which numbers its transactions within that term. */
 const idsPerTerm = 1e9;
 
 /**
- * Runs two-phase commit while this node leads the coordinator's group. A decision to commit is in that group's log
- * before anybody hears of it, so whoever leads next finishes what was decided, and presumes the rest aborted.
+ * Runs two-phase commit while this node is the leader of the coordinator's group. A commit decision is in that group's log
+ * before anybody learns of it, so the next leader finishes decided transactions and presumes that the rest aborted.
  */
 export class Coordinator {
   readonly raft: RaftNode<null>;
@@ -41,10 +41,10 @@ export class Coordinator {
   readonly #siteOf: (key: string) => Site;
   readonly #decisions: Decisions;
   readonly #open = new Map<number, Open>();
-  /** Who has committed, by decision. */
+  /** The sites that have committed, for each decision. */
   readonly #acknowledged = new Map<number, Set<Site>>();
   #forgettable: number[] = [];
-  /** The decisions that there were at the last tick. */
+  /** The decisions that existed at the last tick. */
   #old: readonly number[] = [];
   #count = 0;
 
@@ -66,7 +66,7 @@ export class Coordinator {
     });
   }
 
-  /** `call` says in the trace whose it is. */
+  /** `call` identifies the client's operation in the trace. */
   begin(steps: readonly Step[], call: Json, respond: Open["respond"]): void {
     const state = this.raft.state();
     if (state?.role !== "leader") {
@@ -82,7 +82,7 @@ export class Coordinator {
     this.#env.reach("after-prepare");
   }
 
-  /** Says again what had no answer since the tick before, and gives up on votes that do not come. */
+  /** Resends messages that have had no response since the previous tick, and gives up on overdue votes. */
   tick(): void {
     for (const open of this.#open.values()) {
       open.ticks += 1;
@@ -102,7 +102,7 @@ export class Coordinator {
       if (!isLeader || !sitesById.has(id)) this.#acknowledged.delete(id);
   }
 
-  /** In the order in which the steps come to each site. */
+  /** Splits the steps by site, in the order in which the sites first appear. */
   #split(id: number, steps: readonly Step[]): Part[] {
     const parts: Part[] = [];
     for (const step of steps) {
@@ -118,7 +118,7 @@ export class Coordinator {
     const open = this.#open.get(id);
     const part = open?.parts.find((one) => one.site === site);
     if (open === undefined || part?.results !== null) return;
-    // Who led in between may have presumed it aborted.
+    // If the term has changed, another leader may have presumed the transaction aborted.
     if (results === null || this.raft.state()?.currentTerm !== open.term) {
       this.#abort(open);
       return;
@@ -185,7 +185,7 @@ function isSilent({ results }: Part): boolean {
   return results === null;
 }
 
-/** A step with what its site has said of it. */
+/** Returns a step with the result that its site reported. */
 function doneOf(step: Step, parts: readonly Part[]): Step {
   for (const { prepare, results } of parts) {
     const at = prepare.steps.indexOf(step);

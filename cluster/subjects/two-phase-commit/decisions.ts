@@ -4,14 +4,14 @@ import { copyEntries } from "../copy-entries.ts";
 import type { Site, TransactionRecord } from "./messages.ts";
 import type { CoordinatorRules } from "./rules.ts";
 
-/** An entry of the coordinator's log. What can be forgotten travels with the next decision. */
+/** An entry in the coordinator's log. The decisions that can be forgotten are piggybacked on the next decision. */
 export type DecisionEntry = {
   readonly id: number;
   readonly sites: readonly Site[];
   readonly forget: readonly number[];
 };
 
-/** The transactions that are decided to commit, until all their sites have. Aborts are never logged: they are presumed. */
+/** The commit decisions, each kept until all of its sites have committed. Aborts are presumed and never logged. */
 export class Decisions implements StateMachine<null> {
   sitesById: Map<number, readonly Site[]> = new Map();
   readonly #rules: CoordinatorRules;

@@ -1,14 +1,14 @@
-/** So many are remembered at least, and twice as many at most. */
+/** At least this many transactions are remembered, and at most twice as many. */
 const keptMin = 100;
 
-/** How far each id is from the one before it, and the highest that was forgotten. */
+/** The delta-encoded IDs, and the highest ID that was forgotten. */
 export type SavedEnded = readonly [gaps: readonly number[], forgottenUpTo: number];
 
-/** The transactions that ended last at a site: a PREPARE of theirs that comes late must not begin them again. */
+/** The transactions that recently ended at a site. A late PREPARE must not start one of them again. */
 export class EndedTransactions {
-  /** The highest that was forgotten. */
+  /** The highest ID that was forgotten. */
   forgottenUpTo: number;
-  /** In the order in which they ended. It only grows, or is replaced: a snapshot needs no copy of it. */
+  /** In order of ending. The array is only appended to or replaced, so a snapshot does not need to copy it. */
   #ids: number[] = [];
   #highest = 0;
 
@@ -30,7 +30,7 @@ export class EndedTransactions {
     this.#highest = Math.max(this.#highest, id);
   }
 
-  /** As they are now, for later. */
+  /** Captures the current state for later serialization. */
   copy(): () => SavedEnded {
     const { forgottenUpTo } = this;
     const ids = this.#ids;

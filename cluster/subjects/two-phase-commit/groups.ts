@@ -9,7 +9,7 @@ import type { Group, ToCoordinator, ToSite } from "./messages.ts";
 
 type Message = ToSite | ToCoordinator;
 
-/** Of Raft within a group, or for the leader of one. */
+/** A Raft message within a group, or a message for the leader of a group. */
 type Frame = { readonly type: string; readonly group: Group } & (
   | { readonly raft: Json }
   | { readonly message: Message; readonly isRelayed: boolean }
@@ -23,13 +23,13 @@ type Member = {
   readonly onMessage: (message: never) => void;
 };
 
-/** The replicas of several Raft groups on one node: they share its network and its disk, and their leaders talk. */
+/** One node's replicas of several Raft groups. They share its network and disk, and their leaders exchange messages. */
 export class Groups {
   readonly #env: NodeEnv;
   readonly #setup: Omit<RaftNodeSetup<unknown>, "machine">;
-  /** There are few, so that looking at each is faster than a map. */
+  /** There are so few members that a linear search is faster than a map. */
   readonly #members: Member[] = [];
-  /** For leaders on this node: Raft must not be called from its own callbacks. */
+  /** Messages for leaders on this node. They are queued because Raft must not be called from its own callbacks. */
   readonly #inbox: (readonly [Member, Message])[] = [];
 
   constructor(env: NodeEnv, setup: Omit<RaftNodeSetup<unknown>, "machine">) {
@@ -44,13 +44,13 @@ export class Groups {
     });
   }
 
-  /** Starts this node's replica of a group; `onMessage` hears what it is told while it leads. */
+  /** Starts this node's replica of a group. `onMessage` receives the group's messages while the replica is the leader. */
   join<Reply>(
     group: Group,
     machine: StateMachine<Reply>,
     onMessage: Member["onMessage"],
   ): RaftNode<Reply> {
-    // A node has one lane in a report, which shows who coordinates.
+    // A report has one lane for each node, so trace only the coordinator's group.
     const trace = group === "coordinator" ? "plain" : "none";
     let onFrame: OnFrame = () => undefined;
     const env = this.#envOf(group, (handler) => {
@@ -61,7 +61,7 @@ export class Groups {
     return raft;
   }
 
-  /** To the leader of a group, if one is known. It may be lost. */
+  /** Sends a message to the leader of a group, if a leader is known. The message may be lost. */
   tell(group: Group, message: Message): void {
     const leader = this.#leaderOf(group);
     if (leader === this.#env.node) this.#inbox.push([this.#memberOf(group) as Member, message]);
@@ -69,7 +69,7 @@ export class Groups {
       this.#env.network.send(leader, { type: message.type, group, message, isRelayed: false });
   }
 
-  /** The same through every node: two leaders may each have a majority, and no link between them. */
+  /** Like `tell`, but relayed by every node, because two leaders may each have a majority but no link to each other. */
   tellAgain(group: Group, message: Message): void {
     const { node, network } = this.#env;
     if (this.#leaderOf(group) === node) {
@@ -80,7 +80,7 @@ export class Groups {
     for (const other of this.#setup.nodes) if (other !== node) network.send(other, frame);
   }
 
-  /** Hands over what leaders on this node were told. To be called at the end of whatever the node does. */
+  /** Delivers the queued messages to leaders on this node. Call it at the end of every event that the node handles. */
   deliver(): void {
     for (let next = this.#inbox.shift(); next !== undefined; next = this.#inbox.shift()) {
       next[0].onMessage(next[1] as never);
@@ -98,13 +98,13 @@ export class Groups {
 
   #envOf(group: Group, onFrame: (handler: OnFrame) => void): NodeEnv {
     const { network, disk, log } = this.#env;
-    // Each write looks its file up, which is quick for a text that was looked up before.
+    // Cache the names. Each write looks up its file, which is faster with a string that was looked up before.
     const names: Record<string, string> = {};
     const nameOf = (file: string): string => {
       names[file] ??= `${group}-${file}`;
       return names[file];
     };
-    // What goes to several followers stays one frame, which is encoded once.
+    // Reuse the frame for a message to several followers, so that it is encoded only once.
     let frame = { type: "", group, raft: null as Json };
     return {
       ...this.#env,

@@ -3,16 +3,16 @@ import type { Json } from "../../interfaces/node-env.ts";
 export const sites = ["A", "B", "C"] as const;
 export type Site = (typeof sites)[number];
 
-/** Each is a Raft group, with a replica on every node. */
+/** Each group is a Raft group with a replica on every node. */
 export type Group = Site | "coordinator";
 
-/** `r` reads a key, `w` replaces its value, `append` adds to its list, `add` to its number. */
+/** `r` reads a key, `w` replaces its value, `append` appends to its list, and `add` adds to its number. */
 export type Step = readonly [f: string, key: string, value: Json];
 
-/** Keys of one transaction at most. */
+/** The maximum number of keys in one transaction. */
 export const keysMax = 16;
 
-/** A transaction is known by its `id`; a later one has a higher one. */
+/** `id` identifies a transaction. Later transactions have higher IDs. */
 export type ToSite =
   | { readonly type: "prepare"; readonly id: number; readonly steps: readonly Step[] }
   | { readonly type: "commit" | "abort"; readonly id: number };
@@ -23,11 +23,11 @@ export type ToCoordinator = { readonly id: number; readonly site: Site } & (
       readonly results: readonly Json[] | null;
     }
   | { readonly type: "committed" }
-  /** What became of it? */
+  /** Requests the outcome of the transaction. */
   | { readonly type: "ask" }
 );
 
-/** What nodes trace of a transaction. */
+/** A trace record about a transaction. */
 export type TransactionRecord = {
   readonly kind: "transaction";
   readonly id: number;
@@ -42,13 +42,13 @@ export type TransactionRecord = {
     | "refused"
     | "committed"
     | "aborted"
-    /** A site was told to commit what it has not prepared. */
+    /** A site received COMMIT for a transaction that it has not prepared. */
     | "unknown";
-  /** Of `begun`: the client's process, and which of its operations it is, from 0. */
+  /** For `begun`: the client's process, and the zero-based number of its operation. */
   readonly call?: Json;
 };
 
-/** Where the fault `crash` can end the coordinator, and then the leader of a site. */
+/** The steps at which the `crash` fault can kill the coordinator, followed by those for the leader of a site. */
 export const steps = [
   "after-prepare",
   "before-decision",

@@ -5,8 +5,8 @@ import type { SiteRules } from "./rules.ts";
 import { SiteMachine } from "./site-machine.ts";
 
 /**
- * One replica of a site. As its leader it puts what the coordinator says into the log, and answers from there: so a
- * vote is durable before it is cast. What this returns is to be called every so often.
+ * Starts one replica of a site. As leader, it logs the coordinator's messages and responds when it applies them, so a vote is
+ * durable before it is sent. Call the returned function periodically.
  */
 export function startParticipant(
   env: NodeEnv,
@@ -16,19 +16,19 @@ export function startParticipant(
 ): () => void {
   const machine = new SiteMachine(site, rules, env.trace);
   const raft = groups.join(site, machine, log);
-  /** What is on its way into the log: copies of it are dropped. */
+  /** The messages that are currently being logged. Their duplicates are dropped. */
   const logging = {
     prepare: new Set<number>(),
     commit: new Set<number>(),
     abort: new Set<number>(),
   };
-  /** Since when this leader has seen each transaction prepared, in milliseconds. */
+  /** When this leader first saw each transaction prepared, in milliseconds. */
   let doubts = new Map<number, number>();
 
   function log(message: ToSite): void {
     const ids = logging[message.type];
     const part = machine.partOf(message.id);
-    // Who waits for locks has nothing to say yet, and votes unasked when it gets them.
+    // A transaction that waits for locks cannot vote yet. It votes without another PREPARE when it gets them.
     if (ids.has(message.id) || (message.type === "prepare" && part?.results === null)) return;
     ids.add(message.id);
     if (message.type === "prepare") env.reach("before-prepared");

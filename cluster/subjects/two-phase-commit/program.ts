@@ -12,7 +12,7 @@ import { startParticipant } from "./participant.ts";
 import { type CoordinatorRules, coordinatorRules, type SiteRules, siteRules } from "./rules.ts";
 import { createSiteMap } from "./site-map.ts";
 
-/** Every decision of the program, by the part that makes it. */
+/** The program's replaceable rules, grouped by component. */
 export type Rules = {
   readonly raft: RaftRules;
   readonly coordinator: CoordinatorRules;
@@ -22,7 +22,7 @@ export type Rules = {
 const tickMs = 100;
 const expected = `GET /status, or POST /txn with steps [r|w|append|add, key, value] on 1 to ${keysMax} keys`;
 
-/** Transactions over three sites by two-phase commit. Every node has a replica of each site, and of the coordinator's log. */
+/** Two-phase commit across three sites. Every node has a replica of each site and of the coordinator's log. */
 export const program: NodeProgram<Rules> = {
   rules: { raft: raftRules, coordinator: coordinatorRules, site: siteRules },
   start(env, { nodes, options }, rules) {

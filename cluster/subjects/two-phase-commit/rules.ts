@@ -4,31 +4,31 @@ import { outcomeUnknown } from "../raft-status.ts";
 import type { EndedTransactions } from "./ended-transactions.ts";
 import type { Step } from "./messages.ts";
 
-/** The decisions of the coordinator; a planted bug replaces one. */
+/** The coordinator's rules. A planted bug replaces one of them. */
 export type CoordinatorRules = {
   /** Whether COMMIT waits until the decision is in the log of a majority. */
   waitsForLog(): boolean;
-  /** What a client is told whose decision may or may not have been logged. */
+  /** The response to a client whose decision may or may not have been logged. */
   unlogged(): Response;
-  /** Calls back once this node is known to lead, and to have every decision that was ever logged. */
+  /** Calls back once this node is confirmed as the leader and has every decision that was ever logged. */
   confirm(raft: Pick<RaftNode<null>, "read">, then: () => void): void;
-  /** The outcome of a transaction without a decision; null: there is none yet. `isOpen`: this node is still at it. */
+  /** The outcome of an undecided transaction, or null if it has none yet. `isOpen`: this node is still running it. */
   presume(isOpen: boolean): "commit" | "abort" | null;
-  /** Whether nobody will ask for a decision any more. */
+  /** Whether no site will ask for a decision again. */
   mayForget(acknowledged: number, sites: number): boolean;
   /** The decisions that a snapshot holds. */
   saved<Decision>(decisions: readonly Decision[]): readonly Decision[];
 };
 
-/** The decisions of a site. */
+/** The rules of a site. */
 export type SiteRules = {
-  /** Whether a step must wait for the end of a transaction that has done, or is to do, the other. */
+  /** Whether step `wanted` must wait for the end of a transaction that contains step `held`. */
   conflicts(held: Step, wanted: Step): boolean;
-  /** What a site does that has voted yes and heard nothing for so long. */
+  /** What a site does when it has voted yes and received no decision for this long. */
   inDoubt(forMs: number): "wait" | "ask" | "abort";
-  /** The transactions under way that a snapshot holds. */
+  /** The open transactions that a snapshot contains. */
   saved<Open>(open: readonly Open[]): readonly Open[];
-  /** Whether a PREPARE is of a transaction that has ended here, or may have. */
+  /** Whether a PREPARE belongs to a transaction that has ended, or may have ended, at this site. */
   isLate(id: number, ended: EndedTransactions): boolean;
 };
 
@@ -43,7 +43,7 @@ export const coordinatorRules: CoordinatorRules = {
 
 export const siteRules: SiteRules = {
   conflicts: (held, wanted) => held[1] === wanted[1] && (held[0] !== "r" || wanted[0] !== "r"),
-  // It may never decide alone: the others may have committed.
+  // A site must never decide unilaterally, because the other sites may have committed.
   inDoubt: (forMs) => (forMs < 100 ? "wait" : "ask"),
   saved: (open) => open,
   isLate: (id, ended) => ended.has(id) || id <= ended.forgottenUpTo,

@@ -5,7 +5,7 @@ import { EndedTransactions, type SavedEnded } from "./ended-transactions.ts";
 import type { Site, Step, ToCoordinator, ToSite, TransactionRecord } from "./messages.ts";
 import type { SiteRules } from "./rules.ts";
 
-/** A site's part of a transaction. Its steps are its locks, which it has once it has results. */
+/** A site's part of a transaction. Its steps define its locks, which it holds once it has results. */
 type Part = {
   readonly id: number;
   readonly steps: readonly Step[];
@@ -13,7 +13,7 @@ type Part = {
   waitsFor: number | null;
 };
 
-/** Parts are without results: what those were read from is locked. `gap`: to the id that it waits for; 0: it has its locks. */
+/** Omits results, which are recomputed from the locked keys. `gap` is the distance to the awaited ID, or 0 for none. */
 type Saved = [
   ended: SavedEnded,
   open: [id: number, steps: Part["steps"], gap: number][],
@@ -21,13 +21,13 @@ type Saved = [
 ];
 
 /**
- * The keys of one site and the locks on them, the same on each of its replicas. What it replies is for the coordinator.
+ * The keys and locks of one site, identical on each of its replicas. Its replies are messages for the coordinator.
  *
- * A transaction takes all its locks here at once, and keeps them to its end. It waits for earlier transactions only, and is
- * refused where it would wait for a later one: so no circle of waits can close over several sites.
+ * A transaction takes all its locks at a site at once, and holds them until it ends. It waits only for earlier transactions,
+ * and is rejected if it would wait for a later one. This prevents deadlocks across sites.
  */
 export class SiteMachine implements StateMachine<ToCoordinator[]> {
-  /** By id. */
+  /** Sorted by ID. */
   open: Part[] = [];
   #values = new Map<string, Json>();
   #ended = new EndedTransactions();
@@ -63,13 +63,13 @@ export class SiteMachine implements StateMachine<ToCoordinator[]> {
     return this.#end(id, event, [{ type: "committed", id, site: this.#site }]);
   }
 
-  /** Of a transaction that is open here. */
+  /** Returns this site's part of a transaction, if the transaction is open. */
   partOf(id: number): Part | undefined {
     const part = this.open[this.#placeOf(id)];
     return part?.id === id ? part : undefined;
   }
 
-  /** How many of the open ones are earlier. */
+  /** Returns the number of open transactions with a lower ID. */
   #placeOf(id: number): number {
     let place = this.open.length;
     while (place > 0 && (this.open[place - 1] as Part).id >= id) place -= 1;
@@ -89,7 +89,7 @@ export class SiteMachine implements StateMachine<ToCoordinator[]> {
     return this.#end(id, "refused", [this.#vote(id, null)]);
   }
 
-  /** Of those that came before it, or have their locks. */
+  /** Returns the latest conflicting transaction among those that are earlier or already hold their locks. */
   #latestRival({ id, steps }: Part): Part | undefined {
     for (let at = this.open.length - 1; at >= 0; at--) {
       const other = this.open[at] as Part;
@@ -101,7 +101,7 @@ export class SiteMachine implements StateMachine<ToCoordinator[]> {
     return undefined;
   }
 
-  /** What each step reads, after those before it, or is given. */
+  /** Returns each step's result: for a read, the value after the preceding steps, and otherwise the step's argument. */
   #resultsOf(steps: readonly Step[]): Json[] {
     return steps.map((step, at) => {
       if (step[0] !== "r") return step[2];
@@ -114,7 +114,7 @@ export class SiteMachine implements StateMachine<ToCoordinator[]> {
     });
   }
 
-  /** Passes its locks on to those that waited for it, and adds their votes to `replies`. */
+  /** Ends a transaction, passes its locks to the transactions that wait for it, and adds their votes to `replies`. */
   #end(id: number, event: TransactionRecord["event"], replies: ToCoordinator[]): ToCoordinator[] {
     const place = this.#placeOf(id);
     if (this.open[place]?.id === id) this.open.splice(place, 1);
@@ -122,7 +122,7 @@ export class SiteMachine implements StateMachine<ToCoordinator[]> {
       this.#trace({ kind: "transaction", id, group: this.#site, event });
       this.#ended.add(id);
     }
-    // Only later ones wait for it; one that is refused leaves its place to the next.
+    // Only later transactions wait for it. A rejected transaction is removed, so the next one moves to its index.
     for (let at = place; at < this.open.length; ) {
       const part = this.open[at] as Part;
       if (part.waitsFor === id) replies.push(...this.#tryLocks(part));
@@ -159,7 +159,7 @@ export class SiteMachine implements StateMachine<ToCoordinator[]> {
   }
 }
 
-/** The value of a key after a step; the old one stays as it is. */
+/** Returns the value of a key after a step, without modifying the old value. */
 function after(old: Json, [f, , value]: Step): Json {
   if (f === "append") return [...(Array.isArray(old) ? old : []), value];
   if (f === "add") return Number(old) + Number(value);

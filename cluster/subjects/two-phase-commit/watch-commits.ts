@@ -39,17 +39,17 @@ const words: Readonly<Record<Event, string>> = {
   unknown: "is told to commit, and knows nothing of it",
 };
 
-/** Follows each transaction over its sites. Of the replicas of a group, the first that tells of a step counts. */
+/** Tracks each transaction across its sites. Within a group, the first replica that traces a step counts. */
 export function watchCommits(): ProtocolWatch {
   const transactions = new Map<number, Seen[]>();
-  /** When each site last ended a transaction: it was at work until then. */
+  /** When each site last ended a transaction. The site was making progress until then. */
   const workedUntil = new Map<Group, number>();
   return {
     observe(node, record, time) {
       if (record.kind !== "transaction") return;
       const { id, group, event, call } = record as TransactionRecord;
       const seen = transactions.get(id) ?? [];
-      // From the end: most often another replica has just told the same.
+      // Search from the end, because usually another replica has just traced the same step.
       for (let at = seen.length - 1; at >= 0; at--) {
         const one = seen[at] as Seen;
         if (one.group === group && (one.event === event || ends.has(one.event))) return;
@@ -90,7 +90,7 @@ export function watchCommits(): ProtocolWatch {
   };
 }
 
-/** Who did otherwise than was decided. */
+/** Finds a site whose outcome differs from the decision. */
 function findSplit(seen: readonly Seen[]): Wrong | undefined {
   const find = (wanted: Event): Seen | undefined => seen.find(({ event }) => event === wanted);
   const [applied, dropped] = [find("committed"), find("aborted") ?? find("unknown")];

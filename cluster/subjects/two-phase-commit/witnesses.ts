@@ -17,7 +17,7 @@ const sent =
   (frame: SentFrame): boolean =>
     frame["type"] === type && frame["group"] === group;
 
-/** n1 coordinates and leads no site, so that all they say goes over the network. In the end a client reads both keys. */
+/** n1 is the coordinator but no site's leader, so their messages cross the network. Finally, a client reads both keys. */
 function witness(play: Witness["play"], shows: Witness["shows"] = "anomaly"): Witness {
   return {
     ...{ shows, nodes: 3, model: "list-append", options: { snapshotEntriesMax: 4 } },
@@ -45,7 +45,7 @@ const crashAt =
     stage.start("n1");
   };
 
-/** Site A has applied a transaction, and site B is in doubt while it does `meanwhile`. */
+/** Runs `meanwhile` when site A has applied a transaction and site B is still in doubt. */
 const halfCommitted =
   (meanwhile: Witness["play"]) =>
   (stage: Stage): void => {
@@ -73,14 +73,14 @@ const restartInDoubt = halfCommitted((stage) => {
   stage.start(...stage.nodes);
 });
 
-/** The decision reaches the others, and n1 never hears so. */
+/** The decision reaches the other nodes, but their acknowledgements do not reach n1. */
 function logUnheard(stage: Stage): () => void {
   const release = stage.hold(sent("appendEntriesReply", "coordinator"));
   stage.settle(writeBoth(stage));
   return release;
 }
 
-/** What shows each bug to a client, by id. */
+/** The scripts that expose each bug to a client, by bug ID. */
 export const witnesses: Readonly<Record<string, Witness>> = {
   T1: witness(crashAt("after-first-commit")),
   T2: witness(crashAt("after-first-commit")),

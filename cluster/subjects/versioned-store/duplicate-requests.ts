@@ -1,17 +1,16 @@
 import type { MachineRules, Reply, Session } from "./machine-rules.ts";
 
 /**
- * Recognises an append that was sent again, by its client's session, so that it executes once.
- * Sessions expire by count, the longest unused first:
- * the same ones on every node, since only the log decides.
+ * Uses client sessions to detect retried appends, so that each append executes once. When there are too many sessions, the
+ * least recently used expires. This depends only on the log, so the same sessions expire on every node.
  *
- * An append of an unknown client may be new, or a late copy from an expired session. So it names an
- * epoch: a count of commands that its client was told before it sent it. Whatever an expired session
- * executed was sent with an epoch below its last use; that last use is the *horizon*, and only from
- * there on may an append begin a session.
+ * An append from an unknown client may be new, or a late duplicate from an expired session. It therefore names an epoch: a
+ * command count that the client received before it sent the append. Every append that an expired session executed had an epoch
+ * below the session's last use. That last use is the *horizon*, and only an append whose epoch is at least the horizon may
+ * start a session.
  */
 export class DuplicateRequests {
-  /** By client, the longest unused first. */
+  /** Keyed by client, with the least recently used session first. */
   readonly #sessions = new Map<string, Session>();
   #horizon = 0;
   readonly #rules: MachineRules;
@@ -22,7 +21,7 @@ export class DuplicateRequests {
     this.#countMax = countMax;
   }
 
-  /** The answer to an append that must not be executed (again), or null. */
+  /** Returns the reply to an append that must not be executed (again), or null. */
   earlierReply(
     append: { readonly client: string; readonly sequence: number; readonly epoch?: number },
     commandCount: number,
@@ -56,7 +55,7 @@ export class DuplicateRequests {
   }
 }
 
-/** As it stands in a snapshot; the order is that of the last uses. */
+/** The sessions in a snapshot, in the order of their last use. */
 export type SavedSessions = {
   readonly horizon: number;
   readonly clients: readonly (readonly [string, Session])[];

@@ -3,34 +3,34 @@ export type Reply =
   | {
       readonly kind: "refused";
       readonly error: "ErrVersion" | "ErrNoKey" | "ErrSequence";
-      /** The key's, where it exists: tells a client whether an earlier copy may still match. */
+      /** The key's version, if it exists. The client uses it to decide whether an earlier attempt may still match. */
       readonly version?: number;
     }
-  /** Not executed: its session is gone. With this epoch the client may begin another one. */
+  /** Not executed, because the session has expired. The client may start a new session with this epoch. */
   | { readonly kind: "expired"; readonly epoch: number };
 
-/** What the store remembers of a client: its latest append. A client has one call at a time. */
+/** The store remembers only a client's latest append, because a client makes one call at a time. */
 export type Session = {
   readonly sequence: number;
   readonly reply: Reply;
-  /** The command that it was, counted over all commands. */
+  /** The position of that append among all commands. */
   readonly usedAt: number;
 };
 
-/** The decisions of the state machine; a planted bug replaces one. */
+/** The state machine's rules. A planted bug replaces one of them. */
 export type MachineRules = {
-  /** The answer to an append that was executed before, or null when it is new. */
+  /** Returns the reply to an append that was executed before, or null if the append is new. */
   earlierReply(session: Session | undefined, sequence: number): Reply | null;
-  /** Whether an append of an unknown client is certainly no copy of what was executed before. */
+  /** Whether an append from an unknown client is definitely not a duplicate of an executed append. */
   mayBegin(epoch: number, horizon: number): boolean;
-  /** What of the sessions a snapshot holds: all, or appends sent again would be executed again. */
+  /** The sessions to include in a snapshot. All are needed, or retried appends would be executed again. */
   savedSessions(sessions: ReadonlyMap<string, Session>): readonly (readonly [string, Session])[];
 };
 
 export const machineRules: MachineRules = {
   earlierReply: (session, sequence) => {
     if (session === undefined || sequence > session.sequence) return null;
-    // Below the latest: a copy that was delayed, and whose client has long had its answer.
+    // A lower sequence number is a delayed duplicate, whose client got its response long ago.
     return sequence === session.sequence
       ? session.reply
       : { kind: "refused", error: "ErrSequence" };

@@ -3,21 +3,21 @@ import { decidePut, type Stored } from "../conditional-put.ts";
 import { DuplicateRequests, type SavedSessions } from "./duplicate-requests.ts";
 import type { MachineRules, Reply } from "./machine-rules.ts";
 
-/** A command as it stands in the log. */
+/** A command in the log. */
 export type Command =
   | { readonly f: "put"; readonly key: string; readonly value: string; readonly version: number }
   | {
       readonly f: "append";
       readonly key: string;
       readonly text: string;
-      /** Client and sequence name one append for ever: sent again, it is not executed again. */
+      /** `client` and `sequence` permanently identify one append, so a retry is not executed again. */
       readonly client: string;
       readonly sequence: number;
-      /** What the client was told last when its session had expired (`duplicate-requests.ts`). */
+      /** The epoch that the client received when its session last expired (`duplicate-requests.ts`). */
       readonly epoch?: number;
     };
 
-/** A snapshot's text, as JSON. Keys stand in the order of their making: it is the same on all nodes. */
+/** The JSON format of a snapshot. Keys are in order of creation, so the text is the same on all nodes. */
 type Saved = {
   readonly commandCount: number;
   readonly store: readonly (readonly [string, Stored])[];
@@ -29,7 +29,7 @@ export type KvMachine = Omit<StateMachine<Reply>, "snapshot"> & {
   get(key: string): Stored | null;
 };
 
-/** How many clients' sessions are kept, where nothing else is said. */
+/** The default number of client sessions to keep. */
 export const sessionsMaxDefault = 1000;
 
 /** The replicated store. Memory: O(keys + `sessionsMax`). */

@@ -10,7 +10,7 @@ export type BadRequest = { readonly f: "bad"; readonly expected: string };
 
 export type StoreCall = Command | { readonly f: "get"; readonly key: string } | BadRequest;
 
-/** Null for another method or path. Never throws: what is not understood is `bad`, with what was expected. */
+/** Returns null for another method or path. Never throws: an invalid request is `bad`, with what was expected. */
 export function parseStoreCall({ method, path, body }: Request): StoreCall | null {
   const { key, action } = placeOf(path);
   if (key === null) return null;
@@ -44,7 +44,7 @@ export function answerGet(stored: Stored | null): Response {
   return { status: 200, body: { value: stored.value, version: stored.version } };
 }
 
-/** To a put or an append. */
+/** Builds the response to a put or an append. */
 export function answerReply(reply: Reply): Response {
   if (reply.kind === "ok") return { status: 200, body: { version: reply.version } };
   if (reply.kind === "expired") {

@@ -2,27 +2,27 @@ import type { Json } from "../../interfaces/node-env.ts";
 
 /** The body of `POST /znodes`. */
 export type Call = {
-  /** A function of the model, or `open`, which begins a session. */
+  /** A function of the model, or `open`, which starts a session. */
   readonly f: string;
   readonly key: string;
   readonly value?: Json | undefined;
   readonly ifVersion?: number | undefined;
-  /** Of `open`: any name that no other client has. */
+  /** For `open`, any name that no other client uses. */
   readonly session: string;
-  /** Counts the calls of its client. */
+  /** The sequence number of the client's call. */
   readonly xid: number;
-  /** Rises whenever the client goes to another server: its watches end then. */
+  /** Increases whenever the client switches servers, which ends its watches. */
   readonly connection: number;
   /** The highest zxid that the session has seen. */
   readonly seen: number;
 };
 
-/** An entry of the log: a call, or `expire`, from the leader of this term. */
+/** A log entry: either a call or an `expire` from the leader of this term. */
 export type Command = Pick<Call, "f" | "key" | "value" | "ifVersion" | "session" | "xid"> & {
   readonly term: number;
 };
 
-/** What came of a call, beside its zxid. */
+/** The result of a call, apart from its zxid. */
 export type Result = { readonly error?: string; readonly [field: string]: Json | undefined };
 
 export type WatchEvent = {
@@ -31,9 +31,9 @@ export type WatchEvent = {
   readonly key?: string;
 };
 
-/** Answered by any server from what it has. */
+/** Any server serves these calls from its local state. */
 export const localReads: readonly string[] = ["get", "watch"];
-/** They go through the log; a sync does so to wait for all before it. */
+/** These calls go through the log. A sync does so in order to wait for all earlier writes. */
 export const logged: readonly string[] = [
   "sync-get",
   "create",

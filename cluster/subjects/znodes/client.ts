@@ -6,8 +6,8 @@ type Done = (completion: Completion) => void;
 type Asked = Omit<Call, "xid" | "seen" | "connection">;
 
 /**
- * One session at a time, with one server until that cannot serve it. There are no pings: a session lives by what it asks.
- * One that has expired is replaced at the next operation.
+ * Uses one session at a time, and stays with one server until that server cannot serve it. There are no pings, so only
+ * requests keep a session alive. An expired session is replaced at the next operation.
  */
 export class SessionClient implements Client {
   readonly #context: ClientContext;
@@ -31,7 +31,7 @@ export class SessionClient implements Client {
         done({ ...opened, type: "fail" });
       });
     } else if (f.endsWith("-session")) {
-      // Like any other operation, it is done only where a server answers.
+      // Like any other operation, this one succeeds only if a server responds.
       this.#send({ f: "get", key: "", session }, (completion) => {
         this.#clerk.moveOn();
         if (f === "drop-session") this.#session = null;

@@ -1,29 +1,29 @@
 import type { Role } from "../../raft/core/raft-state.ts";
 import type { WatchEvent } from "./api.ts";
 
-/** The decisions of the replicated tree; a planted bug replaces one. */
+/** The replicated tree's rules. A planted bug replaces one of them. */
 export type TreeRules = {
-  /** Whether a write is done whose session is known or not, when its turn in the log has come. */
+  /** Whether a write is executed, given whether its session still exists when the entry is applied. */
   mayWrite(hasSession: boolean): boolean;
-  /** Whether a call was passed to the leader twice. */
+  /** Whether a call was forwarded to the leader twice. */
   isCopy(xid: number, lastXid: number): boolean;
-  /** Which of its ephemeral znodes go with a session. */
+  /** The ephemeral znodes that are deleted with their session. */
   expiring(ephemerals: readonly string[]): readonly string[];
-  /** What a snapshot keeps of a session's list of them, and of the counter of sequential names. */
+  /** What a snapshot keeps of a session's ephemeral znodes, and of the counter for sequential names. */
   savedEphemerals(ephemerals: readonly string[]): readonly string[];
   savedCounter(counter: number): number;
 };
 
-/** The decisions of one server. */
+/** The rules of one server. */
 export type ServerRules = {
-  /** Whether a server that has applied so much may answer a session that has seen so much. */
+  /** Whether a server that has applied zxid `applied` may serve a session that has seen zxid `seen`. */
   mayServe(applied: number, seen: number): boolean;
-  /** Whether a sync waits for its turn in the log. */
+  /** Whether a sync goes through the log. */
   logsSync(role: Role): boolean;
-  /** The events that go with an answer, of those that were due at the answer before and those since. */
+  /** The events to send with a response. `older` were already due at the previous response, and `newer` came since. */
   sentEvents(older: readonly WatchEvent[], newer: readonly WatchEvent[]): readonly WatchEvent[];
   isOneShot(): boolean;
-  /** Whether clients are told that their watches have ended when a snapshot takes the place of the tree. */
+  /** Whether clients are notified that their watches have ended when a snapshot replaces the tree. */
   endsWatchesAtSnapshot(): boolean;
 };
 

@@ -9,7 +9,7 @@ import type { ServerRules, TreeRules } from "./rules.ts";
 import { Tree } from "./tree.ts";
 import { Watches } from "./watches.ts";
 
-/** Every decision of the program, by the part that makes it. */
+/** The program's replaceable rules, grouped by component. */
 export type Rules = {
   readonly raft: RaftRules;
   readonly tree: TreeRules;
@@ -27,22 +27,22 @@ type Waiting = {
 };
 
 const tickMs = 200;
-/** A session that asks nothing for so many ticks expires. */
+/** A session expires after this many ticks without a request. */
 const sessionTicks = 8;
 const waitTicks = 10;
 
-/** One server: it answers reads from its own tree, and a write once that has come back through the leader's log. */
+/** One server. It serves reads from its own tree, and responds to a write when it applies the write from the log. */
 export class Server {
   readonly raft: RaftNode<null>;
   readonly #env: NodeEnv;
   readonly #rules: ServerRules;
   readonly #tree: Tree;
   readonly #watches: Watches;
-  /** By session. */
+  /** Keyed by session. */
   readonly #waiting = new Map<string, Waiting>();
-  /** Sessions that asked here since the last tick. */
+  /** The sessions that sent this server a request since the last tick. */
   readonly #heard = new Set<string>();
-  /** Of the leader: for how many ticks no server has heard each session. */
+  /** On the leader: for each session, the number of ticks since any server received a request from it. */
   readonly #silences = new Map<string, number>();
 
   constructor(env: NodeEnv, { nodes, options }: NodeConfig, rules: Rules) {
@@ -54,7 +54,7 @@ export class Server {
       onResult: (command, result) => this.#onResult(command, result),
       onRestore: () => {
         this.#watches.onRestore();
-        // What became of them may lie in the snapshot.
+        // The snapshot may contain the effects of the waiting calls.
         for (const waiting of this.#waiting.values()) this.#giveUp(waiting);
       },
     });
@@ -137,7 +137,7 @@ export class Server {
       xid,
       term: this.raft.state()?.currentTerm ?? 0,
     };
-    // Who is refused here hears nothing, and passes it on again.
+    // If the proposal is rejected, the sender gets no response and forwards the command again.
     this.raft.propose(command, () => undefined);
   }
 

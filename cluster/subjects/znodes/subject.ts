@@ -10,7 +10,7 @@ import * as snapshots from "./bugs/snapshots.ts";
 import { SessionClient } from "./client.ts";
 import { program } from "./program.ts";
 
-/** A coordination service of our own. It is judged by what its clients see alone, as any other would be. */
+/** A built-in coordination service. Like a third-party service, it is checked only by what its clients observe. */
 export const subject: OwnSubject = {
   name: "znodes",
   summary: "coordination service on Raft: sessions, watches, ephemerals, reads from any server",

@@ -4,7 +4,7 @@ import { copyEntries } from "../copy-entries.ts";
 import type { Command, Result } from "./api.ts";
 import type { TreeRules } from "./rules.ts";
 
-/** Without names, which would be half of a snapshot. */
+/** A tuple, because field names would make up half of a snapshot. */
 type Znode = readonly [value: Json, version: number, mzxid: number, owner: string | null];
 type Session = { xid: number; ephemerals: readonly string[] };
 type Saved = [
@@ -14,17 +14,17 @@ type Saved = [
   znodes: [string, Znode][],
 ];
 
-/** The server around a tree. */
+/** The callbacks through which a tree notifies its server. */
 export type TreeListener = {
   onChange(key: string, type: "changed" | "deleted"): void;
-  /** After all changes of a command. */
+  /** Called after all changes of a command. */
   onResult(command: Command, result: Result): void;
   onRestore(): void;
 };
 
 /** The znodes and the sessions, the same on every server at the same zxid. */
 export class Tree implements StateMachine<null> {
-  /** Of the last command: its leader's term in the upper half, and its number. */
+  /** The zxid of the last command: its leader's term in the upper half, and its number in the lower half. */
   zxid = 0;
   sessions: Map<string, Session> = new Map();
   #znodes = new Map<string, Znode>();
@@ -113,7 +113,7 @@ export class Tree implements StateMachine<null> {
     this.#listener.onChange(key, "deleted");
   }
 
-  /** Answers do not go through Raft: each server gives them to its own clients. */
+  /** Responses do not go through Raft. Each server responds to its own clients. */
   digest(): number {
     return 0;
   }

@@ -1,7 +1,7 @@
 import type { Call, WatchEvent } from "./api.ts";
 import type { ServerRules } from "./rules.ts";
 
-/** What one server knows of a session that talks to it. */
+/** One server's state for a connected session. */
 type Connection = {
   readonly session: string;
   readonly number: number;
@@ -12,7 +12,7 @@ type Connection = {
 
 const noEvents: readonly WatchEvent[] = [];
 
-/** The watches of one server, in its memory only. An event goes to its client in front of the next answer. */
+/** The watches of one server, kept only in memory. An event reaches its client before the next response. */
 export class Watches {
   readonly #connections = new Map<string, Connection>();
   readonly #rules: ServerRules;
@@ -21,7 +21,7 @@ export class Watches {
     this.#rules = rules;
   }
 
-  /** The events that go with the answer to a call, which may set a watch; null where its client has given it up. */
+  /** Returns the events for the response to a call, which may set a watch. Null if the client left that connection. */
   answer(
     { session, connection: number }: Call,
     watches: string | null,
@@ -58,7 +58,7 @@ export class Watches {
     this.#connections.delete(session);
   }
 
-  /** Nobody knows what a snapshot has changed. */
+  /** The server cannot know which znodes a snapshot changed. */
   onRestore(): void {
     if (this.#rules.endsWatchesAtSnapshot()) this.#connections.clear();
   }

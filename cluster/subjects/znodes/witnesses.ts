@@ -1,6 +1,6 @@
 import type { Stage, StageClient, Witness } from "../../interfaces/witness.ts";
 
-/** `writer` has a session at the leader, n1, and has created `k`; `reader` has one at n2, and watches it. */
+/** `writer` has a session at the leader, n1, and has created `k`. `reader` has a session at n2, and watches `k`. */
 type Cast = { readonly writer: StageClient; readonly reader: StageClient };
 
 function witness(play: (stage: Stage, cast: Cast) => void): Witness {
@@ -18,7 +18,7 @@ function witness(play: (stage: Stage, cast: Cast) => void): Witness {
   };
 }
 
-/** More than a log holds between two snapshots. */
+/** Writes more entries than the log holds between two snapshots. */
 function writeMany(stage: Stage, client: StageClient, pauseMs = 0): void {
   for (let count = 0; count < 12; count++) {
     stage.ok(client.begin("set", { value: `v${count}` }));
@@ -48,7 +48,7 @@ const leaveLock = (meanwhile: (stage: Stage) => void): Witness =>
     stage.ok(writer.begin("get", undefined, "lock"));
   });
 
-/** What shows each bug to a client, by id. */
+/** The scripts that expose each bug to a client, by bug ID. */
 export const witnesses: Readonly<Record<string, Witness>> = {
   Z1: witness((stage, { writer }) => {
     stage.cut(["n1"], ["n2"]);

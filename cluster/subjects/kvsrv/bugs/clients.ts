@@ -3,7 +3,7 @@ import { clerkRules } from "../../clerk-rules.ts";
 import type { ClientRules } from "../../client-rules.ts";
 import { plantRule } from "../../plant-rule.ts";
 
-/** A put that was sent again and refused is tried once more, under the version it was refused by. */
+/** If a retried put is rejected, the clerk tries again with the version from the rejection. */
 export const K4: ClientBug<ClientRules> = {
   breaks: "the clerk retries a put with a refreshed version instead of the one it was given",
   clientMaySee: "an acknowledged put that took effect at another version, or twice",
@@ -17,7 +17,7 @@ export const K4: ClientBug<ClientRules> = {
   }),
 };
 
-/** Once a put was sent again, its clerk says ErrMaybe, whatever the answer was. */
+/** The clerk reports ErrMaybe for every retried put, whatever the response was. */
 export const S1: ClientBug<ClientRules> = {
   breaks: "the clerk says ErrMaybe after any retry, even when the retry was acknowledged",
   clientMaySee: "ErrMaybe of a put that was acknowledged, or that may take effect later",

@@ -1,26 +1,26 @@
 import type { Call, Stage, StageClient, Witness } from "../../../interfaces/witness.ts";
 import { losing, twoClients } from "../../witness-scripts.ts";
 
-/** The client has seen that the lock is free; its put is lost, or the answer to that. */
+/** The client sees that the lock is free. Then its put, or the response to it, is lost. */
 function acquireLosing(stage: Stage, client: StageClient, lost: "requests" | "replies"): Call {
   const acquire = client.begin("acquire");
   stage.run(0.1);
   return losing(stage, lost, () => acquire);
 }
 
-/** The put of an acquire is lost; before it is sent again, somebody else has the lock. */
+/** The put of an acquire is lost, and another client takes the lock before the retry. */
 export const L1: Witness = twoClients({ nodes: 1, model: "mutex" }, (stage, a, b) => {
   const acquire = acquireLosing(stage, a, "requests");
   stage.ok(b.begin("acquire"));
   stage.settle(acquire);
 });
 
-/** The answer to the put of an acquire is lost. */
+/** The response to the put of an acquire is lost. */
 export const L2: Witness = twoClients({ nodes: 1, model: "mutex" }, (stage, a) => {
   stage.settle(acquireLosing(stage, a, "replies"));
 });
 
-/** The answer to a release is lost; before it is sent again, somebody else has the lock. */
+/** The response to a release is lost, and another client takes the lock before the retry. */
 export const L3: Witness = twoClients({ nodes: 1, model: "mutex" }, (stage, a, b) => {
   stage.ok(a.begin("acquire"));
   const release = losing(stage, "replies", () => a.begin("release"));

@@ -4,7 +4,7 @@ import { free } from "../../lock-client.ts";
 import { plantRule } from "../../plant-rule.ts";
 import type { Clerk, OnCompletion } from "../../retrying-clerk.ts";
 
-/** An acquire that was answered ErrMaybe goes on as if it had the lock. */
+/** An acquire that received ErrMaybe continues as if it held the lock. */
 export const L1: ClientBug<ClientRules> = {
   breaks: "the lock takes ErrMaybe of its put for success, without looking",
   clientMaySee: "two holders at once",
@@ -12,7 +12,7 @@ export const L1: ClientBug<ClientRules> = {
   plantClient: plantRule("lock", "countsAsTaken", (error) => error === "ErrMaybe"),
 };
 
-/** An acquire that was answered ErrMaybe waits for the lock to become free, though it is its own. */
+/** An acquire that received ErrMaybe waits for the lock to become free, although it holds the lock itself. */
 export const L2: ClientBug<ClientRules> = {
   breaks: "the lock takes ErrMaybe of its put for failure, and does not know its own id again",
   clientMaySee: "a lock that is refused as held, by everyone and for ever, though nobody has it",
@@ -28,7 +28,7 @@ function freePresent(clerk: Clerk, key: string, timeoutMs: number, done: OnCompl
   });
 }
 
-/** A release that is in doubt is repeated, and frees the lock whoever has it by then. */
+/** A release that is in doubt is repeated, and frees the lock even if another client holds it by then. */
 export const L3: ClientBug<ClientRules> = {
   breaks: "a release that was answered ErrMaybe frees the lock again, under its present version",
   clientMaySee: "a release that takes the lock away from another holder: two holders at once",

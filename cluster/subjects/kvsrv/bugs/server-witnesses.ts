@@ -7,7 +7,7 @@ export const K1: Witness = twoClients({ nodes: 1, model: "versioned-kv" }, (stag
   stage.settle(b.begin("put", { value: "b", version: 0 }));
 });
 
-/** A key is created and looked at. */
+/** A key is created and then read. */
 export const K2: Witness = twoClients({ nodes: 1, model: "versioned-kv" }, (stage, a, b) => {
   stage.ok(a.begin("put", { value: "a", version: 0 }));
   stage.settle(b.begin("get"));
@@ -20,7 +20,7 @@ export const K3: Witness = twoClients({ nodes: 1, model: "versioned-kv" }, (stag
   stage.settle(put, b.begin("put", { value: "b", version: 1 }));
 });
 
-/** A put comes a millisecond after a get. */
+/** A put arrives a millisecond after a get. */
 export const K5: Witness = twoClients({ nodes: 1, model: "versioned-kv" }, (stage, a, b) => {
   stage.ok(a.begin("put", { value: "first", version: 0 }));
   const get = b.begin("get");

@@ -1,7 +1,7 @@
 import type { Bug } from "../../../interfaces/program.ts";
 import type { KvsrvRules } from "../server.ts";
 
-/** The server stores whatever version a put names. */
+/** The server accepts a put with any version. */
 export const K1: Bug<KvsrvRules> = {
   breaks: "a put is taken although its version is not the key's",
   clientMaySee: "two puts acknowledged at one version: an update is lost",
@@ -12,7 +12,7 @@ export const K1: Bug<KvsrvRules> = {
   }),
 };
 
-/** The version of a key counts from its second write. */
+/** The version of a key starts counting at its second write. */
 export const K2: Bug<KvsrvRules> = {
   breaks: "a put that creates a key leaves it at version 0 instead of 1",
   clientMaySee: "a key that has a value at version 0, and a second creation that succeeds",
@@ -23,10 +23,10 @@ export const K2: Bug<KvsrvRules> = {
   }),
 };
 
-/** Longer than nothing, as is every await. */
+/** Like any `await`, the store takes a nonzero time. */
 const storeMs = 2;
 
-/** Between the check of a put's version and its store, the server does something else. */
+/** The server handles other requests between checking a put's version and storing the value. */
 export const K3: Bug<KvsrvRules> = {
   breaks: "check and store of a put are two steps, and others come between them",
   clientMaySee: "two puts acknowledged at one version: an update is lost",
@@ -39,7 +39,7 @@ export const K3: Bug<KvsrvRules> = {
   }),
 };
 
-/** Longer than nothing, as is every await. */
+/** Like any `await`, the read takes a nonzero time. */
 const lookMs = 2;
 
 /** A get reads the value, then the version, and a put may come between. */

@@ -1,7 +1,7 @@
 import type { Stage, Witness } from "../../../interfaces/witness.ts";
 import { get, put, withBackup } from "./witness-scripts.ts";
 
-/** n2 and n3 do not hear each other, and both reach the arbiter. */
+/** n2 and n3 cannot reach each other, but both reach the arbiter. */
 function writeToBoth(stage: Stage): void {
   stage.cut(["n2"], ["n3"]);
   stage.cut(["n3"], ["n2"]);
@@ -11,13 +11,13 @@ function writeToBoth(stage: Stage): void {
 
 export const P6: Witness = withBackup(writeToBoth);
 
-/** What n2 asks of the arbiter arrives after what n3 asked. */
+/** The proposal of n2 reaches the arbiter after the proposal of n3. */
 export const P7: Witness = withBackup((stage) => {
   stage.shape(["n2"], ["n1"], { delayMaxMs: 250 });
   writeToBoth(stage);
 });
 
-/** n2 is killed while its state is on the way to n3. */
+/** n2 is killed while its state is in transit to n3. */
 export const P8: Witness = withBackup((stage) => {
   stage.kill("n3");
   stage.run(1000);

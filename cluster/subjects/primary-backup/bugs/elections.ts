@@ -2,7 +2,7 @@ import type { Bug } from "../../../interfaces/program.ts";
 import { plantRule } from "../../plant-rule.ts";
 import type { Rules } from "../program.ts";
 
-/** Nobody is asked: each of two nodes that do not hear each other goes on alone. */
+/** Two nodes that cannot reach each other both continue alone, without waiting for the arbiter. */
 export const P6: Bug<Rules> = {
   breaks: "primary and backup go on alone after a time-out, without the arbiter's word",
   clientMaySee: "two primaries: writes that contradict each other, and are lost",
@@ -10,7 +10,7 @@ export const P6: Bug<Rules> = {
   plant: plantRule("replica", "waitsForArbiter", () => false),
 };
 
-/** The set without the test. */
+/** The arbiter skips the test of its test-and-set. */
 export const P7: Bug<Rules> = {
   breaks: "the arbiter takes every view that it is asked for",
   clientMaySee: "two primaries: writes that contradict each other, and are lost",
@@ -20,7 +20,7 @@ export const P7: Bug<Rules> = {
   plant: plantRule("arbiter", "mayFollow", () => true),
 };
 
-/** It is named backup, and may take over, while the state is on its way. */
+/** A node is named backup, and may take over, while the state is still in transit. */
 export const P8: Bug<Rules> = {
   breaks: "a node that has just joined becomes backup before it has the state",
   clientMaySee: "everything is gone after a take-over",

@@ -1,7 +1,7 @@
 import type { Witness } from "../../../interfaces/witness.ts";
 import { get, put, readWithoutN2, withBackup } from "./witness-scripts.ts";
 
-/** n3 has taken over and written; then the arbiter and n2 are started again. */
+/** n3 takes over and writes. Then the arbiter and n2 restart. */
 export const P9: Witness = withBackup((stage) => {
   stage.kill("n2");
   stage.leads("n3");
@@ -14,7 +14,7 @@ export const P9: Witness = withBackup((stage) => {
   stage.settle(get(stage, "n2"));
 });
 
-/** n3 loses its power before a put is on its disk, and then n2. */
+/** n3 loses power before a put is on its disk. Then n2 loses power. */
 export const P10: Witness = withBackup((stage) => {
   stage.disk("n3", { slowMs: 300 });
   stage.settle(put(stage, "n2", "second", 1, 200));
@@ -24,7 +24,7 @@ export const P10: Witness = withBackup((stage) => {
   readWithoutN2(stage);
 });
 
-/** n2 loses its power before a put is on its disk, though n3 has it; started again it takes another one. */
+/** n2 loses power before a put is on its disk, although n3 has the put. After a restart, n2 accepts another put. */
 export const P11: Witness = withBackup((stage) => {
   stage.disk("n2", { slowMs: 300 });
   stage.settle(put(stage, "n2", "lost", 1, 100));
@@ -37,7 +37,7 @@ export const P11: Witness = withBackup((stage) => {
   readWithoutN2(stage);
 });
 
-/** n3 has taken over and written. Started again, it hears only n2, which has slept through that. */
+/** n3 takes over and writes. After a restart, n3 reaches only n2, which missed the failover. */
 export const P14: Witness = withBackup((stage) => {
   const release = stage.hold(({ from, to }) => from === "n2" || to === "n2");
   stage.run(1000);

@@ -2,7 +2,7 @@ import type { Bug } from "../../../interfaces/program.ts";
 import { plantRule } from "../../plant-rule.ts";
 import type { Rules } from "../program.ts";
 
-/** After a restart it knows only how everything began. */
+/** After a restart, the arbiter knows only the initial view. */
 export const P9: Bug<Rules> = {
   breaks: "the arbiter keeps the view in memory only",
   clientMaySee: "two primaries after the arbiter was started again: stale reads and lost writes",
@@ -10,7 +10,7 @@ export const P9: Bug<Rules> = {
   plant: plantRule("arbiter", "keep", (_disk, _view, done) => done(null)),
 };
 
-/** What it confirmed is gone when it is killed. */
+/** Killing the backup loses operations that it has acknowledged. */
 export const P10: Bug<Rules> = {
   breaks: "the backup confirms operations before they are on its disk",
   clientMaySee: "an acknowledged write is lost in a take-over",
@@ -18,7 +18,7 @@ export const P10: Bug<Rules> = {
   plant: plantRule("replica", "received", (executed) => executed),
 };
 
-/** Its backup has operations under the numbers that it gives out again. */
+/** The restarted primary reuses indexes at which its backup already has operations. */
 export const P11: Bug<Rules> = {
   breaks: "a primary that was killed goes on in its old view when it is started again",
   clientMaySee: "an acknowledged write is lost in a take-over",

@@ -2,7 +2,7 @@ import type { Bug } from "../../../interfaces/program.ts";
 import { plantRule } from "../../plant-rule.ts";
 import type { Rules } from "../program.ts";
 
-/** Who was deposed without knowing answers as if nothing had happened. */
+/** A primary that was deposed without noticing keeps serving reads. */
 export const P5: Bug<Rules> = {
   breaks: "the primary answers reads by itself, without asking its backup",
   clientMaySee: "a stale read, or a value that is gone later",

@@ -1,14 +1,14 @@
 import type { StageClient, Witness } from "../../../interfaces/witness.ts";
 import { get, put, readWithoutN2, withBackup } from "./witness-scripts.ts";
 
-/** n2 hears nobody when it takes a put. */
+/** n2 accepts a put while it is isolated. */
 export const P1: Witness = withBackup((stage) => {
   stage.split(["n1", "n3"], ["n2"]);
   stage.settle(put(stage, "n2", "second", 1, 300));
   readWithoutN2(stage);
 });
 
-/** Many write at once, and half of what n2 sends to n3 is lost. */
+/** Many clients write concurrently, and half of the messages from n2 to n3 are lost. */
 export const P2: Witness = withBackup((stage) => {
   const keys = ["a", "b", "c", "d", "e", "f"];
   const client = (node: string): StageClient => stage.client([node]);
@@ -18,7 +18,7 @@ export const P2: Witness = withBackup((stage) => {
   stage.ok(...keys.map((key) => client("n3").begin("get", undefined, key)));
 });
 
-/** n2 hears that it was deposed shortly after it took a put. */
+/** Shortly after n2 accepts a put, it learns that it was deposed. */
 export const P3: Witness = withBackup((stage) => {
   stage.split(["n1", "n3"], ["n2"]);
   stage.run(450);
@@ -29,7 +29,7 @@ export const P3: Witness = withBackup((stage) => {
   stage.ok(get(stage, "n3"));
 });
 
-/** The answer to an append is lost; n3 joins, n2 is killed, and the append is sent again. */
+/** The response to an append is lost. Then n3 joins, n2 is killed, and the client retries the append. */
 export const P4: Witness = {
   shows: "anomaly",
   nodes: 3,
@@ -48,12 +48,12 @@ export const P4: Witness = {
     stage.leads("n3");
     stage.settle(call);
     stage.ok(stage.read("n3"));
-    // It keeps nothing that could fall behind, and the others go on without it.
+    // The arbiter has no data that could fall behind, and the other nodes continue without it.
     stage.leaveOut("n1");
   },
 };
 
-/** n3 joins again, and a put is done while the state is on its way. */
+/** n3 rejoins, and a put completes while the state is in transit. */
 export const P12: Witness = withBackup((stage) => {
   stage.kill("n3");
   stage.run(1000);
@@ -66,7 +66,7 @@ export const P12: Witness = withBackup((stage) => {
   readWithoutN2(stage);
 });
 
-/** A key is read before a take-over and after it. */
+/** A key is read before and after a failover. */
 export const P13: Witness = {
   ...withBackup((stage) => {
     const before = JSON.stringify(stage.look("n2", "/kv/k"));

@@ -2,7 +2,7 @@ import type { Bug } from "../../../interfaces/program.ts";
 import { plantRule } from "../../plant-rule.ts";
 import type { Rules } from "../program.ts";
 
-/** The output rule is gone: an answer waits for the primary's own disk only. */
+/** Breaks the output rule: a response waits only for the primary's own disk. */
 export const P1: Bug<Rules> = {
   breaks: "the primary answers before its backup has the operation",
   clientMaySee: "an acknowledged write is lost in a take-over",
@@ -10,7 +10,7 @@ export const P1: Bug<Rules> = {
   plant: plantRule("replica", "mayAnswer", ({ index, durable }) => index <= durable),
 };
 
-/** A message that was lost, or is late, leaves a hole. */
+/** A lost or late message leaves a gap in the backup's operations. */
 export const P2: Bug<Rules> = {
   breaks:
     "the backup executes what arrives, without looking whether something is missing before it",
@@ -21,7 +21,7 @@ export const P2: Bug<Rules> = {
   ),
 };
 
-/** Clients hear of operations that the new primary may not have. */
+/** Clients receive acknowledgements for operations that the new primary may not have. */
 export const P3: Bug<Rules> = {
   breaks: "a primary that is deposed lets the answers go that it held back",
   clientMaySee: "an acknowledged write is lost in a take-over",
@@ -29,7 +29,7 @@ export const P3: Bug<Rules> = {
   plant: plantRule("replica", "deposed", (answer) => answer),
 };
 
-/** The state that a new backup gets has the values, not what was executed for whom. */
+/** The state sent to a new backup has the values, but not the clients' sessions. */
 export const P4: Bug<Rules> = {
   breaks: "the state sent to a new backup leaves out which appends clients have had executed",
   clientMaySee: "an append is executed twice",
@@ -37,7 +37,7 @@ export const P4: Bug<Rules> = {
   plant: plantRule("machine", "savedSessions", () => []),
 };
 
-/** They are neither in the state nor in what follows it. */
+/** Writes during a state transfer are neither in the state nor in the operations that follow it. */
 export const P12: Bug<Rules> = {
   breaks: "writes that come while the state is on its way to a new backup are not sent after it",
   clientMaySee: "an acknowledged write is lost in a take-over",
@@ -47,7 +47,7 @@ export const P12: Bug<Rules> = {
   ),
 };
 
-/** What is not deterministic has to come from the log. */
+/** The backup recomputes nondeterministic values, which must come from the log. */
 export const P13: Bug<Rules> = {
   breaks: "the backup reads its own clock and draws its own tags",
   clientMaySee: "the stamp of a value changes in a take-over",

@@ -1,6 +1,6 @@
 import type { Call, Stage, Witness } from "../../../interfaces/witness.ts";
 
-/** A script of conditional puts that begins when n2 is primary, n3 has become its backup, and one put is done. */
+/** Builds a witness with conditional puts. It starts when n2 is primary, n3 is its backup, and one put has completed. */
 export function withBackup(play: (stage: Stage) => void): Witness {
   return {
     shows: "anomaly",
@@ -8,7 +8,7 @@ export function withBackup(play: (stage: Stage) => void): Witness {
     model: "versioned-kv",
     play(stage) {
       stage.leads("n2");
-      // Time enough for n3 to join.
+      // Enough time for n3 to join.
       stage.run(1000);
       stage.ok(put(stage, "n2", "first", 0));
       play(stage);
@@ -30,7 +30,7 @@ export function get(stage: Stage, node: string): Call {
   return stage.client([node]).begin("get");
 }
 
-/** n2 is gone, and n3 tells what it has. */
+/** Reads from n3 once n2 is gone. */
 export function readWithoutN2(stage: Stage): void {
   stage.kill("n2");
   stage.join();
@@ -38,7 +38,7 @@ export function readWithoutN2(stage: Stage): void {
   stage.ok(get(stage, "n3"));
 }
 
-/** n2 hears nobody, and n3 takes its place. */
+/** Isolates n2, so that n3 takes over. */
 export function takeOver(stage: Stage): void {
   stage.split(["n1", "n3"], ["n2"]);
   stage.leads("n3");

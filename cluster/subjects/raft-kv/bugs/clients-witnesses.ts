@@ -5,7 +5,7 @@ import { ledByN1 } from "./witness-scripts.ts";
 const model = "versioned-kv";
 const quick = { electionTimeoutMinMs: 150, electionTimeoutMaxMs: 300, heartbeatMs: 30 };
 
-/** n1 has sent a put and hears no answer, so that it steps down. Its followers have it. */
+/** n1 replicates a put to its followers but receives no response, so it steps down. */
 export const C1: Witness = ledByN1({ model, options: quick }, (stage) => {
   const a = stage.client(stage.nodes, 5000);
   stage.ok(a.begin("put", { value: "first", version: 0 }));
@@ -18,25 +18,25 @@ export const C1: Witness = ledByN1({ model, options: quick }, (stage) => {
   stage.settle(stage.client(stage.nodes, 5000).begin("get"));
 });
 
-/** One client after the other appends. */
+/** Clients append one after another. */
 export const C2: Witness = ledByN1({}, (stage) => {
   stage.ok(stage.append("n1"));
   stage.ok(stage.append("n1"));
   stage.ok(stage.read("n1"));
 });
 
-/** The answer to a put is lost. The next copy is redirected to where the first one was executed. */
+/** The response to a put is lost. The retry is redirected to the node that executed the first attempt. */
 export const C3: Witness = ledByN1({ model }, (stage) => {
   overtakePut(stage, stage.client(stage.nodes), stage.client(["n1"]));
 });
 
-/** The answer to an append is lost, and the client sends it again. */
+/** The response to an append is lost, and the client retries. */
 export const M33: Witness = ledByN1({}, (stage) => {
   const append = losing(stage, "replies", () => stage.append("n1"), 200);
   stage.ok(append, stage.read("n1"));
 });
 
-/** The answer to a put is lost; before it is sent again, somebody else has written. */
+/** The response to a put is lost, and another client writes before the retry. */
 export const M35: Witness = ledByN1({ model }, (stage) => {
   overtakePut(stage, stage.client(["n1"]), stage.client(["n1"]));
 });

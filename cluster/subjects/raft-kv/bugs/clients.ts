@@ -4,7 +4,7 @@ import type { ClientRules } from "../../client-rules.ts";
 import { plantRule } from "../../plant-rule.ts";
 import type { Rules } from "../program.ts";
 
-/** A 503 is taken for the word of a node that did nothing. */
+/** The clerk treats a 503 as proof that the request had no effect. */
 export const C1: ClientBug<ClientRules> = {
   breaks: "the clerk takes 503 outcome-unknown for a refusal that did nothing",
   clientMaySee: "a put that failed, and whose value is read all the same",
@@ -17,7 +17,7 @@ export const C1: ClientBug<ClientRules> = {
   ),
 };
 
-/** A session is named after the thread, so that a new client counts from 1 in an old session. */
+/** A session is named after the thread, so a new client restarts at sequence number 1 in an old session. */
 export const C2: ClientBug<ClientRules> = {
   breaks: "a client that starts anew goes on in its thread's old session, and numbers from 1 again",
   clientMaySee: "an acknowledged append that never happened: the store answered an older one",
@@ -25,7 +25,7 @@ export const C2: ClientBug<ClientRules> = {
   plantClient: plantRule("clerk", "sessionOf", ({ thread }) => `t${thread}`),
 };
 
-/** A redirect wipes the doubt about the copies before it. */
+/** A redirect clears the doubt about earlier attempts. */
 export const C3: ClientBug<ClientRules> = {
   breaks: "the clerk follows a redirect and no longer counts what it sends as a resend",
   clientMaySee: "a put that failed, and whose value is read all the same",
@@ -35,7 +35,7 @@ export const C3: ClientBug<ClientRules> = {
   ),
 };
 
-/** A copy of an append is executed again: nothing remembers that it was. */
+/** A retried append is executed again, because nothing records its first execution. */
 export const M33: Bug<Rules> = {
   breaks: "no check for duplicates in the state machine",
   clientMaySee: "a duplicate append",
@@ -43,7 +43,7 @@ export const M33: Bug<Rules> = {
   plant: plantRule("machine", "earlierReply", () => null),
 };
 
-/** A put that was sent again and refused by its version is reported as refused. */
+/** A retried put that is rejected for its version is reported as failed. */
 export const M35: ClientBug<ClientRules> = {
   breaks: "the clerk says ErrVersion where an earlier copy of the put may have taken effect",
   clientMaySee: "a put that failed, and whose value is read all the same",

@@ -2,7 +2,7 @@ import type { NodeName } from "../../../interfaces/node-env.ts";
 import type { Stage, Witness } from "../../../interfaces/witness.ts";
 import { goOnWithout, ledByN1 } from "./witness-scripts.ts";
 
-/** n1 and n2 run in one term and do not hear each other; n3 hears late of n2, and votes for n1. */
+/** n1 and n2 campaign in the same term and cannot reach each other. The request of n2 is late, so n3 votes for n1. */
 function runTogether(stage: Stage): void {
   stage.favour("n1", "n2");
   stage.cut(["n1"], ["n2"]);
@@ -15,8 +15,8 @@ function runTogether(stage: Stage): void {
 }
 
 /**
- * n1 and n2 run in one term, out of each other's hearing. n3 votes for n1, is killed, and is asked
- * by n2 when it is back.
+ * n1 and n2 campaign in the same term and cannot reach each other. n3 votes for n1 and is killed. After its restart, n2
+ * requests its vote.
  */
 export const M1: Witness = {
   shows: "invariant",
@@ -31,9 +31,7 @@ export const M1: Witness = {
   },
 };
 
-/**
- * After some elections the leader is cut off. The others restart, and elect in a term that is over.
- */
+/** After several elections, the leader is cut off. The other nodes restart and elect a leader in an old term. */
 export const M2: Witness = {
   shows: "anomaly",
   nodes: 3,
@@ -58,12 +56,12 @@ export const M2: Witness = {
   },
 };
 
-/** n1 leads, and its vote is gone from its disk. */
+/** n1 is the leader, and its vote is missing from its disk. */
 export const M3: Witness = ledByN1({ shows: "invariant" }, (stage) => {
   stage.ok(stage.append("n1"));
 });
 
-/** n3 misses a write, and runs for leader when n1 is gone. */
+/** n3 misses a write, and starts an election when n1 is gone. */
 export const M5: Witness = ledByN1({}, (stage) => {
   stage.split(["n1", "n2"]);
   stage.ok(stage.append("n1"));
@@ -72,7 +70,7 @@ export const M5: Witness = ledByN1({}, (stage) => {
   goOnWithout(stage, "n1");
 });
 
-/** What n1 sent as leader arrives after n2 has led, and has acknowledged a write. */
+/** Messages that n1 sent as leader arrive after n2 has become leader and acknowledged a write. */
 export const M11: Witness = ledByN1({}, (stage) => {
   stage.ok(stage.append("n1"));
   stage.favour("n2");
@@ -86,7 +84,7 @@ export const M11: Witness = ledByN1({}, (stage) => {
   stage.run(50);
 });
 
-/** n5 hears nobody, and everybody hears n5. */
+/** n5 receives no messages, but its own messages reach every node. */
 export const M48: Witness = ledByN1({ shows: "liveness", nodes: 5 }, (stage) => {
   stage.favour();
   stage.run(200);
@@ -108,8 +106,8 @@ export const M50: Witness = {
 };
 
 /**
- * n1 hands over to n2, which hears of it only after n1 has given that up. n1 has a lease, and is read
- * by it when n2 has written.
+ * n1 transfers leadership to n2, which gets the message only after n1 has aborted the transfer. After n2 has written, n1
+ * serves a read under its lease.
  */
 export const M51: Witness = ledByN1({ options: { leaseReads: true, heartbeatMs: 50 } }, (stage) => {
   stage.ok(stage.append("n1"));
@@ -124,7 +122,7 @@ export const M51: Witness = ledByN1({ options: { leaseReads: true, heartbeatMs: 
   stage.settle(stage.read("n1", 100));
 });
 
-/** n1 and n2 run in one term. n2 loses, and hears from n1 before its next timeout. */
+/** n1 and n2 campaign in the same term. n2 loses, and receives a message from n1 before its next timeout. */
 export const S4: Witness = {
   shows: "invariant",
   nodes: 3,

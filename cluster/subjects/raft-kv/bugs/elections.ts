@@ -4,7 +4,7 @@ import type { Message } from "../../../raft/core/messages.ts";
 import { plantRule } from "../../plant-rule.ts";
 import type { Rules } from "../program.ts";
 
-/** The disk keeps the term and forgets the vote of it (fig. 2, persistent state). */
+/** The node persists its term but not its vote (fig. 2, persistent state). */
 export const M1: Bug<Rules> = {
   breaks: "a vote is not on disk when the reply leaves, nor later",
   clientMaySee: "an acknowledged write is lost: two leaders of one term commit different entries",
@@ -15,7 +15,7 @@ export const M1: Bug<Rules> = {
   })),
 };
 
-/** The disk keeps neither term nor vote: a node starts in term 0, whatever its log says. */
+/** The node persists neither its term nor its vote, so it starts in term 0 regardless of its log. */
 export const M2: Bug<Rules> = {
   breaks: "the current term is not on disk",
   clientMaySee:
@@ -25,10 +25,10 @@ export const M2: Bug<Rules> = {
 };
 
 /**
- * The winner of an election clears its vote, and has one to give in the term that it leads.
+ * The winner of an election clears its vote, so it could vote again in the term that it leads.
  *
- * A rival's late request is refused all the same, since a winner appends a no-op in the step in which
- * it wins: its log ends in its own term, and no rival's does (§5.4.1). The broken promise shows.
+ * A rival's late request is still rejected, because the winner appends a no-op in the step in which it wins. Its log then ends
+ * in its own term, and no rival's log does (§5.4.1). Only the invariant check detects this bug.
  */
 export const M3: Bug<Rules> = {
   breaks: "a leader votes again in the term that it has won",
@@ -39,7 +39,7 @@ export const M3: Bug<Rules> = {
   ),
 };
 
-/** Any candidate may have a vote, however old its log is (§5.4.1). */
+/** Grants a vote to any candidate, however old its log is (§5.4.1). */
 export const M5: Bug<Rules> = {
   breaks: "a vote does not ask whether the candidate's log is up to date",
   clientMaySee: "an acknowledged write is lost",
@@ -47,7 +47,7 @@ export const M5: Bug<Rules> = {
   plant: plantRule("raft", "isUpToDate", () => true),
 };
 
-/** AppendEntries of a leader that was deposed are taken as if it led. */
+/** Accepts AppendEntries from a deposed leader. */
 export const M11: Bug<Rules> = {
   breaks: "an AppendEntries of an earlier term is accepted",
   clientMaySee: "an acknowledged write is overwritten by one that failed or is unknown",
@@ -55,7 +55,7 @@ export const M11: Bug<Rules> = {
   plant: plantRule("raft", "isDeposed", () => false),
 };
 
-/** A node that hears no leader runs at once, and the others let it depose theirs (§9.6). */
+/** A node without a leader starts an election immediately, and the other nodes let it depose their leader (§9.6). */
 export const M48: Bug<Rules> = {
   breaks: "no pre-vote, and no loyalty to a leader that is heard",
   clientMaySee:
@@ -66,7 +66,7 @@ export const M48: Bug<Rules> = {
 
 const answerWithinMs = 300;
 
-/** Requests leave one by one: each waits until the last one's peer has answered, or may not. */
+/** Sends requests one at a time. Each waits until the previous peer has responded or the wait has timed out. */
 function sendOneByOne({ network, clock }: NodeEnv): Network {
   const queue: { readonly to: NodeName; readonly frame: Json }[] = [];
   let asked: NodeName | null = null;
@@ -95,7 +95,7 @@ function sendOneByOne({ network, clock }: NodeEnv): Network {
   };
 }
 
-/** Requests to peers are sent by one thread that waits for each answer: a dead peer holds up the others. */
+/** A single thread sends requests to peers and waits for each response, so a dead peer delays the others. */
 export const M50: Bug<Rules> = {
   breaks: "a request to a peer waits until the one before it is answered or given up",
   clientMaySee: "no answers for as long as one node is down",
@@ -103,7 +103,7 @@ export const M50: Bug<Rules> = {
   wrap: (env) => ({ ...env, network: sendOneByOne(env) }),
 };
 
-/** An order to take over is obeyed, however long ago it was given (§3.10). */
+/** A node obeys a request to take over leadership, however old the request is (§3.10). */
 export const M51: Bug<Rules> = {
   breaks: "TimeoutNow is honoured after its transfer was given up",
   clientMaySee: "a needless election; with lease reads a stale read",
@@ -113,7 +113,7 @@ export const M51: Bug<Rules> = {
   plant: plantRule("raft", "isHandingOver", () => true),
 };
 
-/** A candidate that hears from the leader of its term moves its vote to that leader. */
+/** A candidate that receives a message from the leader of its term changes its vote to that leader. */
 export const S4: Bug<Rules> = {
   breaks: "a vote changes within its term",
   clientMaySee: "nothing by itself: the vote that moves was cast for a candidate that has given up",

@@ -2,7 +2,7 @@ import type { ClientBug } from "../../../interfaces/program.ts";
 import type { ClientRules } from "../../client-rules.ts";
 import { plantRule } from "../../plant-rule.ts";
 
-/** Whoever believes to hold the lock may write; the resource compares no tokens. */
+/** The resource does not compare tokens, so any client that believes that it holds the lock can write. */
 export const M37: ClientBug<ClientRules> = {
   breaks:
     "a lock with a lease and without fencing: a holder that was slow writes after its successor",

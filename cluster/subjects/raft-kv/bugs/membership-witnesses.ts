@@ -2,16 +2,15 @@ import type { Json } from "../../../interfaces/node-env.ts";
 import type { Stage, Witness } from "../../../interfaces/witness.ts";
 import { ledByN1 } from "./witness-scripts.ts";
 
-/** Waits until the leader has changed the members. */
+/** Waits until the leader has changed the membership. */
 function changeMembers(stage: Stage, leader: string, change: Json): void {
   const order = stage.order(leader, "/members", change);
   stage.must(() => order.status === 200, `${leader} obeys ${JSON.stringify(change)}`);
 }
 
 /**
- * n1 begins to make a voter of n5, and only n5 hears of it. Its successor n2 removes n1 before it has
- * committed anything: for n2 and n3 the two of them are a majority of three, while for n1, n4 and n5
- * they are one of five.
+ * n1 starts making n5 a voter, and only n5 receives the change. The next leader, n2, removes n1 before it has committed
+ * anything. Now n2 and n3 see themselves as a majority of three, while n1, n4 and n5 are a majority of five.
  */
 export const M44: Witness = ledByN1(
   { shows: "invariant", nodes: 5, options: { initialVoters: 4 } },
@@ -40,8 +39,8 @@ export const M44: Witness = ledByN1(
 );
 
 /**
- * n3 is cut off while n1 and n2 remove n5 and n4. These restart and forget everything: with them n3,
- * which knows of no removal, has a majority of five that has never heard of the last write.
+ * n3 is cut off while n1 and n2 remove n5 and n4, which restart and forget everything. n3 knows of neither removal, so it
+ * forms a majority of five with them. None of the three has the last write.
  */
 export const M46: Witness = ledByN1({ nodes: 5 }, (stage) => {
   stage.ok(stage.append("n1"));

@@ -5,7 +5,7 @@ import { recoverWal } from "../../../raft/write-ahead-log.ts";
 import { plantRule } from "../../plant-rule.ts";
 import type { Rules } from "../program.ts";
 
-/** A new leader changes the members at once (Ongaro, raft-dev, 2015). */
+/** A new leader changes the membership immediately (Ongaro, raft-dev, 2015). */
 export const M44: Bug<Rules> = {
   breaks: "the members change before the leader has committed an entry of its own term",
   clientMaySee: "an acknowledged write is lost",
@@ -17,7 +17,7 @@ export const M44: Bug<Rules> = {
   ),
 };
 
-/** Whether the latest members that a node's files name are others. */
+/** Whether the latest configuration in a node's files excludes that node. */
 function isRemoved(snapshot: FileContent, log: FileContent, node: NodeName): boolean {
   if (log.kind !== "records") return false;
   const recovery = recoverWal(log.records);
@@ -29,7 +29,7 @@ function isRemoved(snapshot: FileContent, log: FileContent, node: NodeName): boo
   return !(members.voters.includes(node) || members.learners.includes(node));
 }
 
-/** The files of a node that was removed are emptied when it starts. */
+/** Empties the files of a removed node when it starts. */
 function forgetful(disk: Disk, node: NodeName): Disk["read"] {
   return (file, done) => {
     if (file !== "snapshot") {
@@ -46,7 +46,7 @@ function forgetful(disk: Disk, node: NodeName): Disk["read"] {
   };
 }
 
-/** A node that was removed forgets its log and its votes, and goes on under its name. */
+/** A removed node forgets its log and its votes, and continues under the same name. */
 export const M46: Bug<Rules> = {
   breaks: "a removed node wipes its disk and votes again under the same name",
   clientMaySee: "an acknowledged write is lost",
@@ -54,7 +54,7 @@ export const M46: Bug<Rules> = {
   wrap: (env) => ({ ...env, disk: { ...env.disk, read: forgetful(env.disk, env.node) } }),
 };
 
-/** A learner counts like a voter when a leader looks for a majority (thesis §4.2.1). */
+/** The leader counts learners as voters when it checks for a majority (thesis §4.2.1). */
 export const M47: Bug<Rules> = {
   breaks: "what a learner holds counts towards the majority of the voters",
   clientMaySee: "an acknowledged write is lost",

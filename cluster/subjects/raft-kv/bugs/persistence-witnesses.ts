@@ -1,7 +1,7 @@
 import type { Witness } from "../../../interfaces/witness.ts";
 import { goOnWithout, growTail, killAmidSnapshots, ledByN1 } from "./witness-scripts.ts";
 
-/** A write is acknowledged; before the disks are done, the power fails everywhere. */
+/** A write is acknowledged, and all nodes lose power before it reaches their disks. */
 export const M21: Witness = ledByN1({}, (stage) => {
   stage.ok(stage.append("n1"));
   for (const node of stage.nodes) stage.disk(node, { slowMs: 50 });
@@ -12,7 +12,7 @@ export const M21: Witness = ledByN1({}, (stage) => {
   stage.ok(stage.append(stage.leader()));
 });
 
-/** n2 cannot write, and answers as if it had. It restarts, and n1 is gone. */
+/** n2 cannot write to its disk, but responds as if it had. Then n2 restarts, and n1 is gone. */
 export const M22: Witness = ledByN1({}, (stage) => {
   stage.ok(stage.append("n1"));
   stage.cut(["n1"], ["n3"]);
@@ -24,7 +24,7 @@ export const M22: Witness = ledByN1({}, (stage) => {
   goOnWithout(stage, "n1");
 });
 
-/** The power fails at n2 in the middle of a write. n2 is back, and n1 is gone. */
+/** n2 loses power in the middle of a write. Then n2 restarts, and n1 is gone. */
 export const M23: Witness = ledByN1({}, (stage) => {
   stage.split(["n1", "n2"]);
   for (let count = 0; count < 3; count++) stage.ok(stage.append("n1"));
@@ -37,7 +37,7 @@ export const M23: Witness = ledByN1({}, (stage) => {
   goOnWithout(stage, "n1");
 });
 
-/** n2 is killed in the middle of a snapshot, its disk being slow, and leads when n1 is gone. */
+/** n2, whose disk is slow, is killed while it takes a snapshot. It becomes leader when n1 is gone. */
 export const M24: Witness = ledByN1({ options: { snapshotEntriesMax: 5 } }, (stage) => {
   killAmidSnapshots(stage);
   stage.disk("n2", null);
@@ -46,11 +46,11 @@ export const M24: Witness = ledByN1({ options: { snapshotEntriesMax: 5 } }, (sta
   goOnWithout(stage, "n1");
 });
 
-/** n1 and n2 have a write. n2's log rots, n2 restarts, and n1 is gone. */
+/** n1 and n2 have a write. Then the log of n2 is corrupted, n2 restarts, and n1 is gone. */
 export const M25: Witness = ledByN1({ options: { inflightMax: 20 } }, (stage) => {
   stage.split(["n1", "n2"]);
   for (let count = 0; count < 3; count++) stage.ok(stage.append("n1"));
-  // What follows keeps the rot of those from being the end of the log, which would look torn.
+  // More entries keep the corruption away from the end of the log, where it would look like a torn write.
   stage.cut(["n2"], ["n1"]);
   for (let count = 0; count < 12; count++) {
     stage.append("n1");
@@ -68,7 +68,7 @@ export const M25: Witness = ledByN1({ options: { inflightMax: 20 } }, (stage) =>
   stage.leaveOut("n2");
 });
 
-/** n1 is cut off with a write that nobody else has, and restarts. */
+/** n1 is cut off with a write that no other node has, and restarts. */
 export const M26: Witness = ledByN1({}, (stage) => {
   growTail(stage, { uncommitted: 1, committed: 1 });
   stage.kill("n1");

@@ -10,7 +10,7 @@ function withDisk(env: NodeEnv, ports: Partial<Disk>): NodeEnv {
   return { ...env, disk: { ...env.disk, ...ports } };
 }
 
-/** A file with such a content is emptied when the node reads it. */
+/** Empties a file when the node reads it, if its content matches `isGivenUp`. */
 function emptyFiles(env: NodeEnv, isGivenUp: (content: FileContent) => boolean): NodeEnv {
   return withDisk(env, {
     read: (file, done) =>
@@ -21,7 +21,7 @@ function emptyFiles(env: NodeEnv, isGivenUp: (content: FileContent) => boolean):
   });
 }
 
-/** What is handed to the disk counts as durable, without waiting for the fsync. */
+/** A write counts as durable when it is submitted, without waiting for the fsync. */
 export const M21: Bug<Rules> = {
   breaks: "an append is answered before it is on disk",
   clientMaySee: "an acknowledged write is lost with the power",
@@ -37,7 +37,7 @@ export const M21: Bug<Rules> = {
     }),
 };
 
-/** A write that failed counts as done (the mistake of fsyncgate). */
+/** A failed write counts as successful, as in fsyncgate. */
 export const M22: Bug<Rules> = {
   breaks: "an error of the disk is ignored",
   clientMaySee: "an acknowledged write is lost, or a node cannot start again",
@@ -48,7 +48,7 @@ export const M22: Bug<Rules> = {
     }),
 };
 
-/** A log whose end is torn is dropped as a whole, term and vote included. */
+/** A log with a torn last write is dropped entirely, including the term and vote. */
 export const M23: Bug<Rules> = {
   breaks: "a torn last record costs the whole log",
   clientMaySee: "an acknowledged write is lost",
@@ -59,7 +59,7 @@ export const M23: Bug<Rules> = {
 const snapshotFile = "snapshot";
 const stateFile = "state";
 
-/** The snapshot's text is kept in a file of its own. */
+/** Stores the snapshot's state in a separate file. */
 function splitSnapshot(disk: Disk): Partial<Disk> {
   return {
     read: (file, done) =>
@@ -93,7 +93,7 @@ export const M24: Bug<Rules> = {
   wrap: (env) => withDisk(env, splitSnapshot(env.disk)),
 };
 
-/** A node that cannot read its log throws it away, and goes on under its name with an empty disk. */
+/** A node that cannot read its log discards it, and continues under the same name with an empty disk. */
 export const M25: Bug<Rules> = {
   breaks: "a node with an empty disk keeps its name and its vote",
   clientMaySee: "an acknowledged write is lost",
@@ -101,7 +101,7 @@ export const M25: Bug<Rules> = {
   wrap: (env) => emptyFiles(env, ({ kind }) => kind === "error" || kind === "corrupt"),
 };
 
-/** A node that starts takes all of its log for committed, and executes it. */
+/** At startup, a node treats its whole log as committed and applies it. */
 export const M26: Bug<Rules> = {
   breaks: "entries are executed at a restart that were never committed",
   clientMaySee: "a write that failed or is unknown is read, and then not; nodes differ for ever",

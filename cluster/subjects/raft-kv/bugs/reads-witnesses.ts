@@ -1,7 +1,7 @@
 import type { Witness } from "../../../interfaces/witness.ts";
 import { growTail, ledByN1 } from "./witness-scripts.ts";
 
-/** All restart. The new leader's disk is slow: it is read before it has committed anything. */
+/** All nodes restart. The new leader has a slow disk, and gets a read before it has committed anything. */
 export const M27: Witness = ledByN1({}, (stage) => {
   stage.ok(stage.append("n1"));
   stage.kill(...stage.nodes);
@@ -12,13 +12,13 @@ export const M27: Witness = ledByN1({}, (stage) => {
   stage.settle(stage.read("n1"));
 });
 
-/** n1 is cut off, believes to lead, and is read after its successor has written. */
+/** n1 is cut off and still believes that it is the leader. It gets a read after its successor has written. */
 export const M28: Witness = ledByN1({}, (stage) => {
   growTail(stage, { uncommitted: 0, committed: 1 });
   stage.settle(stage.read("n1", 300));
 });
 
-/** n2 leads before it knows that the last write is committed, and is read at once. */
+/** n2 becomes leader before it knows that the last write is committed, and immediately gets a read. */
 export const M29: Witness = ledByN1({}, (stage) => {
   stage.favour("n2");
   stage.run(200);
@@ -29,7 +29,7 @@ export const M29: Witness = ledByN1({}, (stage) => {
   stage.settle(stage.read("n2"));
 });
 
-/** n1 is cut off with a clock that was set back, and read by its lease when n2 has written. */
+/** n1 is cut off and its clock is set back. It serves a read under its lease after n2 has written. */
 export const M31: Witness = ledByN1({ options: { leaseReads: true } }, (stage) => {
   growTail(stage, { uncommitted: 0, committed: 1 });
   stage.clock("n1", { offsetMs: -60_000, rate: 1 });

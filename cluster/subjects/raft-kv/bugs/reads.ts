@@ -3,7 +3,7 @@ import { raftRules } from "../../../raft/core/safety-rules.ts";
 import { plantRule } from "../../plant-rule.ts";
 import type { Rules } from "../program.ts";
 
-/** A leader that has committed nothing since it started serves reads from what it has. */
+/** A leader that has committed nothing since it started serves reads from its local state. */
 export const M27: Bug<Rules> = {
   breaks: "the commit index of a restart is trusted by reads",
   clientMaySee: "a stale read, or the empty store, right after a restart",
@@ -15,7 +15,7 @@ export const M27: Bug<Rules> = {
   ),
 };
 
-/** A node that believes to lead answers reads from its own state, without asking anyone. */
+/** A node that believes that it is the leader serves reads from its local state, without contacting a quorum. */
 export const M28: Bug<Rules> = {
   breaks: "a leader serves reads without confirming that it still leads",
   clientMaySee: "a stale read: a value that was overwritten before the read began",
@@ -23,7 +23,7 @@ export const M28: Bug<Rules> = {
   plant: plantRule("raft", "isReadConfirmed", () => true),
 };
 
-/** A new leader takes its own commit index for the cluster's before it has committed anything. */
+/** A new leader treats its own commit index as the cluster's before it has committed anything. */
 export const M29: Bug<Rules> = {
   breaks: "ReadIndex before an entry of the own term is committed",
   clientMaySee: "a stale read right after an election",

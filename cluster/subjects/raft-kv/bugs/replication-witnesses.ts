@@ -2,8 +2,8 @@ import type { Witness } from "../../../interfaces/witness.ts";
 import { goOnWithout, growTail, ledByN1 } from "./witness-scripts.ts";
 
 /**
- * Figure 8: n1 leads, and has an entry on n1 and n2; n5 leads, with an entry of its own; n1 leads
- * again, and brings its old entry to n3; n5 leads again, and overwrites it.
+ * Figure 8: leader n1 has an entry on n1 and n2. n5 becomes leader and appends its own entry. n1 becomes leader again and
+ * replicates its old entry to n3. n5 becomes leader again and overwrites that entry.
  */
 export const M6: Witness = ledByN1(
   { shows: "invariant", nodes: 5, options: { batchEntriesMax: 1 } },
@@ -33,9 +33,7 @@ export const M6: Witness = ledByN1(
   },
 );
 
-/**
- * Requests arrive twice at n2, the second time after later ones; n3 has none of them. Then n1 is gone.
- */
+/** n2 receives duplicates of requests after later requests, and n3 receives none of them. Then n1 is gone. */
 export const M7: Witness = ledByN1({}, (stage) => {
   stage.cut(["n1"], ["n3"]);
   stage.shape(["n1"], ["n2"], { duplicatePermille: 1000, delayMaxMs: 40 });
@@ -44,9 +42,7 @@ export const M7: Witness = ledByN1({}, (stage) => {
   goOnWithout(stage, "n1");
 });
 
-/**
- * n1 has a tail of its own when it hears from n2 again, on a link that loses half of the messages.
- */
+/** n1 has a divergent log tail when n2 reaches it again, over a link that drops half of the messages. */
 export const M8: Witness = ledByN1({ shows: "invariant" }, (stage) => {
   growTail(stage, { uncommitted: 4, committed: 4 });
   stage.shape(["n2"], ["n1"], { lossPermille: 500 });
@@ -54,7 +50,7 @@ export const M8: Witness = ledByN1({ shows: "invariant" }, (stage) => {
   stage.run(1000);
 });
 
-/** n1 has a tail of its own, shorter than what n2 has written when n1 hears from it again. */
+/** n1 has a divergent log tail, which is shorter than what n2 has written when n2 reaches it again. */
 export const M9: Witness = ledByN1({}, (stage) => {
   growTail(stage, { uncommitted: 2, committed: 5 });
   stage.favour("n1");
@@ -66,7 +62,7 @@ export const M9: Witness = ledByN1({}, (stage) => {
   stage.run(100);
 });
 
-/** n2 answers what it got of n1; the next write did not reach it. Then n1 is gone. */
+/** n2 acknowledges one write from n1, but never receives the next. Then n1 is gone. */
 export const M13: Witness = ledByN1({}, (stage) => {
   stage.ok(stage.append("n1"));
   stage.cut(["n1"], ["n3"]);
@@ -78,7 +74,7 @@ export const M13: Witness = ledByN1({}, (stage) => {
   goOnWithout(stage, "n1");
 });
 
-/** n1 has entries on n2 that n3 overwrites. n1 leads again, and counts n2 for what it had. */
+/** n3 overwrites entries that n1 replicated to n2. n1 becomes leader again, and assumes that n2 still has them. */
 export const M14: Witness = ledByN1({ nodes: 5 }, (stage) => {
   stage.favour("n3");
   stage.run(200);
@@ -99,7 +95,7 @@ export const M14: Witness = ledByN1({ nodes: 5 }, (stage) => {
   goOnWithout(stage, "n1", "n4");
 });
 
-/** Two of five nodes go on by themselves. */
+/** Two of five nodes continue on their own. */
 export const M16: Witness = ledByN1({ nodes: 5 }, (stage) => {
   stage.favour("n3");
   stage.run(200);
@@ -109,7 +105,7 @@ export const M16: Witness = ledByN1({ nodes: 5 }, (stage) => {
   stage.ok(stage.append("n3"));
 });
 
-/** n2 has a write and n1, the leader, only seems to: it loses it with the power. */
+/** n2 has a write on disk. The leader n1 only appears to have it, and loses it in a power loss. */
 export const M17: Witness = ledByN1({}, (stage) => {
   stage.ok(stage.append("n1"));
   stage.cut(["n1"], ["n3"]);
@@ -134,7 +130,7 @@ export const M18: Witness = ledByN1({ shows: "invariant" }, (stage) => {
   }
 });
 
-/** n1 leads alone, and acknowledges. */
+/** n1 acknowledges a write while it is an isolated leader. */
 export const M20: Witness = ledByN1({}, (stage) => {
   growTail(stage, { uncommitted: 1, committed: 1 });
 });

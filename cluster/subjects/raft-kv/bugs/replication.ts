@@ -15,7 +15,7 @@ export const M6: Bug<Rules> = {
   plant: plantRule("raft", "isCommittable", () => true),
 };
 
-/** Every AppendEntries with entries cuts the log behind them, also when nothing conflicts. */
+/** Every AppendEntries with entries truncates the log after them, even if nothing conflicts. */
 export const M7: Bug<Rules> = {
   breaks: "a follower truncates what a later request has added",
   clientMaySee: "an acknowledged write is lost",
@@ -23,7 +23,7 @@ export const M7: Bug<Rules> = {
   plant: plantRule("raft", "heldCount", () => 0),
 };
 
-/** A follower commits up to the leader's commit index, whatever the request has verified. */
+/** A follower commits up to the leader's commit index, even beyond the entries that the request verified. */
 export const M8: Bug<Rules> = {
   breaks: "a follower commits entries of its own that the leader has not confirmed",
   clientMaySee:
@@ -43,7 +43,7 @@ export const M9: Bug<Rules> = {
   plant: plantRule("raft", "matchesLog", (log, { prevLogIndex }) => prevLogIndex <= log.lastIndex),
 };
 
-/** An answer of a follower counts for all that was sent to it, also for what was lost. */
+/** A follower's response counts for everything that was sent to it, including lost requests. */
 export const M13: Bug<Rules> = {
   breaks: "a leader takes what it has sent for what has arrived",
   clientMaySee: "an acknowledged write is lost",
@@ -53,7 +53,7 @@ export const M13: Bug<Rules> = {
   ),
 };
 
-/** A leader that is elected again believes what it knew of its followers when it led before. */
+/** A re-elected leader keeps its followers' progress from its previous term as leader. */
 export const M14: Bug<Rules> = {
   breaks: "`matchIndex` is not reset on election",
   clientMaySee: "an acknowledged write is lost, or a follower is never caught up",
@@ -61,7 +61,7 @@ export const M14: Bug<Rules> = {
   plant: plantRule("raft", "initialMatch", (before) => before?.matchIndex ?? 0),
 };
 
-/** Half of the members, rounded down, is taken for a majority. */
+/** Half of the members, rounded down, counts as a majority. */
 export const M16: Bug<Rules> = {
   breaks: "a quorum is one node too few",
   clientMaySee: "split brain: acknowledged writes are lost, reads are stale",
@@ -86,7 +86,7 @@ const shareBatch: RaftRules["batch"] = (log, first, options) => {
   return entries;
 };
 
-/** All requests share one array of entries: the next one changes those that have not left. */
+/** All requests share one array of entries, so each request modifies those that have not been sent yet. */
 export const M18: Bug<Rules> = {
   breaks: "the entries of a request change after it was handed over",
   clientMaySee:
@@ -95,7 +95,7 @@ export const M18: Bug<Rules> = {
   plant: plantRule("raft", "batch", shareBatch),
 };
 
-/** The leader executes an entry, and answers for it, as soon as its own log has it. */
+/** The leader applies and acknowledges an entry as soon as the entry is in its own log. */
 export const M20: Bug<Rules> = {
   breaks: "a leader executes and answers writes before a majority has them",
   clientMaySee: "an acknowledged write is lost, or a write that never happened is read",

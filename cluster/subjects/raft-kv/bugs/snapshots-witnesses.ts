@@ -1,10 +1,7 @@
 import type { Witness } from "../../../interfaces/witness.ts";
 import { goOnWithout, growTail, killAmidSnapshots, ledByN1 } from "./witness-scripts.ts";
 
-/**
- * The answer to an append is lost. Everybody makes a snapshot and restarts before the client sends it
- * again.
- */
+/** The response to an append is lost. All nodes take a snapshot and restart before the client retries. */
 export const M34: Witness = ledByN1({ options: { snapshotEntriesMax: 5 } }, (stage) => {
   stage.loseMessages("n1", { requestsPermille: 0, repliesPermille: 1000 });
   const call = stage.append("n1", 6000);
@@ -20,7 +17,7 @@ export const M34: Witness = ledByN1({ options: { snapshotEntriesMax: 5 } }, (sta
   stage.ok(call, stage.read("n1"));
 });
 
-/** n3 gets a snapshot, and again, later: the second copy was on its way while n3 went on. */
+/** n3 receives a snapshot, makes progress, and then receives a delayed duplicate of the snapshot. */
 export const M38: Witness = ledByN1(
   { shows: "invariant", options: { snapshotEntriesMax: 10 } },
   (stage) => {
@@ -39,7 +36,7 @@ export const M38: Witness = ledByN1(
   },
 );
 
-/** n1 has a long tail of its own. n2 has committed less, and made a snapshot of it. */
+/** n1 has a long divergent log tail. n2 has committed fewer entries, and has taken a snapshot of them. */
 export const M40: Witness = ledByN1(
   { shows: "invariant", options: { snapshotEntriesMax: 5, inflightMax: 20 } },
   (stage) => {
@@ -49,7 +46,7 @@ export const M40: Witness = ledByN1(
   },
 );
 
-/** n2 is killed in the middle of a compaction; its disk is slow. */
+/** n2, whose disk is slow, is killed in the middle of a compaction. */
 export const M42: Witness = ledByN1(
   { shows: "exit", options: { snapshotEntriesMax: 5 } },
   (stage) => {
@@ -58,8 +55,8 @@ export const M42: Witness = ledByN1(
 );
 
 /**
- * n2 leads a new term and commits what n1 began in the old one. n3 catches up an entry at a time, and
- * makes a snapshot before it has come to the new term's own entries.
+ * n2 is the leader of a new term and commits the entries that n1 appended in the old term. n3 catches up one entry at a time,
+ * and takes a snapshot before it reaches the entries of the new term.
  */
 export const S5: Witness = ledByN1(
   {

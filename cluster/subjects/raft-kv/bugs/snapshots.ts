@@ -2,7 +2,7 @@ import type { Bug } from "../../../interfaces/program.ts";
 import { plantRule } from "../../plant-rule.ts";
 import type { Rules } from "../program.ts";
 
-/** A snapshot holds the store without the sessions of its clients. */
+/** A snapshot contains the store but not the clients' sessions. */
 export const M34: Bug<Rules> = {
   breaks: "what was executed is forgotten with the log",
   clientMaySee: "a duplicate append",
@@ -11,7 +11,7 @@ export const M34: Bug<Rules> = {
   plant: plantRule("machine", "savedSessions", () => []),
 };
 
-/** A snapshot is installed whatever the node has executed already. */
+/** A node installs a snapshot even if it has already applied later entries. */
 export const M38: Bug<Rules> = {
   breaks: "an older snapshot takes the place of a newer state",
   clientMaySee: "an acknowledged write is lost, or a stale read",
@@ -19,7 +19,7 @@ export const M38: Bug<Rules> = {
   plant: plantRule("raft", "isSnapshotNeeded", () => true),
 };
 
-/** A node keeps what its log holds after a snapshot, though it is of another history. */
+/** A node keeps the log entries that follow a snapshot, even if its log conflicts with the snapshot. */
 export const M40: Bug<Rules> = {
   breaks: "a conflicting suffix is kept after a snapshot (fig. 13, 6)",
   clientMaySee:
@@ -32,7 +32,7 @@ export const M40: Bug<Rules> = {
   ),
 };
 
-/** The log is cut before the snapshot that holds what was cut is on disk. */
+/** The log is compacted before the snapshot that replaces the entries is on disk. */
 export const M42: Bug<Rules> = {
   breaks: "the log is replaced before the snapshot",
   clientMaySee: "nothing but a node that cannot start again; with a majority of them, no answers",
@@ -40,7 +40,7 @@ export const M42: Bug<Rules> = {
   plant: plantRule("raft", "compactionOrder", () => ["log", "snapshot"]),
 };
 
-/** A node writes its own term on a snapshot, not that of the last entry in it. */
+/** A node labels a snapshot with its current term instead of the term of the snapshot's last entry. */
 export const S5: Bug<Rules> = {
   breaks: "a snapshot says that it ends in the node's current term",
   clientMaySee: "an acknowledged write is lost after a candidate with only a snapshot has won",

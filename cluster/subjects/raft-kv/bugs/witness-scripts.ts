@@ -1,6 +1,6 @@
 import type { Stage, Witness } from "../../../interfaces/witness.ts";
 
-/** A script that begins when n1 leads; three nodes show an anomaly unless it says otherwise. */
+/** Builds a witness that starts when n1 is the leader. By default, it uses three nodes and shows an anomaly. */
 export function ledByN1(
   setting: Partial<Omit<Witness, "play">>,
   play: (stage: Stage) => void,
@@ -17,7 +17,7 @@ export function ledByN1(
   };
 }
 
-/** n1 leads and is cut off with a tail of its own; n2 leads the others and commits. */
+/** Cuts off the leader n1 with a divergent log tail, while n2 leads the other nodes and commits. */
 export function growTail(
   stage: Stage,
   { uncommitted, committed }: { readonly uncommitted: number; readonly committed: number },
@@ -30,14 +30,14 @@ export function growTail(
   for (let count = 0; count < committed; count++) stage.ok(stage.append("n2"));
 }
 
-/** Kills nodes; the others, all links whole, elect a leader and write. */
+/** Kills nodes and heals all links. The remaining nodes then elect a leader and write. */
 export function goOnWithout(stage: Stage, ...nodes: readonly string[]): void {
   stage.kill(...nodes);
   stage.join();
   stage.ok(stage.append(stage.leader()));
 }
 
-/** n2, whose disk is slow, is killed again and again while it takes a snapshot. */
+/** Repeatedly kills n2, whose disk is slow, while it takes a snapshot. */
 export function killAmidSnapshots(stage: Stage): void {
   stage.disk("n2", { slowMs: 30 });
   for (let count = 0; count < 5; count++) {
