@@ -2,43 +2,43 @@ import type { ClockSetting, Link } from "../cluster/interfaces/control.ts";
 import type { NodeName } from "../cluster/interfaces/node-env.ts";
 
 /**
- * What one instance of a fault does to the cluster: marks, and the nodes or links that bear each.
- * Quorums, the limits of what Raft survives and the choice of the next targets are judged by it.
- * Histories and `schedule.yaml` hold it in this form.
+ * The effect of one fault instance on the cluster. Each key is a mark that lists the affected nodes or links. Quorums, the
+ * limits of what Raft survives and the choice of later targets are computed from effects. Histories and `schedule.yaml` store
+ * effects in this form.
  */
 export type Effect = {
-  /** Stopped, or may stop at any moment. */
+  /** Nodes that are stopped, or may stop at any moment. */
   readonly down?: readonly NodeName[];
   readonly paused?: readonly NodeName[];
-  /** Nothing arrives: dropped, or held back until heal. */
+  /** Links that deliver nothing: messages are dropped, or held until the heal. */
   readonly cut?: readonly Link[];
   readonly skewed?: readonly { readonly node: NodeName; readonly setting: ClockSetting }[];
-  /** Links that delay and reorder. */
+  /** Links that delay and reorder messages. */
   readonly slow?: readonly Link[];
-  /** Links that lose and duplicate. */
+  /** Links that lose and duplicate messages. */
   readonly lossy?: readonly Link[];
-  /** Links whose connections break again and again. */
+  /** Links whose connections are reset repeatedly. */
   readonly reset?: readonly Link[];
-  /** Nodes whose disk does something wrong. */
+  /** Nodes with a disk fault. */
   readonly disks?: readonly NodeName[];
-  /** Voters no more, until heal: whatever they hold or say counts for nothing. */
+  /** Nodes that are not voters until the heal. Their data and votes do not count. */
   readonly away?: readonly NodeName[];
-  /** Who is to lead: nothing stops. */
+  /** The node that is to become the leader. No node stops. */
   readonly leads?: readonly NodeName[];
-  /** Given an order of their system file: nothing stops. */
+  /** Nodes that run an admin command from the system file. No node stops. */
   readonly ordered?: readonly NodeName[];
-  /** Their disks have lost what they promised, so they never come back in this run. */
+  /** Nodes that lost durable data and therefore never restart in this run. */
   readonly retired?: readonly NodeName[];
-  /** Their disks have lost what they promised, and they come back nevertheless. */
+  /** Nodes that lost durable data but restart anyway. */
   readonly forgets?: readonly NodeName[];
 };
 
 export type Mark = keyof Effect;
 
-/** What bears a mark: a node, a link, or a node and how its clock lies. */
+/** An entry under a mark: a node, a link, or a node with its clock skew. */
 type Bearer<M extends Mark> = NonNullable<Effect[M]>[number];
 
-/** All that bear this mark by any of these effects, in order; one that bears it twice comes twice. */
+/** The entries under `mark` in all of the effects, in order and including duplicates. */
 export function marked<M extends Mark>(effects: readonly Effect[], mark: M): Bearer<M>[] {
   const bearers: Bearer<M>[] = [];
   for (const effect of effects) {
@@ -48,7 +48,7 @@ export function marked<M extends Mark>(effects: readonly Effect[], mark: M): Bea
   return bearers;
 }
 
-/** The effect without these nodes and their links. Every mark stays, if only on nobody. */
+/** The effect without these nodes and their links. Every mark is kept, even if its list becomes empty. */
 export function withoutNodes(effect: Effect, nodes: ReadonlySet<NodeName>): Effect {
   const isLeft = (bearer: Bearer<Mark>): boolean => {
     if (typeof bearer === "string") return !nodes.has(bearer);

@@ -6,7 +6,7 @@ import type { FaultRun } from "./fault-run.ts";
 
 const nobody: ReadonlySet<NodeName> = new Set();
 
-/** The instances that are under way, and what is left for ever of those that were injected. */
+/** Tracks the fault instances in progress, and the permanent effects of all injected instances. */
 export class ActiveFaults {
   readonly #runs = new Set<FaultRun>();
   readonly #lastingById = new Map<string, Effect>();
@@ -27,20 +27,20 @@ export class ActiveFaults {
     this.#runs.delete(run);
   }
 
-  /** Its injection begins: whatever no heal takes away is there from now on. */
+  /** Records the effects that no heal can undo. Called when the injection begins. */
   keepLasting({ id, instance }: FaultRun): void {
     const lasting = lastingOf(instance.effect);
     if (lasting !== null) this.#lastingById.set(id, lasting);
   }
 
-  /** Heals each as soon as possible. */
+  /** Heals every instance as soon as possible. */
   endAll(): void {
     for (const run of this.#runs) run.end();
   }
 
   /**
-   * What lasts, and the effects of all that are under way: those whose targets are only reserved
-   * included, unless only those count that have begun and are not healed.
+   * The permanent effects plus those of all instances in progress, including instances that have only reserved their targets.
+   * With `isInjected`, an instance in progress counts only from its injection until it is healed.
    */
   effects({ isInjected = false }: { readonly isInjected?: boolean } = {}): Effect[] {
     const effects = [...this.#lastingById.values()];
@@ -61,7 +61,7 @@ export class ActiveFaults {
     );
   }
 
-  /** What else has begun and is not healed. */
+  /** The other instances that are injected and not yet healed. */
   othersThan(run: FaultRun): Instance[] {
     const others: Instance[] = [];
     for (const other of this.#runs) {
@@ -70,13 +70,13 @@ export class ActiveFaults {
     return others;
   }
 
-  /** Nodes that others than this instance keep from ever coming back. */
+  /** The nodes that other instances have permanently taken out of the cluster. */
   goneBut(id: string): ReadonlySet<NodeName> {
     if (this.#lastingById.size === 0) return nobody;
     const others = [...this.#lastingById].flatMap(([other, effect]) =>
       other === id ? [] : effect,
     );
-    // One that forgets may find out, and stay away.
+    // A node that lost data may detect the loss and refuse to start.
     return new Set([...marked(others, "retired"), ...marked(others, "forgets")]);
   }
 }

@@ -28,7 +28,7 @@ export type Simulated = {
 export type Started = Pick<SimulatorTiming, "seed" | "start"> &
   Recorded & {
     readonly run: Pick<FaultRun, "isToldToHeal" | "begin" | "heal">;
-    /** Since the nemesis started. */
+    /** Measured from the start of the nemesis. */
     readonly startedNs: number;
   };
 

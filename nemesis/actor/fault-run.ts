@@ -5,54 +5,54 @@ import { EffectProof, type ProofOptions } from "../probes/effect-proof.ts";
 import { disturbs, isHidden, withoutGone } from "../probes/visible-part.ts";
 import { type NemesisFunction, tooLate } from "../verdict/fault-records.ts";
 
-/** Between two looks, and between two tries of anything else. */
+/** The interval between probes, and between all other retries. */
 export const againMs = 250;
 /** How long an effect may take to go away after its heal. */
 const outliveMs = 20_000;
-/** The same for nodes that were down: a store starts again amid the load, and may have to catch up before it answers. */
+/** The same limit for nodes that were down. They restart under load, and may have to catch up before they respond. */
 const restartDefaultMs = 60_000;
 const looksBeforeMax = 3;
-/** Between two tries of a look ahead, while another fault hides its targets. */
+/** The retry interval of the baseline probe while another fault hides the targets. */
 const hiddenMs = 1;
 
 /**
- * `looking`: its targets are reserved, nothing has been done. `active`: from the moment the
- * injection begins until the heal is complete. `verifying`: until the effect is seen to be gone.
+ * `looking`: the targets are reserved, but nothing is injected yet. `active`: from the start of the injection until the heal
+ * is complete. `verifying`: until a probe confirms that the effect is gone.
  */
 export type Phase = "looking" | "active" | "verifying" | "finished";
 
 export type FaultRunOptions = ProofOptions & {
   readonly id: string;
-  /** When it is injected, in nanoseconds of the clock; null: as soon as it was looked at; `told`: by `begin`. */
+  /** When to inject, in clock nanoseconds. Null: right after the baseline probe. `told`: when `begin` is called. */
   readonly atNs: number | null | "told";
   /** Whether it is probed before its injection even while another fault hides its targets. */
   readonly probesHidden?: boolean;
-  /** Who led when its targets were chosen, where that is to be told. */
+  /** The leader when the targets were chosen, if it should be recorded. */
   readonly leader?: NodeName;
-  /** When the heal begins; infinite: only by `end` or `heal`. */
+  /** When the heal begins. If infinite, only `end` or `heal` starts it. */
   readonly untilNs: number;
   /** The `timeouts.restart` of a system file; absent for a built-in subject. */
   readonly restartMs?: number | undefined;
-  /** Whether no heal can be expected to succeed any more: one that fails is not tried again. */
+  /** Whether heals can no longer be expected to succeed. A failed heal is then not retried. */
   readonly isGivenUp: () => boolean;
   readonly emit: (f: NemesisFunction, value: Observation) => void;
-  /** After every change of `phase`. */
+  /** Called after every change of `phase`. */
   readonly onPhase: (run: FaultRun) => void;
 };
 
-/** Calls at this time of the clock, or at once if the time has passed. */
+/** Runs `call` at this clock time, or immediately if the time has passed. */
 export function atMoment(clock: Clock, ns: number, call: () => void): Timer {
-  // Half a nanosecond less: a clock of whole ones rounds up, and milliseconds are no whole ones.
+  // Subtract half a nanosecond: the delay in milliseconds is inexact, and an integer clock rounds up.
   return clock.setTimer(Math.max(0, ns - clock.now() - 0.5) / 1e6, call);
 }
 
-/** One instance of a fault: when it is looked at, injected, healed and judged. */
+/** The life cycle of one fault instance: probe, inject, heal and verify. */
 export class FaultRun {
   readonly id: string;
   readonly fault: string;
   readonly instance: Instance;
   phase: Phase = "looking";
-  /** Whether a look has seen the effect. */
+  /** Whether a probe has observed the effect. */
   isEffective = false;
   /** When the injection and the heal were complete, in nanoseconds of the clock; null before that. */
   injectedNs: number | null = null;
@@ -64,15 +64,15 @@ export class FaultRun {
   #isDue = false;
   #isInjecting = false;
   #isHealing = false;
-  /** Whether `begin` has told it to inject, or `heal` to heal whatever was seen; and whom to call once that is done. */
+  /** Whether `begin` or `heal` was called, and the callback to run when that action completes. */
   #isToldToBegin = false;
   #isToldToHeal = false;
   #told: (() => void) | null = null;
-  /** Whether a look has come to its end while it was active. */
+  /** Whether a probe finished while the fault was active. */
   #wasLookedAt = false;
   #injectError: Error | null = null;
   #dueTimer: Timer | null = null;
-  /** When it was due to end, once it was. */
+  /** When the fault became due to end, or null before that. */
   #dueNs: number | null = null;
 
   constructor(options: FaultRunOptions) {
@@ -83,7 +83,7 @@ export class FaultRun {
     this.#proof = new EffectProof(options);
   }
 
-  /** Whether it is active, and no look has seen its effect yet. */
+  /** Whether the fault is active and no probe has observed its effect yet. */
   get isUnproven(): boolean {
     return this.phase === "active" && !this.#isSeen;
   }
@@ -99,14 +99,14 @@ export class FaultRun {
     else if (atNs === "told") this.#lookAhead();
     else {
       this.#dueTimer = this.#at(atNs, () => {
-        // A look that has begun is waited for.
+        // Wait for a probe that is in flight.
         if (!this.#isLooking) this.#inject();
       });
       this.#lookAhead();
     }
   }
 
-  /** Injects at once, or after the look that has begun. `done` when that is over; the same below. */
+  /** Injects now, or after the probe in flight. Calls `done` when the action completes, as `heal` does. */
   begin(done: () => void): void {
     if (this.phase !== "looking") {
       done();
@@ -117,7 +117,7 @@ export class FaultRun {
     if (!this.#isLooking) this.#inject();
   }
 
-  /** Heals now, whether or not a look has seen the effect. One that has not begun never does. */
+  /** Heals now, whether or not a probe has observed the effect. A fault that is not yet injected is cancelled. */
   heal(done: () => void): void {
     if (this.phase !== "active" || this.#isHealing) {
       this.end();
@@ -131,8 +131,8 @@ export class FaultRun {
   }
 
   /**
-   * Heals as soon as possible: at once, or after one more look when none has seen the effect yet.
-   * Nothing is injected if it had not begun.
+   * Heals as soon as possible: immediately, or after one more probe if none has observed the effect yet. A fault that is not
+   * yet injected is cancelled.
    */
   end(): void {
     if (this.#isDue) return;
@@ -148,7 +148,7 @@ export class FaultRun {
     else if (!this.#isLooking) this.#lookDuring();
   }
 
-  /** A look that finds something there already is repeated: a busy node may have missed it. */
+  /** Repeats a baseline probe that already shows the effect, because a busy node may have missed the probe. */
   #lookBefore(count: number): void {
     this.#proof.lookBefore((isClean) => {
       if (this.#isDue) this.#abandon();
@@ -157,7 +157,7 @@ export class FaultRun {
     });
   }
 
-  /** Of a script, which says when: looks until then, until all of it is seen and nothing is there. */
+  /** For a scripted fault: probes until all targets are visible and clean, or until the injection is due. */
   #lookAhead(): void {
     if (this.phase !== "looking") return;
     const { clock } = this.#options.context;
@@ -207,7 +207,7 @@ export class FaultRun {
     });
   }
 
-  /** Looks until the effect is seen, or until the heal is due. */
+  /** Probes until the effect is observed or the heal is due. */
   #lookDuring(): void {
     if (this.#isHealing || this.#isLooking) return;
     this.#isLooking = true;
@@ -229,7 +229,7 @@ export class FaultRun {
     this.#tryHeal(this.#deadlineNs());
   }
 
-  /** A heal that fails is tried again, as long as an effect may outlive a heal. */
+  /** Retries a failed heal, with the same time limit that an effect has to go away. */
   #tryHeal(deadlineNs: number): void {
     const { context, emit, fault, instance } = this.#options;
     fault.heal(context, instance, (error) => {
@@ -245,7 +245,7 @@ export class FaultRun {
     });
   }
 
-  /** Looks until nothing of the effect is left. While another fault hides it, no time is lost. */
+  /** Probes until the effect is gone. The time limit restarts while another fault hides the targets. */
   #lookAfter(deadlineNs: number): void {
     const left = withoutGone(this.instance, this.#options.gone());
     if (left === null) {
@@ -279,7 +279,7 @@ export class FaultRun {
     );
   }
 
-  /** A node may end itself after its disk was mended, by a write that had failed before. */
+  /** A node may crash after its disk was healed, because of a write that failed earlier. */
   #healAgain(deadlineNs: number): void {
     const { context, fault, instance } = this.#options;
     fault.heal(context, instance, () => this.#lookAfter(deadlineNs));
@@ -321,7 +321,7 @@ export class FaultRun {
     return this.#options.context.clock.now() + withinMs * 1e6;
   }
 
-  /** A cluster that others disturb may have no leader to carry out an order: no time is lost. */
+  /** Restarts the time limit while other faults are active, since there may be no leader to run an admin command. */
   #extended(deadlineNs: number): number {
     const { fault, others } = this.#options;
     return fault.needs === "orders" && others().some(disturbs) ? this.#deadlineNs() : deadlineNs;

@@ -3,7 +3,7 @@ import type { Instance } from "../fault.ts";
 import type { ScriptStep } from "../plan/nemesis-spec.ts";
 import { beginRun, entry, everything } from "../testing/begin-run.ts";
 
-// Faults whose heal is not the end of it: nodes that lost data, and orders that must be taken back.
+// Faults that need more than a simple heal: nodes that lost data, and admin commands that must be reverted.
 
 t.test("nodes that lost data never come back, and are no more than a minority", async (t) => {
   for (let seed = 0; seed < 20; seed++) {
@@ -41,7 +41,7 @@ t.test("nodes that lost data never come back, and are no more than a minority", 
 });
 
 t.test(
-  "a node that will stay away is whole before: its disk is broken without delay",
+  "a node that will never restart is healthy at the baseline, so its disk fails without delay",
   async (t) => {
     const parameters = { nodes: "leader", kind: ["lost-writes", "misdirected-writes"] };
     const run = beginRun({ faults: [entry("disk", parameters, [10_000, 2000])] });
@@ -54,7 +54,7 @@ t.test(
   },
 );
 
-t.test("with atlas: beyond, nodes come back without what they promised", async (t) => {
+t.test("with atlas: beyond, nodes restart after losing durable data", async (t) => {
   const faults = [entry("wipe", { nodes: "majority" }, [10_000, 2000])];
   const within = beginRun({ faults }).finish();
   t.ok(within.every(({ skipped }) => skipped?.includes("without what it promised")));
@@ -62,7 +62,7 @@ t.test("with atlas: beyond, nodes come back without what they promised", async (
   t.ok(beyond.some(({ effective, healed }) => effective === true && healed === true));
 });
 
-t.test("a heal that is an order waits for a cluster that can carry it out", async (t) => {
+t.test("a heal that needs an admin command waits until the cluster can run it", async (t) => {
   const inject = (
     atMs: number,
     id: string,

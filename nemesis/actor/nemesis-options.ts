@@ -9,11 +9,11 @@ import type { Requests, Simulated } from "./exact-replay.ts";
 
 export type NemesisOptions = Requests & {
   readonly spec: NemesisSpec;
-  /** Length of the run from now on. Infinite: a sequential schedule ends it. */
+  /** The remaining length of the run. If infinite, a sequential schedule ends the run. */
   readonly durationMs: number;
   /** The `timeouts.restart` of a system file. With it, a killed node counts as down until it is ready again. */
   readonly restartMs?: number | undefined;
-  /** What a sequential schedule needs in addition. */
+  /** Additional options for a sequential schedule. */
   readonly sequence?: {
     readonly leadership: Leadership;
     readonly recoveryMs: number;
@@ -23,12 +23,12 @@ export type NemesisOptions = Requests & {
   readonly rng: Rng;
   readonly faults: ReadonlyMap<string, Fault>;
   readonly control: Control;
-  /** Who votes when all is well; all nodes when absent. */
+  /** The voters of the healthy cluster. Default: all nodes. */
   readonly voters?: readonly NodeName[];
   readonly clock: Clock;
   readonly simulated?: Simulated | undefined;
-  /** Into the history, which adds `index` and `time`. */
+  /** Appends a line to the history, which adds `index` and `time`. */
   readonly record: (line: NemesisLine) => void;
-  /** One short line each; null when nobody watches. */
+  /** Receives short progress lines. Null if progress is not shown. */
   readonly onProgress: ((line: string) => void) | null;
 };

@@ -8,35 +8,32 @@ import { beginRun, entry, everything, faults } from "../testing/begin-run.ts";
 import { fiveNodes } from "../testing/fake-cluster.ts";
 import { type FaultRecord, faultRecords } from "../verdict/fault-records.ts";
 
-/** Raft does not survive it, so that it is skipped within what it must survive. */
+/** Raft does not survive these faults, so `atlas: within` skips them. */
 const beyond = new Set(["wipe"]);
 
-t.test(
-  "every kind of fault is seen to take effect, and nothing of it is left at the end",
-  async (t) => {
-    for (let seed = 0; seed < 10; seed++) {
-      const run = beginRun({ faults: everything }, { seed, durationMs: 120_000 });
-      const records = run.finish();
+t.test("every type of fault takes effect and is fully healed at the end", async (t) => {
+  for (let seed = 0; seed < 10; seed++) {
+    const run = beginRun({ faults: everything }, { seed, durationMs: 120_000 });
+    const records = run.finish();
 
-      for (const kind of [...faults.keys()].filter((kind) => !beyond.has(kind))) {
-        const own = records.filter(({ fault }) => fault === kind);
-        t.ok(
-          own.some(({ effective }) => effective === true),
-          `seed ${seed}: ${kind}`,
-        );
-      }
-      const left = records.filter(({ healed, skipped }) => healed !== true && skipped === null);
-      t.same(
-        left.map(({ id, evidence }) => `${id} ${evidence}`),
-        [],
-        `seed ${seed}: all healed`,
+    for (const kind of [...faults.keys()].filter((kind) => !beyond.has(kind))) {
+      const own = records.filter(({ fault }) => fault === kind);
+      t.ok(
+        own.some(({ effective }) => effective === true),
+        `seed ${seed}: ${kind}`,
       );
-      t.ok(run.cluster.isWhole(), `seed ${seed}: whole`);
     }
-  },
-);
+    const left = records.filter(({ healed, skipped }) => healed !== true && skipped === null);
+    t.same(
+      left.map(({ id, evidence }) => `${id} ${evidence}`),
+      [],
+      `seed ${seed}: all healed`,
+    );
+    t.ok(run.cluster.isWhole(), `seed ${seed}: whole`);
+  }
+});
 
-t.test("only what the driver can do to frames is recorded", async (t) => {
+t.test("only the frame faults that the driver supports are recorded", async (t) => {
   const ofLoss = (loss: number): readonly FaultRecord[] =>
     beginRun(
       { faults: [entry("lossy-links", { loss, duplicates: 100 }, [9000, 3000])] },
@@ -92,7 +89,7 @@ t.test(
 );
 
 t.test(
-  "a window without a target is tried until its end, then skipped with a reason",
+  "a fault without a target is retried until its window ends, then skipped with a reason",
   async (t) => {
     const run = beginRun(
       {
@@ -112,7 +109,7 @@ t.test(
   },
 );
 
-t.test("a kind that can never take effect does not crowd a long run", async (t) => {
+t.test("a fault that can never take effect does not fill a long run with retries", async (t) => {
   const unseen = entry("clock", { offset: 5 }, [500, 100]);
   const [one, four] = [60_000, 240_000].map(
     (durationMs) => beginRun({ faults: [unseen] }, { durationMs }).finish().length,
@@ -183,7 +180,7 @@ t.test("an effect that outlives its heal is recorded as not healed", async (t) =
   t.match(record, { effective: true, healed: false });
 });
 
-t.test("a store that takes long to start again after a kill is waited for", async (t) => {
+t.test("the nemesis waits for a system that restarts slowly after a kill", async (t) => {
   const kill = faults.get("kill");
   if (kill === undefined) throw new Error("there is a fault kill");
   const slow: Fault = {
@@ -198,7 +195,7 @@ t.test("a store that takes long to start again after a kill is waited for", asyn
   t.match(record, { effective: true, healed: true });
 });
 
-t.test("nobody waits for a heal of nodes that are out of reach", async (t) => {
+t.test("the nemesis does not wait to heal unreachable nodes", async (t) => {
   const run = beginRun({ faults: everything }, { durationMs: 60_000 });
   run.cluster.clock.run(30_000);
   run.cluster.failing = () => new Error("the engine has not answered");
@@ -217,7 +214,7 @@ t.test("nobody waits for a heal of nodes that are out of reach", async (t) => {
   );
 });
 
-t.test("what is still there after its heal is healed again", async (t) => {
+t.test("an effect that remains after its heal is healed again", async (t) => {
   const pause = faults.get("pause");
   if (pause === undefined) throw new Error("there is a fault pause");
   let healCount = 0;
@@ -249,7 +246,7 @@ t.test("stop does not wait for the end of a window", async (t) => {
 
 const isolated = { cut: isolate(fiveNodes, "n1") };
 
-/** A script of two instances: from, until, and what it does. */
+/** Builds a script. Each instance is given as its name, start, end and effect. */
 function scriptFrom(steps: readonly (readonly [string, number, number, Effect])[]): ScriptStep[] {
   return steps.flatMap(([fault, fromMs, untilMs, effect], at): ScriptStep[] => {
     const id = `${fault}-${at + 1}`;
@@ -261,7 +258,7 @@ function scriptFrom(steps: readonly (readonly [string, number, number, Effect])[
   });
 }
 
-t.test("a heal is not called failed while another fault hides what is left", async (t) => {
+t.test("a heal is not reported as failed while another fault hides its targets", async (t) => {
   const script = scriptFrom([
     ["partition", 2000, 6000, isolated],
     ["kill", 4000, 25_000, { down: ["n1"] }],
@@ -273,7 +270,7 @@ t.test("a heal is not called failed while another fault hides what is left", asy
   ]);
 });
 
-t.test("a link that two partitions cut is looked at when the last of them heals", async (t) => {
+t.test("a link that two partitions cut is probed when the last of them heals", async (t) => {
   const script = scriptFrom([
     ["partition", 2000, 9000, isolated],
     ["partition", 4000, 25_000, { cut: [...isolated.cut, { from: "n2", to: "n3" }] }],
@@ -287,7 +284,7 @@ t.test("a link that two partitions cut is looked at when the last of them heals"
   ]);
 });
 
-t.test("what happened can be played again exactly", async (t) => {
+t.test("a recorded schedule can be replayed exactly", async (t) => {
   const first = beginRun({ faults: everything }, { seed: 8 });
   const happened = first.finish();
   const script = scriptOf(first.nemesis.records());
@@ -297,13 +294,13 @@ t.test("what happened can be played again exactly", async (t) => {
 
   const done = ({ targets, detail, effect, id }: FaultRecord) => ({ targets, detail, effect, id });
   const injected = happened.filter(({ injectedAt }) => injectedAt !== null);
-  // The look before takes its time again, and not the same for every fault.
+  // The baseline probe takes time in the replay too, and that time differs between faults.
   const byId = (a: FaultRecord, b: FaultRecord): number => (a.id < b.id ? -1 : 1);
   t.same(replayed.sort(byId).map(done), injected.sort(byId).map(done));
   t.ok(second.cluster.isWhole());
 });
 
-t.test("a clock that jumps there and back is seen, and stays true after heal", async (t) => {
+t.test("a strobing clock is detected, and is correct after the heal", async (t) => {
   const parameters = { nodes: "leader", offset: 60_000, strobe: { from: 200, to: 400 } };
   const run = beginRun({ faults: [entry("clock", parameters, [10_000, 5000])] });
   const records = run.finish();

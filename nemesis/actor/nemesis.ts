@@ -23,9 +23,9 @@ import { SequenceRunner } from "./sequence-runner.ts";
 import { createSharedControl, type SharedControl } from "./shared-control.ts";
 import { type Asked, StepsPlayer } from "./steps-player.ts";
 
-/** A window shorter than this looks for a target so long nevertheless. */
+/** The minimum time to search for a target, even if the fault's window is shorter. */
 const patienceMs = 1000;
-/** So long before a script injects something it is looked at. */
+/** How long before a scripted injection its baseline probe starts. */
 const lookAheadMs = 1000;
 /** A restart that takes longer than this no longer holds up every other fault. */
 const slowRestartMs = 10_000;
@@ -33,25 +33,25 @@ const startOf = { draw: "probe", turn: "probe", play: "time", told: "step" } as 
 
 export type Nemesis = {
   /**
-   * Begins nothing more and heals everything; `done` when every effect is seen to be gone, or has
-   * outlived its heal (`healed: false` in its record). Idempotent: every caller is called back.
+   * Starts no more faults and heals the active ones. Calls `done` when every effect is confirmed gone or has outlived its heal
+   * (`healed: false` in its record). Idempotent: every caller is called back.
    */
   stop(done: () => void): void;
-  /** Nobody can reach the nodes any more: what cannot be healed at the first try is given up. */
+  /** Stops retrying failed heals. Call it when the nodes have become unreachable. */
   giveUpHealing(): void;
-  /** Whether a fault is waiting for client traffic as its proof. Requests of our own would then be mistaken for it. */
+  /** Whether a fault is waiting for client traffic as evidence. Whitewater's status requests would be mistaken for it. */
   needsQuiet(): boolean;
   /** When the last fault was healed, in nanoseconds of the clock. */
   healedNs(): number;
-  /** What happened so far; times in nanoseconds since the nemesis started. */
+  /** The faults so far, with times in nanoseconds since the nemesis started. */
   records(): FaultRecord[];
-  /** The same as the text of `schedule.yaml`. */
+  /** The faults so far, as the text of `schedule.yaml`. */
   schedule(): string;
 };
 
 type Draw = Extract<PlannedFault["what"], { readonly kind: "draw" }>;
 
-/** Starts the actor that plays a schedule of faults against a booted cluster. */
+/** Starts the actor that runs a fault schedule against a booted cluster. */
 export function startNemesis(options: NemesisOptions): Nemesis {
   return new Actor(options);
 }
@@ -65,11 +65,11 @@ class Actor implements Nemesis {
   readonly #active = new ActiveFaults();
   readonly #retries: RetryPlanner;
   readonly #lines: (NemesisLine & { readonly time: number })[] = [];
-  /** Of planned faults that have not begun. */
+  /** The timers of planned faults that have not begun. */
   readonly #timers = new Set<Timer>();
-  /** Whom to call when everything is healed. */
+  /** The callbacks to run when everything is healed. */
   readonly #stopped: (() => void)[] = [];
-  /** Of a script that goes step by step, or of a sequential schedule. */
+  /** Runs a step-by-step script or a sequential schedule. */
   readonly #player: { stop(): void } | null;
   readonly #started = new Map<string, Started>();
   /** When the schedule ended the load. */
@@ -189,7 +189,7 @@ class Actor implements Nemesis {
     return runner;
   }
 
-  /** A fault that a script or a sequence heals itself. `target` stands for the leader in its parameters. */
+  /** Prepares a fault that a script or sequence will heal. `target` replaces the leader in its parameters. */
   #prepare(
     kind: "told" | "turn",
     { id, fault: name, parameters, leader, target }: Asked & { readonly target: NodeName | null },
@@ -208,7 +208,7 @@ class Actor implements Nemesis {
     return null;
   }
 
-  /** The effects of all that has begun and is not healed, and what lasts. */
+  /** The effects of all injected, unhealed faults, plus the permanent effects. */
   readonly #begun = (): Effect[] => this.#active.effects({ isInjected: true });
 
   #faultCalled(name: string): Fault {
@@ -217,7 +217,7 @@ class Actor implements Nemesis {
     return fault;
   }
 
-  /** Begins what a script says, or draws targets now that the time has come. */
+  /** Starts a scripted fault, or chooses targets for a random fault that is now due. */
   #attempt(planned: PlannedFault): void {
     const fault = this.#faultCalled(planned.fault);
     const { what } = planned;
@@ -230,11 +230,11 @@ class Actor implements Nemesis {
     else this.#skip(planned, instance);
   }
 
-  /** An instance of a script with all that it does to the cluster, or why it is not played. */
+  /** Returns a scripted instance with its full effect, or the reason why it is skipped. */
   #complete(fault: Fault, instance: Instance): Instance | string {
     const effect = fault.effectOf?.(instance, this.#known) ?? instance.effect;
     if (typeof effect === "string") return effect;
-    // A run's schedule.yaml does not tell its atlas: only what is said to be within the limits is held to them.
+    // A run's schedule.yaml does not record `atlas`, so the limits apply only if a script sets `within` explicitly.
     const whyNot =
       this.#spec.atlas === "within"
         ? this.#whyNot(effect)
@@ -246,7 +246,7 @@ class Actor implements Nemesis {
     return fault.fit?.(instance, this.#options.control.capabilities) ?? instance;
   }
 
-  /** Looks for targets again and again until there are some or the window ends. */
+  /** Searches for targets repeatedly until it finds some or the window ends. */
   #draw(planned: PlannedFault, fault: Fault, what: Draw): void {
     viewCluster(this.#known, this.#options, (view) => {
       if (this.#isStopping) return;
@@ -265,7 +265,7 @@ class Actor implements Nemesis {
     this.#emit("skip", { id, fault, reason });
   }
 
-  /** An instance, or in a few words why there is none at this moment. */
+  /** Returns an instance, or a short reason why none is possible right now. */
   #resolve(fault: Fault, view: ClusterView, { parameters, rng }: Draw): Instance | string {
     const slow = this.#spec.overlap ? [] : this.#slowRestarts();
     if (!this.#spec.overlap && this.#active.size > slow.length) return "another fault was active";
@@ -336,7 +336,7 @@ class Actor implements Nemesis {
     return run;
   }
 
-  /** The effect of an instance begins, or has been healed. */
+  /** Called when the effect of an instance begins or has been healed. */
   #onEffect(run: FaultRun): void {
     if (run.phase === "active") this.#active.keepLasting(run);
     const restarting = this.#options.restartMs === undefined ? [] : this.#active.restarting();
@@ -391,7 +391,7 @@ class Actor implements Nemesis {
     this.#timers.add(atMoment(this.#options.clock, this.#startedNs + Math.round(atMs * 1e6), call));
   }
 
-  /** Since the nemesis started. */
+  /** Measured from the start of the nemesis. */
   #nowMs(): number {
     return (this.#options.clock.now() - this.#startedNs) / 1e6;
   }

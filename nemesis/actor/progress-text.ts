@@ -1,6 +1,6 @@
 import type { NemesisLine } from "../verdict/fault-records.ts";
 
-/** What a person who watches wants to know of it. */
+/** The progress message for a nemesis line, or null if the line is not worth showing. */
 export function progressText({ f, value }: NemesisLine): string | null {
   const { id, targets, detail, reason, evidence } = value;
   switch (f) {

@@ -3,7 +3,7 @@ import type { Effect } from "../effect.ts";
 import type { ScriptStep } from "../plan/nemesis-spec.ts";
 import { beginRun } from "../testing/begin-run.ts";
 
-// What holds for drawn faults holds for those of a script.
+// The rules for random faults also apply to scripted faults.
 
 type Said = { readonly detail?: Readonly<Record<string, string>>; readonly effect?: Effect };
 
@@ -19,19 +19,22 @@ function inject(
 
 const heal = (atMs: number, id: string): ScriptStep => ({ atMs, action: "heal", id });
 
-t.test("a majority that a script stops is missing, whatever the script says of it", async (t) => {
-  for (const effect of [undefined, { down: ["n1"] }]) {
-    const targets = ["n1", "n2", "n3"];
-    const kill = inject(2000, "kill", targets, effect === undefined ? {} : { effect });
-    const run = beginRun({ script: [kill, heal(5000, "kill-2000")] });
+t.test(
+  "a script that stops a majority loses the quorum, whatever effect it declares",
+  async (t) => {
+    for (const effect of [undefined, { down: ["n1"] }]) {
+      const targets = ["n1", "n2", "n3"];
+      const kill = inject(2000, "kill", targets, effect === undefined ? {} : { effect });
+      const run = beginRun({ script: [kill, heal(5000, "kill-2000")] });
 
-    t.match(run.finish(), [{ effect: { down: targets }, effective: true }]);
-    const quorum = run.lines
-      .filter(({ f }) => f === "quorum")
-      .map(({ value }) => value["majority"]);
-    t.same(quorum, [false, true]);
-  }
-});
+      t.match(run.finish(), [{ effect: { down: targets }, effective: true }]);
+      const quorum = run.lines
+        .filter(({ f }) => f === "quorum")
+        .map(({ value }) => value["majority"]);
+      t.same(quorum, [false, true]);
+    }
+  },
+);
 
 t.test("links follow from the targets where a script names none", async (t) => {
   const detail = { direction: "from" };
@@ -40,7 +43,7 @@ t.test("links follow from the targets where a script names none", async (t) => {
   t.same(new Set(record?.effect.cut?.map(({ from }) => from)), new Set(["n1"]));
 });
 
-t.test("what would do nothing is skipped, and says why", async (t) => {
+t.test("a step that would have no effect is skipped with a reason", async (t) => {
   const [record] = beginRun({ script: [inject(2000, "partition", ["n1", "n2"])] }).finish();
   t.match(record, { skipped: "its effect names no links to cut", injectedAt: null });
 });
@@ -52,7 +55,7 @@ t.test("a node that has lost its data is never started again", async (t) => {
   t.match(kill, { skipped: "n1 must not start again", injectedAt: null });
 });
 
-t.test("a script keeps within what Raft survives where it says so", async (t) => {
+t.test("a script with atlas: within stays within what Raft survives", async (t) => {
   const script = [inject(2000, "wipe", ["n1"])];
   const [within] = beginRun({ script, atlas: "within" }).finish();
   const [unsaid] = beginRun({ script }).finish();

@@ -32,8 +32,8 @@ export type SequenceOptions = {
   readonly rng: Rng;
   readonly leadership: Leadership;
   /**
-   * Starts a fault. `target` takes the place of the leader in its parameters, and `leader` is who is known to
-   * lead. Null if the fault was skipped.
+   * Starts a fault. `target` replaces the leader in its parameters, and `leader` is the known leader. Returns null if the
+   * fault was skipped.
    */
   readonly begin: (
     id: string,

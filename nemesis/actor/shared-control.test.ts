@@ -42,7 +42,7 @@ t.test("healing one partition leaves the links that another one holds", async (t
   t.same(errors, [null, null, null, null, null]);
 });
 
-t.test("a node is started, or thawed, when nobody holds it any more", async (t) => {
+t.test("a node is restarted or resumed when no fault holds it any more", async (t) => {
   const { cluster, effects, errors, run } = setUp();
   const [one, other] = [effects.forInstance("one"), effects.forInstance("other")];
   const done = (error: Error | null) => errors.push(error);
@@ -63,18 +63,21 @@ t.test("a node is started, or thawed, when nobody holds it any more", async (t) 
   t.equal(errors.length, 8);
 });
 
-t.test("calls for one node reach the driver one after another, for two at once", async (t) => {
-  const { cluster, effects } = setUp();
-  const one = effects.forInstance("one");
+t.test(
+  "calls for one node reach the driver in sequence, and calls for two nodes in parallel",
+  async (t) => {
+    const { cluster, effects } = setUp();
+    const one = effects.forInstance("one");
 
-  one.kill("n1", () => undefined);
-  one.start("n1", () => undefined);
-  one.kill("n2", () => undefined);
-  t.same(cluster.calls, ["kill n1", "kill n2"]);
+    one.kill("n1", () => undefined);
+    one.start("n1", () => undefined);
+    one.kill("n2", () => undefined);
+    t.same(cluster.calls, ["kill n1", "kill n2"]);
 
-  cluster.clock.run(10_000);
-  t.same(cluster.calls, ["kill n1", "kill n2", "start n1"]);
-});
+    cluster.clock.run(10_000);
+    t.same(cluster.calls, ["kill n1", "kill n2", "start n1"]);
+  },
+);
 
 t.test("a clock is held by one instance at a time", async (t) => {
   const { cluster, effects, errors, run } = setUp();
@@ -92,37 +95,40 @@ t.test("a clock is held by one instance at a time", async (t) => {
   t.ok(cluster.isWhole());
 });
 
-t.test("of two losses on one node the heavier holds, of requests and of replies", async (t) => {
-  const losses: string[] = [];
-  const { cluster } = setUp();
-  const control = {
-    ...cluster.control,
-    loseMessages: (_node: string, loss: object, done: (error: null) => void) => {
-      losses.push(JSON.stringify(loss));
-      done(null);
-    },
-  };
-  const effects = createSharedControl(control);
-  const lose = (id: string, requestsPermille: number, repliesPermille: number) =>
-    effects
-      .forInstance(id)
-      .loseMessages("n1", { requestsPermille, repliesPermille }, () => undefined);
+t.test(
+  "with two loss rates on one node, the higher applies, separately for requests and replies",
+  async (t) => {
+    const losses: string[] = [];
+    const { cluster } = setUp();
+    const control = {
+      ...cluster.control,
+      loseMessages: (_node: string, loss: object, done: (error: null) => void) => {
+        losses.push(JSON.stringify(loss));
+        done(null);
+      },
+    };
+    const effects = createSharedControl(control);
+    const lose = (id: string, requestsPermille: number, repliesPermille: number) =>
+      effects
+        .forInstance(id)
+        .loseMessages("n1", { requestsPermille, repliesPermille }, () => undefined);
 
-  lose("one", 100, 20);
-  lose("other", 50, 70);
-  lose("one", 0, 0);
-  lose("other", 0, 0);
+    lose("one", 100, 20);
+    lose("other", 50, 70);
+    lose("one", 0, 0);
+    lose("other", 0, 0);
 
-  t.same(
-    losses.map((loss) => Object.values(JSON.parse(loss))),
-    [
-      [100, 20],
-      [100, 70],
-      [50, 70],
-      [0, 0],
-    ],
-  );
-});
+    t.same(
+      losses.map((loss) => Object.values(JSON.parse(loss))),
+      [
+        [100, 20],
+        [100, 70],
+        [50, 70],
+        [0, 0],
+      ],
+    );
+  },
+);
 
 const frames = {
   lossPermille: 0,
@@ -133,7 +139,7 @@ const frames = {
   drainMs: 0,
 };
 
-t.test("of several shapes of a link the heavier of each kind holds", async (t) => {
+t.test("with several shapes on a link, the highest value of each setting applies", async (t) => {
   const { cluster, errors, run } = setUp();
   const done = (error: Error | null) => errors.push(error);
   const shaped: unknown[] = [];

@@ -11,14 +11,14 @@ import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import { Claims } from "./claims.ts";
 
 /**
- * Lets several instances of faults share one driver: healing one leaves in place what another still
- * holds. Holders are remembered by instance, not counted by call, so healing twice is harmless.
+ * Lets several fault instances share one driver. Healing one instance keeps whatever another still holds. Holders are stored
+ * by instance instead of counted, so healing twice is harmless.
  *
- * Calls that concern the same node, and all calls that concern links, are handed to the driver one
- * after another: a late `join` never undoes a `cut` that was asked for after it.
+ * Calls for the same node, and all calls for links, reach the driver in sequence. A late `join` therefore never undoes a `cut`
+ * that was requested after it.
  */
 export type SharedControl = {
-  /** The driver as one instance may use it: everything it does is held under this id. */
+  /** The driver for one instance. Every change made through it is held under this id. */
   forInstance(id: string): Control;
 };
 
@@ -57,8 +57,8 @@ type Shared =
 type NodeCalls = Omit<Control, keyof LinkCalls | Shared>;
 
 /**
- * A node starts, or thaws, when the last instance that stopped it lets go. One instance at a time
- * has its clock, or its disk; the heavier loss of messages holds.
+ * A node restarts or resumes when the last instance that stopped it releases it. Only one instance at a time controls a node's
+ * clock or disk. The highest message loss rate applies.
  */
 function shareNodes(control: Control, inTurn: Turns): (id: string) => NodeCalls {
   const [down, paused, clocks, disks] = [new Claims(), new Claims(), new Claims(), new Claims()];
@@ -89,7 +89,7 @@ function shareNodes(control: Control, inTurn: Turns): (id: string) => NodeCalls 
         stop(down, node, done, (next) => control.losePower(node, survives, next)),
       crashAt: (node, point, done) =>
         inTurn(node, done, (next) => {
-          // Armed, it holds the node down already: whoever stopped it must not start it.
+          // An armed crash point already holds the node down, so another fault that stopped the node must not restart it.
           if (point !== null) down.want(node, id, true);
           control.crashAt(node, point, next);
         }),
@@ -116,7 +116,7 @@ function shareNodes(control: Control, inTurn: Turns): (id: string) => NodeCalls 
   };
 }
 
-/** A link is joined when its last holder lets go; of several shapes, the heavier of each kind holds. */
+/** A link is restored when its last holder releases it. With several shapes, the highest value of each field applies. */
 function shareLinks(control: Control, inTurn: Turns): (id: string) => LinkCalls {
   const cuts = new Claims();
   const shapes = new Claims<LinkShape>();
@@ -134,7 +134,7 @@ function shareLinks(control: Control, inTurn: Turns): (id: string) => LinkCalls 
       }),
     shapeLinks: (links, shape, done) =>
       inTurn("links", done, (next) => {
-        // Most of them are alike: what one instance alone wants of its links is one object.
+        // Group the links by shape. The links that only one instance shapes all share the same object.
         const alike = new Map<LinkShape | null, Link[]>();
         for (const link of links) {
           shapes.want(linkKey(link), id, shape);
@@ -149,7 +149,7 @@ function shareLinks(control: Control, inTurn: Turns): (id: string) => LinkCalls 
   });
 }
 
-/** Wishes do not add up: the heavier of each field holds. Null when nobody wants anything. */
+/** Merges wishes by taking the highest value of each field, not the sum. Null if there are no wishes. */
 function heaviest<Wish extends object>(wishes: ReadonlyMap<string, Wish>): Wish | null {
   const [first, ...others] = wishes.values();
   return first === undefined ? null : others.reduce(heavier, first);
@@ -164,7 +164,7 @@ function heavier<Wish extends object>(one: Wish, other: Wish): Wish {
   return Object.fromEntries(heavy) as Wish;
 }
 
-/** Runs the calls of one subject (a node, or "links") one after another, each until it is done. */
+/** Runs the calls for one key (a node, or "links") in sequence, waiting for each to finish. */
 function createTurns(): Turns {
   const waiting = new Map<string, (() => void)[]>();
   return (subject, done, call) => {

@@ -2,7 +2,7 @@ import t from "tap";
 import type { Act, Step } from "../plan/nemesis-spec.ts";
 import { beginRun } from "../testing/begin-run.ts";
 
-// The leader of the fake cluster is n1, and n2 when that is frozen.
+// The leader of the fake cluster is n1, or n2 while n1 is paused.
 
 const now = { from: 0, to: 0 };
 const after = (ms: number): Pick<Step, "afterMs"> => ({ afterMs: { from: ms, to: ms } });
@@ -11,7 +11,7 @@ const pause = (id: string, nodes: string): Pick<Step, "act"> => ({
 });
 const heal = (id: string): Pick<Step, "act"> => ({ act: { kind: "heal", id } });
 
-t.test("steps come one after another, and know who led and who leads", async (t) => {
+t.test("steps run in order, and can name the old and the new leader", async (t) => {
   const steps: Step[] = [
     { ...after(1000), ...pause("freeze", "leader") },
     { until: "new leader", ...after(500), ...pause("sleep", "new-leader") },
@@ -27,7 +27,7 @@ t.test("steps come one after another, and know who led and who leads", async (t)
 });
 
 t.test(
-  "a step heals when it says, though no look has seen the effect, and that proves nothing",
+  "a step heals on time even if no probe has seen the effect, and the fault is then unverified",
   async (t) => {
     const steps: Step[] = [
       { ...after(1000), ...pause("short", "leader") },
@@ -40,7 +40,7 @@ t.test(
   },
 );
 
-t.test("steps are played again and again, and what they left is healed before", async (t) => {
+t.test("steps repeat, and leftover faults are healed before each repetition", async (t) => {
   const steps: Step[] = [{ afterMs: now, ...pause("freeze", "leader") }];
   const records = beginRun({ steps, everyMs: { from: 5000, to: 5000 } }).finish();
   t.ok(records.length >= 3, `${records.length} times`);
@@ -49,10 +49,10 @@ t.test("steps are played again and again, and what they left is healed before", 
   t.same(ids.slice(0, 3), ["freeze-1", "freeze-2", "freeze-3"]);
 });
 
-t.test("steps that name nodes need no leader, others wait for one", async (t) => {
+t.test("steps that name nodes need no leader, and other steps wait for a leader", async (t) => {
   const leaderless = (steps: Step[]): ReturnType<typeof beginRun> => {
     const run = beginRun({ steps });
-    // Nobody is connected to a majority, so that nobody leads.
+    // No node is connected to a majority, so there is no leader.
     for (const node of ["n3", "n4", "n5"]) run.cluster.control.kill(node, () => undefined);
     return run;
   };
@@ -62,7 +62,7 @@ t.test("steps that name nodes need no leader, others wait for one", async (t) =>
   t.same(leaderless([{ ...after(1000), ...pause("freeze", "leader") }]).finish(), []);
 });
 
-t.test("a step that hits nobody is skipped with the reason, and the next one comes", async (t) => {
+t.test("a step without a target is skipped with a reason, and the next step runs", async (t) => {
   const steps: Step[] = [
     { afterMs: now, ...pause("nobody", "n9") },
     { afterMs: now, ...pause("somebody", "follower") },

@@ -5,19 +5,19 @@ import type { Act, NemesisSpec, Range, Step } from "../plan/nemesis-spec.ts";
 import { castRoles, withCast } from "../targets/roles.ts";
 import type { FaultRun } from "./fault-run.ts";
 
-/** Between two questions who leads. */
+/** The polling interval while waiting for a leader. */
 const askAgainMs = 50;
 
 export type StepsPlayerOptions = Required<Pick<NemesisSpec, "steps">> &
   Pick<NemesisSpec, "everyMs"> & {
-    /** No playing begins later, milliseconds of the clock. */
+    /** No repetition starts after this time, in clock milliseconds. */
     readonly endMs: number;
     readonly nodes: readonly NodeName[];
     readonly clock: Clock;
     readonly rng: Rng;
-    /** Who leads, other than this node; null when nobody is known to. */
+    /** Finds the leader, ignoring the node `but`. The result is null if no leader is known. */
     readonly askLeader: (but: NodeName | null, done: (leader: NodeName | null) => void) => void;
-    /** A fault that waits to be told when it begins; null where there is nothing to do it to. */
+    /** Creates a fault that waits for its `begin` call. Returns null if the fault has no target. */
     readonly prepare: (asked: Asked) => FaultRun | null;
   };
 
@@ -25,14 +25,13 @@ export type Asked = {
   readonly id: string;
   readonly fault: string;
   readonly parameters: Observation;
-  /** Null where nobody is known to lead. */
+  /** Null if no leader is known. */
   readonly leader: NodeName | null;
 };
 
 /**
- * Plays the steps of a script one after another, each when the one before is done, and all of them again
- * and again. The faults up to the next change of leaders are looked at before the first of them begins, so
- * that no look puts a step off.
+ * Runs the steps of a script in order, each when the previous one is done, and then repeats the script. All faults up to the
+ * next leader change start their baseline probes before the first is injected, so that probing does not delay a step.
  */
 export class StepsPlayer {
   readonly #options: StepsPlayerOptions;
@@ -47,7 +46,7 @@ export class StepsPlayer {
     this.#options = options;
   }
 
-  /** Begins after so many milliseconds, as soon as somebody leads; where the steps name no roles, without a leader too. */
+  /** Starts after the delay, as soon as there is a leader. Steps that name no roles start without a leader. */
   start(delayMs: number): void {
     const begin = (leader: NodeName | null): void => {
       this.#count += 1;
@@ -64,7 +63,7 @@ export class StepsPlayer {
     );
   }
 
-  /** Nothing more begins. What has begun is left as it is. */
+  /** Starts no more steps. Active faults stay active. */
   stop(): void {
     this.#isStopped = true;
     this.#timer?.cancel();
@@ -98,7 +97,7 @@ export class StepsPlayer {
     else run.heal(next);
   }
 
-  /** Gives the roles, and prepares what this leader's time brings: from this step to the next that waits for another. */
+  /** Assigns the roles, and prepares the faults from this step up to the next step that waits for a new leader. */
   #enter(leader: NodeName | null, oldLeader: NodeName | null, at: number): void {
     const { steps, nodes, rng, prepare } = this.#options;
     this.#leader = leader;
@@ -112,7 +111,7 @@ export class StepsPlayer {
     }
   }
 
-  /** Once nothing is left of this time: what the script has not healed is healed when the next one is due. */
+  /** Repeats the script. When the repetition is due, it first heals the faults that the script left active. */
   #playAgain(): void {
     const { everyMs, endMs } = this.#options;
     if (everyMs === undefined) return;
@@ -153,7 +152,7 @@ export class StepsPlayer {
   }
 }
 
-/** Whether it waits for a leader, or its fault asks who leads. */
+/** Whether the step waits for a leader, or its fault needs to know the leader. */
 function isAboutLeaders({ until, act }: Step): boolean {
   if (until !== undefined) return true;
   return act?.kind === "inject" && /leader|follower|transfer/.test(JSON.stringify(act));

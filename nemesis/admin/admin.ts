@@ -5,7 +5,7 @@ import { marked } from "../effect.ts";
 import type { Admin, Answered, FaultContext } from "../fault.ts";
 import { askAll, type Known, leaderAmong } from "../probes/view-cluster.ts";
 
-/** Sends one order to one node; `done` exactly once, within a bound. */
+/** Sends one admin command to one node. Calls `done` exactly once, within a time limit. */
 export type SendOrder = (to: NodeName, order: Order, done: (answer: OrderAnswer) => void) => void;
 
 export function createAdmin(
@@ -17,7 +17,7 @@ export function createAdmin(
   const carriedOut: NodeName[] = [];
   let termMin = 0;
   return {
-    // A frozen node would keep the look waiting.
+    // Skip paused nodes, which would delay the probe.
     look: (done) =>
       askAll(known.nodes, new Set(marked(known.effects(), "paused")), context, (probes) => {
         const lead = leaderAmong(known.nodes, probes);

@@ -22,7 +22,7 @@ function leadOf(cluster: FakeCluster): Lead {
   return lead;
 }
 
-t.test("a node goes from each standing to each other, one change at a time", async (t) => {
+t.test("a node can move between any two membership states, one change at a time", async (t) => {
   const cluster = createFakeCluster();
   const steps: readonly [Standing, readonly string[]][] = [
     ["learner", ["remove n3", "add n3"]],
@@ -38,17 +38,20 @@ t.test("a node goes from each standing to each other, one change at a time", asy
   }
 });
 
-t.test("a leader hands over before it goes, or goes without", async (t) => {
-  const cluster = createFakeCluster();
-  t.same(bring(cluster, "n1", "removed"), [null]);
-  t.same(cluster.calls, ["transfer n2", "remove n1"]);
+t.test(
+  "a leader transfers leadership before its removal, and is removed even if the transfer fails",
+  async (t) => {
+    const cluster = createFakeCluster();
+    t.same(bring(cluster, "n1", "removed"), [null]);
+    t.same(cluster.calls, ["transfer n2", "remove n1"]);
 
-  cluster.failing = (call) => (call.startsWith("transfer") ? new Error("aborted") : null);
-  t.same(bring(cluster, "n2", "removed"), [null]);
-  t.same(cluster.calls.slice(2), ["transfer n3", "remove n2"]);
-});
+    cluster.failing = (call) => (call.startsWith("transfer") ? new Error("aborted") : null);
+    t.same(bring(cluster, "n2", "removed"), [null]);
+    t.same(cluster.calls.slice(2), ["transfer n3", "remove n2"]);
+  },
+);
 
-t.test("a refused order is given again, eight times at most", async (t) => {
+t.test("a rejected command is retried, up to eight attempts", async (t) => {
   const cluster = createFakeCluster();
   let refusals = 3;
   cluster.failing = () => (refusals-- > 0 ? new Error("busy") : null);
@@ -61,7 +64,7 @@ t.test("a refused order is given again, eight times at most", async (t) => {
   t.match(cluster.admin.orders(), { "add n3": { by: "n1", answer: "refused (busy)" } });
 });
 
-t.test("members that are not committed do not end a change", async (t) => {
+t.test("an uncommitted membership does not complete a change", async (t) => {
   const clock = createVirtualClock();
   const members = { voters: fiveNodes, learners: [], isSettled: false };
   const admin: Pick<Admin, "look" | "order"> = {
@@ -74,57 +77,54 @@ t.test("members that are not committed do not end a change", async (t) => {
   t.match(results, [{ message: "n3 was to be voter, it is voter" }]);
 });
 
-t.test(
-  "who leads an earlier term than a leader that was given an order is not believed",
-  async (t) => {
-    const clock = createVirtualClock();
-    let term = 4;
-    const given: Order[] = [];
-    const admin = createAdmin(
-      { nodes: ["n1"], effects: () => [] },
-      {
-        clock,
-        status: (_node, done) =>
-          done({
-            kind: "answers",
-            status: {
-              role: "leader",
-              term,
-              leader: "n1",
-              commitIndex: 0,
-              lastApplied: 0,
-              wallMs: 0,
-            },
-          }),
+t.test("a leader with a lower term than that of an earlier command is ignored", async (t) => {
+  const clock = createVirtualClock();
+  let term = 4;
+  const given: Order[] = [];
+  const admin = createAdmin(
+    { nodes: ["n1"], effects: () => [] },
+    {
+      clock,
+      status: (_node, done) =>
+        done({
+          kind: "answers",
+          status: {
+            role: "leader",
+            term,
+            leader: "n1",
+            commitIndex: 0,
+            lastApplied: 0,
+            wallMs: 0,
+          },
+        }),
+    },
+    {
+      order: (_to, order, done) => {
+        given.push(order);
+        done({ kind: "unknown", reason: "timeout" });
       },
-      {
-        order: (_to, order, done) => {
-          given.push(order);
-          done({ kind: "unknown", reason: "timeout" });
-        },
-        runOrder: (_node, _order, done) => done(null),
-      },
-    );
-    const look = (): Lead | null => {
-      const leads: (Lead | null)[] = [];
-      admin.look((lead) => leads.push(lead));
-      return leads[0] ?? null;
-    };
-    const lead = look();
-    t.same(lead, { leader: "n1", term: 4, members: null });
-    const order = { order: "remove", node: "n1" } as const;
-    if (lead !== null) admin.order(lead, order, (isDone) => t.equal(isDone, false));
-    t.same(given, [order]);
-    t.same(admin.orders(), { "remove n1": { by: "n1", term: 4, answer: "unknown (timeout)" } });
+      runOrder: (_node, _order, done) => done(null),
+    },
+  );
+  const look = (): Lead | null => {
+    const leads: (Lead | null)[] = [];
+    admin.look((lead) => leads.push(lead));
+    return leads[0] ?? null;
+  };
+  const lead = look();
+  t.same(lead, { leader: "n1", term: 4, members: null });
+  const order = { order: "remove", node: "n1" } as const;
+  if (lead !== null) admin.order(lead, order, (isDone) => t.equal(isDone, false));
+  t.same(given, [order]);
+  t.same(admin.orders(), { "remove n1": { by: "n1", term: 4, answer: "unknown (timeout)" } });
 
-    term = 3;
-    t.equal(look(), null);
-    term = 5;
-    t.match(look(), { term: 5 });
-  },
-);
+  term = 3;
+  t.equal(look(), null);
+  term = 5;
+  t.match(look(), { term: 5 });
+});
 
-t.test("the leader is who leads now, and says who votes", async (t) => {
+t.test("the current leader is found, and it reports the voters", async (t) => {
   const cluster = createFakeCluster();
   bring(cluster, "n1", "removed");
   t.match(leadOf(cluster), {

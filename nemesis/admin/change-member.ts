@@ -2,7 +2,7 @@ import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Order } from "../../cluster/interfaces/subject.ts";
 import type { FaultContext, Lead } from "../fault.ts";
 
-/** What a node is to the cluster. */
+/** A node's membership state. */
 export type Standing = "voter" | "learner" | "removed";
 
 const stepsMax = 8;
@@ -10,11 +10,11 @@ const stepsMax = 8;
 const pauseMs = 100;
 
 /**
- * Brings a node to a standing by one order after another, each to who leads then; an error when it has
- * not come to it after some. Done when the leader says that it is so, and that nothing which was
- * begun before can change it: an order that nobody answered may still be carried out until then.
+ * Moves a node to a membership state by sending admin commands, each to the current leader. Fails after `stepsMax` steps.
+ * Succeeds when the leader reports the wanted state and no earlier change is pending. Until then, a command that got no
+ * response may still take effect.
  *
- * A leader that is to go is told to hand over first, as administrators do; one that cannot goes as it is.
+ * A leader is asked to transfer leadership first, as an administrator would. If that fails, it is removed anyway.
  */
 export function changeMember(
   {
@@ -55,7 +55,7 @@ export function changeMember(
   step(stepsMax);
 }
 
-/** To whom the node should hand over, if it leads: the next voter. */
+/** If the node is the leader, the node that should take over: the next voter. */
 function heirOf({ leader, members }: Lead, node: NodeName): NodeName | null {
   if (leader !== node || members === null) return null;
   const { voters } = members;
@@ -63,7 +63,7 @@ function heirOf({ leader, members }: Lead, node: NodeName): NodeName | null {
   return heir === undefined || heir === node ? null : heir;
 }
 
-/** Null when the leader says nothing of members, or there is none. */
+/** Null if there is no leader, or the leader does not report its members. */
 export function standingOf(lead: Lead | null, node: NodeName): Standing | null {
   if (lead?.members === null || lead?.members === undefined) return null;
   const { voters, learners } = lead.members;
@@ -71,7 +71,7 @@ export function standingOf(lead: Lead | null, node: NodeName): Standing | null {
   return learners.includes(node) ? "learner" : "removed";
 }
 
-/** A voter becomes a learner by way of removal, and a removed node a voter by way of learning. */
+/** A voter must be removed before it becomes a learner. A removed node must be a learner before it becomes a voter. */
 function nextOrder(standing: Standing, wanted: Standing): Order["order"] {
   if (standing === "voter" || wanted === "removed") return "remove";
   return standing === "learner" ? "promote" : "add";

@@ -1,6 +1,6 @@
 import type { NemesisSpec, Step } from "./nemesis-spec.ts";
 
-/** The kinds of fault that a schedule asks for, drawn or by a script, each once. */
+/** The distinct fault types in a schedule, whether random or scripted. */
 export function faultKinds({ faults, script = [], steps = [] }: NemesisSpec): string[] {
   const asked = [
     ...faults,
@@ -10,7 +10,7 @@ export function faultKinds({ faults, script = [], steps = [] }: NemesisSpec): st
   return [...new Set(asked.map(({ fault }) => fault))];
 }
 
-/** The schedule without these kinds; of a script, without their heals too. */
+/** The schedule without these fault types. For a script, their heals are removed too. */
 export function withoutKinds(spec: NemesisSpec, kinds: ReadonlySet<string>): NemesisSpec {
   const { faults, script, steps } = spec;
   const isLeft = ({ fault }: { readonly fault: string }): boolean => !kinds.has(fault);
@@ -21,7 +21,7 @@ export function withoutKinds(spec: NemesisSpec, kinds: ReadonlySet<string>): Nem
   return { ...spec, script: script.filter(({ id }) => ids.has(id)) };
 }
 
-/** The others come when they did. */
+/** Keeps the waits of removed steps, so that the other steps run at the same times. */
 function stepsWithout(steps: readonly Step[], kinds: ReadonlySet<string>): Step[] {
   const gone = new Set(
     steps.flatMap(({ act }) => (act?.kind === "inject" && kinds.has(act.fault) ? act.id : [])),

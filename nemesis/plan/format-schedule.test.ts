@@ -30,7 +30,7 @@ const skewed = {
   effect: { skewed: [{ node: "n2", setting: { offsetMs: -90_000, rate: 0.517 } }] },
 };
 
-/** A workload with this text as the value of its nemesis, loaded. */
+/** Loads a workload that has this text as its `nemesis` value. */
 function loadScript(text: string): readonly ScriptStep[] | undefined {
   const indented = text.replaceAll(/^/gm, "  ");
   const workload = `name: w
@@ -43,7 +43,7 @@ ${indented}`;
   return loadWorkload({ file: "w.yaml", text: workload, registries }).nemesis.script;
 }
 
-t.test("a script has what was injected and when its heal was due, in order of time", async (t) => {
+t.test("a script lists each injection and the time its heal was due, in time order", async (t) => {
   const late = { ...record, id: "kill-1", fault: "kill", injectedAt: 5e9, healDueAt: null };
   const skipped = { ...record, id: "pause-1", injectedAt: null, skipped: "no leader known" };
   const { targets, detail, effect } = record;
@@ -67,7 +67,7 @@ t.test("a script has what was injected and when its heal was due, in order of ti
   ]);
 });
 
-t.test("schedule.yaml is a nemesis that a workload takes, and means the same", async (t) => {
+t.test("schedule.yaml loads as a workload's nemesis with the same meaning", async (t) => {
   const script: ScriptStep[] = [
     ...scriptOf([record]),
     { atMs: 10_000, action: "inject", id: "kill-1", fault: "kill", instance },

@@ -3,8 +3,8 @@ import type { FaultRecord } from "../verdict/fault-records.ts";
 import type { NemesisSpec, ScriptStep } from "./nemesis-spec.ts";
 
 /**
- * What happened, as a script that plays it again. The times of the records count from the start of
- * the nemesis, as in `Nemesis.records()`.
+ * Converts fault records to a script that replays them. The records' times count from the start of the nemesis, as in
+ * `Nemesis.records()`.
  */
 export function scriptOf(records: readonly FaultRecord[]): ScriptStep[] {
   return records
@@ -19,8 +19,8 @@ export function scriptOf(records: readonly FaultRecord[]): ScriptStep[] {
 }
 
 /**
- * The text of `schedule.yaml`: a `nemesis:` mapping with a script, in the form workloads take. What
- * a swarm draws of the world that the faults meet is drawn again from the seed.
+ * The text of `schedule.yaml`: a `nemesis:` mapping with a script, in the format of workload files. A swarm's random choices
+ * about the environment are not stored, because the seed reproduces them.
  */
 export function formatSchedule(
   script: readonly ScriptStep[],

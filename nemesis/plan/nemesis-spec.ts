@@ -1,12 +1,12 @@
 import type { AtlasMode, Instance, Observation } from "../fault.ts";
 
-/** A duration or number drawn from a closed range, in the unit of its name. */
+/** A closed range from which a duration or number is chosen at random. The field's name gives the unit. */
 export type Range = { readonly from: number; readonly to: number };
 
-/** One entry of `nemesis.faults`: instances come one after another until the quiet end. */
+/** One entry of `nemesis.faults`. Its instances run in sequence until the quiet period at the end. */
 export type FaultSpec = {
   readonly fault: string;
-  /** From one instance's start to the next one's, milliseconds. Absent: once. */
+  /** The time between the starts of two instances, in milliseconds. If absent, the fault runs once. */
   readonly everyMs?: Range;
   /** How long an instance lasts, milliseconds. For `kill`: `restartAfter`. */
   readonly forMs: Range;
@@ -16,16 +16,16 @@ export type FaultSpec = {
   readonly parameters: Observation;
 };
 
-/** One step of a resolved schedule: `schedule.yaml` of a run, replayable. */
+/** One step of a resolved, replayable schedule, as in a run's `schedule.yaml`. */
 export type ScriptStep = Injection | Heal;
 
 type Injection = {
   readonly atMs: number;
   readonly action: "inject";
-  /** No other one has it. */
+  /** Unique among the injections of the script. */
   readonly id: string;
   readonly fault: string;
-  /** Its effect need not be said where the fault knows it (`Fault.effectOf`). */
+  /** The effect may be omitted if the fault can derive it (`Fault.effectOf`). */
   readonly instance: Pick<Instance, "targets"> & Partial<Instance>;
   readonly simulator?: SimulatorTiming;
 };
@@ -47,11 +47,11 @@ export type SimulatorTiming = {
 
 type Heal = Pick<Injection, "atMs" | "id"> & { readonly action: "heal" };
 
-/** One step of a script whose steps come one after another: waits, then injects or heals. */
+/** One step of a step-by-step script. It waits, and then injects or heals. */
 export type Step = {
-  /** Waits until another node leads than when the script began, or since it last waited. */
+  /** Waits until the leader differs from the leader at the start of the script, or at its previous wait. */
   readonly until?: "new leader";
-  /** So long after the step before was done, milliseconds. */
+  /** The delay after the previous step finished, in milliseconds. */
   readonly afterMs: Range;
   readonly act?: Act;
 };
@@ -67,23 +67,23 @@ export type Act =
   | { readonly kind: "heal"; readonly id: string };
 
 export type NemesisSpec = {
-  /** No fault in the first and last part of the run, milliseconds. */
+  /** The fault-free periods at the start and end of the run, in milliseconds. */
   readonly quiet: { readonly firstMs: number; readonly lastMs: number };
   /** Whether instances of different entries may be active at once. */
   readonly overlap: boolean;
   readonly faults: readonly FaultSpec[];
   /** Whether `faults` run in order, each when the system has recovered from the previous one. */
   readonly sequential?: boolean;
-  /** Whether faults keep within what the subject must survive. Absent: `within`. */
+  /** Whether faults stay within what the subject must survive. Default: `within`. */
   readonly atlas?: AtlasMode;
-  /** Whether each run draws its own schedule from this one (`nemesis/plan/vary-schedule.ts`). */
+  /** Whether each run uses a random variation of this schedule (`nemesis/plan/vary-schedule.ts`). */
   readonly swarm?: boolean;
-  /** A script instead of `faults`, by moments: what a run did, to be played again. */
+  /** A timed script that replaces `faults`, such as the recording of a run. */
   readonly script?: readonly ScriptStep[];
   /** With `script`: when the load ends if the workload sets no duration, milliseconds. */
   readonly endMs?: number;
-  /** One around roles, step by step. */
+  /** A step-by-step script, which can name nodes by role. */
   readonly steps?: readonly Step[];
-  /** From one playing of the steps to the next, milliseconds. Absent: once. */
+  /** The time between repetitions of `steps`, in milliseconds. If absent, the steps run once. */
   readonly everyMs?: Range;
 };

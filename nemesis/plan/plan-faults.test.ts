@@ -30,7 +30,7 @@ const times = (windows: readonly PlannedFault[]) =>
 const plan = (spec: NemesisSpec, seed: number, durationMs = 60_000) =>
   planFaults({ spec, durationMs, rng: createRng(seed) });
 
-t.test("no window reaches into the quiet parts, and all are in order", async () => {
+t.test("no window overlaps the quiet periods, and the windows are sorted", async () => {
   const property = fc.property(specs, fc.nat(), (spec, seed) => {
     const windows = plan(spec, seed);
     return windows.every(
@@ -44,7 +44,7 @@ t.test("no window reaches into the quiet parts, and all are in order", async () 
   fc.assert(property);
 });
 
-t.test("without overlap no two windows share a moment", async () => {
+t.test("without overlap, no two windows intersect", async () => {
   const property = fc.property(specs, fc.nat(), (spec, seed) => {
     const windows = plan({ ...spec, overlap: false }, seed);
     return windows.every(({ fromMs }, at) => fromMs >= (windows[at - 1]?.untilMs ?? 0));
@@ -52,27 +52,30 @@ t.test("without overlap no two windows share a moment", async () => {
   fc.assert(property);
 });
 
-t.test("instances of one entry come one after another, in their period and length", async () => {
-  const property = fc.property(specs, fc.nat(), (spec, seed) => {
-    const [entry] = spec.faults;
-    if (entry === undefined) return true;
-    const windows = plan({ ...spec, overlap: true, faults: [entry] }, seed);
-    return windows.every(({ fromMs, untilMs }, at) => {
-      const before = windows[at - 1];
-      const lengthMs = untilMs - fromMs;
-      const isClipped = untilMs === 60_000 - spec.quiet.lastMs;
-      return (
-        lengthMs <= entry.forMs.to &&
-        (lengthMs >= entry.forMs.from || isClipped) &&
-        (before === undefined ||
-          (fromMs >= before.untilMs && fromMs - before.fromMs >= (entry.everyMs?.from ?? 0)))
-      );
+t.test(
+  "instances of one entry run in sequence, with the configured period and length",
+  async () => {
+    const property = fc.property(specs, fc.nat(), (spec, seed) => {
+      const [entry] = spec.faults;
+      if (entry === undefined) return true;
+      const windows = plan({ ...spec, overlap: true, faults: [entry] }, seed);
+      return windows.every(({ fromMs, untilMs }, at) => {
+        const before = windows[at - 1];
+        const lengthMs = untilMs - fromMs;
+        const isClipped = untilMs === 60_000 - spec.quiet.lastMs;
+        return (
+          lengthMs <= entry.forMs.to &&
+          (lengthMs >= entry.forMs.from || isClipped) &&
+          (before === undefined ||
+            (fromMs >= before.untilMs && fromMs - before.fromMs >= (entry.everyMs?.from ?? 0)))
+        );
+      });
     });
-  });
-  fc.assert(property);
-});
+    fc.assert(property);
+  },
+);
 
-t.test("every entry that fits comes at least once", async (t) => {
+t.test("every entry that fits runs at least once", async (t) => {
   const forMs = { from: 2000, to: 5000 };
   const everyMs = { from: 90_000, to: 90_000 };
   for (let seed = 0; seed < 100; seed++) {
@@ -86,7 +89,7 @@ t.test("every entry that fits comes at least once", async (t) => {
   }
 });
 
-t.test("an instance longer than the run lasts from one quiet part to the other", async (t) => {
+t.test("an instance longer than the run lasts from one quiet period to the other", async (t) => {
   const forMs = { from: 60_000, to: 90_000 };
   const faults = [{ fault: "kill", forMs, parameters: {} }];
   const quiet = { firstMs: 1000, lastMs: 2000 };
@@ -94,30 +97,30 @@ t.test("an instance longer than the run lasts from one quiet part to the other",
   t.same(plan({ quiet, overlap: false, faults: [] }, 1, 20_000), []);
 });
 
+t.test("a script replaces all random planning, including the quiet periods", async (t) => {
+  const instance = { targets: ["n1"], detail: {}, effect: { down: ["n1"] } };
+  const step = { atMs: 2000, action: "inject", id: "k1", fault: "kill", instance } as const;
+  const faults = [{ fault: "pause", forMs: { from: 1, to: 1 }, parameters: {} }];
+  const quiet = { firstMs: 5000, lastMs: 5000 };
+  const planned = plan({ quiet, overlap: false, faults, script: [step] }, 1);
+  t.match(planned, [{ id: "k1", fromMs: 2000, untilMs: 60_000 }]);
+});
+
 t.test(
-  "a script takes the place of everything that would be drawn, quiet parts included",
+  "the same seed gives the same plan, and adding an entry does not shift the others",
   async (t) => {
-    const instance = { targets: ["n1"], detail: {}, effect: { down: ["n1"] } };
-    const step = { atMs: 2000, action: "inject", id: "k1", fault: "kill", instance } as const;
-    const faults = [{ fault: "pause", forMs: { from: 1, to: 1 }, parameters: {} }];
-    const quiet = { firstMs: 5000, lastMs: 5000 };
-    const planned = plan({ quiet, overlap: false, faults, script: [step] }, 1);
-    t.match(planned, [{ id: "k1", fromMs: 2000, untilMs: 60_000 }]);
+    const entry = (fault: string) => ({
+      fault,
+      everyMs: { from: 1000, to: 9000 },
+      forMs: { from: 500, to: 900 },
+      parameters: {},
+    });
+    const quiet = { firstMs: 0, lastMs: 0 };
+    const alone = plan({ quiet, overlap: true, faults: [entry("kill")] }, 7);
+    const together = plan({ quiet, overlap: true, faults: [entry("kill"), entry("pause")] }, 7);
+
+    t.same(times(alone), times(plan({ quiet, overlap: true, faults: [entry("kill")] }, 7)));
+    t.same(times(together.filter(({ fault }) => fault === "kill")), times(alone));
+    t.notSame(times(plan({ quiet, overlap: true, faults: [entry("kill")] }, 8)), times(alone));
   },
 );
-
-t.test("the same seed gives the same plan, another entry does not move it", async (t) => {
-  const entry = (fault: string) => ({
-    fault,
-    everyMs: { from: 1000, to: 9000 },
-    forMs: { from: 500, to: 900 },
-    parameters: {},
-  });
-  const quiet = { firstMs: 0, lastMs: 0 };
-  const alone = plan({ quiet, overlap: true, faults: [entry("kill")] }, 7);
-  const together = plan({ quiet, overlap: true, faults: [entry("kill"), entry("pause")] }, 7);
-
-  t.same(times(alone), times(plan({ quiet, overlap: true, faults: [entry("kill")] }, 7)));
-  t.same(times(together.filter(({ fault }) => fault === "kill")), times(alone));
-  t.notSame(times(plan({ quiet, overlap: true, faults: [entry("kill")] }, 8)), times(alone));
-});

@@ -11,8 +11,8 @@ export type PlanOptions = {
 };
 
 /**
- * All faults of a run, by `fromMs`: a pure function of the specification, the length of the run and
- * a seed. Whom they hit is drawn when the time has come, unless a script says it.
+ * Plans all faults of a run, sorted by `fromMs`. The plan is a pure function of the specification, the run's length and a
+ * seed. Targets are chosen when a fault is due, unless a script names them.
  */
 export function planFaults({ spec, durationMs, rng }: PlanOptions): PlannedFault[] {
   if (spec.script !== undefined) return replaySchedule(spec.script, durationMs);
@@ -20,7 +20,7 @@ export function planFaults({ spec, durationMs, rng }: PlanOptions): PlannedFault
   const endMs = durationMs - spec.quiet.lastMs;
   const drafts = spec.faults
     .flatMap((entry, at) => {
-      // An instance longer than the run lasts from one quiet part to the other.
+      // An instance longer than the run lasts from one quiet period to the other.
       const lengthMaxMs = Math.max(0, endMs - spec.quiet.firstMs);
       const { from, to } = entry.forMs;
       const forMs = { from: Math.min(from, lengthMaxMs), to: Math.min(to, lengthMaxMs) };
@@ -38,9 +38,9 @@ type Draft = {
 };
 
 /**
- * The instances of one entry, one after another. The first comes at a random moment of the first
- * period, so that entries do not march in step, but early enough to fit. The last is cut short at
- * the quiet end, or left out when less than its shortest length would remain.
+ * Plans the instances of one entry, in sequence. The first starts at a random time in the first period, so that entries do not
+ * run in lockstep, but early enough to fit. The last is cut short at the final quiet period, or dropped if less than its
+ * minimum length would remain.
  */
 function draftEntry(entry: FaultSpec, firstMs: number, endMs: number, rng: Rng): Draft[] {
   const spareMs = Math.max(0, endMs - firstMs - entry.forMs.to);

@@ -3,18 +3,18 @@ import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Instance, Observation } from "../fault.ts";
 import type { SimulatorTiming } from "./nemesis-spec.ts";
 
-/** One instance of a fault before it has begun: when it comes and goes. */
+/** A fault instance that has not begun, with its start and end times. */
 export type PlannedFault = {
-  /** `FAULT-N` in order of `fromMs`, or the id of the script. */
+  /** `FAULT-N`, numbered in order of `fromMs`, or the id from the script. */
   readonly id: string;
   readonly fault: string;
-  /** Milliseconds since the nemesis started. The instance is injected from here on, ... */
+  /** The earliest injection time, in milliseconds since the nemesis started. */
   readonly fromMs: number;
-  /** ... and healed here. */
+  /** The time of the heal, on the same scale. */
   readonly untilMs: number;
   /**
-   * What the instance is drawn from, or the instance itself. `told`: a step of a script begins and heals it. `turn`:
-   * it begins at once, and a sequential schedule heals it.
+   * The parameters from which to create the instance, or the instance itself. `told`: script steps inject and heal it. `turn`:
+   * it starts immediately, and a sequential schedule heals it.
    */
   readonly what:
     | { readonly kind: "draw"; readonly parameters: Observation; readonly rng: Rng }

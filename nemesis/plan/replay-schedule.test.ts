@@ -5,7 +5,7 @@ import { replaySchedule } from "./replay-schedule.ts";
 const instance = { targets: ["n1"], detail: { shape: "isolate" }, effect: { down: ["n1"] } };
 
 t.test(
-  "a script is played as it stands, and what it never heals lasts as long as the run",
+  "a script runs unchanged, and a fault that it never heals lasts until the end of the run",
   async (t) => {
     const script: ScriptStep[] = [
       { atMs: 4000, action: "inject", id: "p1", fault: "pause", instance },

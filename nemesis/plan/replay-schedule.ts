@@ -1,7 +1,7 @@
 import type { ScriptStep } from "./nemesis-spec.ts";
 import type { PlannedFault } from "./planned-fault.ts";
 
-/** A script is played as it stands; what it never heals is healed at the end of the run. */
+/** Plans a script without changes. A fault that the script never heals is healed at the end of the run. */
 export function replaySchedule(script: readonly ScriptStep[], durationMs: number): PlannedFault[] {
   const heals = new Map<string, number>();
   for (const { action, id, atMs } of script) {

@@ -1,17 +1,17 @@
 import type { PlannedFault } from "./planned-fault.ts";
 
-/** Of each kind: one that can never take effect must not crowd a long run with more and more attempts. */
+/** The limit per fault type, so that a fault that can never take effect does not fill a long run with retries. */
 const madeUpForMax = 10;
 
-/** As long as a kind of fault has not taken effect, its failures are made up for, until one succeeds. */
+/** Plans retries of failed instances, until one instance of that fault type takes effect. */
 export class RetryPlanner {
-  /** The quiet end of the run begins here, milliseconds since the nemesis started. */
+  /** The start of the final quiet period, in milliseconds since the nemesis started. */
   readonly #endMs: number;
-  /** Kinds that have taken effect. */
+  /** The fault types that have taken effect. */
   readonly #effective = new Set<string>();
-  /** How many instances there are of each kind. */
+  /** The number of instances of each fault type. */
   readonly #countByFault = new Map<string, number>();
-  /** How many planned instances of each kind are made up for, and the ids of those that do it. */
+  /** The number of planned instances of each type that were retried, and the ids of the retries. */
   readonly #madeUpFor = new Map<string, number>();
   readonly #retries = new Set<string>();
 
@@ -24,7 +24,7 @@ export class RetryPlanner {
     this.#effective.add(fault);
   }
 
-  /** A fault like one that came to nothing, from this moment on; null when it is not made up for. */
+  /** Plans a copy of a failed instance that starts at `fromMs`. Returns null if it should not be retried. */
   planRetry(failed: PlannedFault, fromMs: number): PlannedFault | null {
     const { fault, what } = failed;
     const untilMs = fromMs + failed.untilMs - failed.fromMs;
@@ -39,7 +39,7 @@ export class RetryPlanner {
   }
 }
 
-/** One more of this kind; the count with it. */
+/** Increments the count of this fault type and returns the new count. */
 export function countOneMore(counts: Map<string, number>, fault: string): number {
   const counted = (counts.get(fault) ?? 0) + 1;
   counts.set(fault, counted);

@@ -23,7 +23,7 @@ const spec: NemesisSpec = {
 const seeds = Array.from({ length: 1000 }, (_, seed) => seed);
 const drawn = seeds.map((seed) => varySchedule(spec, createRng(seed)));
 
-t.test("a schedule that is no swarm stays what it is", async (t) => {
+t.test("a schedule without swarm is unchanged", async (t) => {
   const { swarm: _, ...plain } = spec;
   t.same(varySchedule(plain, createRng(1)), plain);
   t.notOk(
@@ -32,7 +32,7 @@ t.test("a schedule that is no swarm stays what it is", async (t) => {
   );
 });
 
-t.test("the same seed draws the same schedule, in whole numbers", async (t) => {
+t.test("the same seed gives the same schedule, with integer values", async (t) => {
   t.same(varySchedule(spec, createRng(7)), drawn[7]);
   for (const { faults } of drawn) {
     for (const { everyMs, forMs, parameters } of faults) {
@@ -44,14 +44,17 @@ t.test("the same seed draws the same schedule, in whole numbers", async (t) => {
   }
 });
 
-t.test("each kind is left out of some runs, and in more than nine of ten", async (t) => {
-  for (const kind of ["a", "b", "c", "d"]) {
-    const count = drawn.filter(({ faults }) => faults.some(({ fault }) => fault === kind)).length;
-    t.ok(count > 930 && count < 1000, `${kind} in ${count} of 1000`);
-  }
-});
+t.test(
+  "each fault type is omitted from some runs, but present in more than nine of ten",
+  async (t) => {
+    for (const kind of ["a", "b", "c", "d"]) {
+      const count = drawn.filter(({ faults }) => faults.some(({ fault }) => fault === kind)).length;
+      t.ok(count > 930 && count < 1000, `${kind} in ${count} of 1000`);
+    }
+  },
+);
 
-t.test("from run to run, faults come more or less often, and for longer or shorter", async (t) => {
+t.test("the frequency and length of faults vary between runs", async (t) => {
   const everyMs = drawn.flatMap(({ faults }) => faults.flatMap((one) => one.everyMs?.from ?? []));
   t.equal(Math.min(...everyMs), 3000);
   t.equal(Math.max(...everyMs), 30_000);
@@ -59,7 +62,7 @@ t.test("from run to run, faults come more or less often, and for longer or short
   t.same([Math.min(...forMs), Math.max(...forMs)], [1000, 2000]);
 });
 
-t.test("lists and ranges are narrowed, never to nothing or beyond", async (t) => {
+t.test("lists and ranges are narrowed, but never emptied or widened", async (t) => {
   const sizes = new Set<number>();
   for (const { parameters } of drawn.flatMap(({ faults }) => faults)) {
     const nodes = parameters["nodes"] as readonly string[];

@@ -4,19 +4,19 @@ import { rangeIn } from "../targets/draw-numbers.ts";
 import type { FaultSpec, NemesisSpec, Range } from "./nemesis-spec.ts";
 
 /**
- * Swarm testing (Groce et al. 2012): every run leaves out some of what a schedule offers and leans
- * on the rest, so that a sweep meets mixtures that no single schedule has. Pure, integers only.
+ * Swarm testing (Groce et al. 2012): each run omits part of a schedule and emphasizes the rest, so that a sweep covers fault
+ * mixes that no single schedule has. The functions are pure and use only integers.
  */
 
-/** An entry is left out in so many of a thousand runs: each kind is still in more than nine of ten. */
+/** The chance that a run omits an entry, in thousandths. Each fault type is still in more than nine runs of ten. */
 const leftOutPermille = 40;
-/** Quarters: what the time between instances is multiplied by, for the whole run and each entry. */
+/** Multipliers for the time between instances, in quarters, for the whole run and for each entry. */
 const runPaces = [2, 3, 4, 4, 5, 6, 8, 10] as const;
 const entryPaces = [3, 4, 4, 5, 6] as const;
-/** Quarters: what the length of an entry's instances is multiplied by. */
+/** Multipliers for the length of an entry's instances, in quarters. */
 const lengths = [2, 3, 4, 4] as const;
 
-/** One run's own schedule. One that is no swarm stays what it is. */
+/** Returns the schedule for one run. A schedule without `swarm` is returned unchanged. */
 export function varySchedule(spec: NemesisSpec, rng: Rng): NemesisSpec {
   const { swarm = false, ...plain } = spec;
   if (!swarm) return plain;
@@ -38,7 +38,7 @@ function drawEntry(entry: FaultSpec, runPace: number, rng: Rng): FaultSpec {
     parameters: Object.fromEntries(
       Object.entries(entry.parameters).map(([name, value]) => [
         name,
-        // Groups belong together: a partition without one of them is another, or none.
+        // Keep all groups: dropping one would give a different partition, or none.
         name === "groups" ? value : narrowed(value, rng.fork(name)),
       ]),
     ),
@@ -50,7 +50,7 @@ function scaled({ from, to }: Range, numerator: number, denominator: number): Ra
   return { from: scale(from), to: scale(to) };
 }
 
-/** Some of a list, a part of a range; anything else as it is. */
+/** Returns a subset of a list or a part of a range. Other values are unchanged. */
 function narrowed(value: Json, rng: Rng): Json {
   if (Array.isArray(value)) {
     const certain = rng.int(0, Math.max(0, value.length - 1));

@@ -16,7 +16,7 @@ export function probeClientTraffic(
   });
 }
 
-/** Null if these looks did not come from `probeClientTraffic`. */
+/** Returns null if the observations did not come from `probeClientTraffic`. */
 export function judgeClientTraffic(
   targets: readonly NodeName[],
   { before, during, after }: Looks,

@@ -4,36 +4,36 @@ import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import { marked } from "../effect.ts";
 import type { Fault, FaultContext, Looks, Observation } from "../fault.ts";
 
-/** Between the two reads that tell whether anything still meets a fault. */
+/** The time between the two counter reads that show whether traffic still reaches a fault. */
 const readsApartMs = 100;
-/** So many hits must be expected before it means something that there was none. */
+/** Zero hits count as "no effect" only if at least this many hits were expected. */
 const hitsExpectedMin = 20;
 
 /**
- * Which counters of the driver tell what came by a fault, and what it did to that: the same where
- * everything is hit.
+ * The driver counters for the traffic that reached a fault (`met`) and the traffic that it affected (`hit`). `met` defaults to
+ * `hit`, for faults that affect everything.
  */
 export type Counted = { readonly met?: readonly Counter[]; readonly hit: readonly Counter[] };
 
-/** One node's share of a look; the form of plain JSON. */
+/** One node's part of an observation, as plain JSON. */
 type Count = {
-  /** Since the driver booted, at the end of the look. */
+  /** The total from the driver's boot to the end of the probe. */
   readonly met: number;
   readonly hit: number;
-  /** Met within this look. */
+  /** The increase of `met` during this probe. */
   readonly meeting: number;
 };
 
 const none: Count = { met: 0, hit: 0, meeting: 0 };
 
-/** One look at counters, by node. Evidence for faults that only the driver can see. */
+/** Reads each node's counters, as evidence for faults that only the driver can see. */
 export function probeCounters(
   { control, clock }: Pick<FaultContext, "control" | "clock">,
   nodes: readonly NodeName[],
   { hit, met = hit }: Counted,
   done: (error: Error | null, observation: Observation) => void,
 ): void {
-  // Added up at once, for the driver may go on counting in what it hands over.
+  // Sum immediately, because the driver may keep updating the object that it returns.
   const read = (node: NodeName, next: (error: Error | null, count: Count) => void): void =>
     control.counters(node, (error, counters) =>
       next(error, { met: sum(counters, met), hit: sum(counters, hit), meeting: 0 }),
@@ -64,8 +64,8 @@ function sum(counters: Counters, names: readonly Counter[]): number {
 }
 
 /**
- * True when there were hits since the look before, null when too little came by to tell: with this
- * chance (in thousandths) fewer than twenty hits were to be expected of it.
+ * Returns true if there were hits since the baseline. Returns null if there was too little traffic to decide, that is, fewer
+ * than 20 expected hits at this probability (in thousandths).
  */
 export function wasHit(looks: Looks, chancePermille: number): boolean | null {
   const { met, hit } = sinceBefore(looks);
@@ -73,19 +73,19 @@ export function wasHit(looks: Looks, chancePermille: number): boolean | null {
   return met * chancePermille < hitsExpectedMin * 1000 ? null : false;
 }
 
-/** Looked at, and nothing meets the fault any more. */
+/** Whether the probe succeeded and no traffic reaches the fault any more. */
 export function isQuiet(look: Observation): boolean {
   const counts = Object.values(look) as Count[];
   return counts.length > 0 && counts.every(({ meeting }) => meeting === 0);
 }
 
-/** `12 of 340`, or `12` where all are hit: since the look before. */
+/** Formats the hits since the baseline: `12 of 340`, or `12` if everything was hit. */
 export function describeHits(looks: Looks): string {
   const { met, hit } = sinceBefore(looks);
   return met === hit ? String(hit) : `${hit} of ${met}`;
 }
 
-/** Over the nodes that both looks saw. */
+/** Sums over the nodes that are in both observations. */
 function sinceBefore({ before, during }: Looks): { readonly met: number; readonly hit: number } {
   let met = 0;
   let hit = 0;
@@ -98,7 +98,7 @@ function sinceBefore({ before, during }: Looks): { readonly met: number; readonl
   return { met, hit };
 }
 
-/** Proof of faults of links, which count at who sends over them. */
+/** The `probe` and `judge` methods for link faults, which are counted at the sending node. */
 export function provenByCounters(
   mark: "slow" | "lossy" | "reset",
   {
@@ -106,9 +106,9 @@ export function provenByCounters(
     tell,
     ...counted
   }: Counted & {
-    /** That a frame is hit; certain when absent. */
+    /** The probability that a frame is hit, in thousandths. Default: 1000. */
     readonly chancePermille?: (detail: Observation) => number;
-    /** What was hit, in a sentence. */
+    /** Describes the hits in a sentence. */
     readonly tell: (hits: string) => string;
   },
 ): Pick<Fault, "probe" | "judge"> {

@@ -6,15 +6,15 @@ export type ProofOptions = {
   readonly fault: Fault;
   readonly instance: Instance;
   readonly context: FaultContext;
-  /** The other instances that are active: they may hide this one's effect from a look. */
+  /** The other active instances, which may hide this instance's effect from a probe. */
   readonly others: () => readonly Instance[];
-  /** Nodes that others keep from ever coming back: nothing on them can be seen to heal. */
+  /** The nodes that other instances took out permanently. No heal can be observed on them. */
   readonly gone: () => ReadonlySet<NodeName>;
 };
 
-/** Proves what one instance did: looks before, during and after it, and what they amount to. */
+/** Verifies one instance by probing before, during and after it, and evaluating the observations. */
 export class EffectProof {
-  /** The last look of each kind that did not fail. */
+  /** The latest successful observation of each phase. */
   readonly looks: { -readonly [when in keyof Looks]?: Looks[when] } = {};
   readonly #options: ProofOptions;
 
@@ -22,7 +22,7 @@ export class EffectProof {
     this.#options = options;
   }
 
-  /** Whether nothing of the effect is there yet. A look that fails does not say so. */
+  /** Reports whether the baseline is free of the effect. A failed probe reports false. */
   lookBefore(done: (isClean: boolean) => void): void {
     const { fault, instance } = this.#options;
     this.#look(instance, "before", (look) =>
@@ -33,25 +33,25 @@ export class EffectProof {
     );
   }
 
-  /** Whether the effect is there. */
+  /** Reports whether the effect is present. */
   lookDuring(done: (isEffective: boolean) => void): void {
     this.#look(this.#options.instance, "during", (look) =>
       done(look !== null && this.judge({ after: look }).effective === true),
     );
   }
 
-  /** Whether nothing is left of what `left` of the instance did. */
+  /** Reports whether the effect is gone from `left`, the part of the instance that can still heal. */
   lookAfter(left: Instance, done: (isHealed: boolean) => void): void {
     this.#look(left, "after", (look) => done(look !== null && this.judge({}, left).healed));
   }
 
-  /** The verdict on the looks so far, those given in place of those that were taken. */
+  /** Evaluates the observations so far. Those in `given` override the recorded ones. */
   judge(given: Partial<Looks> = {}, instance: Instance = this.#options.instance): Judgement {
     const nothing = { before: {}, during: {}, after: {} };
     return this.#options.fault.judge(instance, { ...nothing, ...this.looks, ...given });
   }
 
-  /** Null when the probe failed: whoever looks decides what that means. */
+  /** Passes null if the probe failed. The caller decides what that means. */
   #look(instance: Instance, when: keyof Looks, onLook: (look: Observation | null) => void): void {
     const { context, fault, others, gone } = this.#options;
     const left = withoutGone(instance, gone()) ?? instance;

@@ -2,7 +2,7 @@ import { byName } from "../../cluster/interfaces/callbacks.ts";
 import { type LinkState, linkKey } from "../../cluster/interfaces/control.ts";
 import type { Fault, Observation } from "../fault.ts";
 
-/** Proof of faults that cut links: whether a probe arrives over each of them. */
+/** Verifies faults that cut links, by testing whether a probe message arrives over each link. */
 export const provenByProbes: Pick<Fault, "probe" | "judge"> = {
   probe({ control }, { effect }, done) {
     const links = effect.cut ?? [];
@@ -32,7 +32,7 @@ export const provenByProbes: Pick<Fault, "probe" | "judge"> = {
   },
 };
 
-/** A link to a node that another fault stopped shows nothing, neither for nor against. */
+/** A link to a node that another fault stopped is no evidence either way. */
 function wasCut(before: Counts, during: Counts): boolean | null {
   if (during.cut + during.open === 0 || before.cut + before.open === 0) return null;
   return before.cut === 0 && during.cut > 0 && during.open === 0;

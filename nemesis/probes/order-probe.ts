@@ -2,17 +2,17 @@ import type { Order } from "../../cluster/interfaces/subject.ts";
 import { doneWord, wordsOf } from "../admin/admin.ts";
 import type { Answered, Fault, Lead, Observation } from "../fault.ts";
 
-/** The probe of faults that are orders: who leads, who the members are, what was answered. */
+/** The probe for faults that send admin commands. It records the leader, the members and the responses. */
 export const probeOrders: Fault["probe"] = ({ admin }, _instance, done) => {
   admin.look((lead) => done(null, { lead, orders: admin.orders() }));
 };
 
-/** Who led at a look; null when nobody was seen to, or nobody looked. */
+/** The leader in an observation. Null if the probe found no leader or did not run. */
 export function leadIn(look: Observation): Lead | null {
   return (look["lead"] ?? null) as Lead | null;
 }
 
-/** The order's answer where it was carried out, else null. */
+/** The response to the command if it succeeded, otherwise null. */
 export function doneIn(look: Observation, order: Order): Answered | null {
   const answered = ordersIn(look)[wordsOf(order)];
   return answered?.answer === doneWord ? answered : null;

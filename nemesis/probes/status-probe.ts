@@ -4,12 +4,12 @@ import type { StatusProbe } from "../../cluster/interfaces/subject.ts";
 import type { Fault, FaultContext, Looks, Observation } from "../fault.ts";
 
 const copies = 3;
-/** Between two copies: far longer than an answer takes. */
+/** The interval between copies of a request. It is far longer than a normal response time. */
 const copiesApartMs = 100;
 
 /**
- * Asks for the status, again while no answer comes, since another fault may lose some of the
- * copies. Silent when none was answered.
+ * Requests a node's status, and resends while there is no response, because another fault may drop some requests. The result
+ * is `silent` if no request got a response.
  */
 export function askStatus(
   { status, clock }: Pick<FaultContext, "status" | "clock">,
@@ -35,8 +35,8 @@ export function askStatus(
 }
 
 /**
- * The probe of faults that stop a process: asks every target for its status, as a client would. By
- * node: `answers`, `refused` or `silent`.
+ * The probe for faults that stop a process. It requests every target's status, as a client would. The result for each node is
+ * `answers`, `refused` or `silent`.
  */
 export const probeStatus: Fault["probe"] = (context, { targets }, done) => {
   collect<string, string>(
@@ -64,15 +64,15 @@ export function allAre(answers: Observation, kind: string): boolean {
   return all.length > 0 && all.every((answer) => answer === kind);
 }
 
-/** Every process seen during is gone, and was there before. */
+/** Whether every process probed during the fault is gone, and was running before. */
 export function areGone(before: Observation, during: Observation): boolean {
   const all = Object.entries(during);
   return all.length > 0 && all.every(([node, now]) => isGone(before[node], now));
 }
 
 /**
- * A killed process refuses, or is silent behind a proxy: no proof if it was silent before. A busy
- * node may be silent, but only one that is gone refuses.
+ * A killed process refuses connections, or is silent behind a proxy. Silence proves nothing if the node was already silent. A
+ * busy node may be silent, but only a dead node refuses connections.
  */
 function isGone(before: Json | undefined, during: Json): boolean {
   if (during === "refused") return before === "answers" || before === "silent";

@@ -6,7 +6,7 @@ import { probeStatus } from "./status-probe.ts";
 const parts = ["answers", "counts"] as const;
 type Part = (typeof parts)[number];
 
-/** A probe for faults that stop nodes in a way that only the driver can tell: answers and counts. */
+/** A probe for faults that stop nodes in a way that only the driver can identify. It reads statuses and counters. */
 export function probeStops(countedOf: (detail: Observation) => Counted): Fault["probe"] {
   return (context, instance, done) => {
     collect<Part, Observation>(
@@ -20,7 +20,7 @@ export function probeStops(countedOf: (detail: Observation) => Counted): Fault["
   };
 }
 
-/** One part of all three looks. */
+/** Selects the same part from all three observations. */
 export function partOf(looks: Looks, part: Part): Looks {
   const of = (look: Observation): Observation => (look[part] ?? {}) as Observation;
   return { before: of(looks.before), during: of(looks.during), after: of(looks.after) };

@@ -32,16 +32,22 @@ function look(probes: Readonly<Record<string, StatusProbe>>, effects: Effect[] =
   return view;
 }
 
-t.test("the leader is who leads in the highest term, wherever it is in the list", async (t) => {
-  const old = answer("leader", 3);
-  const current = answer("leader", 5);
-  const follower = answer("follower", 9);
-  t.equal(look({ n1: old, n2: current, n3: follower }).leader, "n2");
-  t.equal(look({ n1: current, n2: old, n3: follower }).leader, "n1");
-  t.equal(look({ n1: { kind: "silent" }, n2: follower, n3: answer("candidate", 9) }).leader, null);
-});
+t.test(
+  "the leader is the node that claims the highest term, wherever it is in the list",
+  async (t) => {
+    const old = answer("leader", 3);
+    const current = answer("leader", 5);
+    const follower = answer("follower", 9);
+    t.equal(look({ n1: old, n2: current, n3: follower }).leader, "n2");
+    t.equal(look({ n1: current, n2: old, n3: follower }).leader, "n1");
+    t.equal(
+      look({ n1: { kind: "silent" }, n2: follower, n3: answer("candidate", 9) }).leader,
+      null,
+    );
+  },
+);
 
-t.test("who votes is what that leader says, if it says anything", async (t) => {
+t.test("the voters are those that the leader reports, if it reports any", async (t) => {
   const members = { voters: ["n1", "n2"], learners: ["n3"], isSettled: true };
   const status = { ...statusOf("leader", 5), members };
   const view = look({ n1: answer("leader", 3), n2: { kind: "answers", status } }, [
@@ -52,17 +58,17 @@ t.test("who votes is what that leader says, if it says anything", async (t) => {
   t.equal(look({ n1: answer("leader", 3) }).voters, null);
 });
 
-t.test("the node of a subject without elections leads itself", async (t) => {
+t.test("the single node of a subject without elections counts as the leader", async (t) => {
   t.equal(look({ n1: answer("single", 0) }).leader, "n1");
 });
 
-t.test("a node that refuses is down, one that is silent only does not say so", async (t) => {
+t.test("a node that refuses connections is down, but a silent node is not", async (t) => {
   const view = look({ n1: { kind: "refused" }, n2: { kind: "silent" } });
   t.same([...view.down], ["n1"]);
   t.same([...view.paused], []);
 });
 
-t.test("nodes and links that other instances hit are known without asking", async (t) => {
+t.test("nodes and links that other instances affect are known without a request", async (t) => {
   const link = { from: "n1", to: "n2" };
   const view = look({ n1: answer("leader", 1), n2: answer("follower", 1) }, [
     { down: ["n2"] },

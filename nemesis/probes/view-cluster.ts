@@ -5,17 +5,17 @@ import { type Effect, marked } from "../effect.ts";
 import type { AtlasMode, ClusterView, FaultContext, Lead } from "../fault.ts";
 import { askStatus } from "./status-probe.ts";
 
-/** What the nemesis knows without asking. */
+/** What the nemesis knows without contacting the nodes. */
 export type Known = {
   readonly nodes: readonly NodeName[];
   readonly atlas: AtlasMode;
-  /** Of all instances, at the moment it is called. */
+  /** Returns the current effects of all instances. */
   readonly effects: () => readonly Effect[];
-  /** Who votes when all is well; all nodes when absent. */
+  /** The voters of the healthy cluster. Default: all nodes. */
   readonly voters?: readonly NodeName[];
 };
 
-/** Asks every node for its status that could answer; what else is wrong is known from `effects`. */
+/** Requests the status of every node that could respond. The rest of the view comes from `effects`. */
 export function viewCluster(
   known: Known,
   context: Pick<FaultContext, "status" | "clock">,
@@ -26,7 +26,7 @@ export function viewCluster(
   askAll(known.nodes, mute, context, (probes) => done(viewOf(known, probes)));
 }
 
-/** Who says that it leads, in the highest term, without this node; null when nobody does. */
+/** Finds the node that claims to lead in the highest term, ignoring `but`. Null if there is none. */
 export function askLeader(
   known: Known,
   context: Pick<FaultContext, "status" | "clock">,
@@ -41,7 +41,7 @@ export function askLeader(
   );
 }
 
-/** The answers of all nodes, in their order; those of `mute` are not asked. */
+/** Collects the status of all nodes, in order. Nodes in `mute` get no request and count as silent. */
 export function askAll(
   nodes: readonly NodeName[],
   mute: ReadonlySet<NodeName>,
@@ -58,7 +58,7 @@ export function askAll(
   );
 }
 
-/** Who says that it leads, in the highest term; null when nobody does. `probes` as `askAll` gives them. */
+/** The node that claims to lead in the highest term, or null. `probes` is the result of `askAll`. */
 export function leaderAmong(
   nodes: readonly NodeName[],
   probes: readonly (StatusProbe | null)[],
@@ -68,20 +68,20 @@ export function leaderAmong(
     const probe = probes[at];
     if (probe?.kind !== "answers") continue;
     const { role, term = 0, members = null } = probe.status;
-    // The single node of a subject without elections leads itself.
+    // The single node of a subject without elections counts as the leader.
     const isLeading = role === "leader" || role === "single";
     if (isLeading && term > (lead?.term ?? -1)) lead = { leader, term, members };
   }
   return lead;
 }
 
-/** What is seen where nothing is wrong: whoever says itself what breaks does not mind what others do. */
+/** The view of a healthy cluster. A script that chooses its own targets ignores other active faults. */
 export function wholeView({ nodes, voters, atlas }: Known, leader: NodeName | null): ClusterView {
   const view = viewOf({ nodes, atlas, effects: () => [], ...(voters && { voters }) }, []);
   return { ...view, leader };
 }
 
-/** `probes` in the order of `nodes`. A node that refuses is down, whoever stopped it. */
+/** `probes` is in the order of `nodes`. A node that refuses connections is down, whatever stopped it. */
 function viewOf(known: Known, probes: readonly (StatusProbe | null)[]): ClusterView {
   const { nodes, atlas } = known;
   const effects = known.effects();

@@ -15,7 +15,7 @@ const [there, back] = [
 const kill = instance(["n1", "n2"], { down: ["n1", "n2"] });
 const partition = instance(["n1"], { cut: [there, back] });
 
-t.test("a look leaves out nodes that others stopped and links that others cut", async (t) => {
+t.test("a probe omits nodes that other faults stopped and links that they cut", async (t) => {
   t.same(visiblePart(kill, [instance(["n2"], { paused: ["n2"] })]).targets, ["n1"]);
   t.same(visiblePart(partition, [instance(["n2"], { cut: [back] })]).effect.cut, [there]);
   t.equal(visiblePart(kill, []), kill);

@@ -3,9 +3,9 @@ import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import { withoutNodes } from "../effect.ts";
 import type { Instance } from "../fault.ts";
 
-/** How much of an instance a look can see while others are active (pure). */
+/** Pure functions that compute which part of an instance a probe can observe while other faults are active. */
 
-/** The instance without the nodes that others stopped and the links that others cut; itself if none is. */
+/** The instance without the nodes that others stopped and the links that others cut. Returns the same object if none. */
 export function visiblePart(instance: Instance, others: readonly Instance[]): Instance {
   const { targets, effect } = instance;
   const isSeen = (node: NodeName): boolean => !isStopped(node, others);
@@ -16,14 +16,14 @@ export function visiblePart(instance: Instance, others: readonly Instance[]): In
   return cut.length === 0 ? left : { ...left, effect: { ...effect, cut: cut.filter(areSeen) } };
 }
 
-/** Whether another one keeps a look from seeing all that is left of this one. */
+/** Whether another instance prevents a probe from observing all of this instance. */
 export function isHidden({ targets, effect }: Instance, others: readonly Instance[]): boolean {
   const isStill = (node: NodeName): boolean => isStopped(node, others);
   const { cut = [] } = effect;
   return targets.some(isStill) || cut.some(({ from, to }) => isStill(from) || isStill(to));
 }
 
-/** Stopped by one of these, or perhaps. */
+/** Whether one of these instances has stopped the node, or may have. */
 function isStopped(node: NodeName, instances: readonly Instance[]): boolean {
   return instances.some(
     ({ effect }) => effect.down?.includes(node) === true || effect.paused?.includes(node) === true,
@@ -36,7 +36,7 @@ function isCut({ from, to }: Link, instances: readonly Instance[]): boolean {
   );
 }
 
-/** Whether it breaks something: an order leaves everything at work. */
+/** Whether the instance disrupts the cluster. Admin commands leave everything running. */
 export function disturbs({ effect }: Instance): boolean {
   const { away, leads, ordered } = effect;
   return away === undefined && leads === undefined && ordered === undefined;
@@ -49,7 +49,7 @@ export function withoutGone(instance: Instance, gone: ReadonlySet<NodeName>): In
   const targets = instance.targets.filter((node) => !gone.has(node));
   const links = [effect.cut, effect.slow, effect.lossy, effect.reset];
   const kept = links.filter((some) => some !== undefined);
-  // A fault of links looks at links, whoever its targets are; any other one at its targets.
+  // A link fault probes its links, whatever its targets are. Every other fault probes its targets.
   const isEmpty = kept.length > 0 ? kept.every((some) => some.length === 0) : targets.length === 0;
   return isEmpty ? null : { ...instance, targets, effect };
 }

@@ -3,7 +3,7 @@ import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Range } from "../plan/nemesis-spec.ts";
 import { drawEntry, orListOf } from "./draw-words.ts";
 
-/** JSON Schemas and draws of parameters that are quantities; the schemas are of the YAML form. */
+/** JSON Schemas and random choice for numeric parameters. The schemas describe the YAML form. */
 
 const number = "-?[0-9]+(\\.[0-9]+)?";
 
@@ -35,14 +35,14 @@ export const rateSchema: object = {
   ],
 };
 
-/** Of what was drawn: as many milliseconds, ... */
+/** The schema of a resolved amount, such as milliseconds. */
 export const amountSchema: object = { type: "number", minimum: 0 };
-/** ... or thousandths. */
+/** The schema of a resolved probability, in thousandths. */
 export const permilleSchema: object = { type: "number", minimum: 0, maximum: 1000 };
 
 /**
- * A number from a parameter: itself, drawn from `{ from, to }` (both included), or from one entry
- * of a list of these. Drawn in steps of 1 / `stepsPerUnit`, so that no floating point decides.
+ * Resolves a parameter that is a number, an inclusive range `{ from, to }`, or a list of these. Random values are multiples of
+ * 1 / `stepsPerUnit`, so that the choice does not depend on floating point.
  */
 export function drawNumber(
   value: Json | undefined,
@@ -57,7 +57,7 @@ export function drawNumber(
   return rng.int(Math.min(...steps), Math.max(...steps)) / stepsPerUnit;
 }
 
-/** The value where it is a range of numbers. */
+/** Returns the value if it is a numeric range. */
 export function rangeIn(value: Json | undefined): Range | undefined {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return undefined;
   const { from, to } = value as Partial<Range>;

@@ -1,12 +1,12 @@
 import type { Json } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 
-/** One entry of a parameter given as a list; anything else as it is. */
+/** Picks one entry if the parameter is a list. Other values are returned unchanged. */
 export function drawEntry(value: Json | undefined, rng: Rng): Json | undefined {
   return Array.isArray(value) && value.length > 0 ? rng.pick(value as readonly Json[]) : value;
 }
 
-/** A word from a parameter that is one of `words` or a list of them; any of them when not given. */
+/** Resolves a parameter that is one of `words` or a list of them. If it is absent, picks any of `words`. */
 export function drawWord<Word extends string>(
   value: Json | undefined,
   words: readonly Word[],

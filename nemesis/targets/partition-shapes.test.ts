@@ -40,19 +40,22 @@ t.test("every shape names links between different nodes of the cluster, each onc
   fc.assert(property);
 });
 
-t.test("isolate: the victim hears itself only, all others hear each other", async () => {
-  const property = fc.property(nodesFrom(2), fc.nat(), (nodes, pick) => {
-    const victim = nodes[pick % nodes.length] ?? "";
-    const links = isolate(nodes, victim);
-    return nodes.every((node) => {
-      const heard = heardBy(node, nodes, links);
-      return node === victim ? heard.length === 1 : heard.length === nodes.length - 1;
+t.test(
+  "isolate: the victim reaches only itself, and all other nodes reach each other",
+  async () => {
+    const property = fc.property(nodesFrom(2), fc.nat(), (nodes, pick) => {
+      const victim = nodes[pick % nodes.length] ?? "";
+      const links = isolate(nodes, victim);
+      return nodes.every((node) => {
+        const heard = heardBy(node, nodes, links);
+        return node === victim ? heard.length === 1 : heard.length === nodes.length - 1;
+      });
     });
-  });
-  fc.assert(property);
-});
+    fc.assert(property);
+  },
+);
 
-t.test("halves: two groups that differ by one node at most, each hears itself only", async () => {
+t.test("halves: two separate groups whose sizes differ by at most one node", async () => {
   const property = fc.property(nodesFrom(2), (nodes) => {
     const links = halves(nodes);
     const groups = new Set(nodes.map((node) => heardBy(node, nodes, links).join()));
@@ -67,7 +70,7 @@ t.test("halves: two groups that differ by one node at most, each hears itself on
 });
 
 t.test(
-  "bridge: one node hears all, and is all that two others of different halves share",
+  "bridge: one node reaches all nodes, and is the only node that the two halves share",
   async () => {
     const property = fc.property(nodesFrom(3), (nodes) => {
       const links = bridge(nodes);
@@ -86,7 +89,7 @@ t.test(
   },
 );
 
-t.test("majorities ring: every node hears a majority, no two the same one", async () => {
+t.test("majorities ring: every node receives from a different majority", async () => {
   const property = fc.property(nodesFrom(3), (nodes) => {
     const links = majoritiesRing(nodes);
     const heard = nodes.map((node) => heardBy(node, nodes, links));
@@ -99,14 +102,17 @@ t.test("majorities ring: every node hears a majority, no two the same one", asyn
   fc.assert(property);
 });
 
-t.test("majorities ring: of five, every node and its neighbours hear each other", async (t) => {
-  const nodes = ["n1", "n2", "n3", "n4", "n5"];
-  const links = majoritiesRing(nodes);
-  t.same(heardBy("n1", nodes, links), ["n1", "n2", "n5"]);
-  t.same(heardBy("n3", nodes, links), ["n2", "n3", "n4"]);
-});
+t.test(
+  "majorities ring: with five nodes, every node is connected to its neighbours both ways",
+  async (t) => {
+    const nodes = ["n1", "n2", "n3", "n4", "n5"];
+    const links = majoritiesRing(nodes);
+    t.same(heardBy("n1", nodes, links), ["n1", "n2", "n5"]);
+    t.same(heardBy("n3", nodes, links), ["n2", "n3", "n4"]);
+  },
+);
 
-t.test("majorities ring: no majority hears each other", async () => {
+t.test("majorities ring: no majority is fully connected", async () => {
   const property = fc.property(
     nodesFrom(3),
     (nodes) => !hasConnectedMajority(nodes, [{ cut: majoritiesRing(nodes) }]),

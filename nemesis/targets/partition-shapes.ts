@@ -3,8 +3,8 @@ import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import { majoritySize } from "./majority-size.ts";
 
 /**
- * Shapes of partitions, as lists of cut links. Pure functions of the order of the nodes: whoever
- * wants another node in the middle, or another half, shuffles first.
+ * Partition shapes, as lists of cut links. Each is a pure function of the node order, so shuffle the nodes first to get a
+ * different middle node or different halves.
  */
 
 /** Cuts one node off from all others, both ways. */
@@ -15,22 +15,21 @@ export function isolate(nodes: readonly NodeName[], victim: NodeName): Link[] {
   );
 }
 
-/** The first half, the smaller one if they differ, and the rest do not hear each other. */
+/** Separates the first half of the nodes from the rest. With an odd count, the first half is smaller. */
 export function halves(nodes: readonly NodeName[]): Link[] {
   const middle = Math.floor(nodes.length / 2);
   return between(nodes.slice(0, middle), nodes.slice(middle));
 }
 
-/** Two halves that do not hear each other, and one node between them that hears both. */
+/** Separates two halves, with one node between them that stays connected to both. */
 export function bridge(nodes: readonly NodeName[]): Link[] {
   const middle = Math.floor(nodes.length / 2);
   return between(nodes.slice(0, middle), nodes.slice(middle + 1));
 }
 
 /**
- * Every node hears a majority, itself included, and no two hear the same one: its nearest
- * neighbours on a ring, one more of those behind it where the size of a majority is even. Takes
- * three nodes or more.
+ * Every node receives from a different majority: itself and its nearest neighbours on a ring. If the size of a majority is
+ * even, the extra neighbour is behind the node. Needs at least three nodes.
  */
 export function majoritiesRing(nodes: readonly NodeName[]): Link[] {
   const heard = majoritySize(nodes.length) - 1;
@@ -46,8 +45,8 @@ export function majoritiesRing(nodes: readonly NodeName[]): Link[] {
 }
 
 /**
- * Nodes that are in a group hear only the nodes of their groups, and those that are in none: who is in none, or in
- * two, hears both sides.
+ * Cuts the links between nodes that share no group. A node that is in no group keeps all its links, and a node that is in two
+ * groups reaches both.
  */
 export function betweenGroups(
   nodes: readonly NodeName[],

@@ -3,20 +3,20 @@ import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Observation } from "../fault.ts";
 
 /**
- * Whom the steps of a script may name. `follower` and `other-follower` are two of those that neither lead nor
- * led: drawn when the script begins, and again when there is a new leader.
+ * The roles that script steps can name. `follower` and `other-follower` are two nodes that are neither the current nor the old
+ * leader. They are chosen when the script starts, and again after each leader change.
  */
 export const roles = ["leader", "old-leader", "new-leader", "follower", "other-follower"] as const;
 
 type Role = (typeof roles)[number];
 
-/** Who has which role; in a small cluster not every role is taken. */
+/** The node in each role. In a small cluster, some roles stay empty. */
 export type Cast = Readonly<Partial<Record<Role, NodeName>>>;
 
 /** Parameters of faults that name nodes. */
 export const nodeParameters = ["nodes", "from", "to", "groups"] as const;
 
-/** `leader`: null where nobody is known to lead. `oldLeader`: null before the first change of leaders. */
+/** `leader` is null if no leader is known. `oldLeader` is null before the first leader change. */
 export function castRoles(
   nodes: readonly NodeName[],
   leader: NodeName | null,
@@ -34,7 +34,7 @@ export function castRoles(
   };
 }
 
-/** Parameters with nodes in the place of roles. A role that nobody has stays: no node is called so. */
+/** Replaces the roles in parameters with node names. An empty role is left as it is, and matches no node. */
 export function withCast(parameters: Observation, cast: Cast): Observation {
   const put = (value: Json): Json => {
     if (Array.isArray(value)) return value.map(put);

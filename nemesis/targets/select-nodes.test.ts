@@ -13,14 +13,14 @@ function selectOften(selector: Selector, view: ClusterView): (readonly string[] 
   return Array.from({ length: 100 }, (_, seed) => select(selector, view, seed));
 }
 
-t.test("leader is the known leader, and nobody else in its place", async (t) => {
+t.test("leader selects the known leader, and never a substitute", async (t) => {
   t.same(select("leader", healthyView), ["n2"]);
   t.equal(select("leader", { ...healthyView, leader: null }), "no leader known");
   t.equal(select("leader", { ...healthyView, down: new Set(["n2"]) }), "n2 already down");
   t.equal(select("leader", { ...healthyView, paused: new Set(["n2"]) }), "n2 already paused");
 });
 
-t.test("follower is any one but the leader", async (t) => {
+t.test("follower selects any one node except the leader", async (t) => {
   const drawn = new Set(selectOften("follower", healthyView).map(String));
   t.same([...drawn].sort(), ["n1", "n3", "n4", "n5"]);
   t.equal(select("follower", { ...healthyView, leader: null }), "no leader known");
@@ -43,7 +43,7 @@ t.test("minority, majority, random and all have their sizes, in the cluster's or
   }
 });
 
-t.test("nodes that are down or paused are not drawn", async (t) => {
+t.test("nodes that are down or paused are not selected", async (t) => {
   const view = { ...healthyView, down: new Set(["n1", "n4"]), paused: new Set(["n5"]) };
   for (const drawn of selectOften("majority", view)) t.same(drawn, ["n2", "n3"]);
   for (const drawn of selectOften("random", view)) t.match(drawn, [/n2|n3/]);
@@ -59,14 +59,14 @@ t.test("a single node has no minority", async (t) => {
   t.same(select("majority", single), ["n1"]);
 });
 
-t.test("names are the nodes they name, as far as they can be targets", async (t) => {
+t.test("names select the named nodes that can be targets", async (t) => {
   t.same(select(["n3", "n1"], healthyView), ["n1", "n3"]);
   t.same(select(["n3", "n1"], { ...healthyView, down: new Set(["n3"]) }), ["n1"]);
   t.equal(select(["n3"], { ...healthyView, down: new Set(["n3"]) }), "n3 already down");
   t.equal(select(["n3", "n9"], healthyView), "no node n9");
 });
 
-t.test("a parameter is a word, a name, or a list of which one entry is drawn", async (t) => {
+t.test("a parameter is a selector, a name, or a list from which one entry is chosen", async (t) => {
   const rng = createRng(1);
   t.equal(drawSelector("leader", "all", rng), "leader");
   t.same(drawSelector("n4", "all", rng), ["n4"]);

@@ -14,11 +14,11 @@ export type Run = {
   readonly cluster: FakeCluster;
   readonly nemesis: Nemesis;
   readonly lines: readonly Line[];
-  /** Runs to the end of the schedule, stops, and gives what came of it. */
+  /** Runs to the end of the schedule, stops the nemesis and returns its records. */
   finish(): FaultRecord[];
 };
 
-/** A fault of a schedule, every so many milliseconds for so many. */
+/** A schedule entry with a period and a length, in milliseconds. */
 export function entry(
   fault: string,
   parameters: Observation,
@@ -44,7 +44,7 @@ export function beginRun(
     readonly durationMs?: number;
     readonly seed?: number;
     readonly known?: ReadonlyMap<string, Fault>;
-    /** What this driver cannot do. */
+    /** The capabilities that this driver lacks. */
     readonly lacks?: readonly Capability[];
   } = {},
 ): Run {
@@ -84,7 +84,7 @@ export function beginRun(
   };
 }
 
-/** All that Raft must survive. */
+/** All faults that Raft must survive. */
 export const everything: FaultSpec[] = [
   entry(
     "partition",

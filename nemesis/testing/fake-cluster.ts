@@ -23,23 +23,23 @@ import { createVirtualClock, type VirtualClock } from "./virtual-clock.ts";
 
 export const fiveNodes: readonly NodeName[] = ["n1", "n2", "n3", "n4", "n5"];
 
-/** How long a call of the driver, a boot and a round trip take, and when a client gives up. */
+/** The durations of a driver call, a boot and a round trip, and the client's timeout. */
 const callMs = 20;
 const bootMs = 300;
 const roundTripMs = 2;
 const statusTimeoutMs = 500;
 const probeTimeoutMs = 1000;
 
-/** A cluster without processes that feels every fault: what is down, frozen, cut, skewed, lossy. */
+/** A cluster without processes that tracks every fault: what is down, paused, cut, skewed or lossy. */
 export type FakeCluster = FaultContext & {
   readonly order: SendOrder;
   readonly runOrder: RunOrder;
   readonly clock: VirtualClock;
-  /** Every call of the driver but looks, as `kill n1` or `cut n1>n2`, in order. */
+  /** Every driver call except probes, in order, such as `kill n1` or `cut n1>n2`. */
   readonly calls: readonly string[];
-  /** True when nothing of any fault is left. */
+  /** Whether no effect of any fault remains. */
   isWhole(): boolean;
-  /** Calls of the driver for which this gives an error have no effect. */
+  /** A driver call has no effect if this function returns an error for it. */
   failing: (call: string) => Error | null;
 };
 
@@ -54,7 +54,7 @@ type Node = {
   disk: DiskShape | null;
 };
 
-/** Fail, and a node ends itself, at once here. Rot is forgotten by the heal. */
+/** In this fake, a disk fault crashes the node immediately, and the heal also removes bit rot. */
 function endsNode(disk: DiskShape | null): boolean {
   if (disk === null) return false;
   const { isFull, readErrorPermille, writeErrorPermille, rotPermille } = disk;
@@ -65,7 +65,7 @@ const standings = { add: "learner", promote: "voter", remove: "removed" } as con
 const trueClock: ClockSetting = { offsetMs: 0, rate: 1 };
 const noLoss: MessageLoss = { requestsPermille: 0, repliesPermille: 0 };
 
-/** With a clock of its own, which stands until it is told to run; `seed` decides which messages are lost. */
+/** The cluster has a virtual clock that advances only on request. `seed` decides which messages are lost. */
 export function createFakeCluster(seed: number | string = 1): FakeCluster {
   const names = fiveNodes;
   const clock = createVirtualClock();
@@ -288,7 +288,7 @@ export function createFakeCluster(seed: number | string = 1): FakeCluster {
     call(`${order} ${name}`, done, () => undefined);
   }
 
-  /** The leader does what it is told; everybody hears of it at once. */
+  /** The leader runs the admin command, and all nodes learn the result immediately. */
   function order(to: NodeName, asked: Order, done: Parameters<SendOrder>[2]): void {
     const { order: what, node: name } = asked;
     const node = nodeOf(name);

@@ -7,10 +7,10 @@ import {
 } from "../../cluster/interfaces/control.ts";
 import type { Clock, NodeName } from "../../cluster/interfaces/node-env.ts";
 
-/** Counters of a cluster without traffic: what has a shape meets it ten times a millisecond. */
+/** Counters for a cluster without real traffic. Each active shape counts ten events per millisecond. */
 export type FakeCounters = {
   add(node: NodeName, counter: Counter): void;
-  /** Before any shape changes: counts the time that has passed under the old ones. */
+  /** Call this before a shape changes. It counts the time that has passed under the old shapes. */
   settle(): void;
   of(node: NodeName): Counters;
 };

@@ -2,7 +2,7 @@ import t from "tap";
 import type { Effect } from "../effect.ts";
 import type { Fault, Observation } from "../fault.ts";
 
-/** Three looks at a fault on n1, and what they amount to. */
+/** The three observations of a fault on n1, and the expected conclusion. */
 export type JudgeCase = {
   readonly name: string;
   readonly fault: Fault;
@@ -20,7 +20,7 @@ export const yes: Amount = { effective: true, healed: true };
 export const no: Amount = { effective: false, healed: true };
 export const stuck: Amount = { effective: true, healed: false };
 
-/** A test of each case. */
+/** Defines one test per case. */
 export function judgeAll(cases: readonly JudgeCase[]): void {
   for (const { name, fault, detail = {}, effect = {}, looks, effective, healed } of cases) {
     t.test(`${fault.name}: ${name}`, async (t) => {

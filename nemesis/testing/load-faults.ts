@@ -1,7 +1,7 @@
 import { readdir } from "node:fs/promises";
 import type { Fault } from "../fault.ts";
 
-/** Every file of `nemesis/faults`, by name: what the contract holds for, unasked. */
+/** Loads every file in `nemesis/faults` by name, so that the contract test covers new faults automatically. */
 export async function loadFaults(): Promise<Map<string, Fault>> {
   const folder = new URL("../faults/", import.meta.url);
   const files = (await readdir(folder)).filter(

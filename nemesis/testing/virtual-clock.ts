@@ -1,6 +1,6 @@
 import type { Clock } from "../../cluster/interfaces/node-env.ts";
 
-/** Stands still until it is told to run; timers fire in order of time, then of asking. */
+/** A clock that advances only in `run`. Timers fire in time order, and in creation order for equal times. */
 export type VirtualClock = Clock & {
   /** Runs every timer of the next `ms` milliseconds, those that are set meanwhile included. */
   run(ms: number): void;

@@ -2,15 +2,15 @@ import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import { type Effect, marked } from "../effect.ts";
 import { majoritySize } from "../targets/majority-size.ts";
 
-/** Who bears one of these is no part of a majority. */
+/** A node with one of these marks cannot be part of a majority. */
 const missingMarks = ["down", "paused", "retired", "away"] as const;
 
 /**
- * Whether more than half of the voters are voters still, up and unpaused, every two of them connected
- * both ways, while all these effects are active together. Raft can then elect a leader and commit.
+ * Whether more than half of the voters are still voters, running, not paused and all connected both ways while all these
+ * effects are active. Raft can then elect a leader and commit.
  *
- * Looks for a clique by trying, sets of voters being the bits of a number: fine for the handful of
- * nodes a cluster has (31 at most).
+ * Searches for a clique by brute force, with sets of voters as bit masks. That is fast enough for the few nodes of a cluster
+ * (31 at most).
  */
 export function hasConnectedMajority(
   voters: readonly NodeName[],
@@ -30,7 +30,7 @@ export function hasConnectedMajority(
   return unconnected === null || canGrow(needed, alive, unconnected);
 }
 
-/** By voter: whom it cannot talk with, or not both ways; null when nothing is cut. */
+/** For each voter, a bit mask of the voters that it is not connected to both ways. Null if no link is cut. */
 function unconnectedOf(voters: readonly NodeName[], effects: readonly Effect[]): number[] | null {
   const cut = marked(effects, "cut");
   if (cut.length === 0) return null;
@@ -44,7 +44,7 @@ function unconnectedOf(voters: readonly NodeName[], effects: readonly Effect[]):
   return unconnected;
 }
 
-/** Whether so many of the candidates are all connected. */
+/** Whether `size` of the candidates are all connected to each other. */
 function canGrow(size: number, candidates: number, unconnected: readonly number[]): boolean {
   if (size === 0) return true;
   let left = candidates;

@@ -14,7 +14,7 @@ const begun = {
 const looks = { before: { n1: "answers" }, during: { n1: "refused" }, after: { n1: "answers" } };
 const judged = { id: "kill-1", effective: true, healed: true, evidence: "seen", looks };
 
-t.test("a record is what the lines of its id say, in the order they began", async (t) => {
+t.test("a record combines the lines with its id, and records are in start order", async (t) => {
   const records = faultRecords([
     line(1, "skip", { id: "pause-1", fault: "pause", reason: "no leader known" }),
     line(2, "inject", begun),
@@ -57,21 +57,24 @@ t.test("a record is what the lines of its id say, in the order they began", asyn
   ]);
 });
 
-t.test("a history that breaks off leaves unknown what it does not say", async (t) => {
+t.test("a truncated history leaves the missing fields unknown", async (t) => {
   const [record] = faultRecords([line(2, "inject", begun), line(5, "heal", { id: "kill-1" })]);
   t.match(record, { injectedAt: 2, healBeganAt: 5, healedAt: null, effective: null, healed: null });
 });
 
-t.test("a failed injection is told as evidence, after a failed heal there is no end", async (t) => {
-  const [record] = faultRecords([
-    line(2, "inject", begun),
-    line(3, "injected", { id: "kill-1", error: "no such container" }),
-    line(5, "healed", { id: "kill-1", error: "no such container" }),
-  ]);
-  t.match(record, { evidence: "could not be injected: no such container", healedAt: null });
-});
+t.test(
+  "a failed injection is reported as evidence, and a failed heal has no end time",
+  async (t) => {
+    const [record] = faultRecords([
+      line(2, "inject", begun),
+      line(3, "injected", { id: "kill-1", error: "no such container" }),
+      line(5, "healed", { id: "kill-1", error: "no such container" }),
+    ]);
+    t.match(record, { evidence: "could not be injected: no such container", healedAt: null });
+  },
+);
 
-t.test("a heal that came after one more look was due before it", async (t) => {
+t.test("a heal that waited for one more probe is recorded as due before that probe", async (t) => {
   const lines = [
     line(2e9, "inject", { id: "reset-1" }),
     line(5e9, "heal", { id: "reset-1", lateNs: 3e8 }),

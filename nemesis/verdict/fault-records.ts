@@ -3,37 +3,37 @@ import type { Effect } from "../effect.ts";
 import type { Looks, Observation } from "../fault.ts";
 
 /**
- * One instance of a fault as it went, for the report and the vacuity rules. `faultRecords` derives
- * these from the nemesis lines of a history, so a recorded run can be judged again.
+ * The outcome of one fault instance, for the report and the vacuity rules. `faultRecords` derives the records from the nemesis
+ * lines of a history, so that a recorded run can be checked again.
  */
 export type FaultRecord = {
-  /** `FAULT-N`, unique within the run, in the order in which they were begun. */
+  /** `FAULT-N`, unique within the run and numbered in start order. */
   readonly id: string;
   readonly fault: string;
   readonly targets: readonly string[];
   readonly detail: Observation;
   readonly effect: Effect;
-  /** Who led when its targets were chosen: told by the steps of a script. */
+  /** The leader when the targets were chosen. Script steps record it. */
   readonly leader?: string;
-  /** When the injection began, nanoseconds since the run did; null where it never came to that. */
+  /** When the injection began, in nanoseconds since the start of the run. Null if it never began. */
   readonly injectedAt: number | null;
   /** When the heal was due. */
   readonly healDueAt: number | null;
-  /** When it began: later, where no look had seen the effect and one more was taken. */
+  /** When the heal began. This is after `healDueAt` if the effect was still unobserved and needed one more probe. */
   readonly healBeganAt: number | null;
   /** When the heal was complete. */
   readonly healedAt: number | null;
   /** Null while unknown, or when skipped. */
   readonly effective: boolean | null;
   readonly healed: boolean | null;
-  /** What went wrong when it was injected; absent when nothing did. */
+  /** The error of a failed injection. */
   readonly failure?: string;
-  /** Present if the fault met none of the system's traffic: what was missing. */
+  /** Set if the fault saw none of the system's traffic. Describes what was missing. */
   readonly missed?: string;
   /** One sentence: what the probes saw. */
   readonly evidence: string;
   readonly looks: Partial<Looks>;
-  /** Why it was not done, when it was not. */
+  /** The reason why the instance was skipped, or null. */
   readonly skipped: string | null;
 };
 
@@ -41,16 +41,16 @@ export type FaultRecord = {
 export const tooLate = "the run ended before it began";
 
 /**
- * What the nemesis writes into the history; the recorder adds `index` and `time`. By `f`:
+ * A line that the nemesis writes to the history. The recorder adds `index` and `time`. The values of `f` are:
  *
  * - `inject` `{ id, fault, targets, detail, effect, leader? }`: the injection begins.
- * - `injected` `{ id, error? }`: it is done, or failed (then the heal follows at once).
- * - `heal` `{ id, lateNs? }` and `healed` `{ id, error? }`: the heal begins, so much later than it was
- *   due, is complete.
- * - `judge` `{ id, effective, missed?, healed, evidence, looks }`: last line of an instance.
+ * - `injected` `{ id, error? }`: the injection is complete, or failed (then the heal follows immediately).
+ * - `heal` `{ id, lateNs? }`: the heal begins, `lateNs` after it was due.
+ * - `healed` `{ id, error? }`: the heal is complete.
+ * - `judge` `{ id, effective, missed?, healed, evidence, looks }`: the last line of an instance.
  * - `skip` `{ id, fault, reason }`: the only line of an instance that found no target.
- * - `quorum` `{ majority }`: from here on a connected majority is there or is not. Lost at the
- *   moment an injection begins, regained when a heal is complete; there at the start.
+ * - `quorum` `{ majority }`: whether a connected majority exists from now on. It exists at the start, is lost when an
+ *   injection begins, and is regained when a heal is complete.
  */
 export type NemesisLine = {
   readonly process: "nemesis";
@@ -68,7 +68,7 @@ export type NemesisFunction =
   | "skip"
   | "quorum";
 
-/** What the value of any line may hold. */
+/** The fields that the value of any line may have. */
 type Line = Partial<FaultRecord> & {
   readonly error?: string;
   readonly reason?: string;
@@ -96,7 +96,7 @@ export function faultRecords(
 
 type Mutable<T> = { -readonly [field in keyof T]: T[field] };
 
-/** Adds to the record what one of its lines says. */
+/** Applies one line to its record. */
 function tell(record: Mutable<FaultRecord>, f: string, time: number, line: Line): void {
   switch (f) {
     case "inject":

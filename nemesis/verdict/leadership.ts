@@ -41,7 +41,7 @@ export class Leadership {
   /** The last write by the node that acknowledged it; null for responses that name no node. */
   readonly #writes = new Map<NodeName | null, Write>();
   #leader: { readonly node: NodeName; readonly since: number } | null = null;
-  /** Claims to lead, but no write has confirmed that yet. */
+  /** A node that claims to lead, but has not confirmed that with a write yet. */
   #candidate: { readonly node: NodeName; readonly since: number } | null = null;
   #isReported = false;
   #hasFaults = false;
@@ -63,7 +63,7 @@ export class Leadership {
     return this.source === "reported" || this.source === "inferred";
   }
 
-  /** The one node that leads at this moment; null if there is none, or more than one. */
+  /** The current leader. Null if there is none, or more than one. */
   leaderAt(nowNs: number): NodeName | null {
     if (!this.knowsLeader) return null;
     const writers = [...this.#writes].flatMap(([node, { at }]) =>

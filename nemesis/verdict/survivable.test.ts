@@ -4,14 +4,14 @@ import { expectationsOf, lastingOf, whyNotSurvivable } from "./survivable.ts";
 
 const nodes = ["n1", "n2", "n3", "n4", "n5"];
 
-t.test("what costs liveness only has no limit", async (t) => {
+t.test("faults that affect only liveness have no limit", async (t) => {
   const all: Effect = { down: nodes, paused: nodes, disks: nodes };
   t.equal(whyNotSurvivable(nodes, [], all), null, "all at once");
   t.equal(whyNotSurvivable(nodes, [all], all), null, "and again");
   t.equal(lastingOf(all), null, "nothing of it is left after heal");
 });
 
-t.test("no more than a minority may lose its data, however it comes about", async (t) => {
+t.test("no more than a minority may lose its data, whichever faults cause the loss", async (t) => {
   const one: Effect = { retired: ["n1"], down: ["n1"] };
   const two: Effect = { retired: ["n2"] };
   t.equal(whyNotSurvivable(nodes, [], one), null);
@@ -59,31 +59,38 @@ t.test("a node that lost data is not started again", async (t) => {
   t.equal(whyNotSurvivable(nodes, [lost ?? {}], { down: ["n1", "n2"] }), "n1 must not start again");
 });
 
-t.test("a node must not come back without what it promised", async (t) => {
+t.test("a node must not restart after losing durable data", async (t) => {
   t.equal(
     whyNotSurvivable(nodes, [], { down: ["n1"], forgets: ["n1"] }),
     "n1 would come back without what it promised",
   );
 });
 
-t.test("what is expected of a cluster depends on the data that its faults took", async (t) => {
-  const cases: readonly [string, readonly Effect[], boolean, boolean][] = [
-    ["nothing happened", [], true, true],
-    ["all lost power", [{ down: nodes }], true, true],
-    ["a minority is gone", [{ retired: ["n1"] }, { retired: ["n1", "n2"] }], true, true],
-    ["a majority is gone, and knows it", [{ retired: ["n1", "n2", "n3"] }], true, false],
-    ["one forgot", [{ down: ["n2"] }, { forgets: ["n1"] }, { forgets: ["n2"] }], false, false],
-  ];
-  for (const [name, effects, isSafeThroughout, liveness] of cases) {
-    const records = effects.map((effect, at) => ({ effect, injectedAt: at * 1e9 }));
-    const safeUntilNs = isSafeThroughout ? Number.POSITIVE_INFINITY : 1e9;
-    t.same(expectationsOf(nodes, records), { safeUntilNs, liveness }, name);
-  }
-  const skipped = { injectedAt: null, effect: { forgets: ["n1"] } };
-  t.equal(expectationsOf(nodes, [skipped]).liveness, true, "what was not done counts for nothing");
-});
+t.test(
+  "the guarantees expected of a cluster depend on the data that its faults destroyed",
+  async (t) => {
+    const cases: readonly [string, readonly Effect[], boolean, boolean][] = [
+      ["nothing happened", [], true, true],
+      ["all lost power", [{ down: nodes }], true, true],
+      ["a minority is gone", [{ retired: ["n1"] }, { retired: ["n1", "n2"] }], true, true],
+      ["a majority is gone, and knows it", [{ retired: ["n1", "n2", "n3"] }], true, false],
+      ["one forgot", [{ down: ["n2"] }, { forgets: ["n1"] }, { forgets: ["n2"] }], false, false],
+    ];
+    for (const [name, effects, isSafeThroughout, liveness] of cases) {
+      const records = effects.map((effect, at) => ({ effect, injectedAt: at * 1e9 }));
+      const safeUntilNs = isSafeThroughout ? Number.POSITIVE_INFINITY : 1e9;
+      t.same(expectationsOf(nodes, records), { safeUntilNs, liveness }, name);
+    }
+    const skipped = { injectedAt: null, effect: { forgets: ["n1"] } };
+    t.equal(
+      expectationsOf(nodes, [skipped]).liveness,
+      true,
+      "what was not done counts for nothing",
+    );
+  },
+);
 
-t.test("only voters count: who does not vote costs no majority", async (t) => {
+t.test("only voters count, so losing a non-voter does not affect the majority", async (t) => {
   const voters = ["n1", "n2", "n3"];
   const others: Effect = { retired: ["n4", "n5"] };
   t.equal(whyNotSurvivable(voters, [others], { retired: ["n1"] }), null);

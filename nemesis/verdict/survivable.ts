@@ -4,24 +4,23 @@ import { majoritySize } from "../targets/majority-size.ts";
 import type { FaultRecord } from "./fault-records.ts";
 
 /**
- * What the faults of one run add up to, and whether Raft must survive it (nemesis/README.md argues
- * the limits). Pure.
+ * Pure functions that decide whether Raft must survive the combined faults of a run. nemesis/README.md explains the limits.
  *
- * Nodes that stop, links that are cut and clocks that lie have no limit: they cost liveness only
- * while they last. What has one is data: a node that has lost what it promised (an acknowledged
- * entry, a vote) must never take part again, and no more than a minority may be lost so. A node that
- * is no voter for a while counts with these: fewer voters than a majority of all are never left.
+ * Stopped nodes, cut links and clock skew have no limit, because they affect only liveness, and only while they last. Data
+ * loss is limited: a node that has lost durable state (an acknowledged entry or a vote) must never rejoin, and at most a
+ * minority may be lost this way. A node that is temporarily not a voter counts toward that minority, so the remaining voters
+ * are always a majority of all voters.
  */
 
-/** What is left of an effect once it has been healed, null when nothing is. */
+/** The part of an effect that remains after the heal, or null if nothing remains. */
 export function lastingOf({ retired = [], forgets = [] }: Effect): Effect | null {
   if (retired.length === 0 && forgets.length === 0) return null;
   return { retired, forgets };
 }
 
 /**
- * Why one more instance would take the cluster beyond what Raft must survive, in a few words; null
- * when it does not. `effects`: of all instances that are active, and what lasts of the others.
+ * Returns a short reason why one more instance would exceed what Raft must survive, or null if it would not. `effects` has the
+ * effects of all active instances and the permanent effects of the others.
  */
 export function whyNotSurvivable(
   voters: readonly NodeName[],
@@ -36,7 +35,7 @@ export function whyNotSurvivable(
   if (whyNotStarted !== null) return whyNotStarted;
   const stranded = (next.retired ?? []).filter((node) => away.has(node));
   if (stranded.length > 0) return `${list(stranded)} could not be a voter again`;
-  // Nobody is lost who is not lost already.
+  // The next instance loses no further node.
   if (next.retired === undefined && next.away === undefined) return null;
   const missing = among(voters, [...retired, ...away]);
   const lost = among(voters, [...missing, ...(next.retired ?? []), ...(next.away ?? [])]);
@@ -50,8 +49,8 @@ export function whyNotSurvivable(
 }
 
 /**
- * The same of what no schedule may do, `beyond` or not: its heal would start a node that has lost its data and
- * is taken for gone, so that the store would be blamed for what is missing.
+ * The rule that applies to every schedule, even with `beyond`: a heal must not restart a node that has lost its data and is
+ * treated as gone. Otherwise the system would be blamed for the missing data.
  */
 export function whyNotRestarted(effects: readonly Effect[], next: Effect): string | null {
   const retired = new Set(marked(effects, "retired"));
@@ -60,17 +59,17 @@ export function whyNotRestarted(effects: readonly Effect[], next: Effect): strin
   return returning.length > 0 ? `${list(returning)} must not start again` : null;
 }
 
-/** What may be asked of a cluster in one run. */
+/** The guarantees that a cluster must provide in one run. */
 export type Expectations = {
-  /** Nothing acknowledged is lost, no two leaders of a term, and so on, before this moment (ns). */
+  /** Safety (no lost acknowledged write, at most one leader per term, and so on) must hold until this time (ns). */
   readonly safeUntilNs: number;
-  /** A leader and an acknowledged write within a bound, once everything has been healed. */
+  /** Whether a leader and an acknowledged write are required within a time limit once everything is healed. */
   readonly liveness: boolean;
 };
 
 /**
- * Whatever was lost knowingly costs liveness only, and that when a majority is gone. From the moment
- * a node forgets unknowingly, nothing is promised any more.
+ * Retired nodes affect only liveness, and only if no majority is left. Once a node silently loses data and may rejoin, nothing
+ * is guaranteed any more.
  */
 export function expectationsOf(
   voters: readonly NodeName[],
@@ -88,7 +87,7 @@ export function expectationsOf(
   return { safeUntilNs, liveness: forgotten.length === 0 && isMajorityLeft };
 }
 
-/** A node that does not vote costs nobody a majority. */
+/** Losing a node that does not vote does not affect the majority. */
 function among(voters: readonly NodeName[], some: readonly NodeName[]): Set<NodeName> {
   return new Set(some.filter((node) => voters.includes(node)));
 }
