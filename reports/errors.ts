@@ -1,4 +1,4 @@
-/** Identity of a failure. Printed by the CLI and matched by scripts, so a code is never renamed. */
+/** Identifies a failure. The CLI prints the code and scripts match it, so never rename a code. */
 export type ReportErrorCode = "E_OUT_NOT_EMPTY" | "E_RUN_DIR" | "E_NEWER_FORMAT";
 
 /** A folder named by the user cannot be used: bad input, exit code 64. */

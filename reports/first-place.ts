@@ -1,4 +1,4 @@
-/** The first place, from 0, at which `isBehind` holds, as it does at all that follow; `count` where it never does. */
+/** Binary search for the first index at which the monotonic predicate `isBehind` holds, or `count` if it never does. */
 export function firstPlace(count: number, isBehind: (place: number) => boolean): number {
   let low = 0;
   let high = count;

@@ -4,13 +4,13 @@ import type { AnomalyClass } from "./explanation/anomaly-classes.ts";
 /** One direction between two nodes. */
 export type LinkResult = { readonly from: string; readonly to: string };
 
-/** What became of one instance of a fault (the report's view of `nemesis/verdict/fault-records.ts`). */
+/** The outcome of one instance of a fault (the report's view of `nemesis/verdict/fault-records.ts`). */
 export type FaultResult = {
   readonly id: string;
   readonly fault: string;
   readonly targets: readonly string[];
   readonly detail: Readonly<Record<string, unknown>>;
-  /** What it did to the cluster (`Effect` of `nemesis/fault.ts`): node lanes are drawn from it. */
+  /** The effect on the cluster (`Effect` in `nemesis/fault.ts`), which the node lanes show. */
   readonly effect?: {
     readonly down?: readonly string[];
     readonly paused?: readonly string[];
@@ -27,7 +27,7 @@ export type FaultResult = {
       readonly setting: { readonly offsetMs: number; readonly rate: number };
     }[];
   };
-  /** Who led when its targets were chosen, where that is known. */
+  /** The leader when the targets were chosen, if known. */
   readonly leader?: string;
   /** Nanoseconds since the run began. */
   readonly injectedAt: number | null;
@@ -42,12 +42,11 @@ export type CheckerResult = {
   readonly verdict: Verdict;
   readonly summary: string;
   readonly anomalies: readonly Anomaly[];
-  /** What its first anomaly is called, as on the page; absent without one, and in older files. */
+  /** The class of the first anomaly, as on the page. Absent without an anomaly, and in older files. */
   readonly class?: AnomalyClass;
-  /** Of an `unknown` that a limit ended: how far it got, and what was open there. */
+  /** For an `unknown` verdict caused by a limit: how far the check got, and what was still open. */
   readonly progress?: Progress;
   readonly stats?: Readonly<Record<string, unknown>>;
-  /** How long it took, milliseconds. */
   readonly tookMs: number;
 };
 
@@ -74,13 +73,13 @@ export type RunResult = {
   readonly whitewater: 1;
   readonly run: string;
   readonly verdict: Verdict;
-  /** The one sentence. */
+  /** The one-sentence summary. */
   readonly sentence: string;
   readonly workload: string;
   readonly subject: string;
   readonly driver: string;
   readonly nodes: readonly string[];
-  /** The subject's, every default written out. */
+  /** The subject's options, including all defaults. */
   readonly options: Readonly<Record<string, number | boolean>>;
   readonly seed: number;
   readonly bug: string | null;
@@ -92,24 +91,24 @@ export type RunResult = {
   readonly operations: { readonly ok: number; readonly fail: number; readonly info: number };
   /** Arrivals that the open loop could not start because all clients were busy. */
   readonly droppedArrivals: number;
-  /** All that the rate asked for; absent in the closed loop, and in older files. */
+  /** All arrivals that the rate called for. Absent in the closed loop and in older files. */
   readonly arrivals?: number;
   readonly faults: readonly FaultResult[];
   /** Absent in older files. */
   readonly exercised?: Exercised;
-  /** Why it is vacuous: one sentence each, empty when it is not. */
+  /** The reasons why the run is vacuous, one sentence each. Empty if it is not vacuous. */
   readonly vacuous: readonly string[];
   /** Faults that the driver cannot do and `--skip-unsupported` left out. */
   readonly skippedFaults: readonly string[];
   /** Faults left out because the subject does not promise to survive them; absent: none. */
   readonly unpromisedFaults?: readonly string[];
-  /** What the verdict might be taken to speak of, and does not, such as a lab that is not done; absent: nothing. */
+  /** What the verdict might seem to cover but does not, such as an unfinished lab. Absent if there is nothing. */
   readonly notJudged?: readonly string[];
   readonly checks: readonly CheckerResult[];
-  /** Environment failures during the run: effects that outlived heal, nodes that the machine ended. */
+  /** Environment failures during the run, such as effects that outlasted their heal or nodes that the host killed. */
   readonly environment: readonly string[];
   readonly interrupted: boolean;
-  /** How far the nodes' times may be off from the history's, nanoseconds; absent: both read one clock. */
+  /** The maximum offset between the nodes' times and the history's. Absent if both use the same clock. */
   readonly clockErrorNs?: number;
   /** git commit, image digest, kernel, engine, node, versions, event-loop delay, CPU steal, ... */
   readonly provenance: Readonly<Record<string, string>>;

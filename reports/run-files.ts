@@ -7,7 +7,7 @@ import type { OperationTable } from "./operations/operation-table.ts";
 import type { Copies } from "./operations/request-copies.ts";
 import type { RunResult, TraceLine } from "./result.ts";
 
-/** What the page shows beside the result. */
+/** A run's result and the other data that its page shows. */
 export type RunFiles = {
   readonly result: RunResult;
   readonly table: OperationTable;
@@ -17,17 +17,17 @@ export type RunFiles = {
   readonly omittedLogBytes?: Readonly<Record<string, number>>;
   /** For systems that leave no trace. */
   readonly reportedRoles?: ReportedRoles;
-  /** Lines of each node's trace that lanes are drawn from (`role`, `start`, `status`), by node. */
+  /** The trace lines that lanes need (`role`, `start`, `status`), by node. */
   readonly trace: Readonly<Record<string, readonly TraceLine[]>>;
-  /** Of the operations on the keys of anomalies that were sent more than once. */
+  /** The attempts of retried operations on keys with anomalies. */
   readonly copies?: Copies;
-  /** What nodes said and sent while the anomalies happened. */
+  /** What the nodes logged and sent around the anomalies. */
   readonly around: Around;
 };
 
-/** What nodes left, whole runs in few samples and the windows around the anomalies in full. */
+/** The nodes' recordings: sampled for the whole run, and complete in the windows around the anomalies. */
 export type Around = {
-  /** By node, as the rest. */
+  /** Keyed by node, like the other records. */
   readonly traces: Readonly<Record<string, NodeTrace>>;
   readonly windows: readonly TimeWindow[];
   readonly messages: Messages;

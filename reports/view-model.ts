@@ -28,7 +28,7 @@ export type ViewModel = {
   readonly omittedLogBytes: Readonly<Record<string, number>>;
 };
 
-/** Pure: the same files give the same view. The operations travel beside it, in their table. */
+/** Pure: the same files give the same view. The operations are passed separately, in their table. */
 export function viewModel(files: RunFiles): ViewModel {
   const { result, table, trace, around } = files;
   const endNs = endOf(files);
@@ -58,7 +58,7 @@ export function viewModel(files: RunFiles): ViewModel {
   };
 }
 
-/** What the sentences of a run that was read draw on. */
+/** The facts that the explanations of a stored run are built from. */
 export function factsOf(files: RunFiles, endNs: number = endOf(files)): RunFacts {
   const { result, table, trace, around } = files;
   return {
@@ -90,7 +90,7 @@ function invokedBetween(table: OperationTable, from: number, to: number): number
   return after - table.firstCallAt(from);
 }
 
-/** The last moment that anything shown mentions; at least a millisecond, so that an axis exists. */
+/** The latest time of anything shown. It is at least a millisecond, so that the axis has a length. */
 function endOf({ result, table }: RunFiles): number {
   let endNs = 1e6;
   for (let row = 0; row < table.size; row++) {

@@ -1,4 +1,4 @@
-/** Of each bank: so few that transfers meet. */
+/** The accounts of every bank. There are few, so that transfers conflict. */
 export const accounts: readonly string[] = ["a", "b", "c", "d", "e"];
 
 /** The value of a `transfer`. */

@@ -1,6 +1,6 @@
 import type { Done } from "./control.ts";
 
-/** Calls for every item at once; `done` after the last, with the first error if there was one. */
+/** Runs `call` for all items concurrently. Calls `done` after the last one, with the first error, if any. */
 export function forEach<T>(
   items: readonly T[],
   call: (item: T, done: Done) => void,
@@ -37,7 +37,7 @@ export function collect<T, Result>(
   });
 }
 
-/** Calls one after another, each when the one before it is done; the first error ends it. */
+/** Runs the calls in sequence and stops at the first error. */
 export function inTurn(calls: readonly ((done: Done) => void)[], done: Done): void {
   const [first, ...rest] = calls;
   if (first === undefined) {
@@ -50,7 +50,7 @@ export function inTurn(calls: readonly ((done: Done) => void)[], done: Done): vo
   });
 }
 
-/** An object with one field for each name; field by field, since looks are built often. */
+/** Builds an object with one field per name. It assigns field by field because probes call it often. */
 export function byName<Value>(
   names: readonly string[],
   value: (name: string, at: number) => Value,

@@ -2,14 +2,14 @@
 export type ProgramListener = {
   onStdout(text: string): void;
   onStderr(text: string): void;
-  /** The program takes no more input. Some of its output may still arrive. */
+  /** The program accepts no more input. Some of its output may still arrive. */
   onExit(): void;
-  /** Called last. `how` continues a sentence about the program, such as "ended with exit code 1". */
+  /** Called last. `how` describes the exit and completes a sentence whose subject is the program. */
   onEnd(how: string): void;
 };
 
 export type LaunchedProgram = {
-  /** Writes to its standard input. */
+  /** Writes to the program's standard input. */
   write(text: string): void;
   /** Kills the program and everything that it started, and stops reading its output. Idempotent. */
   kill(): void;

@@ -1,46 +1,46 @@
 import type { ImageBuild } from "./image-build.ts";
 import type { NodeName } from "./node-env.ts";
 
-/** Where an image comes from. `platform`: `linux/amd64` or the like; absent: that of the engine. */
+/** The source of an image. `platform`, such as `linux/amd64`, defaults to the Docker engine's platform. */
 export type ImageSource =
   | { readonly name: string; readonly platform?: string }
   | ImageBuild
-  /** Debian's, installed on a minimal system. */
+  /** Debian packages, installed on a minimal system. */
   | { readonly packages: readonly string[] };
 
-/** What a node runs that is not ours. */
+/** The container of a node that runs third-party software. */
 export type NodeContainer = {
   /**
-   * As in Compose: words for the image's entrypoint. A script is for `sh`, in place of the entrypoint. Null: what the
-   * image does by itself.
+   * An array holds arguments for the image's entrypoint, as in Compose. A script runs in `sh` and replaces the entrypoint.
+   * Null uses the image's default command.
    */
   readonly command: readonly string[] | { readonly script: string } | null;
-  /** Null: the image's own. */
+  /** Null uses the image's user. */
   readonly user: string | null;
   readonly env: Readonly<Record<string, string>>;
-  /** By absolute path in the container. */
+  /** File contents, by absolute path in the container. */
   readonly files: Readonly<Record<string, Uint8Array>>;
 } & ContainerSettings;
 
-/** What few stores need beyond that; absent: what the image says, or the engine's default. */
+/** Settings that few systems need. An absent field uses the image's value or Docker's default. */
 export type ContainerSettings = {
   readonly entrypoint?: readonly string[];
   readonly workingFolder?: string;
-  /** Folders on disks of their own, which go with the run, by absolute path in the container. */
+  /** Volumes, by absolute path in the container. They are removed with the run. */
   readonly disks?: Readonly<Record<string, Disk>>;
   readonly copies?: readonly FileCopy[];
   /** Mode and owner of `files`, by path. Default: 0644, owned by root. */
   readonly fileAccess?: Readonly<Record<string, FileAccess>>;
   readonly ulimits?: readonly Ulimit[];
-  /** Folders in memory, as for `docker run --tmpfs`: `/path` or `/path:size=1m,exec`. */
+  /** In-memory folders, as for `docker run --tmpfs`: `/path` or `/path:size=1m,exec`. */
   readonly inMemory?: readonly string[];
-  /** Beyond the engine's own, such as `IPC_LOCK`. */
+  /** Linux capabilities in addition to Docker's defaults, such as `IPC_LOCK`. */
   readonly capabilities?: readonly string[];
   readonly memoryBytes?: number;
   readonly sharedMemoryBytes?: number;
   readonly cpus?: number;
   readonly health?: HealthCheck;
-  /** Whether a small process is the first one, which passes signals on and buries what others leave. */
+  /** Whether PID 1 is a small init process that forwards signals and reaps zombies. */
   readonly hasInit?: boolean;
 };
 
@@ -51,23 +51,23 @@ export type Ulimit = {
   readonly name: string;
   readonly soft: number;
   readonly hard: number;
-  /** Where it is written: `compose.yaml:12:7`. */
+  /** The source location, such as `compose.yaml:12:7`. */
   readonly place: string;
 };
 
-/** Those of one name are one disk, which containers share. */
+/** A volume. Containers that use the same name share it. */
 export type Disk = {
   readonly name: string;
-  /** At first; else it has what the image has there. */
+  /** Whether the volume starts empty. Otherwise it starts with the image's content at that path. */
   readonly isEmpty: boolean;
   readonly isReadOnly?: boolean;
 };
 
-/** A file or folder of this machine that a container gets a copy of, with owners and modes. Both paths are absolute. */
+/** A host file or folder that is copied into a container with its owners and modes. Both paths are absolute. */
 export type FileCopy = {
   readonly from: string;
   readonly to: string;
-  /** Of a folder only these, by their paths in it; null: all. */
+  /** For a folder, the relative paths of the files to copy. Null copies all files. */
   readonly files: readonly string[] | null;
 };
 
@@ -84,109 +84,109 @@ export type HealthCheck = {
   readonly startEveryMs?: number;
 };
 
-/** How a container is found in the network of the run, beside its own name. */
+/** A container's names and address in the run's network, in addition to its container name. */
 export type NetworkPlace = {
   readonly hostname: string;
   readonly aliases: readonly string[];
-  /** Where it looks for short names. */
+  /** DNS search domains for short names. */
   readonly searchDomains: readonly string[];
-  /** Null: one that the engine picks. */
+  /** Null lets Docker choose the address. */
   readonly ip: string | null;
 };
 
-/** What has to be true of a container before another one starts for the first time. */
+/** A state that a container must reach before another container starts for the first time. */
 export type StartsAfter = {
   readonly name: string;
   readonly until: "started" | "healthy" | "ended";
-  /** The waiting container also starts if this one never gets there. */
+  /** The waiting container starts even if this container never reaches the state. */
   readonly isOptional?: boolean;
 };
 
-/** A container beside the nodes that no fault touches: what they need, or a step that founds the cluster. */
+/** A side container, which no fault targets: a dependency of the nodes, or a step that bootstraps the cluster. */
 export type SideContainer = {
   readonly name: string;
   readonly images: readonly ImageSource[];
   readonly container: NodeContainer;
-  /** Started again when it ends by itself with another status than 0, or always. */
+  /** Whether the container restarts only after a non-zero exit code, or after every exit. */
   readonly restarts: "on-failure" | "always";
 };
 
-/** Where containers do not just find each other by their names, and start together. */
+/** Network and startup settings for containers that need more than name lookup and a simultaneous start. */
 export type Surroundings = {
-  /** Null: one that the engine picks. */
+  /** Null lets Docker choose the subnet. */
   readonly subnet: string | null;
-  /** The part of `subnet` from which the engine assigns addresses. */
+  /** The part of `subnet` from which Docker assigns addresses. */
   readonly ipRange?: string;
   readonly gateway?: string;
   readonly beside: readonly SideContainer[];
-  /** By the name of a node or of a container beside them. */
+  /** Keyed by the name of a node or side container. */
   readonly places: Readonly<Record<string, NetworkPlace>>;
-  /** Without circles. */
+  /** The dependencies have no cycles. */
   readonly startsAfter: Readonly<Record<string, readonly StartsAfter[]>>;
 };
 
-/** Where a node finds itself and the others, when its container is created. */
+/** A node's identity and peers at the time its container is created. */
 export type NodePlace = {
   readonly node: NodeName;
-  /** All, in order; each is found by its name. */
+  /** All nodes, in order. Each name resolves as a hostname. */
   readonly nodes: readonly NodeName[];
-  /** The node's address in the network of the run. */
+  /** The node's address in the run's network. */
   readonly ip: string;
 };
 
-/** A command that is repeated in the first node until it ends with 0. */
+/** A command that is retried on the first node until it succeeds. */
 export type SetupStep = {
   readonly place: string;
   readonly script: string;
   readonly withinMs: number;
 };
 
-/** A script of a system file, and where it stands there: `system.yaml:12:3`. */
+/** A script from a system file, with its source location, such as `system.yaml:12:3`. */
 export type WrittenCommand<Target> = {
   readonly place: string;
   readonly script: (target: Target) => string;
 };
 
-/** Where a node that is a process of this machine finds itself and the others. */
+/** The identity and peers of a node that runs as a local process. */
 export type LocalPlace = Omit<NodePlace, "ip"> & {
-  /** Where it has to listen, on 127.0.0.1. */
+  /** The port on 127.0.0.1 on which the node must listen. */
   readonly port: number;
-  /** `HOST:PORT` by which it reaches each node, in the order of `nodes`. */
+  /** The `HOST:PORT` at which this node reaches each node, in the order of `nodes`. */
   readonly addresses: readonly string[];
-  /** For its data: empty at first, and kept when it is killed. */
+  /** The node's data folder. It starts empty and survives kills. */
   readonly folder: string;
 };
 
-/** One process of this machine. */
+/** A local process. */
 export type LocalProgram = {
-  /** The program and its arguments; no shell reads them. */
+  /** The program and its arguments. No shell interprets them. */
   readonly words: readonly string[];
-  /** All of its environment. */
+  /** The complete environment of the process. */
   readonly env: Readonly<Record<string, string>>;
   readonly workingFolder: string;
 };
 
-/** A cluster of containers that know nothing of us. */
+/** A cluster of containers that run unmodified third-party software. */
 export type ContainerPlan = {
-  /** The first that can be had is taken. */
+  /** The first available image is used. */
   readonly images: readonly ImageSource[];
-  /** Nodes that run another one. */
+  /** Images for nodes that do not use `images`. */
   readonly ownImages?: Readonly<Record<NodeName, readonly ImageSource[]>>;
-  /** Where nodes answer clients. */
+  /** The port on which nodes serve clients. */
   readonly port: number;
   readonly containerOf: (place: NodePlace) => NodeContainer;
   readonly setup: (place: NodePlace) => readonly SetupStep[];
-  /** Commands that a schedule may run in a node, by name; absent: none. */
+  /** Admin commands that a schedule may run on a node, by name. */
   readonly orders?: Readonly<Record<string, WrittenCommand<NodePlace>>>;
-  /** Paths or patterns in the container, collected beside what it prints. */
+  /** Paths or glob patterns in the container. These files are collected in addition to its output. */
   readonly logs: readonly string[];
-  /** A script whose output goes into the report; null: only the image's digest does. */
+  /** A script whose output goes into the report. If null, the report shows only the image digest. */
   readonly version: string | null;
-  /** Where client programs run that need more than this machine has; null: on this machine. */
+  /** The container for client programs that need software that the host lacks. Null runs them on the host. */
   readonly client: { readonly images: readonly ImageSource[]; readonly folder: string } | null;
-  /** Started again when it ends by itself. */
+  /** Whether a node is restarted after it exits unexpectedly. */
   readonly isRestarted: boolean;
   readonly surroundings?: Surroundings;
-  /** What takes the place of a container where there is no engine; absent: nothing can. */
+  /** The local process that replaces a container when Docker is unavailable. If absent, Docker is required. */
   readonly localOf?: (place: LocalPlace) => LocalProgram;
 };

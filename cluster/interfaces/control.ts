@@ -6,7 +6,7 @@ import type { Readiness, ReadyProbe } from "./ready.ts";
 import type { RunningCluster } from "./running.ts";
 import type { Timeouts } from "./timeouts.ts";
 
-/** What drivers can do to a cluster, each some of it; the simulator all. */
+/** The actions that drivers can perform on a cluster. The simulator supports all, and other drivers a subset. */
 export const allCapabilities = [
   "kill",
   "pause",
@@ -23,10 +23,10 @@ export const allCapabilities = [
   "wipe",
 ] as const;
 
-/** A schedule that needs more than its driver can do is refused before anything boots. */
+/** A schedule that needs a capability that its driver lacks is rejected before anything boots. */
 export type Capability = (typeof allCapabilities)[number];
 
-/** `foreign-clock`: to set the clocks of programs wrong that are not ours. */
+/** `foreign-clock` is the ability to skew the clocks of third-party programs. */
 export type MachineNeed = Capability | "foreign-clock";
 
 export function isCapability(need: string | undefined): need is Capability {
@@ -44,34 +44,34 @@ export function linkKey({ from, to }: Link): string {
   return `${from}>${to}`;
 }
 
-/** Whether a probe frame arrived; `unknown` when the far end could not have answered anyway. */
+/** Whether a probe frame arrived. The state is `unknown` if the receiver could not have responded anyway. */
 export type LinkState = "open" | "cut" | "unknown";
 
-/** How a node's wall clock lies: `true + offsetMs`, then running at `rate` (1 = true) from now on. */
+/** A node's clock skew: its wall clock jumps to the true time plus `offsetMs`, then runs at `rate` (1 is normal). */
 export type ClockSetting = { readonly offsetMs: number; readonly rate: number };
 
-/** Chances, in thousandths, that a client's request or the reply to it is lost (0..1000). */
+/** Probabilities, in thousandths (0..1000), that a client's request or its reply is lost. */
 export type MessageLoss = { readonly requestsPermille: number; readonly repliesPermille: number };
 
-/** Requests that reached the proxy in front of a node since the boot, and how many of them lost a message. */
+/** The number of requests that reached a node's proxy since boot, and how many of them lost a message. */
 export type ClientTraffic = { readonly requests: number; readonly lost: number };
 
-/** What a link does to frames. Chances in thousandths; delays are added to the usual one. */
+/** The faults of a link. Probabilities are in thousandths. Delays are added to the normal latency. */
 export type LinkShape = {
   readonly lossPermille: number;
   readonly duplicatePermille: number;
-  /** Drawn for each frame from this range, bounds included: a wide one reorders, unless they stay in order. */
+  /** Each frame gets a random delay in this inclusive range. A wide range reorders frames unless `isOrdered` is set. */
   readonly delayMinMs: number;
   readonly delayMaxMs: number;
   /** A delayed frame never arrives before one that was sent earlier. */
   readonly isOrdered: boolean;
-  /** Frames wait until the shape is taken away, and arrive then: ... */
+  /** Frames are held until the shape is removed, and then delivered. */
   readonly isClogged: boolean;
-  /** ... all at once, or within this time, in order and as far apart as they were, in proportion. */
+  /** Held frames arrive in order within this time, with their original spacing scaled to fit. 0 means all at once. */
   readonly drainMs: number;
 };
 
-/** A link that does nothing to frames. */
+/** A link without faults. */
 export const plainLink: LinkShape = {
   lossPermille: 0,
   duplicatePermille: 0,
@@ -82,22 +82,22 @@ export const plainLink: LinkShape = {
   drainMs: 0,
 };
 
-/** What a disk does wrong. Chances in thousandths, for each operation. */
+/** The faults of a disk. Probabilities are in thousandths, per operation. */
 export type DiskShape = {
   /** Added to every fsync. */
   readonly slowMs: number;
   readonly isFull: boolean;
   readonly readErrorPermille: number;
   readonly writeErrorPermille: number;
-  /** Told to be durable, and never written. */
+  /** The write is acknowledged as durable but never written. */
   readonly lostWritePermille: number;
-  /** Told to be durable, and written over another record. */
+  /** The write is acknowledged as durable but overwrites another record. */
   readonly misdirectedWritePermille: number;
-  /** Chance that a record that is read has changed since it was written; then it stays changed. */
+  /** The probability that a read finds a record corrupted (bit rot). The corruption is permanent. */
   readonly rotPermille: number;
 };
 
-/** A disk that does nothing wrong. */
+/** A disk without faults. */
 export const plainDisk: DiskShape = {
   slowMs: 0,
   isFull: false,
@@ -108,12 +108,12 @@ export const plainDisk: DiskShape = {
   rotPermille: 0,
 };
 
-/** What a power loss leaves of writes that no fsync has confirmed, oldest first. */
+/** Which writes survive a power loss if no fsync has confirmed them. Writes are ordered oldest first. */
 export type Unsynced = "all" | "none" | "prefix" | "torn";
 
 /**
- * A moment in a node's life: before one call of a port, or after it. What was appended or replaced
- * is durable then, and the node has not been told: between a snapshot and the cut of its log, say.
+ * A crash point just before or after a call to a port. After an append or replace, the data is durable but the node has not
+ * been notified. An example is the moment between writing a snapshot and truncating the log.
  */
 export type CrashPoint =
   | "before-append"
@@ -123,9 +123,9 @@ export type CrashPoint =
   | "before-replace"
   | "after-replace";
 
-/** The counters of a node that no fault has touched. */
+/** The counters of a node that no fault has affected. */
 export const noCounters = {
-  /** Frames this node sent over a link whose shape may lose or double them, and what it did. */
+  /** Frames that this node sent over a link whose shape may drop or duplicate them, and what happened to them. */
   framesRisked: 0,
   framesLost: 0,
   framesDuplicated: 0,
@@ -134,7 +134,7 @@ export const noCounters = {
   /** Connections from this node that were broken, and frames that were lost with them. */
   linksReset: 0,
   framesReset: 0,
-  /** Operations while its disk had a shape: records read, appends and replacements asked for. */
+  /** Operations while the node's disk had a shape: records read, and appends and replacements requested. */
   recordsReadShaped: 0,
   writesShaped: 0,
   writesSlowed: 0,
@@ -145,38 +145,36 @@ export const noCounters = {
   writesMisdirected: 0,
   recordsRotten: 0,
   powerLosses: 0,
-  /** Writes that a power loss forgot or tore. */
+  /** Writes that a power loss discarded or tore. */
   writesUnsynced: 0,
-  /** Kills by `crashAt`. */
+  /** Kills caused by `crashAt`. */
   crashes: 0,
   wipes: 0,
 };
 
 /**
- * What the faults of a driver did to one node since it booted. Counts faults only, not what the
- * network and the disk do wrong by themselves; a pair `met` and `hit` tells "nothing came by" from
- * "nothing happened". Each only grows.
+ * The effects of a driver's faults on one node since boot. Only injected faults count, not background network or disk errors.
+ * A pair `met` and `hit` distinguishes "no traffic" from "no effect". Counters never decrease.
  */
 export type Counters = Readonly<Record<Counter, number>>;
 
 export type Counter = keyof typeof noCounters;
 
 /**
- * The port of a driver: what the nemesis can do to a booted cluster.
+ * The driver interface through which the nemesis acts on a booted cluster.
  *
- * Every call is idempotent: killing a dead node, joining a link that is not cut or resuming a node
- * that is not paused succeeds without effect. The caller composes overlapping faults
- * (`nemesis/actor/shared-control.ts`); a driver only does what it is told, and keeps what it was told over kill
- * and start (a cut node that restarts is still cut).
+ * Every call is idempotent: killing a dead node, joining a link that is not cut or resuming a node that is not paused succeeds
+ * without effect. The caller composes overlapping faults (`nemesis/actor/shared-control.ts`). A driver only applies each call,
+ * and its settings persist across kill and start (a cut node that restarts is still cut).
  */
 export type Control = {
   readonly nodes: readonly NodeName[];
   readonly capabilities: ReadonlySet<Capability>;
-  /** SIGKILL. Done once the process is gone. */
+  /** Sends SIGKILL. Completes when the process has exited. */
   kill(node: NodeName, done: Done): void;
-  /** SIGTERM, as an upgrade does, and SIGKILL for a node that is still there after 10 s. Done once it is gone. */
+  /** Sends SIGTERM, as an upgrade would, then SIGKILL after 10 s. Completes when the process has exited. */
   terminate(node: NodeName, done: Done): void;
-  /** Starts a node that is down, on the disk it left. Done once the process exists, not when it is healthy. */
+  /** Starts a stopped node with its existing disk. Completes when the process exists, not when it is healthy. */
   start(node: NodeName, done: Done): void;
   /**
    * Runs the `ready` probe of the system file once, within the probe's time limit. False on any error. Absent: the
@@ -186,46 +184,46 @@ export type Control = {
   /** Freezes the process; its sockets stay open. */
   pause(node: NodeName, done: Done): void;
   resume(node: NodeName, done: Done): void;
-  /** Drops everything on these links from now on, silently. */
+  /** Silently drops all traffic on these links from now on. */
   cut(links: readonly Link[], done: Done): void;
   join(links: readonly Link[], done: Done): void;
   /** `{ offsetMs: 0, rate: 1 }` is the true clock. */
   setClock(node: NodeName, setting: ClockSetting, done: Done): void;
-  /** The wall clock as the node's programs read it, milliseconds; null when none runs. Absent: nodes tell it themselves. */
+  /** Reads the node's wall clock in milliseconds, or null if no program is running. Absent if nodes report it. */
   readonly readClock?: (
     node: NodeName,
     done: (error: Error | null, wallMs: number | null) => void,
   ) => void;
-  /** Loses messages between clients and this node, as labrpc does. Zeros heal. */
+  /** Drops messages between clients and this node, as labrpc does. Zero probabilities heal the fault. */
   loseMessages(node: NodeName, loss: MessageLoss, done: Done): void;
   /** Present for a system file, whose clients may reach the nodes without passing the proxy. */
   readonly clientTraffic?: (
     node: NodeName,
     done: (error: Error | null, traffic?: ClientTraffic) => void,
   ) => void;
-  /** Null heals. Sets the whole shape of these links: the caller composes. */
+  /** Replaces the whole shape of these links, so the caller must compose faults. Null heals the links. */
   shapeLinks(links: readonly Link[], shape: LinkShape | null, done: Done): void;
-  /** Breaks the connections of these links once: frames on their way are lost. */
+  /** Resets the connections of these links once. Frames in flight are lost. */
   resetLinks(links: readonly Link[], done: Done): void;
   /**
-   * Null heals: nothing more goes wrong. What was lost, overwritten or rotten stays so. A node that
-   * ends itself while its disk has a shape, or starts on a rotten one, is no unexpected exit.
+   * Null heals the disk, but data that was lost, overwritten or corrupted stays that way. An exit does not count as unexpected
+   * if the node's disk has a shape, or if the node started on a corrupted disk.
    */
   setDisk(node: NodeName, shape: DiskShape | null, done: Done): void;
-  /** Kills the node as `kill` does, and forgets what its disk was not asked to keep. */
+  /** Kills the node as `kill` does, and discards unsynced writes according to `survives`. */
   losePower(node: NodeName, survives: Unsynced, done: Done): void;
   /**
-   * Kills the node when it next comes to this `CrashPoint`, or step of its protocol, once; `null` disarms. Real nodes
-   * know steps only, and forget them when they end.
+   * Kills the node once, when it next reaches this `CrashPoint` or protocol step. `null` disarms the crash. Real nodes support
+   * only steps, and are disarmed when they exit.
    */
   crashAt(node: NodeName, point: string | null, done: Done): void;
-  /** Empties the disk of a node that is down. */
+  /** Erases the disk of a stopped node. */
   wipe(node: NodeName, done: Done): void;
-  /** The very object, while the driver goes on counting in it, or a copy: read it at once. */
+  /** Returns either a copy or the live object that the driver keeps updating, so read it immediately. */
   counters(node: NodeName, done: (error: Error | null, counters: Counters) => void): void;
   /**
-   * Sends a probe over each link by another way than the cut is made; at most 2 s. A clogged link
-   * is `cut`; a slow or lossy one is `open`.
+   * Probes each link by a mechanism independent of the one that cuts it, in at most 2 s. A clogged link is `cut`. A slow or
+   * lossy link is `open`.
    */
   probeLinks(
     links: readonly Link[],
@@ -233,7 +231,7 @@ export type Control = {
   ): void;
 };
 
-/** The faults that only a simulation can do, for the drivers that cannot. */
+/** Placeholders for the simulator-only faults, for drivers that do not support them. */
 export const simulationOnly: Pick<
   Control,
   "shapeLinks" | "resetLinks" | "setDisk" | "losePower" | "crashAt" | "wipe" | "counters"
@@ -251,69 +249,68 @@ function unsupported(what: string): Error {
   return new Error(`this driver cannot ${what}`);
 }
 
-/** How a person reaches one node of a cluster that was left running. */
+/** How a user reaches a node of a cluster that was left running. */
 export type KeptNode = {
   readonly node: NodeName;
-  /** `HOST:PORT`, where it answers clients; null when the node has ended. */
+  /** The `HOST:PORT` at which the node serves clients, or null if the node has exited. */
   readonly address: string | null;
-  /** A command for a look into the node, e.g. `docker exec -it NAME sh`. */
+  /** A command for inspecting the node, e.g. `docker exec -it NAME sh`. */
   readonly look: string;
 };
 
-/** Runs an order of the system file in a node; an error when it did not end with 0, or not in time. */
+/** Runs an admin command from the system file on a node. A non-zero exit code or a timeout is an error. */
 export type RunOrder = (node: NodeName, order: string, done: Done) => void;
 
-/** A booted cluster as a driver hands it over. */
+/** A booted cluster, as returned by a driver. */
 export type Cluster = {
   readonly control: Control;
-  /** Absent: no system file describes the nodes. */
+  /** Absent if no system file describes the nodes. */
   readonly runOrder?: RunOrder;
   /** Like `Control.isReady`, with the reason. Never rejects. */
   readonly checkReady?: (node: NodeName) => Promise<Readiness>;
-  /** How clients reach the nodes: programs of ours through the requester, */
+  /** How clients reach nodes that run a built-in program. */
   readonly requester: Requester;
-  /** and all others at these addresses. */
+  /** The addresses at which clients reach all other nodes. */
   readonly addresses: Readonly<Record<NodeName, Address>>;
   /** Absent: client programs run on this machine. */
   readonly clientLauncher?: ClientLauncher;
   /** Facts for `result.json`: image digest, base, how clients reach nodes, ... */
   readonly provenance: Readonly<Record<string, string>>;
-  /** Exits nobody asked for, those since the last call. */
+  /** Returns the unexpected exits since the last call. */
   unexpectedExits(): readonly ProcessExit[];
-  /** What runs beside the nodes and is failing, a sentence each: the store may not be the one that was meant. Never throws. */
+  /** Describes each failing side container in a sentence, since the system may not be set up as intended. Never throws. */
   failingBeside?(): Promise<readonly string[]>;
-  /** The processes of nodes that are up, as this machine numbers them; empty where it does not see them. */
+  /** The host PIDs of the running nodes. Empty if the host cannot see those processes. */
   pids(): ReadonlyMap<NodeName, number>;
-  /** How far the times in what was collected may be off from ours, nanoseconds: nodes may have another clock. */
+  /** The maximum offset between collected timestamps and our clock, in nanoseconds. Nodes may use another clock. */
   clockErrorNs(): number;
   /** Writes `logs/NODE.log` and `trace/NODE.jsonl` under `folder`, each capped. Never throws. */
   collect(folder: string): Promise<void>;
   /**
-   * Leaves the nodes running when this process ends, and lets go of them: nothing else may be asked of
-   * the cluster afterwards but `down`. Only `whitewater clean RUN` removes it then.
+   * Detaches from the nodes so that they keep running after this process exits. Only `down` may be called afterwards.
+   * Otherwise, only `whitewater clean RUN` removes the cluster.
    */
   keep(): Promise<readonly KeptNode[]>;
-  /** Removes everything that was created; idempotent; gathers errors in an `AggregateError`. */
+  /** Removes everything that was created. Idempotent. Collects errors in an `AggregateError`. */
   down(): Promise<void>;
 };
 
-/** What a driver is asked to boot. */
 export type BootOptions = BootFacts & Software;
 
 export type Software = ProgramBoot | ForeignSoftware;
 
-/** Nodes that know nothing of us: booted from images, or there before. */
+/** Nodes that run third-party software, either booted from images or already running. */
 export type ForeignSoftware =
   | { readonly containers: ContainerPlan }
   | { readonly running: RunningCluster };
 
-/** Nodes that run a program of ours. */
+/** Nodes that run a built-in program. */
 export type ProgramBoot = {
   /** Absolute path of the module that exports the subject's `program`. */
   readonly programFile: string;
   /** The bug that is planted in the program, if any. */
   readonly bug?: BugModule;
-  /** What the program is told at start (`NodeConfig`). */
+  /** The options that the program receives at startup (`NodeConfig`). */
   readonly options: NodeOptions;
 };
 
@@ -321,13 +318,13 @@ type BootFacts = {
   readonly run: string;
   readonly subject: string;
   readonly nodes: readonly NodeName[];
-  /** What the schedule is going to use: costly preparation (clock preload, proxies) is made only then. */
+  /** The capabilities that the schedule uses. Costly setup (clock preload, proxies) happens only if needed. */
   readonly needs: ReadonlySet<Capability>;
-  /** The run's origin, nanoseconds of the host's monotonic clock (`process.hrtime`): time 0 of trace lines. */
+  /** Time 0 of the run's trace lines, in nanoseconds of the host's monotonic clock (`process.hrtime`). */
   readonly originNs: number;
-  /** Seeds what the driver itself draws (lost messages). */
+  /** Seeds the driver's own random choices (message loss). */
   readonly seed: number;
-  /** Progress, one short line each. */
+  /** Receives short progress lines. */
   readonly onProgress: (line: string) => void;
   /** Receives the nodes' output, setup attempts and readiness results, line by line. Absent without `--verbose`. */
   readonly onDetail?: (line: string) => void;
@@ -340,29 +337,29 @@ type BootFacts = {
   readonly signal: AbortSignal;
 };
 
-/** `running`: of a cluster that a system file names; chosen by that, never by name. */
+/** `running` is for an existing cluster. The system file selects it, and it cannot be selected by name. */
 export type DriverName = "docker" | "process" | "sim" | "running";
 
 export type Driver = {
   readonly name: DriverName;
   readonly capabilities: ReadonlySet<Capability>;
-  /** Why what it can do elsewhere does not work on this machine, and what helps, by capability. */
+  /** For each capability that is unavailable on this machine, the reason and the remedy. */
   readonly missing?: ReadonlyMap<string, string>;
-  /** This driver without those of `needs` that do not work on this machine. Absent: all of its capabilities do. */
+  /** Returns this driver without the `needs` that do not work on this machine. If absent, all capabilities work. */
   onThisMachine?(
     needs: ReadonlySet<MachineNeed>,
     progress: Pick<BootOptions, "signal" | "onProgress">,
   ): Promise<Driver>;
-  /** Null when it can work here, else the reason in a few words. */
+  /** Returns a short reason why the driver cannot run on this machine, or null if it can. */
   unavailable(): Promise<string | null>;
-  /** Pulls or builds what these containers run, so that booting finds it. Throws E_IMAGE_MISSING. */
+  /** Pulls or builds the images of these containers before booting. Throws E_IMAGE_MISSING. */
   getImages?(
     containers: ContainerPlan,
     progress: Pick<BootOptions, "signal" | "onProgress">,
   ): Promise<void>;
   /**
-   * Boots all nodes and returns when their processes exist (health is the caller's question). On
-   * failure everything is removed again. Throws `ClusterError`.
+   * Boots all nodes and resolves when their processes exist. The caller checks their health. On failure, it removes everything
+   * and throws `ClusterError`.
    */
   boot(options: BootOptions): Promise<Cluster>;
 };

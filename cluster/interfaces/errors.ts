@@ -1,4 +1,4 @@
-/** Identity of a failure. Printed by the CLI and matched by scripts, so a code is never renamed. */
+/** Identifies a failure. The CLI prints the code and scripts match it, so never rename a code. */
 export type ClusterErrorCode =
   | "E_DOCKER_UNAVAILABLE"
   | "E_DOCKER"
@@ -17,7 +17,7 @@ export type ClusterErrorCode =
   | "E_QUEUE"
   | "E_INTERRUPTED";
 
-/** What a reader needs in order to act, whichever code it is. */
+/** Details that help the user act on an error, for any code. */
 export type ClusterErrorDetails = {
   readonly node?: string;
   readonly container?: string;
@@ -26,10 +26,10 @@ export type ClusterErrorDetails = {
 };
 
 /**
- * The environment failed us: Docker, an image, a node that never became healthy (exit code 69).
+ * An environment failure: Docker, an image, or a node that never became healthy (exit code 69).
  *
- * Not for findings about the subject (those are verdicts), for bad input (`InputError`) nor for our
- * own bugs (those are `AssertionError`s, which nothing catches).
+ * Do not use it for findings about the subject (those are verdicts), for bad input (`InputError`) or for internal errors
+ * (those are `AssertionError`s, which nothing catches).
  */
 export class ClusterError extends Error {
   override readonly name = "ClusterError";
@@ -48,7 +48,7 @@ export class ClusterError extends Error {
   }
 }
 
-/** Arguments or input that cannot be used; the message says what was expected and what came. */
+/** Invalid arguments or input. The message states what was expected and what was received. */
 export class InputError extends Error {
   override readonly name = "InputError";
   readonly code = "E_INPUT";

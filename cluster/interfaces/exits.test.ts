@@ -4,7 +4,7 @@ import { endingOf, processExit } from "./exits.ts";
 
 const byItself = { node: "n3", atNs: 5e9, ending: { code: 1, signal: null } };
 
-t.test("what `fatal` said is the reason", async (t) => {
+t.test("the message passed to `fatal` is the exit reason", async (t) => {
   const log = "4.100000 leads term 3\n5.000000 fatal: the log has a hole at index 7\n";
   t.match(processExit({ ...byItself, log }), {
     reason: "the log has a hole at index 7 (exit status 1)",
@@ -14,7 +14,7 @@ t.test("what `fatal` said is the reason", async (t) => {
   });
 });
 
-t.test("of an error that nobody caught, its message, not the stack below it", async (t) => {
+t.test("the reason for an uncaught error is its message, not its stack", async (t) => {
   const stack = [
     "4.100000 leads term 3",
     "/whitewater/node.cjs:120",
@@ -35,7 +35,7 @@ t.test("of an error that nobody caught, its message, not the stack below it", as
   });
 });
 
-t.test("of a crash in Go, why and where, however many goroutines follow", async (t) => {
+t.test("a Go crash reports its cause and location, however many goroutines follow", async (t) => {
   const others = Array.from(
     { length: 300 },
     (_, at) => `goroutine ${at} [sleep]:\ntime.Sleep(0x1)`,
@@ -48,13 +48,13 @@ t.test("of a crash in Go, why and where, however many goroutines follow", async 
   t.equal(lastLines.length, 40);
 });
 
-t.test("what Go's `log.Fatal` said is the reason", async (t) => {
+t.test("the message of Go's `log.Fatal` is the exit reason", async (t) => {
   const log = "panic: of a life before\n2026/12/23 10:00:07.123456 the log has a hole at index 7\n";
   const { reason } = processExit({ ...byItself, log });
   t.equal(reason, "the log has a hole at index 7 (exit status 1)");
 });
 
-t.test("a data race in Go is told from its beginning, without tabs", async (t) => {
+t.test("a Go data race is reported from its first line, without tabs", async (t) => {
   const race = ["WARNING: DATA RACE", "Write at 0x1 by goroutine 7:", "\tserver.go:64"];
   const log = ["ready", "=====", ...race, "====="].join("\n");
   t.match(processExit({ ...byItself, ending: endingOf(66), log }), {
@@ -64,14 +64,14 @@ t.test("a data race in Go is told from its beginning, without tabs", async (t) =
   });
 });
 
-t.test("a node that says nothing is told by how it ended", async (t) => {
+t.test("a node that logs no error is reported by its exit status or signal", async (t) => {
   const crashed = processExit({ ...byItself, ending: endingOf(139), log: "" });
   t.match(crashed, { reason: "ended by SIGSEGV", isEnvironment: false, lastLines: [] });
   const left = processExit({ ...byItself, ending: endingOf(0), log: "5.0 leads term 3" });
   t.match(left, { reason: "exit status 0", isEnvironment: false });
 });
 
-t.test("what the machine did is no finding about the node", async (t) => {
+t.test("an exit caused by the host is not a finding about the node", async (t) => {
   const killed = processExit({ ...byItself, ending: endingOf(137), log: "5.0 leads term 3" });
   t.match(killed, { reason: "ended by SIGKILL", isEnvironment: true });
   const starved = processExit({ ...byItself, ending: endingOf(1), log: "", isOutOfMemory: true });
@@ -80,7 +80,7 @@ t.test("what the machine did is no finding about the node", async (t) => {
   t.match(processExit({ ...byItself, log }), { isEnvironment: true });
 });
 
-t.test("the end of a long log, and of long lines", async (t) => {
+t.test("long logs and long lines are truncated", async (t) => {
   const log = Array.from({ length: 100 }, (_, index) => `${index} ${"x".repeat(2000)}`).join("\n");
   const { lastLines } = processExit({ ...byItself, log });
   t.equal(lastLines.length, 20);
@@ -88,7 +88,7 @@ t.test("the end of a long log, and of long lines", async (t) => {
   t.ok(lastLines.every((line) => line.length <= 500));
 });
 
-t.test("a node that gives up at each of its starts is told once, with the first", async (t) => {
+t.test("a node that fails at every start is reported once, with its first exit", async (t) => {
   const log = "5.0 fatal: the log has a hole";
   const exits = [5e9, 7e9].map((atNs) => processExit({ ...byItself, atNs, log }));
   const { verdict, anomalies, stats } = exitsResult(exits);

@@ -2,30 +2,30 @@ import { constants } from "node:os";
 import type { NodeName } from "./node-env.ts";
 import { plainText } from "./plain-text.ts";
 
-/** An end of a node's program that no fault asked for. */
+/** An exit of a node's program that no fault caused. */
 export type Exit = {
   readonly node: NodeName;
-  /** What it said of it; of several lines, the first tells. */
+  /** The reason that the program gave. If it has several lines, the first is the summary. */
   readonly reason: string;
-  /** Nanoseconds of the run. */
+  /** Nanoseconds since the start of the run. */
   readonly atNs: number;
-  /** It ended itself by `fatal`; else its code threw, or it just ended. */
+  /** True if the program called `fatal`. False if it threw an error or simply exited. */
   readonly isFatal: boolean;
 };
 
-/** An end of a node's process or container. */
+/** An exit of a node's process or container. */
 export type ProcessExit = Exit & {
-  /** The machine ended it, could not run it, or cannot watch it any more: nothing is known of the program. */
+  /** The host killed the process, could not run it or can no longer monitor it. This says nothing about the program. */
   readonly isEnvironment: boolean;
-  /** What runs the nodes answers no more: nothing can be done to any of them either. */
+  /** The runtime that hosts the nodes no longer responds, so none of the nodes can be controlled. */
   readonly isOutOfReach?: true;
-  /** The system is one whose nodes are started again when they end: counted, no finding. */
+  /** This system's nodes are restarted when they exit, so the exit is counted but is not a finding. */
   readonly isStartedAgain?: true;
-  /** Of its log, oldest first: at most 20. Of a crash or a data race in Go the 40 that say why and where. */
+  /** The last 20 log lines at most, oldest first. For a Go crash or data race, the first 40 lines of its report. */
   readonly lastLines: readonly string[];
 };
 
-/** How a process ended, as the system tells it: a code or a signal. */
+/** How a process exited according to the operating system: an exit code or a signal. */
 export type Ending = { readonly code: number | null; readonly signal: string | null };
 
 const linesMax = 20;
@@ -33,31 +33,31 @@ const linesMax = 20;
 const crashLinesMax = 40;
 const lineCharsMax = 500;
 
-/** Sent from outside: by the kernel that has no memory left, by an operator, by a machine that goes down. */
+/** Signals that come from outside the program: the OOM killer, an operator, or a host shutdown. */
 const sentFromOutside: ReadonlySet<string> = new Set(["SIGKILL", "SIGTERM", "SIGINT", "SIGHUP"]);
 
-/** What only the machine can be blamed for: no driver of real nodes breaks disks or takes ports. */
+/** Errors that only the host can cause, because no driver of real nodes injects disk faults or occupies ports. */
 const machineErrors =
   /\b(?:ENOSPC|EDQUOT|EROFS|EIO|EMFILE|ENFILE|ENOMEM|EACCES|EADDRINUSE|EADDRNOTAVAIL)\b/;
 
-/** A shell's for a program that is not there or cannot be run, and Node's for a flag that it does not know. */
+/** A shell's exit codes for a missing or non-executable program, and Node's exit code for an unknown flag. */
 const neverRan: ReadonlySet<number> = new Set([126, 127, 9]);
-/** Said by Node before a line of the program ran. */
+/** Node prints this before any line of the program has run. */
 const notFound = /\bCannot find (?:module|package)\b/;
 
 const fatalLine = /(?:^|\s)fatal: (?<said>.*)$/;
 const errorLine =
   /^(?:[A-Za-z]*(?:Error|Exception)\b|panic: |fatal error: |FATAL ERROR: |WARNING: DATA RACE).*/;
 
-/** A program in Go that crashes says why, and then where each of its goroutines was; by the status that it ends with. */
+/** The first line of a Go crash report, by exit code. The stack of each goroutine follows that line. */
 const goCrashLines: ReadonlyMap<number | null, RegExp> = new Map([
   [2, /^(?:panic|fatal error): /],
   [66, /^WARNING: DATA RACE$/],
 ]);
-/** What Go's `log.Fatal` said, which ends a program with this status. */
+/** The log line and exit code of Go's `log.Fatal`. */
 const goFatal = { line: /^\d{4}(?:\/\d\d){2} [\d:.]+ (?<said>.+)$/, code: 1 } as const;
 
-/** What became of a process that ended unasked, from how it did and the end of its log. */
+/** Classifies an unexpected exit from its exit status and the tail of its log. */
 export function processExit({
   node,
   atNs,
@@ -68,9 +68,9 @@ export function processExit({
   readonly node: NodeName;
   readonly atNs: number;
   readonly ending: Ending;
-  /** The end of it. */
+  /** The tail of the log. */
   readonly log: string;
-  /** The kernel has ended it for want of memory. */
+  /** The kernel killed the process because it ran out of memory. */
   readonly isOutOfMemory?: boolean;
 }): ProcessExit {
   const lines = plainText(log)
@@ -100,13 +100,13 @@ export function processExit({
   };
 }
 
-/** The last lines, or the first ones of a crash whose stacks are longer. */
+/** Returns the last lines of the log, or the first lines of a Go crash report, whose stacks can be long. */
 function wordsOfEnd(lines: readonly string[], code: number | null): readonly string[] {
   const crash = lines.findLastIndex((line) => goCrashLines.get(code)?.test(line));
   return crash < 0 ? lines.slice(-linesMax) : lines.slice(crash, crash + crashLinesMax);
 }
 
-/** A status as a shell and a container engine tell it: from 129 on a signal. */
+/** Decodes an exit status from a shell or a container engine, where 129 and above means a signal. */
 export function endingOf(status: number): Ending {
   const signal = Object.entries(constants.signals).find(([, number]) => number === status - 128);
   return signal === undefined ? { code: status, signal: null } : { code: null, signal: signal[0] };

@@ -1,6 +1,6 @@
 import type { Json } from "./node-env.ts";
 
-/** A snapshot must fit. */
+/** Large enough for a snapshot. */
 const frameBytesMax = 64_000_000;
 const lengthBytes = 4;
 
@@ -15,10 +15,7 @@ export function encodeFrame(frame: Json): Buffer {
   return bytes;
 }
 
-/**
- * Splits a stream into frames. `push` throws when the bytes are no frames; nothing works after
- * that.
- */
+/** Splits a stream into frames. `push` throws on malformed bytes, and the reader is unusable afterwards. */
 export function createFrameReader(): { push(chunk: Buffer): readonly Json[] } {
   let chunks: Buffer[] = [];
   let waiting = 0;
@@ -29,7 +26,7 @@ export function createFrameReader(): { push(chunk: Buffer): readonly Json[] } {
       chunks.push(chunk);
       waiting += chunk.length;
       const frames: Json[] = [];
-      // Joined only when a whole frame is there: a long one comes in many chunks.
+      // Concatenate only when a whole frame has arrived, because a long frame comes in many chunks.
       if (waiting < needed) return frames;
       const bytes = chunks.length === 1 ? chunk : Buffer.concat(chunks);
       let at = 0;

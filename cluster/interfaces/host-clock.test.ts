@@ -1,7 +1,7 @@
 import t from "tap";
 import { createHostClock } from "./host-clock.ts";
 
-t.test("a timer never fires early, fractions included", async (t) => {
+t.test("a timer never fires early, even with a fractional delay", async (t) => {
   const clock = createHostClock(0);
   const early: number[] = [];
 

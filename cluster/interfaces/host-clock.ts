@@ -1,9 +1,6 @@
 import type { Clock, Timer } from "./node-env.ts";
 
-/**
- * This machine's clocks, as clients and nodes read them. `now` counts nanoseconds from `originNs`,
- * a moment of `process.hrtime`.
- */
+/** The host's clocks, for clients and nodes. `now` counts nanoseconds from `originNs`, which is a `process.hrtime` value. */
 export function createHostClock(originNs: number): Clock {
   const now = (): number => Number(process.hrtime.bigint()) - originNs;
   return {
@@ -15,7 +12,7 @@ export function createHostClock(originNs: number): Clock {
 
 const timeoutMsMax = 2 ** 31 - 1;
 
-/** Node's timers truncate to milliseconds and may fire early: what is left is waited for again. */
+/** Node's timers truncate to milliseconds and may fire early, so this waits again for the remaining time. */
 function setTimer(now: () => number, delayMs: number, onTimer: () => void): Timer {
   const deadlineNs = now() + delayMs * 1e6;
   let pending = setTimeout(onTimeout, Math.min(Math.ceil(delayMs), timeoutMsMax));

@@ -1,8 +1,7 @@
 /**
- * The ports through which everything that lives inside a run touches the world: nodes, clerks, the
- * interpreter, the nemesis and the recorder. Callbacks, never promises: a simulator must own the
- * order of events. A port belongs to one incarnation of a node: after a kill, callbacks of the old
- * one never fire.
+ * The ports (I/O interfaces) used by everything inside a run: nodes, clerks, the interpreter, the nemesis and the recorder.
+ * They use callbacks instead of promises because the simulator must control the order of events. A port belongs to one
+ * incarnation of a node: after a kill, the old incarnation's callbacks never fire.
  */
 
 import type { LaunchProgram } from "./client-launcher.ts";
@@ -13,11 +12,11 @@ export type NodeName = string;
 export type Address = {
   readonly host: string;
   readonly port: number;
-  /** Set when a forwarder accepts connections for the node: how long it takes to pass on that the node closed one. */
+  /** Set if a forwarder accepts the node's connections: how long it takes to propagate a close by the node. */
   readonly forwarderMs?: number;
 };
 
-/** A value that JSON can carry. Frames and bodies are never changed after they are handed over. */
+/** A JSON value. Frames and bodies are never mutated after they are passed to a port. */
 export type Json =
   | null
   | boolean
@@ -29,15 +28,15 @@ export type Json =
 export type Timer = { cancel(): void };
 
 export type Clock = {
-  /** Monotonic nanoseconds; never faked. Its origin is the driver's affair. */
+  /** Monotonic nanoseconds, never affected by faults. The driver chooses the origin. */
   now(): number;
-  /** Wall-clock milliseconds since 1970 as this node believes them: clock faults show here only. */
+  /** The node's wall clock in milliseconds since 1970. Clock faults affect only this value. */
   wallMs(): number;
   /** Calls back once, not before `delayMs` milliseconds (>= 0, fractions allowed) have passed. */
   setTimer(delayMs: number, onTimer: () => void): Timer;
 };
 
-/** Frames between nodes: unordered, lossy, at most once each. */
+/** Carries frames between nodes. Delivery is unordered, lossy and at most once. */
 export type Network = {
   /** Fire and forget. Never calls back, never throws for an unreachable peer. */
   send(to: NodeName, frame: Json): void;
@@ -56,37 +55,37 @@ export type Request = {
 
 export type Response = { readonly status: number; readonly body: Json };
 
-/** Requests of clients, HTTP and JSON in the real environments. */
+/** Serves client requests. Real environments use HTTP and JSON. */
 export type Server = {
   /** Called once, at start. `respond` may be called later, at most once, or never. */
   serve(handler: (request: Request, respond: (response: Response) => void) => void): void;
 };
 
-/** What a file holds when it is read. */
+/** The result of reading a file. */
 export type FileContent =
   | {
       readonly kind: "records";
       readonly records: readonly Json[];
-      /** How much of a torn last write follows them, in bytes; 0 when the file is whole. */
+      /** The size in bytes of a torn last write after the records, or 0 if the file is intact. */
       readonly tornBytes: number;
     }
   | { readonly kind: "absent" }
-  /** Damaged before its end: what was told to be durable is gone, so nothing of it can be trusted. */
+  /** The file is damaged before its end. Data acknowledged as durable is lost, so none of it can be trusted. */
   | { readonly kind: "corrupt"; readonly reason: string }
   | { readonly kind: "error"; readonly error: Error };
 
 /**
- * A node's files, each a sequence of records. Each operation is done in the order it was asked for,
- * per disk. A record is never changed after it is handed over.
+ * A node's files, each a sequence of records. A disk runs operations in the order in which they were requested. A record is
+ * never mutated after it is passed in.
  *
- * After a torn write the file must be replaced before anything is appended to it.
+ * After a torn write, the file must be replaced before anything is appended to it.
  */
 export type Disk = {
-  /** What it returns is durable, also what a killed incarnation wrote and did not live to see synced. */
+  /** The returned content is durable, including records that a killed incarnation wrote but never saw synced. */
   read(file: string, done: (content: FileContent) => void): void;
   /**
-   * Adds a record at the end (creating the file); `onDurable` after fdatasync. A crash before that
-   * leaves all of it, or none, or a torn write.
+   * Appends a record, creating the file if needed, and calls `onDurable` after fdatasync. An earlier crash leaves the whole
+   * record, nothing, or a torn write.
    */
   append(file: string, record: Json, onDurable: (error: Error | null) => void): void;
   /** Replaces the file atomically: a crash leaves the old or the new one, whole and durable. */
@@ -96,7 +95,7 @@ export type Disk = {
 /** One line of a node's trace, without the fields that the environment adds (`mono wall node inc seq`). */
 export type TraceRecord = { readonly kind: string; readonly [field: string]: Json | undefined };
 
-/** A trace record as it is kept: nanoseconds of the run, the node, its start (from 1), a number. */
+/** A stored trace record, with the run time in nanoseconds, the node, its incarnation (from 1) and a sequence number. */
 export type TraceLine = TraceRecord & {
   readonly mono: number;
   readonly wall: number;
@@ -112,30 +111,30 @@ export type NodeEnv = {
   readonly network: Network;
   readonly server: Server;
   readonly disk: Disk;
-  /** A fresh 32-bit unsigned number: seeds the node's own generator. */
+  /** Returns a new unsigned 32-bit seed for the node's random number generator. */
   randomSeed(): number;
-  /** Recorded before any effect that follows it is visible outside the node. */
+  /** The record is written before any later effect becomes visible outside the node. */
   trace(record: TraceRecord): void;
-  /** The program has come to this step of its protocol. Where a fault ends it here, nothing that it does next has an effect. */
+  /** Marks a protocol step. If a fault crashes the node here, nothing that the program does next has any effect. */
   reach(step: string): void;
-  /** A line of text for people: the node's log. */
+  /** Writes a human-readable line to the node's log. */
   log(line: string): void;
-  /** Ends this incarnation for a reason that an operator must see; never returns to the caller. */
+  /** Terminates this incarnation with a reason that an operator must see. Never returns. */
   fatal(message: string): never;
 };
 
 /**
- * How one copy of a request ended, seen from the client. `not-sent`: certainly no byte of it left
- * (refused connection); `lost`: it may have arrived and may still be executed.
+ * The outcome of one request attempt, as the client sees it. `not-sent`: no byte was sent (the connection was refused).
+ * `lost`: the request may have arrived and may still be executed.
  */
 export type Outcome =
   | { readonly kind: "response"; readonly status: number; readonly body: Json }
   | { readonly kind: "not-sent"; readonly error: string }
   | { readonly kind: "lost"; readonly error: string };
 
-/** A client's side of `Server`. Sends each request exactly once: only a clerk resends. */
+/** The client side of `Server`. It sends each request exactly once. Only a clerk retries. */
 export type Requester = {
-  /** `done` is called exactly once, at the latest `timeoutMs` after the call (then `lost`, `timeout`). */
+  /** Calls `done` exactly once, within `timeoutMs`. A timeout gives the outcome `lost` with the reason `timeout`. */
   request(
     to: NodeName,
     request: Request,
@@ -155,10 +154,10 @@ export type ClientLauncher = {
 export type ClientEnv = {
   readonly clock: Clock;
   readonly requester: Requester;
-  /** Where nodes answer, for clients that do not speak to them through `requester`; absent in a simulation. */
+  /** Node addresses for clients that do not use `requester`. Absent in a simulation. */
   readonly addresses?: Readonly<Record<NodeName, Address>>;
   /** Absent: client programs run on this machine. */
   readonly clientLauncher?: ClientLauncher | undefined;
-  /** Where clients that are programs keep what they say beside their answers. */
+  /** The folder in which client programs log any output other than their responses. */
   readonly logFolder?: string;
 };

@@ -2,55 +2,52 @@ import type { ClockSetting } from "./control.ts";
 import type { Address, NodeName } from "./node-env.ts";
 import type { NodeOptions } from "./program.ts";
 
-/**
- * What a driver tells a node's process at start: JSON in the environment variable
- * `WHITEWATER_NODE`.
- */
+/** The startup configuration that a driver passes to a node's process, as JSON in `WHITEWATER_NODE`. */
 export type NodeLaunch = {
   readonly node: NodeName;
   /** All members, this node included, in the order of the cluster. */
   readonly nodes: readonly NodeName[];
   readonly options: NodeOptions;
-  /** Where it listens for clients. */
+  /** The address on which the node listens for clients. */
   readonly client: Address;
-  /** Where it listens for frames of its peers. */
+  /** The address on which the node listens for frames from its peers. */
   readonly peer: Address;
-  /** Where it reaches each other member. */
+  /** The address at which the node reaches each other member. */
   readonly peers: Readonly<Record<NodeName, Address>>;
-  /** Outlives the process; holds what `nodeFiles` says, of which the folder of data must exist. */
+  /** Holds the files of `nodeFiles` and outlives the process. Its data folder must already exist. */
   readonly folder: string;
-  /** The run's origin on the host's monotonic clock, nanoseconds. */
+  /** The start of the run, in nanoseconds of the host's monotonic clock. */
   readonly originNs: number;
-  /** The node ends when its standard input does: for nodes that no container removes. */
+  /** The node exits when its standard input closes. This is for nodes that have no container to clean them up. */
   readonly exitWithStdin?: boolean;
 };
 
-/** What a node writes beside its data. */
+/** The files that a node writes in addition to its data. */
 export type NodeFile = "log" | "trace" | "messages" | "olderMessages";
 
-/** Where a node keeps what it writes, over all its incarnations. */
+/** The paths of a node's files, which all its incarnations share. */
 export function nodeFiles(folder: string): Readonly<Record<NodeFile | "data", string>> {
   return {
     data: `${folder}/data`,
     log: `${folder}/log`,
     trace: `${folder}/trace.jsonl`,
-    // The last messages from and to its peers; when it is full, it takes the place of the older ones.
+    // The latest messages to and from peers. When this file is full, it replaces `olderMessages`.
     messages: `${folder}/messages.jsonl`,
     olderMessages: `${folder}/messages.older.jsonl`,
   };
 }
 
-/** What may come on standard input, one JSON value a line. */
+/** A command on the node's standard input, one JSON value per line. */
 export type NodeCommand =
-  /** How the runtime's wall clock lies. */
+  /** Sets the skew of the runtime's wall clock. */
   | { readonly clock: ClockSetting }
-  /** The node ends no longer with its standard input, but when whoever listens on this socket is gone. */
+  /** The node now exits when the listener on this socket goes away, instead of when its standard input closes. */
   | { readonly stayWith: string };
 
-/** What a node's log says when its trace cannot be written on. */
+/** The log message of a node that can no longer write its trace. */
 export const traceEnds = "the trace ends here";
 
-/** A POST to a node's port for clients, whose body is the step at which it is to crash, or null. */
+/** POST to this path on a node's client port to arm a crash. The body is the protocol step, or null. */
 export const crashPath = "/whitewater/crash-at";
-/** How the last line of its log begins when it has. */
+/** The start of a node's last log line after such a crash. */
 export const crashLine = "crashes as a fault asks, at";

@@ -1,15 +1,15 @@
 import type { ContainerPlan, ImageSource } from "./container.ts";
 
-// Who runs an image: these two, or by its name a node that has one of its own, or a container beside the nodes.
+// The user of an image is one of these two, a node that has its own image, or a side container (both by name).
 export const theNodes = "the nodes";
 export const theClients = "the clients";
 
-/** Where the provenance of a run has the digest of an image. */
+/** The key of an image's digest in a run's provenance. */
 export function imageFact(user: string): string {
   return `image of ${user}`;
 }
 
-/** All images of a system, by who runs them. */
+/** All images of a system, keyed by their user. */
 export function plannedImages(plan: ContainerPlan): Map<string, readonly ImageSource[]> {
   const { images, ownImages = {}, surroundings, client } = plan;
   return new Map([
@@ -20,7 +20,7 @@ export function plannedImages(plan: ContainerPlan): Map<string, readonly ImageSo
   ]);
 }
 
-/** The images that a run had are tried first: a tag or a Dockerfile may give another one by now. */
+/** Tries the images of an earlier run first, because a tag or a Dockerfile may now produce a different image. */
 export function withImagesOfRun(
   plan: ContainerPlan,
   provenance: Readonly<Record<string, string>>,

@@ -3,25 +3,25 @@ import type { NodeEnv, NodeName } from "./node-env.ts";
 /** A program's options, by name. */
 export type NodeOptions = { readonly [name: string]: number | boolean };
 
-/** What a node is told at start, beside its environment. */
+/** The configuration that a node receives at startup, in addition to its environment. */
 export type NodeConfig = {
-  /** What the workload says of the program; the subject has validated it and filled in defaults. */
+  /** The program options from the workload. The subject has validated them and filled in defaults. */
   readonly options: NodeOptions;
   /** All members, this node included, in the order of the cluster. */
   readonly nodes: readonly NodeName[];
 };
 
 /**
- * What runs on a node: the same program in containers, processes and simulation.
+ * The program that runs on a node. It is the same in containers, processes and simulation.
  *
- * `Rules` is the program's table of decisions: named functions, one of which a planted bug replaces.
+ * `Rules` is the program's table of named decision functions. A planted bug replaces one of them.
  */
 export type NodeProgram<Rules> = {
   readonly rules: Rules;
   start(env: NodeEnv, config: NodeConfig, rules: Rules): void;
 };
 
-/** What a bug gets wrong: the part of the program that it is in. */
+/** The part of the program that contains a bug. */
 export type BugFamily =
   | "elections"
   | "replication"
@@ -36,38 +36,35 @@ export type BugFamily =
   | "sessions"
   | "server";
 
-/** What is told of a bug. */
+/** The description of a bug. */
 type BugText = {
   /** One line each, for `whitewater list bugs` and the report. */
   readonly breaks: string;
   readonly clientMaySee: string;
   readonly shownBy: string;
-  /** Why schedules that know nothing of it are not expected to find it; absent: they are. */
+  /** Why generic schedules are not expected to find the bug. Absent if they are expected to find it. */
   readonly guided?: string;
-  /** Why no schedule can show it in this implementation; absent: its witness does. */
+  /** Why no schedule can expose the bug in this implementation. Absent if its witness exposes it. */
   readonly equivalent?: string;
 };
 
-/**
- * One known way to get the program wrong. Its family's file exports it under its id, e.g. `M20`.
- */
+/** A bug that can be planted in the program. The file of its family exports it under its id, e.g. `M20`. */
 export type Bug<Rules> = BugText & {
-  /** The table with one entry replaced. A bug has this, `wrap`, or both. */
+  /** Returns the rules with one entry replaced. A bug has `plant`, `wrap` or both. */
   plant?(rules: Rules): Rules;
-  /** The environment with one port replaced: for bugs in how a node uses the world. */
+  /** Returns the environment with one port replaced, for bugs in how a node does I/O. */
   wrap?(env: NodeEnv): NodeEnv;
 };
 
-/** Where a bug is found: the absolute path of a module that exports it under its id. */
+/** The location of a bug: the absolute path of a module that exports it under its id. */
 export type BugModule = { readonly file: string; readonly id: string };
 
-/** One known way to get a subject's client wrong; its nodes run the correct program. */
+/** A bug that can be planted in a subject's client. The nodes run the correct program. */
 export type ClientBug<ClientRules> = BugText & {
-  /** The client's table with one entry replaced. */
+  /** Returns the client's rules with one entry replaced. */
   plantClient(rules: ClientRules): ClientRules;
 };
 
-/** The program with the bug in it. */
 export function plantBug<Rules>(
   program: NodeProgram<Rules>,
   bug: Pick<Bug<Rules>, "plant" | "wrap">,

@@ -2,10 +2,10 @@ import { existsSync, readFileSync } from "node:fs";
 import { extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
-/** Where the project lies: YAML files are read from here also when the code runs from `dist/`. */
+/** The project's root folder. YAML files are read from here even when the code runs from `dist/`. */
 export const projectRoot: string = findProjectRoot(fileURLToPath(new URL(".", import.meta.url)));
 
-/** Of the package: part of what identifies a simulated run. */
+/** The package version, which is part of the identity of a simulated run. */
 export const projectVersion: string = JSON.parse(
   readFileSync(join(projectRoot, "package.json"), "utf8"),
 ).version;
@@ -16,7 +16,7 @@ function findProjectRoot(from: string): string {
   return folder;
 }
 
-/** The path of a module beside the one of this URL: sources name sources, the build names the build. */
+/** The path of a sibling of the module at `url`. It keeps the extension, so it works in the sources and the build. */
 export function moduleBeside(url: string, name: string): string {
   return fileURLToPath(new URL(`./${name}${extname(url)}`, url));
 }

@@ -1,22 +1,22 @@
 import type { CheckResult, Op } from "porcupine-ts";
 import type { NodeName, TraceRecord } from "./node-env.ts";
 
-/** What the nodes of a subject do among themselves, other than Raft. */
+/** A protocol other than Raft that a subject's nodes run among themselves. */
 export type Protocol = {
-  /** Of its check in `result.json`. */
+  /** The name of the protocol's check in `result.json`. */
   readonly checker: string;
-  /** What its program tells `NodeEnv.reach`: the fault `crash` ends a node there. */
+  /** The steps that the program passes to `NodeEnv.reach`. The `crash` fault kills a node at one of them. */
   readonly steps: readonly string[];
-  /** What the fault `order` can have a node do to itself, by `POST /orders/NAME`. */
+  /** The admin commands that the `order` fault can send to a node with `POST /orders/NAME`. */
   readonly orders?: readonly string[];
-  /** For one run, from its very beginning. */
+  /** Creates a watch that must observe one run from its start. */
   watch(): ProtocolWatch;
 };
 
-/** Holds the traces of all nodes to the promises of their protocol. Pure. */
+/** Checks the traces of all nodes against the protocol's invariants. It has no side effects. */
 export type ProtocolWatch = {
-  /** Every record, in the order in which things happened; nanoseconds of the run. */
+  /** Called for every record in chronological order. `timeNs` is relative to the start of the run. */
   observe(node: NodeName, record: TraceRecord, timeNs: number): void;
-  /** After the last record; `ops` is the history. */
+  /** Called after the last record. `ops` is the history. */
   judge(ops: readonly Op[]): CheckResult;
 };

@@ -6,8 +6,8 @@ import type { TracesToCheck } from "./trace-check.ts";
 import { mergeTraceFiles, openTraceFile, type TraceFile } from "./trace-lines.ts";
 
 /**
- * Hands over the traces that a run has left, in the order of time; `onMissing` where lines of a node are missing before
- * its next. `problem`: why they do not show everything, or null. Never throws.
+ * Streams a run's trace lines in time order. Calls `onMissing` where a node's lines are missing before its next line.
+ * `problem` says why the traces are incomplete, or is null. Never throws.
  */
 export async function readTraces(
   traces: TracesToCheck,
@@ -52,7 +52,7 @@ async function openAll(
   return opened;
 }
 
-/** Finds, from the numbers of the lines, where some are missing. */
+/** Detects missing lines from gaps in their sequence numbers. */
 class Gaps {
   readonly notes: string[] = [];
   readonly #onMissing: (node: NodeName) => void;
@@ -63,7 +63,7 @@ class Gaps {
     this.#onMissing = onMissing;
   }
 
-  /** An incarnation that was killed before it wrote a line did nothing that anyone saw. */
+  /** An incarnation that was killed before it wrote a line had no visible effect. */
   look({ node, inc, seq, mono }: TraceLine): void {
     const last = this.#last.get(node);
     const isNext = last?.inc === inc ? seq === last.seq + 1 : seq === 0;

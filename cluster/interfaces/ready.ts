@@ -9,16 +9,16 @@ export type Readiness =
 
 /** The `ready` probe of a system file. */
 export type ReadyProbe = {
-  /** Where it is written: `system.yaml:12:1`. */
+  /** The source location, such as `system.yaml:12:1`. */
   readonly place: string;
-  /** The limit of one check. */
+  /** The timeout of one check. */
   readonly withinMs: number;
 } & (
   | { readonly kind: "command"; readonly script: (place: NodePlace) => string }
   | { readonly kind: "log"; readonly pattern: RegExp }
   | {
       readonly kind: "http";
-      /** Null: the port for clients. */
+      /** Null means the client port. */
       readonly port: number | null;
       /** Sends the request to the node's entry in `addresses`. */
       readonly check: (

@@ -2,12 +2,12 @@ import fc from "fast-check";
 import t from "tap";
 import { createRng } from "./rng.ts";
 
-t.test("a seed means the same for ever: every recorded run depends on it", async (t) => {
+t.test("a seed always produces the same values, because recorded runs depend on it", async (t) => {
   const rng = createRng(7);
   t.same([rng.uint32(), rng.uint32(), rng.int(1, 6)], [1645454168, 2778904868, 3]);
 });
 
-t.test("a fork depends on seed and label only, not on what was drawn before", async (t) => {
+t.test("a fork depends only on the seed and the label, not on earlier values", async (t) => {
   const fresh = createRng(7);
   const drawn = createRng(7);
   drawn.uint32();
@@ -17,7 +17,7 @@ t.test("a fork depends on seed and label only, not on what was drawn before", as
   t.not(fresh.fork("a").fork("b").uint32(), fresh.fork("b").fork("a").uint32());
 });
 
-t.test("draws stay in their range, both ends included", async () => {
+t.test("values stay within their inclusive range", async () => {
   fc.assert(
     fc.property(fc.maxSafeInteger(), fc.integer(), fc.nat(2 ** 31), (seed, from, span) => {
       const value = createRng(seed).int(from, from + span);
@@ -26,7 +26,7 @@ t.test("draws stay in their range, both ends included", async () => {
   );
 });
 
-t.test("draws are about uniform", async (t) => {
+t.test("values are approximately uniform", async (t) => {
   const rng = createRng("uniform");
   const counts = new Array<number>(10).fill(0);
   for (let draw = 0; draw < 100_000; draw++) {
@@ -37,7 +37,7 @@ t.test("draws are about uniform", async (t) => {
 });
 
 t.test(
-  "a shuffle keeps all items, changes nothing it was given, and gives every order",
+  "a shuffle keeps all items, does not mutate its input, and produces every permutation",
   async (t) => {
     const rng = createRng(1);
     const items = [1, 2, 3];

@@ -1,6 +1,6 @@
 /**
- * Seeded randomness: sfc32 (Chris Doty-Humphrey's PractRand), integers only, so that a seed means
- * the same on every machine. Sub-streams fork by label: draws in one place never move another.
+ * Seeded randomness: sfc32 (Chris Doty-Humphrey's PractRand). It uses only integers, so a seed gives the same values on every
+ * machine. Substreams are forked by label, so using one never affects another.
  */
 export type Rng = {
   /** The next 32 random bits, as an unsigned integer. */
@@ -9,11 +9,11 @@ export type Rng = {
   int(from: number, to: number): number;
   /** True in `numerator` of `denominator` cases. */
   chance(numerator: number, denominator: number): boolean;
-  /** One element; asserts that there is one. */
+  /** Returns a random element. Asserts that `items` is not empty. */
   pick<T>(items: readonly T[]): T;
   /** A new array in random order (Fisher and Yates). */
   shuffle<T>(items: readonly T[]): T[];
-  /** An independent stream that depends on this one's seed and the label only, not on draws. */
+  /** Returns an independent stream that depends only on this stream's seed and the label, not on its position. */
   fork(label: string): Rng;
 };
 
@@ -21,10 +21,10 @@ export function createRng(seed: number | string): Rng {
   return new Sfc32(String(seed));
 }
 
-/** A class, since millions of draws meet tens of streams: closures of their own are slower to call. */
+/** This is a class because tens of streams serve millions of calls, and per-stream closures are slower to call. */
 class Sfc32 implements Rng {
   readonly #seed: string;
-  // Signed: small integers to the engine, where unsigned ones would be objects.
+  // The state is signed so that the engine stores small integers. Unsigned values would be boxed.
   #a: number;
   #b: number;
   #c: number;
@@ -87,9 +87,9 @@ class Sfc32 implements Rng {
   #below(bound: number): number {
     if (bound === 0x1_0000_0000) return this.uint32();
     if (bound < 0x1_0000_0000) {
-      // Said to be 32 bits wide, so that the engine divides integers and no doubles.
+      // Coerce to 32 bits so that the engine divides integers instead of doubles.
       const span = bound >>> 0;
-      // Rejects the top, so that every value is equally likely.
+      // Reject the top of the range so that every value is equally likely.
       const over = ((0xffff_ffff % span) + 1) % span;
       for (;;) {
         const draw = this.uint32();
@@ -104,7 +104,7 @@ class Sfc32 implements Rng {
   }
 }
 
-/** Words (signed) from a text, one after another (MurmurHash3's mixing steps over its UTF-16 units). */
+/** Generates signed 32-bit words from a string, with MurmurHash3's mixing steps over its UTF-16 units. */
 function wordsOf(text: string): () => number {
   let hash = 1779033703 ^ text.length;
   for (let at = 0; at < text.length; at++) {

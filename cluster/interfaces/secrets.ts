@@ -1,14 +1,14 @@
 /**
- * Texts that this process shows to nobody and writes into no file: passwords, tokens and keys of systems under test.
- * They stand here, and not with a run, because whatever tells of a run may hold them: logs, answers, errors.
+ * Strings that this process never prints or writes: passwords, tokens and keys of systems under test. The set is global
+ * instead of per run because any output may contain them, including logs, responses and errors.
  */
 const hidden = new Set<string>();
 
-/** Shorter ones would be found in texts that have nothing to do with them. */
+/** Shorter secrets would match unrelated text. */
 export const secretLengthMin = 8;
 const mask = "***";
 
-/** Hides `value` from here on, also as JSON, a URL and base64 write it. One that is too short is left alone. */
+/** Masks `value` from now on, including its JSON, URL and base64 encodings. Ignores values that are too short. */
 export function addSecret(value: string): void {
   if (value.length < secretLengthMin) return;
   const inJson = JSON.stringify(value).slice(1, -1);
@@ -22,14 +22,14 @@ export function hideSecrets(text: string): string {
   return replaceAll(text, [...hidden]);
 }
 
-/** In bytes of any encoding; all others stay as they are. */
+/** Masks secrets in a buffer of any encoding and leaves all other bytes unchanged. */
 export function hideSecretBytes(bytes: Buffer): Buffer {
   if (hidden.size === 0) return bytes;
   const forms = [...hidden].map((form) => Buffer.from(form).toString("latin1"));
   return Buffer.from(replaceAll(bytes.toString("latin1"), forms), "latin1");
 }
 
-/** The longest first: one may be a part of another. */
+/** Replaces the longest strings first, because one may contain another. */
 function replaceAll(text: string, forms: readonly string[]): string {
   return forms
     .toSorted((a, b) => b.length - a.length)

@@ -1,7 +1,7 @@
 import type { CheckedResult } from "porcupine-ts/node";
 import type { NodeName } from "./node-env.ts";
 
-/** From when to when a node was at an operation; nanoseconds. */
+/** The interval, in nanoseconds, in which a node handled an operation. */
 export type Moment = { readonly node: string; readonly from: number; readonly to: number };
 
 export type TracesToCheck = {
@@ -9,16 +9,16 @@ export type TracesToCheck = {
   readonly runDir: string;
   readonly nodes: readonly NodeName[];
   /**
-   * Lines after this time of the run are left out: the files of nodes that run are copied one after
-   * the other, and the later ones tell of what the earlier ones do not hold.
+   * Lines after this run time are ignored. The files of running nodes are copied one at a time, so later copies contain events
+   * that earlier copies lack.
    */
   readonly untilNs: number;
-  /** When nodes were at the operations that other checks name. */
+  /** When nodes handled the operations that other checks refer to. */
   readonly moments?: readonly Moment[];
 };
 
-/** Judges what a subject's nodes have recorded of themselves. Never throws. */
+/** Checks the traces that a subject's nodes recorded. Never throws. */
 export type CheckTraces = (traces: TracesToCheck) => Promise<CheckedResult>;
 
-/** What such a check is called in `result.json`. */
+/** The name of this check in `result.json`. */
 export const traceChecker = "raft-invariants";

@@ -3,13 +3,13 @@ import { StringDecoder } from "node:string_decoder";
 import type { TraceLine } from "./node-env.ts";
 
 const chunkBytes = 256 * 1024;
-/** A longer line is none of ours. */
+/** A longer line cannot be a trace line. */
 const lineCharsMax = 16 * 2 ** 20;
 const lineStart = '{"mono":';
 
-/** What a file holds: a few lines at a time, and how many could not be read. */
+/** Reads a trace file in batches and counts the lines that could not be parsed. */
 export type TraceFile = {
-  /** The next lines, empty at the end. */
+  /** Returns the next lines, or an empty array at the end of the file. */
   next(): Promise<readonly TraceLine[]>;
   badLines(): number;
   close(): Promise<void>;
@@ -57,7 +57,7 @@ export async function openTraceFile(file: string): Promise<TraceFile> {
   };
 }
 
-/** What follows a line that a kill cut short: the next incarnation appends to the same file. */
+/** Parses the record after a line that a kill truncated. The next incarnation appends to the same file. */
 function parseAfterTear(text: string): TraceLine | null {
   const start = text.lastIndexOf(lineStart);
   return start > 0 ? parse(text.slice(start)) : null;
@@ -79,7 +79,7 @@ function isTraceLine(line: unknown): line is TraceLine {
   return isStamped && typeof kind === "string" && typeof node === "string";
 }
 
-/** Hands over the lines of all files in the order of their time, each file's in its own order. */
+/** Merges the lines of all files by time, preserving the order within each file. */
 export async function mergeTraceFiles(
   files: readonly TraceFile[],
   onLine: (line: TraceLine) => void,

@@ -3,27 +3,27 @@ import type { Json, NodeName } from "./node-env.ts";
 import type { NodeOptions } from "./program.ts";
 import type { Completion } from "./subject.ts";
 
-/** By what a bug shows: a promise of Raft, a history, a bound, or a node that ends. */
+/** How a bug is detected: a violated Raft invariant, a history anomaly, a missed time limit, or a node exit. */
 export type FindingKind = "invariant" | "anomaly" | "liveness" | "exit";
 
-/** A schedule that shows one bug in virtual time, and that the correct build survives. */
+/** A scripted schedule that exposes one bug in virtual time, and that the correct build passes. */
 export type Witness = {
-  /** What it shows, besides whatever else may come of it. */
+  /** The kind of finding that the witness must produce. It may also produce others. */
   readonly shows: FindingKind;
   readonly nodes: number;
   readonly options?: NodeOptions;
-  /** `append-list` unless told: appends and reads of one key. */
+  /** Defaults to `append-list`: appends and reads on one key. */
   readonly model?: string;
-  /** What judges its history; absent: what holds a store of its model to be linearizable. */
+  /** The checks for the history. Defaults to the checks that test the model for linearizability. */
   readonly checks?: readonly {
     readonly checker: string;
     readonly options: Readonly<Record<string, unknown>>;
   }[];
-  /** Called at boot. What is broken when it returns is healed, and then everybody must recover. */
+  /** Called at boot. When it returns, all remaining faults are healed and every node must recover. */
   play(stage: Stage): void;
 };
 
-/** An operation that was begun; `completion` is null until it ends. */
+/** A started operation. `completion` is null until it ends. */
 export type Call = {
   readonly f: string;
   readonly node: NodeName;
@@ -31,86 +31,86 @@ export type Call = {
   completion: Completion | null;
 };
 
-/** The fields of a frame, and its way. */
+/** A frame's fields, with its sender and receiver. */
 export type SentFrame = {
   readonly from: NodeName;
   readonly to: NodeName;
   readonly [field: string]: unknown;
 };
 
-/** One process: an operation at a time. */
+/** One client process, which runs one operation at a time. */
 export type StageClient = { begin(f: string, value?: unknown, key?: string): Call };
 
 /**
- * A simulated cluster as a witness moves it. Time goes on only in `run`, `until`, `must`, `leader`,
- * `leads`, `settle` and `ok`; everything else is done at once. A wait that is in vain ends the
- * script, except that of `until`: under this seed it proves nothing.
+ * A simulated cluster that a witness controls. Time advances only in methods that wait, such as `run`, `until`, `must`,
+ * `leader`, `leads`, `settle` and `ok`. All others act immediately. Except in `until`, a wait that times out ends the script,
+ * and the witness proves nothing for this seed.
  */
 export type Stage = {
   readonly nodes: readonly NodeName[];
-  /** Lets milliseconds pass. */
+  /** Advances time by `ms`. */
   run(ms: number): void;
-  /** Lets time pass until it holds; whether it did in time. */
+  /** Advances time until `holds` is true. Returns whether that happened within `withinMs`. */
   until(holds: () => boolean, withinMs: number): boolean;
-  /** Waits some seconds at most. */
+  /** Waits up to a few seconds for `holds`. */
   must(holds: () => boolean, what: string): void;
-  /** Waits for the end of calls. */
+  /** Waits for the calls to complete. */
   settle(...calls: readonly Call[]): void;
-  /** Waits for the end of calls, each of which must be `ok`. */
+  /** Waits for the calls to complete. Each must be `ok`. */
   ok(...calls: readonly Call[]): void;
-  /** A bound that the script itself knows: missing it is a finding. */
+  /** Asserts a bound that is specific to the script. Missing the bound is a finding. */
   demand(isMet: boolean, otherwise: string): void;
 
-  /** The node that leads in the highest term, of those that are up; waits for one. */
+  /** Returns the running leader with the highest term. Waits if there is no leader. */
   leader(): NodeName;
-  /** The same without waiting: null when nobody leads. */
+  /** Like `leader`, but returns null instead of waiting. */
   leaderNow(): NodeName | null;
-  /** Waits until this node leads. */
+  /** Waits until this node is the leader. */
   leads(node: NodeName): void;
   role(node: NodeName): string;
   term(node: NodeName): number;
   lastApplied(node: NodeName): number;
-  /** The nodes but these, in order. */
+  /** Returns all other nodes, in order. */
   others(...nodes: readonly NodeName[]): readonly NodeName[];
   /**
-   * From their next wait on, these nodes draw the shortest election timeout and the others the
-   * longest. None: everybody draws again.
+   * From their next timer on, these nodes use the shortest election timeout and the others use the longest. Without arguments,
+   * all nodes use random timeouts again.
    */
   favour(...nodes: readonly NodeName[]): void;
 
   kill(...nodes: readonly NodeName[]): void;
   start(...nodes: readonly NodeName[]): void;
-  /** Kills nodes for good: recovery is demanded of the others. */
+  /** Kills nodes permanently. The remaining nodes must recover without them. */
   leaveOut(...nodes: readonly NodeName[]): void;
-  /** The node ends at this step of its protocol; waits for that. */
+  /** Crashes the node at this protocol step, and waits for the crash. */
   crashAt(node: NodeName, step: string): void;
   losePower(survives: Unsynced, ...nodes: readonly NodeName[]): void;
-  /** How the node's wall clock lies from now on. */
+  /** Sets the node's clock skew. */
   clock(node: NodeName, setting: ClockSetting): void;
   disk(node: NodeName, shape: Partial<DiskShape> | null): void;
 
-  /** Nobody hears anybody of another group; whoever is in none is alone. */
+  /** Partitions the network into these groups. A node that is in no group is isolated. */
   split(...groups: readonly (readonly NodeName[])[]): void;
-  /** One way: what is sent from here to there is dropped from now on. */
+  /** Drops all frames from `from` to `to`, in that direction only. */
   cut(from: readonly NodeName[], to: readonly NodeName[]): void;
-  /** All links carry again. */
+  /** Restores all cut links. */
   join(): void;
-  /** One way: what is sent waits, and arrives when the clog is gone. */
+  /** Holds frames in one direction and delivers them when the clog is removed. */
   clog(from: readonly NodeName[], to: readonly NodeName[]): void;
   unclog(from: readonly NodeName[], to: readonly NodeName[]): void;
   shape(from: readonly NodeName[], to: readonly NodeName[], shape: Partial<LinkShape>): void;
-  /** Frames that fit wait at their sender from now on, until what this returns is called. A sender that ends loses them. */
+  /** Holds matching frames at their sender until the returned function is called. They are lost if the sender exits. */
   hold(fits: (frame: SentFrame) => boolean): () => void;
-  /** Between clients and this node. */
+  /** Drops messages between clients and this node. */
   loseMessages(node: NodeName, loss: MessageLoss): void;
 
-  /** Begins to append an element of its own; the client knows only this node. */
+  /** Starts an append of a unique element from a client that knows only this node. */
   append(node: NodeName, timeoutMs?: number): Call;
   read(node: NodeName, timeoutMs?: number): Call;
-  /** A client that stays, and begins with the first of the nodes it knows. */
+  /** Opens a long-lived client that starts with the first of `nodes`. */
   client(nodes: readonly NodeName[], timeoutMs?: number): StageClient;
-  /** Waits for the body of the answer to a GET. */
+  /** Sends a GET request and waits for the response body. */
   look(node: NodeName, path: string): Json;
-  /** Sends an administrator's order; `status` is null until it is answered, and 0 when it was lost. */
+  /** Sends an admin command. `status` is null until a response arrives, and 0 if the request was lost. */
   order(node: NodeName, path: string, body: Json, timeoutMs?: number): { status: number | null };
 };

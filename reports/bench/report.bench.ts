@@ -5,8 +5,8 @@ import { writeLargeRun } from "../testing/write-large-run.ts";
 import { timePage } from "./time-page.ts";
 import { buildCommand, timeWriting } from "./time-writing.ts";
 
-// How long the report of a large run takes to write, to open and to move, against the goals. Exits 1
-// when one is missed. `npm run bench:report -- 100000` measures one size only.
+// Measures how long the report of a large run takes to write, open and scroll, and exits 1 if a goal is missed. `npm run
+// bench:report -- 100000` measures one size only.
 
 type Goals = {
   readonly operations: number;
@@ -40,7 +40,7 @@ type Row = {
   readonly what: string;
   readonly measured: string;
   readonly goal: string;
-  /** Null where there is none. */
+  /** Null if there is no goal. */
   readonly isMet: boolean | null;
 };
 

@@ -10,16 +10,16 @@ const framesMeasured = 240;
 /** Milliseconds from the start of the navigation. */
 export type Opening = { readonly firstPaintMs: number; readonly interactiveMs: number };
 
-/** What the page's thread needed itself: says more than the clock on a busy machine. */
+/** CPU time of the page's thread, which is more reliable than wall time on a busy machine. */
 export type Cpu = { readonly openingCpuMs: number; readonly frameCpuMs: number };
 
-/** Of a timeline that is moved and zoomed in every frame. */
+/** Frame times while the timeline is panned and zoomed in every frame. */
 export type Moving = {
   readonly medianMs: number;
   readonly p95Ms: number;
-  /** Share of frames that came within one and a half periods of 60 Hz: none was left out before them. */
+  /** The share of frames that arrived within 1.5 periods of 60 Hz, meaning that no frame was dropped before them. */
   readonly onTime: number;
-  /** Longest task of the page's thread meanwhile; tasks below 50 ms count as 0. */
+  /** The longest task on the page's thread. Tasks under 50 ms count as 0. */
   readonly longestTaskMs: number;
 };
 
@@ -53,12 +53,12 @@ export async function timePage(file: string): Promise<Opening & Cpu & { readonly
   }
 }
 
-/** Runs in the page, before its own scripts: notes when the timeline has its operations. */
+/** Runs in the page before its own scripts, and records when the timeline has its operations. */
 function watchReady(): void {
   new MutationObserver((_, observer) => {
     if (document.querySelector("#page[data-ready]") === null) return;
     observer.disconnect();
-    // Not before the frame is drawn in which they show.
+    // Wait until the frame that shows the operations has been painted.
     requestAnimationFrame(() => setTimeout(() => performance.mark("ready")));
   }).observe(document, { subtree: true, childList: true, attributes: true });
 }
@@ -75,7 +75,7 @@ async function readOpening(): Promise<Opening> {
 async function move(page: Page): Promise<Moving> {
   await page.locator(canvas).scrollIntoViewIfNeeded();
   await page.locator(canvas).focus();
-  // Half of the run, wherever it opens: what is drawn is most while there is still something to move.
+  // Show half of the run, wherever the page opens. That is the most to draw while panning is still possible.
   await page.keyboard.press("0");
   await page.keyboard.press("ArrowUp");
   const { frames, tasks } = await page.evaluate(moveForSomeFrames, {
@@ -92,10 +92,10 @@ async function move(page: Page): Promise<Moving> {
   };
 }
 
-/** Runs in the page: turns the wheel in each frame, to and fro, sideways and in and out. */
+/** Runs in the page. Sends a wheel event in each frame to pan back and forth and to zoom in and out. */
 function moveForSomeFrames(options: { readonly selector: string; readonly count: number }) {
   const element = document.querySelector(options.selector);
-  // Once: asking in each frame would make the browser lay out the page each time.
+  // Measure once, because measuring in each frame would force a layout each time.
   const { left = 0, top = 0, width = 0 } = element?.getBoundingClientRect() ?? {};
   const place = { clientX: left + width / 2, clientY: top + 60 };
   const tasks: number[] = [];
@@ -110,7 +110,7 @@ function moveForSomeFrames(options: { readonly selector: string; readonly count:
       if (before !== null) frames.push(now - before);
       before = now;
       if (frames.length === options.count) {
-        // The observer tells of the last frame's task only after it.
+        // The observer reports the last frame's task only after that task ends.
         setTimeout(() => resolve({ frames, tasks }), 300);
         return;
       }

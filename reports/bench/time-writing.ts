@@ -4,24 +4,24 @@ import { join } from "node:path";
 import { projectRoot } from "../html/project-root.ts";
 
 const launcher = join(projectRoot(), "cluster", "cli", "whitewater.mjs");
-/** What the process says of itself when it ends. */
+/** Makes the process report its own resource usage when it exits. */
 const tellCpu =
   "data:text/javascript,process.on('exit',()=>process.stderr.write('CPU '+JSON.stringify(process.cpuUsage())+'\\n'))";
 
 export type Writing = {
-  /** Of the whole process, start-up included. */
+  /** Wall time of the whole process, including startup. */
   readonly seconds: number;
-  /** All its threads, user and system. */
+  /** User and system time of all threads. */
   readonly cpuSeconds: number;
   readonly bytes: number;
 };
 
-/** Builds the command if a source is newer, so that the build is in no figure. */
+/** Rebuilds the CLI if it is stale, so that no measurement includes the build. */
 export async function buildCommand(): Promise<void> {
   await run([launcher, "--help"]);
 }
 
-/** Times `whitewater report RUN_DIR`. Throws with what it said when it fails. */
+/** Times `whitewater report RUN_DIR`. Throws with the command's output if it fails. */
 export async function timeWriting(runDir: string): Promise<Writing> {
   const startMs = performance.now();
   const said = await run(["--import", tellCpu, launcher, "report", runDir]);
@@ -31,7 +31,7 @@ export async function timeWriting(runDir: string): Promise<Writing> {
   return { seconds, cpuSeconds: (user + system) / 1e6, bytes: size };
 }
 
-/** Answers what it wrote to stderr. */
+/** Returns the command's stderr. */
 function run(args: readonly string[]): Promise<string> {
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, args, { stdio: ["ignore", "ignore", "pipe"] });

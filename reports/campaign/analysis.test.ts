@@ -38,7 +38,7 @@ function night(day: number, runs: readonly CampaignRun[]): CampaignResult {
   return { whitewater: 1, name: "nightly", startedAt, durationMs: 1, runs };
 }
 
-t.test("the grid holds what was planned and not yet run, and gaps of the matrix", async (t) => {
+t.test("the grid includes pending runs and gaps in the matrix", async (t) => {
   const planned = [
     { ...cellName(run(1, "valid")), runs: 3 },
     { ...cellName(run(1, "valid", { schedule: "kills", workload: "lock" })), runs: 2 },
@@ -52,14 +52,14 @@ t.test("the grid holds what was planned and not yet run, and gaps of the matrix"
   ]);
 });
 
-t.test("a run of an earlier version still has a cell of its own", async (t) => {
+t.test("a run from an earlier version still gets its own cell", async (t) => {
   const { subject: _, bug: __, digest: ___, ...old } = run(1, "valid");
   const [cell] = cellsOf([old]);
   t.match(cell, { name: { subject: "–", bug: null }, medianMs: 1000 });
   t.equal(coverageGrid([old]).rows.length, 0);
 });
 
-t.test("flaky is who differs over seeds and nights; what decided nothing is apart", async (t) => {
+t.test("a cell is flaky if its decided runs differ across seeds and campaigns", async (t) => {
   const nights = [
     nightOf(night(1, [run(1, "valid"), run(2, "valid"), run(3, "unknown")]), "../a/"),
     nightOf(night(2, [run(1, "invalid"), run(1, "valid", { workload: "lock" })]), ""),
@@ -72,19 +72,19 @@ t.test("flaky is who differs over seeds and nights; what decided nothing is apar
   t.match(steady, { kind: "steady", name: { workload: "lock" } });
 });
 
-t.test("a cell of one verdict is undecided, not mixed, when some runs say nothing", async (t) => {
+t.test("a cell with one verdict and some inconclusive runs is undecided, not mixed", async (t) => {
   const one = nightOf(night(1, [run(1, "valid"), run(2, "vacuous")]), "");
   t.match(flakinessOf(cellsOverNights([one]).values()), [{ kind: "undecided", decided: 1 }]);
 });
 
-t.test("what a fault never met stands in the coverage, what cannot be does not", async (t) => {
+t.test("coverage counts combinations that were never hit, but not impossible ones", async (t) => {
   const grid = coverageGrid([run(1, "valid"), run(2, "valid")]);
   t.same(grid.roles, ["leader", "follower", "candidate"]);
   t.equal(grid.rows[0]?.cells[0]?.count, 4);
   t.match(grid, { reachable: 8, never: 7, rows: [{ counts: { injected: 6, effective: 4 } }] });
 });
 
-t.test("a comparison tells what differs, and by how much", async (t) => {
+t.test("a comparison shows what differs and by how much", async (t) => {
   const other = { ...digest, options: { heartbeatMs: 80, leaseReads: true }, latencyMs: null };
   const { groups } = compareRuns(
     run(1, "valid"),
@@ -99,7 +99,7 @@ t.test("a comparison tells what differs, and by how much", async (t) => {
   t.equal(rows.get("commit")?.differs, false);
 });
 
-t.test("figures: latency by nearest rank, whole seconds only", async (t) => {
+t.test("figures use nearest-rank latency and whole seconds only", async (t) => {
   const reader = createFigureReader();
   const op = { f: "get", process: 1 } as const;
   for (let second = 0; second < 4; second++) {
@@ -117,7 +117,7 @@ t.test("figures: latency by nearest rank, whole seconds only", async (t) => {
   t.equal(figures.goneMs, 4, "while somebody waits");
 });
 
-t.test("a torn line of a ledger is left out", async (t) => {
+t.test("a torn line in progress.jsonl is skipped", async (t) => {
   const line = JSON.stringify(run(1, "valid"));
   t.equal(parseLedger(`${line}\n{"a":1}\nnull\n${line.slice(0, 40)}`).length, 1);
   t.not(cellKey(cellName(run(1, "valid"))), cellKey(cellName(run(1, "valid", { bug: "M1" }))));

@@ -2,27 +2,27 @@ import { mergeVerdicts, type Verdict } from "porcupine-ts";
 import type { RunResult } from "../result.ts";
 import type { RunDigest } from "./files/digest.ts";
 
-/** What a campaign leaves: every run that was planned, done or not. `campaign.json`. */
+/** The content of `campaign.json`: every planned run, whether or not it finished. */
 export type CampaignResult = {
   readonly whitewater: 1;
   readonly name: string;
   /** ISO 8601. */
   readonly startedAt: string;
   readonly durationMs: number;
-  /** What was to run; absent in files of earlier versions. */
+  /** The planned cells. Absent in files from earlier versions. */
   readonly planned?: readonly PlannedCell[];
-  /** What people had noted of findings when it began; absent where there was no such file. */
+  /** The users' notes on findings when the campaign started. Absent if there was no findings file. */
   readonly notes?: Notes;
-  /** Those of them that are no reason to fail; absent where none was named. */
+  /** The noted findings that do not fail the campaign. Absent if no baseline was given. */
   readonly baseline?: Notes;
   readonly runs: readonly CampaignRun[];
-  /** Absent where the campaign has none, and until they were run. They are no part of `runs`. */
+  /** Absent if the campaign has no canaries or has not run them yet. They are not included in `runs`. */
   readonly canaries?: readonly CanaryResult[];
   /** The range that was chosen for `seeds: { count: N }`, in the form that `--seeds` accepts. */
   readonly seeds?: string;
   /** The campaign's `maxVacuous`, if its file sets one. */
   readonly maxVacuousPercent?: number;
-  /** Why the campaign ended before its runs or its budget did. */
+  /** Why the campaign stopped before it used up its runs or its budget. */
   readonly stopped?: string;
   /** Set by `--shard`. */
   readonly shard?: Shard;
@@ -45,20 +45,20 @@ export type MergedShards = Omit<Shard, "index"> & {
   readonly unfinished: readonly number[];
 };
 
-/** What people noted, by the name of the finding: `known, ticket 123`, `mended in v2.3`. */
+/** Users' notes, by finding name: `known, ticket 123`, `fixed in v2.3`. */
 export type Notes = Readonly<Record<string, string>>;
 
-/** One cell of the matrix, and how many runs it was to have. */
+/** One cell of the matrix, with its planned number of runs. */
 export type PlannedCell = CellName & { readonly runs: number };
 
-/** What a cell of the matrix is called. */
+/** The fields that identify a cell of the matrix. */
 export type CellName = {
   readonly workload: string;
   readonly schedule: string;
   readonly subject: string;
   /** Id of the planted bug. */
   readonly bug: string | null;
-  /** Of a system that the campaign runs in several; absent: the one that its file names. */
+  /** Set if the campaign runs the system in several images. Otherwise the system file's image is used. */
   readonly image?: string;
 };
 
@@ -68,19 +68,19 @@ export type CampaignRun = {
   readonly seed: number;
   readonly verdict: Verdict;
   readonly sentence: string;
-  /** Relative to the campaign's folder; null when the run left none. */
+  /** Relative to the campaign's folder, or null if the run left no folder. */
   readonly runDir: string | null;
   readonly durationMs: number;
   readonly operations: RunResult["operations"];
-  /** Why it was not run: the driver cannot do its faults, or the budget was spent. */
+  /** Why the run was skipped: the driver does not support its faults, or the budget was spent. */
   readonly skipped?: string;
-  /** Why the environment failed it. */
+  /** The environment error that ended the run. */
   readonly environment?: string;
-  /** Why the environment failed it the first time: this is what came of the second one. */
+  /** The environment error of the first attempt. This record describes the second attempt. */
   readonly failedBefore?: string;
-  /** Why it had no verdict beside other runs, on a machine with too few cores for all: this came of it alone. */
+  /** Why the first attempt, in parallel with other runs, lacked the CPU for a verdict. This record describes the rerun. */
   readonly disturbedBefore?: string;
-  /** It was ended before its time, and is played again when the campaign goes on. */
+  /** The run was interrupted, and runs again when the campaign resumes. */
   readonly interrupted?: true;
   // Absent in files of earlier versions.
   readonly subject?: string;
@@ -94,20 +94,20 @@ export type CampaignRun = {
   readonly digest?: RunDigest;
 };
 
-/** A planted bug or a weak system that a campaign was to find, with the runs that it took. */
+/** A planted bug or weak system that a campaign must detect, with the runs that it took. */
 export type CanaryResult = {
-  /** As the campaign's `expect` calls it. */
+  /** The name in the campaign's `expect`. */
   readonly name: string;
-  /** In their order. The last one found it, or none did. */
+  /** In order. Only the last run can have detected the canary. */
   readonly runs: readonly CampaignRun[];
 };
 
-/** Something was found in it: what, does not matter. */
+/** Any finding counts as catching the canary. */
 export function isCaught({ runs }: CanaryResult): boolean {
   return runs.some(({ verdict }) => verdict === "invalid");
 }
 
-/** What a run counts as; a found anomaly is never hidden by what happened beside it. */
+/** How a run is counted. An anomaly takes precedence over anything else that happened in the run. */
 export type Outcome = Verdict | "environment" | "skipped";
 
 /** Worst first. */
@@ -162,9 +162,9 @@ export type Evidence = Pick<
 >;
 
 /**
- * The worst verdict of the runs that were done, except for tolerated vacuous runs; `vacuous` when none was done.
- * With a canary missed nothing but an anomaly counts: what else there was may have been missed as well.
- * A campaign that stopped early or lacks a shard is never `valid`.
+ * The worst verdict of the finished runs, ignoring tolerated vacuous runs, or `vacuous` if no run finished. After a missed
+ * canary only an anomaly counts, because other bugs may have been missed too. A campaign that stopped early or lacks a shard
+ * is never `valid`.
  */
 export function campaignVerdict(result: Evidence): Verdict {
   const { runs, canaries, stopped, merged } = result;

@@ -9,24 +9,24 @@ import {
 } from "./campaign.ts";
 import { nameFinding, type Symptom } from "./findings/name-finding.ts";
 
-/** How many runs ended how; outcomes that did not occur are absent. */
+/** The number of runs by outcome. Outcomes that did not occur are absent. */
 export type OutcomeCounts = Readonly<Partial<Record<Outcome, number>>>;
 
-/** What was found, and in how many runs. */
+/** An anomaly class and the number of runs that found it. */
 export type ClassCount = { readonly class: AnomalyClass; readonly count: number };
 
-/** One cell of the matrix with the runs that it has had. */
+/** One cell of the matrix with its runs. */
 export type Cell = {
   readonly name: CellName;
   readonly key: string;
   readonly runs: readonly CampaignRun[];
   readonly counts: OutcomeCounts;
-  /** Of the runs that were done, milliseconds; null when there are none. */
+  /** The median duration of the finished runs, or null if there are none. */
   readonly medianMs: number | null;
   readonly maxMs: number | null;
 };
 
-/** Stands for the subject of a run that an earlier version recorded without it. */
+/** A placeholder for runs that an earlier version recorded without a subject. */
 const unnamedSubject = "–";
 
 export function cellName(run: CampaignRun): CellName {
@@ -34,7 +34,7 @@ export function cellName(run: CampaignRun): CellName {
   return { workload, schedule, subject, bug, ...(image === undefined ? {} : { image }) };
 }
 
-/** The same for equal names only. */
+/** Two cells have the same key only if all their name fields are equal. */
 export function cellKey({ workload, schedule, subject, bug, image }: CellName): string {
   return JSON.stringify([
     workload,
@@ -53,7 +53,7 @@ export function subjectName({ subject, bug, image }: Tested): string {
   return image === undefined ? built : `${built} in ${image}`;
 }
 
-/** What a run of the cell is called by: see `nameFinding`. A defect has one name in all images. */
+/** The finding names for a run of this cell (see `nameFinding`). A defect has the same name in all images. */
 export function namesIn({ subject, bug }: Tested, symptoms: readonly Symptom[]): string[] {
   return nameFinding(subjectName({ subject, bug }), symptoms);
 }
@@ -76,18 +76,18 @@ export function addCounts(a: OutcomeCounts, b: OutcomeCounts): OutcomeCounts {
   return sum;
 }
 
-/** What a run is told by, as its page names it; null for one that found nothing, or says too little. */
+/** The run's main anomaly class, as on its page. Null if the run found nothing or recorded too little. */
 export function anomalyClassOf(run: CampaignRun): AnomalyClass | null {
   return outcomeOf(run) === "invalid" ? (run.digest?.symptoms[0]?.class ?? null) : null;
 }
 
-/** What it is called by, then what else it shows: see `nameFinding`. */
+/** The run's main finding name, followed by its other names. See `nameFinding`. */
 export function findingsIn(run: CampaignRun): string[] {
   if (outcomeOf(run) !== "invalid") return [];
   return namesIn(cellName(run), run.digest?.symptoms ?? []);
 }
 
-/** All that the leading check of each run found, the most frequent first. */
+/** Counts the classes that the leading check of each run found, most frequent first. */
 export function countClasses(runs: readonly CampaignRun[]): ClassCount[] {
   const counts = new Map<AnomalyClass, number>();
   for (const run of runs) {
@@ -101,7 +101,7 @@ export function countClasses(runs: readonly CampaignRun[]): ClassCount[] {
     .sort((a, b) => b.count - a.count || (a.class < b.class ? -1 : 1));
 }
 
-/** In the order in which the runs first name them. */
+/** The cells, in the order of their first runs. */
 export function cellsOf(runs: readonly CampaignRun[]): Cell[] {
   const byKey = new Map<string, CampaignRun[]>();
   for (const run of runs) {
@@ -126,11 +126,11 @@ export function cellsOf(runs: readonly CampaignRun[]): Cell[] {
   });
 }
 
-/** Workloads and subjects down, schedules across. */
+/** Rows are workloads and subjects, and columns are schedules. */
 export type Grid = {
   readonly schedules: readonly string[];
   readonly rows: readonly (Omit<CellName, "schedule"> & {
-    /** One a schedule; null where the matrix has no such cell. */
+    /** One per schedule, or null if the matrix has no such cell. */
     readonly cells: readonly GridCell[];
   })[];
 };
@@ -143,7 +143,7 @@ export type GridCell = {
   readonly pending: number;
 } | null;
 
-/** The whole matrix, with what was planned and has not been run. */
+/** The whole matrix, including planned runs that have not run yet. */
 export function gridOf(planned: readonly PlannedCell[], runs: readonly CampaignRun[]): Grid {
   const done = new Map(cellsOf(runs).map((cell) => [cell.key, cell]));
   const names = new Map<string, CellName>();

@@ -10,17 +10,17 @@ export type ComparedGroup = { readonly title: string; readonly rows: readonly Co
 
 export type ComparedRow = {
   readonly name: string;
-  /** Null where the run does not tell. */
+  /** Null if the run lacks this value. */
   readonly left: string | null;
   readonly right: string | null;
   readonly differs: boolean;
-  /** How much more the right one has, where both are numbers: `1.24` is 24 % more. */
+  /** Right divided by left, if both are numbers. `1.24` means 24 % more. */
   readonly ratio: number | null;
 };
 
 type Pick2 = (run: CampaignRun) => string | number | null | undefined;
 
-/** Everything that two runs can be told apart by. */
+/** Compares all properties in which two runs can differ. */
 export function compareRuns(left: CampaignRun, right: CampaignRun): Comparison {
   const row = (name: string, pick: Pick2): ComparedRow => compared(name, pick(left), pick(right));
   const each = (

@@ -10,7 +10,7 @@ const times = (count: number, change: Partial<CampaignRun>): CampaignRun[] =>
   Array.from({ length: count }, () => ({ ...run, ...change }));
 const planned = [{ workload: "kv", schedule: "own", subject: "raft-kv", bug: null, runs: 300 }];
 
-t.test("a campaign says how many of its runs ended how, and how many were not run", async (t) => {
+t.test("a campaign reports its runs by outcome, and how many did not run", async (t) => {
   const valid = times(12, { verdict: "valid" });
   const late = times(288, { verdict: "unknown", skipped: "the budget was spent" });
   const found = [...times(1, { verdict: "invalid" }), ...times(15, { verdict: "valid" })];

@@ -4,18 +4,18 @@ import { countOutcomes, type OutcomeCounts } from "./cells.ts";
 
 type Counted = Pick<CampaignResult, "planned" | "runs">;
 
-/** Runs that a campaign was to have, and what became of them; outcomes that did not occur are absent. */
+/** A campaign's planned runs by outcome. Outcomes that did not occur are absent. */
 export type RunCounts = Omit<OutcomeCounts, "skipped"> & {
   readonly planned: number;
   readonly played: number;
-  /** Left out, or not reached: the budget was spent, or the campaign was ended. */
+  /** Runs that were skipped, or never started because the budget ran out or the campaign was stopped. */
   readonly notRun: number;
 };
 
 export function countRuns({ planned = [], runs }: Counted): RunCounts {
   const { skipped = 0, ...counts } = countOutcomes(runs);
   const played = runs.length - skipped;
-  // One that goes on, or was killed, has recorded fewer runs than were planned.
+  // A campaign that is still running or was killed has recorded fewer runs than it planned.
   const wanted = planned.reduce((sum, cell) => sum + cell.runs, 0);
   const all = Math.max(runs.length, wanted);
   return { planned: all, played, notRun: all - played, ...counts };

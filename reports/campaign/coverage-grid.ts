@@ -2,7 +2,7 @@ import type { CampaignRun } from "./campaign.ts";
 import { type CoverageRole, coverageRoles, type Phase, phases, sumCoverage } from "./coverage.ts";
 import type { FaultCounts } from "./files/digest.ts";
 
-/** Fault kinds down, roles and phases across. */
+/** Rows are fault kinds, and columns are roles and phases. */
 export type CoverageGrid = {
   readonly roles: readonly CoverageRole[];
   readonly rows: readonly {
@@ -10,7 +10,7 @@ export type CoverageGrid = {
     readonly counts: FaultCounts;
     readonly cells: readonly CoverageCell[];
   }[];
-  /** Cells that can be reached, and those of them that never were. */
+  /** The number of reachable cells, and how many of them were never reached. */
   readonly reachable: number;
   readonly never: number;
 };
@@ -19,16 +19,16 @@ export type CoverageCell = {
   readonly role: CoverageRole;
   readonly phase: Phase;
   readonly count: number;
-  /** False: a candidate stands for election, so it is never met in a steady phase. */
+  /** False for a candidate in a steady phase, because a candidate implies an election. */
   readonly isReachable: boolean;
 };
 
-/** What the runs covered together, for every kind of fault that any of them was asked for. */
+/** The combined coverage of the runs, for every fault kind that any of them requested. */
 export function coverageGrid(runs: readonly CampaignRun[]): CoverageGrid {
   const digests = runs.flatMap(({ digest }) => digest ?? []);
   const counts = sumCoverage(digests.flatMap(({ coverage }) => coverage));
   const faults = sumFaults(digests.map((digest) => digest.faults));
-  // Subjects without roles have a column of their own; where all have roles, it would only be empty.
+  // Subjects without roles get their own column. It is omitted if all subjects have roles.
   const hasRoles = counts.some(({ role }) => role !== "no-role");
   const hasNone = counts.some(({ role }) => role === "no-role");
   const roles = coverageRoles.filter((role) => (role === "no-role" ? hasNone : hasRoles));
@@ -56,7 +56,7 @@ export function coverageGrid(runs: readonly CampaignRun[]): CoverageGrid {
   };
 }
 
-/** Nobody has to have hit what has no role. */
+/** Cells without a role do not have to be covered. */
 function isExpected({ isReachable, role }: CoverageCell): boolean {
   return isReachable && role !== "no-role";
 }

@@ -28,7 +28,7 @@ const fault = (at: number, node: string, more: Partial<FaultResult> = {}): Fault
 const cells = (faults: readonly FaultResult[]) =>
   coverageOf(faults, turns).map(({ role, phase, count }) => `${role} ${phase} ${count}`);
 
-t.test("role and phase are those of the moment of the injection", async (t) => {
+t.test("role and phase are taken at the moment of injection", async (t) => {
   t.same(cells([fault(0.5, "n1")]), ["follower election 1"], "nobody leads yet");
   t.same(cells([fault(5, "n1")]), ["leader steady 1"]);
   t.same(cells([fault(11, "n2")]), ["candidate election 1"], "a newer term without a leader");
@@ -41,7 +41,7 @@ t.test("only injections that took effect count", async (t) => {
   t.same(cells([fault(5, "n1", { skipped: "no target", injectedAt: null })]), []);
 });
 
-t.test("a second fault overlaps; a leader that is frozen leads nobody", async (t) => {
+t.test("a second fault counts as an overlap, and a paused leader does not lead", async (t) => {
   t.same(cells([fault(5, "n1"), fault(5.5, "n2")]), [
     "leader steady 1",
     "follower election 1",
@@ -49,20 +49,23 @@ t.test("a second fault overlaps; a leader that is frozen leads nobody", async (t
   ]);
 });
 
-t.test("a fault on several nodes counts once a role, one on links where it cut off", async (t) => {
-  t.same(cells([fault(5, "n1", { targets: ["n2", "n3", "n1"] })]), [
-    "leader steady 1",
-    "follower steady 1",
-    "no-role steady 1",
-  ]);
-  const cut = ["n2", "n3"].flatMap((node) => [
-    { from: "n1", to: node },
-    { from: node, to: "n1" },
-  ]);
-  t.same(cells([fault(5, "n1", { targets: [], effect: { cut } })]), ["leader steady 1"]);
-});
+t.test(
+  "a fault on several nodes counts once per role, and a link fault counts for the nodes it isolates",
+  async (t) => {
+    t.same(cells([fault(5, "n1", { targets: ["n2", "n3", "n1"] })]), [
+      "leader steady 1",
+      "follower steady 1",
+      "no-role steady 1",
+    ]);
+    const cut = ["n2", "n3"].flatMap((node) => [
+      { from: "n1", to: node },
+      { from: node, to: "n1" },
+    ]);
+    t.same(cells([fault(5, "n1", { targets: [], effect: { cut } })]), ["leader steady 1"]);
+  },
+);
 
-t.test("runs add up", async (t) => {
+t.test("the coverage of several runs is summed", async (t) => {
   const one = coverageOf([fault(5, "n1")], turns);
   t.match(sumCoverage([...one, ...one]), [{ fault: "pause", role: "leader", count: 2 }]);
 });

@@ -3,10 +3,10 @@ import { faultBands } from "../nodes/fault-bands.ts";
 import type { FaultResult } from "../result.ts";
 
 /**
- * Which fault hit whom, and when: fault kind x role of the targets x phase of the run.
+ * Fault coverage: fault kind x role of the targets x phase of the run.
  *
- * Counted at the moment of the injection, and only where its probe saw an effect. An injection
- * counts once for each role among the nodes that it touched and once for each phase that it was in.
+ * An injection is counted at its start, and only if its probe saw an effect. It counts once for each role among the affected
+ * nodes and once for each phase that it was in.
  */
 export type CoverageCount = {
   readonly fault: string;
@@ -15,12 +15,12 @@ export type CoverageCount = {
   readonly count: number;
 };
 
-/** `no-role`: nothing was traced of the node, or its subject knows no roles. */
+/** `no-role`: the node has no trace, or its subject has no roles. */
 export type CoverageRole = "leader" | "follower" | "candidate" | "no-role";
 
 /**
- * `election`: in the highest term that any node has entered nobody leads. `overlap`: another fault is
- * active. `steady`: neither of them; the other two may hold together.
+ * `election`: the highest term that any node has entered has no leader. `overlap`: another fault is active. These two can hold
+ * together. `steady`: neither holds.
  */
 export type Phase = "steady" | "election" | "overlap";
 
@@ -32,13 +32,13 @@ export const coverageRoles: readonly CoverageRole[] = [
 ];
 export const phases: readonly Phase[] = ["steady", "election", "overlap"];
 
-/** A node became this in this term. */
+/** A node's change to a role in a term. */
 export type RoleTurn = { readonly at: number; readonly role: string; readonly term: number };
 
-/** The turns of each node in the order of time. */
+/** Each node's role changes, in time order. */
 export type RoleTurns = Readonly<Record<string, readonly RoleTurn[]>>;
 
-/** What one run covered, in a fixed order, without zeros. */
+/** The coverage of one run, in a fixed order and without zero counts. */
 export function coverageOf(faults: readonly FaultResult[], turns: RoleTurns): CoverageCount[] {
   const bands = faultBands(faults, Number.POSITIVE_INFINITY);
   const counts: CoverageCount[] = [];
@@ -54,7 +54,6 @@ export function coverageOf(faults: readonly FaultResult[], turns: RoleTurns): Co
   return sumCoverage(counts);
 }
 
-/** Adds up what several runs covered. */
 export function sumCoverage(counts: readonly CoverageCount[]): CoverageCount[] {
   const sums = new Map<string, CoverageCount>();
   for (const one of counts) {
@@ -70,7 +69,7 @@ export function sumCoverage(counts: readonly CoverageCount[]): CoverageCount[] {
   );
 }
 
-/** The targets; of a fault that names none, the nodes that it cut off, else all that it touched. */
+/** The targets. For a fault without targets, the nodes that it cut off, or failing that all affected nodes. */
 function nodesHit({ targets, touched }: FaultBand): string[] {
   if (targets.length > 0) return [...targets];
   const cut = touched.filter(({ state }) => state === "cut");
@@ -93,7 +92,7 @@ function phasesAt(band: FaultBand, bands: readonly FaultBand[], turns: RoleTurns
   return [...(isElection ? ["election" as const] : []), ...(isOverlap ? ["overlap" as const] : [])];
 }
 
-/** A node that was killed or frozen as a leader has traced no other role, and leads nobody. */
+/** A killed or paused leader has not traced a new role, but it no longer leads. */
 function silentNodes(bands: readonly FaultBand[]): Set<string> {
   const silent = bands.flatMap(({ touched }) =>
     touched.filter(({ state }) => state === "down" || state === "paused"),

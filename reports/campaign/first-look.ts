@@ -2,21 +2,21 @@ import { type CampaignResult, type CellName, type Outcome, outcomeOf } from "./c
 import { cellName } from "./cells.ts";
 import type { NotedFinding } from "./findings/notes.ts";
 
-/** The run to begin with. */
+/** The run to investigate first. */
 export type FirstLook = {
   /** `kv, partitions, seed 3`. */
   readonly run: string;
   readonly sentence: string;
-  /** Relative to the campaign's folder; null when the run left none. */
+  /** Relative to the campaign's folder, or null if the run left no folder. */
   readonly runDir: string | null;
 };
 
-/** What proved nothing, worst first. */
+/** Outcomes that prove nothing, worst first. */
 const undecided: readonly Outcome[] = ["environment", "unknown", "vacuous"];
 
 /**
- * A run of the first finding that nobody has noted, else one that proved nothing; null where nothing is left to do.
- * `findings` begin with what is news.
+ * Returns a run of the first finding without a note, or failing that a run that proved nothing. Null if nothing needs
+ * attention. `findings` must list changes first.
  */
 export function firstLook(
   { runs }: Pick<CampaignResult, "runs">,

@@ -4,21 +4,18 @@ import { type Interval, wilsonInterval } from "./scorecard.ts";
 
 /** How a cell's runs differ in their verdicts. */
 export type Flakiness = OverNights & {
-  /** Runs that found an anomaly, of those that came to `valid` or `invalid`. */
+  /** The number of invalid runs, out of the valid and invalid runs. */
   readonly invalid: number;
   readonly decided: number;
-  /** Of the share `invalid / decided`. */
+  /** The confidence interval of `invalid / decided`. */
   readonly interval: Interval;
-  /** Runs that decided nothing: kept apart, they are no evidence either way. */
+  /** Undecided runs are counted separately, because they are not evidence either way. */
   readonly undecided: OutcomeCounts;
-  /**
-   * `mixed`: valid and invalid runs; `undecided`: of one verdict, but some runs decided nothing;
-   * `steady`: neither.
-   */
+  /** `mixed`: valid and invalid runs. `undecided`: one verdict, plus undecided runs. `steady`: neither. */
   readonly kind: "mixed" | "undecided" | "steady";
 };
 
-/** Mixed cells first, the most evenly mixed of them at the top; then by how much was undecided. */
+/** Sorts mixed cells first, the most evenly mixed at the top, and the rest by how much is undecided. */
 export function flakinessOf(cells: Iterable<OverNights>): Flakiness[] {
   return [...cells]
     .map(judge)
@@ -45,7 +42,7 @@ function judge(cell: OverNights): Flakiness {
   return { ...cell, invalid, decided, interval, undecided: undecidedCounts, kind };
 }
 
-/** 0 where all runs agree, 0.5 where half of them do not. */
+/** 0 if all runs agree, and 0.5 if they are split evenly. */
 function evenness({ invalid, decided }: Flakiness): number {
   return decided === 0 ? 0 : Math.min(invalid, decided - invalid) / decided;
 }

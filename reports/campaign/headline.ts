@@ -9,7 +9,7 @@ export function headline(campaign: Pick<CampaignResult, "name" | "planned" | "ru
   return `Campaign ${name}: ${countsInWords(campaign)}.`;
 }
 
-/** Beside the headline, one line each; `durationMs` as it is by now, of a campaign that goes on. */
+/** The facts next to the headline, one line each. For a running campaign, `durationMs` is the time so far. */
 export function facts({
   runs,
   durationMs,

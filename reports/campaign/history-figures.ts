@@ -1,6 +1,6 @@
 import { type Op, type UnservedTimes, unservedTimes } from "porcupine-ts";
 
-/** Quantiles of a measured thing; null where nothing was measured. */
+/** Quantiles of a measurement. Null is used if nothing was measured. */
 export type Quantiles = {
   readonly p50: number;
   readonly p90: number;
@@ -8,18 +8,18 @@ export type Quantiles = {
   readonly max: number;
 };
 
-/** What a history says in numbers. */
+/** Statistics of a history. */
 export type HistoryFigures = {
-  /** Of `ok` operations from call to return, milliseconds. */
+  /** The latency of `ok` operations, from call to return. */
   readonly latencyMs: Quantiles | null;
   /** `ok` operations in each whole second of the load. */
   readonly okPerSecond: { readonly p10: number; readonly p50: number; readonly max: number } | null;
   /**
-   * The longest time for which clients asked and nobody was served though a majority of the nodes was connected,
-   * milliseconds; absent in files of earlier versions.
+   * The longest time in which no client request was served although a majority of the nodes was connected. Absent in files
+   * from earlier versions.
    */
   readonly goneMs?: number;
-  /** The machine stood still for a while, or had no core for a node. */
+  /** The host stalled for a while, or had no CPU for a node. */
   readonly hasStalled?: true;
 };
 
@@ -31,7 +31,7 @@ export type FigureReader = {
 };
 
 export function createFigureReader(): FigureReader {
-  /** When the operation of each process that is under way was called. */
+  /** The call time of each process's operation in flight. */
   const open = new Map<number, number>();
   const tookMs: number[] = [];
   const perSecond: number[] = [];
@@ -74,7 +74,7 @@ function latencyOf(tookMs: readonly number[]): Quantiles | null {
   return { p50: at(0.5), p90: at(0.9), p99: at(0.99), max: at(1) };
 }
 
-/** The first and the last second are cut by the run: they are left out where others remain. */
+/** The first and last seconds are partial, so they are dropped if other seconds remain. */
 function rateOf(perSecond: readonly (number | undefined)[]): HistoryFigures["okPerSecond"] {
   const first = perSecond.findIndex((count) => count !== undefined);
   if (first < 0) return null;
@@ -83,7 +83,7 @@ function rateOf(perSecond: readonly (number | undefined)[]): HistoryFigures["okP
   return { p10: quantile(sorted, 0.1), p50: quantile(sorted, 0.5), max: quantile(sorted, 1) };
 }
 
-/** By nearest rank. */
+/** Uses the nearest-rank method. */
 export function quantile(sorted: Float64Array, share: number): number {
   return sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)] ?? 0;
 }

@@ -2,16 +2,16 @@ const dayMs = 24 * 3_600_000;
 const weeksMax = 4;
 
 /**
- * Nights between the latest campaign and `until` that should have had one, by the rhythm of those before:
- * days as `2026-12-04`, in the order of time. `starts` are in ISO 8601, in any order.
+ * Returns the days between the latest campaign and `until` on which a campaign was due, in time order and formatted as
+ * `2026-12-04`. `starts` are in ISO 8601, in any order.
  *
- * Where most nights have one, a night was due unless that day of the week never had one in the four weeks before
- * the gap; else it was due if most of these days had one. Until there are two weeks to tell that by, only the former
- * are missed, and a weekend only if one ever ran on a weekend. Days of the week are this machine's, as for cron.
+ * A mostly daily campaign is due on each weekday on which it ran at all in the four weeks before the gap. Any other campaign
+ * is due on weekdays on which it usually ran. With under two weeks of data, only mostly daily campaigns are due, and on
+ * weekends only if they ever ran on a weekend. Weekdays use the local time zone, as cron does.
  */
 export function missingNights(starts: readonly string[], until: string): string[] {
   const untilMs = Date.parse(until);
-  // Counted back from now: a start that was late by hours still belongs to its night.
+  // Round the ages, so that a start that is hours late still counts for its scheduled day.
   const ages = starts.map((start) => Math.round((untilMs - Date.parse(start)) / dayMs));
   const had = new Set(ages.filter((age) => age > 0));
   if (had.size < 3) return [];
@@ -29,13 +29,13 @@ export function missingNights(starts: readonly string[], until: string): string[
   return between.filter(isDue).map((age) => dateOf(age).toISOString().slice(0, 10));
 }
 
-/** A campaign that begins so much later than usual is late, not missing. */
+/** A campaign that starts up to this much later than usual is late, not missing. */
 const lateMs = 6 * 3_600_000;
 const givenUpAfter = 30;
 
 /**
- * The same for nights since the latest campaign, of which none has come after. After a month without one the campaign is
- * taken for given up, and nothing is missing.
+ * Like `missingNights`, for the time since the latest campaign. After a month without a campaign, it is considered
+ * discontinued and nothing is missing.
  */
 export function nightsOverdue(starts: readonly string[], nowMs: number): string[] {
   const latestMs = Math.max(...starts.map((start) => Date.parse(start)));
@@ -44,7 +44,7 @@ export function nightsOverdue(starts: readonly string[], nowMs: number): string[
   return missingNights(starts, new Date(latestMs + (nights + 1) * dayMs).toISOString());
 }
 
-/** The same day of the week in the latest weeks from `latest` back, as far as there were campaigns. */
+/** The ages of the same weekday in recent weeks, from `latest` back to the oldest campaign at most. */
 function sameDays(age: number, latest: number, oldest: number): number[] {
   const first = age + 7 * Math.ceil((latest - age) / 7);
   const weeks = Array.from({ length: weeksMax }, (_, at) => first + 7 * at);

@@ -24,7 +24,7 @@ const texts = (result: CampaignResult, ...earlier: CampaignResult[]): string[] =
     earlier.map((one) => nightOf(one, "../")),
   ).map(({ text }) => text);
 
-t.test("a missed canary makes a night vacuous, unless something was found", async (t) => {
+t.test("a missed canary makes a campaign vacuous, unless it found an anomaly", async (t) => {
   const found = { ...(runs[0] as (typeof runs)[0]), verdict: "invalid" as const };
   const missed = { name: "M28", runs };
   const caught = { name: "M1", runs: [found] };
@@ -37,7 +37,7 @@ t.test("a missed canary makes a night vacuous, unless something was found", asyn
 });
 
 t.test(
-  "nights that are missing or proved nothing are told, else how many were green",
+  "missing and vacuous campaigns are reported, and otherwise the number of passes",
   async (t) => {
     const [one, two, three] = [night(1), night(2), night(3)];
 

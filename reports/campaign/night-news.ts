@@ -5,18 +5,18 @@ import { incompleteInWords, vacuousInWords } from "./evidence-gaps.ts";
 import { missingNights } from "./missing-nights.ts";
 import type { Night } from "./night.ts";
 
-/** A sentence that stands above everything else about a night. */
+/** A notice that is shown above everything else about a campaign. */
 export type NightNews = {
   readonly text: string;
-  /** What the night says, or that it says nothing, cannot be relied on. */
+  /** The campaign's findings, or their absence, are unreliable. */
   readonly isAlarm: boolean;
 };
 
 const datesMax = 4;
 
 /**
- * Whether this campaign and the earlier ones can be relied on: missing shards, missed canaries, vacuous runs, and
- * campaigns that are missing or proved nothing. Otherwise, how many passed in a row. `earlier` in the order of time.
+ * Whether this campaign and the earlier ones are reliable: missing shards, missed canaries, vacuous runs, and campaigns that
+ * are missing or proved nothing. Otherwise, how many passed in a row. `earlier` is in time order.
  */
 export function nightNews(
   result: Evidence & Pick<CampaignResult, "startedAt">,
@@ -70,7 +70,7 @@ export function missingInWords(nights: readonly string[]): string {
   return `${plural(nights.length, "night")} ${verb} missing: no campaign ran ${dates}.`;
 }
 
-/** How many of the latest are such, without a gap. */
+/** Counts the consecutive matching items at the end. */
 function countLatest<Item>(items: readonly Item[], isSuch: (item: Item) => boolean): number {
   const other = items.findLastIndex((item) => !isSuch(item));
   return items.length - 1 - other;

@@ -19,14 +19,14 @@ import type { RunDigest } from "./files/digest.ts";
 import type { Symptom } from "./findings/name-finding.ts";
 import { type Medians, mediansOf } from "./run-figures.ts";
 
-/** One campaign as far as others of its name care: a night. */
+/** The summary of one campaign, for comparison with other campaigns of the same name. */
 export type Night = {
-  /** Address of its folder as seen from the page, with a slash at the end; empty: the page's own; null: it is gone. */
+  /** The folder's URL relative to the page, ending in a slash. Empty for the page's own folder, and null if deleted. */
   readonly base: string | null;
   /** ISO 8601. */
   readonly startedAt: string;
   readonly durationMs: number;
-  /** A canary was missed: what else it shows, or does not, proves little. */
+  /** A canary was missed, so the campaign's results prove little. */
   readonly isBlind?: true;
   /** Absent in files of earlier versions. */
   readonly verdict?: Verdict;
@@ -38,11 +38,11 @@ export type Night = {
     readonly medians?: Medians;
   }[];
   readonly sightings: readonly Sighting[];
-  /** Of what was tested, as its runs name it; null when none does. */
+  /** The tested version as its runs report it, or null if no run does. */
   readonly version: string | null;
 };
 
-/** Runs of one cell that show the same, with the first of them. */
+/** Runs of one cell with the same symptoms, represented by the first of them. */
 export type Sighting = {
   readonly cell: CellName;
   readonly symptoms: readonly Symptom[];
@@ -86,13 +86,13 @@ function sightingsOf(runs: readonly CampaignRun[]): Sighting[] {
   return [...alike.values()];
 }
 
-/** The system's image or program; else what it came with. */
+/** The system's image or program, or failing that the Whitewater commit. */
 function versionOf(digest: RunDigest | undefined): string | null {
   const { system, program, commit } = digest?.provenance ?? {};
   return system ?? program ?? (commit === undefined ? null : `Whitewater ${commit}`);
 }
 
-/** The counts of each cell over all nights, by `cellKey`. */
+/** The counts of each cell across all campaigns, by `cellKey`. */
 export function cellsOverNights(nights: readonly Night[]): Map<string, OverNights> {
   const sums = new Map<string, OverNights>();
   for (const { cells } of nights) {
@@ -114,6 +114,6 @@ export type OverNights = {
   readonly name: CellName;
   readonly key: string;
   readonly counts: OutcomeCounts;
-  /** Nights that had the cell. */
+  /** The number of campaigns that had the cell. */
   readonly nights: number;
 };

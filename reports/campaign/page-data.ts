@@ -2,23 +2,23 @@ import type { CampaignResult, CampaignRun, Outcome } from "./campaign.ts";
 import type { Now } from "./files/now.ts";
 import type { Night } from "./night.ts";
 
-/** What the script of a page about many runs is given. */
+/** The data for the script of a multi-run page. */
 export type ManyData = CampaignData | HomeData | CompareData;
 
-/** Addresses are relative to the campaign's folder, on disk as on a server. */
+/** URLs are relative to the campaign's folder, both on disk and on a server. */
 export type CampaignData = {
   readonly kind: "campaign";
   readonly result: CampaignResult;
   /** Earlier campaigns of the same name, in the order of time. */
   readonly earlier: readonly Night[];
-  /** Only on a server: where to ask for what happened meanwhile, and the way back. */
+  /** Set only on a server: the URL to poll for updates, and the link back. */
   readonly server: ServerLinks | null;
   readonly now: Now | null;
 };
 
 export type ServerLinks = { readonly news: string; readonly home: string };
 
-/** What a campaign's page asks its server for: the runs after those that it has, and what goes on. */
+/** The update that a campaign's page polls for: new runs and the live status. */
 export type CampaignNews = { readonly runs: readonly CampaignRun[]; readonly now: Now | null };
 
 export type HomeData = { readonly kind: "home"; readonly listing: Listing };
@@ -32,18 +32,18 @@ export type CompareData = {
 
 export type ComparedRun = { readonly run: CampaignRun; readonly report: string };
 
-/** What a store holds, newest first. */
+/** The contents of a store, newest first. */
 export type Listing = {
   readonly campaigns: readonly ListedCampaign[];
   readonly runs: readonly ListedRun[];
-  /** What goes on right now, with the address of its page. */
+  /** The campaigns and runs in progress, with the URLs of their pages. */
   readonly now: readonly { readonly path: string; readonly href: string; readonly now: Now }[];
-  /** Folders with a campaign or a result that is cut, damaged, too large or of another version. */
+  /** Folders whose campaign or result is truncated, damaged, too large or from another version. */
   readonly unreadable: readonly string[];
 };
 
 export type ListedCampaign = Omit<Night, "base"> & {
-  /** Below the store. */
+  /** Relative to the store. */
   readonly path: string;
   readonly href: string;
   readonly name: string;

@@ -2,13 +2,13 @@ import { median } from "../median.ts";
 import { type CampaignRun, outcomeOf } from "./campaign.ts";
 import type { RunDigest } from "./files/digest.ts";
 
-/** Something that is measured in each run, and compared between builds and nights. */
+/** A metric that is measured in each run and compared between builds and campaigns. */
 export type Figure = {
-  /** What nights remember it by: it stays. */
+  /** Stored in campaign summaries, so it must not change. */
   readonly id: "p50" | "p99" | "gone" | "served";
-  /** Part of `campaign --json`, so it stays too. */
+  /** Part of `campaign --json`, so it must not change either. */
   readonly name: string;
-  /** What is measured in one run, for people. */
+  /** A human-readable label for the value of one run. */
   readonly label: string;
   readonly unit: "ms" | "/s";
   readonly isMoreBetter: boolean;
@@ -38,10 +38,10 @@ export const figures: readonly Figure[] = [
   },
 ];
 
-/** By the id of a figure; what no run had is absent. */
+/** Keyed by figure id. Figures that no run had are absent. */
 export type Medians = Readonly<Partial<Record<Figure["id"], number>>>;
 
-/** Over the runs that were played to their end while the machine never stood still. */
+/** Uses only the runs that completed without a host stall. */
 export function mediansOf(runs: readonly CampaignRun[]): Medians {
   const digests = runs.flatMap((run) =>
     isPlayed(run) && run.digest !== undefined && !run.digest.hasStalled ? run.digest : [],
@@ -54,7 +54,7 @@ export function mediansOf(runs: readonly CampaignRun[]): Medians {
   );
 }
 
-/** It was not skipped, cut short or failed by the environment. */
+/** Whether the run was not skipped, interrupted or ended by an environment error. */
 export function isPlayed(run: CampaignRun): boolean {
   return !["skipped", "environment"].includes(outcomeOf(run)) && run.interrupted !== true;
 }

@@ -38,7 +38,7 @@ t.test("the interval agrees with published values, and holds at both ends", asyn
   );
 });
 
-t.test("catches are counted, timed from a fresh start each, and told by checker", async (t) => {
+t.test("catches are counted, timed from the previous catch, and grouped by checker", async (t) => {
   const score = scoreBug(bug, [
     trial("valid", 2),
     trial("invalid", 1, { seed: 2, caughtBy: ["linearizable"], faults: { kill: 3 } }),
@@ -53,12 +53,12 @@ t.test("catches are counted, timed from a fresh start each, and told by checker"
   t.same(score.cheapest, { seed: 5, workload: "w", faults: { kill: 1 } });
 });
 
-t.test("what was never caught has no time", async (t) => {
+t.test("a bug that was never caught has no time to catch", async (t) => {
   const score = scoreBug(bug, [trial("valid", 2)]);
   t.match(score, { caught: 0, rate: 0, medianSecondsToCatch: null, cheapest: null });
 });
 
-t.test("a false alarm is an invalid run of the correct build, and named", async (t) => {
+t.test("an invalid run of the correct build is listed as a false alarm", async (t) => {
   const trials = [trial("valid", 1), trial("invalid", 1, { seed: 77 }), trial("unknown", 1)];
   t.same(scoreCorrect([...trials, trial("vacuous", 1)]), {
     runs: 4,
@@ -69,7 +69,7 @@ t.test("a false alarm is an invalid run of the correct build, and named", async 
   });
 });
 
-t.test("the page and the table say it all, and nothing of it is markup", async (t) => {
+t.test("the page and the table show all results and escape markup", async (t) => {
   const card: Scorecard = {
     driver: "sim",
     correct: scoreCorrect([trial("valid", 1)]),
@@ -99,7 +99,7 @@ t.test("the page and the table say it all, and nothing of it is markup", async (
   t.match(scorecardMarkdown(card), "| M2 (guided) | elections | x | 0 of 1 | – |  |");
 });
 
-t.test("a correct build whose runs proved nothing is no proof against false alarms", async (t) => {
+t.test("vacuous runs of the correct build do not rule out false alarms", async (t) => {
   const card: Scorecard = {
     driver: "docker",
     correct: scoreCorrect([trial("vacuous", 1)]),
@@ -114,7 +114,7 @@ t.test("a correct build whose runs proved nothing is no proof against false alar
   t.notMatch(scorecardMarkdown(card), "no false alarm");
 });
 
-t.test("a bug is lost without a fault only where so many misses are no accident", async (t) => {
+t.test("a bug counts as lost without a fault only if the misses are significant", async (t) => {
   const played = (id: string, caught: number, runs: number) =>
     scoreBug(
       { ...bug, id },
@@ -127,7 +127,7 @@ t.test("a bug is lost without a fault only where so many misses are no accident"
   t.same(compareAblated(before, [played("M6", 0, 1)]), { lost: [], undecided: ["M6"] });
 });
 
-t.test("a card that was interrupted says that it is only a part", async (t) => {
+t.test("an interrupted scorecard is marked as partial", async (t) => {
   const card: Scorecard = {
     driver: "sim",
     correct: scoreCorrect([]),

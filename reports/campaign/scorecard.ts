@@ -1,22 +1,22 @@
 import type { Verdict } from "porcupine-ts";
 
-/** One run of a subject, as far as the scorecard cares. */
+/** The data that the scorecard needs about one run. */
 export type Trial = {
   readonly seed: number;
   readonly workload: string;
   readonly verdict: Verdict;
-  /** Seconds of one core, set-up and checks included. */
+  /** Seconds on one core, including setup and checks. */
   readonly seconds: number;
   /** The checkers that said `invalid`. */
   readonly caughtBy: readonly string[];
-  /** How many instances of faults took place, by kind. */
+  /** The number of injected faults, by kind. */
   readonly faults: Readonly<Record<string, number>>;
 };
 
 /** Both ends of a 95 % confidence interval, 0..1. */
 export type Interval = readonly [number, number];
 
-/** How a planted bug fared. */
+/** The results for one planted bug. */
 export type BugScore = {
   readonly id: string;
   readonly subject: string;
@@ -27,11 +27,11 @@ export type BugScore = {
   readonly runs: number;
   readonly rate: number;
   readonly interval: Interval;
-  /** From a fresh start to the first catch; null when it was never caught. */
+  /** The time from a fresh start to the first catch, or null if the bug was never caught. */
   readonly medianSecondsToCatch: number | null;
   /** Catches by checker; one run may count for several. */
   readonly caughtBy: Readonly<Record<string, number>>;
-  /** Whether the bug's own script shows it; null where it has none for this driver. */
+  /** Whether the bug's witness script exposes it, or null if it has no witness for this driver. */
   readonly witness: boolean | null;
   /** Why generic schedules are not expected to find it. */
   readonly guided?: string;
@@ -39,7 +39,7 @@ export type BugScore = {
   readonly cheapest: Pick<Trial, "seed" | "workload" | "faults"> | null;
 };
 
-/** What the correct build made of as many runs; false alarms are its `invalid` ones. */
+/** The results of the correct build over as many runs. Its `invalid` runs are false alarms. */
 export type CorrectScore = {
   readonly runs: number;
   readonly falseAlarms: number;
@@ -49,17 +49,17 @@ export type CorrectScore = {
   readonly alarms: readonly Pick<Trial, "seed" | "workload">[];
 };
 
-/** What is no longer caught when one family of faults is left out. */
+/** The bugs that are no longer caught when one family of faults is disabled. */
 export type Ablation = {
   readonly without: string;
   readonly lost: readonly string[];
-  /** Not caught either, in so few runs that they might have been missed with all faults. */
+  /** Also not caught, but in so few runs that they might have been missed even with all faults. */
   readonly undecided: readonly string[];
 };
 
 /**
- * Of bugs that were caught with all faults, those that were not without some: lost where so many misses
- * would be a chance of less than 5 % at the lowest rate that the first runs leave room for.
+ * Classifies the bugs that were caught with all faults but missed without some. A bug is lost if that many misses have a
+ * probability below 5 % at the lower confidence bound of its original rate.
  */
 export function compareAblated(
   scores: readonly BugScore[],
@@ -82,18 +82,18 @@ export type Scorecard = {
   readonly correct: CorrectScore;
   readonly bugs: readonly BugScore[];
   readonly caughtBugs: number;
-  /** The catalogue without what no schedule can show. */
+  /** The number of bugs, excluding those that no schedule can expose. */
   readonly totalBugs: number;
   readonly ablation?: readonly Ablation[];
-  /** Only where it was: bugs are missing, or were not played for their whole budget. */
+  /** Set if the measurement was interrupted, so that bugs are missing or did not get their whole budget. */
   readonly interrupted?: true;
   readonly budgetSeconds: number;
-  /** When and from what it was measured. */
+  /** When the scorecard was measured, and from which version. */
   readonly measuredAt: string;
   readonly commit: string;
 };
 
-/** Score interval of Wilson (1927): honest for few runs, and at 0 and 1. `[0, 1]` of no runs. */
+/** Wilson's score interval (1927), which is reliable for few runs and at 0 and 1. Returns `[0, 1]` for no runs. */
 export function wilsonInterval(hits: number, runs: number): Interval {
   if (runs === 0) return [0, 1];
   const z = 1.959964;

@@ -5,14 +5,14 @@ import type { CampaignResult } from "./campaign.ts";
 import { nightOf } from "./night.ts";
 import { slowdowns } from "./slower-night.ts";
 
-// A fixed sequence: the same answer each time.
+// A fixed sequence keeps the test deterministic.
 let state = 1;
 function random(): number {
   state = (state * 48_271) % 2_147_483_647;
   return state / 2_147_483_647;
 }
 
-/** A night whose machine was up to a tenth slower or faster, and each of its runs up to a fifth. */
+/** A campaign whose speed varies by up to 10 % for the machine, and by up to 20 % for each run. */
 function night(day: number, times: { readonly latency?: number; readonly gone?: number } = {}) {
   const { latency = 1, gone = 1 } = times;
   const startedAt = `2026-11-${String(day).padStart(2, "0")}T01:00:00.000Z`;
@@ -35,7 +35,7 @@ function changes(result: CampaignResult, earlier: readonly CampaignResult[] = be
   return /<p class="changes">(.*?)</.exec(campaignHeader(result, nights))?.[1] ?? "";
 }
 
-t.test("a night that is slower than nights differ is told on top of its page", async (t) => {
+t.test("a slowdown beyond the usual variation is reported at the top of the page", async (t) => {
   t.match(
     changes(night(11, { latency: 2 })),
     /Slower than in the nights before: raft-kv, p99 latency \(median across runs [12]\.\d times as long\)\./,
@@ -43,11 +43,11 @@ t.test("a night that is slower than nights differ is told on top of its page", a
   t.match(changes(night(11, { gone: 3 })), /: raft-kv, longest time without service \(/);
 });
 
-t.test("nights that differ as they always did are not told", async (t) => {
+t.test("the usual variation between campaigns is not reported", async (t) => {
   for (let nights = 0; nights < 50; nights++) t.notMatch(changes(night(11)), "Slower");
 });
 
-t.test("too few nights to know how much they differ, or too few runs, show nothing", async (t) => {
+t.test("nothing is reported with too few campaigns or too few runs", async (t) => {
   const slow = night(11, { latency: 5 });
   t.notMatch(changes(slow, before.slice(0, 6)), "Slower");
   t.notMatch(changes({ ...slow, runs: slow.runs.slice(0, 8) }), "Slower", "it has just begun");

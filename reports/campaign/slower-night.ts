@@ -3,33 +3,33 @@ import { subjectName } from "./cells.ts";
 import type { Night } from "./night.ts";
 import { type Figure, figures } from "./run-figures.ts";
 
-/** So many nights show how much nights differ by themselves; older ones say little of today. */
+/** How many earlier campaigns are used to estimate normal variation. Older campaigns are not representative. */
 const nights = { min: 7, max: 14 };
 /**
- * How far a night has to lie from the others, in standard deviations: of seven nights without a change one in 300 does, of
- * more fewer.
+ * The required distance from the earlier campaigns, in standard deviations. With seven earlier campaigns, one unchanged
+ * campaign in 300 exceeds it. With more campaigns, fewer do.
  */
 const standardDeviations = 4.5;
-/** Less is not worth anybody's morning. */
+/** A smaller slowdown is not worth investigating. */
 const noticedRatio = 1.2;
-/** Shorter times are as good as this one, milliseconds. */
+/** Shorter times are rounded up to these values. */
 const shortestMs = { p50: 0.1, p99: 0.1, gone: 100, served: 0 };
 
-/** Something takes longer than in the nights before, by more than these differ. */
+/** A figure that exceeds that of earlier campaigns by more than their normal variation. */
 export type Slowdown = {
-  /** What was tested, in whatever image. */
+  /** The subject, regardless of its image. */
   readonly subject: string;
   readonly figure: Figure["label"];
-  /** By which it takes longer, over all its cells. */
+  /** The slowdown factor across all cells of the subject. */
   readonly ratio: number;
 };
 
 type Played = Pick<Night, "counts" | "cells">;
 
-/** Of the last night against those before it, which are in the order of time. */
+/** Compares the last campaign with the earlier campaigns. `all` is in time order. */
 export function slowdowns(all: readonly Played[]): Slowdown[] {
   const [tonight, before] = [all.at(-1), all.slice(0, -1).slice(-nights.max)];
-  // One that has just begun has had few runs of each cell: they differ more than whole nights do.
+  // A campaign that has just started has few runs per cell, so it varies more than complete campaigns do.
   if (tonight === undefined || runsIn(tonight) < median(before.map(runsIn)) / 2) return [];
   const slower = figures.filter(({ isMoreBetter }) => !isMoreBetter);
   return [...new Set(tonight.cells.map(testedIn))].flatMap((subject) =>
@@ -47,7 +47,7 @@ function runsIn({ counts: { skipped: _, ...played } }: Played): number {
 
 const shownMax = 3;
 
-/** `Slower than in the nights before: raft-kv, p99 latency (median across runs 1.8 times as long).` Empty where nothing is. */
+/** Describes the slowdowns by subject, figure and factor. Returns an empty list if there are none. */
 export function slowdownsInWords(found: readonly Slowdown[]): string[] {
   if (found.length === 0) return [];
   const shown = [...found]
@@ -63,7 +63,7 @@ export function slowdownsInWords(found: readonly Slowdown[]): string[] {
   ];
 }
 
-/** Logarithms of times by cell: a cell that takes twice as long counts the same in fast and slow ones. */
+/** Logarithms of times by cell, so that a doubling counts equally in fast and slow cells. */
 type Levels = ReadonlyMap<string, number>;
 
 function levelsOf({ cells }: Played, subject: string, id: Figure["id"]): Levels {
@@ -81,7 +81,7 @@ function testedIn({ name: { subject, bug } }: Night["cells"][number]): string {
   return subjectName({ subject, bug });
 }
 
-/** How many times as long the cells of a night take as in the others; 1 where these differ as much by themselves. */
+/** The slowdown factor of `last` relative to `others`, or 1 if it is within their normal variation. */
 function beyondNoise(last: Levels, others: readonly Levels[]): number {
   const usual = [...last.keys()].flatMap((cell) => {
     const levels = others.flatMap((night) => night.get(cell) ?? []);

@@ -17,7 +17,7 @@ function campaign(path: string, day: number, found: readonly AnomalyClass[]): Li
   };
 }
 
-t.test("a night tells what it shows first, what came back, and what is gone", async (t) => {
+t.test("each campaign reports its new, recurring and gone findings", async (t) => {
   const [trend] = trendsOf([
     campaign("c", 4, ["duplicate", "stale-read"]),
     campaign("a", 1, ["stale-read"]),
@@ -40,7 +40,7 @@ t.test("a night tells what it shows first, what came back, and what is gone", as
   );
 });
 
-t.test("nights lie side by side and have one name; the latest trend goes first", async (t) => {
+t.test("sibling campaigns of one name form a trend, and the latest trend is first", async (t) => {
   const other = { ...campaign("x", 3, []), name: "smoke" };
   const all = [campaign("old/a", 1, []), campaign("a", 2, []), campaign("old/b", 4, []), other];
   const trends = trendsOf(all);

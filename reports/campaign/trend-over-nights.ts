@@ -1,26 +1,26 @@
 import { type Finding, findingsByNight } from "./findings/findings-over.ts";
 import type { ListedCampaign } from "./page-data.ts";
 
-/** One campaign night after night, as the home of a store shows it. */
+/** A series of campaigns with the same name, as shown on a store's home page. */
 export type Trend = {
   readonly name: string;
-  /** The folder that the nights lie in, below the store. */
+  /** The parent folder of the campaigns, relative to the store. */
   readonly folder: string;
-  /** In the order of time, at least one. */
+  /** In time order, and never empty. */
   readonly nights: readonly TrendNight[];
 };
 
 export type TrendNight = {
   readonly campaign: ListedCampaign;
-  /** What its runs are called by. */
+  /** The main findings of the campaign's runs. */
   readonly findings: readonly Finding[];
-  /** What had been seen before, and is gone as of this night. */
+  /** Earlier findings that became `gone` in this campaign. */
   readonly gone: readonly Finding[];
-  /** Its duration by that of the night before; null for the first. */
+  /** The duration divided by that of the previous campaign, or null for the first. */
   readonly durationRatio: number | null;
 };
 
-/** Campaigns of one name that lie side by side are nights of one trend. Latest night first. */
+/** Groups sibling campaigns with the same name into trends, most recent first. */
 export function trendsOf(campaigns: readonly ListedCampaign[]): Trend[] {
   const groups = new Map<string, ListedCampaign[]>();
   for (const campaign of campaigns) {
@@ -30,7 +30,7 @@ export function trendsOf(campaigns: readonly ListedCampaign[]): Trend[] {
   return [...groups.values()].map(trendOf).sort((a, b) => (startOf(a) < startOf(b) ? 1 : -1));
 }
 
-/** What each night is in its trend, by the path of the campaign. */
+/** Each campaign's entry in its trend, by the campaign's path. */
 export function nightsByPath(trends: readonly Trend[]): Map<string, TrendNight> {
   return new Map(
     trends.flatMap(({ nights }) => nights.map((night) => [night.campaign.path, night] as const)),

@@ -1,6 +1,6 @@
 import type { Anomaly } from "porcupine-ts";
 
-/** The class of an anomaly, as people call it. */
+/** The common name for a type of anomaly. */
 export type AnomalyClass =
   | "stale-read"
   | "non-monotonic-read"
@@ -167,7 +167,7 @@ export const classes: Readonly<
   },
 };
 
-/** What a checker says by itself, before the operations are looked at. */
+/** The class that follows from the checker's `kind` alone, without examining the operations. */
 export function classOfKind(kind: Anomaly["kind"]): AnomalyClass {
   switch (kind) {
     case "wrong-answer":

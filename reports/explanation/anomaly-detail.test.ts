@@ -2,7 +2,7 @@ import type { Anomaly, AnomalyDetail } from "porcupine-ts";
 import t from "tap";
 import { detailOf } from "./anomaly-detail.ts";
 
-// Sentences as results of format 1 hold them that were written before anomalies had `detail`.
+// Sentences from results of format 1 that were written before anomalies had `detail`.
 
 const within = "an acknowledged operation within 10000 ms of the return of a majority at 19.90 s";
 const served = "a leader, an acknowledged write and every live node caught up within 10000 ms";
@@ -69,7 +69,7 @@ const cases: readonly (readonly [Anomaly["kind"], string, string, AnomalyDetail 
   ["stale-read", "version 6 or later", "version 5", null],
 ];
 
-t.test("an anomaly without fields is told by its sentences as one that has them", async (t) => {
+t.test("the fields of an old anomaly are derived from its sentences", async (t) => {
   for (const [kind, expected, observed, detail] of cases) {
     const anomaly: Anomaly = { kind, related: [], expected, observed };
     t.match(detailOf(anomaly), detail, `${kind}: ${observed}`);

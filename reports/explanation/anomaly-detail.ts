@@ -1,10 +1,10 @@
 import type { Anomaly, AnomalyDetail, AnsweredCopy } from "porcupine-ts";
 
 /**
- * What an anomaly says, in fields; null where it says nothing that an explanation asks for.
+ * Returns an anomaly's structured detail, or null if it has none that an explanation needs.
  *
- * Every check sets `detail`. The patterns below read the sentences of stored runs that predate it, so they must not
- * follow later changes of wording.
+ * Every check sets `detail`. The patterns below read the sentences of stored runs that predate it, so they must not follow
+ * later changes of wording.
  */
 export function detailOf(anomaly: Anomaly): AnomalyDetail | null {
   if (anomaly.detail !== undefined) return anomaly.detail;
@@ -52,7 +52,7 @@ function answerIn(expected: string, observed: string): AnomalyDetail | null {
   };
 }
 
-/** None where the sentence was cut. */
+/** Returns an empty list if the stored sentence was truncated. */
 function copiesIn(list: string): readonly AnsweredCopy[] {
   try {
     return JSON.parse(`[${list}]`) as readonly AnsweredCopy[];
@@ -67,7 +67,7 @@ function promiseIn(expected: string): AnomalyDetail | null {
   return name === undefined || promise === undefined ? null : { kind: "promise", name, promise };
 }
 
-/** `n2 ended by itself: the write-ahead log ... begins after index 123, but the snapshot ends at 82`. */
+/** Parses a stored description of an exit, which consists of the node's name, a fixed phrase and the reason. */
 function exitIn(observed: string): AnomalyDetail {
   return exitDetail(observed.replace(/^\S+ ended by itself[^:]*: /, ""));
 }

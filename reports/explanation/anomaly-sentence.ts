@@ -36,7 +36,7 @@ import { answeredFrom, bearingOn, type Served } from "./values/related-violation
 import { copiesClause, copiesOf, decisiveCopy, executable } from "./values/resends.ts";
 import { refusalClause } from "./values/taken-for-refusal.ts";
 
-/** The first anomaly of the check that looked inside the nodes. */
+/** The first anomaly of the check that examined the nodes' traces. */
 export function insideOf(checks: readonly CheckerResult[]): InsideAnomaly | null {
   const check = checks.find(isInside);
   const anomaly = check?.anomalies[0];
@@ -48,19 +48,19 @@ export function anomalyKeys(checks: readonly CheckerResult[]): Set<string> {
   return new Set(checks.flatMap(({ anomalies }) => anomalies.flatMap(({ key }) => key ?? [])));
 }
 
-/** Whether the nodes' traces were complete and kept to Raft. */
+/** Whether the nodes' traces were complete and satisfied the Raft invariants. */
 export function raftHeldIn(checks: readonly CheckerResult[]): boolean {
   return checks.some(
     ({ checker, verdict }) => checker === "raft-invariants" && verdict === "valid",
   );
 }
 
-/** Whether what clients were told of the data has an order. */
+/** Whether the history is linearizable. */
 export function dataSoundIn(checks: readonly CheckerResult[]): boolean {
   return checks.some(({ checker, verdict }) => checker === "linearizable" && verdict === "valid");
 }
 
-/** Explains one anomaly and says it in one sentence of at most about 350 characters. */
+/** Explains one anomaly in one sentence of at most about 350 characters. */
 export function tellAnomaly(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Explained {
   if (isToldByChecker(anomaly)) return tellByChecker(anomaly, facts);
   const { lookup, traces } = facts;
@@ -81,7 +81,7 @@ export function tellAnomaly(check: CheckerResult, anomaly: Anomaly, facts: RunFa
   const near = anchor.operation;
   const down =
     misled === null || node === null ? null : lastDown([node], inside?.time ?? 0, facts.bands);
-  // A role says more of the nodes that have one.
+  // If the node's role is known, it explains more than a kill does.
   const lost = serving === null ? lostAtKill(finding, facts) : null;
   const found =
     lost ?? lostAtOrder(finding, facts.bands) ?? down ?? faultDuring(anchor, facts.bands);
@@ -123,8 +123,8 @@ function faultDuring({ operation, node }: Anchor, bands: readonly FaultBand[]): 
 }
 
 /**
- * Calls of one node at a time need no fault to get into each other's way, and a stale write that was not
- * refused at first none to be accepted.
+ * Concurrent calls on one node can race without any fault. Likewise, a stale write that was not rejected first needs no fault
+ * to be accepted.
  */
 function needsNoFault(finding: Finding, copies: Copies | undefined): boolean {
   const { class: kind, culprit, rival } = finding;
@@ -134,7 +134,7 @@ function needsNoFault(finding: Finding, copies: Copies | undefined): boolean {
   return kind === "duplicate-version" && overlapOf(culprit, rival) > 0;
 }
 
-/** What was answered to the copies of a request says more than what its client made of it. */
+/** The responses to a request's attempts are more informative than the client's interpretation of them. */
 function textOf(finding: Finding, copies: Copies | undefined): string {
   if (copiesClause(finding, copies) === "") return finding.text;
   return finding.class === "wrong-error"
@@ -142,7 +142,7 @@ function textOf(finding: Finding, copies: Copies | undefined): string {
     : finding.text;
 }
 
-/** `n2 and n4 both led term 4`: that explains all that follows. */
+/** `n2 and n4 both led term 4`, which explains all later clauses. */
 function twoLeaders(served: readonly Served[]): string {
   const [one, other] = served.map(({ serving }) => serving);
   if (one?.role !== "leader" || other?.role !== "leader") return "";
@@ -157,15 +157,15 @@ type Anchor = {
 };
 
 /**
- * The operation whose node and time matter: what a deposed leader served, first of all; else the write,
- * where the question is what became of it; else the one that cannot be ordered.
+ * Picks the operation whose node and time matter. It prefers one that a deposed leader served, then the write if the anomaly
+ * is about its fate, and finally the operation that cannot be ordered.
  */
 function anchorOf({ class: kind, culprit, rival }: Finding, facts: RunFacts): Anchor {
   const { bands, missing = [] } = facts;
   const copy =
     kind === "wrong-error" ? decisiveCopy(culprit, copiesOf(culprit, facts.copies)) : undefined;
   if (culprit !== null && copy !== undefined) {
-    // What the client took it for is its own affair; what it was is that of the node it went to.
+    // The client's interpretation is irrelevant here. The real outcome depends on the node that got the attempt.
     return anchored({ ...culprit, node: copy.to, call: copy.sent, return: copy.back }, facts);
   }
   const sent = kind === "duplicate" ? executable(rival, facts.copies) : null;
@@ -176,7 +176,7 @@ function anchorOf({ class: kind, culprit, rival }: Finding, facts: RunFacts): An
   const deposed = candidates.find(({ serving }) => serving !== null && isDeposed(serving));
   if (deposed !== undefined) return deposed;
   if (kind === "split-brain") {
-    // Of two nodes that answered, the one that was alone had no majority to ask.
+    // If two nodes responded, blame the isolated node, because it could not consult a majority.
     const alone = candidates.find(({ operation, node }) => isAlone(operation, node, bands));
     if (alone !== undefined) return alone;
   }
@@ -194,7 +194,7 @@ function anchorOf({ class: kind, culprit, rival }: Finding, facts: RunFacts): An
   return write ?? candidates[0] ?? { operation: null, node: null, serving: null };
 }
 
-/** Nobody knows more than it does: the question is what became of the write. */
+/** A settled leader has the newest state, so the anomaly is about what happened to the write. */
 function isSettledLeader(anchor: Anchor | undefined, bands: readonly FaultBand[]): boolean {
   if (anchor?.serving == null || anchor.operation === null) return false;
   const { call } = anchor.operation;
@@ -220,7 +220,7 @@ function isAlone(
   );
 }
 
-/** A role that the node came into or lost within the error of the clocks is not told. */
+/** Omits a role that the node gained or lost within the clock error. */
 function anchored(operation: PairedOperation, { traces, clockErrorNs = 0 }: RunFacts): Anchor {
   const { node } = operation;
   const serving =
@@ -230,14 +230,14 @@ function anchored(operation: PairedOperation, { traces, clockErrorNs = 0 }: RunF
   return { operation, node, serving };
 }
 
-/** `was isolated from 9.2 s to 12.3 s`; `had been`, if that was over when the node came into its role. */
+/** `was isolated from 9.2 s to 12.3 s`, or `had been` if that ended before the node took its role. */
 function doneBy(band: FaultBand, effect: NodeEffect, serving: Serving | null): string {
   const isOver = serving !== null && heldDuring(band, effect).to < serving.since;
   const clause = isOver ? effect.clause.replace(/^was /, "had been ") : effect.clause;
   return `${clause} ${duringBand(band, effect)}`;
 }
 
-/** `the old leader (n3 led by 18.5 s)`; null unless the faults of a script tell that it led, and who did next. */
+/** `the old leader (n3 led by 18.5 s)`. Null unless a script's faults show that the node led, and its successor. */
 function successorOf(
   node: string,
   { leader, from }: FaultBand,

@@ -37,24 +37,24 @@ import { copiesOf, decisiveCopy } from "./values/resends.ts";
 const anomaliesMax = 20;
 const contextMax = 8;
 
-/** One anomaly with the operations around it: what the page shows large. */
+/** One anomaly with its surrounding operations, which the page shows in detail. */
 export type Focus = {
   readonly checker: string;
   readonly class: AnomalyClass;
-  /** Class of anomaly for people: `Stale read`. */
+  /** The display name of the anomaly class: `Stale read`. */
   readonly title: string;
   /** What the class means, one sentence. */
   readonly meaning: string;
   readonly sentence: string;
   /** The rule that was broken, or that the facts point to. */
   readonly rule: Rule | null;
-  /** What is unknown of the roles because traces are missing, one sentence. */
+  /** One sentence on which roles are unknown because traces are missing. */
   readonly gap: string | null;
-  /** What the node was that served one of the two operations. */
+  /** The role of the node that served one of the two operations. */
   readonly serving: Serving | null;
-  /** The fault that the sentence names, by its id. */
+  /** The id of the fault that the summary names. */
   readonly fault: string | null;
-  /** `index` of the operation that contradicts `operation` most plainly. */
+  /** `index` of the operation that contradicts `operation` most directly. */
   readonly rival: number | null;
   readonly key: string | null;
   readonly expected: string | null;
@@ -63,25 +63,25 @@ export type Focus = {
   readonly reason: string | null;
   /** `index` of the operation that cannot be ordered. */
   readonly operation: number | null;
-  /** When it happened, nanoseconds, where the checker knows; of an invariant the first violation. */
+  /** The time in nanoseconds, if the checker knows it. For an invariant, the time of the first violation. */
   readonly at: number | null;
   readonly operations: readonly FocusOperation[];
-  /** Of transactions: why each has to come before the next, and the last before the first. */
+  /** For transactions, why each must precede the next, and the last must precede the first. */
   readonly cycle: readonly Dependency[];
   readonly story: Story | null;
-  /** What was due and what was answered, of the two operations that the sentence names. */
+  /** The expected and observed values for the two operations in the summary. */
   readonly comparison: Comparison | null;
-  /** Who wrote what a read was told, where that is none of `operations`. */
+  /** The write of the value that a read returned, if it is not among `operations`. */
   readonly writer: { readonly index: number; readonly text: string } | null;
-  /** The possible orders of the core, struck out; letters are given in the order of calls. */
+  /** The possible orders of the core, each ruled out. Letters are assigned in call order. */
   readonly orders: StruckOrders | null;
   /** Operations on the same key at that time that did not fit on the page. */
   readonly omitted: number;
-  /** What nodes traced before an invariant broke, and what broke it: for the first one only. */
+  /** The trace records that led up to an invariant violation, and the violating record. First violation only. */
   readonly records: readonly ContextRecord[];
-  /** Of a node that ended by itself: the end of its log, with the stack of a crash. */
+  /** For a node that exited unexpectedly, the tail of its log, including any stack trace. */
   readonly lastLines: readonly string[];
-  /** The stretch of time shown, nanoseconds. */
+  /** The time range shown, in nanoseconds. */
   readonly from: number;
   readonly to: number;
 };
@@ -89,21 +89,21 @@ export type Focus = {
 export type FocusOperation = PairedOperation & {
   /** `context` operations overlap on the same key and are not part of the contradiction. */
   readonly part: "culprit" | "related" | "context";
-  /** Its part in a few words. */
+  /** A short description of the operation's part in the anomaly. */
   readonly label: string;
   readonly asked: string;
   readonly answered: string;
-  /** Where it was sent more than once. */
+  /** The attempts, if the request was sent more than once. */
   readonly copies: readonly Copy[];
-  /** Of a lock that was granted more than once: how long its client held it. */
+  /** For a lock that was granted more than once, how long this client held it. */
   readonly held: Holding | null;
-  /** What stands below its bar. */
+  /** The lines below the operation's bar. */
   readonly lines: readonly CoreLine[];
 };
 
 /**
- * The anomalies of all checks, those that the run is told by first, at most twenty. That a run did too
- * little is no anomaly of the subject: the page says it elsewhere.
+ * Returns at most twenty anomalies of all checks, with those of the leading check first. Too little activity is not an anomaly
+ * of the subject, so the page reports it elsewhere.
  */
 export function focuses(checks: readonly CheckerResult[], facts: RunFacts): Focus[] {
   const leading = leadingCheck(checks);
@@ -124,11 +124,11 @@ function focusOn(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Focus
   const told = tellAnomaly(check, anomaly, facts);
   const operation = told.mistake === undefined ? anomaly.operation : told.culprit?.index;
   const named = namedBy(anomaly, told, lookup);
-  // What waited for a cluster was on some key by chance.
+  // The key of an operation that waited for a stuck cluster is irrelevant.
   const key = told.class === "stuck" ? null : (anomaly.key ?? named[0]?.key ?? null);
   const context = contextOf(key, named, lookup);
   const changes = lockChanges(told.class === "broken-lock" ? key : null, lookup, facts.copies);
-  // Who holds a lock is decided when it is granted, not when it is asked for.
+  // The holder of a lock is decided when the lock is granted, not when it is requested.
   const momentOf = (operation: PairedOperation): number =>
     told.class === "broken-lock" ? endOf(operation) : operation.call;
   const shown = [...named, ...context.slice(0, contextMax)].sort(
@@ -162,7 +162,7 @@ function focusOn(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Focus
       (told.culprit === null ? null : answerComparison(anomaly, told.culprit)) ??
       (isToldByChecker(anomaly) ? null : comparisonOf(told)),
     writer: writerOf(told.culprit, named, lookup),
-    // The requests of its clients tell more of a lock than that its operations have no order.
+    // For a lock, the clients' requests explain more than the failed orderings do.
     orders:
       told.mistake === undefined
         ? struckOrders(
@@ -210,7 +210,7 @@ function focusOperation(
   };
 }
 
-/** What came back; of a put the version that it really made, where the answer to a copy states it. */
+/** The operation's result. For a put, the version that it really created, if a response to an attempt states it. */
 function answerOf(
   operation: PairedOperation,
   copies: readonly Copy[],
@@ -220,15 +220,15 @@ function answerOf(
   if (writtenVersion(operation) === null) return describeResult(operation);
   const stated = versionStated(copies);
   if (stated !== null) return `done: version ${stated}`;
-  // It made another version than the one after that which it names.
+  // A stale write did not create the version that follows its requested version.
   return kind === "stale-write" && operation.index === culprit?.index
     ? "done"
     : describeResult(operation);
 }
 
 /**
- * The core, what the checker relates to it, and those that the sentence names; these alone where a mistake of
- * a lock's client explains it.
+ * The core, the operations that the checker relates to it, and the operations in the summary. If a lock client's mistake
+ * explains the anomaly, the core is left out.
  */
 function namedBy(anomaly: Anomaly, told: Explained, lookup: Lookup): PairedOperation[] {
   const { culprit, rival, source, mistake } = told;
@@ -246,7 +246,7 @@ function observedOf({ observed, time }: Anomaly): string | null {
   return `${observed.replace(/\.$/, "")}, at ${formatMoment(time, 3)}.`;
 }
 
-/** The put that made the version that a read was told, unless it is named already. */
+/** The put that created the version that a read returned, unless it is already among the named operations. */
 function writerOf(
   read: PairedOperation | null,
   named: readonly PairedOperation[],
@@ -270,7 +270,7 @@ function writerOf(
   };
 }
 
-/** Other operations on the key that run while the named ones do, the closest in time first. */
+/** Other operations on the key that overlap the named operations, closest in time first. */
 function contextOf(
   key: string | null,
   named: readonly PairedOperation[],

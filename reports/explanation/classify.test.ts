@@ -10,7 +10,7 @@ const checks = files.result.checks.map((check) => ({
   anomalies: check.anomalies.map((anomaly) => ({ ...anomaly, kind: "unordered" as const })),
 }));
 
-t.test("a result names the class that its page names, not what the checker said", async (t) => {
+t.test("a result stores the class that its page shows, not the checker's kind", async (t) => {
   const [focus] = viewModel({ ...files, result: { ...files.result, checks } }).focuses;
   const [named] = classified(checks, lookupOf(files.table));
 
@@ -20,7 +20,7 @@ t.test("a result names the class that its page names, not what the checker said"
 });
 
 t.test(
-  "without it, it is what the checker said; a check that found nothing has none",
+  "without a stored class the checker's kind is used, and a passing check has no class",
   async (t) => {
     const [found] = checks;
     t.equal(found && classOf(found), "unordered");

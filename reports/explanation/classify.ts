@@ -7,7 +7,7 @@ import type { Lookup } from "./finding.ts";
 import type { Traces } from "./nodes/serving-role.ts";
 import { withLoss } from "./values/lost-write.ts";
 
-/** The checks of a run with the class of the first anomaly of each, from the operations and the nodes' roles. */
+/** Adds the class of each check's first anomaly, derived from the operations and the nodes' roles. */
 export function classified(
   checks: readonly CheckerResult[],
   lookup: Lookup,
@@ -23,15 +23,15 @@ export function classified(
 }
 
 /**
- * What a check found, in one word; null when it found nothing. A result of an earlier version has no
- * class: then it is what the checker says by itself.
+ * The class of a check's finding, or null if it found nothing. Results from earlier versions have no class, so it falls back
+ * to the checker's `kind`.
  */
 export function classOf(check: CheckerResult): AnomalyClass | null {
   const anomaly = leadingAnomaly(check);
   return anomaly === null ? null : (check.class ?? classOfKind(anomaly.kind));
 }
 
-/** What follows a first anomaly is mostly its consequence. */
+/** Later anomalies are usually consequences of the first. */
 export function leadingAnomaly({ verdict, anomalies }: CheckerResult): Anomaly | null {
   return verdict === "invalid" ? (anomalies[0] ?? null) : null;
 }

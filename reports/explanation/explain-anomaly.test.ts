@@ -5,11 +5,11 @@ import { lookupIn } from "../testing/lookup.ts";
 import { classes } from "./anomaly-classes.ts";
 import { explainAnomaly } from "./explain-anomaly.ts";
 
-// Every class has a case here: what the client was told, and what that is called.
+// Every class has a case here, with the client's results and the expected class.
 
 const check = { checker: "linearizable", summary: "no order explains op 1" };
 
-/** An operation that took 10 ms, at `at` seconds, answered `ok` by n1 unless said otherwise. */
+/** An operation that took 10 ms at `at` seconds. By default, n1 served it with `ok`. */
 function op(index: number, at: number, fields: Partial<PairedOperation>): PairedOperation {
   return {
     index,
@@ -60,7 +60,7 @@ function explain(operations: readonly PairedOperation[], anomaly: Partial<Anomal
   );
 }
 
-t.test("versions", async (t) => {
+t.test("anomalies of versioned values are classified", async (t) => {
   const first = put(0, 1, "a", 0);
   const second = put(1, 2, "b", 1);
   const cases: readonly (readonly [string, string, readonly PairedOperation[], RegExp])[] = [
@@ -203,7 +203,7 @@ t.test("versions", async (t) => {
   }
 });
 
-t.test("which came first is said only where the one ended before the other began", async (t) => {
+t.test("an order of events is claimed only if one ended before the other began", async (t) => {
   const slow = put(0, 1, "a", 0, { return: 9e9 });
   const overlapping = put(2, 3, "b", 0, { node: "n2" });
   t.match(explain([slow, overlapping]).text, /but n1 acknowledged client 0's put/);
@@ -211,7 +211,7 @@ t.test("which came first is said only where the one ended before the other began
   t.not(explain([known, get(2, 3, "a", 1)]).class, "stale-read", "it had not been told yet");
 });
 
-t.test("lists", async (t) => {
+t.test("anomalies of lists are classified", async (t) => {
   const a = append(0, 1, "a");
   const b = append(1, 2, "b");
   const cases: readonly (readonly [string, readonly PairedOperation[], RegExp])[] = [
@@ -255,7 +255,7 @@ t.test("lists", async (t) => {
   }
 });
 
-t.test("locks", async (t) => {
+t.test("anomalies of locks are classified", async (t) => {
   const granted = op(0, 1, { f: "acquire" });
   const again = op(1, 2, { f: "acquire", node: "n2" });
   const two = explain([granted, again], { kind: "broken-lock" });
@@ -281,7 +281,7 @@ t.test("locks", async (t) => {
   );
 });
 
-t.test("an error that the copies of a request do not bear out", async (t) => {
+t.test("an error that a request's attempts do not support is explained", async (t) => {
   const refused = put(0, 1, "a", 3, { outcome: "fail", error: "ErrVersion" });
   const anomaly = {
     kind: "wrong-answer",
@@ -303,7 +303,7 @@ t.test("an error that the copies of a request do not bear out", async (t) => {
   t.match(explainAnomaly(check, torn, lookupIn([refused])).text, /may have taken effect$/);
 });
 
-t.test("what no class fits is told by two operations, never by a list", async (t) => {
+t.test("an unclassified anomaly is explained by two operations, never by a list", async (t) => {
   const operations = [0, 1, 2, 3, 4].map((index) =>
     op(index, index, { f: "write", input: `v${index}` }),
   );
@@ -316,7 +316,7 @@ t.test("what no class fits is told by two operations, never by a list", async (t
   );
 });
 
-t.test("anomalies without an operation", async (t) => {
+t.test("anomalies without an operation are classified", async (t) => {
   const stuck = explainAnomaly(
     {
       checker: "liveness",

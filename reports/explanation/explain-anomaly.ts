@@ -14,7 +14,7 @@ import { explainList } from "./values/explain-list.ts";
 import { explainVersions } from "./values/explain-versions.ts";
 import { withFailedWrite } from "./values/taken-for-refusal.ts";
 
-/** The first that knows what to say; `explainAny` always does. */
+/** The first explainer that returns a result wins. `explainAny` always returns one. */
 const explainers: readonly ((one: Case) => Omit<Finding, "culprit"> | null)[] = [
   explainStuck,
   explainAnswer,
@@ -24,10 +24,10 @@ const explainers: readonly ((one: Case) => Omit<Finding, "culprit"> | null)[] = 
 ];
 
 /**
- * Class of an anomaly, the two operations that contradict each other, and how, in one clause.
+ * Finds an anomaly's class and the two operations that contradict each other, and explains them in one clause.
  *
- * Rests on the operations and on the checker's kind, hardly on its words. Claims an order of two events
- * only where the one had ended before the other began.
+ * It relies on the operations and the checker's kind, and rarely on the checker's text. It claims an order of two events only
+ * if one ended before the other began.
  */
 export function explainAnomaly(
   check: Pick<CheckerResult, "summary" | "checker">,

@@ -14,12 +14,12 @@ import {
   who,
 } from "./finding.ts";
 
-/** A longer reason of the checker is for the page only. */
+/** A longer reason from the checker appears only on the page. */
 const reasonMax = 180;
 
 type Told = Omit<Finding, "culprit">;
 
-/** Any model: what was answered against the nearest operation of the core, or what the checker expected. */
+/** The fallback for any model. Contrasts the result with the nearest core operation or the checker's expectation. */
 export function explainAny(one: Case): Told {
   const { anomaly, culprit, others } = one;
   const rival = rivalOf(one);
@@ -35,7 +35,7 @@ export function explainAny(one: Case): Told {
   }
   const reason = inWords(anomaly.reason ?? "");
   if (reason !== "" && reason.length <= reasonMax && !/\bindex/.test(reason)) {
-    // Of one operation alone it says again what the claim does.
+    // For a single operation, the start of the reason repeats the claim.
     const why = anomaly.core?.length === 1 ? reason.replace(/^.*?, but /, "") : reason;
     return { class: kind, text: `${claim}, but ${why}`, rival };
   }
@@ -57,7 +57,7 @@ export function explainAny(one: Case): Told {
   };
 }
 
-/** The latest of the core that had ended before the culprit was asked; else the latest of all. */
+/** The latest core operation that ended before the culprit was called, or failing that the latest of all. */
 function rivalOf({ anomaly, culprit, others }: Case): PairedOperation | null {
   const named = new Set(anomaly.core?.map(({ index }) => index) ?? anomaly.related);
   const known = others.filter((other) => named.has(other.index));
@@ -81,7 +81,7 @@ function outcomeClause(rival: PairedOperation, culprit: PairedOperation): string
   return `${name} ${outcomeOf(rival, culprit)}`;
 }
 
-/** A checker's words in those of the page: clients instead of processes, no positions. */
+/** Adapts the checker's text for the page: it says clients instead of processes, and drops positions. */
 export function inWords(text: string): string {
   return withClients(text)
     .replace(/\.\s*$/, "")

@@ -12,28 +12,28 @@ import {
 } from "../wording/describe.ts";
 import type { AnomalyClass } from "./anomaly-classes.ts";
 
-/** The operations of a run, as far as an explanation asks for them. */
+/** Access to a run's operations, for explanations. */
 export type Lookup = {
   /** By the index of its invocation. */
   at(index: number): PairedOperation | undefined;
-  /** All on a key, in the order of calls. */
+  /** All operations on a key, in call order. */
   onKey(key: string): readonly PairedOperation[];
 };
 
-/** What an anomaly comes to: its class, and two operations that contradict each other. */
+/** The essence of an anomaly: its class and two operations that contradict each other. */
 export type Finding = {
   readonly class: AnomalyClass;
-  /** One sentence without its stop: what was answered, and what it contradicts. */
+  /** One sentence without a period, giving the result and what it contradicts. */
   readonly text: string;
   /** The operation that cannot be ordered. */
   readonly culprit: PairedOperation | null;
-  /** The one that contradicts it most plainly. */
+  /** The operation that contradicts the culprit most directly. */
   readonly rival: PairedOperation | null;
-  /** The write of what was read, or who was granted a lock that had been taken away: a third one, where known. */
+  /** A third operation, if known: the write of the value that was read, or the grant of a lock that had been taken away. */
   readonly source?: PairedOperation;
-  /** The text is the reason of its checker: nothing is known here of what each operation did wrong. */
+  /** The text is the checker's reason, and the part of each operation is unknown. */
   readonly isByChecker?: true;
-  /** Of a lock, where the requests of its clients prove it. */
+  /** Set for a lock if its clients' requests prove a mistake. */
   readonly mistake?: LockMistake;
 };
 
@@ -49,7 +49,7 @@ export type LockMistake = {
     | "ignored-token";
   /** The request that shows it. */
   readonly copy: LockCopy;
-  /** When the lock was taken by who in truth held it; null where nobody did, and of a write. */
+  /** When the real holder took the lock. Null if nobody held it, and for a write. */
   readonly heldSince: number | null;
 };
 
@@ -63,7 +63,7 @@ export type Case = {
   readonly copies: Copies | undefined;
 };
 
-/** The operations of a key are made into objects when they are first asked for. */
+/** The operation objects for a key are created on first use. */
 export function lookupOf(table: OperationTable): Lookup {
   const byKey = new Map<string, readonly PairedOperation[]>();
   return {
@@ -114,26 +114,23 @@ export function nodeOf({ node }: PairedOperation): string {
   return node ?? "the store";
 }
 
-/** When the client knew. */
+/** When the client learned the outcome. */
 export function endOf(operation: PairedOperation): number {
   return operation.return ?? operation.call;
 }
 
-/** Whether the first had its answer before the second was asked. */
+/** Whether `first` completed before `second` was called. */
 export function isBefore(first: PairedOperation, second: PairedOperation): boolean {
   return first.return !== null && first.return <= second.call && first.index < second.index;
 }
 
-/**
- * Whether the first was over before the second was asked: a request whose client gave up waiting may still
- * take effect.
- */
+/** Whether `first` was definitely over before `second` was called. A request that timed out may still take effect. */
 export function isOverBefore(first: PairedOperation, second: PairedOperation): boolean {
   const isOpen = first.outcome === "info" && first.error !== "ErrMaybe";
   return !isOpen && isBefore(first, second);
 }
 
-/** For how long both were under way, nanoseconds; 0 where they were not, or nobody knows. */
+/** How long both operations were in flight, in nanoseconds. 0 if they did not overlap or if that is unknown. */
 export function overlapOf(one: PairedOperation, other: PairedOperation): number {
   const until = Math.min(one.return ?? Infinity, other.return ?? Infinity);
   return until === Infinity ? 0 : Math.max(0, until - Math.max(one.call, other.call));
@@ -152,7 +149,7 @@ export function readClaim(read: PairedOperation, rival?: PairedOperation): strin
   return `${who(read)} read ${formatKey(read.key ?? "it")} = ${state}${fromNode(read)} at ${momentOf(read, rival)}`;
 }
 
-/** What a read saw, lists by their length. */
+/** The value that a read returned. Lists are described by their length. */
 export function seenBy({ output, error }: PairedOperation): string {
   if (error !== null) return "absent";
   if (Array.isArray(output))
@@ -179,7 +176,7 @@ export function failureOf(write: PairedOperation, read: PairedOperation): string
   return `was recorded as failed (${write.error ?? "no reason given"})${node} at ${momentOf(write, read)}`;
 }
 
-/** What became of an operation, for a clause: `was acknowledged by n2 at 12.38 s`. */
+/** A clause for an operation's outcome: `was acknowledged by n2 at 12.38 s`. */
 export function outcomeOf(operation: PairedOperation, rival?: PairedOperation): string {
   const at = momentOf(operation, rival);
   if (operation.outcome === "ok") {

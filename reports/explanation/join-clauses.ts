@@ -2,7 +2,7 @@ import { printable } from "../wording/describe.ts";
 
 const sentenceMax = 350;
 
-/** One sentence of at most about 350 characters of clauses in order of weight: what does not fit is left out. */
+/** Joins clauses, most important first, into a sentence of at most about 350 characters. Drops those that do not fit. */
 export function joinClauses(clauses: readonly string[]): string {
   let sentence = "";
   for (const clause of clauses.map(printable)) {

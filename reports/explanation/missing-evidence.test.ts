@@ -7,18 +7,18 @@ import { evidenceOf, missingTraces } from "./missing-evidence.ts";
 
 const files = syntheticRun({ verdict: "invalid", operations: 400 });
 
-t.test("a whole run lacks nothing", async (t) => {
+t.test("a complete run lacks no evidence", async (t) => {
   t.same(evidenceOf(files), { history: null, inside: [], hasTraces: true });
 });
 
-t.test("a history that is cut short is told with both counts", async (t) => {
+t.test("a truncated history is reported with both counts", async (t) => {
   const table = tableOf(files.ops.slice(0, 100));
   const { history } = evidenceOf({ ...files, table });
   t.match(history, `tells of 400 operations, the file holds ${table.size}.`);
   t.match(history, /^The history is cut short/);
 });
 
-t.test("what nodes did not leave is named, of all or of some", async (t) => {
+t.test("missing node files are reported, whether for all nodes or for some", async (t) => {
   const around = { ...files.around, traces: {}, messages: noMessages };
   t.same(evidenceOf({ ...files, logs: {}, around }), {
     history: null,
@@ -36,7 +36,7 @@ t.test("what nodes did not leave is named, of all or of some", async (t) => {
   t.same(evidenceOf({ ...files, logs }).inside, ["There is no log of n1."]);
 });
 
-t.test("lines of a trace that cannot be read are counted, an empty trace is named", async (t) => {
+t.test("unreadable trace lines are counted, and an empty trace is reported", async (t) => {
   const whole = '{"mono":5,"wall":6,"kind":"role","role":"leader","term":1}';
   const n1 = scanTrace(`${whole}\ngarbage\n{"mono":7,"wall":8,"ki\n\n`, [], 100);
   const traces = { ...files.around.traces, n1, n2: scanTrace("", [], 100) };
@@ -44,7 +44,7 @@ t.test("lines of a trace that cannot be read are counted, an empty trace is name
   t.same(inside, ["2 of 3 lines of n1's trace could not be read.", "The trace of n2 is empty."]);
 });
 
-t.test("traces are missing only where other nodes left theirs", async (t) => {
+t.test("a trace counts as missing only if other nodes have traces", async (t) => {
   const nodes = ["n1", "n2", "n3"];
   const start = { mono: 0, kind: "start" };
   t.same(missingTraces(nodes, { n2: [start], n3: [] }), ["n1", "n3"]);

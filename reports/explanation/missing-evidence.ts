@@ -1,20 +1,20 @@
 import type { RunFiles } from "../run-files.ts";
 import { formatCount, plural } from "../wording/describe.ts";
 
-/** What of a run's evidence is missing or damaged: sentences for the reader. */
+/** Sentences that describe the missing or damaged evidence of a run. */
 export type Evidence = {
-  /** Null where the history holds as many operations as the result tells of. */
+  /** Null if the history has as many operations as the result records. */
   readonly history: string | null;
-  /** About traces, logs and messages; empty where nothing is amiss. */
+  /** Problems with traces, logs and messages, if any. */
   readonly inside: readonly string[];
   readonly hasTraces: boolean;
 };
 
-/** Pure. A page drawn from less than the run left says so. */
+/** Lets a page warn that it was built from incomplete evidence. Pure. */
 export function evidenceOf(files: RunFiles): Evidence {
   const { traces, windows, messages } = files.around;
   const { nodes, provenance } = files.result;
-  // A store as its makers ship it records nothing for us: nothing is missing then.
+  // A third-party system records nothing for Whitewater, so nothing counts as missing.
   const isRecording = provenance["system"] === undefined;
   const noMessages = isRecording && windows.length > 0 && messages.sent.length === 0;
   return {
@@ -38,7 +38,7 @@ export function evidenceOf(files: RunFiles): Evidence {
   };
 }
 
-/** Null where the history holds as many operations as the result tells of. */
+/** Returns null if the history has as many operations as the result records. */
 export function historyGap({ result, table }: RunFiles): string | null {
   const { ok, fail, info } = result.operations;
   const told = ok + fail + info;
@@ -47,7 +47,7 @@ export function historyGap({ result, table }: RunFiles): string | null {
   return `${isShort}: result.json tells of ${plural(told, "operation")}, the file holds ${formatCount(table.size)}.`;
 }
 
-/** The nodes that traced nothing, among others that did; none where no node left a trace. */
+/** The nodes without a trace. Empty if no node has a trace. */
 export function missingTraces(nodes: readonly string[], traces: RunFiles["trace"]): string[] {
   const missing = nodes.filter((node) => (traces[node] ?? []).length === 0);
   return missing.length === nodes.length ? [] : missing;

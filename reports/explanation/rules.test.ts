@@ -21,12 +21,12 @@ function found(kind: Finding["class"], culprit: PairedOperation, rival: PairedOp
   return { class: kind, text: "", culprit, rival };
 }
 
-/** Of the request of `put`. */
+/** The attempts of `put`. */
 function sent(...copies: Copy[]): { readonly copies: Copies } {
   return { copies: new Map([[copiesKey(put.process, put.return ?? 0), copies]]) };
 }
 
-t.test("a refused write that was read blames the store only if the store refused it", async (t) => {
+t.test("reading a failed write blames the store only if the store rejected it", async (t) => {
   const denied = { ...put, outcome: "fail", error: "ErrVersion" } as const;
   const dirty = found("dirty-read", get, denied);
   t.match(ruleOf(dirty, null, { ...known, ...sent(refused, refused) }), {
@@ -39,14 +39,16 @@ t.test("a refused write that was read blames the store only if the store refused
   t.equal(ruleOf(vague, null, known), null, "that is no refusal");
 });
 
-t.test("a wrong refusal blames the client only if a copy may have taken effect", async (t) => {
+t.test("a wrong failure blames the client only if an attempt may have taken effect", async (t) => {
   const denied = { ...put, outcome: "fail", error: "ErrVersion" } as const;
   const wrong = found("wrong-error", denied, get);
-  t.match(ruleOf(wrong, null, { ...known, ...sent(lost, refused) }), { text: /^a client reports/ });
+  t.match(ruleOf(wrong, null, { ...known, ...sent(lost, refused) }), {
+    text: /^a client reports/,
+  });
   t.equal(ruleOf(wrong, null, known), null);
 });
 
-t.test("an element that is there twice blames a resend only if there was one", async (t) => {
+t.test("a duplicate element blames a retry only if there was one", async (t) => {
   const twice = found("duplicate", { ...get, f: "read" }, { ...put, f: "append" });
   t.match(ruleOf(twice, null, { ...known, ...sent(lost, lost) }), {
     text: /sent again is executed/,
@@ -54,19 +56,23 @@ t.test("an element that is there twice blames a resend only if there was one", a
   t.equal(ruleOf(twice, null, known), null);
 });
 
-t.test("a deposed leader is told by what it answered: a read, or a write", async (t) => {
+t.test("a deposed leader's rule depends on whether it served a read or a write", async (t) => {
   const deposed: Serving = {
     ...{ node: "n1", role: "leader", term: 4, since: 0, committedAt: 0, restartedAt: null },
     successor: { node: "n2", term: 5, since: 4e9 },
   };
   const stale = found("stale-read", get, put);
-  t.match(ruleOf(stale, deposed, { ...known, served: get }), { text: /before it answers a read/ });
-  t.match(ruleOf(stale, deposed, { ...known, served: put }), { text: /^a leader answers a write/ });
+  t.match(ruleOf(stale, deposed, { ...known, served: get }), {
+    text: /before it answers a read/,
+  });
+  t.match(ruleOf(stale, deposed, { ...known, served: put }), {
+    text: /^a leader answers a write/,
+  });
   const denied = { ...put, outcome: "fail" } as const;
   t.equal(ruleOf(found("phantom", get, denied), deposed, { ...known, served: denied }), null);
 });
 
-t.test("what two nodes tell differently points to no rule of one put", async (t) => {
+t.test("a disagreement between two nodes suggests no rule about a single put", async (t) => {
   const other = { ...put, index: 1, process: 4, input: { value: "b", version: 1 } };
   const twice = (rival: PairedOperation) =>
     ruleOf(found("duplicate-version", other, rival), null, known);

@@ -9,29 +9,29 @@ import { areApart, versionKnown } from "./values/versions.ts";
 
 /** The rule that the facts point to. */
 export type Rule = {
-  /** `proven`: the nodes' own traces show it broken; else it is what the facts point to. */
+  /** `proven`: the nodes' traces show the violation. Otherwise the facts only suggest it. */
   readonly certainty: "proven" | "likely";
   readonly text: string;
-  /** Why that one: the facts it rests on, one clause. */
+  /** One clause with the facts that support this rule. */
   readonly because: string;
 };
 
 const freshNs = 2e9;
 
-/** What is known of the inside of the nodes. */
+/** What is known about the nodes' internals. */
 type Known = {
   readonly inside: InsideAnomaly | null;
   readonly raftHeld: boolean;
-  /** Nodes whose traces are missing, of a run with traces: nothing is concluded from what they do not show. */
+  /** Nodes without a trace in a run that has traces. Nothing is concluded from the absence of their records. */
   readonly missing?: readonly string[];
   readonly copies?: Copies;
-  /** Which operation it was that the node served whose role is known: absent, the culprit. */
+  /** The operation that the node with the known role served. Defaults to the culprit. */
   readonly served?: PairedOperation | null;
 };
 
 /**
- * Which rule was broken, as far as facts tell: an invariant that the traces show broken before the answer,
- * else what the role of the serving node suggests; null where nothing does.
+ * Finds the violated rule: an invariant that the traces show was violated before the response, or failing that the rule that
+ * the serving node's role suggests. Returns null if the facts suggest no rule.
  */
 export function ruleOf(
   finding: Finding,
@@ -55,7 +55,7 @@ export function ruleOf(
   );
 }
 
-/** Of what a client got wrong; null of anything else. */
+/** The rule that a client's mistake violates, or null for any other finding. */
 export function ruleOfMistake(finding: Finding, copies: Copies | undefined): Rule | null {
   const { mistake, culprit, rival } = finding;
   if (finding.class === "stale-write") return ruleOfRefused(copiesClause(finding, copies));
@@ -82,7 +82,7 @@ export function ruleOfMistake(finding: Finding, copies: Copies | undefined): Rul
   }
 }
 
-/** `refused`: that copies of a put had been, before one was accepted; empty where none had. */
+/** `refused` describes the attempts of a put that were rejected before one was accepted. It is empty if none were. */
 function ruleOfRefused(refused: string): Rule | null {
   if (refused === "") return null;
   return likely(
@@ -101,7 +101,7 @@ function byRole(
   missing: readonly string[],
 ): Rule | null {
   const { culprit, served } = finding;
-  // What a client makes of its answers is no matter of who leads.
+  // How a client interprets its responses does not depend on leadership.
   if (culprit === null || serving === null || finding.class === "wrong-error") return null;
   if (served === null || served.outcome !== "ok") return null;
   const { node, term, successor, role } = serving;
@@ -125,11 +125,11 @@ function byRole(
       `${node} was a ${role}`,
     );
   }
-  // With a trace missing, somebody else may have led as well: that it was new need not be the reason.
+  // If a trace is missing, another node may also have led, so the new leader may not be the cause.
   return missing.length === 0 ? ofNewLeader(serving, culprit.call) : null;
 }
 
-/** Null of a leader that was not new, or had committed an entry of its own term before it was asked. */
+/** Returns null if the leader was not new, or had committed an entry of its own term before the call. */
 function ofNewLeader(serving: Serving, asked: number): Rule | null {
   const { node, term, since, committedAt, restartedAt } = serving;
   if (asked - since >= freshNs || (committedAt !== null && committedAt <= asked)) return null;
@@ -140,25 +140,25 @@ function ofNewLeader(serving: Serving, asked: number): Rule | null {
   );
 }
 
-/** What a client owes to whoever asked it. */
+/** The guarantees that a client gives its caller, by outcome. */
 const promisesOf: Readonly<Record<PairedOperation["outcome"], string>> = {
   ok: "a client reports success only if a copy of its request was acknowledged",
   fail: "a client reports a refusal only if no copy of its request can have taken effect",
   info: "a client leaves an outcome open only while no copy of its request was acknowledged or refused for good",
 };
 
-/** Whether the nodes left traces, and these show no promise of Raft broken; and what was sent more than once. */
+/** Whether the nodes left traces, whether those satisfy the Raft invariants, and which requests were retried. */
 type Circumstances = {
   readonly hasRoles: boolean;
   readonly raftHeld: boolean;
   readonly copies: Copies | undefined;
 };
 
-/** What holds of any store. */
+/** Rules that apply to any store. */
 function byClass(finding: Finding, known: Circumstances): Rule | null {
   switch (finding.class) {
     case "duplicate":
-      // A request that was sent once was executed twice for another reason.
+      // If the request was sent only once, a retry cannot explain its double execution.
       return copiesClause(finding, known.copies) === ""
         ? null
         : likely(
@@ -185,7 +185,7 @@ function byClass(finding: Finding, known: Circumstances): Rule | null {
     case "dirty-read":
       return ruleOfRefusedWrite(finding.rival, known.copies);
     case "stale-write":
-      // A cluster may have lost what it knew of the key.
+      // A cluster may have lost its state for the key.
       return known.hasRoles && !known.raftHeld
         ? null
         : likely(
@@ -202,7 +202,7 @@ function byClass(finding: Finding, known: Circumstances): Rule | null {
   }
 }
 
-/** Null of a refusal that all answers bear out: the store was wrong, and nothing shows how. */
+/** Returns null if all responses support the reported failure. Then the store was wrong, and nothing shows how. */
 function ruleOfReport(reported: PairedOperation | null, copies: Copies | undefined): Rule | null {
   if (reported === null || (reported.outcome === "fail" && !isInDoubt(reported, copies))) {
     return null;
@@ -213,7 +213,7 @@ function ruleOfReport(reported: PairedOperation | null, copies: Copies | undefin
   );
 }
 
-/** Of a write whose value was read although it was reported as refused: by the store, or by its client alone. */
+/** The rule for a write that was read although the store, or only its client, reported it as rejected. */
 function ruleOfRefusedWrite(
   write: PairedOperation | null,
   copies: Copies | undefined,
@@ -227,7 +227,7 @@ function ruleOfRefusedWrite(
     : null;
 }
 
-/** What a store answers only to a write that it does not take. */
+/** Errors that a store returns only for a write that it did not apply. */
 const refusals: ReadonlySet<string> = new Set([
   "ErrVersion",
   "ErrNoKey",
@@ -254,7 +254,7 @@ function byContents(finding: Finding, { hasRoles, raftHeld }: Circumstances): Ru
       "the traces show that no node lost a committed entry",
     );
   }
-  // Of what several nodes tell, their roles would have to say who was wrong.
+  // If several nodes disagree, only their roles could show which was wrong.
   const seen = asVersioned(isRead(culprit) ? culprit.output : culprit.input);
   if (seen === null || hasRoles || areApart(culprit, rival)) return null;
   if (finding.class === "phantom") return ruleOfPhantom(seen, rival);
@@ -267,7 +267,7 @@ function byContents(finding: Finding, { hasRoles, raftHeld }: Circumstances): Ru
     : likely("a put takes effect only at the version that it names", "one version was made twice");
 }
 
-/** Of a value that was read at another version than its put can have made; null where it was read too early. */
+/** The rule for a value read at a version that its put cannot have created. Null if it was merely read too early. */
 function ruleOfPhantom(seen: Versioned, put: PairedOperation): Rule | null {
   const named = isRead(put) ? undefined : asVersioned(put.input)?.version;
   if (named === undefined || seen.version === named + 1) return null;

@@ -7,28 +7,28 @@ import type { NearFault } from "./nodes/nearest-fault.ts";
 import type { Serving, Traces } from "./nodes/serving-role.ts";
 import type { Rule } from "./rules.ts";
 
-/** What the sentences of a run draw on. */
+/** The facts from which a run's explanations are built. */
 export type RunFacts = {
   readonly lookup: Lookup;
   readonly bands: readonly FaultBand[];
-  /** Empty where no node left a trace. */
+  /** Empty if no node left a trace. */
   readonly traces: Traces;
   readonly reportedRoles?: ReportedRoles | undefined;
-  /** How far times in the traces may be off from those of operations, nanoseconds; absent: not at all. */
+  /** The maximum offset between trace times and operation times. Defaults to 0. */
   readonly clockErrorNs?: number;
-  /** All that nodes traced around the anomalies; absent where that was not read. */
+  /** All trace lines around the anomalies. Absent if they were not read. */
   readonly lines?: Traces;
-  /** All of the run. */
+  /** All nodes of the run. */
   readonly nodes?: readonly string[];
-  /** Nodes of which no trace is there, though others left theirs. */
+  /** Nodes without a trace, if other nodes have one. */
   readonly missing?: readonly string[];
-  /** The first invariant that the traces show broken. */
+  /** The first invariant violation in the traces. */
   readonly inside: InsideAnomaly | null;
-  /** The traces of all nodes were looked at, and show no promise of Raft broken. */
+  /** The traces of all nodes were checked and satisfy the Raft invariants. */
   readonly raftHeld: boolean;
   /** An order of all operations was found. */
   readonly isDataSound?: boolean;
-  /** Of the operations on the keys of anomalies that were sent more than once. */
+  /** The attempts of retried operations on keys with anomalies. */
   readonly copies?: Copies;
 };
 
@@ -36,11 +36,11 @@ export type RunFacts = {
 export type Explained = Finding & {
   readonly sentence: string;
   readonly rule: Rule | null;
-  /** The node that served one of the two operations, where its trace tells what it was. */
+  /** The node that served one of the two operations, if its trace shows its role. */
   readonly serving: Serving | null;
   readonly fault: NearFault | null;
-  /** When it happened, nanoseconds, where the traces tell better than the check. */
+  /** The time in nanoseconds, if the traces give it more precisely than the check. */
   readonly at?: number;
-  /** What is unknown of the roles because traces are missing, one clause; absent where it does not matter. */
+  /** One clause on which roles are unknown because traces are missing. Absent if it does not matter. */
   readonly gap?: string;
 };

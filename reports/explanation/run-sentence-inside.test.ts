@@ -3,7 +3,7 @@ import type { FaultResult } from "../result.ts";
 import { check, isolated, ops, pieces, second } from "../testing/sentence-pieces.ts";
 import { leadingCheck, type SentencePieces, sentenceFor } from "./run-sentence.ts";
 
-t.test("what broke inside the nodes goes before what then did not recover", async (t) => {
+t.test("an invariant violation is reported before the failed recovery after it", async (t) => {
   const silent = { ...check({ kind: "stuck", operation: 0, related: [] }), checker: "recovery" };
   const broken = {
     ...check({ kind: "broken-invariant", related: [] }),
@@ -13,7 +13,7 @@ t.test("what broke inside the nodes goes before what then did not recover", asyn
 });
 
 t.test(
-  "what broke inside stands next to what a client saw, and says which came first",
+  "an invariant violation is reported with what a client saw, including which came first",
   async (t) => {
     const broken = (at: number): SentencePieces["checks"][number] => ({
       ...check({
@@ -40,21 +40,18 @@ t.test(
   },
 );
 
-t.test(
-  "what a client saw is told before what broke inside, and that before what stood still",
-  async (t) => {
-    const stuck = {
-      ...check({ kind: "stuck", related: [] }),
-      checker: "liveness",
-      summary: "it stands",
-    };
-    const exits = { ...stuck, checker: "exits", summary: "n1 ended; n1 ended", anomalies: [] };
-    t.match(sentenceFor({ ...pieces, checks: [stuck, ...pieces.checks] }), /^client 7 read/);
-    t.equal(sentenceFor({ ...pieces, checks: [stuck, exits] }), "n1 ended.");
-  },
-);
+t.test("client anomalies come first, then invariant violations, then stalls", async (t) => {
+  const stuck = {
+    ...check({ kind: "stuck", related: [] }),
+    checker: "liveness",
+    summary: "it stands",
+  };
+  const exits = { ...stuck, checker: "exits", summary: "n1 ended; n1 ended", anomalies: [] };
+  t.match(sentenceFor({ ...pieces, checks: [stuck, ...pieces.checks] }), /^client 7 read/);
+  t.equal(sentenceFor({ ...pieces, checks: [stuck, exits] }), "n1 ended.");
+});
 
-t.test("a sentence stays short: what weighs least is left out", async (t) => {
+t.test("the summary stays short by dropping its least important clauses", async (t) => {
   const long = "x".repeat(200);
   const inside = {
     ...check({ kind: "broken-invariant", related: [], time: second, observed: `${long}.` }),
@@ -66,7 +63,7 @@ t.test("a sentence stays short: what weighs least is left out", async (t) => {
   t.notMatch(sentence, /xxx/);
 });
 
-t.test("what a restart lost is told with the kill, not with a partition beside it", async (t) => {
+t.test("state lost in a restart is blamed on the kill, not a concurrent partition", async (t) => {
   const killed: FaultResult = {
     ...isolated,
     id: "kill-1",
@@ -88,7 +85,7 @@ t.test("what a restart lost is told with the kill, not with a partition beside i
 });
 
 t.test(
-  "a node that gave up is told with the time, what had taken it down, and the rule",
+  "a node exit is reported with its time, the fault that took the node down, and the rule",
   async (t) => {
     const killed: FaultResult = {
       ...isolated,
@@ -115,7 +112,7 @@ t.test(
 );
 
 t.test(
-  "two leaders of one term stand first, and a broken promise of that term beside them",
+  "two leaders in one term are reported first, along with a violation in that term",
   async (t) => {
     const other = { value: { value: "v99", version: 6 } };
     const answered = ops.map((op) => (op.index === 3 ? { ...op, ...other } : op));
@@ -144,37 +141,34 @@ t.test(
   },
 );
 
-t.test(
-  "what of a log is nowhere stands first, with the crash point that its node met",
-  async (t) => {
-    const crashed: FaultResult = {
-      ...isolated,
-      fault: "crash-point",
-      detail: { point: "after-replace" },
-      effect: { down: ["n2"] },
-    };
-    const observed = "n2 ended by itself: it begins after index 123, but the snapshot ends at 82";
-    const exit = check({
-      kind: "gave-up",
-      related: [],
-      time: 12.4 * second,
-      nodes: ["n2"],
-      observed,
-    });
-    const told = sentenceFor({
-      ...pieces,
-      faults: [crashed],
-      checks: [{ ...exit, checker: "exits" }],
-    });
-    t.match(
-      told,
-      /^entries 83 to 123 are in neither the log nor the snapshot of n2, which had crashed after-replace; at 12\.40 s n2 ended/,
-    );
-  },
-);
+t.test("a gap in a log is reported first, with the crash point that its node hit", async (t) => {
+  const crashed: FaultResult = {
+    ...isolated,
+    fault: "crash-point",
+    detail: { point: "after-replace" },
+    effect: { down: ["n2"] },
+  };
+  const observed = "n2 ended by itself: it begins after index 123, but the snapshot ends at 82";
+  const exit = check({
+    kind: "gave-up",
+    related: [],
+    time: 12.4 * second,
+    nodes: ["n2"],
+    observed,
+  });
+  const told = sentenceFor({
+    ...pieces,
+    faults: [crashed],
+    checks: [{ ...exit, checker: "exits" }],
+  });
+  t.match(
+    told,
+    /^entries 83 to 123 are in neither the log nor the snapshot of n2, which had crashed after-replace; at 12\.40 s n2 ended/,
+  );
+});
 
 t.test(
-  "of many violations the first is called so, and a fault without proof is not a fact",
+  "the first of many violations is labelled as such, and an unconfirmed fault is not stated as fact",
   async (t) => {
     const broken = {
       ...check({

@@ -12,7 +12,7 @@ t.test("a stale read names client, node, key, values, times and fault", async (t
   );
 });
 
-t.test("where a script knows who led before and after, the old leader is called so", async (t) => {
+t.test("the old leader is identified if a script knows the leaders before and after", async (t) => {
   const sleep = {
     ...isolated,
     ...{ id: "sleep-1", fault: "pause", targets: ["n1"], effect: { paused: ["n1"] } },
@@ -24,20 +24,20 @@ t.test("where a script knows who led before and after, the old leader is called 
   );
 });
 
-t.test("a key of any length takes little room", async (t) => {
+t.test("a long key is shortened", async (t) => {
   const key = "k".repeat(80_000);
   const told = sentenceFor({ ...pieces, ops: ops.map((op) => ({ ...op, key })) });
   t.match(told, /^client 7 read k{59}… = v41 \(version 5\) from n2/);
   t.ok(told.length < 300);
 });
 
-t.test("a fault elsewhere is named as such, none is not mentioned", async (t) => {
+t.test("a fault on other nodes is labelled as such, and no fault adds no clause", async (t) => {
   const clock = { ...isolated, fault: "clock", targets: ["n1"], effect: {}, detail: {} };
   t.match(sentenceFor({ ...pieces, faults: [clock] }), /; clock n1 was active from 9.2 s/);
   t.match(sentenceFor({ ...pieces, faults: [] }), /at 11\.98 s\.$/);
 });
 
-t.test("without a newer fact, what was expected is said", async (t) => {
+t.test("without a newer fact, the expected value is reported", async (t) => {
   const expected = "one put at most succeeds at version 5";
   const anomaly: Anomaly = { kind: "lost-write", operation: 0, related: [], expected };
   t.equal(
@@ -47,13 +47,13 @@ t.test("without a newer fact, what was expected is said", async (t) => {
   );
 });
 
-t.test("where no class fits, the reason of the core is told", async (t) => {
+t.test("if no class fits, the core's reason is reported", async (t) => {
   const reason = "1 must be set twice, but only one write of it had been called by then";
   const anomaly: Anomaly = { kind: "unordered", operation: 0, related: [], expected: "-", reason };
   t.match(sentenceFor({ ...pieces, checks: [check(anomaly)] }), `, but ${reason}`);
 });
 
-t.test("a core of one operation is not told twice", async (t) => {
+t.test("a core of one operation is not described twice", async (t) => {
   const reason = "put was acknowledged at version 5, but no puts can have come to that version";
   const core = [{ index: 0 }] as unknown as NonNullable<Anomaly["core"]>;
   const anomaly: Anomaly = { kind: "unordered", operation: 0, related: [], reason, core };
@@ -61,21 +61,18 @@ t.test("a core of one operation is not told twice", async (t) => {
   t.match(told, /11\.98 s, but no puts can have come to that version/);
 });
 
-t.test(
-  "a report that its own answers refute goes before an order that does not exist",
-  async (t) => {
-    const unordered = check({ kind: "unordered", operation: 0, related: [] });
-    const stale = check({ kind: "stale-read", operation: 0, related: [] });
-    const wrong = {
-      ...check({ kind: "wrong-answer", operation: 0, related: [] }),
-      checker: "answers",
-    };
-    t.equal(leadingCheck([unordered, wrong]), wrong);
-    t.equal(leadingCheck([wrong, stale]), stale);
-  },
-);
+t.test("a client report that its own responses refute comes before a missing order", async (t) => {
+  const unordered = check({ kind: "unordered", operation: 0, related: [] });
+  const stale = check({ kind: "stale-read", operation: 0, related: [] });
+  const wrong = {
+    ...check({ kind: "wrong-answer", operation: 0, related: [] }),
+    checker: "answers",
+  };
+  t.equal(leadingCheck([unordered, wrong]), wrong);
+  t.equal(leadingCheck([wrong, stale]), stale);
+});
 
-t.test("an anomaly without an operation is told by the check's summary", async (t) => {
+t.test("an anomaly without an operation uses the check's summary", async (t) => {
   const checks = [check({ kind: "stuck", related: [] })];
   t.equal(sentenceFor({ ...pieces, checks }), "No order explains op 2.");
 });
@@ -138,7 +135,7 @@ t.test("the role of the node that answered comes from the traces", async (t) => 
   );
 });
 
-t.test("who reported what, and that the data was right", async (t) => {
+t.test("a wrong client report is described, with a note that the data was correct", async (t) => {
   const refused = ops.map((op) =>
     op.index === 1 ? { ...op, type: "fail" as const, error: "ErrVersion" } : op,
   );
@@ -174,7 +171,7 @@ t.test("of two nodes that disagree, the isolated one is named", async (t) => {
   );
 });
 
-t.test("a trace that is missing is named, unless the others show who led", async (t) => {
+t.test("a missing trace is mentioned, unless other traces identify the leader", async (t) => {
   const line = (at: number, name: string, term: number, leader: string | null) => {
     return { mono: at * second, kind: "role", role: name, term, leader };
   };
@@ -193,7 +190,7 @@ t.test("a trace that is missing is named, unless the others show who led", async
   t.notMatch(told, /missing/);
 });
 
-t.test("directions and line ends in a key or a value are shown, not obeyed", async (t) => {
+t.test("bidi controls and line breaks in a key or value are escaped", async (t) => {
   const turned = "k\u202e3\n\u2066";
   const told = sentenceFor({
     ...pieces,

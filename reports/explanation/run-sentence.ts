@@ -16,19 +16,19 @@ import type { Traces } from "./nodes/serving-role.ts";
 import type { RunFacts } from "./run-facts.ts";
 import { keysClause, lostWritesClause } from "./totals.ts";
 
-/** What the sentence is built from: a result without its sentence, and the history. */
+/** The inputs of the summary: a result without its `sentence`, and the history. */
 export type SentencePieces = ResultPieces & {
   readonly ops: readonly Op[];
-  /** Absent: made of `ops`. */
+  /** Built from `ops` if absent. */
   readonly table?: OperationTable;
-  /** Absent: looked for in `ops`. */
+  /** Extracted from `ops` if absent. */
   readonly copies?: Copies;
-  /** Role and start lines of the nodes: absent, no role is named. */
+  /** The nodes' role and start lines. If absent, no role is named. */
   readonly traces?: Traces;
-  /** When each node was up: absent, a fault is told with the times at which it was asked for. */
+  /** When each node was up. If absent, faults are reported with their requested times. */
   readonly lives?: Lives;
   readonly clockErrorNs?: number;
-  /** All nodes of the run, to tell whose traces are missing. */
+  /** All nodes of the run, for detecting missing traces. */
   readonly nodes?: readonly string[];
 };
 
@@ -38,7 +38,7 @@ type ResultPieces = Pick<
 > &
   Partial<Pick<RunResult, "arrivals" | "droppedArrivals" | "unpromisedFaults" | "notJudged">>;
 
-/** The one sentence of a run: names client, key, values, times and fault, or gives the figures. */
+/** A run's one-sentence summary. It names the client, key, values, times and fault, or gives the statistics. */
 export function sentenceFor(pieces: SentencePieces): string {
   return sentenceOf(pieces, () => {
     const { ops, checks, faults, nodes = [], traces = {}, lives = {} } = pieces;
@@ -60,7 +60,7 @@ export function sentenceFor(pieces: SentencePieces): string {
   });
 }
 
-/** The same of a run that was read again; `facts` is asked where something is wrong. */
+/** Like `sentenceFor`, for a stored run. It calls `facts` only if something is wrong. */
 export function sentenceOf(pieces: ResultPieces, facts: () => RunFacts): string {
   return printable(told(pieces, facts));
 }
@@ -92,21 +92,21 @@ function validSentence(pieces: ResultPieces): string {
   return `${total} are what a correct system could have answered, ${under}${unsent}${others}.`;
 }
 
-/** The verdict says nothing of these. */
+/** Names the faults that were left out, because the verdict does not cover them. */
 function leftOut({ unpromisedFaults: kinds = [] }: ResultPieces): string {
   return kinds.length === 0
     ? ""
     : `; not under ${kinds.join(" or ")}, which the system does not promise to survive`;
 }
 
-/** A load that was lighter than it was asked to be has proven less. */
+/** A load that was lighter than requested proves less. */
 function unsentFigures({ arrivals, droppedArrivals = 0 }: ResultPieces): string {
   if (arrivals === undefined || droppedArrivals === 0) return "";
   const which = `${formatCount(droppedArrivals)} of the ${formatCount(arrivals)} operations`;
   return `; ${which} that the rate asked for were never sent, because all clients were busy`;
 }
 
-/** The first fault after which nodes took part without what they had promised. */
+/** The first fault after which nodes rejoined without state that they had promised to keep. */
 function firstForgetting(faults: readonly FaultResult[]): FaultResult | null {
   const forgetting = faults.filter(
     ({ injectedAt, effect }) => injectedAt !== null && (effect?.forgets ?? []).length > 0,
@@ -162,23 +162,20 @@ function invalidSentence({ checks }: ResultPieces, facts: () => RunFacts): strin
   return `${clauses.filter((clause) => clause !== "").join("; ")}.`;
 }
 
-/**
- * The anomaly that says most: what clients were told goes before what broke inside, and that before what
- * did not happen.
- */
+/** The most informative anomaly. Client anomalies rank first, then invariant violations, then lack of progress. */
 function exampleOf(check: CheckerResult, facts: () => RunFacts): string {
   const [anomaly] = check.anomalies;
   if (anomaly === undefined) return withoutRepeats(withoutStop(withClients(check.summary)));
   return tellAnomaly(check, anomaly, facts()).sentence;
 }
 
-/** The crashes that the example in the sentence does not describe. */
+/** The crashes that the summary's example does not describe. */
 export function otherCrashes(checks: readonly CheckerResult[]): Crash[] {
   const isExample = leadingCheck(checks)?.anomalies[0]?.kind === "gave-up";
   return crashesOf(checks).slice(isExample ? 1 : 0);
 }
 
-/** Which of the checks that found something the run is told by. */
+/** The failed check on which the run's summary is based. */
 export function leadingCheck(checks: readonly CheckerResult[]): CheckerResult | undefined {
   const invalid = checks.filter(({ verdict }) => verdict === "invalid");
   return invalid.sort((a, b) => rankOf(a) - rankOf(b))[0];
@@ -191,16 +188,16 @@ const ranks: { readonly [kind in Anomaly["kind"]]?: number } = {
 
 function rankOf(check: CheckerResult): number {
   const [anomaly] = check.anomalies;
-  // Who can tell how it came about says most.
+  // A check that can explain how the anomaly happened ranks highest.
   if (anomaly?.story !== undefined) return -1;
   if (isInside(check)) return 2;
-  // Where no order exists, and nothing says why, a report that its own answers refute says more.
+  // A client report that its own responses refute outranks an unexplained missing order.
   if (anomaly?.operation !== undefined && anomaly.kind !== "stuck") return ranks[anomaly.kind] ?? 0;
-  // A node that gave up says why; that nothing recovered is its consequence.
+  // A node exit comes with a reason, and the failed recovery is only its consequence.
   return check.checker === "exits" ? 3 : 4;
 }
 
-/** A node that gives up at each of its starts is told once. */
+/** A node that fails at every start is reported once. */
 function withoutRepeats(summary: string): string {
   return [...new Set(summary.split("; "))].join("; ");
 }

@@ -53,7 +53,7 @@ const exits: CheckerResult = {
   })),
 };
 
-t.test("the sentence names every node that crashed", async (t) => {
+t.test("the summary names every node that crashed", async (t) => {
   t.equal(
     sentenceFor({ ...pieces, checks: [check(stale), exits] }),
     `${example}; n3 crashed at 13.00 s, n1 crashed at 15.00 s.`,

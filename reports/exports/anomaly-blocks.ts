@@ -25,20 +25,20 @@ import {
 
 const operationsMax = 12;
 const ordersMax = 5;
-/** Of one sentence. */
+/** The maximum length of one sentence. */
 const sentenceMax = 1200;
 
 type Context = {
   readonly bands: readonly FaultBand[];
-  /** The sentence that stands above it all: it is not told twice. */
+  /** The report's headline, which is not repeated. */
   readonly headline: string;
-  /** About others that are like this one; empty where there is none. */
+  /** A note about similar anomalies, or an empty string. */
   readonly again: string;
 };
 
 type Words = readonly PhrasingContent[];
 
-/** One anomaly as the page tells it: class, rule, what was due, the fault, the core and what became of its requests. */
+/** One anomaly as on the page: class, rule, expected value, fault, core, and the outcomes of its requests. */
 export function anomalyBlocks(focus: Focus, { bands, headline, again }: Context): Block[] {
   const key = focus.key === null ? [] : [text(" on "), code(short(focus.key))];
   const facts = [...rule(focus), ...against(focus), ...fault(focus, bands)];
@@ -89,7 +89,7 @@ function fault({ fault: id }: Focus, bands: readonly FaultBand[]): Words[] {
     : [[strong("Fault:"), text(` ${short(band.label)}, ${formatTimes(band)}`)]];
 }
 
-/** The operations by the letters of the page, what became of each copy of them, and why they have no order. */
+/** The operations with the page's letters, the outcome of each attempt, and why they have no order. */
 function core({ operations, writer, orders }: Focus): Block[] {
   const all = operations.filter(({ part }) => part !== "context");
   if (all.length === 0) return [];
@@ -152,7 +152,7 @@ function row(operation: FocusOperation, place: number): Words {
   ];
 }
 
-/** To whom each copy of a request went, when, and what came back; of a lock also how long it was held. */
+/** The target, time and response of each attempt. For a lock, also how long it was held. */
 function requestsOf({ process, copies, lines }: FocusOperation, letter: string): Words[] {
   if (lines.length === 0) return [];
   const resent = formatResent(copies);

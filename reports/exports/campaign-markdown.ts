@@ -24,8 +24,8 @@ const worstFirst = ["invalid", "environment", "unknown", "vacuous", "skipped"] a
 const marks = { ...verdictMarks, environment: "!", skipped: "–" } satisfies Record<Outcome, string>;
 
 /**
- * `report.md` of a campaign: whether the night can be relied on, what is new, where to begin, then every run that was not valid,
- * within `bytesMax` bytes. `earlier` in the order of time.
+ * A campaign's `report.md`, within `bytesMax` bytes: whether the campaign is reliable, what is new, where to start, and every
+ * run that was not valid. `earlier` is in time order.
  */
 export function formatCampaignMarkdown(
   campaign: CampaignResult,
@@ -53,7 +53,7 @@ export function formatCampaignMarkdown(
   });
 }
 
-/** In parts of 50 runs, so that what has room is shown. */
+/** Splits into sections of 50 runs, so that as many as fit are shown. */
 function group(outcome: Outcome, cases: readonly Case[]): Block[][] {
   const found = cases.filter((one) => one.outcome === outcome);
   const parts: Block[][] = [];

@@ -10,7 +10,7 @@ import { nightNews } from "../campaign/night-news.ts";
 import { plural } from "../wording/describe.ts";
 import { pasteable } from "../wording/pasteable.ts";
 
-/** What others are told of a campaign when it has ended, as plain JSON. */
+/** The JSON notification that is sent when a campaign ends. */
 export type CampaignMessage = {
   readonly campaign: string;
   readonly verdict: Verdict;
@@ -19,28 +19,28 @@ export type CampaignMessage = {
   /** ISO 8601. */
   readonly startedAt: string;
   readonly durationMs: number;
-  /** Whether the night can be relied on: sentences, most often none. */
+  /** Sentences on whether the campaign is reliable. Usually empty. */
   readonly news: readonly string[];
-  /** What no night before has shown, or what was gone and came back: each once, with a run that shows it. */
+  /** New findings and regressions, each listed once with an example run. */
   readonly findings: readonly NewFinding[];
   /** The runs that proved nothing: `kv, own, raft-kv, seed 3`. */
   readonly vacuousRuns: readonly string[];
 };
 
 export type NewFinding = {
-  /** The same in every night: `raft-kv, broken invariant, election-safety`. */
+  /** Stable across campaigns: `raft-kv, broken invariant, election-safety`. */
   readonly name: string;
   readonly state: "new" | "back";
   readonly sentence: string;
   /** `kv, own, raft-kv with M28, seed 3`. */
   readonly run: string;
-  /** The command that repeats the run; null where nothing tells it. */
+  /** The command that reproduces the run, or null if unknown. */
   readonly repeat: string | null;
 };
 
 const findingsMax = 10;
 
-/** `earlier` in the order of time. */
+/** `earlier` is in time order. */
 export function campaignMessage(
   result: CampaignResult,
   earlier: readonly Night[],
@@ -58,7 +58,7 @@ export function campaignMessage(
 
 function newFindings(result: CampaignResult, earlier: readonly Night[]): NewFinding[] {
   const all = findingsOver([...earlier, nightOf(result, "")]);
-  // Not by folder: a run has none after a full disk.
+  // Runs are not keyed by folder, because a run has no folder after a full disk.
   const repeats = new Map(result.runs.map((run) => [runTitle(run), run.digest?.repeat]));
   return withNotes(all, result.notes ?? {}).flatMap((finding) => {
     const state = newsOf(finding, earlier.length === 0);
@@ -69,14 +69,14 @@ function newFindings(result: CampaignResult, earlier: readonly Night[]): NewFind
   });
 }
 
-/** Of the first night all is new that nobody has noted. */
+/** In the first campaign, every finding without a note is new. */
 function newsOf({ state, note, runsNow }: NotedFinding, isFirst: boolean): "new" | "back" | null {
   if (runsNow === 0) return null;
   if (state === "new" || state === "back") return state;
   return isFirst && note === null ? "new" : null;
 }
 
-/** The same as Slack, and what understands its webhooks, takes it: `text` with its few marks. */
+/** The message in the format of Slack and compatible webhooks: `text` with Slack's markup. */
 export function slackMessage(message: CampaignMessage): { readonly text: string } {
   const { campaign, verdict, sentence, news, findings } = message;
   const more = findings.length - findingsMax;
@@ -96,7 +96,7 @@ export function slackMessage(message: CampaignMessage): { readonly text: string 
   return { text: lines.join("\n") };
 }
 
-/** What came from a history must not call people: `<!channel>` would. */
+/** Text from a history must not notify people, as `<!channel>` would. */
 function escapeSlack(text: string): string {
   return text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
 }

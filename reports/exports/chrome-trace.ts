@@ -10,8 +10,8 @@ const nodes = 2;
 const faults = 3;
 
 /**
- * The number of a track. Perfetto takes a thread's number for one of the whole machine and 0 for its idle one, so that
- * equal ones of two groups would be drawn as one track.
+ * A track's id. Perfetto treats thread ids as machine-wide and 0 as the idle thread, so equal ids in two groups would merge
+ * into one track.
  */
 function trackOf(group: number, place: number): number {
   return group * 1_000_000 + place + 1;
@@ -20,8 +20,8 @@ function trackOf(group: number, place: number): number {
 type Event = { readonly [field: string]: unknown };
 
 /**
- * The run as a trace, in pieces of JSON text: a track for each client lane with its operations, one for
- * each node with its roles and what was done to it, one for each kind of fault, commit indexes as counters.
+ * Streams the run as trace JSON. Each client lane gets a track with its operations, each node a track with its roles and
+ * faults, and each fault kind a track. Commit indexes are counters.
  */
 export function* chromeTrace(view: ViewModel, table: OperationTable): Generator<string> {
   const { run, verdict, sentence, seed } = view.result;
@@ -71,7 +71,7 @@ function* names(view: ViewModel): Generator<Event> {
   }
 }
 
-/** Faults overlap, as spans of one thread must not: they are asynchronous. */
+/** Faults are asynchronous events, because they can overlap and the spans of one thread cannot. */
 function* faultEvents({ bands, result }: ViewModel): Generator<Event> {
   const byId = new Map(result.faults.map((fault) => [fault.id, fault]));
   for (const { id, kind, label, from, to } of bands) {

@@ -11,8 +11,8 @@ const statuses = {
 } as const satisfies Record<Outcome, string>;
 
 /**
- * Common Test Report Format 1.0 (https://ctrf.io), one test a run. What proved nothing is `other`,
- * never `passed`; a suite without runs holds one such test.
+ * Common Test Report Format 1.0 (https://ctrf.io), with one test per run. A run that proved nothing is `other`, never
+ * `passed`. A suite without runs has one such test.
  */
 export function formatCtrf(suite: Suite): string {
   const start = Date.parse(suite.startedAt);
@@ -44,7 +44,7 @@ export function formatCtrf(suite: Suite): string {
   return `${JSON.stringify(report, null, 2)}\n`;
 }
 
-/** What is known is skipped, as in JUnit. */
+/** Known findings are skipped, as in JUnit. */
 function statusOf({ outcome, isKnown }: Case): (typeof statuses)[Outcome] {
   return isKnown ? "skipped" : statuses[outcome];
 }

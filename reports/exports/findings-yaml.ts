@@ -9,10 +9,10 @@ const head = `# What this campaign has found, by name, for people to add what th
 # what is not in the file makes a campaign fail, and what comes back after it was mended.
 `;
 
-/** How a note begins that nobody has written. */
+/** The prefix of a generated note. */
 const generated = "seen in ";
 
-/** `findings.yaml` of a campaign: everything that it and the nights before it have shown. */
+/** A campaign's `findings.yaml`: all findings of this campaign and the earlier campaigns. */
 export function formatFindings(campaign: CampaignResult, earlier: readonly Night[]): string {
   const { notes = {} } = campaign;
   const entries = campaignFindings(campaign, earlier).map((finding) => {

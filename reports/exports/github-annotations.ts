@@ -9,8 +9,8 @@ const annotationsMax = 10;
 const messageMax = 1000;
 
 /**
- * Workflow commands, one a line: errors for `invalid`, warnings for what is known or proved nothing. At most ten
- * of a kind, which is all that is shown of a step; the last one counts the rest.
+ * Workflow commands, one per line: errors for `invalid`, and warnings for known findings and runs that proved nothing. GitHub
+ * shows only ten of each kind per step, so the last one counts the rest.
  */
 export function annotations({ cases }: Suite): string[] {
   const errors = cases.filter(({ outcome, isKnown }) => outcome === "invalid" && !isKnown);

@@ -46,7 +46,7 @@ t.test("invalid is a failure; unknown, vacuous and environment are errors", asyn
   t.equal(xml.match(/<testcase /g)?.length, 6);
 });
 
-t.test("what the baseline names is skipped, and does not make a suite fail", async (t) => {
+t.test("baseline findings are skipped and do not fail a suite", async (t) => {
   const stale = { checker: "linearizable", class: "stale-read", rule: null };
   const digest = { symptoms: [stale], repeat: "again" } as unknown as RunDigest;
   const found: CampaignRun = { ...run, subject: "raft-kv", verdict: "invalid", digest };

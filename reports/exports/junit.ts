@@ -3,9 +3,9 @@ import { escapeHtml } from "../wording/escape-html.ts";
 import type { Case, Suite } from "./suite.ts";
 
 /**
- * JUnit XML for CI: one testcase a run. `invalid` is a failure, its type the class of anomaly, but skipped where it is known,
- * as other tools tell an expected failure; `unknown`, `vacuous` and a failed environment are errors; a suite in which nothing ran has one error, so that it is never green.
- * Vacuous runs that the campaign tolerates are skipped.
+ * JUnit XML for CI, with one testcase per run. `invalid` is a failure whose type is the anomaly class. Known findings are
+ * skipped, as other tools do for expected failures, and so are tolerated vacuous runs. Otherwise, `unknown`, `vacuous` and
+ * environment failures are errors. A suite in which nothing ran has one error, so that it is never green.
  */
 export function formatJUnit({ name, startedAt, durationMs, cases }: Suite): string {
   const count = (outcome: Case["outcome"]) => cases.filter((one) => one.outcome === outcome).length;
@@ -74,7 +74,7 @@ function attributes(values: Readonly<Record<string, string>>): string {
     .join("");
 }
 
-/** XML 1.0 has no way to write most control characters, nor half a surrogate pair. */
+/** XML 1.0 cannot represent most control characters or lone surrogates. */
 function escapeXml(text: string): string {
   return escapeHtml([...text].filter(isXmlCharacter).join(""));
 }

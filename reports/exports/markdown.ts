@@ -9,12 +9,11 @@ import { gfmTableToMarkdown } from "mdast-util-gfm-table";
 import { toMarkdown } from "mdast-util-to-markdown";
 import { pasteable } from "../wording/pasteable.ts";
 
-// The few pieces of Markdown that the twins are made of. What came from a history goes through `text`
-// or `code`, and the library escapes it.
+// The Markdown building blocks of the exports. Text from a history goes through `text` or `code`, and the library escapes it.
 
 export type Block = BlockContent | DefinitionContent;
 
-/** Parts `@` and `#` from what follows, unseen: or Markdown would notify people and link to issues. */
+/** Invisibly separates `@` and `#` from what follows, so that Markdown does not notify people or link to issues. */
 export const joiner = "\u2060";
 
 /** Text that can neither format, link, nor notify anybody. */
@@ -55,7 +54,7 @@ export function shellInCell(command: string): PhrasingContent {
   return command.length > commandMax ? text("see result.json") : code(pasteable(command, "|"));
 }
 
-/** Lines as they were written, without what a terminal or a browser would obey. */
+/** The lines unchanged, except for control characters that a terminal or browser would interpret. */
 export function verbatim(lines: string): Block {
   return { type: "code", value: lines.split("\n").map(printable).join("\n") };
 }
@@ -72,7 +71,7 @@ export function list(items: readonly (readonly PhrasingContent[])[]): Block {
   };
 }
 
-/** The first row is the head. */
+/** The first row is the header. */
 export function table(rows: readonly (readonly PhrasingContent[])[]): Block {
   const cell = (content: PhrasingContent): TableCell => ({
     type: "tableCell",
@@ -85,8 +84,8 @@ export function table(rows: readonly (readonly PhrasingContent[])[]): Block {
 }
 
 /**
- * The sections in order, within `bytesMax` bytes of UTF-8: from the first section on that has no room,
- * `leftOut` stands in place of the rest. The first section is kept whatever it takes.
+ * Joins the sections within `bytesMax` bytes of UTF-8. `leftOut` replaces the first section that does not fit and all later
+ * sections. The first section is always kept.
  */
 export function compose(
   sections: readonly (readonly Block[])[],
@@ -113,12 +112,12 @@ function format(blocks: readonly RootContent[]): string {
 
 const wordsMax = 400;
 
-/** As much of a text as a line of a report has room for. */
+/** Truncates a string to fit a line of a report. */
 export function short(words: string, charactersMax: number = wordsMax): string {
   return words.length > charactersMax ? `${words.slice(0, charactersMax - 1)}…` : words;
 }
 
-/** Line ends and control characters have no place in a line of a table. */
+/** A table row cannot contain line breaks or control characters. */
 function printable(value: string): string {
   return value.replace(/[\p{Cc}\u2028\u2029\u200e\u200f\u202a-\u202e\u2066-\u2069]+/gu, " ");
 }

@@ -11,12 +11,12 @@ const ajv = new Ajv({ strict: true, allowUnionTypes: true });
 const validate = ajv.compile(resultSchema);
 const { result } = syntheticRun({ verdict: "invalid", operations: 400 });
 
-t.test("the published schema is this one (else: npm run schemas)", async (t) => {
+t.test("the published schema is current (run npm run schemas to update it)", async (t) => {
   const text = readFileSync(join(projectRoot(), "reports", "result.schema.json"), "utf8");
   t.same(JSON.parse(text), JSON.parse(JSON.stringify(resultSchema)));
 });
 
-t.test("results fit it, and a field of another type or a missing one does not", async (t) => {
+t.test("results match the schema, and wrongly typed or missing fields do not", async (t) => {
   for (const one of [result, hostileRun().result]) {
     t.ok(validate(JSON.parse(JSON.stringify(one))), ajv.errorsText(validate.errors));
   }

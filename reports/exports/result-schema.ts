@@ -1,12 +1,11 @@
 import { classes } from "../explanation/anomaly-classes.ts";
 
-// JSON Schema (draft 7) of `result.json`, published as reports/result.schema.json by `npm run schemas`.
-// Fields that a reader of version 1 does not know may be added: objects of ours that grow are open, but
-// the test that judges real runs closes them.
+// JSON Schema (draft 7) of `result.json`, published as reports/result.schema.json by `npm run schemas`. Version 1 may gain
+// fields, so extensible objects are open. The test that validates real runs closes them.
 
 type Schema = { readonly [keyword: string]: unknown };
 
-/** An object that must have these fields, but for those that are `optional`. */
+/** An object that requires all these fields except the `optional` ones. */
 function object(fields: Readonly<Record<string, Schema>>, description?: string): Schema {
   const entries = Object.entries(fields);
   return {

@@ -23,24 +23,24 @@ import {
   verbatim,
 } from "./markdown.ts";
 
-/** Under the 65,536 characters of a comment on GitHub, with room for a line around it. */
+/** Below GitHub's limit of 65,536 characters per comment, with room for a line around the report. */
 const bytesMax = 60_000;
 const faultsMax = 40;
 const reasonsMax = 10;
 const anomaliesMax = 5;
 const gapsMax = 10;
 
-/** What a run came to, in the order of a page; each part is a list of sections. */
+/** The parts of a run's report, in page order. Each part is a list of sections. */
 type RunBlocks = {
   readonly verdict: readonly Block[];
-  /** Why nothing is claimed, and what of the evidence is missing. */
+  /** Why the run is inconclusive, and which evidence is missing. */
   readonly limits: readonly Block[];
   readonly repeat: readonly Block[];
   readonly anomalies: readonly (readonly Block[])[];
   readonly details: readonly (readonly Block[])[];
 };
 
-/** `report.md`: the page of a run in at most 60 kB of Markdown, for chats and pull requests. */
+/** `report.md`: a run's report in at most 60 kB of Markdown, for Slack and pull requests. */
 export function formatRunMarkdown(result: RunResult, view: ViewModel): string {
   const { verdict: head, limits, repeat, anomalies, details } = runBlocks(result, view);
   const sections = [[...head, ...limits, ...repeat], ...anomalies, ...details];
@@ -102,7 +102,7 @@ function reasons({ vacuous, environment: troubles }: RunResult): Block[] {
   return all.length === 0 ? [] : [list(all.map((reason) => [text(short(reason))]))];
 }
 
-/** Under the verdict: whoever reads on must know from how little it is told. */
+/** Shown directly below the verdict, so that readers know how incomplete the evidence is. */
 function gaps({ history, inside }: Evidence): Block[] {
   const all = [...(history === null ? [] : [history]), ...inside];
   if (all.length === 0) return [];
@@ -117,7 +117,7 @@ function gaps({ history, inside }: Evidence): Block[] {
 
 type Alike = readonly [Focus, ...Focus[]];
 
-/** What broke one promise of Raft again and again is one group, at the place of its first. */
+/** Groups repeated violations of one Raft invariant at the position of the first. */
 function alike(focuses: readonly Focus[]): Alike[] {
   const groups = new Map<unknown, [Focus, ...Focus[]]>();
   for (const focus of focuses) {
@@ -134,7 +134,7 @@ function againText(others: readonly Focus[]): string {
   if (others.length === 0) return "";
   const last = others.at(-1)?.at ?? null;
   const until = last === null ? "" : `, the last at ${formatMoment(last, 3)}`;
-  // Of very many a check keeps the first few only: its summary has the whole number.
+  // A check keeps only the first few of many anomalies. Its summary has the total.
   return `${formatCount(others.length)} more like it in report.html${until}.`;
 }
 

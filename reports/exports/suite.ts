@@ -9,7 +9,7 @@ import { classOf } from "../explanation/classify.ts";
 import { leadingCheck } from "../explanation/run-sentence.ts";
 import type { RunResult } from "../result.ts";
 
-/** A run or a campaign as test reports see it: one case a run. */
+/** A run or a campaign as a test suite, with one case per run. */
 export type Suite = {
   readonly name: string;
   /** ISO 8601. */
@@ -24,26 +24,23 @@ export type Case = {
   /** Unique within its group. */
   readonly name: string;
   readonly outcome: Outcome;
-  /** Name of the finding that a campaign's run is called by; absent where nothing was found. */
+  /** The main finding of a campaign's run. Absent if nothing was found. */
   readonly finding?: string;
-  /** It is in the baseline, and no reason to fail. */
+  /** The finding is in the baseline, so it does not cause a failure. */
   readonly isKnown?: boolean;
   /** The run was vacuous, and the campaign allows that many vacuous runs. */
   readonly isTolerated?: boolean;
-  /** What was found, as the run's page names it; null where nothing was. */
+  /** The anomaly class shown on the run's page, or null. */
   readonly anomaly: AnomalyClass | null;
-  /** The one sentence of the run, or why there is none. */
+  /** The run's summary, or the reason why it has none. */
   readonly message: string;
   readonly durationMs: number;
   readonly properties: Readonly<Record<string, string>>;
-  /** Where its page is; null when it has none. */
+  /** The location of the run's page, or null. */
   readonly report: string | null;
 };
 
-/**
- * The suite of a single run: one case. `anomaly` is needed for results of earlier versions only, which do
- * not name it.
- */
+/** The suite of a single run. `anomaly` is needed only for results from earlier versions, which lack the class. */
 export function suiteOfRun(
   result: RunResult,
   anomaly: AnomalyClass | null = anomalyIn(result),
@@ -84,7 +81,7 @@ function anomalyIn({ checks }: RunResult): AnomalyClass | null {
   return check === undefined ? null : classOf(check);
 }
 
-/** The suite of a campaign: its canaries, then its runs in their order; they name what they test where it is not one correct build. */
+/** A campaign's suite: its canaries, then its runs in order. Cases name their subject unless it is one correct build. */
 export function suiteOfCampaign(campaign: CampaignResult): Suite {
   const { name, startedAt, durationMs, runs, canaries = [], baseline } = campaign;
   const cells = runs.map(cellName);
@@ -111,7 +108,7 @@ function casesOfIncomplete(campaign: CampaignResult): Case[] {
   return [{ ...none, group: campaign.name, name: "is complete", outcome: "vacuous", message }];
 }
 
-/** One that was missed is no pass: the campaign proved nothing. */
+/** A missed canary does not pass, because the campaign proved nothing. */
 function caseOfCanary(campaign: string, canary: CanaryResult): Case {
   const { name, runs } = canary;
   const last = runs.findLast(({ runDir }) => runDir !== null);

@@ -35,7 +35,7 @@ function markdownOf(files: ReturnType<typeof syntheticRun>): string {
   return formatRunMarkdown(files.result, viewModel(files));
 }
 
-t.test("report.md tells the verdict, the two operations, the faults and the command", async (t) => {
+t.test("report.md has the verdict, the two operations, the faults and the command", async (t) => {
   const files = syntheticRun({ verdict: "invalid", operations: 2000 });
   const markdown = markdownOf(files);
   const culprit = files.result.checks[0]?.anomalies[0]?.operation;
@@ -47,7 +47,7 @@ t.test("report.md tells the verdict, the two operations, the faults and the comm
   t.ok(table.length > 10);
 });
 
-t.test("report.md ends with what a node logged that ended by itself", async (t) => {
+t.test("report.md ends with the log of a node that exited unexpectedly", async (t) => {
   const files = syntheticRun({ verdict: "valid", operations: 200 });
   const { result } = files;
   const lastLines = { n3: ["4.1 leads term 3", "```", "5.0 fatal: \u001b[31mthe log has a hole"] };
@@ -61,7 +61,7 @@ t.test("report.md ends with what a node logged that ended by itself", async (t) 
   );
 });
 
-t.test("report.md says what of the evidence is missing, as the page does", async (t) => {
+t.test("report.md lists missing evidence, as the page does", async (t) => {
   const files = syntheticRun({ verdict: "invalid", operations: 2000 });
   t.notMatch(markdownOf(files), "Evidence that is missing");
   const { operations } = files.result;
@@ -126,7 +126,7 @@ t.test("a pasted reproduce command has its original arguments and runs nothing e
   t.same(readdirSync(cwd), []);
 });
 
-t.test("a campaign's summary names the worst first, and keeps to its bytes", async (t) => {
+t.test("a campaign's summary lists the worst runs first and respects its size limit", async (t) => {
   const runs = Array.from({ length: 4000 }, (_, seed) => ({ ...run, seed }));
   const all = formatCampaignMarkdown(campaign([{ ...run, verdict: "vacuous" }, ...runs]), 1 << 20);
   t.ok(all.indexOf("✕ invalid\n") < all.indexOf("vacuous\n"));
@@ -137,7 +137,7 @@ t.test("a campaign's summary names the worst first, and keeps to its bytes", asy
 });
 
 t.test(
-  "runs of a planted bug and of the correct build are told apart, and can be repeated",
+  "runs of a planted bug and of the correct build are distinguishable and reproducible",
   async (t) => {
     const mixed = syntheticCampaign({ startedAt: "2026-11-22T01:00:00.000Z", seeds: 1 });
     const { cases } = suiteOfCampaign(mixed);
@@ -150,7 +150,7 @@ t.test(
   },
 );
 
-t.test("CTRF is what its own validator accepts; nothing proven is never passed", async (t) => {
+t.test("CTRF output passes its validator, and inconclusive runs never pass", async (t) => {
   const outcomes = ["valid", "invalid", "unknown", "vacuous"] as const;
   const mixed = campaign([
     ...outcomes.map((verdict) => ({ ...run, verdict })),
@@ -170,7 +170,7 @@ t.test("CTRF is what its own validator accepts; nothing proven is never passed",
 });
 
 t.test(
-  "what was found is called what the page calls it, also in a result without it",
+  "a finding has the same name as on the page, even if the result lacks its class",
   async (t) => {
     const { result } = syntheticRun({ verdict: "invalid", operations: 2000 });
     const named = (name: "lost-write") => ({
@@ -212,7 +212,7 @@ t.test("a single run is a suite of one case", async (t) => {
   t.match(formatJUnit(suiteOfRun(both)), 'failures="1"', "an anomaly is never hidden");
 });
 
-t.test("annotations: ten of a kind at most, and no command hidden in a value", async (t) => {
+t.test("annotations are limited to ten per kind, and values cannot inject commands", async (t) => {
   const runs = Array.from({ length: 25 }, (_, seed) => ({
     ...run,
     seed,
@@ -228,7 +228,7 @@ t.test("annotations: ten of a kind at most, and no command hidden in a value", a
   t.same(annotations(suiteOfCampaign(campaign([{ ...run, verdict: "valid" }]))), []);
 });
 
-t.test("one promise that was broken again and again is one section with a count", async (t) => {
+t.test("repeated violations of one invariant form one section with a count", async (t) => {
   const files = syntheticRun({ verdict: "invalid", operations: 200 });
   const broken = (at: number, expected: string) => ({
     kind: "broken-invariant" as const,

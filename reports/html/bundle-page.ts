@@ -2,10 +2,10 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { projectRoot } from "./project-root.ts";
 
-/** What is inlined into a page. */
+/** The script and styles that are inlined into a page. */
 export type Bundle = { readonly script: string; readonly styles: string };
 
-/** Entry points in `page/`: the page of a run, and the pages about many of them. */
+/** Entry points in `page/`, for the run page and the multi-run pages. */
 type Entry = { readonly script: string; readonly styles: string };
 
 const ofRun: Entry = { script: "main.tsx", styles: "styles.css" };
@@ -13,12 +13,12 @@ export const ofMany: Entry = { script: "many.tsx", styles: "many.css" };
 
 const bundled = new Map<Entry, Promise<Bundle>>();
 
-/** A build has the bundles beside the compiled page, and may have no sources. */
+/** A build has the bundles next to the compiled page, and may have no sources. */
 const isBuilt = import.meta.url.endsWith(".js");
 
 /**
- * A page's script and styles: of a build those that came with it, else bundled from the sources, once a
- * process. esbuild escapes what would end a script or style element, so both can be inlined as they are.
+ * Returns a page's script and styles. A build uses its prebuilt bundles. Otherwise they are bundled from the sources, once per
+ * process. esbuild escapes anything that would close a script or style element, so both are safe to inline.
  */
 export function bundlePage(entry: Entry = ofRun): Promise<Bundle> {
   const known = bundled.get(entry);
@@ -28,7 +28,7 @@ export function bundlePage(entry: Entry = ofRun): Promise<Bundle> {
   return bundling;
 }
 
-/** Writes the bundles into the build that this file lies in. */
+/** Writes the bundles into the build that contains this file. */
 export async function packPages(): Promise<void> {
   for (const entry of [ofRun, ofMany]) {
     const { script, styles } = await bundle(entry);
@@ -45,13 +45,13 @@ async function readBundle(entry: Entry): Promise<Bundle> {
   return { script, styles };
 }
 
-/** `main.tsx` is bundled to `main.tsx.bundle`: `main.js` is what the compiler made of it. */
+/** `main.tsx` is bundled to `main.tsx.bundle`, because `main.js` is the compiler's output. */
 function fileOf(source: string): URL {
   return new URL(`../page/${source}.bundle`, import.meta.url);
 }
 
 async function bundle(entry: Entry): Promise<Bundle> {
-  // Only where there are sources: an installed package has neither them nor what they import.
+  // Import lazily, because an installed package has neither the sources nor their dependencies.
   const { build } = await import("esbuild");
   const folder = join(projectRoot(), "reports", "page");
   const { outputFiles } = await build({
@@ -66,7 +66,7 @@ async function bundle(entry: Entry): Promise<Bundle> {
     jsx: "automatic",
     jsxImportSource: "preact",
     legalComments: "none",
-    // The checker's sources are there, its build may not be.
+    // The checker's sources exist, but its build may not.
     conditions: ["porcupine-source"],
     logLevel: "silent",
   });

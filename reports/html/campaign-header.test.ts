@@ -4,7 +4,7 @@ import { nightOf } from "../campaign/night.ts";
 import { syntheticCampaign } from "../testing/synthetic-campaign.ts";
 import { campaignHeader } from "./campaign-header.ts";
 
-/** Of a campaign whose file names a planted bug, or names none. */
+/** A campaign with or without a planted bug. */
 function night(day: number, planted: string | null): CampaignResult {
   const startedAt = `2026-11-0${day}T01:00:00.000Z`;
   const { runs, planned: _, ...campaign } = syntheticCampaign({ startedAt, seeds: 10 });
@@ -14,7 +14,7 @@ function night(day: number, planted: string | null): CampaignResult {
   };
 }
 
-t.test("a page begins with what came of the night, and what is new or gone", async (t) => {
+t.test("a page starts with the campaign's result and what is new or gone", async (t) => {
   const results = [night(1, null), night(2, "M28"), night(3, null)];
   const headers = results.map((result, place) => {
     const earlier = results.slice(0, place).map((one) => nightOf(one, "../"));

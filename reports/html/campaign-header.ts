@@ -9,8 +9,8 @@ import { escapeHtml } from "../wording/escape-html.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";
 
 /**
- * What stands on top of a campaign's page, as HTML: whether the night can be relied on, the verdict, what is new, and
- * where to begin. The page of a campaign that goes on writes it again.
+ * The HTML header of a campaign's page: whether the campaign is reliable, the verdict, what is new, and where to start. The
+ * page of a running campaign re-renders it.
  */
 export function campaignHeader(result: CampaignResult, earlier: readonly Night[]): string {
   const verdict = campaignVerdict(result);

@@ -3,7 +3,7 @@ import type { CampaignData } from "../campaign/page-data.ts";
 import { campaignHeader } from "./campaign-header.ts";
 import { type ManyPage, renderMany } from "./render-many.ts";
 
-/** The page of a campaign, one file. The verdict and the counts stand in its markup. */
+/** A campaign's page as one file. The verdict and the counts are in the static markup. */
 export function renderCampaignPage(data: Omit<CampaignData, "kind">): Promise<ManyPage> {
   const { result, earlier } = data;
   return renderMany({

@@ -3,10 +3,7 @@ import { join } from "node:path";
 import { pageFrame } from "./page-frame.ts";
 import { projectRoot } from "./project-root.ts";
 
-/**
- * A page without scripts, in one file: `body` is HTML that is escaped already, `styles` are files of
- * `page/`.
- */
+/** A single-file page without scripts. `body` is already escaped HTML, and `styles` are files in `page/`. */
 export function renderDocument(options: {
   readonly title: string;
   readonly styles: readonly string[];

@@ -8,10 +8,10 @@ import { escapeHtml } from "../wording/escape-html.ts";
 
 const compress = promisify(deflateRaw);
 
-/** Texts that a page embeds beside its small JSON, by name. */
+/** The strings that a page embeds in addition to its small JSON, by name. */
 export type Parts = Readonly<Record<string, string>>;
 
-/** Everything large of a run: what the page asks for by `part(name)` after it has been drawn. */
+/** A run's large data, which the page loads with `part(name)` after its first paint. */
 export function partsOf(files: RunFiles): Parts {
   return {
     operations: packTable(files.table),
@@ -21,7 +21,7 @@ export function partsOf(files: RunFiles): Parts {
   };
 }
 
-/** The parts as elements that a browser neither runs nor draws: deflated, base64. */
+/** Embeds the parts, deflated and base64-encoded, in elements that a browser neither runs nor renders. */
 export async function embedParts(parts: Parts): Promise<string> {
   const elements = Object.entries(parts).map(async ([name, content]) => {
     const packed = await compress(content);

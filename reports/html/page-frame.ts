@@ -1,6 +1,6 @@
 import { escapeHtml } from "../wording/escape-html.ts";
 
-/** An HTML file that loads nothing; `styles` and `body` are put into it as they are. */
+/** A self-contained HTML file. `styles` and `body` are inserted without escaping. */
 export function pageFrame(page: {
   readonly title: string;
   readonly styles: string;

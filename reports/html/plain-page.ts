@@ -4,7 +4,7 @@ import { runBlocks } from "../exports/run-markdown.ts";
 import type { ViewModel } from "../view-model.ts";
 import { escapeHtml } from "../wording/escape-html.ts";
 
-/** What a browser without scripts shows below the verdict: the same as `report.md`. HTML, escaped. */
+/** The content of `report.md` as escaped HTML, shown below the verdict in a browser without scripts. */
 export function plainPage(view: ViewModel): string {
   const { limits, anomalies, repeat, details } = runBlocks(view.result, view);
   const end = "Timeline, logs and plots are drawn by a script, and scripts are switched off.";
@@ -14,7 +14,7 @@ export function plainPage(view: ViewModel): string {
     .join("\n");
 }
 
-/** Of the kinds of nodes that reports are made of. */
+/** Supports only the node types that reports use. */
 function htmlOf(node: Nodes): string {
   switch (node.type) {
     case "text":

@@ -7,14 +7,11 @@ import { pageFrame } from "./page-frame.ts";
 
 export type ManyPage = {
   readonly html: string;
-  /** Sources of its scripts for a Content-Security-Policy: `'sha256-...'`. */
+  /** The script sources for a Content-Security-Policy: `'sha256-...'`. */
   readonly scriptHashes: readonly string[];
 };
 
-/**
- * A page about many runs in one file. `header` is HTML that is escaped already: it is there at first
- * paint and without a script.
- */
+/** A multi-run page as one file. `header` is already escaped HTML, which shows at first paint and without scripts. */
 export async function renderMany(page: {
   readonly title: string;
   readonly header: string;

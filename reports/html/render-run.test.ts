@@ -9,26 +9,26 @@ import { bundlePage, ofMany } from "./bundle-page.ts";
 import { plainPage } from "./plain-page.ts";
 import { renderReport } from "./render-run.ts";
 
-t.test("the page refers to nothing outside of itself", async (t) => {
+t.test("the page refers to no external resources", async (t) => {
   const html = await renderReport(syntheticRun({ verdict: "invalid", operations: 200 }));
   const references = [...html.matchAll(/\s(?:src|href)="([^"]*)"/g)].map((match) => match[1]);
   t.same(references, ["data:,"]);
   t.notMatch(html, /@import|url\((?!#)/);
 });
 
-t.test("a page carries no checker: scripts are small", async (t) => {
+t.test("a page does not bundle the checker, so its scripts are small", async (t) => {
   const kilobytes = async (entry?: typeof ofMany) => (await bundlePage(entry)).script.length / 1000;
   t.ok((await kilobytes()) < 250);
   t.ok((await kilobytes(ofMany)) < 120);
 });
 
-t.test("the verdict and the sentence stand in the markup", async (t) => {
+t.test("the verdict and the summary are in the static markup", async (t) => {
   const files = syntheticRun({ verdict: "valid", operations: 200 });
   const html = await renderReport(files);
   t.ok(html.includes(`<h1>${files.result.sentence}</h1>`));
 });
 
-t.test("the first clause of an anomaly is the headline, the rest stands below it", async (t) => {
+t.test("the first clause of an anomaly is the headline, and the rest follows below", async (t) => {
   const files = syntheticRun({ verdict: "invalid", operations: 200 });
   const sentence = "n2 and n4 both led <4>; n4 did; n2 did.";
   const html = await renderReport({ ...files, result: { ...files.result, sentence } });
@@ -53,7 +53,7 @@ t.test("nothing from a history or a log can end the data or become markup", asyn
   t.equal(html.match(/<script/g)?.length, 6, "the data, its parts and the page's own script");
 });
 
-t.test("the title and the headline show directions and line ends of a key", async (t) => {
+t.test("the title and the headline escape bidi controls and line breaks in a key", async (t) => {
   const files = syntheticRun({ verdict: "invalid", operations: 200 });
   const view = viewModel(files);
   const [first] = view.focuses;
@@ -65,7 +65,7 @@ t.test("the title and the headline show directions and line ends of a key", asyn
   t.match(/<h1>.*<\/h1>/.exec(html)?.[0], "k\\u202e3\\n");
 });
 
-t.test("without scripts and in a chat the finding is that of the page", async (t) => {
+t.test("the no-script page and the Markdown report show the page's finding", async (t) => {
   const files = syntheticRun({ verdict: "invalid", operations: 2000 });
   const culprit = viewModel(files).focuses[0]?.operations.find(({ part }) => part === "culprit");
   if (culprit === undefined) throw new Error("expected an anomaly");
@@ -96,7 +96,7 @@ t.test("without scripts and in a chat the finding is that of the page", async (t
   t.match(page, "421 &lt;b&gt;");
 });
 
-t.test("clients are called by one word, in the words of the checks too", async (t) => {
+t.test("clients are always called clients, even in the checks' text", async (t) => {
   const files = syntheticRun({ verdict: "invalid", operations: 200 });
   const [check] = files.result.checks;
   if (check === undefined) throw new Error("expected a check");

@@ -12,11 +12,10 @@ import { pageFrame } from "./page-frame.ts";
 import { plainPage } from "./plain-page.ts";
 
 /**
- * The page of a run: one HTML file that needs nothing but a browser.
+ * Renders a run's page as one self-contained HTML file.
  *
- * The verdict stands in the markup, so that it is there at first paint and without a script. What
- * the script draws first comes next, as JSON that anybody can read; everything large stands behind
- * the script, in parts that the browser's parser only passes over.
+ * The verdict is in the static markup, so that it shows at first paint and without scripts. The data for the first render
+ * comes next, as readable JSON. Large data follows the script, in parts that the browser's parser skips.
  */
 export async function renderReport(
   files: RunFiles,
@@ -32,14 +31,14 @@ ${await embedParts(partsOf(files))}`;
   return pageFrame({ title: titleOf(view), styles, body });
 }
 
-/** Tells tabs apart: `invalid: Stale read on k3 · kv-contended, seed 7`. */
+/** Distinguishes browser tabs: `invalid: Stale read on k3 · kv-contended, seed 7`. */
 function titleOf({ result, focuses: [first] }: ViewModel): string {
   const key = first?.key === null || first === undefined ? "" : ` on ${formatValue(first.key)}`;
   const anomaly = first === undefined ? "" : `: ${first.title}${key}`;
   return printable(`${result.verdict}${anomaly} · ${result.workload}, seed ${result.seed}`);
 }
 
-/** Of an anomaly the first clause says what decides; what follows is told below it. */
+/** For an anomaly, the first clause is the decisive one. The rest is shown below it. */
 function headline({ verdict, sentence }: RunResult): string {
   const text = printable(sentence);
   const end = verdict === "invalid" ? endOfClause(text) : -1;
@@ -48,7 +47,7 @@ function headline({ verdict, sentence }: RunResult): string {
   return `${escapeHtml(text.slice(0, end))}<span class="rest"><i>; </i>${rest}</span>`;
 }
 
-/** Where the first `; ` is that stands between no brackets; -1 where there is none. */
+/** The index of the first `; ` outside brackets, or -1. */
 function endOfClause(text: string): number {
   const isWhole = (clause: string) => clause.split("(").length === clause.split(")").length;
   let end = text.indexOf("; ");

@@ -25,7 +25,7 @@ ${ablation(card)}
   });
 }
 
-/** The table of the README: one row a bug, worst first within its family. */
+/** The Markdown table, with one row per bug, worst first within each family. */
 export function scorecardMarkdown(card: Scorecard): string {
   const rows = card.bugs.map((bug) => {
     const by = Object.keys(bug.caughtBy).join(", ");
@@ -40,7 +40,7 @@ ${rows.join("\n")}
 `;
 }
 
-/** Of a card that was interrupted. */
+/** The notice for an interrupted scorecard. */
 export function partialSentence({ bugs, totalBugs }: Scorecard): string {
   return `Interrupted, so only a part: ${bugs.length} of ${plural(totalBugs, "bug")} were played, not each as often as was asked.`;
 }
@@ -51,7 +51,7 @@ function headline(card: Scorecard): string {
   const alarms =
     correct.falseAlarms === 0 ? "no false alarm" : plural(correct.falseAlarms, "false alarm");
   const claim = `${partial}${caughtBugs} of ${totalBugs} planted bugs caught`;
-  // Runs without effects cannot accuse anybody.
+  // Vacuous runs cannot raise a false alarm, so they prove nothing.
   if (correct.runs > 0 && correct.vacuous === correct.runs) {
     return `${claim}; that the correct build raises no alarm is not shown: ${plural(correct.runs, "run")}, all vacuous.`;
   }
@@ -100,7 +100,7 @@ function row(bug: BugScore): string {
   )}</td><td>${escapeHtml(by.join(", "))}</td><td>${witness}</td></tr>`;
 }
 
-/** Names of the code stand between backticks. */
+/** Identifiers are written between backticks. */
 function withCode(text: string): string {
   return escapeHtml(text).replace(/`([^`]+)`/g, "<code>$1</code>");
 }

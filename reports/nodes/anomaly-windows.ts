@@ -1,19 +1,16 @@
 import type { OperationTable } from "../operations/operation-table.ts";
 import type { RunResult } from "../result.ts";
 
-/** A stretch of the run, nanoseconds since its beginning. */
+/** A time range, in nanoseconds since the run began. */
 export type TimeWindow = { readonly from: number; readonly to: number };
 
 /** Before the first and after the last operation that an anomaly names. */
 const marginNs = 2e9;
 const anomaliesMax = 8;
-/** Operations that contradict each other may lie far apart: what lies between is left out then. */
+/** If contradicting operations are further apart than this, the time between them is left out. */
 const joinedNs = 10e9;
 
-/**
- * When the anomalies of a run happened, with two seconds around each: disjoint, in time order. Empty
- * without an anomaly that has a time.
- */
+/** The times of a run's anomalies, padded by two seconds, disjoint and in time order. Empty if no anomaly has a time. */
 export function anomalyWindows(
   { checks }: Pick<RunResult, "checks">,
   table: OperationTable,
@@ -32,12 +29,12 @@ export function anomalyWindows(
   );
 }
 
-/** A moment that lasts: both of its ends are close to what matters, its middle is not. */
+/** Keeps only the two ends of a long range, because its middle is irrelevant. */
 function atMostJoined({ from, to }: TimeWindow): TimeWindow {
   return { from, to: Math.min(to, from + joinedNs) };
 }
 
-/** From call to completion; of an operation that never ended, its call. */
+/** From call to completion, or only the call if the operation never completed. */
 function intervalOf(table: OperationTable, index: number | undefined): TimeWindow[] {
   const row = index === undefined ? -1 : table.rowOf(index);
   const call = table.call[row];
@@ -45,7 +42,7 @@ function intervalOf(table: OperationTable, index: number | undefined): TimeWindo
   return [{ from: call, to: call + Math.max(0, table.took[row] ?? 0) }];
 }
 
-/** Those that touch become one. */
+/** Merges windows that touch or overlap. */
 export function merged(windows: readonly TimeWindow[]): TimeWindow[] {
   const joined: TimeWindow[] = [];
   for (const window of [...windows].sort((a, b) => a.from - b.from)) {

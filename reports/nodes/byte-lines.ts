@@ -1,11 +1,11 @@
-// Lines as bytes: most of them are looked at and left out, and need no text. The page imports this too.
+// Lines are handled as bytes, because most are skipped and need no decoding. The page imports this too.
 
-/** Takes one line: `bytes[from]` up to before `bytes[end]`, without its line end, valid during the call only. */
+/** Receives one line, from `from` up to but excluding `end`, without its line break. Valid only during the call. */
 export type TakeLine = (bytes: Buffer, from: number, end: number) => void;
 
 const newline = 0x0a;
 
-/** Gives the lines of a text one after the other, also one that does not end with LF. */
+/** Passes each line of a string to `take`, including a last line without LF. */
 export function eachLineOf(text: string, take: TakeLine): void {
   const bytes = Buffer.from(text);
   for (let from = 0; from < bytes.length; ) {
@@ -16,12 +16,11 @@ export function eachLineOf(text: string, take: TakeLine): void {
   }
 }
 
-/** The bytes of a text. */
 export function bytesOf(text: string): Uint8Array {
   return new TextEncoder().encode(text);
 }
 
-/** Where `text` ends when it stands at `from`; -1 when something else does. */
+/** The position after `text` if it occurs at `from`, or -1. */
 export function behind(bytes: Uint8Array, from: number, text: Uint8Array): number {
   for (let place = 0; place < text.length; place++) {
     if (bytes[from + place] !== text[place]) return -1;
@@ -31,10 +30,10 @@ export function behind(bytes: Uint8Array, from: number, text: Uint8Array): numbe
 
 const comma = 0x2c;
 const zero = 0x30;
-/** More of them are no exact integer. */
+/** More digits would not give an exact integer. */
 const digitsMax = 15;
 
-/** The number from `from` up to a comma before `end`; NaN where there is none, as from -1. */
+/** Parses the number from `from` up to a comma before `end`. Returns NaN if there is none, or if `from` is -1. */
 export function numberAt(bytes: Buffer, from: number, end: number): number {
   if (from < 0) return Number.NaN;
   let value = 0;

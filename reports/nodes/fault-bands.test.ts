@@ -15,7 +15,7 @@ const base: FaultResult = {
   skipped: null,
 };
 
-t.test("a cut is told as each node felt it", async (t) => {
+t.test("a cut is described from each node's point of view", async (t) => {
   const [n1, n2, n3] = ["n1", "n2", "n3"];
   const both = [
     { from: n1, to: n2 },
@@ -63,7 +63,7 @@ t.test("a node that lost only the isolated one is partly cut", async (t) => {
   );
 });
 
-t.test("a fault without a declared effect is read by its name", async (t) => {
+t.test("a fault without a declared effect is interpreted by its name", async (t) => {
   const faults = ["kill", "pause", "clock", "partition", "lose-messages"];
   const states = faults.map((fault) => {
     const [band] = faultBands([{ ...base, fault }], 1000);
@@ -73,7 +73,7 @@ t.test("a fault without a declared effect is read by its name", async (t) => {
 });
 
 t.test(
-  "links, disks and lost nodes show on the lanes of their nodes while it lasted",
+  "link faults, disk faults and lost nodes show on their nodes' lanes while they last",
   async (t) => {
     const link = { from: "n1", to: "n2" };
     const effects = [
@@ -127,7 +127,7 @@ t.test("a node's role ends where a kill began, and starts again as a follower", 
   t.match(lane?.states, [{ from: 100, to: 200, state: "down", fault: "kill-1" }]);
 });
 
-t.test("a node is down between two incarnations, whatever did it", async (t) => {
+t.test("a node is down between two incarnations, whatever the cause", async (t) => {
   const kill: FaultResult = { ...base, id: "kill-1", fault: "kill", effect: { down: ["n1"] } };
   const lives = [
     { from: 0, to: 99 },
@@ -142,34 +142,27 @@ t.test("a node is down between two incarnations, whatever did it", async (t) => 
   ]);
 });
 
-t.test(
-  "the lane of a node that ended by itself ends there, and no later fault is on it",
-  async (t) => {
-    const kill = { ...base, fault: "kill", effect: { down: ["n1"] } };
-    const faults = [
-      { ...kill, id: "kill-1", injectedAt: 100, healedAt: 450 },
-      { ...kill, id: "kill-2", injectedAt: 700, healedAt: 800 },
-    ];
-    const trace = { n1: [{ mono: 0, kind: "start", term: 1 }] };
-    const anomaly = { kind: "gave-up", related: [], time: 400, nodes: ["n1"] } as const;
-    const exits = { checker: "exits", anomalies: [anomaly] } as unknown as CheckerResult;
-    const laneOf = (lines: typeof trace) =>
-      nodeLanes(["n1"], lines, faultBands(faults, 1000), 1000, [exits])[0];
+t.test("the lane of a node that exited ends at the exit and shows no later fault", async (t) => {
+  const kill = { ...base, fault: "kill", effect: { down: ["n1"] } };
+  const faults = [
+    { ...kill, id: "kill-1", injectedAt: 100, healedAt: 450 },
+    { ...kill, id: "kill-2", injectedAt: 700, healedAt: 800 },
+  ];
+  const trace = { n1: [{ mono: 0, kind: "start", term: 1 }] };
+  const anomaly = { kind: "gave-up", related: [], time: 400, nodes: ["n1"] } as const;
+  const exits = { checker: "exits", anomalies: [anomaly] } as unknown as CheckerResult;
+  const laneOf = (lines: typeof trace) =>
+    nodeLanes(["n1"], lines, faultBands(faults, 1000), 1000, [exits])[0];
 
-    t.match(laneOf(trace)?.states, [
-      { fault: "kill-1", to: 400 },
-      { from: 400, to: 1000, state: "exited" },
-    ]);
-    t.equal(laneOf(trace)?.states.length, 2);
-    const back = { n1: [...trace.n1, { mono: 500, kind: "start", term: 1 }] };
-    t.match(
-      laneOf(back)?.states,
-      [{ fault: "kill-1" }, { fault: "kill-2" }],
-      "unless it came back",
-    );
-    t.equal(laneOf(back)?.goneFrom, null);
-  },
-);
+  t.match(laneOf(trace)?.states, [
+    { fault: "kill-1", to: 400 },
+    { from: 400, to: 1000, state: "exited" },
+  ]);
+  t.equal(laneOf(trace)?.states.length, 2);
+  const back = { n1: [...trace.n1, { mono: 500, kind: "start", term: 1 }] };
+  t.match(laneOf(back)?.states, [{ fault: "kill-1" }, { fault: "kill-2" }], "unless it came back");
+  t.equal(laneOf(back)?.goneFrom, null);
+});
 
 t.test("nodes are listed by number, so n10 comes after n2", async (t) => {
   const cut = ["n10", "n2", "n15"].map((to) => ({ from: "n1", to }));

@@ -3,28 +3,28 @@ import { formatMoment, formatValue } from "../wording/describe.ts";
 import type { TimeWindow } from "./anomaly-windows.ts";
 import { compareNodes } from "./node-order.ts";
 
-/** One instance of a fault as a stretch of the time axis. */
+/** One instance of a fault as a range on the time axis. */
 export type FaultBand = {
   readonly id: string;
   readonly kind: string;
   /** Kind, shape and targets in a few words. */
   readonly label: string;
-  /** Of a partition its shape, of a crash point, a disk or an order which one: `isolate-leader`, `after-replace`, `full`. */
+  /** The partition shape, crash point, disk fault or admin command: `isolate-leader`, `after-replace`, `full`. */
   readonly shape?: string | null;
   readonly targets: readonly string[];
-  /** Who led when these were chosen, where that is known. */
+  /** The leader when the targets were chosen, if known. */
   readonly leader?: string;
   /** Nanoseconds since the run began. */
   readonly from: number;
   readonly to: number;
   readonly effective: boolean | null;
-  /** What it did to each node it touched. */
+  /** The fault's effect on each affected node. */
   readonly touched: readonly NodeEffect[];
 };
 
 export type NodeEffect = {
   readonly node: string;
-  /** `cut`: lost more than half of the nodes that the cut is about; `partly-cut`: fewer. */
+  /** `cut`: the node lost more than half of the nodes involved in the cut. `partly-cut`: it lost fewer. */
   readonly state:
     | "down"
     | "paused"
@@ -41,19 +41,19 @@ export type NodeEffect = {
   readonly clause: string;
   /** The node lost its links to all others, in both directions. */
   readonly isIsolated?: true;
-  /** From when to when it held, where that is not from the beginning to the end of the fault. */
+  /** The period of the effect, if it differs from that of the fault. */
   readonly from?: number;
   readonly to?: number;
-  /** It outlasts the fault, to the end of the run. */
+  /** The effect outlasts the fault, until the end of the run. */
   readonly isForGood?: true;
 };
 
-/** When it first took hold of a node. */
+/** When the fault first took effect on a node. */
 export function heldFrom({ from, touched }: FaultBand): number {
   return touched.length === 0 ? from : Math.min(...touched.map((effect) => effect.from ?? from));
 }
 
-/** From when to when one of its effects held; `Infinity` where it outlasts the fault. */
+/** The period of one of the fault's effects. It ends at `Infinity` if the effect outlasts the fault. */
 export function heldDuring(
   band: Pick<FaultBand, "from" | "to">,
   { from = band.from, to = band.to, isForGood }: NodeEffect,
@@ -61,14 +61,14 @@ export function heldDuring(
   return { from, to: isForGood === true ? Number.POSITIVE_INFINITY : to };
 }
 
-/** `3.65 s to 7.24 s`; also when it was asked for, where it took hold later. */
+/** `3.65 s to 7.24 s`, plus the requested time if the fault took effect later. */
 export function formatTimes(band: FaultBand): string {
   const from = heldFrom(band);
   const asked = from === band.from ? "" : ` (asked for at ${formatMoment(band.from)})`;
   return `${formatMoment(from)}${asked} to ${formatMoment(band.to)}`;
 }
 
-/** The faults that were injected, in time order; skipped ones have no stretch of time. */
+/** The injected faults, in time order. Skipped faults have no band. */
 export function faultBands(faults: readonly FaultResult[], endNs: number): FaultBand[] {
   const bands: FaultBand[] = [];
   for (const fault of faults) {
@@ -102,7 +102,7 @@ function shapeOf({ detail }: FaultResult): string | null {
   return typeof shape === "string" ? shape : null;
 }
 
-/** Reads the declared effect; a record without one is read by the name of its fault. */
+/** Uses the declared effect, or failing that the fault's name. */
 function touchedNodes(fault: FaultResult): NodeEffect[] {
   const effect = fault.effect;
   if (effect === undefined) return fault.targets.flatMap((node) => byName(fault.fault, node));
@@ -120,7 +120,7 @@ function touchedNodes(fault: FaultResult): NodeEffect[] {
     ...ends(effect.reset).map((node) => touch(node, "reset", "had its connections reset")),
     ...(effect.retired ?? []).map((node) => ({
       ...touch(node, "retired", "was down for good"),
-      // One that cannot know what its disk has lost goes on until the heal.
+      // A node that cannot know what its disk lost keeps running until the heal.
       ...(effect.down?.includes(node) !== true &&
         fault.healedAt !== null && { from: fault.healedAt }),
       isForGood: true as const,
@@ -155,7 +155,7 @@ function ends(links: readonly LinkResult[] = []): string[] {
   return others(links.flatMap(({ from, to }) => [from, to]));
 }
 
-/** A node is isolated when it lost all others that any cut link mentions; else losses are named. */
+/** A node is isolated if it lost all other nodes that the cut links mention. Otherwise its lost peers are listed. */
 function cutNodes(links: readonly LinkResult[]): NodeEffect[] {
   const all = new Set(links.flatMap((link) => [link.from, link.to]));
   return [...all].sort(compareNodes).map((node) => {

@@ -12,24 +12,24 @@ export function livesOf(traces: Readonly<Record<string, Pick<NodeTrace, "lives">
   return Object.fromEntries(Object.entries(traces).map(([node, { lives }]) => [node, lives]));
 }
 
-/** What shows when a fault took hold of a node. */
+/** The evidence for when a fault took effect on a node. */
 export type Signs = {
   readonly table: OperationTable;
-  /** Nothing of a node that left no trace. */
+  /** Has no entry for a node without a trace. */
   readonly lives: Lives;
   readonly endNs: number;
 };
 
-/** A node that runs traces its status more often. */
+/** A running node traces its status more often than this. */
 const silentNs = 2e9;
-/** So long it takes at most until an engine has paused or killed what it was asked to. */
+/** The longest time that Docker takes to pause or kill a container. */
 export const holdsWithinNs = 0.5e9;
 
 /**
- * Faults as their nodes felt them. A node was down from the last line of one incarnation to the first of the
- * next, whatever was asked for: a crash point is armed before it is met, a full disk harms nobody before the
- * next write, and one that did no harm took nothing down. A pause leaves no line: until it takes hold a node
- * answers. Pure; where nothing shows it, a fault held from when it was asked for to its end.
+ * Adjusts faults to what their nodes experienced. A node was down from the last line of one incarnation to the first line of
+ * the next, whatever was requested: a crash point is armed before it is hit, and a full disk has no effect until the next
+ * write, if ever. A pause leaves no trace line, but the node responds until it takes effect. Without evidence, a fault lasts
+ * from its request to its end. Pure.
  */
 export function asFelt(bands: readonly FaultBand[], signs: Signs): FaultBand[] {
   let answers: Answers | null = null;
@@ -40,7 +40,7 @@ export function asFelt(bands: readonly FaultBand[], signs: Signs): FaultBand[] {
     if (state === "down" && lives.length > 0) {
       return timesDown(effect, band, silencesOf(lives, signs.endNs));
     }
-    // What a disk did to a node that left no trace, nobody knows.
+    // Without a trace, the effect of a disk fault on a node is unknown.
     if (state === "down" && band.kind === "disk") return [];
     if (state !== "down" && state !== "paused") return [effect];
     answers ??= answersOf(signs.table);
@@ -54,7 +54,7 @@ export function asFelt(bands: readonly FaultBand[], signs: Signs): FaultBand[] {
   }));
 }
 
-/** Between the incarnations of a node, and after the last one if it did not run to the end. */
+/** The gaps between a node's incarnations, and after the last incarnation if it ended before the run did. */
 function silencesOf(lives: readonly TimeWindow[], endNs: number): readonly TimeWindow[] {
   return lives.flatMap(({ to: from }, place) => {
     const to = lives[place + 1]?.from ?? Number.POSITIVE_INFINITY;
@@ -62,19 +62,19 @@ function silencesOf(lives: readonly TimeWindow[], endNs: number): readonly TimeW
   });
 }
 
-/** Whether a node that was to stay away went on: its disk had lost nothing. */
+/** Whether a node that was expected to stay down kept running, because its disk had lost nothing. */
 function isBack(lives: readonly TimeWindow[], { to }: FaultBand): boolean {
   return (lives.at(-1)?.to ?? 0) > to + holdsWithinNs;
 }
 
-/** Each time that a node was down while a fault lasted. */
+/** Each period in which a node was down during a fault. */
 function timesDown(
   effect: NodeEffect,
   band: FaultBand,
   silences: readonly TimeWindow[],
 ): readonly NodeEffect[] {
   const met = silences.filter(({ from, to }) => from < band.to && to > band.from);
-  // Of one that was killed shortly before the end no silence shows.
+  // A kill shortly before the end of the run leaves no visible gap.
   if (met.length === 0) return band.effective === true && band.kind !== "disk" ? [effect] : [];
   const isRetired = band.touched.some(
     ({ node, state }) => node === effect.node && state === "retired",
@@ -84,17 +84,17 @@ function timesDown(
     .map(({ from, to }) => ({
       ...effect,
       from: Math.max(from, band.from),
-      // One that was started and never wrote a line gave up: that is its own affair.
+      // A restarted node that never wrote a line failed by itself, which is not attributed to the fault.
       to: to === Number.POSITIVE_INFINITY ? band.to : to,
     }));
 }
 
-/** When each node, by its code, sent answers: ascending, nanoseconds. */
+/** The times of each node's responses, by the node's code, in ascending nanoseconds. */
 type Answers = ReadonlyMap<number, Float64Array>;
 
 const none = new Float64Array(0);
 
-/** In two passes over the rows, however many faults there were. */
+/** Takes two passes over the rows, regardless of the number of faults. */
 function answersOf(table: OperationTable): Answers {
   const { node, outcome, size } = table;
   const info = outcomes.indexOf("info");
@@ -117,8 +117,8 @@ function answersOf(table: OperationTable): Answers {
 }
 
 /**
- * The answer after which a node was silent for longest while it lasted; null where that was from its
- * beginning on, or where it was hardly ever silent.
+ * The time of the response that precedes a node's longest silence during the fault. Null if that silence began with the fault,
+ * or if the node was hardly silent.
  */
 function lastAnswer(answers: Float64Array, { from, to }: FaultBand): number | null {
   let [silentFrom, silentFor, previous] = [from, 0, from];

@@ -12,7 +12,7 @@ async function linesOf(t: Test, content: string | Buffer): Promise<string[]> {
   return lines;
 }
 
-t.test("every line is given once, wherever the chunks end", async (t) => {
+t.test("every line is delivered once, wherever the chunks end", async (t) => {
   const lines = Array.from({ length: 40_000 }, (_, line) => `${line} ${"ü".repeat(line % 97)}`);
   const text = lines.join("\n");
   t.ok((await linesOf(t, `${text}\n`)).join("\n") === text);
@@ -21,12 +21,12 @@ t.test("every line is given once, wherever the chunks end", async (t) => {
   t.same(await linesOf(t, "\n\na"), ["", "", "a"]);
 });
 
-t.test("a line longer than a chunk is whole", async (t) => {
+t.test("a line longer than a chunk is delivered whole", async (t) => {
   const long = "x".repeat(5 * 2 ** 20 + 1);
   t.ok((await linesOf(t, `a\n${long}\nb\n`)).join() === `a,${long},b`);
 });
 
-t.test("a line beyond all limits is left out, the next ones are not", async (t) => {
+t.test("an oversized line is skipped, and the following lines are not", async (t) => {
   const long = Buffer.alloc(18 * 2 ** 20, "x");
   t.same(await linesOf(t, Buffer.concat([Buffer.from("a\n"), long, Buffer.from("\nb")])), [
     "a",

@@ -2,13 +2,13 @@ import { open } from "node:fs/promises";
 import type { TakeLine } from "./byte-lines.ts";
 
 const chunkBytes = 2 ** 20;
-/** A longer line is none that a node wrote: it is left out. */
+/** A longer line cannot come from a node, and is skipped. */
 const lineBytesMax = 16 * 2 ** 20;
 const newline = 0x0a;
 
 /**
- * Gives the lines of a file one after the other, also one that does not end with LF. Never holds more of
- * the file than a chunk and a line, so that its size does not matter. Throws what the file system does.
+ * Passes each line of a file to `take`, including a last line without LF. Holds at most one chunk and one line in memory, so
+ * the file can have any size. Throws file system errors.
  */
 export async function eachLine(file: string, take: TakeLine): Promise<void> {
   const handle = await open(file);

@@ -2,10 +2,10 @@ import { isWithin, type TimeWindow } from "./anomaly-windows.ts";
 import { eachLineOf, type TakeLine } from "./byte-lines.ts";
 import type { Steps } from "./trace-scan.ts";
 
-/** A line of a node's log, or several that follow one stamp. */
+/** A line of a node's log, or several lines that share one timestamp. */
 export type LogLine = { readonly at: number; readonly text: string };
 
-/** What of a log lies in the windows, and how its lines came to their times. */
+/** The part of a log within the windows, and how its lines were aligned in time. */
 export type NodeLog = {
   readonly lines: readonly LogLine[];
   /** One of `alignments`. */
@@ -13,7 +13,7 @@ export type NodeLog = {
   readonly omitted: number;
 };
 
-/** How the times of a log were found, for the reader. */
+/** Explains to the reader how a log's times were aligned. */
 export const alignments = {
   run: "on the run's own clock",
   wall: "by the node's wall clock, which its trace ties to the run's to about a millisecond",
@@ -25,16 +25,16 @@ export const alignments = {
 export const logLinesMax = 3000;
 
 const runStamp = /^(-?\d{1,9}\.\d{3,9}) /;
-/** Go's `log` divides dates by slashes. */
+/** Go's `log` separates the parts of a date with slashes. */
 const wallStamp =
   /(\d{4})[-/](\d\d)[-/](\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d{1,9}))?\s?(Z|[+-]\d\d:?\d\d)?/;
-/** Where a stamp of a log in JSON may begin. */
+/** How far into a line a timestamp may start, as in JSON logs. */
 const stampWithinChars = 80;
 
 /** The wall clock of its node (`NodeTrace.wall`), and when the run began. */
 export type LogClock = { readonly wall: Steps; readonly startedMs: number };
 
-/** What `LogScan` makes of the text of a log. */
+/** Runs `LogScan` on the text of a log. */
 export function logLines(text: string, windows: readonly TimeWindow[], clock: LogClock): NodeLog {
   const scan = new LogScan(windows, clock);
   eachLineOf(text, scan.take);
@@ -42,10 +42,10 @@ export function logLines(text: string, windows: readonly TimeWindow[], clock: Lo
 }
 
 /**
- * The lines of a log in the windows, on the run's clock; takes the bytes of each.
+ * Collects the log lines within the windows, on the run's clock. It receives each line as bytes.
  *
- * Known stamps: seconds of the run (our own nodes), or a date and time (UTC unless they say otherwise)
- * near the beginning of the line. A line without one belongs to the line before.
+ * A timestamp is either seconds since the run began (built-in nodes), or a date and time near the start of the line (UTC by
+ * default). A line without a timestamp belongs to the previous line.
  */
 export class LogScan {
   readonly #windows: readonly TimeWindow[];
@@ -111,7 +111,7 @@ function stampOf(line: string, { wall, startedMs }: LogClock): Stamp | null {
   return { at: runTimeOf(wallMs, wall), rest: line, alignment: "wall" };
 }
 
-/** The moment at which the wall clock came closest to showing this: a lie may show a time twice. */
+/** The run time at which the wall clock was closest to `wallMs`. A skewed clock may show a time twice. */
 function runTimeOf(wallMs: number, { at, value }: Steps): number {
   let best = 0;
   let bestDistance = Number.POSITIVE_INFINITY;

@@ -1,13 +1,10 @@
 import { isWithin, type TimeWindow } from "./anomaly-windows.ts";
 import { behind, bytesOf, eachLineOf, numberAt, type TakeLine } from "./byte-lines.ts";
 
-/**
- * The messages between nodes around the anomaly, one row each, in the order in which they were sent.
- * Strings are positions in `dictionary`.
- */
+/** The messages between nodes around the anomaly, one per row, in send order. Strings are positions in `dictionary`. */
 export type Messages = {
   readonly windows: readonly TimeWindow[];
-  /** How many more there were in the windows, farther from the anomaly than those here. */
+  /** The number of messages in the windows that were dropped because they are further from the anomaly. */
   readonly omitted: number;
   readonly dictionary: readonly string[];
   readonly from: readonly number[];
@@ -26,8 +23,8 @@ export type Messages = {
 };
 
 /**
- * `lost`: the receiver recorded others after it was sent, and never this one. `unknown`: the receiver
- * recorded nothing from then on, or what it recorded of that time is gone. `copy`: it arrived before.
+ * `lost`: the receiver recorded later messages, but never this one. `unknown`: the receiver recorded nothing later, or its
+ * records of that time are gone. `copy`: the message had already arrived.
  */
 export const messageFates = ["arrived", "lost", "unknown", "copy"] as const;
 
@@ -51,18 +48,18 @@ type Row = {
   readonly fate: (typeof messageFates)[number];
 };
 
-/** What the file of one node says: its messages in the windows, and which time it covers. */
+/** The content of one node's file: its messages in the windows, and the period that it covers. */
 export type NodeLines = {
   readonly lines: readonly Line[];
   readonly firstNs: number;
   readonly lastNs: number;
 };
 
-/** An arrival may come long after its window: a pause or a clog keeps messages. */
+/** A message may arrive long after its window, because a pause or a clog holds messages. */
 const arrivalNs = 10e9;
 const lineStart = bytesOf('{"mono":');
 
-/** Reads a node's file (`messages/NODE.jsonl`) line by line: takes the bytes of each. */
+/** Reads a node's file (`messages/NODE.jsonl`), receiving each line as bytes. */
 export class MessageScan {
   readonly #windows: readonly TimeWindow[];
   readonly #lines: Line[] = [];
@@ -73,7 +70,7 @@ export class MessageScan {
     this.#windows = windows.map(({ from, to }) => ({ from, to: to + arrivalNs }));
   }
 
-  /** Most lines are in no window: they are not parsed. */
+  /** Most lines are outside all windows and are not parsed. */
   readonly take: TakeLine = (bytes, from, end) => {
     const mono = numberAt(bytes, behind(bytes, from, lineStart), end);
     if (Number.isNaN(mono)) return;
@@ -89,7 +86,7 @@ export class MessageScan {
   }
 }
 
-/** The same from the text of each node's file. */
+/** Builds the messages from the text of each node's file. */
 export function messagesIn(
   files: Readonly<Record<string, string>>,
   windows: readonly TimeWindow[],
@@ -103,10 +100,10 @@ export function messagesIn(
 }
 
 /**
- * Joins what both ends recorded, by node.
+ * Joins the records of senders and receivers, which are given by node.
  *
- * A message is here when its sending, or else its arrival, lies in a window. Of more than
- * `messagesMax` those closest to the middle of a window stay.
+ * A message is included if its send time, or failing that its arrival, is in a window. Above `messagesMax`, those closest to
+ * the middle of a window are kept.
  */
 export function joinMessages(
   byNode: Readonly<Record<string, NodeLines>>,
@@ -214,7 +211,7 @@ function columnsOf(rows: readonly Row[]): Omit<Messages, "windows" | "omitted"> 
   };
 }
 
-/** The sender's has all the fields. */
+/** The sender's record has all the fields. */
 function lineOf({ send, recv }: Row): Readonly<Record<string, unknown>> {
   return send ?? recv ?? {};
 }

@@ -4,14 +4,14 @@ import { type FaultBand, heldDuring, type NodeEffect } from "./fault-bands.ts";
 import type { Lives } from "./fault-holds.ts";
 import type { ReportedRole, ReportedRoles } from "./reported-roles.ts";
 
-/** What a node was over time, for one row of the timeline. */
+/** A node's roles and states over time, for one row of the timeline. */
 export type NodeLane = {
   readonly node: string;
   readonly roles: readonly RoleSpan[];
   readonly states: readonly StateSpan[];
-  /** From when on there was no such node any more, to the end of the run. */
+  /** The time from which the node no longer existed for the rest of the run. */
   readonly goneFrom: number | null;
-  /** What the node said of itself now and then, in time order. */
+  /** The commit indexes that the node reported periodically, in time order. */
   readonly commits: readonly { readonly at: number; readonly commitIndex: number }[];
 };
 
@@ -26,13 +26,13 @@ export type RoleSpan = {
 export type StateSpan = {
   readonly from: number;
   readonly to: number;
-  /** `exited`: it ended by itself and was not seen again. */
+  /** `exited`: the node exited unexpectedly and was not seen again. */
   readonly state: NodeEffect["state"] | "exited";
-  /** `id` of the fault; empty where none did it. */
+  /** The fault's `id`, or empty if no fault caused the state. */
   readonly fault: string;
 };
 
-/** One lane a node: roles from its trace or else from its status reports, states from what the faults did to it. */
+/** Builds one lane per node. Roles come from its trace or its status reports, and states come from the faults. */
 export function nodeLanes(
   nodes: readonly string[],
   trace: Readonly<Record<string, readonly TraceLine[]>>,
@@ -54,7 +54,7 @@ export function nodeLanes(
     const exitAt = lastExitOf(node, checks, seenAt);
     const retiredAt = known.find(({ state }) => state === "retired")?.from ?? null;
     const goneFrom = exitAt ?? retiredAt;
-    // What was done to a node that is gone was done to nobody.
+    // Faults on a node that is gone have no effect.
     const states = goneFrom === null ? known : known.filter(({ from }) => from <= goneFrom);
     const ended = exitAt === null ? states : endedAt(exitAt, states, endNs);
     const traced = rolesOf(lines, ended, endNs);
@@ -63,7 +63,7 @@ export function nodeLanes(
   });
 }
 
-/** When a node ended by itself, if it gave no sign of life after that. */
+/** When a node exited unexpectedly, if it showed no sign of life afterwards. */
 function lastExitOf(
   node: string,
   checks: readonly CheckerResult[],
@@ -88,10 +88,7 @@ function statesOf(node: string, bands: readonly FaultBand[], endNs: number): Sta
   );
 }
 
-/**
- * Between two of its incarnations a node was down, whether a fault did it or not: it ended by itself, or was
- * stopped while others had to serve.
- */
+/** A node is down between two incarnations even without a fault: it crashed, or was stopped while others had to serve. */
 function unasked(lives: readonly TimeWindow[], asked: readonly StateSpan[]): StateSpan[] {
   const downs = asked.filter(({ state }) => state === "down");
   return lives.slice(1).flatMap(({ from: to }, place) => {
@@ -160,7 +157,7 @@ function reportedSpans(
   });
 }
 
-/** What a role is called in a lane. */
+/** The display name of a role in a lane. */
 export function roleName({ role }: Pick<RoleSpan, "role">): string {
   return role === "unknown" ? "no response" : role;
 }

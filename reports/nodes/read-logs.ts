@@ -25,7 +25,7 @@ export async function readLogs(
   };
 }
 
-/** A long log keeps its end and its first line, in which a driver says whether it clipped the file too. */
+/** For a long log, keeps the end and the first line, in which a driver says whether it also clipped the file. */
 async function readLog(file: string): Promise<{ text: string; omitted: number }> {
   const handle = await open(file);
   try {

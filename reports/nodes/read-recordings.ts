@@ -42,7 +42,7 @@ export async function readInside(
   return { trace, around: { traces, windows, messages: joinMessages(messages, windows), logs } };
 }
 
-/** The trace of each node, as far as it tells of the node as a whole; none where the nodes left no trace. */
+/** Reads the run-wide parts of each node's trace. Empty if the nodes left no traces. */
 export async function readTraces(folder: string): Promise<Around["traces"]> {
   return readEach(join(folder, "trace"), ".jsonl", (file) => scanned(file, new TraceScan([], 1)));
 }
@@ -65,18 +65,18 @@ export async function readReportedRoles(history: string): Promise<ReportedRoles>
 
 type LineScan<T> = { readonly take: TakeLine; readonly result: () => T };
 
-/** Line by line: of a long run a file may be larger than any text can be. */
+/** Reads line by line, because the file of a long run may exceed the maximum string length. */
 async function scanned<T>(file: string, scan: LineScan<T>): Promise<T> {
   await eachLine(file, scan.take);
   return scan.result();
 }
 
-/** What of each trace is drawn or told. */
+/** The lines of each trace that the report uses. */
 export function linesOf(traces: Around["traces"]): RunFiles["trace"] {
   return Object.fromEntries(Object.entries(traces).map(([node, { lines }]) => [node, lines]));
 }
 
-/** What `read` makes of each file with this ending, by its name without it; of no folder nothing. */
+/** Applies `read` to each file with this suffix, keyed by its name without the suffix. Empty for a missing folder. */
 export async function readEach<T>(
   folder: string,
   extension: string,

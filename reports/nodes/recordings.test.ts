@@ -10,7 +10,7 @@ const files = syntheticRun({ verdict: "invalid", operations: 4000 });
 const inside = insideOf(files);
 const second = 1e9;
 
-t.test("what is packed is what is unpacked", async (t) => {
+t.test("packing and unpacking round-trips", async (t) => {
   t.same(unpackInside(packInside(inside)), inside);
   t.ok(packInside(insideOf(hostileRun())).includes("harmed"), "hostile text travels as it is");
 });
@@ -32,13 +32,13 @@ t.test("messages to an isolated node are lost, and others arrive", async (t) => 
   t.ok(lost > 10 && lost < messages.fate.length / 2, `${lost} of ${messages.fate.length}`);
 });
 
-t.test("the clock of a node is told by its distance from the others'", async (t) => {
+t.test("a node's clock is reported as its offset from the other nodes' clocks", async (t) => {
   const n4 = inside.nodes.find(({ node }) => node === "n4");
   t.equal(valueAt(n4?.clockOffset ?? { at: [], value: [] }, 5 * second), 0);
   t.equal(valueAt(n4?.clockOffset ?? { at: [], value: [] }, 13 * second), -30_000);
 });
 
-t.test("a value holds from its moment to the next", async (t) => {
+t.test("a value holds from its time until the next value", async (t) => {
   const steps = { at: [10, 20], value: [1, 2] };
   t.same(
     [9, 10, 19, 20, 99].map((ns) => valueAt(steps, ns)),
@@ -46,7 +46,7 @@ t.test("a value holds from its moment to the next", async (t) => {
   );
 });
 
-t.test("faults, operations, traces and logs stand in one order of time", async (t) => {
+t.test("faults, operations, traces and logs are merged in time order", async (t) => {
   const { bands, focuses } = viewModel(files);
   const entries = logEntries(inside, bands, focuses);
 
@@ -59,7 +59,7 @@ t.test("faults, operations, traces and logs stand in one order of time", async (
   t.equal(entries.filter(({ operation }) => operation === culprit).length, 2, "call and return");
 });
 
-t.test("lines are found by node and text; replication only when it is asked for", async (t) => {
+t.test("lines are filtered by node and text, and replication is hidden by default", async (t) => {
   const { bands, focuses } = viewModel(files);
   const entries = logEntries(inside, bands, focuses);
   const all = { nodes: null, text: "", hasRoutine: true };

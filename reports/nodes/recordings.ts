@@ -8,10 +8,10 @@ import type { NodeLog } from "./log-lines.ts";
 import type { Messages } from "./messages.ts";
 import type { NodeTrace, Steps } from "./trace-scan.ts";
 
-/** What went on inside the nodes: a part of the page that is read after its first paint. */
+/** The nodes' internal activity. The page loads this part after its first paint. */
 export type Inside = {
   readonly nodes: readonly InsideNode[];
-  /** Where messages, trace lines and log lines are shown; empty without an anomaly. */
+  /** The periods for which messages, trace lines and log lines are shown. Empty without an anomaly. */
   readonly windows: readonly TimeWindow[];
   readonly messages: Messages;
 };
@@ -20,7 +20,7 @@ export type InsideNode = {
   readonly node: string;
   readonly commitIndex: Steps;
   readonly lastLogIndex: Steps;
-  /** Milliseconds by which its wall clock was ahead of the others' at their first words. */
+  /** How many milliseconds the node's wall clock was ahead of the others, taking their first records as the baseline. */
   readonly clockOffset: Steps;
   /** Its trace in the windows. */
   readonly events: readonly NodeEvent[];
@@ -29,14 +29,14 @@ export type InsideNode = {
   readonly log: NodeLog;
 };
 
-/** A line of a trace for a reader. */
+/** A trace line formatted for display. */
 export type NodeEvent = { readonly at: number; readonly kind: string; readonly text: string };
 
 const noSteps: Steps = { at: [], value: [] };
 const noLog: NodeLog = { lines: [], alignment: "absent", omitted: 0 };
 const fieldCharsMax = 60;
 
-/** Pure. One node each of the result, in its order. */
+/** Returns one entry per node of the result, in the same order. Pure. */
 export function insideOf(files: Pick<RunFiles, "result" | "around">): Inside {
   const { result, around } = files;
   const { traces } = around;
@@ -60,7 +60,7 @@ export function insideOf(files: Pick<RunFiles, "result" | "around">): Inside {
   };
 }
 
-/** Digests and the fields that all lines have say nothing to a reader. */
+/** Digests and the fields common to all lines do not help a reader. */
 const leftOut: ReadonlySet<string> = new Set(
   ["mono", "wall", "node", "inc", "seq", "kind", "hash", "hashes", "replies"], //
 );
@@ -82,7 +82,7 @@ function round(ms: number): number {
   return Math.round(ms * 10) / 10;
 }
 
-/** As JSON text in which times are differences, because these deflate far better. */
+/** Serializes to JSON with delta-encoded times, which deflate much better. */
 export function packInside(inside: Inside): string {
   const { nodes, messages } = inside;
   return JSON.stringify({
@@ -134,15 +134,15 @@ export function valueAt({ at, value }: Steps, ns: number): number | null {
   return value[position] ?? null;
 }
 
-/** Position of the first entry beyond `ns` in ascending times; their count if there is none. */
+/** The index of the first time after `ns` in ascending times, or their count if there is none. */
 export function firstAfter(at: readonly number[], ns: number): number {
   return firstPlace(at.length, (place) => (at[place] as number) > ns);
 }
 
-/** Smaller differences between clocks are those of reading them. */
+/** Smaller differences between clocks are measurement noise. */
 const clockNoiseMs = 20;
 
-/** What a node's trace says of a moment, beside its role: a line each. */
+/** Display lines for what a node's trace shows at a time, other than its role. */
 export function insideLines(inside: Inside | null, node: string, ns: number): string[] {
   const of = inside?.nodes.find((one) => one.node === node);
   if (of === undefined) return [];

@@ -76,7 +76,7 @@ t.test("a leader that responds again is a change only if another took over", asy
   t.same(times([...silence, role(20, "n2", "leader")]), [0, 20, 30]);
 });
 
-t.test("the sentence gives the role that the serving node had reported", async (t) => {
+t.test("the summary gives the role that the serving node had reported", async (t) => {
   const sentence = (...roles: Op[]) => sentenceFor({ ...pieces, ops: [...roles, ...ops] });
   const n2 = role(second, "n2", "leader", 4);
   t.match(sentence(n2), /; n2 had last reported the role leader \(term 4\)\.$/);

@@ -12,7 +12,7 @@ function text(lines: readonly object[]): string {
     .join("");
 }
 
-t.test("lines that lanes are drawn from are all kept, others only in the windows", async (t) => {
+t.test("all lines needed for lanes are kept, and other lines only in the windows", async (t) => {
   const lines = [
     { mono: 0, kind: "start", lastLogIndex: 0 },
     { mono: 1 * second, kind: "vote", term: 1 },
@@ -31,7 +31,7 @@ t.test("lines that lanes are drawn from are all kept, others only in the windows
   t.equal(window.length, 1);
 });
 
-t.test("what changes all the time is sampled, in a window it is not", async (t) => {
+t.test("frequently changing values are sampled, except within a window", async (t) => {
   const lines = Array.from({ length: 20_000 }, (_, index) => ({
     mono: index * 1e6,
     kind: "commit",
@@ -77,7 +77,7 @@ t.test("a node lives from the start of an incarnation to its last line", async (
   t.same(scanTrace("", [], 100).lives, []);
 });
 
-t.test("a wall clock that jumps is seen at the line where it did", async (t) => {
+t.test("a wall clock jump is detected at the line where it happened", async (t) => {
   const wallOf = (ms: number) => 5000 + ms - (ms >= 500 ? 90_000 : 0);
   const lines = Array.from({ length: 1000 }, (_, ms) => ({
     mono: ms * 1e6,
@@ -114,7 +114,7 @@ t.test("a window of very many lines keeps a part and counts the rest", async (t)
   t.same([window.length, omitted], [windowLinesMax, 7]);
 });
 
-t.test("of a leader, the first commit that covers an entry of its own term is kept", async (t) => {
+t.test("a leader's first commit that covers an entry of its own term is kept", async (t) => {
   const lines = [
     { mono: 1 * second, kind: "commit", term: 1, index: 3 },
     { mono: 2 * second, kind: "role", role: "leader", term: 2 },

@@ -5,11 +5,11 @@ import { behind, bytesOf, eachLineOf, numberAt, type TakeLine } from "./byte-lin
 /** A value over time: `value[i]` holds from `at[i]` (nanoseconds, ascending) to the next one. */
 export type Steps = { readonly at: readonly number[]; readonly value: readonly number[] };
 
-/** What the page shows of the trace of one node. */
+/** The parts of one node's trace that the page shows. */
 export type NodeTrace = {
   /**
-   * Kinds that lanes are drawn from and that tell of a node as a whole: `role`, `start`, `status`,
-   * `snapshot`; and of each time that it led, the first `commit` that covers an entry of its own term.
+   * The lines that lanes need and that describe the node as a whole: `role`, `start`, `status` and `snapshot`. For each term
+   * that the node led, also the first `commit` that covers an entry of that term.
    */
   readonly lines: readonly TraceLine[];
   /** From the first to the last line of each of its incarnations, in order. */
@@ -17,28 +17,28 @@ export type NodeTrace = {
   readonly commitIndex: Steps;
   /** Where its log ends. */
   readonly lastLogIndex: Steps;
-  /** Milliseconds since 1970 that its wall clock showed, less the run's time: constant if it is true. */
+  /** The node's wall clock in milliseconds since 1970, minus the run time. It is constant unless the clock is skewed. */
   readonly wall: Steps;
   /** All its lines in the windows, in order, at most `windowLinesMax`. */
   readonly window: readonly TraceLine[];
   /** How many more there were in the windows. */
   readonly omitted: number;
-  /** Lines that look whole, and those that are none of a trace, as torn ones. */
+  /** The numbers of lines that look intact and of invalid lines, such as torn lines. */
   readonly linesRead: number;
   readonly unreadable: number;
 };
 
 const linesMax = 20_000;
 export const windowLinesMax = 3000;
-/** Samples a run, of what changes all the time; in the windows all of it is kept. */
+/** The number of samples per run for frequently changing values. Within the windows, every value is kept. */
 const samplesMax = 3000;
 const wallSamplesMax = 1000;
-/** A wall clock that moved by more than this is sampled at once, milliseconds. */
+/** A wall clock jump larger than this is sampled immediately. */
 const wallJumpMs = 20;
 
 const drawnKinds: ReadonlySet<string> = new Set(["role", "start", "status", "snapshot"]);
 const logKinds: ReadonlySet<string> = new Set(["append", "truncate", "snapshot", "start"]);
-/** All others are read in the windows only. */
+/** All other kinds are read only within the windows. */
 const readKinds = ["commit", ...new Set([...drawnKinds, ...logKinds])].map(
   (kind) => [kind, bytesOf(`${kind}"`)] as const,
 );
@@ -57,7 +57,7 @@ export function scanTrace(text: string, windows: readonly TimeWindow[], endNs: n
   return scan.result();
 }
 
-/** The same line by line: takes the bytes of each. */
+/** Like `scanTrace`, but receives each line as bytes. */
 export class TraceScan {
   readonly #windows: readonly TimeWindow[];
   readonly #lines: TraceLine[] = [];
@@ -70,7 +70,7 @@ export class TraceScan {
   #life: TimeWindow | null = null;
   #linesRead = 0;
   #unreadable = 0;
-  /** While it leads and has committed nothing of its own term; `first`: the first entry of that term. */
+  /** Set while the node leads and has committed nothing in its own term. `first` is the first entry of that term. */
   #fresh: { readonly term: unknown; readonly first: number } | null = null;
 
   constructor(windows: readonly TimeWindow[], endNs: number) {
@@ -80,7 +80,7 @@ export class TraceScan {
     this.#wall = new Sampler(endNs / wallSamplesMax, wallJumpMs);
   }
 
-  /** Parses only what is kept: of a long trace that is little. */
+  /** Parses only the lines that it keeps, which are a small part of a long trace. */
   readonly take: TakeLine = (bytes, from, end) => {
     const mono = numberAt(bytes, behind(bytes, from, lineStart), end);
     if (Number.isNaN(mono) || bytes[end - 1] !== closing) {
@@ -145,7 +145,7 @@ export class TraceScan {
     if (!logKinds.has(kind)) return;
     const last = kind === "truncate" && typeof index === "number" ? index - 1 : index;
     const end = lastLogIndex ?? last;
-    // A truncated log is short for a moment only: what follows must not hide it.
+    // A truncated log is short only briefly, so later appends must not hide the truncation.
     const isForced = isInWindow || kind !== "append";
     if (typeof end === "number") this.#lastLogIndex.add(mono, end, isForced);
   }
@@ -165,7 +165,7 @@ export class TraceScan {
   }
 }
 
-/** Keeps one value each so many nanoseconds, and those that must be kept. */
+/** Keeps one value per interval, plus any forced values. */
 class Sampler {
   readonly steps: { readonly at: number[]; readonly value: number[] } = { at: [], value: [] };
   readonly #everyNs: number;
@@ -190,7 +190,7 @@ class Sampler {
   }
 }
 
-/** Quotes inside of a JSON text are escaped, hence this can only be the name. */
+/** Quotes inside JSON strings are escaped, so this can match only the field name. */
 function kindIn(bytes: Buffer, from: number, end: number): string {
   for (let at = from; at < end; at++) {
     if (bytes[at] !== quote || bytes[at + 1] !== kindStart[1]) continue;

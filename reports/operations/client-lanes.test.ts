@@ -3,7 +3,7 @@ import { syntheticRun } from "../testing/synthetic-run.ts";
 import { tableOf } from "./table-builder.ts";
 
 t.test(
-  "operations of one lane never overlap, and a retired process' lane is used again",
+  "operations of one lane never overlap, and a retired process's lane is reused",
   async (t) => {
     const { table } = syntheticRun({ verdict: "valid", operations: 3000 });
     const rows: number[] = [];
@@ -24,7 +24,7 @@ t.test(
   },
 );
 
-t.test("a process that was never answered keeps its lane to the end", async (t) => {
+t.test("a process whose operation never completed keeps its lane to the end", async (t) => {
   const { lane, laneCount } = tableOf([
     { index: 0, time: 10, process: 0, type: "invoke", f: "get" },
     { index: 1, time: 20, process: 1, type: "invoke", f: "get" },
@@ -36,7 +36,7 @@ t.test("a process that was never answered keeps its lane to the end", async (t) 
 });
 
 t.test(
-  "lives of no length that begin together have lanes of their own or one after the other",
+  "a zero-length process and another that starts at the same instant get separate lanes",
   async (t) => {
     const { lane } = tableOf([
       { index: 0, time: 5, process: 1, type: "invoke", f: "get" },

@@ -7,7 +7,7 @@ import type { OperationColumns } from "./operation-columns.ts";
  * thread whose process was retired after `info` thus continues on its lane under the new process.
  */
 export function layLanes(columns: Pick<OperationColumns, "process" | "call" | "took">): {
-  /** Of each row. */
+  /** The lane of each row. */
   readonly lane: Int32Array;
   readonly laneCount: number;
 } {
@@ -15,7 +15,7 @@ export function layLanes(columns: Pick<OperationColumns, "process" | "call" | "t
   const byStart = from.map((_, place) => place).sort((a, b) => at(from, a) - at(from, b));
   const byEnd = until.map((_, place) => place).sort((a, b) => at(until, a) - at(until, b));
   const laneOf = new Int32Array(from.length).fill(-1);
-  /** Descending: the lowest is taken from the end. */
+  /** Sorted in descending order, so that `pop` returns the lowest lane. */
   const free: number[] = [];
   let ended = 0;
   let laneCount = 0;
@@ -23,7 +23,7 @@ export function layLanes(columns: Pick<OperationColumns, "process" | "call" | "t
     for (; ended < byEnd.length; ended++) {
       const over = byEnd[ended] as number;
       const lane = laneOf[over] as number;
-      // A life of no length may end where this one begins, and not have begun yet.
+      // A zero-length lifetime may end where this one begins without having been assigned a lane yet.
       if (at(until, over) > at(from, place) || lane === -1) break;
       insertDescending(free, lane);
     }
@@ -32,7 +32,7 @@ export function layLanes(columns: Pick<OperationColumns, "process" | "call" | "t
   return { lane: places.map((place) => laneOf[place] as number), laneCount };
 }
 
-/** When each process calls first and returns last; `places` tells each row which of these it is of. */
+/** Each process's first call and last return. `places` maps each row to its process's entry. */
 function lifetimesOf({ process, call, took }: Pick<OperationColumns, "process" | "call" | "took">) {
   const placeOf = new Map<number, number>();
   const places = new Int32Array(process.length);

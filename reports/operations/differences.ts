@@ -1,9 +1,9 @@
-/** Each value less the one before it; the first as it is. */
+/** Delta-encodes the values. The first value is unchanged. */
 export function differences(values: ArrayLike<number>): number[] {
   return Array.from(values, (value, place) => value - (values[place - 1] ?? 0));
 }
 
-/** The values that these differences were made of. */
+/** The inverse of `differences`. */
 export function sums(steps: readonly number[]): number[] {
   let sum = 0;
   return steps.map((step) => {

@@ -11,7 +11,7 @@ type TimeColumn = "call" | "took";
 type IntColumn = "index" | "process" | "f" | "key" | "node" | "error" | ValueColumn;
 type ValueColumn = "inputA" | "inputB" | "outputA" | "outputB";
 
-/** Columns with room for so many rows. */
+/** Allocates columns with a capacity of `rows`. */
 export function allocate(rows: number): GrowingColumns {
   return {
     index: new Int32Array(rows),
@@ -32,7 +32,7 @@ export function allocate(rows: number): GrowingColumns {
   };
 }
 
-/** The same rows with twice the room. */
+/** Copies the columns with twice the capacity. */
 export function enlarge(columns: GrowingColumns): GrowingColumns {
   const larger = allocate(columns.index.length * 2);
   for (const name of Object.keys(columns) as (keyof GrowingColumns)[]) {
@@ -51,7 +51,7 @@ export function valuesOf(
   return { form: form.subarray(0, size), a: a.subarray(0, size), b: b.subarray(0, size) };
 }
 
-/** Journal order is call order, unless time ran backwards in a damaged history: then rows are sorted. */
+/** Journal order is call order, unless time ran backwards in a damaged history. In that case, the rows are sorted. */
 export function inCallOrder(columns: OperationColumns): OperationColumns {
   const { call } = columns;
   if (isAscending(call)) return columns;

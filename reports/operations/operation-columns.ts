@@ -1,6 +1,6 @@
 import type { Texts, ValueColumns } from "./value-columns.ts";
 
-/** What a table is made of: one entry a row in each column, rows in call order. */
+/** The columns of a table, each with one entry per row. Rows are in call order. */
 export type OperationColumns = {
   /** `index` of the invocation. */
   readonly index: Int32Array;

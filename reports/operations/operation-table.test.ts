@@ -40,7 +40,7 @@ t.test("time and indices that run backwards still give rows in call order", asyn
   );
 });
 
-t.test("rows of a stretch of time are found by their calls", async (t) => {
+t.test("rows in a time range are found by their call times", async (t) => {
   const calls = [10, 20, 20, 30];
   const ops = calls.map((time, index) => {
     return { index, time, process: index, type: "invoke", f: "get" } as const;
@@ -52,11 +52,11 @@ t.test("rows of a stretch of time are found by their calls", async (t) => {
   );
 });
 
-t.test("values are taken apart by the codes of porcupine-ts", async (t) => {
+t.test("values are split using the codes of porcupine-ts", async (t) => {
   t.same(valueForms, forms);
 });
 
-t.test("operations survive the way into the page and back", async (t) => {
+t.test("operations survive packing into the page and unpacking", async (t) => {
   const { table } = syntheticRun({ verdict: "invalid", operations: 500 });
   const back = unpackTable(packTable(table));
   t.same(rowsOf(back), rowsOf(table));
@@ -64,7 +64,7 @@ t.test("operations survive the way into the page and back", async (t) => {
   t.equal(unpackTable(packTable(tableOf([]))).size, 0);
 });
 
-t.test("any values, times and names survive it", async (t) => {
+t.test("arbitrary values, times and names survive packing", async (t) => {
   const time = fc.oneof(fc.nat(), fc.maxSafeNat());
   const value = fc.oneof(
     fc.constant(undefined),
@@ -97,7 +97,7 @@ t.test("any values, times and names survive it", async (t) => {
   );
 });
 
-/** An absent value is absent, and no null, in the table. */
+/** The table represents a missing value as absent, not as null. */
 function noNull(...given: readonly unknown[]) {
   return (value: unknown, place: number) => (given[place] === undefined ? undefined : value);
 }

@@ -4,10 +4,7 @@ import { type LaidOperation, outcomes } from "./operation.ts";
 import type { OperationColumns } from "./operation-columns.ts";
 import { type Texts, type ValueColumns, valueAt } from "./value-columns.ts";
 
-/**
- * The operations of a run in columns, rows in call order: no object for any of them until it is asked
- * for. Never changed once it is made.
- */
+/** A run's operations, stored in columns with rows in call order. Objects are created only on request. Immutable. */
 export class OperationTable implements OperationColumns {
   readonly size: number;
   readonly index: Int32Array;
@@ -23,11 +20,11 @@ export class OperationTable implements OperationColumns {
   readonly output: ValueColumns;
   readonly dictionary: readonly string[];
   readonly texts: Texts;
-  /** The lane that each is drawn on: those of one lane never overlap. */
+  /** The timeline lane of each row. Operations in one lane never overlap. */
   readonly lane: Int32Array;
   readonly laneCount: number;
   #laneRows: readonly Int32Array[] | undefined;
-  /** Null where the column itself can be searched. */
+  /** Null if the column itself is sorted and can be searched. */
   #rowByIndex: ReadonlyMap<number, number> | null | undefined;
   #codes: ReadonlyMap<string, number> | undefined;
 
@@ -51,7 +48,7 @@ export class OperationTable implements OperationColumns {
     this.laneCount = laneCount;
   }
 
-  /** The operation of a row, 0 to `size` - 1, as an object of its own. Throws `RangeError` beyond. */
+  /** Returns a new object for a row from 0 to `size` - 1. Throws `RangeError` for other rows. */
   at(row: number): LaidOperation {
     const call = this.call[row];
     const took = this.took[row];
@@ -76,7 +73,7 @@ export class OperationTable implements OperationColumns {
 
   /** The row of the invocation with this `index`, or -1. */
   rowOf(index: number): number {
-    // Once: null is an answer too.
+    // Compute only once, because null is a valid cached result.
     if (this.#rowByIndex === undefined) {
       this.#rowByIndex = isAscending(this.index) ? null : placesOf(this.index);
     }
@@ -102,19 +99,19 @@ export class OperationTable implements OperationColumns {
     return firstPlace(this.size, (row) => (this.call[row] as number) >= ns);
   }
 
-  /** The rows of a lane, ascending; empty for a lane that there is not. */
+  /** The rows of a lane in ascending order. Empty for a lane that does not exist. */
   laneRows(lane: number): Int32Array {
     this.#laneRows ??= groupByLane(this.lane, this.laneCount);
     return this.#laneRows[lane] ?? new Int32Array(0);
   }
 
-  /** Position of a text in `dictionary`, -1 when no operation has it. */
+  /** The position of a string in `dictionary`, or -1 if no operation has it. */
   codeOf(text: string): number {
     this.#codes ??= placesOf(this.dictionary);
     return this.#codes.get(text) ?? -1;
   }
 
-  /** The texts of a column of codes, each once, in the order of people: k2 before k10. */
+  /** The distinct strings of a coded column, in natural order (k2 before k10). */
   words(column: Int32Array): string[] {
     const { compare } = new Intl.Collator("en", { numeric: true });
     return [...new Set(column)].flatMap((code) => this.word(code) ?? []).sort(compare);
@@ -140,7 +137,7 @@ function groupByLane(lane: Int32Array, laneCount: number): Int32Array[] {
   return rows;
 }
 
-/** Only a damaged history has indices that do not rise. */
+/** Only a damaged history has indices that are not ascending. */
 function isAscending(column: Int32Array): boolean {
   for (let row = 1; row < column.length; row++) {
     if ((column[row] as number) <= (column[row - 1] as number)) return false;
@@ -148,7 +145,7 @@ function isAscending(column: Int32Array): boolean {
   return true;
 }
 
-/** Where each item stands; of equal ones the first counts. */
+/** Maps each item to the position of its first occurrence. */
 function placesOf<T>(items: Iterable<T>): ReadonlyMap<T, number> {
   const places = new Map<T, number>();
   let place = 0;

@@ -1,4 +1,4 @@
-/** An invocation with what became of it, as the page shows it. */
+/** An invocation with its outcome, as the page shows it. */
 export type PairedOperation = {
   /** `index` of the invocation: its name in the report (`#op=1234`). */
   readonly index: number;
@@ -19,9 +19,9 @@ export type PairedOperation = {
   readonly return: number | null;
 };
 
-/** An operation and the lane that it is drawn on. */
+/** An operation with its timeline lane. */
 export type LaidOperation = PairedOperation & { readonly lane: number };
 
-/** By their codes in the column `outcome`. */
+/** Indexed by the codes in the `outcome` column. */
 export const outcomes = ["ok", "fail", "info"] as const;
 export type Outcome = (typeof outcomes)[number];

@@ -17,12 +17,12 @@ type Packed = {
 
 type PackedValues = { readonly [Name in keyof ValueColumns]: number[] };
 
-/** A table as JSON text: a list for each column. What rises is kept as differences, because these deflate far better. */
+/** Serializes a table as JSON with one list per column. Ascending columns are delta-encoded, which deflates much better. */
 export function packTable(table: OperationColumns): string {
   const { index, process, outcome, f, key, node, error, call, took, dictionary, texts } = table;
   const packed: Packed = {
     index: differences(index),
-    // Whole nanoseconds: differences of others do not add up to what they were.
+    // Round to whole nanoseconds, because fractional deltas would not sum back exactly.
     call: differences(call.map(Math.round)),
     took: Array.from(took.map(Math.round)),
     ...{ process: [...process], outcome: [...outcome], f: [...f], key: [...key] },
@@ -34,7 +34,7 @@ export function packTable(table: OperationColumns): string {
   return JSON.stringify(packed);
 }
 
-/** The table that was packed. */
+/** The inverse of `packTable`. */
 export function unpackTable(text: string): OperationTable {
   const packed = JSON.parse(text) as Packed;
   const { texts } = packed;

@@ -19,12 +19,12 @@ function textOf(ops: readonly Op[]): string[] {
   return ops.map(formatOp);
 }
 
-t.test("a file gives the table of its ops", async (t) => {
+t.test("a history file is read into a table of its operations", async (t) => {
   const { ops, table } = syntheticRun({ verdict: "invalid", operations: 2000 });
   t.same(rowsOf(await readTable(await written(t, textOf(ops)))), rowsOf(table));
 });
 
-t.test("no operation, one operation, and a torn last line", async (t) => {
+t.test("an empty history, a single operation and a torn last line are read", async (t) => {
   t.equal((await readTable(await written(t, []))).size, 0);
   const invoke = { index: 0, time: 5, process: 0, type: "invoke", f: "get", key: "k" } as const;
   const torn = '{"index":1,"time":9,"process":0,"type":"ok","f":"get","val';
@@ -39,7 +39,7 @@ t.test("no operation, one operation, and a torn last line", async (t) => {
   }
 });
 
-t.test("what no client could have recorded is looked at all the same", async (t) => {
+t.test("a history that no client could have recorded is still readable", async (t) => {
   const ops: Op[] = [
     { index: 0, time: 5, process: 0, type: "ok", f: "get", value: 1 },
     { index: 1, time: 6, process: 0, type: "invoke", f: "get" },
@@ -69,7 +69,7 @@ t.test("many different errors all keep their text", async (t) => {
   t.equal(table.at(299).error, "refused by port 299");
 });
 
-t.test("a value of a megabyte and ten thousand keys", async (t) => {
+t.test("a one-megabyte value and ten thousand keys are read", async (t) => {
   const large = "x".repeat(2 ** 20);
   const ops = Array.from({ length: 10_000 }, (_, index): Op => {
     const value = index === 77 ? large : index;
@@ -88,7 +88,7 @@ t.test("a value of a megabyte and ten thousand keys", async (t) => {
   t.equal(table.at(9_999).key, "k9999");
 });
 
-t.test("a line that is no op is named, a missing file too", async (t) => {
+t.test("an invalid line and a missing file are reported", async (t) => {
   const nonsense = readTable(await written(t, ["nonsense", ...textOf([])]));
   await t.rejects(nonsense, { code: "E_HISTORY", message: /line 2/ });
   await t.rejects(readTable(await written(t, ['{"index":0}'])), { code: "E_HISTORY" });

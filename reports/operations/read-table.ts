@@ -4,15 +4,15 @@ import type { OperationTable } from "./operation-table.ts";
 import { TableBuilder } from "./table-builder.ts";
 
 const chunkBytes = 2 ** 20;
-/** What the reader of porcupine-ts puts texts of errors together as when there are too many. */
+/** The placeholder that the porcupine-ts reader uses when there are too many distinct errors. */
 const anotherError = "(another error)";
 
 /**
- * Reads the operations of a history file, chunk by chunk, straight into columns.
+ * Reads a history file in chunks, directly into columns.
  *
- * A torn last line is left out. What no single-threaded clients could have recorded is read once more,
- * line by line and paired tolerantly: it cannot be judged, but it can be looked at. Throws `HistoryError`
- * with the line for a line that is no op, and the error of the file system.
+ * A torn last line is skipped. A history that single-threaded clients could not have recorded is read again line by line and
+ * paired tolerantly, so that it can be viewed although it cannot be checked. Throws `HistoryError` with the line number for a
+ * line that is not an op, and passes on file system errors.
  */
 export async function readTable(file: string): Promise<OperationTable> {
   return (await readWellFormed(file)) ?? readLineByLine(file);
@@ -48,7 +48,7 @@ async function readLineByLine(file: string): Promise<OperationTable> {
     rest = lines.pop() ?? "";
     for (const text of lines) take(text);
   }
-  // A file without a byte is a history without operations, as for the checker.
+  // An empty file is a history without operations, as it is for the checker.
   if (isJson(rest) || (line === 0 && rest !== "")) take(rest);
   return builder.finish();
 }
@@ -58,7 +58,7 @@ function isJson(text: string): boolean {
     JSON.parse(text);
     return true;
   } catch {
-    // Nothing, or what a killed recorder leaves of its last line.
+    // The line is empty, or a killed recorder left it incomplete.
     return false;
   }
 }

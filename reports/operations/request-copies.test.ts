@@ -19,13 +19,13 @@ const expected = [
   { to: "n2", sent: 1150, back: 1200, answer: "409 ErrVersion", outcome: "refused" },
 ];
 
-t.test("copies are told by where they went and when, of the keys asked for", async (t) => {
+t.test("attempts on the requested keys are listed with their targets and times", async (t) => {
   const found = copiesIn(ops, new Set(["a"]));
   t.same([...found.keys()], [copiesKey(4, 1200)], "others and older histories have none");
   t.same(found.get(copiesKey(4, 1200)), expected);
 });
 
-t.test("a file gives the same, a torn line nothing", async (t) => {
+t.test("a file gives the same attempts, and a torn line is ignored", async (t) => {
   const file = join(t.testdir(), "history.jsonl");
   const lines = ['{"whitewater":1}', ...ops.map((op) => JSON.stringify(op)), '{"wire":[,"key":"a"'];
   await writeFile(file, lines.join("\n"));
@@ -33,7 +33,7 @@ t.test("a file gives the same, a torn line nothing", async (t) => {
   t.equal((await readCopies(file, new Set())).size, 0);
 });
 
-t.test("of a lock every request is told with what was asked, and what a look saw", async (t) => {
+t.test("every lock request is listed with its arguments and what a read saw", async (t) => {
   const get = { method: "GET", path: "/kv/a" };
   const put = { method: "PUT", path: "/kv/a", body: { value: "p4-1", version: 3 } };
   const times = { to: "n1", sent: 0, back: 100 };

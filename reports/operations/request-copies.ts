@@ -1,54 +1,54 @@
 import { createReadStream } from "node:fs";
 import type { Op } from "porcupine-ts";
 
-/** One copy of a request: to whom it went, when, and what came back. */
+/** One attempt of a request: its target, its times and its response. */
 export type Copy = {
   readonly to: string;
-  /** Nanoseconds since the run began; `back`: when its outcome was there. */
+  /** Nanoseconds since the run began. `back` is when the outcome was known. */
   readonly sent: number;
   readonly back: number;
   readonly answer: string;
   readonly outcome: "done" | "refused" | "unknown";
-  /** What was sent, of an operation that is several requests: those of locks are. */
+  /** The request that was sent, if an operation consists of several requests, as lock operations do. */
   readonly request?: LockRequest;
-  /** Of the key, where the answer states it: that which a put made, or by which it was refused. */
+  /** The key's version, if the response states it: the version that a put created or that caused its rejection. */
   readonly version?: number;
 };
 
-/** A look at a key, or a put at the version that it names. */
+/** A read of a key, or a put that is conditional on a version. */
 export type LockRequest = {
   readonly f: "get" | "put";
-  /** Of a put what it stores, of a look what it saw; null where nothing was there, or seen. */
+  /** The value that a put stores or a read saw. Null if the key was absent or nothing was seen. */
   readonly value: string | null;
-  /** That a put names. */
+  /** The version that a put expects. */
   readonly version: number | null;
-  /** The key's, as the answer tells. */
+  /** The key's version according to the response. */
   readonly versionAfter: number | null;
 };
 
 export type LockCopy = Copy & { readonly request: LockRequest };
 
-/** Of operations that were sent more than once, and of locks, by the end of each: see `copiesKey`. */
+/** The attempts of retried operations and of lock operations, keyed by `copiesKey`. */
 export type Copies = ReadonlyMap<string, readonly Copy[]>;
 
 const mark = '"wire":[';
 
-/** A node that sends the client elsewhere has not looked at the request. */
+/** A node that redirects the client has not processed the request. */
 export function isElsewhere({ outcome, answer }: Copy): boolean {
   return outcome === "refused" && /not.?leader|wrong.?leader/i.test(answer);
 }
 
-/** The version that a put made, by the answer to its acknowledged copy; null where no copy has one. */
+/** The version that a put created according to its acknowledged attempt, or null if no attempt states it. */
 export function versionStated(copies: readonly Copy[]): number | null {
   return copies.find(({ outcome }) => outcome === "done")?.version ?? null;
 }
 
-/** What becomes of an operation at one moment at one client. */
+/** Identifies an operation by its client and its return time. */
 export function copiesKey(process: number, returned: number): string {
   return `${process} ${returned}`;
 }
 
-/** The copies of the operations on these keys, from a history in memory. */
+/** Collects the attempts of the operations on these keys from an in-memory history. */
 export function copiesIn(ops: Iterable<Op>, keys: ReadonlySet<string>): Copies {
   const calls = new Map<Op["process"], number>();
   const found = new Map<string, readonly Copy[]>();
@@ -59,11 +59,11 @@ export function copiesIn(ops: Iterable<Op>, keys: ReadonlySet<string>): Copies {
   return found;
 }
 
-/** The same from a history file. Lines that are no operations are passed over. */
+/** Like `copiesIn`, for a history file. Lines that are not operations are skipped. */
 export async function readCopies(file: string, keys: ReadonlySet<string>): Promise<Copies> {
   const found = new Map<string, readonly Copy[]>();
   if (keys.size === 0) return found;
-  /** Of the clients whose calls are on those keys: the others are not taken apart. */
+  /** Tracks only the clients with a call on those keys. Other lines are not parsed. */
   const calls = new Map<Op["process"], number>();
   const needles = [...keys].map((key) => `"key":${JSON.stringify(key)}`);
   const take = (line: string): void => {
@@ -89,7 +89,7 @@ function parsed(line: string): Op | null {
   try {
     return JSON.parse(line) as Op;
   } catch {
-    // What a killed recorder leaves of its last line.
+    // A killed recorder leaves an incomplete last line.
     return null;
   }
 }
@@ -110,7 +110,7 @@ function note(
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Null for one of a history that does not tell to whom and when. */
+/** Returns null if the history does not record the attempt's target and times. */
 function copyOf(value: unknown, call: number): Copy | null {
   if (!isObject(value)) return null;
   const { to, sent, back } = value;
@@ -118,7 +118,7 @@ function copyOf(value: unknown, call: number): Copy | null {
   const request = requestOf(value);
   const copy = { to, sent: call + sent, back: call + back, ...answerOf(value) };
   if (request === null) return copy;
-  // That a key is absent is an answer to a look, no refusal.
+  // For a read, an absent key is a result and not a rejection.
   const hasSeen = request.f === "get" && request.versionAfter !== null;
   return { ...copy, request, outcome: hasSeen ? "done" : copy.outcome };
 }

@@ -1,24 +1,24 @@
 import { outcomes } from "./operation.ts";
 import type { OperationTable } from "./operation-table.ts";
 
-/** Latency and rate over time, one value a window. Times are seconds, as plots want them. */
+/** Latency and rate over time, with one value per window. Times are in seconds, as the plots require. */
 export type Series = {
   /** Middle of each window. */
   readonly at: readonly number[];
-  /** Milliseconds, of operations that succeeded, by time of call; null in an empty window. */
+  /** Milliseconds for successful operations, grouped by call time. Null in an empty window. */
   readonly latency: {
     readonly median: readonly (number | null)[];
     readonly p95: readonly (number | null)[];
     readonly p99: readonly (number | null)[];
     readonly max: readonly (number | null)[];
   };
-  /** Completions a second. */
+  /** Completions per second. */
   readonly rate: {
     readonly ok: readonly number[];
     readonly fail: readonly number[];
     readonly info: readonly number[];
   };
-  /** Operations under way in the middle of each window; one without a completion stays so. */
+  /** Operations in flight in the middle of each window. An operation without a completion stays in flight. */
   readonly open: readonly number[];
 };
 
@@ -79,7 +79,7 @@ function zeros(length: number): number[] {
   return new Array<number>(length).fill(0);
 }
 
-/** Nearest rank; null of nothing. At least a microsecond: a log scale has no place for zero. */
+/** Uses the nearest rank, or null for no values. The minimum is a microsecond, because a log scale cannot show zero. */
 function quantile(sorted: readonly number[], share: number): number | null {
   const value = sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)];
   return value === undefined ? null : Math.max(0.001, value);

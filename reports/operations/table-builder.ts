@@ -17,11 +17,11 @@ const codes = { ok: outcomes.indexOf("ok"), fail: outcomes.indexOf("fail") } as 
 const unknownOutcome = outcomes.indexOf("info");
 
 /**
- * Collects the operations of a history, call by call and return by return, and makes a table of them.
+ * Builds a table from the calls and returns of a history.
  *
- * `add` takes ops one by one and pairs each invocation with the next completion of its process:
- * tolerant, unlike the checker, so that a damaged history can still be looked at. A completion
- * without an invocation is left out. As an `OperationSink` it takes what a reader has paired.
+ * `add` takes ops one at a time and pairs each invocation with the next completion of its process. Unlike the checker, it is
+ * tolerant, so that a damaged history can still be viewed. A completion without an invocation is skipped. As an
+ * `OperationSink`, it accepts operations that a reader has already paired.
  */
 export class TableBuilder implements OperationSink {
   readonly functions: Names = new Names(namesMax);
@@ -37,7 +37,7 @@ export class TableBuilder implements OperationSink {
     ...{ outcome: 0, error: 0, node: -1 },
   };
 
-  /** Adds a line of a history, in journal order; those of the nemesis are no operations. */
+  /** Adds a history line, in journal order. Nemesis lines are ignored. */
   add(op: Op): void {
     if (op.process === "nemesis") return;
     const event = this.#event;
@@ -95,7 +95,7 @@ export class TableBuilder implements OperationSink {
     columns.outputB[row] = event.b;
   }
 
-  /** The table of what was added. Afterwards the builder takes no more. */
+  /** Returns the table. Nothing can be added afterwards. */
   finish(): OperationTable {
     const size = this.#size;
     const own = this.#columns;

@@ -3,7 +3,7 @@ import { findings } from "../testing/axe.ts";
 import { launchBrowser, skip, type TestBrowser } from "../testing/browser.ts";
 import { syntheticRun } from "../testing/synthetic-run.ts";
 
-// The page of a run is scanned by axe, in light and in dark.
+// Scans a run's page with axe, in light and dark mode.
 
 let browser: TestBrowser;
 
@@ -15,7 +15,7 @@ t.teardown(() => browser?.close());
 for (const verdict of ["valid", "invalid", "unknown", "vacuous"] as const) {
   for (const dark of [false, true]) {
     const name = `a ${verdict} run, ${dark ? "dark" : "light"}`;
-    t.test(`${name}: nothing serious for a screen reader`, { skip }, async (t) => {
+    t.test(`${name}: no serious accessibility violation`, { skip }, async (t) => {
       const { page } = await browser.openRun(syntheticRun({ verdict, operations: 500 }), { dark });
       t.same(await findings(page), []);
       await page.close();
@@ -23,7 +23,7 @@ for (const verdict of ["valid", "invalid", "unknown", "vacuous"] as const) {
   }
 }
 
-t.test("the scan would find an image without text", { skip }, async (t) => {
+t.test("the scan detects an image without alternative text", { skip }, async (t) => {
   const { page } = await browser.openRun(syntheticRun({ verdict: "valid", operations: 10 }));
   await page.evaluate(() => document.body.append(document.createElement("img")));
   t.match(await findings(page), [/^image-alt/]);

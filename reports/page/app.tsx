@@ -21,7 +21,7 @@ import { movesOf } from "./timeline/model/timeline-moves.ts";
 import { initialState } from "./timeline/model/timeline-state.ts";
 import { Timeline } from "./timeline-section.tsx";
 
-/** Everything below the verdict, in the order in which a reader asks for it. */
+/** Everything below the verdict, in the order in which a reader needs it. */
 export function App({ data }: { data: PageData }): VNode {
   const { view } = data;
   const { result } = view;
@@ -34,7 +34,7 @@ export function App({ data }: { data: PageData }): VNode {
   const selected = useObserved(state, (now) => now.selected);
 
   useEffect(() => timeline.end, [timeline]);
-  // Before the operations are there, an address cannot be shown. From then on no click may be missed.
+  // A hash cannot be applied until the operations are loaded. After that, no click may be missed.
   useLayoutEffect(() => (data.isRead ? followAddress(timeline, moves) : undefined), [timeline]);
   useEffect(() => {
     const toTimeline = () => {

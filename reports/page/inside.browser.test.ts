@@ -10,7 +10,7 @@ t.before(async () => {
 });
 t.teardown(() => browser?.close());
 
-t.test("plots are drawn when they come near, in places that were free", { skip }, async (t) => {
+t.test("plots render when they approach the viewport, in reserved space", { skip }, async (t) => {
   const { page, troubles } = await browser.openRun(
     syntheticRun({ verdict: "invalid", operations: 2000 }),
   );
@@ -29,7 +29,7 @@ t.test("plots are drawn when they come near, in places that were free", { skip }
   await page.close();
 });
 
-t.test("a stretch drawn over one plot is shown in all of them", { skip }, async (t) => {
+t.test("a range selected in one plot is shown in all plots", { skip }, async (t) => {
   const { page } = await browser.openRun(syntheticRun({ verdict: "valid", operations: 2000 }));
   const first = page.locator("#plots figure").first();
   await first.scrollIntoViewIfNeeded();
@@ -47,7 +47,7 @@ t.test("a stretch drawn over one plot is shown in all of them", { skip }, async 
   await page.close();
 });
 
-t.test("lines around the anomaly are found by node and text", { skip }, async (t) => {
+t.test("lines around the anomaly are filtered by node and text", { skip }, async (t) => {
   const { page } = await browser.openRun(syntheticRun({ verdict: "invalid", operations: 2000 }));
   const rows = page.locator(".log-rows tr");
   await rows.first().waitFor();

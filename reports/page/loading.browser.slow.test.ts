@@ -12,7 +12,7 @@ import { hostileRun, hostileText } from "../testing/hostile-run.ts";
 import { syntheticRun } from "../testing/synthetic-run.ts";
 import { writeLargeRun } from "../testing/write-large-run.ts";
 
-// How the data comes into the page: in two steps, not at all, damaged, and in unusual sizes.
+// Tests how the page loads its data: in two steps, not at all, damaged, and in unusual sizes.
 
 let browser: TestBrowser;
 
@@ -21,7 +21,7 @@ t.before(async () => {
 });
 t.teardown(() => browser?.close());
 
-t.test("without scripts: verdict, anomaly, checks and the command", { skip }, async (t) => {
+t.test("verdict, anomaly, checks and command show without scripts", { skip }, async (t) => {
   const folder = t.testdir();
   const show = async (name: string, html: string) => {
     const file = join(folder, name);
@@ -46,7 +46,7 @@ t.test("without scripts: verdict, anomaly, checks and the command", { skip }, as
   await hostile.page.close();
 });
 
-t.test("damaged data takes only what was in it", { skip }, async (t) => {
+t.test("damaged data affects only the parts that need it", { skip }, async (t) => {
   const html = await renderReport(syntheticRun({ verdict: "invalid", operations: 2000 }));
   const start = html.indexOf(">", html.indexOf('data-part="operations"')) + 1;
   for (const damaged of [
@@ -64,7 +64,7 @@ t.test("damaged data takes only what was in it", { skip }, async (t) => {
 });
 
 t.test(
-  "a run on disk opens, jumps to its anomaly, and nothing moves meanwhile",
+  "a run on disk opens and jumps to its anomaly without layout shifts",
   { skip },
   async (t) => {
     const folder = t.testdir();
@@ -114,7 +114,7 @@ function put(index: number, value: unknown): Op {
   };
 }
 
-/** How far things moved by themselves since the page was opened, as browsers score it. */
+/** The browser's cumulative layout shift score since the page opened. */
 function layoutShift(page: Page): Promise<number> {
   return page.evaluate(
     () =>

@@ -3,7 +3,7 @@ import { App } from "./app.tsx";
 import { readOperations, readView } from "./shared/page-data.ts";
 import { followPrinting } from "./shared/print-mode.ts";
 
-// Drawn twice: at once with what is small, which is what an anomaly needs, and again with the operations.
+// Renders twice: first with the small data, which is enough for an anomaly, and then with the operations.
 
 followPrinting();
 const root = document.querySelector("#page");

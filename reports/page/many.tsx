@@ -5,7 +5,7 @@ import { ComparePage } from "./campaigns/comparison.tsx";
 import { HomeApp } from "./campaigns/home/home.tsx";
 import { inflate } from "./shared/inflate.ts";
 
-// Entry of the pages about many runs: a campaign, the home of a store, two runs side by side.
+// The entry point of the multi-run pages: a campaign, a store's home page, and a comparison of two runs.
 
 async function show(root: Element): Promise<void> {
   const block = document.querySelector("#data")?.textContent ?? "";

@@ -18,10 +18,10 @@ t.before(async () => {
 });
 t.teardown(() => browser?.close());
 
-/** An upright A4 within its margins, CSS pixels. */
+/** The width of portrait A4 within its margins, in CSS pixels. */
 const sheetWidth = 700;
 
-/** What is on each canvas in the very turn in which a browser says this: the sheet is made right after it. */
+/** Captures each canvas synchronously during this event, because the browser prints right after it. */
 function drawnAt(page: Page, event: "beforeprint" | "afterprint") {
   return page.evaluate((name) => {
     dispatchEvent(new Event(name));
@@ -68,7 +68,7 @@ async function openHtml(html: string): Promise<Page> {
 }
 
 t.test(
-  "a run that is printed unread has all its drawings, in light colours",
+  "printing an unscrolled page includes all its drawings, in light colours",
   { skip },
   async (t) => {
     const run = syntheticRun({ verdict: "invalid", operations: 1000 });

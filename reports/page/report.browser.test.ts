@@ -26,7 +26,7 @@ function open(files: RunFiles, options?: OpenOptions): Promise<Opened> {
 }
 
 for (const verdict of ["valid", "invalid", "unknown", "vacuous"] as const satisfies Verdict[]) {
-  t.test(`a ${verdict} run says so, without error and without a request`, { skip }, async (t) => {
+  t.test(`a ${verdict} run shows its verdict without errors or requests`, { skip }, async (t) => {
     const { page, troubles } = await open(syntheticRun({ verdict, operations: 1000 }));
 
     t.equal((await page.textContent(".badge"))?.trim().endsWith(verdict), true);
@@ -83,7 +83,7 @@ t.test("a narrow window never scrolls sideways", { skip }, async (t) => {
 });
 
 t.test(
-  "an address that names no operation is answered, a completion's leads to its own",
+  "a URL for a nonexistent operation shows a notice, and one for a completion selects its operation",
   {
     skip,
   },
@@ -115,7 +115,7 @@ t.test(
 );
 
 t.test(
-  "missing evidence is told on the page, and a narrow one keeps sentences whole",
+  "missing evidence is reported on the page, and a narrow page keeps sentences whole",
   { skip },
   async (t) => {
     const files = syntheticRun({ verdict: "invalid", operations: 1000 });

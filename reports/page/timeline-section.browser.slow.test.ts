@@ -3,7 +3,7 @@ import t from "tap";
 import { launchBrowser, skip, type TestBrowser } from "../testing/browser.ts";
 import { syntheticRun } from "../testing/synthetic-run.ts";
 
-// The timeline as a reader uses it: by pointer, by keys, by address.
+// Tests the timeline as a reader uses it: by pointer, keyboard and URL.
 
 const canvas = "#timeline-canvas";
 const files = syntheticRun({ verdict: "invalid", operations: 1000 });
@@ -44,12 +44,12 @@ async function lanesOf(page: Page): Promise<{ x: number; y: number }> {
   return { x: (box?.x ?? 0) + 600, y: (box?.y ?? 0) + (box?.height ?? 0) - 60 };
 }
 
-/** Waits until the panel of the chosen operation tells `words`: it is drawn a moment after a key. */
+/** Waits until the selected operation's panel shows `words`. It updates shortly after a key press. */
 async function operationTells(page: Page, words: string | RegExp): Promise<void> {
   await page.locator("#operation", { hasText: words }).waitFor();
 }
 
-t.test("a link to an operation opens it, and a new address another one", { skip }, async (t) => {
+t.test("a link opens its operation, and changing the URL opens another", { skip }, async (t) => {
   const index = files.table.index[files.table.size - 1];
   const page = await open(`#op=${index}`);
 
@@ -62,7 +62,7 @@ t.test("a link to an operation opens it, and a new address another one", { skip 
   await page.close();
 });
 
-t.test("a link shows what was seen when it was copied", { skip }, async (t) => {
+t.test("a link restores the view from which it was copied", { skip }, async (t) => {
   const page = await open(`#op=${culprit}&t=12.25..12.75&key=k2&outcome=ok&q=put&others=hidden`);
   const { from, to } = await view(page);
   t.same([from, to], [12.25e9, 12.75e9]);
@@ -73,7 +73,7 @@ t.test("a link shows what was seen when it was copied", { skip }, async (t) => {
   await page.close();
 });
 
-t.test("a client is typed in digits; other characters never arrive", { skip }, async (t) => {
+t.test("the client field accepts only digits", { skip }, async (t) => {
   const page = await open();
   const box = page.getByLabel("client", { exact: true });
   await box.pressSequentially("abc");
@@ -86,7 +86,7 @@ t.test("a client is typed in digits; other characters never arrive", { skip }, a
   await page.close();
 });
 
-t.test("back takes back a choice", { skip }, async (t) => {
+t.test("the Back button undoes a choice", { skip }, async (t) => {
   const page = await open();
   await page.click(".jump");
   await page.waitForTimeout(600);
@@ -107,7 +107,7 @@ t.test("back takes back a choice", { skip }, async (t) => {
 });
 
 t.test(
-  "a search counts, steps through its matches and says what it is not",
+  "a search counts and steps through its matches, and reports invalid terms",
   { skip },
   async (t) => {
     const page = await open();
@@ -190,7 +190,7 @@ t.test("the timeline works by pointer: drag, wheel, tooltip, click", { skip }, a
   await page.close();
 });
 
-t.test("Shift and drag mark a stretch; it is copied as JSON lines", { skip }, async (t) => {
+t.test("Shift-drag selects a time range, which is copied as JSON lines", { skip }, async (t) => {
   const page = await open("#t=5..6");
   await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
   const { x, y } = await lanesOf(page);
@@ -214,7 +214,7 @@ t.test("Shift and drag mark a stretch; it is copied as JSON lines", { skip }, as
   await page.close();
 });
 
-t.test("two fingers zoom around what is between them", { skip }, async (t) => {
+t.test("a pinch zooms around the point between the fingers", { skip }, async (t) => {
   const page = await open("#t=5..15");
   const before = await view(page);
   await page.$eval(canvas, (element) => {
@@ -239,7 +239,7 @@ t.test("two fingers zoom around what is between them", { skip }, async (t) => {
   await page.close();
 });
 
-t.test("the brush moves by its middle and its edges, also by keys", { skip }, async (t) => {
+t.test("the brush moves by its middle, its edges and the keyboard", { skip }, async (t) => {
   const page = await open("#t=10..14");
   const box = await page.locator(".overview").boundingBox();
   const endNs = Number(await page.getAttribute(".grip.to", "aria-valuemax")) * 1e9;
@@ -269,7 +269,7 @@ t.test("the brush moves by its middle and its edges, also by keys", { skip }, as
 });
 
 t.test(
-  "the table has what the timeline shows, sorted, and selects by keys",
+  "the table lists the timeline's operations, sorts them, and selects by keyboard",
   { skip },
   async (t) => {
     const page = await open("#key=k1&t=0..1000");
@@ -284,7 +284,7 @@ t.test(
     await page.locator(".grid table").focus();
     await page.keyboard.press("End");
     await page.waitForSelector(`#row-${count - 1}.active`);
-    // Read before it is chosen: the timeline then goes there, and the table follows it.
+    // Read the row before selecting it, because the timeline then moves there and the table follows.
     const selected = await page
       .locator(`#row-${count - 1} td`)
       .first()
@@ -295,7 +295,7 @@ t.test(
   },
 );
 
-t.test("50,000 operations: few rows, many pixels, no trouble", { skip }, async (t) => {
+t.test("50,000 operations render with few rows in a tall table", { skip }, async (t) => {
   const many = syntheticRun({ verdict: "invalid", operations: 50_000 });
   const { page, troubles } = await browser.openRun(many);
   await page.click(".jump");
@@ -315,7 +315,7 @@ t.test("the timeline and its table open at the anomaly", { skip }, async (t) => 
   t.equal(await hashOf(page), "", "which is what a fresh page shows");
   const row = page.locator("#operations tr.culprit");
   await row.waitFor();
-  // It may be drawn once more before it stands still.
+  // The timeline may redraw once more before it settles.
   await page.waitForTimeout(300);
   const [box, grid] = [await row.boundingBox(), await page.locator(".grid").boundingBox()];
   t.match(await row.innerText(), new RegExp(`^${index}\\b`));
@@ -331,26 +331,22 @@ t.test("the timeline and its table open at the anomaly", { skip }, async (t) => 
   await page.close();
 });
 
-t.test(
-  "an invariant that broke without an operation has a moment to jump to",
-  { skip },
-  async (t) => {
-    const anomalies = [3.25e9, 4e9].map((time) => ({ ...broken, time }));
-    const [check, ...others] = files.result.checks;
-    if (check === undefined) throw new Error("a run has checks");
-    const checks = [{ ...check, anomalies }, ...others];
-    const page = await open("", { ...files, result: { ...files.result, checks } });
-    const row = page.locator("#operations tr.after-moment");
-    await row.waitFor();
-    t.equal(await row.count(), 1, "the table shows when, between two operations");
-    await page.getByRole("button", { name: "Jump to anomaly" }).click();
+t.test("an invariant violation without an operation has a time to jump to", { skip }, async (t) => {
+  const anomalies = [3.25e9, 4e9].map((time) => ({ ...broken, time }));
+  const [check, ...others] = files.result.checks;
+  if (check === undefined) throw new Error("a run has checks");
+  const checks = [{ ...check, anomalies }, ...others];
+  const page = await open("", { ...files, result: { ...files.result, checks } });
+  const row = page.locator("#operations tr.after-moment");
+  await row.waitFor();
+  t.equal(await row.count(), 1, "the table shows when, between two operations");
+  await page.getByRole("button", { name: "Jump to anomaly" }).click();
 
-    const { from, to } = await view(page);
-    t.ok(from < 3.25e9 && to > 3.25e9 && to - from <= 3.01e9, `${from} to ${to}`);
-    await page.getByLabel("Anomaly", { exact: true }).selectOption({ index: 1 });
-    await page.getByRole("button", { name: "Jump to anomaly" }).click();
-    const { from: next } = await view(page);
-    t.equal(next - from, 0.75e9, "the list leads to the other one");
-    await page.close();
-  },
-);
+  const { from, to } = await view(page);
+  t.ok(from < 3.25e9 && to > 3.25e9 && to - from <= 3.01e9, `${from} to ${to}`);
+  await page.getByLabel("Anomaly", { exact: true }).selectOption({ index: 1 });
+  await page.getByRole("button", { name: "Jump to anomaly" }).click();
+  const { from: next } = await view(page);
+  t.equal(next - from, 0.75e9, "the list leads to the other one");
+  await page.close();
+});

@@ -14,7 +14,7 @@ import { keyHelp } from "./timeline/timeline-keys.ts";
 
 type Props = { readonly timeline: Model; readonly moves: Moves };
 
-/** Every operation, node and fault on one time axis, what of it is looked for, and the same as a table. */
+/** All operations, nodes and faults on one time axis, with a filter and an equivalent table. */
 export function Timeline({ timeline, moves }: Props): VNode {
   const search = useRef<HTMLInputElement>(null);
   const selected = useObserved(timeline.state, (state) => state.selected);

@@ -1,7 +1,7 @@
 import type { ServerResponse } from "node:http";
 import { commonHeaders, inertPolicy } from "./headers.ts";
 
-/** Whether only the headers are asked for is the response's own affair: node leaves out the body. */
+/** HEAD requests need no special handling, because Node omits the body. */
 export function answerText(response: ServerResponse, status: number, text: string): void {
   answer(response, status, `${text}\n`, {
     "Content-Type": "text/plain; charset=utf-8",

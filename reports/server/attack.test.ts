@@ -17,7 +17,7 @@ import { syntheticCampaign } from "../testing/synthetic-campaign.ts";
 import { syntheticRun } from "../testing/synthetic-run.ts";
 import { type StoreServer, serveStore } from "./server.ts";
 
-// A store that somebody else has filled, or that was damaged; and pages of others that ask.
+// Tests stores that are untrusted or damaged, and requests from other sites.
 
 const { result } = syntheticRun({ verdict: "invalid", operations: 60 });
 const campaign = syntheticCampaign({ startedAt: "2026-11-22T01:00:00.000Z", seeds: 1 });
@@ -32,7 +32,7 @@ async function serve(t: Test, store: string): Promise<StoreServer & { errors: un
   return { ...server, errors };
 }
 
-t.test("what is damaged is left out and named, the others are shown", async (t) => {
+t.test("damaged entries are skipped and listed, and the others are shown", async (t) => {
   const damaged: Record<string, Record<string, string>> = {
     cut: { "result.json": text.slice(0, 900) },
     nothing: { "result.json": "" },
@@ -76,7 +76,7 @@ t.test("what is damaged is left out and named, the others are shown", async (t) 
   t.same(errors, []);
 });
 
-t.test("links in a run lead nowhere, neither what is read nor what is written", async (t) => {
+t.test("symlinks in a run are not followed for reading or writing", async (t) => {
   const folder = t.testdir({
     "secret.json": JSON.stringify({ ...result, sentence: secret }),
     "secret.log": secret,
@@ -117,7 +117,7 @@ t.test("links in a run lead nowhere, neither what is read nor what is written", 
   t.same(errors, []);
 });
 
-t.test("a page of somebody else is not answered, a link from it is", async (t) => {
+t.test("a cross-site request is rejected, but a cross-site link works", async (t) => {
   const { url } = await serve(t, t.testdir({ run: { "result.json": text } }));
   const status = async (headers: Record<string, string>, path = "listing.json") => {
     const request = get(url + path, { headers });
@@ -138,7 +138,7 @@ t.test("a page of somebody else is not answered, a link from it is", async (t) =
   t.equal(await status({}), 200, "what is no browser says nothing");
 });
 
-t.test("a folder may vanish and come back, and the end does not wait for readers", async (t) => {
+t.test("a folder may vanish and return, and closing does not wait for readers", async (t) => {
   const store = t.testdir({ night: { "campaign.json": JSON.stringify(campaign) } });
   cpSync(join(store, "night"), join(store, "kept"), { recursive: true });
   const { url, errors, close } = await serve(t, store);

@@ -1,4 +1,4 @@
-/** On every answer. Nothing is cached: pages are live, and files are near. */
+/** Sent with every response. Nothing is cached, because pages are live and files are local. */
 export const commonHeaders: Readonly<Record<string, string>> = {
   "Cache-Control": "no-store",
   "Cross-Origin-Opener-Policy": "same-origin",
@@ -11,20 +11,20 @@ const closed =
   "default-src 'none'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; " +
   "style-src 'unsafe-inline'; img-src data: blob:; font-src data:";
 
-/** Of pages that the server draws: their own script only, and our own address only. */
+/** The policy for pages that the server renders. It allows only their own script and this server's origin. */
 export function ownPagePolicy(scriptHashes: readonly string[]): string {
   return `${closed}; script-src ${scriptHashes.join(" ")}; connect-src 'self'`;
 }
 
 /**
- * Of files that lie in the store, whoever wrote them: their scripts draw, but reach neither the network
- * nor other pages of this server (`sandbox` gives them an origin of their own).
+ * The policy for stored files, which anyone may have written. Their scripts run, but can reach neither the network nor other
+ * pages of this server, because `sandbox` gives them a separate origin.
  */
 export const storedPagePolicy: string =
   `${closed}; script-src 'unsafe-inline'; worker-src blob:; connect-src data: blob:; ` +
   "sandbox allow-scripts allow-popups allow-modals allow-downloads";
 
-/** What is not a page never runs anything. */
+/** Files other than pages never run anything. */
 export const inertPolicy: string = `${closed}; sandbox`;
 
 const contentTypes: Readonly<Record<string, string>> = {
@@ -39,7 +39,7 @@ const contentTypes: Readonly<Record<string, string>> = {
   ".yaml": "text/plain; charset=utf-8",
 };
 
-/** By the file's name; null for what is not served. */
+/** The content type for a file name, or null if such files are not served. */
 export function contentTypeOf(name: string): string | null {
   const dot = name.lastIndexOf(".");
   return dot <= 0 ? null : (contentTypes[name.slice(dot).toLowerCase()] ?? null);

@@ -1,12 +1,11 @@
 import { isIP } from "node:net";
 
 /**
- * Whether a request with this `Host` was meant for us. A name that leads here but is not ours is what
- * DNS rebinding uses: a foreign page whose name was made to point at this machine.
+ * Whether a request with this `Host` was meant for this server. This prevents DNS rebinding, in which a foreign page's name is
+ * made to resolve to this machine.
  *
- * Allowed are the names of the loopback and the address that the server is bound to; bound to all
- * addresses, any address, as an address cannot be rebound. The port is not looked at: a tunnel may
- * have another one.
+ * Loopback names and the bound address are allowed. A server bound to all addresses allows any IP address, because an address
+ * cannot be rebound. The port is ignored, because a tunnel may use another.
  */
 export function isAllowedHost(header: string | undefined, bound: string): boolean {
   const name = hostName(header ?? "");
@@ -17,8 +16,8 @@ export function isAllowedHost(header: string | undefined, bound: string): boolea
 }
 
 /**
- * Whether a page of somebody else asks behind its reader's back, as browsers say. It could not read the
- * answer, but keep us busy; that a link leads here is fine.
+ * Whether the browser marks this as a background request from another site. That site could not read the response, but could
+ * keep the server busy. Following a link to this server is allowed.
  */
 export function isForeign(
   headers: Readonly<Record<string, string | string[] | undefined>>,
@@ -28,12 +27,12 @@ export function isForeign(
   return headers["sec-fetch-mode"] !== "navigate" || headers["sec-fetch-dest"] !== "document";
 }
 
-/** Loopback: nobody outside of this machine can ask. */
+/** A loopback address is unreachable from other machines. */
 export function isLoopback(host: string): boolean {
   return host === "localhost" || host === "::1" || /^127(\.\d{1,3}){3}$/.test(host);
 }
 
-/** Without port and brackets, in small letters. */
+/** The lowercase host without its port and brackets. */
 function hostName(header: string): string | null {
   const match = /^(?:\[([0-9a-fA-F:.]+)\]|([^:[\]@/\s]+))(?::\d{1,5})?$/.exec(header);
   return match === null ? null : (match[1] ?? match[2] ?? "").toLowerCase();

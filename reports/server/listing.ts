@@ -12,10 +12,10 @@ import type { ListedCampaign, ListedRun, Listing } from "../campaign/page-data.t
 import type { RunResult } from "../result.ts";
 import { isName, storeHref } from "./store-path.ts";
 
-/** Folders below the store that are looked into for runs and campaigns. */
+/** How many folder levels below the store are searched for runs and campaigns. */
 const depthMax = 3;
 
-/** Looks through a store; what has not changed since the last look is not read again. */
+/** Scans a store. It does not read again what is unchanged since the last scan. */
 export class StoreScanner {
   readonly #store: string;
   #scanning: Promise<Listing> | null = null;
@@ -25,7 +25,7 @@ export class StoreScanner {
     this.#store = store;
   }
 
-  /** Newest first. Whoever asks while it looks gets what it finds. */
+  /** Newest first. Calls during a scan share that scan's result. */
   scan(): Promise<Listing> {
     this.#scanning ??= this.#scan().finally(() => {
       this.#scanning = null;
@@ -60,14 +60,14 @@ export class StoreScanner {
       return;
     }
     if (names.length >= depthMax) return;
-    // Only where there is something that is not known yet.
+    // Loaded lazily, only if the scan finds something new.
     let nights: ReturnType<typeof readNights> | undefined;
     const remembered = (name: string) => async () => {
       nights ??= readNights(folder);
       return (await nights).get(name);
     };
     for (const entry of entries) {
-      // Links are left out: they may lead out of the store, or in circles. So is what would not be served.
+      // Skip symlinks, which may lead out of the store or form cycles, and names that would not be served.
       if (!entry.isDirectory() || !isName(entry.name)) continue;
       await this.#look([...names, entry.name], found, remembered(entry.name));
     }
@@ -99,7 +99,7 @@ type Found = {
   readonly campaign?: ListedCampaign;
   readonly run?: ListedRun;
   readonly now?: Listing["now"][number];
-  /** The path of what holds a file that cannot be read. */
+  /** The path of a folder that contains an unreadable file. */
   readonly unreadable?: string;
 };
 

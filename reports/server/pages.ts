@@ -10,7 +10,7 @@ import { escapeHtml } from "../wording/escape-html.ts";
 import { isPlainFolder } from "./store-file.ts";
 import { storeHref } from "./store-path.ts";
 
-// The pages that the server draws itself.
+// The pages that the server renders itself.
 
 export function renderHome(store: string, listing: Listing): Promise<ManyPage> {
   const { campaigns, runs } = listing;
@@ -23,7 +23,7 @@ export function renderHome(store: string, listing: Listing): Promise<ManyPage> {
   });
 }
 
-/** Live: it asks for runs that end while it is open. Null when the folder holds no campaign. */
+/** Renders a live page that polls for finished runs. Returns null if the folder holds no campaign. */
 export async function renderLiveCampaign(
   folder: string,
   names: readonly string[],
@@ -32,7 +32,7 @@ export async function renderLiveCampaign(
   if (result === null) return null;
   return renderCampaignPage({
     result,
-    // The store itself is a campaign: what lies beside it is none of ours.
+    // If the store itself is a campaign, its sibling folders are outside the store.
     earlier: names.length === 0 ? [] : await readEarlierNights(folder, result),
     server: { news: `/news.json?${new URLSearchParams({ path: names.join("/") })}`, home: "/" },
     now: await readNow(folder),
@@ -74,7 +74,7 @@ async function readCompared(of: {
   };
 }
 
-/** The command that repeats a run says which schedule took the place of the workload's own. */
+/** The reproduce command shows which schedule replaced the workload's own. */
 function scheduleOf(repeat: string): string {
   return /--nemesis (\S+)/.exec(repeat)?.[1] ?? "own";
 }

@@ -7,7 +7,7 @@ import t from "tap";
 import { isAllowedHost } from "./host.ts";
 import { serveStore } from "./server.ts";
 
-// Over real sockets: no client that would tidy up a hostile path on the way.
+// Uses raw sockets, because an HTTP client would normalize hostile paths.
 
 const result = {
   ...{ whitewater: 1, verdict: "valid", sentence: "fine", workload: "kv", subject: "kvsrv" },
@@ -56,7 +56,7 @@ const server = await serveStore({
 const port = Number(new URL(server.url).port);
 t.teardown(() => server.close());
 
-/** One request as it is written; the whole answer. */
+/** Sends one request verbatim and returns the whole response. */
 async function raw(
   target: string,
   options: { method?: string; host?: string } = {},
@@ -74,7 +74,7 @@ async function raw(
   return { status, head: text.slice(0, end), body: text.slice(end + 4) };
 }
 
-t.test("files of a run are given away, with headers that keep them quiet", async (t) => {
+t.test("a run's files are served with restrictive headers", async (t) => {
   const log = await raw("/store/run-1/logs/n1.log");
   t.equal(log.status, 200);
   t.match(log.head, "Content-Type: text/plain");
@@ -88,7 +88,7 @@ t.test("files of a run are given away, with headers that keep them quiet", async
   t.equal((await raw("/store/run-1/odd%20name%20%231.log")).body, "odd");
 });
 
-t.test("nothing outside of the store, hidden or of another type is given away", async (t) => {
+t.test("files outside the store, hidden files and other file types are not served", async (t) => {
   const targets = [
     "/store/../secret.json",
     "/store/run-1/../../secret.json",
@@ -138,7 +138,7 @@ t.test("the store is read, never changed", async (t) => {
   t.match(head, "Content-Length: 32");
 });
 
-t.test("a name that was made to point here is not answered", async (t) => {
+t.test("a request with a rebound host name is rejected", async (t) => {
   for (const host of ["evil.example", `evil.example:${port}`, "127.0.0.1.evil.example", ""]) {
     t.notOk((await raw("/", { host })).status === 200, host);
   }
@@ -162,7 +162,7 @@ t.test("the pages of the server run their own script only", async (t) => {
   t.match(listing, { campaigns: [{ name: "nightly" }] });
 });
 
-t.test("a live page is told the runs that it does not have yet", async (t) => {
+t.test("a live page receives the runs that it does not have yet", async (t) => {
   const live = join(store, "live");
   mkdirSync(live);
   const line = (seed: number) =>

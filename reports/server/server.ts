@@ -21,25 +21,25 @@ import { parseStorePath, parseUrlPath } from "./store-path.ts";
 export type StoreServer = {
   /** `http://127.0.0.1:8090/` */
   readonly url: string;
-  /** Resolves when nothing is open any more. */
+  /** Resolves when all connections are closed. */
   close(): Promise<void>;
 };
 
 const notThere = "not found: the store has no such file, or it is not given away";
 
 /**
- * Serves the runs and campaigns of a folder over HTTP, read only (a missing `report.html` is written).
+ * Serves the runs and campaigns of a folder over HTTP. It is read-only, except that it writes a missing `report.html`.
  *
- * Gives away only plain files of known types below `store`, by their real path, to whoever asks for this
- * host by its own name. Rejects with the system's error (`EADDRINUSE`, `EACCES`, ...) when it cannot listen.
+ * It serves only regular files of known types whose real path is below `store`, and only for an allowed `Host`. Rejects with
+ * the system error (`EADDRINUSE`, `EACCES`, ...) if it cannot listen.
  */
 export async function serveStore(options: {
   /** Absolute. */
   readonly store: string;
   readonly host: string;
-  /** 0: any that is free. */
+  /** 0 picks any free port. */
   readonly port: number;
-  /** For what a request could not be answered because of: it was told no more than that. */
+  /** Receives the error that made a request fail. The client gets no details. */
   readonly onError: (error: unknown) => void;
 }): Promise<StoreServer> {
   const context: Context = {
@@ -71,7 +71,7 @@ type Context = {
   readonly store: string;
   readonly host: string;
   readonly scanner: StoreScanner;
-  /** Reports that are being written, by folder: two readers wait for the same one. */
+  /** Reports that are being written, by folder, so that concurrent readers share one write. */
   readonly writing: Map<string, Promise<string>>;
 };
 
@@ -166,21 +166,21 @@ async function storeFile(context: Context, response: ServerResponse, path: strin
     response.end();
     return;
   }
-  // A log may grow meanwhile: what was announced is what is sent.
+  // A log may grow meanwhile, so send only the announced length.
   const stream = opened.createReadStream({ end: size - 1 });
   stream.on("error", () => response.destroy());
   response.on("close", () => stream.destroy());
   stream.pipe(response);
 }
 
-/** Of a finished run; anything else stays without one. */
+/** Writes a report only for a finished run. */
 async function writeMissingReport({ writing }: Context, folder: string): Promise<void> {
   let written = writing.get(folder);
   if (written === undefined) {
     written = writePlain(folder).finally(() => writing.delete(folder));
     writing.set(folder, written);
   }
-  // Not a run, or a folder that cannot be written to: then there is no such file.
+  // If the folder is not a run or is not writable, the file stays missing.
   await written.catch(() => undefined);
 }
 
@@ -189,7 +189,7 @@ async function writePlain(folder: string): Promise<string> {
   throw new Error("a page would show what a link leads to");
 }
 
-/** What a campaign's page does not have yet; `from`: how many runs it has. */
+/** The updates for a campaign's page. `from` is the number of runs that the page already has. */
 async function campaignNews(
   { store }: Context,
   response: ServerResponse,

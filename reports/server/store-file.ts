@@ -2,13 +2,10 @@ import { constants } from "node:fs";
 import { type FileHandle, open, readdir, realpath } from "node:fs/promises";
 import { join, sep } from "node:path";
 
-/** A file of the store that may be given away. The caller closes it. */
+/** A file of the store that may be served. The caller closes it. */
 export type StoreFile = { readonly handle: FileHandle; readonly size: number };
 
-/**
- * The real path of what these names lead to; null where that does not exist or, by way of a link, lies
- * outside of the store.
- */
+/** Resolves these names to a real path. Returns null if it does not exist or a symlink leads outside the store. */
 export async function resolveInStore(
   store: string,
   names: readonly string[],
@@ -17,7 +14,7 @@ export async function resolveInStore(
     const root = await realpath(store);
     const real = await realpath(join(root, ...names));
     if (real !== root && !real.startsWith(root.endsWith(sep) ? root : root + sep)) return null;
-    // A link inside the store must not lead to what is hidden either.
+    // A symlink within the store must not lead to a hidden file either.
     const below = real.slice(root.length).split(sep);
     return below.some((name) => name.startsWith(".")) ? null : real;
   } catch {
@@ -25,7 +22,7 @@ export async function resolveInStore(
   }
 }
 
-/** Opens a plain file; null for anything else, a pipe or a device included. */
+/** Opens a regular file. Returns null for anything else, including pipes and devices. */
 export async function openStoreFile(
   store: string,
   names: readonly string[],
@@ -33,7 +30,7 @@ export async function openStoreFile(
   const real = await resolveInStore(store, names);
   if (real === null) return null;
   try {
-    // Not followed any further, and never waited for: it may have changed since it was looked at.
+    // Do not follow symlinks or block, because the file may have changed since it was checked.
     const flags = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
     const handle = await open(real, flags);
     const stat = await handle.stat();
@@ -46,8 +43,8 @@ export async function openStoreFile(
 }
 
 /**
- * Whether all that lies in a folder are folders and plain files: what is read there to make a page of it
- * cannot come from outside of the store, nor what is written go there.
+ * Whether a folder contains only folders and regular files. If so, building its page can neither read nor write outside the
+ * store.
  */
 export async function isPlainFolder(folder: string): Promise<boolean> {
   const entries = await readdir(folder, { withFileTypes: true, recursive: true });

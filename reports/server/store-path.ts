@@ -1,8 +1,8 @@
 const segmentCharactersMax = 255;
 
 /**
- * The names below a store that a path of a request asks for, decoded once; null for what is refused:
- * empty names, `.` and `..`, hidden names, and separators, NUL or other control characters in a name.
+ * Splits a request path into names below the store, decoding it once. Returns null for empty names, `.`, `..`, hidden names,
+ * and names with separators, NUL or other control characters.
  */
 export function parseUrlPath(path: string): string[] | null {
   const names: string[] = [];
@@ -14,14 +14,14 @@ export function parseUrlPath(path: string): string[] | null {
   return names;
 }
 
-/** As above, of a path that is decoded already; the empty text is the store itself. */
+/** Like `parseUrlPath`, for a path that is already decoded. The empty string is the store itself. */
 export function parseStorePath(path: string): string[] | null {
   if (path === "") return [];
   const names = path.split("/");
   return names.every(isName) ? names : null;
 }
 
-/** Address of a folder or file of the store on the server. */
+/** The URL of a folder or file of the store. */
 export function storeHref(...names: readonly string[]): string {
   return `/store/${names.map(encodeURIComponent).join("/")}`;
 }
@@ -34,7 +34,7 @@ function decoded(part: string): string | null {
   }
 }
 
-/** Whether a file or folder of this name is given away. */
+/** Whether a file or folder with this name may be served. */
 export function isName(name: string): boolean {
   if (name === "" || name.startsWith(".") || name.length > segmentCharactersMax) return false;
   return !/[/\\\p{Cc}]/u.test(name);

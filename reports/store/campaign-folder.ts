@@ -21,9 +21,9 @@ export async function removeCampaignReports(folder: string): Promise<void> {
 export type WriteCampaign = (result: CampaignResult, isLast: boolean) => Promise<void>;
 
 /**
- * Writes the whole campaign after a run, unless writing would take more than a twentieth of the time:
- * with many thousands of runs each run costs more to write than to simulate. The ledger has them all.
- * Runs that end side by side are written one after the other.
+ * Writes the whole campaign after a run, unless writing would take more than a twentieth of the time. With many thousands of
+ * runs, writing costs more than simulating a run, and the run log has every run anyway. Writes for parallel runs are
+ * serialized.
  */
 export function campaignWriter(folder: string, earlier: readonly Night[]): WriteCampaign {
   let dueMs = 0;

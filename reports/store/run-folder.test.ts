@@ -39,46 +39,46 @@ t.test("a run reads back as it was written, and its page is made from that", asy
   t.match(await readFile(page, "utf8"), /^<!doctype html>/);
 });
 
-t.test("a page that is written again is told by this version, and so is its result", async (t) => {
-  const files = syntheticRun({ verdict: "invalid", operations: 1000 });
-  const folder = t.testdir();
-  await writeRun(folder, files);
-  await writeResult(folder, { ...files.result, sentence: "Said long ago." });
-
-  const page = await writeReport(folder);
-  const { result } = await readRun(folder);
-  t.match(result.sentence, /^client \d+ read /);
-  t.match(await readFile(page, "utf8"), result.sentence);
-  t.match(await readFile(join(folder, "report.md"), "utf8"), result.sentence);
-});
-
 t.test(
-  "what was found when the run ended stays where the evidence is no longer whole",
+  "rewriting a report updates the page and the result to this version's summary",
   async (t) => {
     const files = syntheticRun({ verdict: "invalid", operations: 1000 });
-    const [check, ...others] = files.result.checks;
-    const checks = [{ ...(check as CheckerResult), class: "stale-write" as const }, ...others];
-    const found = { ...files.result, checks, sentence: "Said when the run ended." };
     const folder = t.testdir();
     await writeRun(folder, files);
-    await writeResult(folder, found);
-    const history = join(folder, "history.jsonl");
-    const trace = join(folder, "trace", "n2.jsonl");
-    const whole = await readFile(history, "utf8");
+    await writeResult(folder, { ...files.result, sentence: "Said long ago." });
 
-    for (const text of ["", whole.slice(0, whole.length / 2)]) {
-      await writeFile(history, text);
-      await writeReport(folder);
-      t.same((await readRun(folder)).result, found);
-    }
-    await writeFile(history, whole);
-    await writeFile(trace, "");
-    await writeReport(folder);
-    t.same((await readRun(folder)).result, found);
+    const page = await writeReport(folder);
+    const { result } = await readRun(folder);
+    t.match(result.sentence, /^client \d+ read /);
+    t.match(await readFile(page, "utf8"), result.sentence);
+    t.match(await readFile(join(folder, "report.md"), "utf8"), result.sentence);
   },
 );
 
-t.test("runs of one name that begin at once get a folder each", async (t) => {
+t.test("the original findings are kept if the evidence is now incomplete", async (t) => {
+  const files = syntheticRun({ verdict: "invalid", operations: 1000 });
+  const [check, ...others] = files.result.checks;
+  const checks = [{ ...(check as CheckerResult), class: "stale-write" as const }, ...others];
+  const found = { ...files.result, checks, sentence: "Said when the run ended." };
+  const folder = t.testdir();
+  await writeRun(folder, files);
+  await writeResult(folder, found);
+  const history = join(folder, "history.jsonl");
+  const trace = join(folder, "trace", "n2.jsonl");
+  const whole = await readFile(history, "utf8");
+
+  for (const text of ["", whole.slice(0, whole.length / 2)]) {
+    await writeFile(history, text);
+    await writeReport(folder);
+    t.same((await readRun(folder)).result, found);
+  }
+  await writeFile(history, whole);
+  await writeFile(trace, "");
+  await writeReport(folder);
+  t.same((await readRun(folder)).result, found);
+});
+
+t.test("runs with the same name that start together get separate folders", async (t) => {
   const runs = join(t.testdir({ file: "" }), "runs");
   const folders = await Promise.all([1, 2, 3].map(() => createRunDir({ run: "lab", runs })));
 
@@ -99,7 +99,7 @@ t.test("a folder that is not empty is refused", async (t) => {
   await t.rejects(createRunDir({ run: "r1", out: join(file, "x") }), { code: "E_OUT_NOT_EMPTY" });
 });
 
-t.test("a folder that holds no finished run is named with the reason", async (t) => {
+t.test("a folder without a finished run is reported with the reason", async (t) => {
   const cases = [
     { name: "cut short", folder: { "history.jsonl": "" }, reason: /run was cut short/ },
     { name: "something else", folder: { "notes.txt": "" }, reason: /no result\.json/ },
@@ -136,7 +136,7 @@ t.test("a folder that holds no finished run is named with the reason", async (t)
 });
 
 t.test(
-  "an empty history is one without operations, and folders of evidence may be anything",
+  "an empty history has no operations, and malformed evidence folders are tolerated",
   async (t) => {
     const { result } = syntheticRun({ verdict: "valid", operations: 20 });
     const files = { "result.json": JSON.stringify(result), "history.jsonl": "" };
@@ -169,7 +169,7 @@ t.test("torn trace lines are left out, and only the last part of a long log is r
   t.ok((logs["n1"]?.length ?? 0) < 260 * 1024);
 });
 
-t.test("a page is told of only where one was written", async (t) => {
+t.test("a page is reported only if one was written", async (t) => {
   const run = t.testdir({ whole: { "report.html": "<html>" }, torn: { "report.html": {} } });
   t.equal(writtenPage(join(run, "whole")), join(run, "whole", "report.html"));
   t.equal(writtenPage(join(run, "torn")), null, "a folder is in its place");

@@ -20,11 +20,11 @@ import { runsFolder } from "./runs-folder.ts";
 import { writeRunTwins } from "./write-exports.ts";
 import { writeWhole } from "./write-whole.ts";
 
-// The folder that a run leaves: what is in it, and how it is read again.
+// Writes and reads the folder of a run.
 
 /**
- * Makes the folder of a run and returns its absolute path: `out` itself, or RUN in `runs` (default: `runsFolder()`),
- * and RUN-2, RUN-3, ... for those that begin in the same second. Throws `E_OUT_NOT_EMPTY` rather than mix two runs.
+ * Creates a run's folder and returns its absolute path. That is `out`, or RUN in `runs` (default: `runsFolder()`), with RUN-2,
+ * RUN-3, ... for runs that start in the same second. Throws `E_OUT_NOT_EMPTY` instead of mixing two runs.
  */
 export async function createRunDir(options: {
   readonly run: string;
@@ -45,7 +45,7 @@ export async function createRunDir(options: {
   return folder;
 }
 
-/** The first of these names that nobody has made before. Where none can be made, `makeEmpty` says why. */
+/** Creates the first of these names that does not exist yet. If none can be created, `makeEmpty` reports why. */
 async function claimFolder(wanted: string): Promise<string> {
   await makeFolders(dirname(wanted)).catch(() => undefined);
   for (let count = 1; ; count++) {
@@ -67,25 +67,24 @@ async function makeEmpty(folder: string): Promise<string | null> {
   }
 }
 
-/** One by one from the top: Node's recursive mkdir never returns below /proc. */
+/** Creates one level at a time, because Node's recursive mkdir never returns below /proc. */
 async function makeFolders(folder: string): Promise<void> {
   if (existsSync(folder)) return;
   await makeFolders(dirname(folder));
   await mkdir(folder).catch((error: unknown) => {
-    // Somebody else was faster; what it is shows when it is read.
+    // Another process created it first. Reading it later shows whether it is a folder.
     if (!hasCode(error, "EEXIST")) throw error;
   });
 }
 
-/** Writes `result.json`: whole or not at all, so that its presence means a finished run. */
+/** Writes `result.json` atomically, so that its presence means a finished run. */
 export async function writeResult(runDir: string, result: RunResult): Promise<void> {
   await writeWhole(join(runDir, "result.json"), `${JSON.stringify(result, null, 2)}\n`);
 }
 
 /**
- * Writes `report.html` and its twins from what is in the folder, and returns the page's path. What an older
- * version said of the run is said anew; `result.json` takes it too, so that all agree. `result`: of a run that has just
- * ended, as it was written.
+ * Writes `report.html` and the exports from the folder's files, and returns the page's path. A summary from an older version
+ * is regenerated, in `result.json` too, so that all files agree. Pass `result` for a run that has just ended.
  */
 export async function writeReport(runDir: string, result?: RunResult): Promise<string> {
   const page = join(runDir, "report.html");
@@ -98,15 +97,15 @@ export async function writeReport(runDir: string, result?: RunResult): Promise<s
   return page;
 }
 
-/** The page of a run; null where it could not be written. */
+/** The path of a run's page, or null if it could not be written. */
 export function writtenPage(runDir: string): string | null {
   const page = join(runDir, "report.html");
   return statSync(page, { throwIfNoEntry: false })?.isFile() === true ? page : null;
 }
 
 /**
- * The result with its sentence and classes as this version tells them; the same object where they are the same,
- * or where history or traces are not whole: less would be found in them than when the run ended.
+ * Returns the result with this version's summary and classes. Returns the same object if they are unchanged, or if the history
+ * or traces are incomplete and would show less than when the run ended.
  */
 function retold(files: RunFiles): RunResult {
   const { result } = files;
@@ -126,8 +125,8 @@ function retold(files: RunFiles): RunResult {
 }
 
 /**
- * Reads a finished run. Logs, traces and messages are optional; their torn lines are left out.
- * Throws `E_RUN_DIR` when there is no result, as after an interrupted run, or no history.
+ * Reads a finished run. Logs, traces and messages are optional, and their torn lines are skipped. Throws `E_RUN_DIR` if there
+ * is no result, as after an interrupted run, or no history.
  */
 export async function readRun(runDir: string, written?: RunResult): Promise<RunFiles> {
   const folder = resolve(runDir);
@@ -153,7 +152,7 @@ async function expectHistory(folder: string, file: string): Promise<void> {
     if (!hasCode(error, "ENOENT") && !hasCode(error, "ELOOP")) throw error;
     throw notARun(folder, "it has no history.jsonl: nothing can be drawn without it", error);
   });
-  // A pipe would be waited for.
+  // Reading a pipe would block.
   if (!found.isFile()) throw notARun(folder, "its history.jsonl is not a file");
 }
 

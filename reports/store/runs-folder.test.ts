@@ -4,7 +4,7 @@ import t from "tap";
 import { projectRoot } from "../html/project-root.ts";
 import { runsFolder } from "./runs-folder.ts";
 
-t.test("runs go to where the user is; inside the checkout to reports/runs", async (t) => {
+t.test("runs go below the working directory, or to reports/runs inside the checkout", async (t) => {
   const start = process.cwd();
   t.teardown(() => process.chdir(start));
   const from = (folder: string): string => {

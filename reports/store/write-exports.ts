@@ -11,7 +11,7 @@ import type { RunResult } from "../result.ts";
 import type { ViewModel } from "../view-model.ts";
 import { writeWhole } from "./write-whole.ts";
 
-/** Writes `report.md`, `junit.xml` and `ctrf.json` beside the page of a run. */
+/** Writes `report.md`, `junit.xml` and `ctrf.json` next to a run's page. */
 export async function writeRunTwins(
   folder: string,
   result: RunResult,
@@ -21,7 +21,7 @@ export async function writeRunTwins(
   await writeSuite(folder, suiteOfRun(result, view.focuses[0]?.class));
 }
 
-/** Writes `report.md`, `findings.yaml`, `junit.xml` and `ctrf.json` beside the index of a campaign. */
+/** Writes `report.md`, `findings.yaml`, `junit.xml` and `ctrf.json` next to a campaign's index. */
 export async function writeCampaignTwins(
   folder: string,
   campaign: CampaignResult,

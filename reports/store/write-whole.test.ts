@@ -3,7 +3,7 @@ import { join } from "node:path";
 import t from "tap";
 import { writeWhole } from "./write-whole.ts";
 
-t.test("a file that could not be written whole leaves nothing", async (t) => {
+t.test("a failed write leaves no partial file", async (t) => {
   const folder = t.testdir({ "index.html": {} });
 
   await t.rejects(writeWhole(join(folder, "index.html"), "text"), { code: "EISDIR" });

@@ -6,7 +6,7 @@ import type { Page } from "playwright-core";
 
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 
-/** Serious and critical findings of a page, one line each: rule, where, what to do. */
+/** A page's serious and critical violations, one line each with the rule, the location and the fix. */
 export async function findings(page: Page): Promise<string[]> {
   await page.evaluate(axe);
   const violations = (await page.evaluate("axe.run().then(({ violations }) => violations)")) as {

@@ -7,12 +7,12 @@ import { type Browser, chromium, type Page } from "playwright-core";
 import { renderReport } from "../html/render-run.ts";
 import type { RunFiles } from "../run-files.ts";
 
-// Pages as a reader meets them: in a real browser, from disk, without a network.
+// Opens pages as a reader does: in a real browser, from disk, without a network.
 
 const executablePath = process.env["CHROMIUM"] ?? "/usr/bin/chromium";
 const isRequired = process.env["WHITEWATER_REQUIRE_DOCKER"] === "1";
 
-/** Why tests in a browser are left out here; `false` when they are not. */
+/** The reason for skipping browser tests on this machine, or `false`. */
 export const skip: string | false =
   existsSync(executablePath) || isRequired ? false : `no browser at ${executablePath}`;
 
@@ -20,17 +20,17 @@ export type OpenOptions = {
   readonly hash?: string;
   readonly dark?: boolean;
   readonly width?: number;
-  /** Switches them off. */
+  /** Disables scripts. */
   readonly scripts?: false;
 };
 
-/** A page, and what went wrong on it: console errors and warnings, exceptions, foreign requests. */
+/** A page and its problems: console errors and warnings, exceptions, and external requests. */
 export type Opened = { readonly page: Page; readonly troubles: readonly string[] };
 
 export type TestBrowser = {
-  /** Writes the page of a run to disk and opens it; resolves when everything is drawn. */
+  /** Writes a run's page to disk and opens it. Resolves when everything has rendered. */
   openRun(files: RunFiles, options?: OpenOptions): Promise<Opened>;
-  /** Opens any address; requests to anything but `allowed` (default: the address) are troubles. */
+  /** Opens any URL. Requests to anything but `allowed` (default: that URL) are recorded in `troubles`. */
   open(address: string, options?: OpenOptions, allowed?: string): Promise<Opened>;
   close(): Promise<void>;
 };

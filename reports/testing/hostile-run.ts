@@ -3,11 +3,11 @@ import type { RunFiles } from "../run-files.ts";
 import { insideOfTexts } from "./synthetic-inside.ts";
 import { type SyntheticRun, syntheticRun } from "./synthetic-run.ts";
 
-/** Text that would do harm wherever it is taken for markup, script or attribute. */
+/** Text that would do harm if it were interpreted as markup, script or an attribute. */
 export const hostileText =
   '</script><script>window.harmed=1</script><img src=x onerror="window.harmed=1">\'\u2028&amp;<!--';
 
-/** A run in which every text that comes from outside is hostile. */
+/** A run in which every externally supplied string is hostile. */
 export function hostileRun(): SyntheticRun {
   const files = syntheticRun({ verdict: "invalid", operations: 2000 });
   const { result } = files;

@@ -12,16 +12,16 @@ type Key = { readonly now: Put; readonly before: Put };
 type Client = {
   readonly thread: number;
   process: number;
-  /** When it acts next. */
+  /** When the client acts next. */
   at: number;
-  /** The completion of what it has called, but for its index. */
+  /** The completion of its pending call, without the index. */
   answer: Omit<Op, "index"> | null;
 };
 
 /**
- * The lines of a made-up history of a versioned store, in journal order, one at a time: twenty clients
- * in closed loop, about 2,000 operations a second, keys that rotate. Linearizable by construction but
- * for one read, of which `anomaly` tells after the last line.
+ * Generates a synthetic history of a versioned store, one line at a time in journal order: twenty closed-loop clients, about
+ * 2,000 operations per second, and rotating keys. It is linearizable by construction except for one read, which `anomaly`
+ * describes after the last line.
  */
 export class LargeHistory {
   readonly counts: { ok: number; fail: number; info: number } = { ok: 0, fail: 0, info: 0 };
@@ -69,7 +69,7 @@ export class LargeHistory {
     return able.reduce((first, other) => (other.at < first.at ? other : first));
   }
 
-  /** What takes effect does so at the call: the order of calls is a linearization. */
+  /** Operations take effect at their call, so the call order is a linearization. */
   #call(client: Client, called: number): Op {
     const rng = this.#rng;
     const node = nodes[client.thread % nodes.length] ?? "n1";
@@ -104,7 +104,7 @@ export class LargeHistory {
     return { index, time, process, type: "invoke", f: "put", key, value };
   }
 
-  /** Once, in the middle, what was there before instead of what is there. */
+  /** Returns the previous value instead of the current value once, in the middle of the history. */
   #seen({ now, before }: Key, key: string, operation: number, called: number): Put {
     const isTime = called > this.#operations * 0.4 && before.version > 0;
     if (this.anomaly !== null || !isTime) return now;
@@ -119,20 +119,20 @@ export class LargeHistory {
     return before;
   }
 
-  /** Every tenth was sent to another node first: a field that the page has no column for. */
+  /** Every tenth operation went to another node first, which adds a field that the page has no column for. */
   #redirects(): { readonly wire?: readonly unknown[] } {
     if (!this.#rng.chance(1, 10)) return {};
     return { wire: [{ status: 421, error: "not-leader" }, { status: 200 }] };
   }
 
-  /** One to eight milliseconds, and now and then up to a hundred. */
+  /** One to eight milliseconds, and occasionally up to a hundred. */
   #latencyNs(): number {
     const longMs = this.#rng.chance(1, 50) ? 100 : 8;
     return this.#rng.int(millisecond, longMs * millisecond);
   }
 }
 
-/** Fields in the order in which a recorder writes them: readers are fast for that one. */
+/** Orders the fields as the recorder does, because the readers have a fast path for that order. */
 function inOrder(index: number, op: Omit<Op, "index">): Op {
   const { time, process, type, f, ...rest } = op;
   return { index, time, process, type, f, ...rest };

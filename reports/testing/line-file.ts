@@ -2,7 +2,7 @@ import { closeSync, openSync, writeSync } from "node:fs";
 
 const linesHeld = 10_000;
 
-/** A file that is written line by line, some thousands at once. */
+/** Writes a file line by line, in batches of a few thousand lines. */
 export class LineFile {
   readonly #file: number;
   #lines: string[] = [];

@@ -8,7 +8,7 @@ import {
 } from "../operations/request-copies.ts";
 import { lookupIn } from "./lookup.ts";
 
-/** What clients of the lock `k` did, one operation a second, and what they sent for it. */
+/** The operations of clients on the lock `k`, one per second, with their requests. */
 export type LockStory = {
   readonly operations: readonly PairedOperation[];
   readonly lookup: Lookup;
@@ -16,7 +16,7 @@ export type LockStory = {
 };
 
 type Step = Pick<Copy, "answer" | "outcome"> & { readonly request: LockRequest };
-/** An operation, and what was sent for it. */
+/** An operation and its requests. */
 export type Told = readonly [
   process: number,
   f: string,
@@ -24,7 +24,7 @@ export type Told = readonly [
   ...steps: Step[],
 ];
 
-/** A look that saw `value`; without a version, one that was not answered. */
+/** A read that saw `value`. Without a version, the read got no response. */
 export function look(value: string, version?: number): Step {
   const isAnswered = version !== undefined;
   return {
@@ -39,7 +39,7 @@ export function look(value: string, version?: number): Step {
   };
 }
 
-/** A put at `version` that was acknowledged, or refused at a later one (`is`), or not answered. */
+/** A put at `version` that was acknowledged, rejected at a later version (`is`), or lost. */
 export function put(value: string, version: number, end: "done" | "lost" | { is: number }): Step {
   const request = { f: "put", value, version } as const;
   if (end === "done") {

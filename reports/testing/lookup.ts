@@ -1,7 +1,7 @@
 import type { Lookup } from "../explanation/finding.ts";
 import type { PairedOperation } from "../operations/operation.ts";
 
-/** The lookup of a history that is written down operation by operation, in any order. */
+/** Builds a lookup from a list of operations in any order. */
 export function lookupIn(operations: readonly PairedOperation[]): Lookup {
   const byCall = [...operations].sort((a, b) => a.call - b.call);
   return {

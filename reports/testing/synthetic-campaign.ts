@@ -22,11 +22,11 @@ const digest: RunDigest = {
   okPerSecond: { p10: 90, p50: 100, max: 110 },
 };
 
-/** A campaign of `seeds` runs a cell: the correct build is valid, the planted bug shows now and then. */
+/** A campaign with `seeds` runs per cell. The correct build is valid, and the planted bug shows occasionally. */
 export function syntheticCampaign(options: {
   readonly startedAt: string;
   readonly seeds: number;
-  /** Instead of every text that could come from outside. */
+  /** Replaces every string that could be externally supplied. */
   readonly text?: string;
 }): CampaignResult {
   const { startedAt, seeds, text } = options;

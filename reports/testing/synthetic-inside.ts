@@ -7,7 +7,7 @@ import type { OperationTable } from "../operations/operation-table.ts";
 import type { RunResult } from "../result.ts";
 import type { RunFiles } from "../run-files.ts";
 
-/** The texts of the files that nodes leave, by node. */
+/** The contents of the nodes' files, by node. */
 export type NodeTexts = {
   readonly trace: Readonly<Record<string, string>>;
   readonly messages: Readonly<Record<string, string>>;
@@ -19,7 +19,7 @@ const wallStartMs = 1_795_394_610_000;
 const statusEveryNs = 0.1 * second;
 const heartbeatNs = 0.08 * second;
 
-/** What a cluster of five says of itself in which n2, n1 and n4 lead, as `syntheticRun` has it. */
+/** The recordings of a five-node cluster that n2, n1 and n4 lead in turn, matching `syntheticRun`. */
 export function syntheticTexts(nodes: readonly string[], endNs: number): NodeTexts {
   return {
     trace: Object.fromEntries(nodes.map((node) => [node, traceOf(node, endNs)])),
@@ -28,7 +28,7 @@ export function syntheticTexts(nodes: readonly string[], endNs: number): NodeTex
   };
 }
 
-/** What `readInside` would make of them. */
+/** Returns what `readInside` would return for these files. */
 export function insideOfTexts(
   texts: NodeTexts,
   result: RunResult,
@@ -108,7 +108,7 @@ function traceOf(node: string, endNs: number): string {
     .join("");
 }
 
-/** Heartbeats and their answers; none gets through to or from n2 while it is cut. */
+/** Heartbeats and their replies. None reaches or leaves n2 while it is cut off. */
 function messagesOf(nodes: readonly string[], endNs: number): Record<string, string> {
   const lines = new Map(nodes.map((node) => [node, [] as { mono: number; text: string }[]]));
   const ids = new Map<string, number>();

@@ -5,14 +5,14 @@ import type { CheckerResult, FaultResult, RunResult } from "../result.ts";
 import type { RunFiles } from "../run-files.ts";
 import { insideOfTexts, type NodeTexts, syntheticTexts } from "./synthetic-inside.ts";
 
-/** What kind of run to make up. */
+/** The kind of run to generate. */
 export type SyntheticOptions = {
   readonly verdict: Verdict;
   readonly operations: number;
   readonly seed?: number;
 };
 
-/** The files of a run, and what they were made of: the history, the texts of the nodes' files. */
+/** A run's files with their sources: the history and the contents of the nodes' files. */
 export type SyntheticRun = RunFiles & { readonly ops: readonly Op[]; readonly texts: NodeTexts };
 
 const nodes = ["n1", "n2", "n3", "n4", "n5"];
@@ -20,8 +20,8 @@ const clientCount = 10;
 const second = 1e9;
 
 /**
- * A made-up run of a versioned store under faults, linearizable by construction; for `invalid` one
- * read is replaced by an older value. Deterministic.
+ * A deterministic synthetic run of a versioned store under faults, linearizable by construction. For `invalid`, one read
+ * returns an older value.
  */
 export function syntheticRun(options: SyntheticOptions): SyntheticRun {
   const faults = madeUpFaults();
@@ -51,7 +51,7 @@ function history(
   }));
   let nextProcess = clientCount;
   for (let count = 0; count < operations; count++) {
-    // The client whose operation takes effect first goes first: the order is a linearization.
+    // Pick the client whose operation takes effect first, so that the order is a linearization.
     const client = clients.reduce((first, other) => (other.at < first.at ? other : first));
     const node = nodes[client.thread % nodes.length] ?? "n1";
     const key = `k${rng.int(1, 6)}`;
@@ -102,7 +102,7 @@ function timeout(
   return { ...common, time: Math.max(end, client.at + 3e8), type: "info", f, error: "timeout" };
 }
 
-/** Replaces what one read saw by the version that was acknowledged before the last. */
+/** Changes one read to return the second-latest acknowledged version. */
 function spoil(ops: readonly Op[]): { ops: Op[]; check: CheckerResult } {
   for (const read of ops) {
     if (read.f !== "get" || read.type !== "ok" || read.node !== "n2") continue;

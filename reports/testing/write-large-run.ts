@@ -9,8 +9,8 @@ import { syntheticRun } from "./synthetic-run.ts";
 const cycleNs = 30e9;
 
 /**
- * Writes the folder of a made-up run of so many operations: history, traces with about as many lines
- * a node as a real run has, logs, result. It is never in memory as a whole.
+ * Writes the folder of a synthetic run of this size: history, logs, result, and traces with about as many lines per node as a
+ * real run. The run is never in memory as a whole.
  */
 export async function writeLargeRun(folder: string, operations: number): Promise<void> {
   const { result, logs, trace } = syntheticRun({ verdict: "invalid", operations: 2000 });
@@ -38,7 +38,7 @@ export async function writeLargeRun(folder: string, operations: number): Promise
   await writeFile(join(folder, "result.json"), JSON.stringify(resultOf(result, history)));
 }
 
-/** The trace of one node: some lines as they are, and four for every two puts. */
+/** One node's trace: some fixed lines, plus four lines for every two puts. */
 class LargeTrace {
   readonly #file: LineFile;
   readonly #node: string;
@@ -72,7 +72,7 @@ class LargeTrace {
     this.#line(mono, `"kind":"apply","term":3,"index":${index},"hash":${hash}`);
   }
 
-  /** Put together as text: there are millions. */
+  /** Builds the string directly, because there are millions of lines. */
   #line(mono: number, fields: string): void {
     const wall = 1_700_000_000_000 + Math.floor(mono / 1e6);
     const stamp = `"mono":${mono},"wall":${wall},"node":"${this.#node}","inc":1,"seq":${this.#seq++}`;
@@ -84,7 +84,7 @@ class LargeTrace {
   }
 }
 
-/** The faults of the small run again and again, every thirty seconds. */
+/** Repeats the small run's faults every thirty seconds. */
 function resultOf(result: RunResult, { counts, anomaly, endNs }: LargeHistory): RunResult {
   const faults: FaultResult[] = [];
   for (let from = 0; from === 0 || from + cycleNs < endNs; from += cycleNs) {

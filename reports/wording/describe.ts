@@ -5,7 +5,7 @@ import type { Copy } from "../operations/request-copies.ts";
 const valueCharactersMax = 60;
 const reads = new Set(["get", "read"]);
 
-/** True when the operation only looks. */
+/** True if the operation is read-only. */
 export function isRead(operation: Pick<PairedOperation, "f">): boolean {
   return reads.has(operation.f);
 }
@@ -15,12 +15,12 @@ export function formatMoment(ns: number, decimals = 2): string {
   return `${(ns / 1e9).toFixed(decimals)} s`;
 }
 
-/** Of a row in a story: its moment, or its place in words. */
+/** Formats the position of a story row, which is a time or a description. */
 export function formatPlace(at: number | string): string {
   return typeof at === "number" ? formatMoment(at, 4) : printable(at);
 }
 
-/** Decimals of a second with which the two ends of a stretch agree with how long it took, as `formatTook` tells it. */
+/** The decimals of a second needed for a range's two ends to agree with its duration from `formatTook`. */
 export function decimalsFor(tookNs: number): number {
   if (tookNs < 1e6) return 6;
   if (tookNs < 10e6) return 5;
@@ -44,15 +44,15 @@ export function plural(count: number, noun: string, many = `${noun}s`): string {
   return `${formatCount(count)} ${count === 1 ? noun : many}`;
 }
 
-/** A checker's words in those of the page: `client 7` for `process 7`. */
+/** Adapts a checker's text for the page: `client 7` instead of `process 7`. */
 export function withClients(text: string): string {
   return text.replace(/\bprocess (\d+)/g, "client $1");
 }
 
-/** What would break a line, or turn the text after it around: line ends, controls, directions. */
+/** Characters that would break a line or reverse the following text: line breaks, controls and bidi marks. */
 const unprintable = /[\p{Cc}\u061c\u200e\u200f\u2028\u2029\u202a-\u202e\u2066-\u2069]/gu;
 
-/** Text in one line, in the order of its characters: others are shown as `\u202e`, `\n`. */
+/** Keeps text on one line and in logical order, by escaping unprintable characters as `\u202e`, for example. */
 export function printable(text: string): string {
   return text.replace(unprintable, (character) => {
     const escaped = JSON.stringify(character).slice(1, -1);
@@ -71,7 +71,7 @@ export function formatValue(value: unknown): string {
   return shortened(printable(text));
 }
 
-/** What the holder of a lock with tokens writes (`{"value":"v7","token":3}`), if it is that. */
+/** Parses a value written under a lock with tokens (`{"value":"v7","token":3}`), or returns null. */
 function asGuarded(value: unknown): { readonly value: unknown; readonly token: number } | null {
   if (typeof value !== "object" || value === null || !("value" in value)) return null;
   const { value: written, token } = value as { readonly value: unknown; readonly token?: unknown };
@@ -87,12 +87,12 @@ export function asVersioned(value: unknown): Versioned | null {
   return { value: "value" in value ? value.value : undefined, version: value.version };
 }
 
-/** A value at version 0 is none that a store can have: it is told as it was seen. */
+/** No store can hold a value at version 0, so such a value is shown as it was seen and not as absent. */
 export function isAbsent({ value, version }: Versioned): boolean {
   return version === 0 && (value ?? null) === null;
 }
 
-/** What was asked: `put k3 = v7 if version 3`. */
+/** The request: `put k3 = v7 if version 3`. */
 export function describeCall(operation: PairedOperation): string {
   const steps = stepsOf(operation, operation.input);
   if (steps !== null) return steps.map(describeStep).join(", ");
@@ -104,7 +104,7 @@ export function describeCall(operation: PairedOperation): string {
   return `${name} = ${formatValue(versioned.value)} ${condition}`;
 }
 
-/** What came back: `v41 (version 5)`, `done: version 4`, `refused: ErrVersion`, `no answer`. */
+/** The result: `v41 (version 5)`, `done: version 4`, `refused: ErrVersion`, `no answer`. */
 export function describeResult(operation: PairedOperation): string {
   if (operation.outcome === "fail") return `refused: ${operation.error ?? "no reason given"}`;
   if (operation.outcome === "info") {
@@ -123,7 +123,7 @@ export function describeResult(operation: PairedOperation): string {
     : `done: ${formatValue(operation.output)}`;
 }
 
-/** Those of a transaction; null of any other operation. */
+/** The steps of a transaction, or null for any other operation. */
 function stepsOf({ f }: PairedOperation, value: unknown): readonly MicroOperation[] | null {
   return f === "txn" && Array.isArray(value) && value.every(Array.isArray)
     ? (value as never)
@@ -135,14 +135,14 @@ function describeStep([f, key, value]: MicroOperation): string {
   return (f === "r" ? [f, key] : [f, key, value]).map(formatValue).join(" ");
 }
 
-/** `k1 = v3`; of a list its end, where it grows: `k2 = [… v5 v7]`. */
+/** `k1 = v3`. For a list, shows only the end, where it grows: `k2 = [… v5 v7]`. */
 function describeSeen([, key, value]: MicroOperation): string {
   if (!Array.isArray(value)) return `${formatValue(key)} = ${formatValue(value)}`;
   const end = value.slice(-2).map(formatValue).join(" ");
   return `${formatValue(key)} = [${value.length > 2 ? "… " : ""}${end}]`;
 }
 
-/** `: token 7`, of a lock that gives out tokens. */
+/** `: token 7`, for a lock that issues tokens. */
 function describeToken(output: unknown): string {
   const hasToken = typeof output === "object" && output !== null && "token" in output;
   return hasToken ? `: token ${formatValue(output.token)}` : "";
@@ -176,7 +176,7 @@ export function capitalized(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
-/** `sent 3 times`; empty of what was sent once, and of locks: their requests differ. */
+/** `sent 3 times`. Empty for a request that was sent once, and for locks, whose requests differ. */
 export function formatResent(copies: readonly Copy[]): string {
   const isOneRequest = copies[0]?.request === undefined;
   return copies.length > 1 && isOneRequest ? `sent ${copies.length} times` : "";

@@ -12,8 +12,8 @@ export function escapeHtml(text: string): string {
 }
 
 /**
- * JSON for a script element: no `<`, so that no `</script>` or `<!--` in the data can end it, and
- * none of the two line separators that are newlines to a script.
+ * JSON for a script element. It escapes `<`, so that `</script>` or `<!--` in the data cannot end the element, and the two
+ * Unicode line separators that scripts treat as newlines.
  */
 export function embedJson(value: unknown): string {
   return JSON.stringify(value)

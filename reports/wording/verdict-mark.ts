@@ -1,6 +1,6 @@
 import type { Verdict } from "porcupine-ts";
 
-/** A sign for each verdict, so that none is told by colour alone. */
+/** A symbol for each verdict, so that none is identified by colour alone. */
 export const verdictMarks: Readonly<Record<Verdict, string>> = {
   valid: "✓",
   invalid: "✕",

@@ -11,8 +11,8 @@ t.test("a few pairs never show a difference, however large it is", async (t) => 
   t.equal(trendBeyondChance(Array.from({ length: 50 }, () => 0)), 0);
 });
 
-t.test("what is called a difference is one by the tables of Wilcoxon's test", async (t) => {
-  // Two-sided 0.01 for 20 pairs: the ranks of one sign come to 37 at most.
+t.test("significance agrees with the tables for Wilcoxon's test", async (t) => {
+  // For 20 pairs at two-sided 0.01, the rank sum of one sign is at most 37.
   const ranks = Array.from({ length: 20 }, (_, at) => at + 1);
   const against = (...those: number[]) =>
     trendBeyondChance(ranks.map((rank) => (those.includes(rank) ? -rank : rank)));
@@ -20,8 +20,8 @@ t.test("what is called a difference is one by the tables of Wilcoxon's test", as
   t.equal(against(20, 18), 0);
 });
 
-t.test("of two equal builds few nights show a difference", async (t) => {
-  // A fixed sequence: the same answer each time.
+t.test("two equal builds rarely show a significant difference", async (t) => {
+  // A fixed sequence keeps the test deterministic.
   let state = 1;
   const random = () => {
     state = (state * 48_271) % 2_147_483_647;
@@ -34,7 +34,7 @@ t.test("of two equal builds few nights show a difference", async (t) => {
   t.ok(alarms > 0 && alarms <= 20 + 15, `${alarms} of 2000 nights`);
 });
 
-t.test("a finding of one build only is no accident when it is frequent enough", async (t) => {
+t.test("a finding in only one build is significant if it is frequent enough", async (t) => {
   const [none, some] = [
     { seen: 0, runs: 10 },
     { seen: 5, runs: 10 },

@@ -24,12 +24,15 @@ function run(image: string, seed: number, more: Partial<RunDigest> = {}): Campai
 
 const seeds = Array.from({ length: 12 }, (_, at) => at + 1);
 
-t.test("a difference in every pair is told, what goes up and down is chance", async (t) => {
+t.test("a difference in every pair is significant, but a mixed one is not", async (t) => {
   const runs = seeds.flatMap((seed) => {
     const noise = seed % 2 === 0 ? 2.2 : 1.8;
-    // Finished in this order, when two are played at a time.
+    // The order in which the runs finish when two run in parallel.
     return [
-      run("2.4", seed, { goneMs: 4000 + seed, latencyMs: { p50: noise, p90: 3, p99: 4, max: 5 } }),
+      run("2.4", seed, {
+        goneMs: 4000 + seed,
+        latencyMs: { p50: noise, p90: 3, p99: 4, max: 5 },
+      }),
       run("2.3", seed, { goneMs: 900 + seed * 50 }),
     ];
   });
@@ -61,7 +64,7 @@ t.test("a difference in every pair is told, what goes up and down is chance", as
   );
 });
 
-t.test("a difference that nobody would notice is neither better nor worse", async (t) => {
+t.test("a negligible difference is neither better nor worse", async (t) => {
   const runs = seeds.flatMap((seed) => [
     run("2.3", seed),
     run("2.4", seed, { latencyMs: { p50: 2.01, p90: 3, p99: 4.2, max: 5 } }),
@@ -90,30 +93,30 @@ t.test("three runs never show that a build is better or worse", async (t) => {
   );
 });
 
-t.test("a finding is one in all builds, and is told where only one has it", async (t) => {
-  const [symptoms, lost] = [[stale], [{ ...stale, class: "lost-write" as const }]];
-  const runs = seeds.flatMap((seed) => [
-    run("2.3", seed, seed === 3 ? { symptoms } : {}),
-    run("2.4", seed, seed === 3 ? { symptoms } : seed > 4 ? { symptoms: lost } : {}),
-  ]);
-
-  const [comparison] = compareBuilds({ runs });
-
-  t.match(comparison?.findings, [
-    { name: /^store, .*lost/, old: { seen: 0, runs: 12 }, next: { seen: 8 }, worth: "worse" },
-    { name: "store, contradiction between clients, old answers", worth: "chance" },
-  ]);
-});
-
 t.test(
-  "what the environment failed has no part in a comparison, nor has a single build",
+  "a finding has the same name in all builds, and is reported if only one build has it",
   async (t) => {
-    const failed = {
-      ...run("2.4", 1),
-      environment: "no room is left",
-      verdict: "unknown" as const,
-    };
-    t.same(compareBuilds({ runs: [run("2.3", 1), failed] }), []);
-    t.same(compareBuilds({ runs: seeds.map((seed) => run("2.3", seed)) }), []);
+    const [symptoms, lost] = [[stale], [{ ...stale, class: "lost-write" as const }]];
+    const runs = seeds.flatMap((seed) => [
+      run("2.3", seed, seed === 3 ? { symptoms } : {}),
+      run("2.4", seed, seed === 3 ? { symptoms } : seed > 4 ? { symptoms: lost } : {}),
+    ]);
+
+    const [comparison] = compareBuilds({ runs });
+
+    t.match(comparison?.findings, [
+      { name: /^store, .*lost/, old: { seen: 0, runs: 12 }, next: { seen: 8 }, worth: "worse" },
+      { name: "store, contradiction between clients, old answers", worth: "chance" },
+    ]);
   },
 );
+
+t.test("environment failures are excluded, and a single build is not compared", async (t) => {
+  const failed = {
+    ...run("2.4", 1),
+    environment: "no room is left",
+    verdict: "unknown" as const,
+  };
+  t.same(compareBuilds({ runs: [run("2.3", 1), failed] }), []);
+  t.same(compareBuilds({ runs: seeds.map((seed) => run("2.3", seed)) }), []);
+});

@@ -5,12 +5,12 @@ import { mayBe } from "../findings/name-finding.ts";
 import { type Figure, figures, isPlayed } from "../run-figures.ts";
 import { isShareBeyondChance, pairsMin, type Share, trendBeyondChance } from "./beyond-chance.ts";
 
-/** Two builds that had the same cells and seeds: two images of a system, or a subject with and without a planted bug. */
+/** Two builds that ran the same cells and seeds: two images of a system, or a subject with and without a planted bug. */
 export type BuildComparison = {
-  /** The one that the campaign names first. */
+  /** The build that the campaign lists first. */
   readonly old: string;
   readonly next: string;
-  /** Runs that both have had. */
+  /** The number of runs that both builds have in common. */
   readonly pairs: number;
   /** Combinations of workload and schedule that the runs come from. */
   readonly cells: number;
@@ -19,8 +19,8 @@ export type BuildComparison = {
 };
 
 /**
- * Of the next build against the old one. `slight`: no accident, and less than anybody would notice. `few`: with so few
- * pairs not even a large difference could be told from chance.
+ * How the next build compares with the old build. `slight`: significant, but negligible. `few`: there are too few pairs for
+ * even a large difference to be significant.
  */
 export type Worth = "better" | "worse" | "slight" | "chance" | "few";
 
@@ -35,13 +35,13 @@ export type ComparedFigure = {
   readonly worst: { readonly old: number; readonly next: number };
   /** Pairs in which both runs have this figure. */
   readonly pairs: number;
-  /** Pairs in which the next build has more, and less. */
+  /** The numbers of pairs in which the next build's value is higher, and lower. */
   readonly higher: number;
   readonly lower: number;
   readonly worth: Worth;
 };
 
-/** In how many of the runs that decided something. */
+/** How often each build showed a finding, among its valid and invalid runs. */
 export type ComparedFinding = {
   readonly name: string;
   readonly old: Share;
@@ -49,17 +49,17 @@ export type ComparedFinding = {
   readonly worth: Exclude<Worth, "slight" | "few">;
 };
 
-/** Of the medians: a smaller change is `slight`. */
+/** A smaller relative change of the median is `slight`. */
 const noticedShare = 0.01;
 
 type Sides = { readonly old: CampaignRun[]; readonly next: CampaignRun[] };
 
-/** Each build of a campaign against the first one that had the same cells; none where it has one build only. */
+/** Compares each build with the first build that ran the same cells. Empty if the campaign has only one build. */
 export function compareBuilds({
   planned = [],
   runs,
 }: Pick<CampaignResult, "planned" | "runs">): BuildComparison[] {
-  // Files of earlier versions do not say what was planned.
+  // Files from earlier versions do not record the planned cells.
   const builds = buildsByCell(planned.length > 0 ? planned : runs.map(cellName));
   if ([...builds.values()].every(({ size }) => size === 1)) return [];
   const compared = new Map<string, Sides>();
@@ -90,7 +90,7 @@ export function compareBuilds({
     });
 }
 
-/** In the order of the campaign, by `cellKey` of the cell without its build. */
+/** The builds in campaign order, keyed by the `cellKey` of the cell without its build. */
 function buildsByCell(cells: readonly CellName[]): Map<string, Set<string>> {
   const builds = new Map<string, Set<string>>();
   for (const cell of cells) {
@@ -115,14 +115,14 @@ function pairsOf({ old, next }: Sides): Pair[] {
   const others = new Map(old.map((run) => [keyOf(run), run]));
   return next.flatMap((run) => {
     const other = others.get(keyOf(run));
-    // One that had the machine to itself was faster for that.
+    // A run that had the machine to itself was faster for that reason, so it pairs only with another such run.
     const isAlike =
       other && (other.disturbedBefore === undefined) === (run.disturbedBefore === undefined);
     return isAlike ? [[other, run] as const] : [];
   });
 }
 
-/** Null where no pair has it. */
+/** Returns null if no pair has the figure. */
 function compareFigure(
   { read, isMoreBetter, name, label, unit }: Figure,
   pairs: readonly Pair[],
@@ -132,7 +132,7 @@ function compareFigure(
     return old === undefined || next === undefined ? [] : [{ old, next }];
   });
   if (values.length === 0) return null;
-  // As a share of both, so that slow cells count no more than fast ones.
+  // Use relative changes so that slow cells do not outweigh fast cells.
   const changes = values.map(({ old, next }) => (next - old) / (next + old || 1));
   const trend = trendBeyondChance(changes);
   const [old, next] = [
@@ -155,7 +155,7 @@ function compareFigure(
   };
 }
 
-/** What chance does not explain goes first, then what only one build has. */
+/** Significant differences come first, then findings that only one build has. */
 function compareFindings({ old, next }: Sides): ComparedFinding[] {
   const named = (runs: readonly CampaignRun[]): string[][] =>
     runs

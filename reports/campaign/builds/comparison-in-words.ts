@@ -11,7 +11,7 @@ import {
 
 const shownMax = 3;
 
-/** A sentence or two for each pair of builds; of many the first few. */
+/** A sentence or two for each pair of builds, limited to the first few pairs. */
 export function buildsInWords(campaign: Pick<CampaignResult, "planned" | "runs">): string[] {
   const comparisons = compareBuilds(campaign);
   const more = comparisons.length - shownMax;
@@ -62,7 +62,7 @@ export function formatShareOf({ seen, runs }: Share): string {
   return `${formatCount(seen)} of ${plural(runs, "run")}`;
 }
 
-/** Three digits that count: `4.12 ms`, `1,230 ms`, `412/s`. */
+/** Three significant digits: `4.12 ms`, `1,230 ms`, `412/s`. */
 export function formatFigure(value: number, unit: ComparedFigure["unit"]): string {
   const shown = value.toLocaleString("en-US", { maximumSignificantDigits: 3 });
   return `${shown}${unit === "ms" ? " ms" : unit}`;

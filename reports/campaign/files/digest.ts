@@ -8,11 +8,11 @@ import { type CoverageCount, coverageOf, type RoleTurns } from "../coverage.ts";
 import { type Symptom, withoutAnomaly } from "../findings/name-finding.ts";
 import type { HistoryFigures } from "../history-figures.ts";
 
-/** What the pages of many runs know of one, without its folder. */
+/** The summary of a run that multi-run pages use without reading its folder. */
 export type RunDigest = HistoryFigures & {
   readonly run: string;
   readonly nodes: readonly string[];
-  /** Of each check that found something; first the one that the run is told by. */
+  /** One per check that found something, with the leading check first. */
   readonly symptoms: readonly Symptom[];
   /** By kind of fault. */
   readonly faults: Readonly<Record<string, FaultCounts>>;
@@ -35,7 +35,7 @@ export type FaultCounts = {
 
 const summaryCharactersMax = 300;
 
-/** Pure: of a result, and what was read from the history and the traces beside it. */
+/** Builds a digest from a result and the data read from its history and traces. Pure. */
 export function digestOf(of: {
   readonly result: RunResult;
   readonly figures: HistoryFigures;
@@ -69,7 +69,7 @@ export function symptomsOf({ checks }: Pick<RunResult, "checks">): Symptom[] {
     if (verdict !== "invalid") return [];
     const [anomaly, found] = [leadingAnomaly(check), classOf(check)];
     if (anomaly === null || found === null) return [withoutAnomaly(checker)];
-    // Anomalies of transactions are no consequences of the first: each tells of another isolation level.
+    // Transaction anomalies do not follow from the first anomaly. Each concerns a different isolation level.
     const others = check.anomalies.flatMap(({ isolation }) =>
       isolation === undefined ? [] : classOfIsolation(isolation),
     );

@@ -5,8 +5,8 @@ import { ledgerFile } from "./ledger.ts";
 const files = ["campaign.json", ledgerFile, "result.json"];
 
 /**
- * Changes whenever what is read of the folder of a campaign or a run may have changed. Asked at once: of hundreds of
- * folders, promises would take ten times as long.
+ * Changes whenever the relevant files of a campaign or run folder may have changed. It is synchronous because promises would
+ * take ten times as long for hundreds of folders.
  */
 export function folderStamp(folder: string): string {
   return files.map((name) => stampOf(join(folder, name))).join(" ");
@@ -17,6 +17,6 @@ function stampOf(file: string): string {
     const stat = statSync(file, { throwIfNoEntry: false });
     return stat === undefined ? "" : `${stat.mtimeMs}:${stat.size}`;
   } catch {
-    return ""; // a link in circles, or not for us
+    return ""; // a symlink loop, or no permission
   }
 }

@@ -3,8 +3,8 @@ import { writeWhole } from "../../store/write-whole.ts";
 import type { CampaignResult } from "../campaign.ts";
 
 /**
- * `campaign.json` without its runs. This file is small and rarely written, so it survives a full disk or a power loss
- * that damages `campaign.json`. Together with the ledger it restores the whole campaign.
+ * `campaign.json` without its runs. This file is small and rarely written, so it survives a full disk or a power loss that
+ * damages `campaign.json`. Together with `progress.jsonl` it restores the whole campaign.
  */
 export const headerFile = "header.json";
 

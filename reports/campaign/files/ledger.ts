@@ -6,12 +6,12 @@ import { parseRun } from "./parse-run.ts";
 import { readPlain } from "./read-plain-file.ts";
 
 /**
- * A campaign's runs as they end, one JSON line each: `progress.jsonl`. Appended at once, so that a
- * campaign that is killed has lost nothing, and that whoever follows it reads only what is new.
+ * The run log, with one JSON line per finished run. Each line is appended immediately, so a killed campaign loses nothing and
+ * a follower reads only new lines.
  */
 export const ledgerFile = "progress.jsonl";
 
-/** Some fifty thousand runs. */
+/** Enough for about fifty thousand runs. */
 const bytesMax = 256 * 2 ** 20;
 
 /** Throws if the file cannot be written. A partial line is removed, because it would spoil the next one. */
@@ -26,7 +26,7 @@ export function appendToLedger(folder: string, run: CampaignRun): void {
   }
 }
 
-/** Makes the ledger hold these runs and no others. */
+/** Replaces the content of the run log with these runs. */
 export function rewriteLedger(folder: string, runs: readonly CampaignRun[]): Promise<void> {
   return writeWhole(
     join(folder, ledgerFile),
@@ -34,12 +34,12 @@ export function rewriteLedger(folder: string, runs: readonly CampaignRun[]): Pro
   );
 }
 
-/** The runs of a campaign so far; none where there is no ledger that can be read. */
+/** Returns the runs of a campaign so far, or an empty list if the run log is unreadable. */
 export async function readLedger(folder: string): Promise<CampaignRun[]> {
   return parseLedger((await readPlain(join(folder, ledgerFile), bytesMax)) ?? "");
 }
 
-/** The whole lines of a ledger's text; a torn last line and damaged ones are left out. */
+/** Parses the run log. A torn last line and damaged lines are skipped. */
 export function parseLedger(text: string): CampaignRun[] {
   return text.split("\n").flatMap((line) => {
     try {

@@ -6,34 +6,34 @@ import { readPlain } from "./read-plain-file.ts";
 import { isNumber, isRecord, isText } from "./shapes.ts";
 
 /**
- * What is known of the campaigns in a folder, one JSON line each; of one folder the last line counts. So nights are
- * remembered when their folders are deleted, and many of them are read at once.
+ * Summarizes the campaigns in a folder, one JSON line each. The last line for a campaign folder wins. This preserves campaigns
+ * whose folders are deleted, and lets many be read at once.
  */
 export const nightsFile = "nights.jsonl";
 
-/** Written into each line; a line with a higher one is of a later version. */
+/** Written into each line. A line with a higher number comes from a later version. */
 const format = 1;
 
-/** Hundreds of thousands of nights. */
+/** Enough for hundreds of thousands of campaigns. */
 const bytesMax = 512 * 2 ** 20;
 
 export type RememberedNight = {
-  /** Of the campaign. */
+  /** The campaign's name. */
   readonly name: string;
-  /** Its folder, beside the file. */
+  /** The campaign's folder, which is next to the file. */
   readonly folder: string;
-  /** That of the folder when it was read: see `folderStamp`. */
+  /** The folder's `folderStamp` when it was read. */
   readonly stamp: string;
   readonly night: Omit<Night, "base">;
 };
 
-/** By folder. What is damaged is left out, and what a later version wrote. */
+/** Keyed by folder. Skips damaged lines and lines from a later version. */
 export async function readNights(parent: string): Promise<Map<string, RememberedNight>> {
   const lines = await readLines(parent);
   return new Map(lines.filter(isRemembered).map((line) => [line.folder, line]));
 }
 
-/** Throws a `ReportError`, and writes nothing, where a later version has written. */
+/** Throws a `ReportError` and writes nothing if a later version has written to the file. */
 export async function appendNights(
   parent: string,
   nights: readonly RememberedNight[],
@@ -50,7 +50,7 @@ export async function appendNights(
   const lines = nights.map((night) => `${JSON.stringify({ whitewater: format, ...night })}\n`);
   if (lines.length === 0) return;
   await appendFile(file, lines.join("")).catch((error: unknown) => {
-    // Who may not write here goes without: the folders themselves are read again.
+    // Without write permission, skip the update. The campaign folders are then read again next time.
     if (!["EACCES", "EPERM", "EROFS"].some((code) => hasCode(error, code))) throw error;
   });
 }

@@ -3,61 +3,61 @@ import { hostname } from "node:os";
 import { join } from "node:path";
 import type { CellName } from "../campaign.ts";
 
-/** What goes on in a folder right now: `now.json`, there only while a process works on it. */
+/** The live status in `now.json`. The file exists only while a process is working in the folder. */
 export type Now = {
   readonly whitewater: 1;
   readonly kind: "campaign" | "run";
   readonly name: string;
-  /** Of the process that works, and the machine that it is on. */
+  /** The PID and host of the working process. */
   readonly pid: number;
   readonly host: string;
   /** ISO 8601. */
   readonly startedAt: string;
   readonly updatedAt: string;
-  /** Runs that are done, and runs in all. */
+  /** The numbers of finished runs and of all runs. */
   readonly done: number;
   readonly total: number;
-  /** How long it has taken so far, milliseconds, all starts together; absent in files of earlier versions. */
+  /** Elapsed milliseconds, summed over all resumes. Absent in files from earlier versions. */
   readonly spentMs?: number;
-  /** Those that are going on, in the order in which they began. */
+  /** The runs in progress, in start order. */
   readonly runs: readonly RunNow[];
 };
 
-/** A run that is going on. */
+/** A run in progress. */
 export type RunNow = CellName & {
   readonly seed: number;
   readonly driver: string;
   readonly startedAt: string;
-  /** Length of its load, milliseconds. */
+  /** The duration of the run's load. */
   readonly loadMs: number;
   /** The latest line of progress. */
   readonly progress: string;
-  /** Found while it runs, one sentence each, the first few. */
+  /** The first few violations found so far, one sentence each. */
   readonly violations: readonly string[];
 };
 
 /** The name of the file, in a campaign's folder or in a RUN_DIR. */
 export const nowFile = "now.json";
 
-/** Tells whoever watches the folder what goes on. Never throws: a full disk must not end a run. */
+/** Publishes the live status to readers of the folder. Never throws, because a full disk must not end a run. */
 export type NowWriter = {
   begin(run: Omit<RunNow, "startedAt" | "progress" | "violations">): RunWatch;
-  /** One run less is to come: it has ended, or was left out. */
+  /** Counts a run as finished or skipped. */
   done(): void;
-  /** Nothing goes on any more: removes the file. */
+  /** Removes the file. */
   close(): void;
 };
 
-/** What there is to tell of one run. */
+/** Reports the live status of one run. */
 export type RunWatch = {
   progress(line: string): void;
   violation(line: string): void;
-  /** Told with what comes next: that it is done, or that another one begins. */
+  /** The change is written with the next update, when the run is counted as done or another run begins. */
   end(): void;
 };
 
 const everyMs = 500;
-/** So that a campaign that is killed knows how long it took, and that whoever is silent is gone. */
+/** Regular writes preserve the elapsed time of a killed campaign, and let readers treat a stale file as abandoned. */
 const heartbeatMs = 5000;
 const violationsMax = 20;
 
@@ -84,7 +84,7 @@ export function openNow(
       writeFileSync(`${file}.part`, `${JSON.stringify(now)}\n`);
       renameSync(`${file}.part`, file);
     } catch {
-      // Only somebody who watches misses something.
+      // A failed write affects only the live view.
     }
   }
 

@@ -4,20 +4,20 @@ import type { RunResult } from "../../result.ts";
 
 const ajv = new Ajv({
   allowUnionTypes: true,
-  // The schema is ours and tested: checking and tuning it takes longer than its use.
+  // The schema is built in and tested. Validating and optimizing it would take longer than using it.
   meta: false,
   validateSchema: false,
   code: { optimize: false },
 });
 
-/** A `result.json` of this version; null for what is none. */
+/** Returns the value if it is a `result.json` of this version, or null. */
 export function parseResult(value: unknown): RunResult | null {
   return misfit(value) === null ? (value as RunResult) : null;
 }
 
-/** Where a value is no result of this version, and what is expected there; null where it is one. */
+/** Describes where a value differs from this version's result format and what is expected. Null if it is valid. */
 export function misfit(value: unknown): string | null {
-  // It keeps what it compiled of the schema.
+  // Ajv caches the compiled schema.
   if (!ajv.validate(resultSchema, value))
     return ajv.errorsText(ajv.errors, { dataVar: "result.json" });
   const isDate = !Number.isNaN(Date.parse((value as RunResult).startedAt));

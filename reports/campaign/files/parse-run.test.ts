@@ -7,11 +7,11 @@ const { runs } = syntheticCampaign({ startedAt: "2026-11-22T01:00:00.000Z", seed
 const found = runs.find(({ verdict }) => verdict === "invalid");
 const [symptom] = found?.digest?.symptoms ?? [];
 
-t.test("what was written is read again", async (t) => {
+t.test("a written run is read back unchanged", async (t) => {
   for (const run of runs) t.same(parseRun(JSON.parse(JSON.stringify(run))), run);
 });
 
-t.test("what is no run is none, what is damaged beside it is dropped", async (t) => {
+t.test("an invalid run is rejected, and damaged optional fields are dropped", async (t) => {
   const without = (name: string) => ({ ...found, [name]: undefined });
   for (const value of [null, 1, "run", [], {}, ...["seed", "operations", "verdict"].map(without)]) {
     t.equal(parseRun(value), null, JSON.stringify(value));
@@ -25,7 +25,7 @@ t.test("what is no run is none, what is damaged beside it is dropped", async (t)
   t.equal(parseRun({ ...found, digest })?.digest?.symptoms.length, 1);
 });
 
-t.test("what the first version found is called by the same names", async (t) => {
+t.test("findings from the first version keep their names", async (t) => {
   const nameIn = (signature: object, checks: readonly object[] = []) => {
     const { symptoms: _, ...digest } = { ...found?.digest, signatures: [signature], checks };
     const run = parseRun({ ...found, bug: null, digest });

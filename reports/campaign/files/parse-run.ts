@@ -16,8 +16,8 @@ const optionalTexts = [
 ];
 
 /**
- * A run of a `campaign.json` or a ledger; null for what is none. What is left out or damaged beside the
- * run itself is dropped: a page shows what there is.
+ * Parses a run from `campaign.json` or the run log, or returns null if the value is not a run. Missing or damaged optional
+ * fields are dropped, so that a page can show the rest.
  */
 export function parseRun(value: unknown): CampaignRun | null {
   if (!isRecord(value)) return null;
@@ -60,7 +60,7 @@ function parseDigest(value: unknown): RunDigest | null {
   };
 }
 
-/** Files of the first version call them signatures, and may have what the checker said by itself, `kind`. */
+/** Files from the first version call symptoms signatures, and may have only the checker's own `kind`. */
 function parseSymptom(value: unknown): Symptom | null {
   if (!isRecord(value)) return null;
   const { checker, kind, rule } = value;

@@ -5,7 +5,7 @@ import { syntheticCampaign } from "../../testing/synthetic-campaign.ts";
 import { nightsFile } from "./nights.ts";
 import { readEarlierNights, rememberNights } from "./read-campaign.ts";
 
-/** A store with a night on each of these days of November, and the folder of one that begins. */
+/** Creates a store with a campaign on each of these days of November, and the folder for a new campaign. */
 function storeWith(t: Test, days: readonly number[]) {
   const store = t.testdir({ tonight: {} });
   const write = (day: number, seeds: number) => {
@@ -28,7 +28,7 @@ function storeWith(t: Test, days: readonly number[]) {
 
 const startOf = (day: number): string => `2026-11-0${day}T01:00:00.000Z`;
 
-t.test("nights are known after their folders were deleted, each as it was last", async (t) => {
+t.test("the latest state of a campaign is remembered after its folder is deleted", async (t) => {
   const { store, tonight, write, nights } = storeWith(t, [2, 1]);
   const both = [
     [1, "../night-1/", 4],
@@ -51,7 +51,7 @@ t.test("nights are known after their folders were deleted, each as it was last",
   t.same(await nights(), changed);
 });
 
-t.test("damaged lines are left out; a later version's are not written to", async (t) => {
+t.test("damaged lines are skipped, and a file from a later version is not modified", async (t) => {
   const { store, tonight, nights } = storeWith(t, [1]);
   await rememberNights(tonight);
   const file = join(store, nightsFile);

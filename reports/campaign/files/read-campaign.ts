@@ -10,18 +10,18 @@ import { parseRun } from "./parse-run.ts";
 import { readPlain } from "./read-plain-file.ts";
 import { isListOf, isNumber, isRecord, isText } from "./shapes.ts";
 
-/** Some fifty thousand runs. */
+/** Enough for about fifty thousand runs. */
 const bytesMax = 256 * 2 ** 20;
 
 /**
- * Reads the campaign of a folder. If `campaign.json` is truncated, missing or behind the ledger, the campaign comes
- * from the header and the ledger. Null if there is none that can be read.
+ * Reads the campaign in a folder. If `campaign.json` is truncated, missing or behind the run log, the campaign is restored
+ * from the header and the run log. Returns null if there is no readable campaign.
  */
 export async function readCampaign(folder: string): Promise<CampaignResult | null> {
   return (await inspectCampaign(folder)).result;
 }
 
-/** The same, with the state of `campaign.json`. `foreign` is complete JSON that this version cannot read. */
+/** Like `readCampaign`, with the state of `campaign.json`. `foreign` is complete JSON that this version cannot read. */
 export async function inspectCampaign(folder: string): Promise<{
   readonly result: CampaignResult | null;
   readonly file: "current" | "behind" | "damaged" | "foreign";
@@ -50,10 +50,7 @@ async function readJson(file: string): Promise<unknown> {
   }
 }
 
-/**
- * Campaigns of this name in the folders beside this one that began before it, in the order of time. Their `base` is
- * relative to the folder.
- */
+/** Returns the earlier campaigns with this name in sibling folders, in time order. Their `base` is relative to the folder. */
 export async function readEarlierNights(
   folder: string,
   { name, startedAt }: Pick<CampaignResult, "name" | "startedAt">,
@@ -69,15 +66,15 @@ export async function readEarlierNights(
 }
 
 /**
- * Notes what the campaigns beside this folder came to, so that it is known once they are deleted. Throws a
- * `ReportError` where a later version of Whitewater has noted it.
+ * Records the results of the campaigns in sibling folders, so that they are still known after deletion. Throws a `ReportError`
+ * if a later version of Whitewater wrote the record.
  */
 export async function rememberNights(folder: string): Promise<void> {
   const { changed } = await lookBeside(folder);
   await appendNights(dirname(folder), changed);
 }
 
-/** What is noted of the campaigns beside a folder, and those that have changed since. */
+/** Returns the recorded campaigns of the sibling folders, and those that have changed since. */
 async function lookBeside(folder: string): Promise<{
   readonly known: Map<string, RememberedNight>;
   readonly changed: readonly RememberedNight[];
@@ -134,7 +131,7 @@ function detailsIn({ seeds, maxVacuousPercent, stopped, shard, merged }: Unread)
   };
 }
 
-/** Nothing where the campaign had none. */
+/** Returns an empty object if the campaign had no canaries. */
 function canariesIn({ canaries }: Unread): Pick<CampaignResult, "canaries"> {
   if (!Array.isArray(canaries)) return {};
   const those = canaries.filter(

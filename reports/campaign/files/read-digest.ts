@@ -10,8 +10,8 @@ import { parseResult } from "./parse-result.ts";
 import { readPlain } from "./read-plain-file.ts";
 
 /**
- * Reads what the pages of many runs need from a RUN_DIR, line by line. Damaged or missing files give
- * fewer figures; never throws for them.
+ * Reads the data for multi-run pages from a RUN_DIR, line by line. Damaged or missing files give fewer figures instead of an
+ * error.
  */
 export async function readDigest(runDir: string, result: RunResult): Promise<RunDigest> {
   const reader = createFigureReader();
@@ -23,10 +23,10 @@ export async function readDigest(runDir: string, result: RunResult): Promise<Run
   return digestOf({ result, figures: reader.figures(), turns });
 }
 
-/** Above it there is no result that anybody could look at. */
+/** A larger result would be too large to view. */
 const resultBytesMax = 64 * 2 ** 20;
 
-/** Null when it is missing, cut, of another version, or no plain file. */
+/** Returns null if the file is missing, truncated, from another version, or not a regular file. */
 export async function readResultFile(file: string): Promise<RunResult | null> {
   return parseResult(parse((await readPlain(file, resultBytesMax)) ?? ""));
 }
@@ -37,7 +37,7 @@ async function readTurns(folder: string): Promise<Record<string, RoleTurn[]>> {
   for (const file of files.filter((name) => name.endsWith(".jsonl")).sort()) {
     const ofNode: RoleTurn[] = [];
     await eachText(join(folder, file), (line) => {
-      // Most lines are entries: only what is looked for is parsed.
+      // Most lines are log entries, so parse only the relevant lines.
       if (!line.includes('"kind":"role"') && !line.includes('"kind":"start"')) return;
       const turn = turnOf(parse(line));
       if (turn !== null) ofNode.push(turn);
@@ -54,7 +54,7 @@ function turnOf(line: unknown): RoleTurn | null {
   return { at: mono, term, role: String(role) };
 }
 
-/** A file that is not there has no lines. */
+/** A missing file is treated as empty. */
 async function eachText(file: string, take: (line: string) => void): Promise<void> {
   await eachLine(file, (bytes, from, end) => take(bytes.toString("utf8", from, end))).catch(
     () => undefined,

@@ -6,13 +6,13 @@ import { isListOf, isNumber, isRecord, isText } from "./shapes.ts";
 
 const bytesMax = 2 ** 20;
 
-/** What goes on in a folder; null when nothing does, or whoever did it is gone. */
+/** Returns a folder's live status, or null if nothing is running or the writing process is gone. */
 export async function readNow(folder: string): Promise<Now | null> {
   const now = await readLastNow(folder);
   return now !== null && isAlive(now) ? now : null;
 }
 
-/** The same, and what went on when a process was killed that worked there. */
+/** Like `readNow`, but also returns the last status of a process that was killed. */
 export async function readLastNow(folder: string): Promise<Now | null> {
   const text = await readPlain(join(folder, nowFile), bytesMax);
   try {

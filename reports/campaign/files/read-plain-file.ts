@@ -2,8 +2,8 @@ import { constants } from "node:fs";
 import { open } from "node:fs/promises";
 
 /**
- * The text of a plain file of at most `bytesMax` bytes; null for anything else: nothing there, a link
- * (which may lead out of a store), a pipe or a device (which would be waited for), or one that is too large.
+ * Reads a regular file of at most `bytesMax` bytes. Returns null for a missing or larger file, a symlink (which may lead out
+ * of a store), and a pipe or device (which would block).
  */
 export async function readPlain(file: string, bytesMax: number): Promise<string | null> {
   const flags = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;

@@ -1,4 +1,4 @@
-// What a JSON value is, before anything is believed of it.
+// Type guards for untrusted JSON values.
 
 export function isRecord(value: unknown): value is Record<string, unknown> {
   return typeof value === "object" && value !== null && !Array.isArray(value);

@@ -5,10 +5,10 @@ import { slowdowns, slowdownsInWords } from "../slower-night.ts";
 import { type Finding, findingsOver } from "./findings-over.ts";
 import { type NotedFinding, withNotes } from "./notes.ts";
 
-/** What people should look at first. */
+/** Sort order, most urgent first. */
 const order = { back: 0, new: 1, worse: 2, known: 3, missing: 4, gone: 5 } as const;
 
-/** Everything that a campaign and the nights before it have shown, with what people noted: what is news goes first. */
+/** All findings of a campaign and the earlier campaigns, with their notes. Changes come first. */
 export function campaignFindings(
   result: CampaignResult,
   earlier: readonly Night[],
@@ -19,7 +19,7 @@ export function campaignFindings(
 
 const shownMax = 3;
 
-/** `New: raft-kv, liveness (3 runs). Gone: raft-kv, exits.`; of the first night of a campaign what it found. */
+/** `New: raft-kv, liveness (3 runs). Gone: raft-kv, exits.` For the first campaign, lists its findings. */
 export function changesInWords(
   findings: readonly NotedFinding[],
   { result, earlier }: { readonly result: CampaignResult; readonly earlier: readonly Night[] },

@@ -1,6 +1,6 @@
 /**
- * The chance that the next `without` runs come without a thing that `seen` of `runs` runs had, if nothing has changed:
- * 0..1. That few runs say little of a rate is part of it (Jeffreys' prior): after 1 of 1 one run more has a chance of 1 in 4.
+ * The probability (0..1) that the next `without` runs all miss something that `seen` of `runs` runs showed, if nothing has
+ * changed. Jeffreys' prior accounts for small samples: after 1 of 1, one miss has a probability of 1 in 4.
  */
 export function chanceOfAbsence(seen: number, runs: number, without: number): number {
   let chance = 1;

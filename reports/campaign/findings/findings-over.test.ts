@@ -11,7 +11,7 @@ const twice: Symptom = { checker: "linearizable", class: "duplicate", rule: null
 const stuck: Symptom = { checker: "liveness", class: "stuck", rule: null };
 const staleName = "raft-kv, contradiction between clients, old answers";
 
-/** `valid` runs of one cell without anything, and one for each of `found`. */
+/** A campaign with `valid` clean runs in one cell, plus one run for each entry of `found`. */
 function night(day: number, valid: number, ...found: Symptom[][]) {
   const runOf = (symptoms: readonly Symptom[], seed: number): CampaignRun => ({
     ...{ workload: "kv", schedule: "own", subject: "raft-kv", bug: null, seed, runDir: null },
@@ -26,14 +26,14 @@ function night(day: number, valid: number, ...found: Symptom[][]) {
 
 const states = (findings: readonly Finding[]) => findings.map(({ name, state }) => [name, state]);
 
-t.test("what no night before had is new, but not in the first night", async (t) => {
+t.test("a finding that no earlier campaign had is new, except in the first campaign", async (t) => {
   const first = night(1, 3, [stale]);
   t.same(states(findingsOver([first])), [[staleName, "known"]]);
   const [fresh, known] = findingsOver([first, night(2, 3, [stale], [twice])]);
   t.match([fresh, known].map((one) => one?.state).sort(), ["known", "new"]);
 });
 
-t.test("first and last seen, rate and version are told over all nights", async (t) => {
+t.test("first seen, last seen, rate and version cover all campaigns", async (t) => {
   const [finding] = findingsOver([
     night(1, 5),
     night(2, 3, [stale]),
@@ -48,7 +48,7 @@ t.test("first and last seen, rate and version are told over all nights", async (
   t.same(finding && rateOf(finding), { seen: 3, runs: 9 }, "nights before it came do not count");
 });
 
-t.test("gone is said only once so many runs without it are no accident", async (t) => {
+t.test("a finding is gone only when its absence is statistically significant", async (t) => {
   const seen = [night(1, 2), night(2, 6, [stale], [stale], [stale])];
   const stateAfter = (...nights: (typeof seen)[number][]) =>
     findingsOver([...seen, ...nights])[0]?.state;
@@ -60,32 +60,29 @@ t.test("gone is said only once so many runs without it are no accident", async (
   t.equal(stateAfter(night(3, 1), night(4, 5, [stale])), "known", "it had never been gone");
 });
 
-t.test(
-  "a known finding is worse only where it came so much more often that it is no accident",
-  async (t) => {
-    const once = [stale];
-    const before = [night(1, 30, once), night(2, 29, once)];
-    const stateAfter = (now: ReturnType<typeof night>) => findingsOver([...before, now])[0]?.state;
+t.test("a known finding is worse only if its rate rose significantly", async (t) => {
+  const once = [stale];
+  const before = [night(1, 30, once), night(2, 29, once)];
+  const stateAfter = (now: ReturnType<typeof night>) => findingsOver([...before, now])[0]?.state;
 
-    t.equal(stateAfter(night(3, 28, once, once)), "known");
-    t.equal(stateAfter(night(3, 20, ...Array.from({ length: 10 }, () => once))), "worse");
-  },
-);
+  t.equal(stateAfter(night(3, 28, once, once)), "known");
+  t.equal(stateAfter(night(3, 20, ...Array.from({ length: 10 }, () => once))), "worse");
+});
 
-t.test("runs that found something else, or decided nothing, do not make it gone", async (t) => {
+t.test("undecided runs and runs with other findings do not count toward gone", async (t) => {
   const others = Array.from({ length: 50 }, () => [twice]);
   const findings = findingsOver([night(1, 0, [stale], [stale]), night(2, 0, ...others)]);
   t.equal(findings.find(({ name }) => name === staleName)?.state, "missing");
 });
 
-t.test("what stood beside a finding is not new when it comes alone", async (t) => {
+t.test("a secondary finding is not new when it later appears alone", async (t) => {
   const nights = [night(1, 3, [stale, stuck]), night(2, 3, [stuck])];
   const [alone, named] = findingsOver(nights);
   t.match(alone, { name: "raft-kv, liveness", state: "known", runs: 1 });
   t.match(named, { name: staleName, beside: { "raft-kv, liveness": 1 } });
 });
 
-t.test("a run that only says that no order exists is counted to what others show", async (t) => {
+t.test("an unexplained missing order is merged with the more specific finding", async (t) => {
   const unordered: Symptom = { checker: "linearizable", class: "unordered", rule: null };
   for (const nights of [
     [night(1, 3, [stale]), night(2, 3, [unordered])],
@@ -98,7 +95,7 @@ t.test("a run that only says that no order exists is counted to what others show
   ]);
 });
 
-t.test("what is seen although it was mended has come back", async (t) => {
+t.test("a finding that recurs after being noted as fixed is a regression", async (t) => {
   const findings = findingsOver([night(1, 3, [stale]), night(2, 3, [stale])]);
   const stateWith = (note: string) => withNotes(findings, { [staleName]: note })[0]?.state;
   t.equal(stateWith("mended in v2.3"), "back");

@@ -5,29 +5,29 @@ import { wilsonInterval } from "../scorecard.ts";
 import { chanceOfAbsence } from "./chance-of-absence.ts";
 import { leadingSymptom, mayBe } from "./name-finding.ts";
 
-/** One defect over the nights of a campaign. */
+/** One defect across all campaigns with the same name. */
 export type Finding = {
   readonly name: string;
   readonly first: SeenAt;
   readonly last: SeenAt;
-  /** Nights in which it was seen. */
+  /** The number of campaigns that saw it. */
   readonly nights: number;
-  /** Runs that are called by it; 0: it was only ever seen beside another one. */
+  /** The number of runs with this as their main finding. 0 means that it was only ever a secondary finding. */
   readonly runs: number;
-  /** Those of the latest night. */
+  /** The same count for the latest campaign. */
   readonly runsNow: number;
-  /** As what these runs show it, with the night in which that came first (ISO 8601). */
+  /** The anomaly classes of these runs, each with the start of the campaign that first showed it (ISO 8601). */
   readonly classes: Readonly<{ [name in AnomalyClass]?: string }>;
-  /** What else these runs show, by name, with the number of runs. */
+  /** The other findings of these runs, by name, with their run counts. */
   readonly beside: Readonly<Record<string, number>>;
-  /** By `cellKey`, of each cell in which it was seen. */
+  /** The rate in each cell in which it was seen, by `cellKey`. */
   readonly cells: Readonly<Record<string, CellRate>>;
   /**
-   * Of the latest night. `new`: no night before had it, and there were some. `back`: it had been gone. `worse`: known, and
-   * in more of the runs than before. `missing`: not seen, in too few runs to tell. `gone`: not seen, and that is no accident.
+   * The state in the latest campaign. `new`: earlier campaigns exist and none had it. `back`: it had been gone. `worse`:
+   * known, at a higher rate. `missing`: not seen, but in too few runs to be sure. `gone`: significantly absent.
    */
   readonly state: "new" | "back" | "worse" | "known" | "missing" | "gone";
-  /** When the night began by which it was gone, ISO 8601; null while it may still be there. */
+  /** The start of the campaign in which it became `gone` (ISO 8601), or null if it may still exist. */
   readonly goneSince: string | null;
 };
 
@@ -36,21 +36,21 @@ export type SeenAt = Pick<Night, "base" | "startedAt" | "version"> & {
   readonly run: Sighting;
 };
 
-/** Since the finding was first seen. A run that decided nothing, or found something else, says nothing of it. */
+/** Counts since the finding was first seen. Undecided runs and runs with other findings are not counted. */
 type CellRate = {
   readonly seen: number;
-  /** Valid runs, up to the night in which it was last seen, and after it. */
+  /** Valid runs up to the last campaign that saw the finding, and valid runs after that campaign. */
   readonly without: number;
   readonly since: number;
 };
 
-/** What is known after some nights, by name. */
+/** The findings so far, by name. */
 type Known = ReadonlyMap<string, Finding>;
 
-/** Below this chance, absence is taken for no accident. */
+/** The significance level for an absence. */
 const accidentBelow = 0.05;
 
-/** `nights` in the order of time. What the latest shows goes first, then what was seen last. */
+/** `nights` must be in time order. Findings of the latest campaign come first, then the most recently seen. */
 export function findingsOver(nights: readonly Night[]): Finding[] {
   return [...(findingsByNight(nights).at(-1) ?? [])].sort(
     (a, b) =>
@@ -60,7 +60,7 @@ export function findingsOver(nights: readonly Night[]): Finding[] {
   );
 }
 
-/** What was known after each of the nights. Of the first one nothing is new. */
+/** The findings after each campaign. Nothing counts as new in the first campaign. */
 export function findingsByNight(nights: readonly Night[]): Finding[][] {
   const fullNames = fullNamesIn(nights);
   let known: Known = new Map();
@@ -70,7 +70,7 @@ export function findingsByNight(nights: readonly Night[]): Finding[][] {
   });
 }
 
-/** What says less than others is called like the one of them that most runs show. */
+/** Maps each less specific name to the most frequent name that refines it. */
 function fullNamesIn(nights: readonly Night[]): Map<string, string> {
   const runs = new Map<string, number>();
   for (const { cell, symptoms, count } of nights.flatMap(({ sightings }) => sightings)) {
@@ -115,7 +115,7 @@ function stateOfSeen(before: Finding | undefined, finding: Finding): Finding["st
   return isWorse(before, finding) ? "worse" : "known";
 }
 
-/** Whether the latest night has it in more of its runs, in the cells that had it before, and that is no accident. */
+/** Whether the finding's rate rose significantly in the latest campaign, in the cells that had it before. */
 function isWorse(before: Finding, after: Finding): boolean {
   const keys = Object.keys(before.cells);
   const cells = Object.fromEntries(
@@ -127,12 +127,12 @@ function isWorse(before: Finding, after: Finding): boolean {
   return lowest > highest;
 }
 
-/** Whether the latest night shows it. */
+/** Whether the latest campaign shows the finding. */
 export function isSeen({ state }: Finding): boolean {
   return state !== "missing" && state !== "gone";
 }
 
-/** Of the runs that could have shown it, since it was first seen. */
+/** The finding's rate among the runs that could have shown it since it was first seen. */
 export function rateOf({ cells }: Pick<Finding, "cells">): {
   readonly seen: number;
   readonly runs: number;
@@ -142,7 +142,7 @@ export function rateOf({ cells }: Pick<Finding, "cells">): {
   return { seen, runs: rates.reduce((sum, cell) => sum + cell.without + cell.since, seen) };
 }
 
-/** Of one night, by `cellKey`, and by `anyBuild` of that. */
+/** The valid runs of one campaign, keyed both by `cellKey` and by its `anyBuild`. */
 type ValidRuns = ReadonlyMap<string, number>;
 
 function validRuns({ cells }: Night): ValidRuns {
@@ -157,14 +157,14 @@ function validRuns({ cells }: Night): ValidRuns {
 }
 
 /**
- * The workload, schedule and subject of a `cellKey`. Where a build is no longer tested, such as one with a planted bug,
- * the one in its place tells whether the defect is gone.
+ * The workload, schedule and subject of a `cellKey`. If a build is no longer tested, such as one with a planted bug, its
+ * replacement determines whether the defect is gone.
  */
 function anyBuild(key: string): string {
   return JSON.stringify(JSON.parse(key).slice(0, 3));
 }
 
-/** Runs in which a finding was seen: they are called by it (`others`: what else they show), or by another one. */
+/** Runs that showed a finding. `others` lists their other findings, or is null if this is not their main finding. */
 type Look = { readonly sighting: Sighting; readonly others: readonly string[] | null };
 
 function seenIn(

@@ -7,7 +7,7 @@ const symptom = (checker: string, found: Symptom["class"], rule: string | null =
 const inside = symptom("raft-invariants", "broken-invariant", "election-safety");
 const lost = symptom("linearizable", "lost-write");
 
-t.test("a run is called by the evidence that is closest to the cause", async (t) => {
+t.test("a run is named after the evidence that is closest to the cause", async (t) => {
   const ranked = [
     inside,
     lost,

@@ -1,20 +1,20 @@
 import type { AnomalyClass } from "../../explanation/anomaly-classes.ts";
 
-/** What one check of a run found first. */
+/** The first anomaly of one check in a run. */
 export type Symptom = {
   readonly checker: string;
-  /** As the run's page names it. */
+  /** The class shown on the run's page. */
   readonly class: AnomalyClass;
-  /** Name of the promise of Raft that was broken; null where none is named. */
+  /** The name of the violated Raft invariant, or null. */
   readonly rule: string | null;
 };
 
-/** Of a check that says no more than that it failed: the cluster never came up. */
+/** The symptom of a check that failed without an anomaly, which means that the cluster never came up. */
 export function withoutAnomaly(checker: string): Symptom {
   return { checker, class: "stuck", rule: null };
 }
 
-/** Kinds of evidence, the one that says most about the cause first. */
+/** Kinds of evidence, closest to the cause first. */
 const kinds = [
   "broken invariant",
   "contradiction between clients",
@@ -28,11 +28,11 @@ const kinds = [
 type Kind = (typeof kinds)[number];
 
 /**
- * Of a contradiction between clients: one lost write is told as a lost write, as two writes of one version or as a read of
- * what nobody wrote, whichever operation the search stumbles over. What has one shape here is one finding.
+ * Groups contradictions between clients by shape, and each shape is one finding. One lost write can show up as a lost write, a
+ * duplicate version or a read of an unwritten value, depending on where the search fails.
  */
 const shapes: { readonly [name in AnomalyClass]?: string } = {
-  // No order exists, and nothing tells why: it has no shape.
+  // No order exists and the cause is unknown, so there is no shape.
   unordered: "",
   "stale-read": "old answers",
   "non-monotonic-read": "old answers",
@@ -54,24 +54,24 @@ const shapes: { readonly [name in AnomalyClass]?: string } = {
 const otherShape = "lost or mixed-up writes";
 
 /**
- * The name of the defect that a run shows, then what else it would be called by its other symptoms, each once; empty
- * where nothing was found. `raft-kv, broken invariant, election-safety`: what was tested, the kind of evidence, and the
- * rule that was broken or the shape of the contradiction.
+ * Returns the name of a run's defect, then the distinct names for its other symptoms. Empty if nothing was found. A name such
+ * as `raft-kv, broken invariant, election-safety` has the subject, the kind of evidence, and the violated rule or the shape of
+ * the contradiction.
  *
- * Seeds, faults, nodes, keys, values, times and workloads are no part of it: they differ by chance, or would give one
- * defect several names. People keep these names in files: a change renames what they know.
+ * Names omit seeds, faults, nodes, keys, values, times and workloads, which vary randomly or would give one defect several
+ * names. Users store these names in files, so any change here renames their known findings.
  */
 export function nameFinding(tested: string, symptoms: readonly Symptom[]): string[] {
   const ranked = [...symptoms].sort((a, b) => rankOf(a) - rankOf(b));
   return [...new Set(ranked.map((symptom) => `${tested}, ${describe(symptom)}`))];
 }
 
-/** Whether a run of the one name may show the other finding: it is the same, or says less. */
+/** Whether `name` is the same as `finding` or a less specific form of it. */
 export function mayBe(name: string, finding: string): boolean {
   return name === finding || finding.startsWith(`${name}, `);
 }
 
-/** The symptom that gives a run its name; undefined where nothing was found. */
+/** The symptom that gives a run its name, or undefined if nothing was found. */
 export function leadingSymptom(symptoms: readonly Symptom[]): Symptom | undefined {
   return [...symptoms].sort((a, b) => rankOf(a) - rankOf(b))[0];
 }

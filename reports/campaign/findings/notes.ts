@@ -3,22 +3,22 @@ import type { Finding } from "./findings-over.ts";
 import { mayBe } from "./name-finding.ts";
 
 export type NotedFinding = Finding & {
-  /** Null where nobody noted anything. */
+  /** Null if the finding has no note. */
   readonly note: string | null;
 };
 
-/** Whether a note says that the defect is no more: it begins with "mended" or "fixed". */
+/** Whether a note marks the defect as fixed, by starting with `fixed` or `mended`. */
 export function isMended(note: string): boolean {
   return /^\s*(mended|fixed)\b/i.test(note);
 }
 
-/** Whether a run called by this name is nothing new to whoever wrote the notes. */
+/** Whether the notes mark this finding as known. */
 export function isKnown(name: string | undefined, notes: Notes = {}): boolean {
   if (name === undefined) return false;
   return Object.entries(notes).some(([noted, note]) => mayBe(name, noted) && !isMended(note));
 }
 
-/** With what was noted before the latest night: what it shows although it was mended came back. */
+/** Adds the notes from before the latest campaign. A finding that recurs although noted as fixed becomes `back`. */
 export function withNotes(findings: readonly Finding[], notes: Notes): NotedFinding[] {
   return findings.map((finding) => {
     const note = Object.hasOwn(notes, finding.name) ? (notes[finding.name] ?? null) : null;

@@ -8,16 +8,16 @@ import type { Explained, RunFacts } from "../run-facts.ts";
 import { activeClause } from "../values/lost-at-order.ts";
 import { classOfIsolation } from "./isolation-class.ts";
 
-/** Of a longer cycle the sentence names the transactions, and the page has the reasons. */
+/** For a longer cycle, the summary names only the transactions, and the page gives the reasons. */
 const toldEdgesMax = 3;
 
-/** Its checker knows more of it than two operations on one key can tell. */
+/** Whether the checker explains the anomaly better than two operations on one key could. */
 export function isToldByChecker({ isolation, kind, story }: Anomaly): boolean {
   if (story !== undefined) return kind !== "broken-invariant";
   return isolation !== undefined || kind === "wrong-total" || kind === "write-skew";
 }
 
-/** Its name, its moment, and the checker's reason. */
+/** Builds a finding from the anomaly's name, its time and the checker's reason. */
 export function explainByChecker(anomaly: Anomaly, lookup: Lookup): Finding {
   const {
     isolation,
@@ -46,7 +46,7 @@ export function tellByChecker(anomaly: Anomaly, { lookup, bands }: RunFacts): Ex
   return { ...finding, sentence: joinClauses([text, active]), rule: null, serving: null, fault };
 }
 
-/** What the page says above it: the field's name, what people would have seen, and which levels fall. */
+/** The heading of an isolation anomaly: its standard name, its effect on an application, and the violated levels. */
 export function headOf({ name, title, effect, excludes }: IsolationAnomaly): {
   readonly title: string;
   readonly meaning: string;
@@ -57,7 +57,7 @@ export function headOf({ name, title, effect, excludes }: IsolationAnomaly): {
   };
 }
 
-/** The first of each name before all others: a history may show one anomaly a thousand times, and another once. */
+/** Puts the first anomaly of each name first, because one may occur a thousand times and another only once. */
 export function variedFirst(anomalies: readonly Anomaly[]): Anomaly[] {
   const firsts = anomalies.filter(
     (one) => one === anomalies.find(({ isolation }) => isolation?.name === one.isolation?.name),

@@ -20,7 +20,7 @@ function op(process: number, fields: Partial<PairedOperation>): PairedOperation 
   };
 }
 
-/** Marked pieces in brackets. */
+/** Renders the marked pieces in brackets. */
 function shown(found: Comparison | null): [string, string] | null {
   if (found === null) return null;
   const line = ({ pieces }: Comparison["expected"]) =>
@@ -32,7 +32,7 @@ function compare(kind: Finding["class"], culprit: PairedOperation, rival: Paired
   return shown(comparisonOf({ class: kind, text: "", culprit, rival }));
 }
 
-t.test("what was due stands beside what was answered, the difference marked", async (t) => {
+t.test("expected and observed values are shown together, with the difference marked", async (t) => {
   const old = op(7, { output: { value: "v41", version: 5 } });
   const put = op(3, { f: "put", input: { value: "v42", version: 5 } });
   t.same(compare("stale-read", old, put), ["[v42] (version [6)] or later", "[v41] (version [5)]"]);
@@ -53,7 +53,7 @@ t.test("what was due stands beside what was answered, the difference marked", as
   ]);
 });
 
-t.test("of lists only the part around the difference is shown", async (t) => {
+t.test("only the part of a list around the difference is shown", async (t) => {
   const list = Array.from({ length: 20 }, (_, place) => `e${place}`);
   const read = (output: readonly string[]) => op(7, { f: "read", output });
   const append = op(3, { f: "append", input: "e4" });
@@ -72,7 +72,7 @@ t.test("of lists only the part around the difference is shown", async (t) => {
   ]);
 });
 
-t.test("where both are answers, each is titled by who gave it", async (t) => {
+t.test("if both sides are responses, each is titled with its source", async (t) => {
   const read = op(7, { node: "n2", output: { value: "b", version: 1 }, return: 2e9 });
   const put = op(3, { node: "n3", f: "put", input: { value: "a", version: 0 }, return: 1e9 });
   const found = comparisonOf({ class: "split-brain", text: "", culprit: read, rival: put });
@@ -86,7 +86,7 @@ t.test("where both are answers, each is titled by who gave it", async (t) => {
   );
 });
 
-t.test("what a client said stands beside what the answers to its copies allow", async (t) => {
+t.test("a client's report is compared with what the responses to its attempts allow", async (t) => {
   const culprit = op(7, { f: "put", outcome: "fail", error: "ErrVersion" });
   const said = (expected: string) =>
     answerComparison({ kind: "wrong-answer", related: [], expected }, culprit);
@@ -97,7 +97,7 @@ t.test("what a client said stands beside what the answers to its copies allow", 
   t.equal(said("a refusal"), null);
 });
 
-t.test("two that do not speak of the same are not compared", async (t) => {
+t.test("unrelated operations are not compared", async (t) => {
   t.equal(compare("unordered", op(7, { f: "dequeue" }), op(3, {})), null);
   t.equal(comparisonOf({ class: "stuck", text: "", culprit: null, rival: null }), null);
 });

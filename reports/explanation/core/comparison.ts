@@ -14,10 +14,10 @@ import { endOf, type Finding, isBefore, nodeOf } from "../finding.ts";
 import { valueWritten } from "../values/value-written.ts";
 import { knownOf } from "../values/versions.ts";
 
-/** A piece of an answer; `isDifferent`: the other side does not have it there. */
+/** A piece of a result. `isDifferent` means that the other side lacks it at that position. */
 export type Piece = { readonly text: string; readonly isDifferent: boolean };
 
-/** What was due and what was answered, or what two were told of one thing, side by side. */
+/** A side-by-side view of an expected and an observed value, or of two conflicting responses. */
 export type Comparison = {
   readonly expected: Side;
   readonly observed: Side;
@@ -27,7 +27,7 @@ export type Side = {
   /** `Expected`, `n3 acknowledged`. */
   readonly title: string;
   readonly pieces: readonly Piece[];
-  /** Whose knowledge the expectation is, and whose answer the observation. */
+  /** The source of the expectation or the observation. */
   readonly by: string;
 };
 
@@ -37,8 +37,8 @@ type Pieces = Readonly<Record<keyof Comparison, readonly Piece[]>>;
 const around = 3;
 
 /**
- * The answer of the operation that cannot be ordered beside what the other one had made known, the
- * difference marked; null where the two do not speak of the same thing.
+ * Compares the result of the operation that cannot be ordered with what the rival operation established, and marks the
+ * difference. Returns null if the two are not comparable.
  */
 export function comparisonOf(finding: Finding): Comparison | null {
   const { class: kind, culprit, rival, mistake } = finding;
@@ -101,7 +101,7 @@ export function comparisonOf(finding: Finding): Comparison | null {
   return sides({ ...pieces, expected: [...pieces.expected, ...later] });
 }
 
-/** What a client said of an operation beside what the answers to its copies allow; null of anything else. */
+/** Compares a client's report with what the responses to its attempts allow. Null for other anomalies. */
 export function answerComparison(anomaly: Anomaly, culprit: PairedOperation): Comparison | null {
   const detail = detailOf(anomaly);
   if (detail?.kind !== "answer") return null;
@@ -124,7 +124,7 @@ const saying = {
   "no ErrMaybe": "not ErrMaybe",
 } as const;
 
-/** Neither is what was due: each says what was told by whom. The earlier answer comes first. */
+/** Neither side is the expected value, so each shows who responded with what. The earlier response comes first. */
 function twoSides(culprit: PairedOperation, rival: PairedOperation, pieces: Pieces): Comparison {
   const side = (operation: PairedOperation, shown: readonly Piece[]): Side => ({
     title: `${nodeOf(operation)} ${isRead(operation) ? "answered" : "acknowledged"}`,
@@ -160,7 +160,7 @@ function holders(culprit: PairedOperation, rival: PairedOperation): Comparison {
   };
 }
 
-/** Who in truth held a lock, beside what the client that went wrong made of it. */
+/** Compares the real holder of a lock with what the mistaken client believed. */
 function mistaken(
   culprit: PairedOperation,
   rival: PairedOperation | null,
@@ -210,7 +210,7 @@ function versionLeft({ outcome, error, input }: PairedOperation): number | null 
   return isGone ? (asVersioned(input)?.version ?? null) : null;
 }
 
-/** What the key holds once the operation has answered, as far as it tells. */
+/** The key's state after the operation, as far as its result reveals it. */
 function stateAfter(operation: PairedOperation): string | null {
   if (operation.outcome !== "ok") return null;
   if (isRead(operation)) return describeState(operation.output);
@@ -236,7 +236,7 @@ function lists(list: readonly string[], rival: PairedOperation, kind: Finding["c
   };
 }
 
-/** The same places of the list as it should be and as it is. */
+/** The same positions of a list with a repeated element, as expected and as observed. */
 function repeated(list: readonly string[], element: string): Pieces {
   const places = list.flatMap((each, place) => (each === element ? [place] : [])).slice(0, 3);
   const isOne = (place: number) => places.includes(place);
@@ -249,7 +249,7 @@ function repeated(list: readonly string[], element: string): Pieces {
   return { expected: windows(once, places, isOne), observed: windows(list, places, isOne) };
 }
 
-/** The elements around some places, ascending, with what is left out. */
+/** The elements around some positions, in ascending order, with markers for the omitted parts. */
 function windows(
   list: readonly string[],
   places: readonly number[],
@@ -276,14 +276,14 @@ function windows(
   return pieces;
 }
 
-/** The words of a text, those marked that the other text does not have. */
+/** Splits `text` into words and marks those that `other` lacks. */
 function mark(text: string, other: string): Piece[] {
   const words = new Set(other.split(" "));
   const pieces: Piece[] = [];
   for (const word of text.split(" ")) {
     const isDifferent = !words.has(word);
     const last = pieces.at(-1);
-    // Words that differ next to each other are one difference.
+    // Adjacent differing words form one difference.
     if (last?.isDifferent === isDifferent)
       pieces[pieces.length - 1] = { ...last, text: `${last.text} ${word}` };
     else pieces.push({ text: word, isDifferent });

@@ -31,7 +31,7 @@ function labels(
   return [coreLabel(rival, "related", finding, []), coreLabel(culprit, "culprit", finding, copies)];
 }
 
-t.test("the two that contradict each other say what each did", async (t) => {
+t.test("the labels of the two contradicting operations say what each did", async (t) => {
   const made9 = { to: "n1", sent: 0, back: 1, answer: "200", outcome: "done", version: 9 } as const;
   const list = op(9, "read", { output: ["a", "b", "a"] });
   const cases: readonly (readonly [string[], string[]])[] = [
@@ -105,8 +105,13 @@ t.test("the two that contradict each other say what each did", async (t) => {
   for (const [found, wanted] of cases) t.same(found, wanted);
 });
 
-t.test("the others of a core say what they did, or what their refusal shows", async (t) => {
-  const finding: Finding = { class: "stale-read", text: "", culprit: get(9, 2), rival: get(8, 3) };
+t.test("other core operations are labelled with their effect or their rejection", async (t) => {
+  const finding: Finding = {
+    class: "stale-read",
+    text: "",
+    culprit: get(9, 2),
+    rival: get(8, 3),
+  };
   const cases: readonly (readonly [PairedOperation, string])[] = [
     [put(1, 1), "wrote what was read"],
     [put(1, 4), "made version 5"],

@@ -13,7 +13,7 @@ import { endOf, type Finding, isBefore } from "../finding.ts";
 
 type Part = "culprit" | "related" | "context";
 
-/** The part that an operation has in an anomaly, in a few words of its own. */
+/** A short label for an operation's part in an anomaly. */
 export function coreLabel(
   operation: PairedOperation,
   part: Part,
@@ -76,7 +76,7 @@ function culpritLabel(
   }
 }
 
-/** A value that was written, but as another version, or one that nobody had written by then. */
+/** Labels a read of a value that was written as another version, or that had not been written yet. */
 function phantomLabel(operation: PairedOperation, rival: PairedOperation | null): string {
   const seen = asVersioned(operation.output);
   const put = rival === null ? null : asVersioned(rival.input);
@@ -125,7 +125,7 @@ function rivalLabel(
   }
 }
 
-/** What an operation did, or what its answer shows. */
+/** What an operation did, or what its response shows. */
 function did(operation: PairedOperation, copies: readonly Copy[]): string {
   const { f, input, outcome } = operation;
   if (isRead(operation)) return saw(operation);
@@ -146,7 +146,7 @@ function did(operation: PairedOperation, copies: readonly Copy[]): string {
   );
 }
 
-/** `stated`: by the answer to its copy. */
+/** `stated` comes from the response to one of the put's attempts. */
 function putDid(
   { outcome, error }: PairedOperation,
   version: number,

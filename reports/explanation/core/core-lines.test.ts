@@ -17,7 +17,7 @@ function operation(f: string): PairedOperation {
   return { ...who, input: null, output: null, outcome: "ok", error: null };
 }
 
-t.test("every copy is told, those sent elsewhere by their count", async (t) => {
+t.test("every attempt is listed, and redirected attempts are counted", async (t) => {
   const copies = [
     copy("n1", 1, "421 not-leader"),
     copy("n5", 2, "503 outcome-unknown"),
@@ -42,7 +42,7 @@ t.test("every copy is told, those sent elsewhere by their count", async (t) => {
 });
 
 t.test(
-  "a version is that which a put made, or at which the key was when it was refused",
+  "an attempt shows the version that it created, or the current version if it was rejected",
   async (t) => {
     const copies = [
       { ...copy("n1", 1, "409 ErrVersion"), version: 45 },
@@ -55,7 +55,7 @@ t.test(
   },
 );
 
-t.test("the middle of a long list is counted, never the decisive copy", async (t) => {
+t.test("the middle of a long list is collapsed, except for the decisive attempt", async (t) => {
   const times = Array.from({ length: 30 }, (_, place) => place);
   const copies = times.map((at) => copy("n1", at, at === 15 ? "503 lost" : "409 ErrVersion"));
   const lines = coreLines({ copies, decisive: copies[15], held: null });
@@ -64,7 +64,7 @@ t.test("the middle of a long list is counted, never the decisive copy", async (t
   t.equal(lines.flatMap(({ marks }) => marks).length, copies.length);
 });
 
-t.test("a lock is held from its grant to the release, or on and on", async (t) => {
+t.test("a lock is held from its grant until its release, or indefinitely", async (t) => {
   const granted = { decisive: undefined, copies: [] };
   const texts = (held: Partial<Holding>): readonly string[] =>
     coreLines({ ...granted, held: { from: 2e9, to: null, ...still, ...held } }).map(
@@ -78,7 +78,7 @@ t.test("a lock is held from its grant to the release, or on and on", async (t) =
   t.same(texts({ isMistaken: true }), ["believes to hold it from 2.000 s on"]);
 });
 
-t.test("looks at a lock that were not answered share a line", async (t) => {
+t.test("lock reads without a response share a line", async (t) => {
   const look = { f: "get", value: null, version: null, versionAfter: null } as const;
   const lost = { ...copy("n1", 1, "read: no answer (timeout)"), request: look };
   const copies = [lost, copy("n1", 2, "read lock free (version 4)"), { ...lost, sent: 3e9 }];

@@ -3,17 +3,17 @@ import { type Copy, isElsewhere } from "../../operations/request-copies.ts";
 import { formatMoment } from "../../wording/describe.ts";
 import type { Holding } from "../locks/lock-holding.ts";
 
-/** What stands below the bar of an operation: one line of words, with its marks on the time axis beside it. */
+/** A line of text below an operation's bar, with its marks on the time axis. */
 export type CoreLine = {
   readonly text: string;
-  /** The client's answer does not fit this one. */
+  /** This attempt contradicts the client's report. */
   readonly isDecisive: boolean;
   readonly marks: readonly CoreMark[];
 };
 
 export type CoreMark = {
   readonly from: number;
-  /** Null: beyond what is drawn. */
+  /** Null if it extends past the visible range. */
   readonly to: number | null;
   readonly kind: Copy["outcome"] | "held" | "believed";
   readonly title: string;
@@ -21,21 +21,20 @@ export type CoreMark = {
 
 type Sent = {
   readonly copies: readonly Copy[];
-  /** The one that the client's answer does not fit. */
+  /** The attempt that contradicts the client's report. */
   readonly decisive: Copy | undefined;
   readonly held: Holding | null;
 };
 
-/** Of a client that resends for long, so many answers have a line of their own at each end. */
+/** If a client retries for long, this many responses at each end of the list get their own line. */
 const endsMax = 4;
-/** Its client knows no more than before, and nothing has changed. */
+/** An idle attempt changed nothing and gave its client no information. */
 const isIdle = (copy: Copy): boolean =>
   isElsewhere(copy) || (copy.request?.f === "get" && copy.outcome === "unknown");
 
 /**
- * A line for the time a lock was held, then one for each copy of a request with when it was sent, to whom
- * and what came back. Copies that told nothing share a line with their count; so does the middle of a long
- * list, but never the decisive one. The copies on all lines are all there are.
+ * Returns a line for the time a lock was held, then a line per attempt with its time, target and response. Idle attempts are
+ * collapsed into a count, as is the middle of a long list, but never the decisive attempt. Every attempt appears on some line.
  */
 export function coreLines({ copies, held, decisive }: Sent): CoreLine[] {
   const idle = copies.filter(isIdle);
@@ -58,7 +57,7 @@ export function coreLines({ copies, held, decisive }: Sent): CoreLine[] {
   ];
 }
 
-/** Of the key, as the answer states it; the words of a lock's request have it already. */
+/** The key's version according to the response. Omitted for a lock request, whose text already includes it. */
 function versionOf({ version, request, outcome }: Copy): string {
   if (version === undefined || request !== undefined) return "";
   return outcome === "refused" ? ` (now ${version})` : `, version ${version}`;
@@ -81,7 +80,7 @@ function holdingLines({ from, to, refusedAt, endedBy, isMistaken }: Holding): Co
   ];
 }
 
-/** One line for each answer that they had. */
+/** Returns one line per distinct response. */
 function together(copies: readonly Copy[]): CoreLine[] {
   const answers = [...new Set(copies.map(({ answer }) => answer))];
   return answers.map((answer) => {

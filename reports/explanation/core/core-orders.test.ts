@@ -12,7 +12,7 @@ function read(index: number, call: number, returned: number): PairedOperation {
 
 const dead = { states: ['"v1" at version 1'], moreStates: 0, orders: 1 };
 
-t.test("an order holds every operation that is drawn, and real time is named", async (t) => {
+t.test("an order includes every operation shown and states the real-time order", async (t) => {
   const named = [read(1, 0, 1), read(2, 2, 3), read(3, 4, 5)];
   const deadEnds = [{ ...dead, kind: "impossible", order: [2] }] as const;
   const told = struckOrders({ orders: { orders: 1, deadEnds, more: 0 } }, named);
@@ -23,7 +23,7 @@ t.test("an order holds every operation that is drawn, and real time is named", a
   t.match(alone?.struck[0]?.why, /^A saw v2 \(version 2\), but at the beginning it is v1/);
 });
 
-t.test("what has no place by itself dies in every order of all that is drawn", async (t) => {
+t.test("an operation that is impossible by itself rules out every order", async (t) => {
   const named = [read(1, 0, 9), read(2, 1, 8), { ...read(3, 2, 3), outcome: "info" } as const];
   const deadEnds = [{ ...dead, kind: "impossible", order: [2] }] as const;
   const alone = {
@@ -46,7 +46,7 @@ t.test("what has no place by itself dies in every order of all that is drawn", a
   t.match(struckOrders(alone, later)?.realTime, /^None was over before another began: a request/);
 });
 
-t.test("what overlaps is said so, and a long list of states is a count", async (t) => {
+t.test("an overlap is stated, and a long list of states is replaced by a count", async (t) => {
   const named = [read(1, 0, 9), read(2, 1, 8)];
   const deadEnds = [
     { ...dead, kind: "impossible", order: [1, 2], moreStates: 20 },

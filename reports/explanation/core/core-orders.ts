@@ -4,21 +4,21 @@ import { asVersioned, formatCount, formatValue, isRead } from "../../wording/des
 import { inWords as inPageWords } from "../explain-any.ts";
 import { isBefore, isOverBefore, seenBy } from "../finding.ts";
 
-/** One possible order of the core, and where it dies. */
+/** One possible order of the core, and the point at which it fails. */
 export type StruckOrder = {
-  /** Letters of the operations, in this order; the last one is not possible. */
+  /** The letters of the operations in this order. The last operation is impossible. */
   readonly letters: readonly string[];
-  /** Those that it does not come to, in the order of their calls. */
+  /** The operations that the order never reaches, in call order. */
   readonly rest: readonly string[];
   readonly why: string;
-  /** How many whole orders die there; null where that was not counted. */
+  /** How many complete orders fail at this point, or null if they were not counted. */
   readonly orders: number | null;
 };
 
 export type StruckOrders = {
-  /** Of all that is drawn, so many as real time allows. */
+  /** The number of orders of all shown operations that real time allows. */
   readonly orders: number;
-  /** What real time says of the order, one sentence. */
+  /** One sentence on the real-time constraints. */
   readonly realTime: string;
   readonly struck: readonly StruckOrder[];
   readonly more: number;
@@ -30,15 +30,15 @@ export function letterOf(place: number): string {
 }
 
 /**
- * The orders of a core in the page's words; null where the checker did not tell them. `named`: the core and
- * what else is drawn with it, in the order of the letters.
+ * Describes the orders of a core for the page, or returns null if the checker did not report them. `named` holds the core and
+ * the other operations shown with it, in letter order.
  */
 export function struckOrders(
   { orders, core = [], reason }: Pick<Anomaly, "orders" | "core" | "reason">,
   named: readonly PairedOperation[],
 ): StruckOrders | null {
   if (orders === undefined) return null;
-  // The checker counts those of the core; what else is drawn has its place in them, too.
+  // The checker counts only the orders of the core, but the other shown operations must be included too.
   const all = named.length === core.length ? orders.orders : countOrders(named);
   const ofEach = ({ orders: some }: DeadEnd): number | null =>
     some === orders.orders ? all : all === orders.orders ? some : null;
@@ -62,7 +62,7 @@ export function struckOrders(
   return { orders: all, realTime: realTimeOf(named), struck, more: orders.more };
 }
 
-/** In how many orders that keep to real time they can go: at most eight, so this is quick. */
+/** Counts the orders that respect real time. There are at most eight operations, so this is fast. */
 function countOrders(left: readonly PairedOperation[]): number {
   if (left.length === 0) return 1;
   return left
@@ -70,7 +70,7 @@ function countOrders(left: readonly PairedOperation[]): number {
     .reduce((sum, next) => sum + countOrders(left.filter((other) => other !== next)), 0);
 }
 
-/** Of an operation that has no place by itself, the checker's reason, which begins with its name. */
+/** The checker's reason for an operation that is impossible by itself, with its name replaced by its letter. */
 function whyAlone(reason: string | undefined, letter: string | undefined): string | null {
   const [, rest] = /^\w+ at index \d+ (.+)$/.exec(reason ?? "") ?? [];
   return rest === undefined
@@ -78,7 +78,7 @@ function whyAlone(reason: string | undefined, letter: string | undefined): strin
     : `${letter} ${inPageWords(rest).replace(/"([\w.:/-]+)"/g, "$1")}`;
 }
 
-/** An order with what had ended before one of it began put before that one. */
+/** Inserts, before each operation of the order, the other operations that ended before it began. */
 function withEarlier(order: readonly number[], named: readonly PairedOperation[]): number[] {
   const placed: number[] = [];
   for (const index of order) {
@@ -95,7 +95,7 @@ function withEarlier(order: readonly number[], named: readonly PairedOperation[]
   return placed;
 }
 
-/** `A ended before B began, B before C.`: pairs with none between them. */
+/** `A ended before B began, B before C.` Lists only pairs with no operation between them. */
 function realTimeOf(named: readonly PairedOperation[]): string {
   const pairs = named.flatMap((first, from) =>
     named.flatMap((second, to) => {
@@ -139,7 +139,7 @@ function whyOf(
   return `${letter} ${needs}, but ${when} none of the ${all} states that are possible fits, such as ${some[0]}`;
 }
 
-/** What an operation asks of the state. */
+/** The state that an operation requires. */
 function needOf(operation: PairedOperation): string {
   const { f, input, outcome, error } = operation;
   if (isRead(operation)) return outcome === "fail" ? "saw nothing" : `saw ${seenBy(operation)}`;
@@ -155,7 +155,7 @@ function needOf(operation: PairedOperation): string {
     : `was refused (${error})`;
 }
 
-/** A state in the checker's words, with clients for processes. */
+/** A state as the checker describes it, with "process" replaced by "client". */
 function inWords(state: string): string {
   return state
     .replace(/\bprocess (\d+)/g, "client $1")

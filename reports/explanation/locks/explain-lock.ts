@@ -4,7 +4,7 @@ import { type Case, type Finding, isBefore, momentOf, nodeOf, outcomeOf, who } f
 
 type Told = Omit<Finding, "culprit">;
 
-/** Locks, with and without tokens. */
+/** Explains anomalies of locks, with or without fencing tokens. */
 export function explainLock(one: Case): Told | null {
   const token = tokenOf(one.culprit);
   if (token !== null) return explainToken(one, token);
@@ -22,7 +22,7 @@ export function explainLock(one: Case): Told | null {
 
 function twoHolders({ culprit, others, lookup }: Case, place: string): Told | null {
   const granted = others.filter(({ f, outcome }) => f === "acquire" && outcome === "ok");
-  /** Those that were asked for by the time of the grant. */
+  /** The releases that had been called by the time of the grant. */
   const releasesOf = (holder: PairedOperation): readonly PairedOperation[] =>
     lookup
       .onKey(culprit.key ?? "")
@@ -72,14 +72,14 @@ function notItsOwn({ culprit, others }: Case, place: string): Told {
   };
 }
 
-/** The token that an operation was granted or brought along. */
+/** The token that an operation was granted or presented. */
 export function tokenOf({ f, input, output }: PairedOperation): number | null {
   const value = f === "acquire" || f === "read" ? output : input;
   if (typeof value !== "object" || value === null || !("token" in value)) return null;
   return typeof value.token === "number" ? value.token : null;
 }
 
-/** An older token after a newer one. */
+/** Explains an older token that follows a newer token. */
 function explainToken({ culprit, others }: Case, token: number): Told | null {
   const newer = others.filter(
     (other) =>

@@ -3,7 +3,7 @@ import { lockStory, look, put, type Told } from "../../testing/lock-story.ts";
 import { grantOf, lockChanges } from "./lock-changes.ts";
 import { withRequest } from "./lock-words.ts";
 
-/** By version: the client whose put made it. */
+/** For each version, the client whose put created it. */
 function makersIn(...told: readonly Told[]): readonly (readonly [number, number])[] {
   const { lookup, copies } = lockStory(...told);
   return [...lockChanges("k", lookup, copies)].map(([version, { operation }]) => [
@@ -12,7 +12,7 @@ function makersIn(...told: readonly Told[]): readonly (readonly [number, number]
   ]);
 }
 
-t.test("a put made a version where it was acknowledged, or seen as nobody else's", async (t) => {
+t.test("a put created a version if it was acknowledged or its unique value was read", async (t) => {
   const lost = put("p1-1", 4, "lost");
   const seen = [2, "acquire", "fail", look("p1-1", 5)] as const;
   t.same(makersIn([1, "acquire", "ok", put("p1-1", 4, "done")]), [[5, 1]]);
@@ -21,7 +21,7 @@ t.test("a put made a version where it was acknowledged, or seen as nobody else's
   t.same(makersIn([1, "acquire", "fail", put("p1-1", 4, { is: 7 })], seen), []);
 });
 
-t.test("two that may have freed a lock at one version prove nothing of each other", async (t) => {
+t.test("two releases that may have freed a lock at the same version prove nothing", async (t) => {
   const next = [3, "acquire", "ok", look("", 6), put("p3-1", 6, "done")] as const;
   const lost = put("", 5, "lost");
   t.same(makersIn([1, "release", "ok", lost], next), [
@@ -31,13 +31,13 @@ t.test("two that may have freed a lock at one version prove nothing of each othe
   t.same(makersIn([1, "release", "ok", lost], [2, "release", "info", lost], next), [[7, 3]]);
 });
 
-t.test("a store that gives one version to two proves nothing", async (t) => {
+t.test("a store that gives one version to two puts proves nothing", async (t) => {
   const one = [1, "acquire", "ok", put("p1-1", 4, "done")] as const;
   const other = [2, "acquire", "ok", put("p2-1", 4, "done")] as const;
   t.same(makersIn(one, other), []);
 });
 
-t.test("requests are told in words, with who held the lock", async (t) => {
+t.test("requests are described along with the lock's holder", async (t) => {
   const { operations, lookup, copies } = lockStory(
     [1, "acquire", "fail", look("", 4), put("p1-1", 4, "lost"), look("p1-1", 5), look("")],
     [2, "acquire", "fail", look("p1-1", 5), put("p2-1", 4, { is: 5 }), put("p2-1", 5, "lost")],

@@ -3,7 +3,7 @@ import type { Copies, LockCopy, LockRequest } from "../../operations/request-cop
 import type { Lookup } from "../finding.ts";
 import { copiesOf } from "../values/resends.ts";
 
-/** A version of a lock's key: whose put made it. */
+/** A version of a lock's key, and the put that created it. */
 export type LockChange = {
   readonly version: number;
   readonly operation: PairedOperation;
@@ -15,15 +15,15 @@ export type LockChange = {
 /** By version. */
 export type LockChanges = ReadonlyMap<number, LockChange>;
 
-/** What an operation sent, one request after the other; none where the history does not tell. */
+/** An operation's requests in order, or an empty list if the history does not record them. */
 export function requestsOf(operation: PairedOperation, copies: Copies | undefined): LockCopy[] {
   return copiesOf(operation, copies).filter((copy): copy is LockCopy => copy.request !== undefined);
 }
 
 /**
- * Who made each version of a lock, as far as the requests of its clients prove it: by a put that was
- * acknowledged; or by one without a sure answer, where what it stores was seen as the version after,
- * and nobody else put the same there. Empty where two made one version: such a store proves nothing.
+ * Finds who created each version of a lock, as far as the requests prove it. A put counts if it was acknowledged, or if its
+ * outcome is unknown but its value was read at the next version and no other put wrote that value there. Returns an empty map
+ * if two puts created one version, because such a store proves nothing.
  */
 export function lockChanges(
   key: string | null,
@@ -63,19 +63,19 @@ export function lockChanges(
   return changes;
 }
 
-/** The grant of an acquire, whatever its client made of it. */
+/** The grant of an acquire, regardless of what its client reported. */
 export function grantOf(acquire: PairedOperation, changes: LockChanges): LockChange | undefined {
   return [...changes.values()].find(
     ({ operation, isFree }) => !isFree && operation.index === acquire.index,
   );
 }
 
-/** When its client knew; where it was never told, when it asked. */
+/** When the put was acknowledged, or when it was sent if it never was. */
 export function changedAt({ copy }: LockChange): number {
   return copy.outcome === "done" ? copy.back : copy.sent;
 }
 
-/** A lock that nobody has is absent, or holds the empty text. */
+/** A free lock is absent or holds the empty string. */
 export function isFree({ value }: LockRequest): boolean {
   return value === null || value === "";
 }

@@ -4,23 +4,23 @@ import { tokenOf } from "./explain-lock.ts";
 import { changedAt, grantOf, type LockChanges } from "./lock-changes.ts";
 
 /**
- * How long a client held a lock by an operation of the core. `to`: when it was given up, null for never; a
- * release that was refused gave up nothing.
+ * How long a client held a lock through a core operation. `to` is the time of the release, or null if there was none. A
+ * rejected release does not count.
  */
 export type Holding = {
   readonly from: number;
   readonly to: number | null;
-  /** When a release was asked for that was refused, by then. */
+  /** The call time of a release that was rejected during this period. */
   readonly refusedAt: number | null;
-  /** What ended it, where that was another client's doing. */
+  /** The operation of another client that ended the holding, if any. */
   readonly endedBy: PairedOperation | null;
-  /** The client's belief only: the requests show that it had no lock. */
+  /** The client only believed that it held the lock. The requests show that it did not. */
   readonly isMistaken: boolean;
 };
 
 /**
- * As the requests prove it, where they do; of a write, the lock whose token it brought along. Else from the grant to
- * where the same client first asks to release; null of what has no key, or no grant.
+ * Uses the period that the requests prove, if any. For a write, that is the lock whose token it presented. Otherwise the
+ * period runs from the grant to the client's first release call. Returns null without a key or a grant.
  */
 export function holdingOf(
   operation: PairedOperation,

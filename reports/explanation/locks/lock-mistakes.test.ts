@@ -3,7 +3,7 @@ import { type LockStory, lockStory, look, put } from "../../testing/lock-story.t
 import type { Finding } from "../finding.ts";
 import { withMistake } from "./lock-mistakes.ts";
 
-/** What is found of a broken lock when the checker names these two operations of the story. */
+/** Returns the finding for a broken lock when the checker names these two operations of the story. */
 function found({ operations, lookup, copies }: LockStory, culprit: number, rival = -1): Finding {
   const [one, other] = [operations[culprit] ?? null, operations[rival] ?? null];
   const plain = { class: "broken-lock", text: "plain", culprit: one, rival: other } as const;
@@ -12,7 +12,7 @@ function found({ operations, lookup, copies }: LockStory, culprit: number, rival
 
 const taken = [1, "acquire", "ok", look("", 4), put("p1-1", 4, "done")] as const;
 
-t.test("who took a refusal for a grant is named with who held the lock", async (t) => {
+t.test("a client that mistook a rejection for a grant is named with the real holder", async (t) => {
   const refused = [2, "acquire", "ok", put("p2-1", 4, "lost"), put("p2-1", 4, { is: 5 })] as const;
   const story = lockStory(taken, refused);
   const told = {
@@ -30,7 +30,7 @@ t.test("who took a refusal for a grant is named with who held the lock", async (
   t.equal(found(seen, 0, 1).text, "plain", "it was its own, as another saw");
 });
 
-t.test("who freed the lock of another is named, with whoever was granted it then", async (t) => {
+t.test("a client that freed another client's lock is named with the next holder", async (t) => {
   const freed = [3, "release", "ok", look("p1-1", 5), put("", 5, "done")] as const;
   const next = [2, "acquire", "ok", put("p2-1", 6, "done")] as const;
   t.match(found(lockStory(taken, freed, next), 2, 0), {
@@ -50,7 +50,7 @@ t.test("who freed the lock of another is named, with whoever was granted it then
   t.equal(found(lockStory(taken, own, next), 2, 0).text, "plain", "its own it may free");
 });
 
-t.test("what took effect and was reported as failed is named", async (t) => {
+t.test("an operation that took effect but was reported as failed is named", async (t) => {
   const denied = [1, "acquire", "fail", put("p1-1", 4, "lost"), look("p1-1", 5)] as const;
   const refused = [2, "acquire", "fail", look("p1-1", 5)] as const;
   t.match(found(lockStory(denied, refused), 1), {
@@ -67,7 +67,7 @@ t.test("what took effect and was reported as failed is named", async (t) => {
   });
 });
 
-t.test("a write with an older token had read the newer one", async (t) => {
+t.test("a write with an older token is blamed if its client had read a newer one", async (t) => {
   const guarded = look('{"value":"v7","token":5}', 2);
   const { operations, lookup, copies } = lockStory([1, "write", "ok", guarded]);
   const write = { ...operations[0], input: { value: "v8", token: 4 } } as Finding["culprit"];
@@ -80,7 +80,7 @@ t.test("a write with an older token had read the newer one", async (t) => {
   t.equal(withMistake({ ...plain, culprit: newer }, lookup, copies).text, "plain");
 });
 
-t.test("without the requests, and of anything else, a finding stays as it is", async (t) => {
+t.test("a finding is unchanged without requests, or if it is not about a lock", async (t) => {
   const story = lockStory(taken);
   t.equal(found({ ...story, copies: new Map() }, 0).text, "plain");
   const read = { class: "stale-read", text: "plain", culprit: null, rival: null } as const;

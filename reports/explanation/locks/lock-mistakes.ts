@@ -13,7 +13,7 @@ import {
   requestsOf,
 } from "./lock-changes.ts";
 
-/** Whose client went wrong, who in truth held the lock, and who was granted or refused it after that. */
+/** The mistaken client, the real holder of the lock, and who was granted or refused the lock afterwards. */
 type Told = Pick<Finding, "text" | "culprit" | "rival" | "source"> & {
   readonly mistake: LockMistake;
 };
@@ -22,13 +22,13 @@ type Told = Pick<Finding, "text" | "culprit" | "rival" | "source"> & {
 type Proof = {
   readonly changes: LockChanges;
   readonly sent: (operation: PairedOperation) => readonly LockCopy[];
-  /** All on the lock, in the order of calls. */
+  /** All operations on the lock, in call order. */
   readonly operations: readonly PairedOperation[];
 };
 
 /**
- * A broken lock as the requests of its clients tell it: the culprit is the operation whose client went wrong,
- * the rival that of who in truth held the lock. Any other finding, and one that they do not explain, as it is.
+ * Explains a broken lock from its clients' requests. The culprit is the mistaken client's operation, and the rival is the real
+ * holder's. Other findings, and those that the requests do not explain, are returned unchanged.
  */
 export function withMistake(finding: Finding, lookup: Lookup, copies: Copies | undefined): Finding {
   const { class: kind, culprit, rival } = finding;
@@ -47,7 +47,7 @@ export function withMistake(finding: Finding, lookup: Lookup, copies: Copies | u
   return told === null ? finding : { ...finding, ...told };
 }
 
-/** A grant that was none: the client sent nothing after its last request had been refused. */
+/** Detects a false grant: the client reported success although its last request was rejected. */
 function tookRefusal(
   acquire: PairedOperation | null,
   other: PairedOperation | null,
@@ -56,7 +56,7 @@ function tookRefusal(
   if (acquire?.f !== "acquire" || acquire.outcome !== "ok") return null;
   const copy = sent(acquire).at(-1);
   if (copy?.request.f !== "put" || copy.outcome !== "refused") return null;
-  // Who made the version that it asked for: nobody knows, or it was its own put after all.
+  // Find who created the requested version. There is no mistake if that is unknown or was this client's own put.
   const faster = changes.get((copy.request.version ?? 0) + 1)?.operation;
   if (faster === undefined || faster.index === acquire.index) return null;
   const claim = `${who(acquire)} took the answer ${copy.answer} of ${copy.to} at ${formatMoment(copy.back)} for a grant of the lock ${formatKey(acquire.key ?? "")}`;
@@ -78,8 +78,8 @@ function tookRefusal(
 }
 
 /**
- * Between the two grants, or the culprit itself: the last release that freed the lock of another client, or was
- * reported as failed although it freed its own.
+ * Finds the last release that freed another client's lock, or that freed its own but was reported as failed. It is either
+ * between the two grants or the culprit itself.
  */
 function wrongRelease({ culprit, rival }: Finding, proof: Proof): Told | null {
   const { changes, sent, operations } = proof;
@@ -140,7 +140,7 @@ function isOthers(release: LockChange, holder: LockChange): boolean {
   return holder.operation.process !== release.operation.process;
 }
 
-/** Of an acquire that was refused: the one that held the lock by then, and was reported as failed itself. */
+/** For a rejected acquire, finds the acquire that held the lock at the time but was itself reported as failed. */
 function deniedAcquire(refused: PairedOperation, { changes, sent }: Proof): Told | null {
   if (refused.f !== "acquire" || refused.outcome !== "fail") return null;
   const look = sent(refused).findLast(({ request }) => request.f === "get" && !isFree(request));
@@ -159,7 +159,7 @@ function deniedAcquire(refused: PairedOperation, { changes, sent }: Proof): Told
   };
 }
 
-/** Of a write that was taken with an older token: that its client had read the newer one. */
+/** For a write that was accepted with an older token, detects that its client had read the newer token. */
 function ignoredToken({ text, culprit, rival }: Finding, { sent }: Proof): Told | null {
   if (culprit?.f !== "write") return null;
   const own = tokenOf(culprit);

@@ -3,8 +3,8 @@ import { formatValue } from "../../wording/describe.ts";
 import { isFree, type LockChanges } from "./lock-changes.ts";
 
 /**
- * What came back of a request, with what was asked of a lock: `read lock free (version 4)`, `put version 4:
- * outcome unknown`. `process`: whose request it is.
+ * Describes a lock request together with its response: `read lock free (version 4)`, `put version 4: outcome unknown`.
+ * `process` is the sender.
  */
 export function withRequest(copy: Copy, process: number, changes: LockChanges): Copy {
   const { request, outcome, answer } = copy;
@@ -28,7 +28,7 @@ export function withRequest(copy: Copy, process: number, changes: LockChanges): 
   return { ...copy, answer: `read ${whose} (version ${versionAfter})` };
 }
 
-/** A value that no lock's client put there: what a lock guards is JSON. */
+/** Formats a value that is not a lock holder's id. The data that a lock guards is JSON. */
 function textOf(value: string | null): string {
   try {
     return formatValue(JSON.parse(value ?? "null"));

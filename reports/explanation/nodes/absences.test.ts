@@ -13,7 +13,7 @@ function fault(name: string, from: number, to: number, effect: object): FaultRes
   };
 }
 
-t.test("nodes that were away alike are told together, for longest first", async (t) => {
+t.test("nodes with the same outage are grouped, and the longest outage comes first", async (t) => {
   const bands = faultBands(
     [
       fault("kill", 2, 6, { down: ["n1", "n4"] }),

@@ -11,13 +11,13 @@ const gone: ReadonlySet<NodeEffect["state"]> = new Set([
 ]);
 const absencesMax = 3;
 
-/** Ends that are so close are told as one. */
+/** Outages that end this close together are grouped. */
 const alikeNs = 0.1e9;
 
-/** Nodes that a fault kept away alike: `n1, n2 were down from 9.2 s to 12.3 s`. */
+/** Nodes that one fault made unavailable in the same way: `n1, n2 were down from 9.2 s to 12.3 s`. */
 export type Absence = NearFault & { readonly clause: string };
 
-/** Who could not answer others in a stretch of time, those that were away for longest first; at most three. */
+/** Returns at most three outages of nodes in a time range, longest first. */
 export function absences(bands: readonly FaultBand[], { from, to }: TimeWindow): Absence[] {
   const found = bands
     .filter(({ effective }) => effective !== false)
@@ -42,7 +42,7 @@ type Gone = {
   readonly held: TimeWindow;
 };
 
-/** What one fault did alike to several nodes, with the time in which it held all of them. */
+/** Groups the nodes that one fault affected in the same way, with the period in which it affected all of them. */
 function together(found: readonly Gone[]): (Gone & { readonly nodes: readonly string[] })[] {
   const groups: (Gone & { readonly nodes: readonly string[] })[] = [];
   for (const one of found) {

@@ -6,20 +6,20 @@ import { detailOf } from "../anomaly-detail.ts";
 import { endOf } from "../finding.ts";
 import { contextRecords, recordOf, type TraceRecord } from "./context-records.ts";
 
-/** With the record of a trace that broke the invariant, where the check kept it. */
+/** An anomaly with the trace record that violated the invariant, if the check kept it. */
 export type InsideAnomaly = Anomaly & {
   readonly brokenBy?: TraceRecord;
   readonly violations?: number;
-  /** Those that the check kept because they are close to what clients were told. */
+  /** Violations that the check kept because they are close to anomalies that clients saw. */
   readonly near?: readonly NearViolation[];
-  /** It is one of many, but no matter which: it belongs to what is told. */
+  /** This is one of many violations, chosen for its relevance instead of for being the first. */
   readonly isOne?: true;
 };
 
-/** Of one election, or of one entry. */
+/** A violation that concerns one election or one log entry. */
 export type NearViolation = InsideAnomaly & { readonly term?: number; readonly index?: number };
 
-/** Only of the first anomaly of a check the records are kept. */
+/** Records are kept only for the first anomaly of a check. */
 export function withRecord(check: CheckerResult, anomaly: Anomaly): InsideAnomaly {
   const isFirst = check.anomalies[0] === anomaly;
   const brokenBy = isFirst ? contextRecords(check, anomaly.nodes ?? []).at(-1) : undefined;
@@ -33,7 +33,7 @@ export function withRecord(check: CheckerResult, anomaly: Anomaly): InsideAnomal
   };
 }
 
-/** What the check kept as `near`: see `violationsNear`. */
+/** The violations that the check kept as `near`. See `violationsNear`. */
 function nearIn({ stats }: CheckerResult): NearViolation[] {
   const near = stats?.["near"];
   if (!Array.isArray(near)) return [];
@@ -58,7 +58,7 @@ function nearIn({ stats }: CheckerResult): NearViolation[] {
   });
 }
 
-/** Of many, the first need not be of the entry or the election that a client was hurt by: that is said. */
+/** Says that this is one of many violations, because the first may not be the one that affected a client. */
 function ofMany({ violations, isOne }: InsideAnomaly): string {
   if (violations === undefined) return "";
   return ` (${isOne === true ? "one" : "the first"} of ${plural(violations, "violation")})`;
@@ -66,17 +66,17 @@ function ofMany({ violations, isOne }: InsideAnomaly): string {
 
 const recordMax = 140;
 
-/** The contradiction, and what shows it: for where the sentence tells of something else. */
+/** The violation and its proof, for use when the summary is about a different anomaly. */
 export function proofClause(anomaly: InsideAnomaly): string {
   const { observed = "", brokenBy } = anomaly;
   const claim = `${inPast(observed)}${ofMany(anomaly)}`;
   return brokenBy === undefined ? claim : `${claim}: ${recordClause(anomaly)}`;
 }
 
-/** They are of no help to a reader. */
+/** Digests do not help a reader. */
 const digests: ReadonlySet<string> = new Set(["hash", "hashes"]);
 
-/** What shows it, to be looked up: `n4 traced at 13.184416 s: start, term 0, lastLogIndex 4`. */
+/** The record that proves the violation: `n4 traced at 13.184416 s: start, term 0, lastLogIndex 4`. */
 export function recordClause({ brokenBy, observed = "" }: InsideAnomaly): string {
   if (brokenBy === undefined) return inPast(observed);
   const { node, at, kind, fields } = brokenBy;
@@ -88,7 +88,7 @@ export function recordClause({ brokenBy, observed = "" }: InsideAnomaly): string
   return `${node} traced at ${formatMoment(at, 6)}: ${kind}, ${record}`;
 }
 
-/** Whether a check looked at what the nodes recorded, not at what clients saw. */
+/** Whether a check examined what the nodes recorded instead of what clients saw. */
 export function isInside(check: CheckerResult): boolean {
   return check.anomalies[0]?.kind === "broken-invariant";
 }
@@ -101,12 +101,12 @@ export function insideClaim({
   return `At ${formatMoment(time)} ${inPast(observed)}`;
 }
 
-/** `At 12.31 s n5 ended by itself: the write-ahead log is corrupt`. */
+/** A clause with the time of an unexpected exit, the node and the reason. */
 export function exitClaim({ observed = "a node ended by itself", time = 0 }: Anomaly): string {
   return `At ${formatMoment(time)} ${observed.replace(/\.\s*$/, "")}`;
 }
 
-/** Beside what a client saw: which came first, and when, on the axis that everything is on. */
+/** Describes a violation relative to what a client saw: which came first, and when on the run's clock. */
 export function insideClause(anomaly: InsideAnomaly, culprit: PairedOperation): string {
   const { observed = "", time = 0 } = anomaly;
   const order = time <= endOf(culprit) ? "before" : "after";
@@ -120,14 +120,14 @@ const past: Readonly<Record<string, string>> = {
   differ: "differed",
 };
 
-/** What the invariants say of the moment, told afterwards; without its stop. */
+/** Converts an invariant's description to the past tense and removes its period. */
 function inPast(observed: string): string {
   return observed
     .replace(/\.\s*$/, "")
     .replace(/\b(?:leads|follows|hold|differ)\b/g, (word) => past[word] ?? word);
 }
 
-/** The promise that an anomaly breaks; null of any that is none of the nodes' own. */
+/** The invariant that an anomaly violates, or null if it is not an invariant violation. */
 export function promiseOf(
   anomaly: Anomaly,
 ): { readonly name: string; readonly promise: string } | null {

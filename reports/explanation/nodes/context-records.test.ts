@@ -8,7 +8,7 @@ function record(node: string, kind: string, fields: object = {}) {
 
 const broke = record("n4", "apply", { index: 7, hash: 1 });
 
-t.test("of what led to a broken invariant, what bears on it is told", async (t) => {
+t.test("only the relevant records before a violation are shown", async (t) => {
   const context = [
     record("n1", "append", { index: 6 }),
     record("n4", "commit", { index: 6 }),
@@ -26,7 +26,7 @@ t.test("of what led to a broken invariant, what bears on it is told", async (t) 
   t.equal(told.at(-1)?.text, "index 7, hash 1");
 });
 
-t.test("stamps are told elsewhere, and a vote for nobody is told", async (t) => {
+t.test("stamp fields are omitted, and a null vote is shown", async (t) => {
   const stamps = { mono: 1, wall: 2, node: "n4", inc: 1, seq: 9, leader: null };
   const context = [record("n4", "start", { ...stamps, term: 2, votedFor: null })];
   const [told] = contextRecords({ stats: { context } }, ["n4"]);
@@ -34,7 +34,7 @@ t.test("stamps are told elsewhere, and a vote for nobody is told", async (t) => 
 });
 
 t.test(
-  "faults of the nodes it names stand among the records, what is told last stays last",
+  "faults on the named nodes appear among the records, and the violating record stays last",
   async (t) => {
     const band = (from: number, to: number, node: string, clause: string): FaultBand => ({
       id: node,
@@ -65,7 +65,7 @@ t.test(
   },
 );
 
-t.test("of a node that gave up, what it last became and what it said", async (t) => {
+t.test("a node that exited is shown with its last role and its exit reason", async (t) => {
   const observed = "n2 ended by itself: the log is corrupt";
   const anomaly = { kind: "gave-up", related: [], nodes: ["n2"], time: 5e9, observed } as const;
   const check = { checker: "exits", verdict: "invalid", summary: "", tookMs: 0 } as const;
@@ -77,7 +77,7 @@ t.test("of a node that gave up, what it last became and what it said", async (t)
   );
 });
 
-t.test("at most ten, the latest, the one that broke it last", async (t) => {
+t.test("at most the latest ten records are kept, ending with the violating record", async (t) => {
   const many = Array.from({ length: 30 }, (_, index) => record("n4", "append", { index }));
   const told = contextRecords({ stats: { context: [...many, broke] } }, ["n4"]);
   t.equal(told.length, 10);
@@ -86,7 +86,7 @@ t.test("at most ten, the latest, the one that broke it last", async (t) => {
 });
 
 t.test(
-  "the record that the last one contradicts is marked, and only the words that differ",
+  "the record that the last record contradicts is marked, and only its differing words",
   async (t) => {
     const context = [
       record("n4", "persisted", { term: 2, index: 6, votedFor: "n1" }),
@@ -109,7 +109,7 @@ t.test(
   },
 );
 
-t.test("a snapshot that holds another state when it is read than when it was made", async (t) => {
+t.test("a snapshot whose state differs between writing and reading is marked", async (t) => {
   const context = [
     record("n4", "snapshot", { index: 8, hash: 1 }),
     record("n1", "snapshot", { index: 8, hash: 3 }),
@@ -126,7 +126,7 @@ t.test("a snapshot that holds another state when it is read than when it was mad
   );
 });
 
-t.test("digests are told where they are what differs", async (t) => {
+t.test("digests are shown only if they are what differs", async (t) => {
   const context = [
     record("n2", "apply", { index: 7, count: 1, hashes: [2] }),
     record("n4", "apply", { index: 7, count: 1, hashes: [1] }),

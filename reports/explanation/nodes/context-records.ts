@@ -6,11 +6,11 @@ import type { AnomalyClass } from "../anomaly-classes.ts";
 import { detailOf } from "../anomaly-detail.ts";
 import type { Piece } from "../core/comparison.ts";
 
-/** One record of a node's trace, of those that led to a broken invariant; or a fault among them. */
+/** A trace record that led up to an invariant violation, or a fault among those records. */
 export type ContextRecord = Omit<TraceRecord, "fields"> & {
-  /** Its text field by field; those that contradict the record that broke the promise, or are contradicted, marked. */
+  /** The text, field by field. The fields that conflict between the violating record and an earlier record are marked. */
   readonly pieces: readonly Piece[];
-  /** It is what the last record contradicts. */
+  /** Whether the last record contradicts this record. */
   readonly isAgainst: boolean;
 };
 
@@ -21,12 +21,12 @@ type Told = {
   readonly records: readonly ContextRecord[];
 };
 
-/** The promise that was broken is the rule, and how is the sentence: what was due need not be told again. */
+/** Whether the rule and the summary already explain the violation, so that the expected value can be omitted. */
 export function isToldByRule({ rule, records, story = null }: Omit<Told, "class">): boolean {
   return (records.length > 0 || story !== null) && rule !== null;
 }
 
-/** What the records before an anomaly show, one sentence without its full stop. */
+/** Describes the records before an anomaly in one sentence without a period. */
 export function aboutRecords({ class: kind, records }: Pick<Told, "class" | "records">): string {
   return `What nodes recorded before it, and what was done to them; ${endOf(kind, records)}`;
 }
@@ -43,18 +43,18 @@ export type TraceRecord = {
   readonly at: number;
   readonly node: string;
   readonly kind: string;
-  /** What it says beside that, in a few words. */
+  /** A short summary of the record's other fields. */
   readonly text: string;
-  /** The same field by field. */
+  /** The same summary, field by field. */
   readonly fields: readonly Field[];
 };
 
-/** `text` is what is shown of it: `votedFor none`. */
+/** `text` is the displayed form: `votedFor none`. */
 type Field = { readonly name: string; readonly value: string; readonly text: string };
 
 const fieldMax = 60;
 const recordsMax = 10;
-/** Kinds that tell of elections, restarts and what was cut off: worth a line at any node. */
+/** Record kinds for elections, restarts and truncations, which are relevant on any node. */
 const turns: ReadonlySet<string> = new Set([
   "role",
   "vote",
@@ -65,9 +65,9 @@ const turns: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * What a check keeps as `context` among its figures: `{ node, timeNs, record: { kind, ... } }` each,
- * the last one is what broke the invariant. Of them the latest ten that bear on it: of the nodes it names
- * (`nodes`), of the same index elsewhere, and turns of any node. Nothing where it keeps nothing of that form.
+ * Reads `context` from a check's stats: a list of `{ node, timeNs, record: { kind, ... } }` that ends with the violating
+ * record. Returns the latest ten relevant records: those of `nodes`, those with the same index on other nodes, and `turns` on
+ * any node. Empty if the check has no such list.
  */
 export function contextRecords(
   { stats }: Pick<CheckerResult, "stats">,
@@ -89,12 +89,12 @@ export function contextRecords(
   });
   return bears.slice(-recordsMax).flatMap((observed: unknown) => {
     const { index } = fieldsOf(fieldsOf(observed)["record"]);
-    // Digests say nothing to a reader but where they are what differs.
+    // Digests help a reader only if they are what differs.
     return recordOf(observed, isSplit && index === broke["index"]) ?? [];
   });
 }
 
-/** One that a check has kept, `{ node, timeNs, record: { kind, ... } }`; null for anything else. */
+/** Parses a record that a check kept, `{ node, timeNs, record: { kind, ... } }`. Returns null for other values. */
 export function recordOf(observed: unknown, withHashes: boolean = false): TraceRecord | null {
   const { node, timeNs, record } = fieldsOf(observed);
   const { kind, hashes, ...others } = fieldsOf(record);
@@ -105,9 +105,9 @@ export function recordOf(observed: unknown, withHashes: boolean = false): TraceR
 }
 
 /**
- * What nodes recorded up to an anomaly that was seen inside of them, with the faults that were done to
- * the nodes it names meanwhile, in the order of time; the last one is what showed it. Nothing of any but the
- * first anomaly of a check, and of what clients saw.
+ * Returns the records leading up to an anomaly inside the nodes, merged in time order with the faults on the nodes that it
+ * names. The last record revealed the anomaly. Empty for anomalies that clients saw, and for all but the first anomaly of a
+ * check.
  */
 export function recordsUpTo(
   check: CheckerResult,
@@ -119,7 +119,7 @@ export function recordsUpTo(
   }: {
     readonly bands: readonly FaultBand[];
     readonly traces: Readonly<Record<string, readonly TraceLine[]>>;
-    /** All that was traced around the anomalies. */
+    /** All trace lines around the anomalies. */
     readonly lines?: Readonly<Record<string, readonly TraceLine[]>>;
   },
 ): ContextRecord[] {
@@ -141,7 +141,7 @@ export function recordsUpTo(
   return marked([...[...records.slice(0, -1), ...faults].sort((a, b) => a.at - b.at), last]);
 }
 
-/** The record that the last one contradicts most lately, and the fields of both that do. */
+/** Marks the most recent record that the last record contradicts, and the conflicting fields of both. */
 function marked(records: readonly TraceRecord[]): ContextRecord[] {
   const last = records.at(-1);
   const earlier = records.slice(0, -1).reverse();
@@ -163,7 +163,7 @@ function marked(records: readonly TraceRecord[]): ContextRecord[] {
   });
 }
 
-/** Names of the fields of an earlier record and of the last one that cannot both be. */
+/** The names of the fields that conflict between an earlier record and the last record. */
 function contradiction(earlier: TraceRecord, last: TraceRecord): string[] {
   const [was, is] = [earlier, last].map(valuesIn) as [Values, Values];
   const isSameNode = earlier.node === last.node && earlier.kind !== "fault";
@@ -183,7 +183,7 @@ function contradiction(earlier: TraceRecord, last: TraceRecord): string[] {
     return ["index", "snapshotIndex", "hash"];
   }
   const isOfIt = isSameNode && last.kind === "exit" && earlier.kind === "snapshot";
-  // The log was cut beneath a snapshot that is not there.
+  // The log was truncated up to a snapshot that is missing.
   if (isOfIt && is.has(gapField) && was.get("index") === is.get(gapField)) {
     return ["index", gapField];
   }
@@ -207,7 +207,7 @@ function recordWith(
 
 const gapField = "gap";
 
-/** Why a node ended; of a gap in what it has on disk, the last clause says so. */
+/** Splits an exit reason into fields. If there is a gap on disk, the last clause describes it. */
 function exitFields({ reason, gap }: Extract<AnomalyDetail, { kind: "exit" }>): Field[] {
   const clauses = reason.split(", ");
   return clauses.map((text, place) =>
@@ -219,7 +219,7 @@ function exitFields({ reason, gap }: Extract<AnomalyDetail, { kind: "exit" }>): 
 
 const turnsMax = 4;
 
-/** What a node last became, and the last that it traced. */
+/** A node's last role change and its last trace record. */
 function turnsBefore(
   node: string,
   { turning, all }: Readonly<Record<"turning" | "all", readonly TraceLine[]>>,
@@ -235,7 +235,7 @@ function turnsBefore(
 
 const faultsMax = 6;
 
-/** Beginnings and ends of what was done to the nodes; of what had begun before, the latest that took it down. */
+/** The starts and ends of faults on the nodes. Among earlier faults, only the latest that took a node down is included. */
 function faultRecords(
   nodes: readonly string[],
   { from, to }: { readonly from: number; readonly to: number },
@@ -267,15 +267,15 @@ function faultRecords(
   return records.sort((a, b) => a.at - b.at).slice(-faultsMax);
 }
 
-/** What others suffered shows at the node as a slower or a lost message at most. */
+/** Faults on other nodes affect this node at most through slow or lost messages. */
 function isGrave({ state }: FaultBand["touched"][number]): boolean {
   return !["slow", "lossy", "partly-cut"].includes(state);
 }
 
-/** With what a line is stamped, told elsewhere. */
+/** The stamp fields of a trace line, which are shown elsewhere. */
 const stamps: ReadonlySet<string> = new Set(["mono", "wall", "node", "inc", "seq"]);
 
-/** What is nearly always so, and what only the node itself can read. */
+/** Values that are almost always the same, or that only the node itself can interpret. */
 function isNoise(name: string, value: unknown): boolean {
   if (name === "replies") return true;
   return (name === "tornBytes" && value === 0) || (name === "count" && value === 1);
@@ -283,7 +283,7 @@ function isNoise(name: string, value: unknown): boolean {
 
 function told(record: Readonly<Record<string, unknown>>): Field[] {
   const fields = Object.entries(record).filter(
-    // That nobody was voted for is news; that nobody is known to lead is not.
+    // A null vote is informative, but an unknown leader is not.
     ([name, value]) =>
       !isNoise(name, value) &&
       value !== undefined &&

@@ -25,26 +25,23 @@ const anomaly: Anomaly = {
   observed: "no operation was acknowledged after 6.82 s",
 };
 
-t.test(
-  "what stood still is told since when it did, and since when it should not have",
-  async (t) => {
-    const check = { checker: "recovery", summary: "" };
-    t.match(explainAnomaly(check, anomaly, lookupIn([served, get])), {
-      class: "stuck",
-      text: "No operation was acknowledged after 6.82 s, although a majority was back at 19.90 s; the first that was asked after that, client 7's get of k1, was sent at 20.00 s and its outcome never known",
-      rival: served,
-    });
-    const healed = { kind: "stuck", since: 19 * second, related: [1] } as const;
-    const summary = "no operation was acknowledged after 6.82 s, although n1 had been healed";
-    t.match(explainAnomaly({ checker: "liveness", summary }, healed, lookupIn([served])), {
-      text: "No operation was acknowledged after 6.82 s, although n1 had been healed",
-      rival: served,
-    });
-  },
-);
+t.test("a stall is reported with its start and the time from which service was due", async (t) => {
+  const check = { checker: "recovery", summary: "" };
+  t.match(explainAnomaly(check, anomaly, lookupIn([served, get])), {
+    class: "stuck",
+    text: "No operation was acknowledged after 6.82 s, although a majority was back at 19.90 s; the first that was asked after that, client 7's get of k1, was sent at 20.00 s and its outcome never known",
+    rival: served,
+  });
+  const healed = { kind: "stuck", since: 19 * second, related: [1] } as const;
+  const summary = "no operation was acknowledged after 6.82 s, although n1 had been healed";
+  t.match(explainAnomaly({ checker: "liveness", summary }, healed, lookupIn([served])), {
+    text: "No operation was acknowledged after 6.82 s, although n1 had been healed",
+    rival: served,
+  });
+});
 
 t.test(
-  "who kept a majority away until it was back is named, not who was away before",
+  "the outage that delayed the majority's return is named, not an earlier outage",
   async (t) => {
     const killed = (id: string, node: string, from: number, to: number): FaultResult => ({
       ...{ id, fault: "kill", targets: [node], detail: {}, effect: { down: [node] }, evidence: "" },

@@ -11,7 +11,7 @@ import { absences } from "./absences.ts";
 import { insideClause } from "./broken-invariant.ts";
 import { deposalOf, ruleOfStuck } from "./stuck-rule.ts";
 
-/** A cluster that did not come back: since when, and the first operation that waited for it. */
+/** Explains a cluster that did not recover: when it stalled, and the first operation that waited for it. */
 export function explainStuck({ anomaly, culprit, lookup }: Case): Omit<Finding, "culprit"> | null {
   if (anomaly.kind !== "stuck" || anomaly.observed === undefined) return null;
   const since = formatMoment(anomaly.since ?? culprit.call);
@@ -20,7 +20,7 @@ export function explainStuck({ anomaly, culprit, lookup }: Case): Omit<Finding, 
   return { class: "stuck", text, rival: lastServed(anomaly, lookup) };
 }
 
-/** The last operation that was acknowledged before a cluster stood still; null where that is not known. */
+/** The last operation that was acknowledged before the cluster stalled, or null if unknown. */
 export function lastServed(
   { since = 0, related }: Anomaly,
   lookup: Lookup,
@@ -29,12 +29,12 @@ export function lastServed(
   return served.find((operation) => endOf(operation) <= since) ?? null;
 }
 
-/** What is away within this time is told with the beginning of a silence. */
+/** Outages within this time of the start of a stall are reported with it. */
 const beginsNs = 1e9;
-/** What was away so shortly before a majority was back had kept it away. */
+/** An outage that lasted until this shortly before the majority returned is what delayed it. */
 const backNs = 0.1e9;
 
-/** A cluster that stood still, who was away when that began, and the rule that its roles point to. */
+/** Describes a stalled cluster, the nodes that were out when it stalled, and the rule that the roles suggest. */
 export function tellStuck(finding: Finding, anomaly: Anomaly, facts: RunFacts): Explained {
   const { traces, bands, inside, lookup } = facts;
   const { culprit, rival } = finding;
@@ -65,7 +65,7 @@ export function tellStuck(finding: Finding, anomaly: Anomaly, facts: RunFacts): 
   };
 }
 
-/** In which time a cluster had to serve and did not. */
+/** The period in which the cluster had to serve requests and did not. */
 function dueDuring(
   { since, time = Number.POSITIVE_INFINITY, related }: Anomaly,
   culprit: PairedOperation | null,

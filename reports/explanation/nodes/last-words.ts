@@ -1,10 +1,10 @@
 import type { Anomaly } from "porcupine-ts";
 import type { CheckerResult } from "../../result.ts";
 
-/** The last lines of the log of a node that ended by itself, oldest first. */
+/** The last log lines of a node that exited unexpectedly, oldest first. */
 export type LastWords = { readonly node: string; readonly lines: readonly string[] };
 
-/** By node, as the driver of real processes has kept them; empty in a simulation, which keeps the error. */
+/** The lines that a real driver kept, by node. Empty in a simulation, which keeps the error instead. */
 export function lastWords(checks: readonly CheckerResult[]): LastWords[] {
   return checks
     .filter(({ checker, verdict }) => checker === "exits" && verdict === "invalid")
@@ -12,7 +12,7 @@ export function lastWords(checks: readonly CheckerResult[]): LastWords[] {
     .map(([node, lines]) => ({ node, lines: Array.isArray(lines) ? lines.map(String) : [] }));
 }
 
-/** Those that belong to an anomaly: of each node the lines of its first end are kept. */
+/** The lines that belong to an anomaly. Only the lines of each node's first exit are kept. */
 export function lastWordsOf(check: CheckerResult, anomaly: Anomaly): readonly string[] {
   const node = anomaly.nodes?.[0];
   if (check.anomalies.find(({ nodes }) => nodes?.[0] === node) !== anomaly) return [];

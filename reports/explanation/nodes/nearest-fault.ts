@@ -2,10 +2,10 @@ import type { TimeWindow } from "../../nodes/anomaly-windows.ts";
 import { type FaultBand, heldDuring, type NodeEffect } from "../../nodes/fault-bands.ts";
 import { formatMoment } from "../../wording/describe.ts";
 
-/** A fault that ended so long ago may still explain an answer: a thawed leader serves old state. */
+/** A fault that ended up to this long ago may still explain a response, since a resumed leader serves stale state. */
 const afterNs = 2e9;
 
-/** What explains most first. */
+/** States, with the most explanatory first. */
 const ranks: readonly (readonly NodeEffect["state"][])[] = [
   ["cut", "paused", "down", "retired"],
   ["partly-cut", "away", "disk"],
@@ -14,11 +14,11 @@ const ranks: readonly (readonly NodeEffect["state"][])[] = [
 
 export type NearFault = {
   readonly band: FaultBand;
-  /** What it did to the node that was asked about; null when it was about others. */
+  /** The fault's effect on the node in question, or null if it affected only other nodes. */
   readonly effect: NodeEffect | null;
 };
 
-/** The gravest thing that was being done to any of `nodes`; else what was going on elsewhere. */
+/** The most severe fault on any of `nodes`, or failing that a fault on other nodes. */
 export function faultNear(
   nodes: readonly string[],
   from: number,
@@ -32,7 +32,7 @@ export function faultNear(
       band.touched.map((effect) => ({ band, effect, held: heldDuring(band, effect) })),
     )
     .filter(({ effect, held }) => nodes.includes(effect.node) && isNear(held));
-  // Of equally grave ones, one that a probe saw; of those the latest to begin.
+  // Among equally severe faults, prefer one that a probe confirmed, then the latest to start.
   const isUnseen = ({ band }: NearFault) => Number(band.effective !== true);
   const [best] = found.sort(
     (a, b) =>
@@ -48,14 +48,14 @@ function rankOf({ state }: NodeEffect): number {
   return rank < 0 ? ranks.length : rank;
 }
 
-/** What took hold so much later than it was asked for is told with both. */
+/** If a fault took effect this much later than requested, both times are reported. */
 const lateNs = 0.1e9;
 
-/** `from 9.2 s to 12.3 s`, `from 9.2 s on`; when it was asked for, if that was earlier; and whether a probe saw it. */
+/** `from 9.2 s to 12.3 s` or `from 9.2 s on`. Adds the requested time if earlier, and whether a probe saw the fault. */
 export function duringBand(band: FaultBand, effect: NodeEffect | null = null): string {
   const { from, to } = effect === null ? band : heldDuring(band, effect);
   const decimals = to - from < 1e7 ? 3 : to - from < 1e9 ? 2 : 1;
-  // A bad disk harms nobody before it is used.
+  // A faulty disk has no effect until it is used.
   const isLate = band.kind !== "disk" && from - band.from >= lateNs;
   const verb = band.kind.startsWith("crash") ? "armed" : "asked for";
   const late = isLate ? ` (${verb} at ${formatMoment(band.from, decimals)})` : "";

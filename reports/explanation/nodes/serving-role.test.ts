@@ -18,7 +18,7 @@ const traces: Traces = {
   n3: [start(0), role(1, "follower", 4), start(10), role(10.5, "follower", 5)],
 };
 
-t.test("a leader is deposed once another one leads a later term, and not before", async (t) => {
+t.test("a leader is deposed only once another node leads a later term", async (t) => {
   const late = servingOf(traces, "n1", 12 * second, 12.1 * second);
   t.equal(
     late === null ? "" : servingClause(late, 12 * second),
@@ -28,7 +28,7 @@ t.test("a leader is deposed once another one leads a later term, and not before"
   t.equal(between?.successor, null, "it may have answered before the other one was elected");
 });
 
-t.test("a role that changed meanwhile is not guessed, unless the node led once", async (t) => {
+t.test("a role that changed mid-operation is not guessed, unless the node led once", async (t) => {
   const given = servingOf(traces, "n1", 12 * second, 13 * second);
   t.match(given, { role: "leader", term: 4, since: second, successor: { node: "n2" } });
   const again = { n1: [...(traces["n1"] ?? []), role(12.6, "leader", 6)] };
@@ -38,7 +38,7 @@ t.test("a role that changed meanwhile is not guessed, unless the node led once",
   t.equal(servingOf({}, "n1", 0, second), null);
 });
 
-t.test("a fresh leader and a restart are told", async (t) => {
+t.test("a new leader and a restart are reported", async (t) => {
   const fresh = servingOf(traces, "n2", 11.5 * second, 11.6 * second);
   t.equal(
     fresh === null ? "" : servingClause(fresh, 11.5 * second),
@@ -63,7 +63,7 @@ const operation: PairedOperation = {
 const stale: Finding = { class: "stale-read", text: "", culprit: operation, rival: null };
 const clean = { inside: null, raftHeld: true };
 
-t.test("the rule is what the facts point to, or what the traces prove", async (t) => {
+t.test("the rule is proven by the traces or suggested by the facts", async (t) => {
   const deposed = servingOf(traces, "n1", 12 * second, 12.1 * second);
   const read = ruleOf(stale, deposed, clean);
   t.equal(read?.certainty, "likely");
@@ -96,7 +96,7 @@ t.test("the rule is what the facts point to, or what the traces prove", async (t
   t.equal(ruleOf(stale, deposed, after)?.certainty, "likely", "what broke later explains nothing");
 });
 
-t.test("a new leader that has committed in its own term owes no such entry", async (t) => {
+t.test("a new leader that has committed in its own term is not blamed", async (t) => {
   const commit = (at: number): TraceLine => ({ mono: at * second, kind: "commit", term: 5 });
   const ruleWith = (at: number) => {
     const told = { ...traces, n2: [...(traces["n2"] ?? []), commit(at)] };
@@ -109,7 +109,7 @@ t.test("a new leader that has committed in its own term owes no such entry", asy
   });
 });
 
-t.test("from a trace that is missing nothing is concluded", async (t) => {
+t.test("nothing is concluded from a missing trace", async (t) => {
   const fresh = servingOf(traces, "n2", 12 * second, 12.1 * second);
   t.equal(ruleOf(stale, fresh, { ...clean, missing: ["n1"] }), null, "n1 may have led as well");
   const wrote: Finding = { ...stale, class: "lost-write" };
@@ -122,7 +122,7 @@ t.test("from a trace that is missing nothing is concluded", async (t) => {
   t.equal(gapClause([], "n1"), "");
 });
 
-t.test("where the nodes kept to Raft, a lost append is no matter of their logs", async (t) => {
+t.test("a lost append is not blamed on the logs if the Raft invariants held", async (t) => {
   const append = { ...stale.culprit, f: "append", outcome: "ok" } as PairedOperation;
   const lost: Finding = { ...stale, class: "lost-write", rival: append };
   const fresh = servingOf(traces, "n3", 12 * second, 12.1 * second);
@@ -131,33 +131,33 @@ t.test("where the nodes kept to Raft, a lost append is no matter of their logs",
   t.equal(ruleOf(lost, fresh, unknown), null, "it may have been lost, or acknowledged too early");
 });
 
+t.test("followers' traces identify a leader whose own trace is missing", async (t) => {
+  const followed = { ...role(11.25, "follower", 5), leader: "n2" };
+  const { n1 = [], n3 = [] } = traces;
+  const late = servingOf({ n1, n3: [...n3, followed] }, "n1", 12 * second, 12.1 * second);
+  t.same(late?.successor, { node: "n2", term: 5, since: 11.25 * second });
+});
+
 t.test(
-  "those that followed a leader show that it led, where its own trace is missing",
+  "two puts of a duplicate version are called overlapping only if they overlapped",
   async (t) => {
-    const followed = { ...role(11.25, "follower", 5), leader: "n2" };
-    const { n1 = [], n3 = [] } = traces;
-    const late = servingOf({ n1, n3: [...n3, followed] }, "n1", 12 * second, 12.1 * second);
-    t.same(late?.successor, { node: "n2", term: 5, since: 11.25 * second });
+    const put = (from: number, to: number) => ({
+      ...operation,
+      f: "put",
+      input: { value: "a", version: 1 },
+      output: { version: 2 },
+      call: from * second,
+      return: to * second,
+    });
+    const because = (rival: PairedOperation) => {
+      const culprit = put(2, 2.5);
+      return ruleOf({ class: "duplicate-version", text: "", culprit, rival }, null, clean)?.because;
+    };
+    t.equal(
+      because(put(1, 2.2)),
+      "one version was made twice, by calls that were under way at a time",
+    );
+    t.equal(because(put(1, 2)), "one version was made twice");
+    t.equal(because({ ...put(1, 2), f: "get" }), "one version was made twice");
   },
 );
-
-t.test("a version made twice: that two puts overlapped is told only where they did", async (t) => {
-  const put = (from: number, to: number) => ({
-    ...operation,
-    f: "put",
-    input: { value: "a", version: 1 },
-    output: { version: 2 },
-    call: from * second,
-    return: to * second,
-  });
-  const because = (rival: PairedOperation) => {
-    const culprit = put(2, 2.5);
-    return ruleOf({ class: "duplicate-version", text: "", culprit, rival }, null, clean)?.because;
-  };
-  t.equal(
-    because(put(1, 2.2)),
-    "one version was made twice, by calls that were under way at a time",
-  );
-  t.equal(because(put(1, 2)), "one version was made twice");
-  t.equal(because({ ...put(1, 2), f: "get" }), "one version was made twice");
-});

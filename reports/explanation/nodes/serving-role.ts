@@ -4,31 +4,31 @@ import { formatMoment } from "../../wording/describe.ts";
 /** Trace lines by node, in time order. */
 export type Traces = Readonly<Record<string, readonly TraceLine[]>>;
 
-/** What a node was while it served an operation, by its own trace and those of the others. */
+/** A node's role while it served an operation, according to all traces. */
 export type Serving = {
   readonly node: string;
   /** `leader`, `follower`, `candidate`, `learner`. */
   readonly role: string;
   readonly term: number;
-  /** When it came into this role and term, nanoseconds. */
+  /** When the node entered this role and term, in nanoseconds. */
   readonly since: number;
-  /** Of a leader: when it had first committed an entry of its own term; null where its trace shows none. */
+  /** For a leader, when it first committed an entry of its own term. Null if its trace shows no such commit. */
   readonly committedAt: number | null;
-  /** It was started again after the run had begun, at this time. */
+  /** When the node was restarted during the run. */
   readonly restartedAt: number | null;
-  /** Who had begun to lead a later term before it was asked; null where no trace that is there shows one. */
+  /** The leader of a later term that existed before the call, or null if no available trace shows one. */
   readonly successor: {
     readonly node: string;
     readonly term: number;
-    /** When the first trace shows it: its own, or that of one that followed it. */
+    /** The earliest time at which the leader's trace or a follower's trace shows it. */
     readonly since: number;
   } | null;
 };
 
 /**
- * The role in which `node` answered what it was asked at `from` and answered by `until`; null where its trace
- * does not tell, or where the role changed meanwhile, unless it led once: others do not answer. Of
- * roles, role and start lines tell: they are written before any effect is seen.
+ * The role in which `node` served a request between `from` and `until`. Returns null if the trace does not show it. If the
+ * role changed meanwhile, it returns null unless the node led exactly once, since only leaders respond. Role and start lines
+ * are reliable because they are written before any effect is visible.
  */
 export function servingOf(
   traces: Traces,
@@ -59,7 +59,7 @@ export function servingOf(
 
 type Turn = { readonly at: number; readonly role: string; readonly term: number };
 
-/** Of what a node was meanwhile, in order. */
+/** Picks the serving role from the roles that the node had during the operation, given in order. */
 function servedAs(turns: readonly Turn[]): Turn | null {
   const isSame = (one: Turn, other: Turn) => one.role === other.role && one.term === other.term;
   const [first] = turns;
@@ -78,7 +78,7 @@ function turnsOf(lines: readonly TraceLine[]): Turn[] {
   });
 }
 
-/** The lines hold of each time that a node led only the commit that is asked for. */
+/** For each term that the node led, `lines` holds only the commit that is needed here. */
 function ownCommit(lines: readonly TraceLine[], leads: number, since: number): number | null {
   const found = lines.find(
     ({ kind, mono, term }) => kind === "commit" && term === leads && mono >= since,
@@ -86,7 +86,7 @@ function ownCommit(lines: readonly TraceLine[], leads: number, since: number): n
   return found?.mono ?? null;
 }
 
-/** Of a later term than `above`, among those that led before `at`; the earliest sign of it. */
+/** The earliest sign of the highest-term leader with a term above `above` that led before `at`. */
 function highestLeader(traces: Traces, at: number, above: number): Serving["successor"] {
   let highest: Serving["successor"] = null;
   for (const [node, lines] of Object.entries(traces)) {
@@ -99,7 +99,7 @@ function highestLeader(traces: Traces, at: number, above: number): Serving["succ
   return highest;
 }
 
-/** Who led, as a node says of itself, and of those that it followed: their own traces may be missing. */
+/** The leaders that a node's trace shows: itself, and those that it followed, whose own traces may be missing. */
 function leadersIn(
   node: string,
   lines: readonly TraceLine[],
@@ -124,7 +124,7 @@ export function gapClause(missing: readonly string[], node: string | null): stri
 
 const freshNs = 2e9;
 
-/** `was a deposed leader (term 4, n3 led term 5 since 11.2 s)`: to follow the node's name. */
+/** `was a deposed leader (term 4, n3 led term 5 since 11.2 s)`, which follows the node's name. */
 export function servingClause({ role, term, since, successor }: Serving, at: number): string {
   if (role === "leader" && successor !== null) {
     const { node, term: current } = successor;
@@ -136,14 +136,14 @@ export function servingClause({ role, term, since, successor }: Serving, at: num
     : `was the leader (term ${term})`;
 }
 
-/** The same of a leader that nobody had deposed, to stand between commas. */
+/** Like `servingClause` for a leader that was not deposed, as an aside between commas. */
 export function leaderAside({ term, since }: Serving, at: number): string {
   return at - since < freshNs
     ? `leader of term ${term} since ${formatMoment(since)}`
     : `the leader of term ${term}`;
 }
 
-/** It believed to lead while another led a later term. */
+/** Whether the node believed that it was the leader while another node led a later term. */
 export function isDeposed({ role, successor }: Serving): boolean {
   return role === "leader" && successor !== null;
 }

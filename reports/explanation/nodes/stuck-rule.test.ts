@@ -25,7 +25,7 @@ function killed(node: string, from: number, to: number): FaultBand[] {
   return faultBands([kill], 50 * second);
 }
 
-/** A follower that loses its leader at each of these times, and hears it again half a second later. */
+/** A follower that loses its leader at each of these times and hears from it again half a second later. */
 function losesSight(times: readonly number[]): TraceLine[] {
   return [
     role(5, "follower", 2, "n1"),
@@ -33,7 +33,7 @@ function losesSight(times: readonly number[]): TraceLine[] {
   ];
 }
 
-t.test("a leader that led on and served nobody points to no rule", async (t) => {
+t.test("a leader that kept leading but served nobody suggests no rule", async (t) => {
   const led = { n1: [role(5, "leader", 2, "n1")], n2: [role(5, "follower", 2, "n1")] };
   const bands = killed("n3", 19, 30);
   t.equal(ruleOfStuck(silent, due, { traces: led, bands }), null);
@@ -43,7 +43,7 @@ t.test("a leader that led on and served nobody points to no rule", async (t) => 
 });
 
 t.test(
-  "followers that hear their leader by fits while a peer is away show that it waits",
+  "followers that intermittently lose their leader while a peer is down show that the leader blocks",
   async (t) => {
     const traces = { n1: [role(5, "leader", 2, "n1")], n2: losesSight([24, 26, 28]) };
     t.match(ruleOfStuck(silent, due, { traces, bands: killed("n3", 19, 30) }), {
@@ -63,7 +63,7 @@ t.test(
   },
 );
 
-t.test("so do leaders that a majority elects and nobody hears of", async (t) => {
+t.test("elected leaders that no follower hears from also show that leaders block", async (t) => {
   const traces = { n1: [3, 4, 5].map((term) => role(18 + term, "leader", term, "n1")) };
   const bands = killed("n3", 19, 30);
   t.match(ruleOfStuck(silent, due, { traces, bands }), {
@@ -77,7 +77,7 @@ t.test("so do leaders that a majority elects and nobody hears of", async (t) => 
   t.equal(ruleOfStuck(silent, due, { traces: heard, bands }), null);
 });
 
-t.test("votes that are split again and again point to equal election timeouts", async (t) => {
+t.test("repeated split votes suggest equal election timeouts", async (t) => {
   const stands = [21, 22, 23].map((at) => role(at, "candidate", at));
   t.match(ruleOfStuck(silent, due, { traces: { n1: stands, n2: stands } }), {
     text: /election timeouts differ by chance/,
@@ -85,7 +85,7 @@ t.test("votes that are split again and again point to equal election timeouts", 
   });
 });
 
-t.test("only a node that others did not hear breaks a rule by deposing their leader", async (t) => {
+t.test("deposing a leader violates a rule only if a node outside its majority does", async (t) => {
   const gaveWay = [role(5, "leader", 3, "n1"), role(21.002, "follower", 4)];
   const stands = [role(5.1, "follower", 3, "n1"), role(21, "candidate", 4)];
   const cutOff = { n1: gaveWay, n4: stands };

@@ -8,17 +8,16 @@ import type { Rule } from "../rules.ts";
 import { absences } from "./absences.ts";
 import type { Traces } from "./serving-role.ts";
 
-/** What happens so often is no chance. */
+/** This many occurrences are not a coincidence. */
 const oftenMin = 3;
-/** What a fault did shows for so long after it was healed. */
+/** A fault's effects can last this long after it is healed. */
 const afterNs = 2e9;
 
 type NodeLine = TraceLine & { readonly node: string };
 
 /**
- * The rule that a cluster broke which stood still, where the roles of its nodes in the time in which it had to
- * serve single one out; else null: it may have led well and served nobody, which is the fault of
- * something else, or of its clients.
+ * The rule that a stalled cluster violated, if the nodes' roles during the due period single one out. Otherwise null, because
+ * leadership may have been fine and the cause may lie elsewhere, including in the clients.
  */
 export function ruleOfStuck(
   anomaly: Anomaly,
@@ -42,13 +41,13 @@ function ruleOfSplitVotes(lines: readonly NodeLine[], due: TimeWindow): Rule | n
   };
 }
 
-/** Leaders that sent nothing to nodes that could hear them, while another one could not answer. */
+/** Detects leaders that sent nothing to reachable followers while another node was unable to respond. */
 function ruleOfHeldUp(
   lines: readonly NodeLine[],
   due: TimeWindow,
   { bands, away }: { readonly bands: readonly FaultBand[]; readonly away: string | undefined },
 ): Rule | null {
-  // Who came back at the beginning held up nobody.
+  // A node that returned at the start of the period blocked nobody.
   const absent = absences(bands, { ...due, from: due.from + afterNs });
   const others = away ?? absent.map(({ clause }) => clause).join(", ");
   const lapses = lapsesOf(lines, due, bands);
@@ -70,7 +69,7 @@ function during({ from, to }: TimeWindow): string {
   return `from ${formatMoment(from)} ${until}`;
 }
 
-/** Null unless traces show that it was a node beyond the core that stood against a leader that the core heard. */
+/** Returns null unless the traces show that a node outside the core ran against a leader that the core could hear. */
 function ruleOfDeposal(anomaly: Anomaly, traces: Traces): Rule | null {
   const deposal = deposalOf(anomaly, traces);
   if (deposal === null || !deposal.isByOutsider) return null;
@@ -81,7 +80,7 @@ function ruleOfDeposal(anomaly: Anomaly, traces: Traces): Rule | null {
   };
 }
 
-/** How a leader that was heard came to give way: who stood against it, and when; null where no trace tells. */
+/** Who ran against a reachable leader and made it step down, and when. Null if no trace shows it. */
 export function deposalOf(
   anomaly: Anomaly,
   traces: Traces,
@@ -97,7 +96,7 @@ export function deposalOf(
   return { clause, at: gaveWay.mono, isByOutsider: !core.includes(stood.node) };
 }
 
-/** Of all nodes, in the order of time. */
+/** The role lines of all nodes, in time order. */
 function roleLines(traces: Traces): NodeLine[] {
   return Object.entries(traces)
     .flatMap(([node, own]) => own.map((line): NodeLine => ({ ...line, node })))
@@ -105,7 +104,7 @@ function roleLines(traces: Traces): NodeLine[] {
     .sort((a, b) => a.mono - b.mono);
 }
 
-/** In how many terms several nodes stood for election, and nobody came to lead. */
+/** The number of terms with several candidates and no leader. */
 function splitVotes(lines: readonly NodeLine[], { from }: TimeWindow): number {
   const candidates = new Map<TraceLine["term"], Set<string>>();
   for (const { node, role, term, mono } of lines) {
@@ -117,8 +116,8 @@ function splitVotes(lines: readonly NodeLine[], { from }: TimeWindow): number {
 }
 
 /**
- * How often a follower ceased to hear its leader and heard the same one again in the same term, while no
- * fault touched either: the leader led on and had sent nothing.
+ * Counts how often a follower lost its leader and regained it in the same term, with no fault on either node. Each time, the
+ * leader was still leading but had sent nothing.
  */
 function lapsesOf(
   lines: readonly NodeLine[],
@@ -138,7 +137,7 @@ function lapsesOf(
   return lapses;
 }
 
-/** Who won an election, so that a majority could hear it, and was heard by nobody while no fault touched it. */
+/** Counts election winners, which a majority could reach, that nobody heard from although no fault affected them. */
 function unheardLeaders(
   lines: readonly NodeLine[],
   { from }: TimeWindow,

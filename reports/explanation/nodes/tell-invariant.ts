@@ -8,13 +8,13 @@ import type { Explained, RunFacts } from "../run-facts.ts";
 import { promiseOf, recordClause, ruleOfInvariant } from "./broken-invariant.ts";
 import { duringBand, faultNear, type NearFault } from "./nearest-fault.ts";
 
-/** Broken by what a node does not know any more when it starts again. */
+/** Invariants that a node violates by losing state across a restart. */
 const restartPromises: ReadonlySet<string> = new Set(["durability", "term-monotone"]);
 
-/** What broke inside the nodes, when, what was being done to those that it names, and the rule. */
+/** Describes a violation inside the nodes, its time, the faults on the nodes that it names, and the rule. */
 export function tellInside(finding: Finding, anomaly: Anomaly, facts: RunFacts): Explained {
   const { nodes = [], time = 0 } = anomaly;
-  // What a node forgot over a restart, it forgot when it went down.
+  // State that was lost across a restart was lost when the node went down.
   const isRestart = restartPromises.has(promiseOf(anomaly)?.name ?? "");
   const down = isRestart ? lastDown(nodes, time, facts.bands) : null;
   const fault = down ?? faultAt(nodes, time, facts.bands);
@@ -24,7 +24,7 @@ export function tellInside(finding: Finding, anomaly: Anomaly, facts: RunFacts):
   return told(finding, fault, rule);
 }
 
-/** A node that ended by itself: what had been done to it before. */
+/** Describes an unexpected exit and the earlier faults on that node. */
 export function tellExit(finding: Finding, anomaly: Anomaly, facts: RunFacts): Explained {
   const { nodes = [], time = 0 } = anomaly;
   const fault = lastDown(nodes, time, facts.bands) ?? faultAt(nodes, time, facts.bands);
@@ -66,7 +66,7 @@ function nameOf({ kind, shape }: FaultBand): string {
   return (kind.startsWith("crash") || kind === "disk") && shape != null ? `${kind} ${shape}` : kind;
 }
 
-/** What was being done to the node that showed it first; else to those that it contradicts. */
+/** The fault on the node that first showed the violation, or failing that on the nodes that it contradicts. */
 function faultAt(
   nodes: readonly string[],
   time: number,
@@ -76,10 +76,10 @@ function faultAt(
   return own?.effect == null ? faultNear(nodes, time, time, bands) : own;
 }
 
-/** A node shows so soon after its start what it had lost. */
+/** A node reveals lost state within this time after it starts. */
 const startedNs = 2e9;
 
-/** The last time that any of the nodes was down, if that ended shortly before `time`. */
+/** The latest downtime of any of the nodes, if it ended shortly before `time`. */
 export function lastDown(
   nodes: readonly string[],
   time: number,

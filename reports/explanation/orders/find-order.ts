@@ -1,30 +1,30 @@
 import { certify, type Model, type Op, operationsOf, pairOperations } from "porcupine-ts";
 import type { PairedOperation } from "../../operations/operation.ts";
 
-/** Of each of the searches, in steps. */
+/** The step limit of each search. */
 const stepsMax = 200_000;
-/** Of a state that an order passes through, and of the one in which it ends. */
+/** Length limits for an order's intermediate states and for its final state. */
 const stateCharactersMax = { within: 60, atEnd: 1000 };
 
 /** An order of the operations of one key. */
 export type Order = {
-  /** `invalid`: `order` goes as far as any order can. `unknown`: the search ended first, or the history is damaged. */
+  /** `invalid`: `order` is as long as any order can be. `unknown`: the search hit its limit, or the history is damaged. */
   readonly verdict: "valid" | "invalid" | "unknown";
   /** Indexes of the invocations. */
   readonly order: readonly number[];
-  /** The state after each, in the model's words, long ones cut; null: as before it. */
+  /** The state after each operation as the model prints it, truncated if long. Null means unchanged. */
   readonly states: readonly (string | null)[];
-  /** The first to return, of those that no such order holds; null when the whole history has an order. */
+  /** The earliest-returning operation that no such order includes, or null if the whole history has an order. */
   readonly stuck: number | null;
 };
 
 const unknown: Order = { verdict: "unknown", order: [], states: [], stuck: null };
 
 /**
- * An order of all operations of a key, or of the longest beginning of its history that has one.
+ * Finds an order of all operations on a key, or of the longest prefix of its history that has an order.
  *
- * A beginning ends with an answer: what was under way then may yet take effect or not. `operations` are those
- * of one key, in the order of calls.
+ * A prefix ends with a response, and operations in flight at that time may or may not take effect. `operations` are those of
+ * one key, in call order.
  */
 export function findOrder(
   model: Model,
@@ -34,7 +34,7 @@ export function findOrder(
   try {
     return search(model, linesOf(operations), shouldStop);
   } catch {
-    // A damaged history can be looked at, but not ordered.
+    // A damaged history can be viewed but not ordered.
     return unknown;
   }
 }
@@ -68,8 +68,8 @@ function search(model: Model, lines: readonly Line[], shouldStop: () => boolean)
 type Line = Op & { readonly operation: number };
 
 /**
- * Calls before returns at one moment: then they overlap, and nothing is claimed that is not known. Only the
- * call of a client that had its answer at that very moment comes after.
+ * At the same instant, calls sort before returns, so the operations overlap and no order is assumed. The exception is the next
+ * call of a client that got its response at that instant.
  */
 function linesOf(operations: readonly PairedOperation[]): Line[] {
   const lines = operations.flatMap((operation): Omit<Line, "index">[] => {
@@ -92,7 +92,7 @@ function linesOf(operations: readonly PairedOperation[]): Line[] {
     .map((line, index) => ({ ...line, index }));
 }
 
-/** Indexes of the run's invocations in an order. */
+/** Returns an order as indexes of the run's invocations. */
 function tryOrder(
   model: Model,
   lines: readonly Line[],

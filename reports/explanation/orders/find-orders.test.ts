@@ -3,7 +3,7 @@ import { syntheticRun } from "../../testing/synthetic-run.ts";
 import { anomalyKeys } from "../anomaly-sentence.ts";
 import { findOrders, orderedMax } from "./find-orders.ts";
 
-t.test("each key of a short run has its order, those of anomalies first", async (t) => {
+t.test("every key of a short run has an order, and keys with anomalies come first", async (t) => {
   const { result, table } = syntheticRun({ verdict: "invalid", operations: 1500 });
   const orders = findOrders(result, table) ?? [];
   const [contradicted] = anomalyKeys(result.checks);
@@ -11,7 +11,7 @@ t.test("each key of a short run has its order, those of anomalies first", async 
   t.same(orders.map(({ key }) => key).sort(), table.words(table.key).sort());
 });
 
-t.test("a page keeps the orders of some thousand operations", async (t) => {
+t.test("a page keeps orders for a few thousand operations", async (t) => {
   const { result, table } = syntheticRun({ verdict: "valid", operations: 5000 });
   const orders = findOrders(result, table) ?? [];
   const ordered = orders.reduce((sum, { order }) => sum + order.length, 0);
@@ -19,7 +19,7 @@ t.test("a page keeps the orders of some thousand operations", async (t) => {
   t.ok(orders.length < table.words(table.key).length);
 });
 
-t.test("where no check looked for an order there is none to keep", async (t) => {
+t.test("no order is kept if no check searched for one", async (t) => {
   const { result, table } = syntheticRun({ verdict: "valid", operations: 100 });
   t.equal(findOrders({ ...result, checks: [] }, table), null);
 });

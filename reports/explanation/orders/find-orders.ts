@@ -5,17 +5,17 @@ import { anomalyKeys } from "../anomaly-sentence.ts";
 import { lookupOf } from "../finding.ts";
 import { findOrder, type Order } from "./find-order.ts";
 
-/** How many operations the orders of a page have together: of keys with anomalies, and with those of other keys. */
+/** Limits on the total operations in a page's orders: for keys with anomalies, and when other keys are included. */
 export const orderedMax = { withAnomalies: 10_000, withOthers: 2_000 };
-/** Searches ask every few thousand steps whether to stop. This often together: some seconds at most. */
+/** Searches poll for cancellation every few thousand steps. This many polls in total take a few seconds at most. */
 const questionsMax = 2_000;
 
-/** The order of a key, as a page carries it. */
+/** The order of a key, as embedded in a page. */
 export type KeyOrder = Order & { readonly key: string };
 
 /**
- * The orders that the page of a run carries, keys with anomalies first; null where no check of the run looked for one.
- * A bound counts steps, not time: the same run gives the same page.
+ * The orders to embed in a run's page, keys with anomalies first. Null if no check searched for an order. The limit counts
+ * steps instead of time, so the same run always gives the same page.
  */
 export function findOrders(result: RunResult, table: OperationTable): readonly KeyOrder[] | null {
   const model = modelOf(result);
@@ -36,7 +36,7 @@ export function findOrders(result: RunResult, table: OperationTable): readonly K
   });
 }
 
-/** The model of the run's check for linearizability; null where there was none. */
+/** The model of the run's linearizability check, or null if there was no such check. */
 function modelOf({ checks }: RunResult): Model | null {
   const name = checks.find(({ checker }) => checker === "linearizable")?.stats?.["model"];
   const model = typeof name === "string" ? models[name] : undefined;

@@ -4,7 +4,7 @@ import { type Copy, copiesKey } from "../../operations/request-copies.ts";
 import { lookupIn } from "../../testing/lookup.ts";
 import { explainAnomaly } from "../explain-anomaly.ts";
 
-// Two puts at version 7 of one key, both acknowledged by n1. What became of them is in the answers to their copies.
+// Two puts at version 7 of one key, both acknowledged by n1. The responses to their attempts show what they did.
 
 const second = 1e9;
 
@@ -43,7 +43,7 @@ function explain(slow: PairedOperation, quick: PairedOperation, copies: readonly
 const slow = put(0, 1, 2, "a");
 const quick = put(1, 1.2, 1.21, "b");
 
-t.test("a put that made a later version than it asked for is a stale write", async (t) => {
+t.test("a put that created a later version than it requested is a stale write", async (t) => {
   const done = { answer: "200", outcome: "done", version: 10 } as const;
   t.match(explain(slow, quick, [copy(1, 1.5, lost), copy(1.9, 2, done)]), {
     class: "stale-write",
@@ -53,7 +53,7 @@ t.test("a put that made a later version than it asked for is a stale write", asy
   });
 });
 
-t.test("two puts overlapped only if the copies did that were acknowledged", async (t) => {
+t.test("two puts overlap only if their acknowledged attempts do", async (t) => {
   const done = { answer: "200", outcome: "done" } as const;
   const later = explain(slow, quick, [copy(1, 1.5, lost), copy(1.9, 2, done)]);
   t.match(later, {

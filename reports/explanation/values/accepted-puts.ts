@@ -45,8 +45,8 @@ export function rivalPut(one: Case, version: number): Told | null {
 }
 
 /**
- * Two puts that one node acknowledged, both at `version`: under way at a time, they came between each other's
- * check and store; one after the other, the later came too late, or what the earlier had made was gone.
+ * Explains two puts at `version` that one node acknowledged. If they overlapped, they raced between check and store. Otherwise
+ * the second was stale, or the result of the first had been lost.
  */
 export function acceptedTwice(
   one: Case,
@@ -84,8 +84,8 @@ export function acceptedTwice(
 }
 
 /**
- * A put that was accepted at another version than the one it names, or after that one was known to be gone.
- * `other`: who had been told of a later version.
+ * A put that was accepted at a version other than the one it requested, or after that version was known to be gone. `other` is
+ * the operation that had seen a later version.
  */
 export function staleWrite(
   one: Case,
@@ -105,7 +105,7 @@ export function staleWrite(
   return { class: "stale-write", text };
 }
 
-/** Somebody knew of a later version before the put was sent, or of another value of the version that it made. */
+/** Detects that a later version, or another value for the put's new version, was known before the put was sent. */
 export function overtakenPut(one: Case, version: number): Told | null {
   const { culprit, others } = one;
   const claim = (rival: PairedOperation): string =>

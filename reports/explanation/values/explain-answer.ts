@@ -6,7 +6,7 @@ import { type Case, type Finding, fromNode, momentOf, named, who } from "../find
 
 type Told = Omit<Finding, "culprit">;
 
-/** What the copies of a request show, by what its client had to report, or must not. */
+/** What a request's attempts show, keyed by what the client must or must not report. */
 const clauses = {
   ok: "one of its copies had been acknowledged",
   "no ok": "no copy of it had been acknowledged",
@@ -15,7 +15,7 @@ const clauses = {
   "no ErrMaybe": "a copy of it may yet take effect",
 } as const;
 
-/** A client that said of an operation what the answers to its copies do not bear out. */
+/** Explains a client report that the responses to its attempts do not support. */
 export function explainAnswer({ anomaly, culprit, lookup }: Case): Told | null {
   const detail = detailOf(anomaly);
   if (detail?.kind !== "answer") return null;
@@ -23,7 +23,7 @@ export function explainAnswer({ anomaly, culprit, lookup }: Case): Told | null {
   const copies = [...new Set(detail.copies.map(inWords))];
   const answers = copies.length === 0 ? "" : ` (${copies.join(", ")})`;
   const written = JSON.stringify(asVersioned(culprit.input)?.value ?? culprit.input);
-  // The proof, where there is one: somebody read what the client took for refused.
+  // Look for proof: a read of the value that the client reported as rejected.
   const reader =
     culprit.outcome !== "fail" || culprit.key === null
       ? undefined
@@ -46,7 +46,7 @@ export function explainAnswer({ anomaly, culprit, lookup }: Case): Told | null {
   };
 }
 
-/** `client 479 reported its put k1 = v3 at version 0 as refused (ErrVersion) at 13.92 s`: nobody else did. */
+/** `client 479 reported its put k1 = v3 at version 0 as refused (ErrVersion) at 13.92 s`. Only the client said so. */
 function reported(culprit: PairedOperation, reader: PairedOperation | undefined): string {
   const { outcome, error } = culprit;
   const its = named(culprit).replace(`${who(culprit)}'s `, "its ");

@@ -14,10 +14,10 @@ import {
 
 type Told = Omit<Finding, "culprit">;
 
-/** What puts an element into a list, or into a set. */
+/** The functions that add an element to a list or a set. */
 const adds: ReadonlySet<string> = new Set(["append", "add"]);
 
-/** Lists that only grow: what the read of one contradicts. */
+/** Explains what a read of an append-only list contradicts. */
 export function explainList(one: Case): Told | null {
   const list = listOf(one.culprit);
   if (list === null) return null;
@@ -101,7 +101,7 @@ function unheardOf(one: Case, list: readonly string[]): Told | null {
   };
 }
 
-/** An element that was known before the read was asked for. */
+/** Finds a missing element that was known before the read was called. */
 function missing(one: Case, list: readonly string[]): Told | null {
   const { culprit, others, lookup } = one;
   const before = others.filter((other) => isBefore(other, culprit) && other.outcome === "ok");
@@ -127,7 +127,7 @@ function missing(one: Case, list: readonly string[]): Told | null {
   };
 }
 
-/** What was acknowledged says more to whoever keeps the data than who has read it since. */
+/** The acknowledgement of a write matters more to a store's operator than later reads of it. */
 function lost(culprit: PairedOperation, source: PairedOperation, element: string): Told {
   return {
     class: "lost-write",
@@ -143,7 +143,7 @@ function lacking(operation: PairedOperation, list: readonly string[]): string | 
   return known.find((element) => !list.includes(element)) ?? null;
 }
 
-/** Two reads that hold different elements at one place. */
+/** Finds two reads with different elements at the same position. */
 function otherOrder({ culprit, others }: Case, list: readonly string[]): Told | null {
   for (const rival of others) {
     const known = listOf(rival);

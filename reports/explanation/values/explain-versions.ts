@@ -28,7 +28,7 @@ import {
 
 type Told = Omit<Finding, "culprit">;
 
-/** Values with versions: what a get, or a put that names a version, contradicts. */
+/** Explains what a get or a conditional put of a versioned value contradicts. */
 export function explainVersions(one: Case): Told | null {
   const { culprit } = one;
   if (isRead(culprit)) {
@@ -48,7 +48,7 @@ function versionSeen(read: PairedOperation): number | null {
   return asVersioned(read.output)?.version ?? null;
 }
 
-/** Another client was told another value of the same version. */
+/** Another client saw a different value for the same version. */
 function otherValue(one: Case): Told | null {
   const { culprit, others } = one;
   const version = versionKnown(culprit);
@@ -93,7 +93,7 @@ function otherValue(one: Case): Told | null {
   };
 }
 
-/** What was read had been refused: that says more than that the version was another's. */
+/** The value that was read had been rejected. That is more informative than the conflict over its version. */
 function refusedValue(
   culprit: PairedOperation,
   writer: PairedOperation,
@@ -112,7 +112,7 @@ function refusedValue(
   };
 }
 
-/** The only put that can have made what was read. */
+/** The only put that can have written the value that was read. */
 function writerOf({ culprit, lookup }: Case, version: number): PairedOperation | undefined {
   const value = valueKnown(culprit);
   const writers = lookup
@@ -126,7 +126,7 @@ function writerOf({ culprit, lookup }: Case, version: number): PairedOperation |
   return writers.length === 1 ? writers[0] : undefined;
 }
 
-/** Nobody can have written what was read. */
+/** No put can have written the value that was read. */
 function phantom(one: Case, version: number): Told | null {
   const { culprit, lookup, anomaly } = one;
   const value = valueKnown(culprit);
@@ -166,10 +166,7 @@ function phantom(one: Case, version: number): Told | null {
   return { class: "phantom", text: `${claim}, but ${maker}`, rival: writer };
 }
 
-/**
- * That what was read is of two writes, where others have read the value as version `own`, and another one as
- * the version `seen`.
- */
+/** Detects a read that mixes two writes: others saw its value at version `own`, and another value at version `seen`. */
 function tornRead({ culprit, lookup }: Case, own: number, seen: number): string | null {
   const value = valueKnown(culprit);
   const others = lookup
@@ -198,10 +195,7 @@ function staleRead(one: Case, version: number): Told | null {
   };
 }
 
-/**
- * An acknowledged put whose version was made once more with another value, or that nobody ever saw
- * anything of, although the key was looked at again.
- */
+/** Whether an acknowledged put's version was created again with another value, or no later read of the key saw the put. */
 function isLost(rival: PairedOperation, { culprit, lookup }: Case): boolean {
   if (isRead(rival) || culprit.key === null) return false;
   const version = versionKnown(rival);
@@ -216,10 +210,10 @@ function isLost(rival: PairedOperation, { culprit, lookup }: Case): boolean {
   return known.filter((other) => isBefore(rival, other)).length >= looksMin;
 }
 
-/** So many answers agree that it is gone: one may have come from a node that is behind. */
+/** This many responses must agree that the write is gone, because one may come from a lagging node. */
 const looksMin = 3;
 
-/** A put that named this version had ended before, and not as one that leaves the version in place. */
+/** An earlier put at this version ended with an error that means that the key had left that version. */
 function movedOn(one: Case, version: number): Told | null {
   const { culprit, others } = one;
   const ended = others.filter(
@@ -242,7 +236,7 @@ function movedOn(one: Case, version: number): Told | null {
   };
 }
 
-/** `ErrNoKey`, of a key that others had seen to exist. */
+/** Explains `ErrNoKey` for a key that others had already seen. */
 function deniedKey(one: Case): Told | null {
   const { culprit } = one;
   const rival = newerThan(one, 0);
@@ -251,7 +245,7 @@ function deniedKey(one: Case): Told | null {
   return { class: "stale-read", text, rival };
 }
 
-/** `ErrVersion`, while the key had the version that the put named. */
+/** Explains `ErrVersion` while the key had the version that the put requested. */
 function refusedPut(one: Case, version: number): Told | null {
   const { culprit, others, lookup } = one;
   const maker = others

@@ -29,7 +29,7 @@ function history(calls: readonly Call[]): Op[] {
   });
 }
 
-/** What is said where the last call contradicts the first one. */
+/** Returns the summary for a history whose last call contradicts the first. */
 function told(calls: readonly Call[], faults: readonly FaultResult[] = [kill]): string {
   const anomaly = { kind: "stale-read", key: "k1", related: [0] } as const;
   const checks = [check({ ...anomaly, operation: (calls.length - 1) * 2 })];
@@ -39,7 +39,7 @@ function told(calls: readonly Call[], faults: readonly FaultResult[] = [kill]): 
 const named =
   /n2 had been killed at 9\.2 s and started again at 12\.3 s, and knew less of the key than before\.$/;
 
-t.test("a node that was killed and knows less than before is told with its kill", async (t) => {
+t.test("a node that lost state after a kill is reported with that kill", async (t) => {
   const stories: Readonly<Record<string, readonly Call[]>> = {
     "a value that is gone": [
       [1, "n2", "write", "v1"],
@@ -66,7 +66,7 @@ t.test("a node that was killed and knows less than before is told with its kill"
   for (const [name, calls] of Object.entries(stories)) t.match(told(calls), named, name);
 });
 
-t.test("a kill is not named where the history does not show that it took anything", async (t) => {
+t.test("a kill is not named unless the history shows that it lost data", async (t) => {
   const stories: Readonly<Record<string, readonly Call[]>> = {
     "another node had known it": [
       [1, "n1", "write", "v1"],
@@ -92,7 +92,7 @@ t.test("a kill is not named where the history does not show that it took anythin
   t.notMatch(told(lost, [earlier, kill]), /killed/, "an earlier partition may have caused it");
 });
 
-t.test("where a client does not tell who answered, a kill of all nodes is named", async (t) => {
+t.test("if the serving node is not recorded, a kill of all nodes is named", async (t) => {
   const [put, acknowledged, get, absent] = history([
     [1, "n2", "put", { value: "v1", version: 0 }],
     [40, "n2", "get", undefined],

@@ -9,9 +9,9 @@ import { valueWritten } from "./value-written.ts";
 import { isSame, versionKnown } from "./versions.ts";
 
 /**
- * The kill at which the node that answered lost what it had known of the key: it had said more of it before, and
- * says nothing, or an older state, afterwards. Where a client does not tell who answered, it is a kill of all nodes. Null
- * where the history and the record of faults do not show all of that.
+ * Finds the kill in which the serving node lost its state for the key: it returned newer state before the kill, and older
+ * state or nothing afterwards. If the client does not record the serving node, the kill must cover all nodes. Returns null
+ * unless the history and the faults show all of this.
  */
 export function lostAtKill(
   finding: Finding,
@@ -52,7 +52,7 @@ function mayCauseFailover({ effective, touched }: FaultBand): boolean {
   );
 }
 
-/** What "no such key" says of a key. */
+/** Converts a "no such key" error into the equivalent read. */
 function readOfNothing(refused: PairedOperation): PairedOperation {
   return { ...refused, f: "get", outcome: "ok", output: { value: null, version: 0 } };
 }
@@ -66,7 +66,7 @@ export function killClause({ band, effect }: NearFault, { culprit }: Finding): s
   return `${who} had been killed at ${killed} and started again at ${started}, and knew less of the key than before`;
 }
 
-/** Whether an answer of `earlier` shows more than that of `later`, which came after it. */
+/** Whether the response to `earlier` shows newer state than the response to `later`. */
 function knewMore(
   earlier: PairedOperation,
   later: PairedOperation,
@@ -79,13 +79,13 @@ function knewMore(
   if (Array.isArray(output)) return elementsOf(earlier).some((one) => !hasElement(output, one));
   const value = stateOf(earlier);
   if (output === null || output === "") return value !== null && value !== "";
-  // Its write was over before the other state was seen: it had been replaced.
+  // The state is older if its write ended before the other state was seen.
   const writer = onKey.find((write) => !isRead(write) && isSame(stateOf(write), output));
   const isOver = writer?.outcome === "ok" && (writer.return ?? Infinity) <= earlier.call;
   return isOver && !isSame(value, output);
 }
 
-/** What the key holds after it. */
+/** The key's state after the operation. */
 function stateOf(operation: PairedOperation): unknown {
   return isRead(operation) ? operation.output : valueWritten(operation);
 }

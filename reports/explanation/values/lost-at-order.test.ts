@@ -3,7 +3,7 @@ import t from "tap";
 import { check, isolated, pieces, second } from "../../testing/sentence-pieces.ts";
 import { sentenceFor } from "../run-sentence.ts";
 
-/** An append that two clients read, and one after the promotion does not. */
+/** An append that two clients read, and that a read after the promotion lacks. */
 function history(): Op[] {
   const call = (at: number, f: string, value: unknown): Op[] => {
     const op = { process: at, f, key: "k1", time: at * second };
@@ -18,7 +18,7 @@ function history(): Op[] {
 }
 
 t.test(
-  "a write that a promotion lost is told with who was promised it, and the order",
+  "a write lost in a promotion is reported with its client and the admin command",
   async (t) => {
     const order = { fault: "order", targets: ["n2"], detail: { order: "promote" } };
     const promotion = { ...isolated, ...order, id: "order-1", effect: {} };

@@ -3,7 +3,7 @@ import { formatMoment } from "../../wording/describe.ts";
 import { endOf, type Finding } from "../finding.ts";
 import type { NearFault } from "../nodes/nearest-fault.ts";
 
-/** The last order that was carried out between a write and the read that lacks it: a promotion, say. */
+/** The last admin command, such as a promotion, between a write and the read that lacks it. */
 export function lostAtOrder(
   { class: kind, culprit, rival }: Finding,
   bands: readonly FaultBand[],
@@ -16,7 +16,7 @@ export function lostAtOrder(
   return band === undefined ? null : { band, effect: null };
 }
 
-/** `partition halves was active from 9.2 s to 12.3 s`; an order is over when it is given. */
+/** `partition halves was active from 9.2 s to 12.3 s`. An admin command has no duration. */
 export function activeClause(band: FaultBand, during: string): string {
   if (band.kind !== "order") return `${band.label} was active ${during}`;
   const nodes = band.targets.join(" and ");

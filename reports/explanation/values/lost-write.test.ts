@@ -35,7 +35,7 @@ function led(node: string, at: number, term: number): Record<string, TraceLine[]
 }
 
 t.test(
-  "what a settled leader of a later term does not have is lost, and not read late",
+  "a write that a settled leader of a later term lacks is a lost write, not a stale read",
   async (t) => {
     const traces = { ...led("n1", 1, 1), ...led("n2", 30, 2) };
     const found = withLoss(stale, lookupIn([put, read]), traces);

@@ -11,12 +11,12 @@ import {
 } from "../finding.ts";
 import { type Serving, servingOf, type Traces } from "../nodes/serving-role.ts";
 
-/** Since when a leader leads of whom it is not said any more that it has yet to find out what there is. */
+/** After leading for this long, a leader is assumed to know the current state. */
 const settledNs = 2e9;
 
 /**
- * A stale read that is more: an acknowledged write is missing at a settled leader of a later term than that
- * in which it was acknowledged, and nobody was told of it afterwards. Any other finding as it is.
+ * Upgrades a stale read to a lost write if a settled leader of a later term lacks an acknowledged write, and no client saw the
+ * write afterwards. Other findings are returned unchanged.
  */
 export function withLoss(finding: Finding, lookup: Lookup, traces: Traces): Finding {
   const { class: kind, culprit, rival } = finding;

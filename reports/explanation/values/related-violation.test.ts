@@ -35,7 +35,7 @@ function chosen(...near: readonly NearViolation[]): string | undefined {
 }
 
 t.test(
-  "an election of the term that a node answered in, or an entry of while it did",
+  "an election in the serving term, or an entry during the operation, is chosen",
   async (t) => {
     const election = broken(15, "n4", { term: 4 });
     t.equal(chosen(broken(15, "n4", { term: 3 }), election), election.observed);
@@ -53,7 +53,7 @@ t.test(
   },
 );
 
-t.test("a node that answers from a wrong state has it from when it went wrong", async (t) => {
+t.test("a response from a wrong state is blamed on the violation that caused it", async (t) => {
   const expected = "equal-state: nodes that executed the same entries are in the same state";
   const reply = broken(20.05, "n2", { term: 4, index: 7 });
   const lost = { ...first, ...broken(9, "n2", { index: 4 }), expected, near: [reply] };
@@ -65,7 +65,7 @@ t.test("a node that answers from a wrong state has it from when it went wrong", 
   t.equal(answeredFrom({ ...lost, nodes: ["n3", "n2"] }, served), null, "n2 was right");
 });
 
-t.test("where nothing bears on it, the first of the run is told as such", async (t) => {
+t.test("without a related violation, the run's first violation is reported as such", async (t) => {
   t.equal(chosen(broken(15, "n3", { term: 4 }), broken(22, "n4", { term: 4 })), first.observed);
   const culprit = { call: 21 * second, return: 21.1 * second } as PairedOperation;
   const tell = (...near: readonly NearViolation[]) =>

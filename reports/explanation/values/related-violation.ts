@@ -3,13 +3,13 @@ import { endOf } from "../finding.ts";
 import { type InsideAnomaly, type NearViolation, promiseOf } from "../nodes/broken-invariant.ts";
 import type { Serving } from "../nodes/serving-role.ts";
 
-/** An operation with what the node was that answered it. */
+/** An operation with the role of the node that served it. */
 export type Served = {
   readonly operation: PairedOperation | null;
   readonly serving: Serving | null;
 };
 
-/** The operation that a node answered from a state that had gone wrong before: it stays wrong. */
+/** The operation that a node served from a state that had already diverged. Such a state stays wrong. */
 export function answeredFrom(
   violation: InsideAnomaly,
   served: readonly Served[],
@@ -23,21 +23,20 @@ export function answeredFrom(
 }
 
 /**
- * Of what broke inside, what bears on an anomaly that clients saw: an election of the very term in which a
- * node answered one of its operations, what its coming into that role broke, or what that node did with
- * entries while it was at it; the election of who answered what cannot be ordered, else the earliest, and of one
- * moment an election. Else the first of the run, which
- * need not have to do with it.
+ * Picks the violation that is related to an anomaly that clients saw. Candidates concern a node that served one of its
+ * operations: its election in that term, a violation on entering that role, or an entry during the operation. The election of
+ * the culprit's node wins, then the earliest, then an election over an entry. Without a candidate, it returns the run's first
+ * violation, which may be unrelated.
  */
 export function bearingOn(first: InsideAnomaly, served: readonly Served[]): InsideAnomaly {
   if (answeredFrom(first, served) !== null) {
-    // The others follow from it.
+    // The other violations follow from this one.
     const { violations: _, ...cause } = first;
     return cause;
   }
   const ends = served.flatMap(({ operation }) => (operation === null ? [] : [endOf(operation)]));
   const until = Math.max(...ends);
-  // Who should not have led when the last answer was given had lost what came before it.
+  // A node that was wrongly elected when it gave the last response had lost the earlier state.
   const [last] = served;
   const isElected = (violation: NearViolation): boolean =>
     last !== undefined && violation.index === undefined && isOf(violation, last);
@@ -69,7 +68,7 @@ function isOf(
   return time >= operation.call && time <= endOf(operation);
 }
 
-/** Who may lead comes before what a leader may do. */
+/** Election violations rank before violations by an elected leader. */
 function rankOf({ index, nodes = [] }: NearViolation): number {
   return (index === undefined ? 0 : 10) + nodes.length;
 }

@@ -25,7 +25,7 @@ function sent(copies: readonly Copy[]): Copies {
   return new Map([[copiesKey(4, 3e9), copies]]);
 }
 
-t.test("of a duplicate the copies that may have been executed are told", async (t) => {
+t.test("a duplicate is reported with the attempts that may have been executed", async (t) => {
   const found = { class: "duplicate", text: "", culprit: null, rival: operation } as const;
   t.equal(
     copiesClause(found, sent([lost, refused, done])),
@@ -38,7 +38,7 @@ t.test("of a duplicate the copies that may have been executed are told", async (
   t.equal(executable(operation, sent([refused, refused])), null);
 });
 
-t.test("of a wrong error, the copy that it does not fit", async (t) => {
+t.test("a wrong error is reported with the attempt that contradicts it", async (t) => {
   const culprit = { ...operation, outcome: "fail" } as const;
   const found = { class: "wrong-error", text: "", culprit, rival: null } as const;
   t.equal(
@@ -49,7 +49,7 @@ t.test("of a wrong error, the copy that it does not fit", async (t) => {
   t.match(copiesClause(open, sent([lost, done])), /^the copy to n2, .* as 200 at /);
 });
 
-t.test("of a stale write, that its client had been refused before", async (t) => {
+t.test("a stale write is reported with its client's earlier rejections", async (t) => {
   const found = { class: "stale-write", text: "", culprit: operation, rival: null } as const;
   const sentAgain = sent([lost, refused, { ...refused, version: 9 }, done]);
   const told = "2 copies of the put had been refused before (ErrVersion, the last at version 9)";

@@ -5,7 +5,7 @@ import type { Finding } from "../finding.ts";
 
 const copiesMax = 3;
 
-/** The copies of an operation's request; none where it was sent once. */
+/** The attempts of an operation's request, or an empty list if it was sent once. */
 export function copiesOf(
   operation: PairedOperation | null,
   copies: Copies | undefined,
@@ -14,7 +14,7 @@ export function copiesOf(
   return copies?.get(copiesKey(operation.process, operation.return)) ?? [];
 }
 
-/** Where sending a request again is what the anomaly is about: to whom it went, and what came back. */
+/** If the anomaly involves retries, describes where each attempt went and its response. */
 export function copiesClause(
   { class: kind, culprit, rival }: Finding,
   copies: Copies | undefined,
@@ -25,12 +25,12 @@ export function copiesClause(
   return refusedFirst(copiesOf(stalePut({ culprit, rival }), copies));
 }
 
-/** Of a stale write, the put: the other one may be a read that found it. */
+/** The put of a stale write. The other operation may be a read that revealed it. */
 function stalePut({ culprit, rival }: Pick<Finding, "culprit" | "rival">) {
   return culprit !== null && isRead(culprit) ? rival : culprit;
 }
 
-/** Refusals of the version that a put names, before a copy of it was accepted all the same. */
+/** Describes the version rejections that a put received before one of its attempts was accepted anyway. */
 function refusedFirst(copies: readonly Copy[]): string {
   const refused = copies.filter(({ answer }) => answer.endsWith("ErrVersion"));
   const last = refused.at(-1);
@@ -40,7 +40,7 @@ function refusedFirst(copies: readonly Copy[]): string {
   return `${plural(refused.length, "copy", "copies")} of the put had been refused before (ErrVersion${at})`;
 }
 
-/** Those that may have been executed, the first and the last first. */
+/** Describes the attempts that may have been executed. A long list keeps its start and its last attempt. */
 function copiesOfOne(operation: PairedOperation | null, copies: readonly Copy[]): string {
   const possible = copies.filter(({ outcome }) => outcome !== "refused");
   if (operation === null || possible.length < 2) return "";
@@ -54,7 +54,7 @@ function copiesOfOne(operation: PairedOperation | null, copies: readonly Copy[])
   return `its request had been sent ${told.join(", ")}${more}`;
 }
 
-/** A request that was sent more than once, as the first copy of it that may have been executed. */
+/** A retried operation, represented by its first attempt that may have been executed. */
 export function executable(
   operation: PairedOperation | null,
   copies: Copies | undefined,
@@ -64,7 +64,7 @@ export function executable(
   return { ...operation, node: first.to, call: first.sent, return: first.back };
 }
 
-/** An acknowledged operation, from when the copy was sent that was acknowledged. */
+/** An acknowledged operation, starting from when its acknowledged attempt was sent. */
 export function asAcknowledged(
   operation: PairedOperation,
   copies: Copies | undefined,
@@ -74,7 +74,7 @@ export function asAcknowledged(
   return { ...operation, node: copy.to, call: copy.sent, return: copy.back };
 }
 
-/** The first copy that the client's answer does not fit; none of an operation that is several requests. */
+/** The first attempt that contradicts the client's report. Undefined for an operation of several requests. */
 export function decisiveCopy(
   operation: Pick<PairedOperation, "outcome"> | null,
   copies: readonly Copy[],

@@ -10,7 +10,7 @@ const answer = "500 leadership lost while committing log";
 
 type Call = readonly [f: string, value: unknown, error?: string];
 
-/** One call after another, by one client each; what has an error was refused. */
+/** Sequential calls, each by its own client. A call with an error was rejected. */
 function history(calls: readonly Call[]): Op[] {
   return calls.flatMap(([f, value, error], place) => {
     const op = { process: place, f, key: "k1", node: "n2" };
@@ -67,79 +67,76 @@ t.test("the picture of the anomaly shows the failed write", async (t) => {
   );
 });
 
-t.test(
-  "a value that was read although its write was taken for refused: the answer is quoted",
-  async (t) => {
-    const stories: readonly (readonly [string, string, readonly Call[]])[] = [
+t.test("if the value of a failed write is read, the write's error is quoted", async (t) => {
+  const stories: readonly (readonly [string, string, readonly Call[]])[] = [
+    [
+      "linearizable",
+      "register",
       [
-        "linearizable",
-        "register",
-        [
-          ["write", "v2", answer],
-          ["read", "v2"],
-        ],
+        ["write", "v2", answer],
+        ["read", "v2"],
       ],
+    ],
+    [
+      "linearizable",
+      "cas-register",
       [
-        "linearizable",
-        "cas-register",
-        [
-          ["write", "v1"],
-          ["cas", ["v1", "v2"], answer],
-          ["read", "v2"],
-        ],
+        ["write", "v1"],
+        ["cas", ["v1", "v2"], answer],
+        ["read", "v2"],
       ],
+    ],
+    [
+      "linearizable",
+      "kv",
       [
-        "linearizable",
-        "kv",
-        [
-          ["put", "v2", answer],
-          ["get", "v2"],
-        ],
+        ["put", "v2", answer],
+        ["get", "v2"],
       ],
+    ],
+    [
+      "linearizable",
+      "versioned-kv",
       [
-        "linearizable",
-        "versioned-kv",
-        [
-          ["put", { value: "v2", version: 0 }, answer],
-          ["get", { value: "v2", version: 1 }],
-        ],
+        ["put", { value: "v2", version: 0 }, answer],
+        ["get", { value: "v2", version: 1 }],
       ],
+    ],
+    [
+      "linearizable",
+      "append-list",
       [
-        "linearizable",
-        "append-list",
-        [
-          ["append", "v2", answer],
-          ["read", ["v2"]],
-        ],
+        ["append", "v2", answer],
+        ["read", ["v2"]],
       ],
+    ],
+    [
+      "linearizable",
+      "set",
       [
-        "linearizable",
-        "set",
-        [
-          ["add", "v1"],
-          ["add", "v2", answer],
-          ["read", ["v1", "v2"]],
-        ],
+        ["add", "v1"],
+        ["add", "v2", answer],
+        ["read", ["v1", "v2"]],
       ],
+    ],
+    [
+      "queue",
+      "queue",
       [
-        "queue",
-        "queue",
-        [
-          ["enqueue", "v2", answer],
-          ["dequeue", "v2"],
-        ],
+        ["enqueue", "v2", answer],
+        ["dequeue", "v2"],
       ],
-    ];
-    for (const [checker, model, calls] of stories) {
-      const expected =
-        /^Read of a failed write: .*v2.*, but client \d's .* was recorded as failed \(500 leadership lost .*\) on n2 at/;
-      t.match(told(checker, model, calls), expected, model);
-    }
-  },
-);
+    ],
+  ];
+  for (const [checker, model, calls] of stories) {
+    const expected =
+      /^Read of a failed write: .*v2.*, but client \d's .* was recorded as failed \(500 leadership lost .*\) on n2 at/;
+    t.match(told(checker, model, calls), expected, model);
+  }
+});
 
 t.test(
-  "where only its effect shows, the answer is quoted as one that may explain it",
+  "if only a failed write's effect is visible, its error is quoted as a possible cause",
   async (t) => {
     const expected =
       /was taken for refused at .*"500 leadership lost .*"\), and may have taken effect\.$/;
@@ -164,7 +161,7 @@ t.test(
 );
 
 t.test(
-  "a version that only refused puts can have made is named, though nobody read it",
+  "a version that only failed puts can have created is named, even if nobody read it",
   async (t) => {
     const refused: Call = ["put", { value: "v2", version: 1 }, "ErrVersion"];
     const first: Call = ["put", { value: "v1", version: 0 }];

@@ -12,7 +12,7 @@ import {
 } from "../finding.ts";
 import { valueWritten } from "./value-written.ts";
 
-/** What stores answer, and clients report, where a write may have been carried out; one that was not sent never is. */
+/** Errors from stores and clients after which a write may have taken effect. An unsent write never does. */
 const ambiguous =
   /^(?!not sent).*(\b40003\b|\b504\b|leadership lost|time(d )?-?out|ambiguous|unknown|after_append|write ?concern)/is;
 
@@ -52,8 +52,8 @@ function claimOf(culprit: PairedOperation, write: PairedOperation): string {
 }
 
 /**
- * Quotes an answer to a write that was taken for refused, and may have been carried out, or names the version that only
- * such a write can have made; empty where there is none.
+ * Quotes the ambiguous error of a write that was recorded as failed, or names a version that only such a write can have
+ * created. Returns an empty string if there is neither.
  */
 export function refusalClause(finding: Finding, lookup: Lookup): string {
   const { culprit, text } = finding;
@@ -67,7 +67,7 @@ export function refusalClause(finding: Finding, lookup: Lookup): string {
   return `${named(write)} was taken for refused at ${at} (${formatValue(write.error)}), and may have taken effect`;
 }
 
-/** Where the key came past a version at which all puts were refused: one of them was not. */
+/** If the key advanced past a version at which every put failed, one of those puts took effect. */
 function versionOfRefused(culprit: PairedOperation, lookup: Lookup): string {
   const known = asVersioned(isRead(culprit) ? culprit.output : culprit.input)?.version ?? 0;
   if (culprit.outcome !== "ok" || culprit.key === null) return "";

@@ -4,7 +4,7 @@ import { asVersioned, formatValue, isRead } from "../../wording/describe.ts";
 import { type Case, endOf, fromNode, isBefore, momentOf, who } from "../finding.ts";
 import { copiesOf } from "./resends.ts";
 
-/** The version that existed for certain when it returned: read, or made. */
+/** The version that certainly existed when the operation returned, because it read or created that version. */
 export function versionKnown(operation: PairedOperation): number {
   if (operation.outcome !== "ok") return -1;
   if (isRead(operation)) return asVersioned(operation.output)?.version ?? -1;
@@ -17,8 +17,8 @@ export function valueKnown(operation: PairedOperation): unknown {
 }
 
 /**
- * The version that an acknowledged put really made: the one in the answer to its copy, else the one at which
- * the value was read that no other put had; null where nothing tells.
+ * The version that an acknowledged put really created: the version in its response, or failing that the version at which its
+ * unique value was read. Null if unknown.
  */
 export function versionMade(put: PairedOperation, { lookup, copies }: Case): number | null {
   const stated = versionStated(copiesOf(put, copies));
@@ -30,14 +30,14 @@ export function versionMade(put: PairedOperation, { lookup, copies }: Case): num
   return read === undefined ? null : versionKnown(read);
 }
 
-/** The newest fact that a client had been told before the culprit was asked; acknowledged puts first. */
+/** The newest version that any client had seen before the culprit was called. Acknowledged puts are preferred. */
 export function newerThan({ culprit, others }: Case, version: number): PairedOperation | undefined {
   const newer = others.filter((other) => isBefore(other, culprit) && versionKnown(other) > version);
   const own = newer.find((other) => isSameClientsRead(other, culprit));
   return own ?? newer.sort((a, b) => versionKnown(a) - versionKnown(b)).at(-1);
 }
 
-/** What a client was told that speaks against the culprit: that `version` is there. */
+/** Describes how a client learned that `version` exists, which contradicts the culprit. */
 export function knownOf(
   rival: PairedOperation,
   culprit: PairedOperation,
@@ -57,7 +57,7 @@ export function isSameClientsRead(rival: PairedOperation, culprit: PairedOperati
   return isRead(rival) && isRead(culprit) && rival.process === culprit.process;
 }
 
-/** Answered by two nodes. */
+/** Whether different nodes served the two operations. */
 export function areApart(one: PairedOperation, other: PairedOperation): boolean {
   return one.node !== null && other.node !== null && one.node !== other.node;
 }

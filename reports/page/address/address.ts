@@ -4,14 +4,14 @@ import { initialState, type TimelineState } from "../timeline/model/timeline-sta
 import { hashOfState, namesViewport, stateOfHash } from "./hash.ts";
 import { ownerOfLine } from "./line-owner.ts";
 
-/** Browsers refuse addresses that change more often. */
+/** Browsers reject more frequent URL changes. */
 const glideMs = 250;
-/** Choices that follow each other this fast are one step of the browser's history. */
+/** Choices made within this time form one entry in the browser's history. */
 const burstMs = 500;
 
 /**
- * Keeps the address and the timeline the same, both ways. A choice is a step that "back" takes back;
- * moving and zooming only bring the newest step up to date. Returns what ends it.
+ * Keeps the URL and the timeline in sync, in both directions. A choice adds a history entry that Back undoes, while panning
+ * and zooming only update the current entry. Returns a cleanup function.
  */
 export function followAddress(timeline: Timeline, moves: Moves): () => void {
   const { state, data } = timeline;
@@ -42,7 +42,7 @@ export function followAddress(timeline: Timeline, moves: Moves): () => void {
     };
     state.set(next);
     if (!namesViewport(location.hash)) moves.select(next.selected);
-    // What was read is not a new step.
+    // State that was read from the URL does not add a history entry.
     write(false);
   };
   const stop = state.subscribe((now, before) => {

@@ -7,7 +7,7 @@ import { hashOfState, namesViewport, stateOfHash } from "./hash.ts";
 const run: Run = { endNs: 60e9, focuses: [] };
 const fresh = initialState(run);
 
-t.test("a fresh page has an empty address", async (t) => {
+t.test("a fresh page has an empty hash", async (t) => {
   t.equal(hashOfState(fresh, run), "");
 });
 
@@ -18,7 +18,7 @@ t.test("#op=1234 selects an operation and nothing else", async (t) => {
   t.equal(namesViewport("#op=1234&t=1..2"), true);
 });
 
-t.test("whatever is seen, its address gives it back", async (t) => {
+t.test("any state round-trips through its hash", async (t) => {
   const states: readonly TimelineState[] = [
     { ...fresh, viewport: { from: 12_410_000_001, to: 12_410_100_001 } },
     { ...fresh, stretch: { from: 0, to: 1 } },
@@ -40,7 +40,7 @@ t.test("whatever is seen, its address gives it back", async (t) => {
   for (const state of states) t.same(stateOfHash(hashOfState(state, run), run), state);
 });
 
-t.test("a page opens near its anomaly; the whole run is then something to say", async (t) => {
+t.test("a page opens near its anomaly, so showing the whole run needs a hash", async (t) => {
   const focus = { operations: [], at: 20e9 } as unknown as Run["focuses"][number];
   const broken: Run = { endNs: 60e9, focuses: [focus, { ...focus, at: 59.9e9 }] };
   const opened = initialState(broken);
@@ -60,11 +60,11 @@ t.test("a page opens near its anomaly; the whole run is then something to say", 
   t.same(stateOfHash("#t=0..60", broken), whole);
 });
 
-t.test("an address that says nothing of the timeline leaves it alone", async (t) => {
+t.test("a hash that is not about the timeline leaves it unchanged", async (t) => {
   for (const hash of ["", "#", "#faults"]) t.equal(stateOfHash(hash, run), null);
 });
 
-t.test("an address made by hand never breaks the page", async (t) => {
+t.test("a handwritten hash never breaks the page", async (t) => {
   const bad = "#op=x&t=9..3&client=-1&outcome=maybe&sort=evil&marked=1..&anomaly=0&key=%E0%A4%A";
   t.match(stateOfHash(bad, run), {
     selected: null,

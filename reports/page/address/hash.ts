@@ -6,8 +6,8 @@ import { initialState, type Sort, type TimelineState } from "../timeline/model/t
 import type { Viewport } from "../timeline/model/viewport.ts";
 
 /**
- * What the address says (`#op=1234&key=k3&t=12.41..13.2`), over what a fresh page shows. What it does
- * not understand it leaves out; null when it says nothing of the timeline (`""`, `#faults`).
+ * Applies a hash (`#op=1234&key=k3&t=12.41..13.2`) to the initial state, ignoring unknown fields. Returns null if the hash is
+ * not about the timeline (`""`, `#faults`).
  */
 export function stateOfHash(hash: string, run: Run): TimelineState | null {
   if (!hash.includes("=")) return null;
@@ -34,12 +34,12 @@ export function stateOfHash(hash: string, run: Run): TimelineState | null {
   };
 }
 
-/** Whether the address names a stretch of time itself. */
+/** Whether the hash specifies a time range. */
 export function namesViewport(hash: string): boolean {
   return new URLSearchParams(hash.replace(/^#/, "")).has("t");
 }
 
-/** The shortest address that gives this state back; empty for that of a fresh page. */
+/** The shortest hash that restores this state. Empty for the initial state. */
 export function hashOfState(state: TimelineState, run: Run): string {
   const { viewport, filter, selected, stretch, anomaly, sort } = state;
   const home = homeOf(run, anomaly);
@@ -66,7 +66,7 @@ export function hashOfState(state: TimelineState, run: Run): string {
   return said.length === 0 ? "" : `#${said.join("&")}`;
 }
 
-/** A number as an address can hold it; null for other text. */
+/** Parses a number from a hash, or returns null for other text. */
 export function countOf(text: string | null): number | null {
   return text !== null && /^\d{1,9}$/.test(text) ? Number(text) : null;
 }

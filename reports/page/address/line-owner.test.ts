@@ -4,7 +4,7 @@ import { ownerOfLine } from "./line-owner.ts";
 
 const { table, ops } = syntheticRun({ verdict: "valid", operations: 400 });
 
-t.test("a completion's line leads to its operation, or to no other one", async (t) => {
+t.test("a completion's line maps to its own operation and never to another", async (t) => {
   const open = new Map<unknown, number>();
   let found = 0;
   let wrong = 0;
@@ -19,6 +19,6 @@ t.test("a completion's line leads to its operation, or to no other one", async (
   t.ok(found > 0.9 * ops.length, `${found} of ${ops.length} lines`);
 });
 
-t.test("a line that there is not belongs to nothing", async (t) => {
+t.test("a line that does not exist has no owner", async (t) => {
   for (const index of [-1, 99_999_999]) t.equal(ownerOfLine(table, index), index);
 });

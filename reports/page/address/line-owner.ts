@@ -1,9 +1,9 @@
 import type { OperationTable } from "../../operations/operation-table.ts";
 
 /**
- * The `index` of the operation that a line of the history belongs to: its call or, as completions stand in
- * the order of their times between two calls, its completion. The same number where that is not certain, as
- * among lines of the nemesis or completions at one moment.
+ * Maps a history line to the `index` of its operation. The line is either a call or a completion, and completions between two
+ * calls appear in time order. Returns `index` unchanged if the owner is ambiguous, as with nemesis lines or simultaneous
+ * completions.
  */
 export function ownerOfLine(table: OperationTable, index: number): number {
   if (table.rowOf(index) !== -1) return index;

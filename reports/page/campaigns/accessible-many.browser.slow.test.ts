@@ -9,7 +9,7 @@ import { launchBrowser, skip, type TestBrowser } from "../../testing/browser.ts"
 import { syntheticCampaign } from "../../testing/synthetic-campaign.ts";
 import { syntheticRun } from "../../testing/synthetic-run.ts";
 
-// The pages about many runs are scanned by axe, in light and in dark, as a server gives them.
+// Scans the served multi-run pages with axe, in light and dark mode.
 
 let browser: TestBrowser;
 const store = t.testdir();
@@ -19,7 +19,7 @@ t.before(async () => {
 });
 t.teardown(() => browser?.close());
 
-/** Two nights of which one goes on and has found something, and two single runs. */
+/** Creates two campaigns, one of them still running with a finding, and two single runs. */
 function fillStore(): { close(): void } {
   const nights = { "night-1": "2026-11-21", "night-2": "2026-11-22" };
   for (const [name, day] of Object.entries(nights)) {
@@ -44,7 +44,7 @@ function fillStore(): { close(): void } {
   return now;
 }
 
-/** Chromium's own figure, without what a reader's hand has moved. */
+/** Chromium's layout shift score, excluding shifts caused by user input. */
 function layoutShift(page: Page): Promise<number> {
   return page.evaluate(
     () =>
@@ -67,7 +67,7 @@ async function serve(t: Test): Promise<StoreServer> {
   return server;
 }
 
-t.test("nothing serious for a screen reader, on any page of a server", { skip }, async (t) => {
+t.test("no served page has a serious accessibility violation", { skip }, async (t) => {
   const now = fillStore();
   t.teardown(() => now.close());
   const server = await serve(t);
@@ -93,7 +93,7 @@ t.test("nothing serious for a screen reader, on any page of a server", { skip },
   }
 });
 
-t.test("a campaign is gone through with keys alone", { skip }, async (t) => {
+t.test("a campaign can be navigated by keyboard alone", { skip }, async (t) => {
   const server = await serve(t);
   const { page } = await browser.open(`${server.url}store/night-2/index.html`, {}, server.url);
   await page.waitForSelector("#page[data-ready]");

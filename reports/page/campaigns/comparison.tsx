@@ -25,7 +25,7 @@ export function ComparisonSection(props: {
   );
 }
 
-/** Two runs of a store, on a page of their own. */
+/** Two runs of a store, compared on a separate page. */
 export function ComparePage({ data }: { data: CompareData }): VNode {
   return (
     <main>
@@ -131,7 +131,7 @@ function Row({ row }: { row: ComparedRow }): VNode {
   );
 }
 
-/** `+24 %`, or `×12` from the double on. */
+/** `+24 %`, or `×12` for ratios of 2 and above. */
 function formatRatio(ratio: number): string {
   if (ratio >= 2) return `×${ratio.toFixed(ratio < 10 ? 1 : 0)}`;
   const percent = (ratio - 1) * 100;

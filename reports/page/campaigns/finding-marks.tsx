@@ -1,7 +1,7 @@
 import type { VNode } from "preact";
 import type { Finding } from "../../campaign/findings/findings-over.ts";
 
-/** Its name without what was tested: `Contradiction between clients, old answers`. */
+/** A finding's name without its subject, capitalized. */
 export function titleOfFinding({ name }: Finding): string {
   const title = name.slice(name.indexOf(", ") + 2);
   return title.charAt(0).toUpperCase() + title.slice(1);
@@ -16,7 +16,7 @@ const tags = {
   gone: ["tag quiet", "gone"],
 } as const;
 
-/** How it stands in the latest night; nothing for what goes on as before. */
+/** A finding's state in the latest campaign. Renders nothing if it is unchanged. */
 export function StateTag({ finding }: { finding: Finding }): VNode | null {
   const tag = tags[finding.state];
   return tag === null ? null : <span class={tag[0]}>{tag[1]}</span>;

@@ -17,7 +17,7 @@ export function formatShare(share: number): string {
   return `${percent > 0 && percent < 1 ? percent.toFixed(1) : percent.toFixed(0)} %`;
 }
 
-/** Address of a file below a folder: each part of the path is one segment, whatever it holds. */
+/** The URL of a file in a folder. Each part of the path is encoded as one segment, whatever it contains. */
 export function fileHref(base: string, path: string, file: string): string {
   const segments = [...path.split("/"), file].map(encodeURIComponent);
   return `${base === "" ? "./" : base}${segments.join("/")}`;

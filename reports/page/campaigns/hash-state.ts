@@ -1,9 +1,9 @@
 import { useEffect, useState } from "preact/hooks";
 
-/** What the reader has chosen, in the address: a link shows the same. */
+/** The reader's choices, stored in the URL hash so that a link shows the same view. */
 export type HashState = Readonly<Record<string, string>>;
 
-/** The fields of `#a=1&b=2`, and how to change some of them; an empty text removes a field. */
+/** Returns the fields of `#a=1&b=2` and a function to update them. An empty string removes a field. */
 export function useHashState(): [HashState, (change: HashState) => void] {
   const [state, setState] = useState(readHash);
   useEffect(() => {
@@ -13,7 +13,7 @@ export function useHashState(): [HashState, (change: HashState) => void] {
   }, []);
   const change = (fields: HashState) => {
     const next = Object.entries({ ...readHash(), ...fields }).filter(([, value]) => value !== "");
-    // Replaced, not pushed: the way back leads to the page before, not through each letter typed.
+    // Replace instead of push, so that Back goes to the previous page and not through each typed letter.
     history.replaceState(null, "", `#${new URLSearchParams(next)}`);
     setState(Object.fromEntries(next));
   };

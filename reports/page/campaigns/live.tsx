@@ -4,10 +4,10 @@ import type { Now, RunNow } from "../../campaign/files/now.ts";
 import { plural } from "../../wording/describe.ts";
 import type { Connection } from "./news.ts";
 
-/** What follows the first few is mostly the same defect on other keys. */
+/** Later violations are usually the same defect on other keys. */
 const violationsMax = 3;
 
-/** What goes on right now: the runs, how far they are, and what was found meanwhile. */
+/** The runs in progress, their progress, and the violations found so far. */
 export function NowPanel({ now, connection }: { now: Now; connection: Connection }): VNode {
   const violations = now.runs.flatMap((run) => run.violations);
   const isBroken = violations.length > 0;
@@ -34,7 +34,7 @@ export function NowPanel({ now, connection }: { now: Now; connection: Connection
           {now.done} of {now.total}
         </progress>
       )}
-      {/* There between two runs as well, so that nothing below it jumps. */}
+      {/* Also rendered between runs, so that nothing below it shifts. */}
       {now.runs.length === 0 && <p class="now-run">Between two runs.</p>}
       {now.runs.map((run) => (
         <p key={run.startedAt + run.seed} class="now-run">

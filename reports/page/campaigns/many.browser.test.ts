@@ -10,7 +10,7 @@ import { launchBrowser, skip, type TestBrowser } from "../../testing/browser.ts"
 import { hostileText } from "../../testing/hostile-run.ts";
 import { syntheticCampaign } from "../../testing/synthetic-campaign.ts";
 
-// The pages about many runs in a real browser: from disk, and from a server.
+// Tests the multi-run pages in a real browser, from disk and from a server.
 
 let browser: TestBrowser;
 const folder = t.testdir();
@@ -37,7 +37,7 @@ async function openCampaign(options: { hash?: string; dark?: boolean; text?: str
   return opened;
 }
 
-t.test("a campaign from disk: grid, search, sort, comparison; no request", { skip }, async (t) => {
+t.test("grid, search, sort and comparison work from disk without requests", { skip }, async (t) => {
   const { page, troubles } = await openCampaign();
   const rows = page.locator("#runs tbody tr");
   const found = () => page.textContent("#runs h2 small");
@@ -77,7 +77,7 @@ t.test("a campaign from disk: grid, search, sort, comparison; no request", { ski
   await page.close();
 });
 
-t.test("findings, nights, flaky cells and what was never covered", { skip }, async (t) => {
+t.test("a page shows findings, trend, flaky cells and coverage gaps", { skip }, async (t) => {
   const { page, troubles } = await openCampaign();
 
   const finding = page.locator("#findings tbody tr");
@@ -101,7 +101,7 @@ t.test("findings, nights, flaky cells and what was never covered", { skip }, asy
   await page.close();
 });
 
-t.test("an address shows the same again; dark is dark; no sideways scroll", { skip }, async (t) => {
+t.test("a URL restores the view, in dark mode without sideways scrolling", { skip }, async (t) => {
   const { page } = await openCampaign({ hash: "#outcome=unknown&compare=1,2", dark: true });
   t.equal(await page.textContent("#runs h2 small"), "2 of 48");
   t.equal(await page.locator("#comparison").count(), 1);
@@ -112,7 +112,7 @@ t.test("an address shows the same again; dark is dark; no sideways scroll", { sk
   await page.close();
 });
 
-t.test("markup in every text of a campaign stays text", { skip }, async (t) => {
+t.test("markup in any campaign string is shown as text", { skip }, async (t) => {
   const { page, troubles } = await openCampaign({ text: hostileText, hash: "#compare=0,1" });
   t.equal(await page.evaluate(() => "harmed" in window), false);
   t.equal(await page.locator("img").count(), 0);
@@ -125,7 +125,7 @@ t.test("markup in every text of a campaign stays text", { skip }, async (t) => {
   await page.close();
 });
 
-t.test("served: the home filters, a campaign fills while it runs", { skip }, async (t) => {
+t.test("a served home page filters, and a running campaign updates", { skip }, async (t) => {
   const store = t.testdir({ night: {}, "run-a": {}, "run-b": {} });
   for (const [at, name] of ["run-a", "run-b"].entries()) {
     const run = {
@@ -161,7 +161,7 @@ t.test("served: the home filters, a campaign fills while it runs", { skip }, asy
   await page.waitForSelector("#comparison");
   t.match(await page.textContent("#comparison"), hostileText);
 
-  // It asks every two seconds: too long for a test.
+  // The page polls every two seconds, which is too slow for a test.
   await page.addInitScript(() => {
     const wait = window.setTimeout;
     Object.assign(window, { setTimeout: (then: () => void) => wait(then, 50) });
@@ -189,7 +189,7 @@ t.test("served: the home filters, a campaign fills while it runs", { skip }, asy
   const written = JSON.parse(readFileSync(join(night, nowFile), "utf8"));
   now.close();
   await page.waitForSelector(".now", { state: "detached" });
-  // A campaign that was taken up again has its time behind it.
+  // A resumed campaign already has elapsed time.
   const startedAt = new Date(Date.parse(written.updatedAt) - 90 * 60_000).toISOString();
   writeFileSync(join(night, nowFile), JSON.stringify({ ...written, startedAt }));
   await page.waitForSelector("#head .facts >> text=90.0 minutes");
@@ -212,7 +212,7 @@ t.test("served: the home filters, a campaign fills while it runs", { skip }, asy
   await page.close();
 });
 
-t.test("served: nights of a campaign, sorted, one chosen, in the address", { skip }, async (t) => {
+t.test("a served trend is sorted and selected, and the URL records it", { skip }, async (t) => {
   const clean = { ...before, runs: before.runs.filter(({ bug }) => bug === null) };
   const store = t.testdir({
     "night-1": { "campaign.json": JSON.stringify(clean) },

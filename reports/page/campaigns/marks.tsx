@@ -4,7 +4,7 @@ import type { OutcomeCounts } from "../../campaign/cells.ts";
 import { formatCount } from "../../wording/describe.ts";
 import { verdictMarks } from "../../wording/verdict-mark.ts";
 
-/** A sign for each outcome: none is told by colour alone. */
+/** A symbol for each outcome, so that none is identified by colour alone. */
 export const outcomeMarks: Readonly<Record<Outcome, string>> = {
   ...verdictMarks,
   environment: "!",
@@ -34,7 +34,7 @@ export function Counts({ counts }: { counts: OutcomeCounts }): VNode {
   );
 }
 
-/** Shares of the outcomes as one bar; the figures stand beside it. */
+/** The shares of the outcomes as one bar. The counts are shown next to it. */
 export function ShareBar({ counts }: { counts: OutcomeCounts }): VNode {
   return (
     <span class="share-bar" aria-hidden="true">

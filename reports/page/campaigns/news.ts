@@ -1,13 +1,13 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 
-/** Whether the server answers; `off` until it was asked, and on a page from disk. */
+/** Whether the server responds. It is `off` before the first request and on a page opened from disk. */
 export type Connection = "off" | "live" | "lost";
 
 const everyMs = 2_000;
 
 /**
- * Asks the server again and again for JSON, two seconds after each answer. `onNews` gets those that are not the one
- * before. A null address asks nobody; one that changes counts from the next time on.
+ * Polls the server for JSON, two seconds after each response, and calls `onNews` if the response changed. A null address
+ * disables polling. A changed address applies from the next poll.
  */
 export function useNews<T>(address: string | null, onNews: (news: T) => void): Connection {
   const [connection, setConnection] = useState<Connection>("off");
@@ -23,7 +23,7 @@ export function useNews<T>(address: string | null, onNews: (news: T) => void): C
       const text = await textAt(asked.address);
       if (isOver) return;
       setConnection(text === null ? "lost" : "live");
-      // An answer to another question is news, though it reads the same.
+      // A response from a different URL counts as new, even if its text is the same.
       const answer = `${asked.address} ${text}`;
       if (text !== null && answer !== known) asked.onNews(JSON.parse(text) as T);
       known = answer;
@@ -38,7 +38,7 @@ export function useNews<T>(address: string | null, onNews: (news: T) => void): C
   return connection;
 }
 
-/** Null where nothing answers, or not as it should. */
+/** Returns null if the request fails or the response is an error. */
 async function textAt(address: string): Promise<string | null> {
   try {
     const response = await fetch(address);

@@ -10,7 +10,7 @@ import { syntheticRun } from "../../testing/synthetic-run.ts";
 const widthPx = 420;
 
 t.test(
-  "on a phone a list shows what came of each run without scrolling aside",
+  "on a phone, a list shows each run's outcome without sideways scrolling",
   { skip },
   async (t) => {
     const store = t.testdir();

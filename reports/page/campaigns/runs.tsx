@@ -16,7 +16,7 @@ import type { HashState } from "./hash-state.ts";
 import { OutcomeChip, outcomeMarks } from "./marks.tsx";
 import { type Column, SortedTable, sortRows } from "./sorted-table.tsx";
 
-/** A run with its place in the campaign. */
+/** A run with its position in the campaign. */
 export type PlacedRun = { readonly run: CampaignRun; readonly at: number };
 
 const shownFirst = 25;
@@ -74,7 +74,7 @@ export function RunsSection(props: {
   );
 }
 
-/** Places of the runs to compare: the two latest that were chosen. */
+/** The positions of the two most recently selected runs. */
 export function comparedRuns(state: HashState): number[] {
   const places = (state["compare"] ?? "").split(",").filter((text) => /^\d+$/.test(text));
   return places.map(Number).slice(-2);
@@ -149,7 +149,7 @@ function Filters(props: {
   );
 }
 
-/** One button an outcome; pressed again it lets all through. */
+/** One button per outcome. Pressing it again clears the filter. */
 export function OutcomeFilter(props: {
   readonly outcomes: readonly Outcome[];
   readonly chosen: string | undefined;
@@ -181,7 +181,7 @@ function describeCell(key: string): string {
     const tested = { subject, bug, ...(image === undefined ? {} : { image }) };
     return `${workload}, ${schedule}, ${subjectName(tested)}`;
   } catch {
-    // An address that was written by hand.
+    // The URL was edited by hand.
     return key;
   }
 }
@@ -264,7 +264,7 @@ function columnsOf(options: {
   ];
 }
 
-/** Two lines of it, the whole as a tooltip and on the run's own page; of a finding the command that repeats it. */
+/** Shows two lines of the summary, with the full text as a tooltip. For a finding, adds the reproduce command. */
 function WhatHappened({ run }: { run: CampaignRun }): VNode {
   const found = anomalyClassOf(run);
   const text = found === null ? (run.skipped ?? run.environment ?? run.sentence) : run.sentence;

@@ -5,14 +5,14 @@ export type Column<Row> = {
   readonly id: string;
   readonly title: string;
   readonly isNumber?: boolean;
-  /** What is compared; absent: the column cannot be sorted by. */
+  /** The sort key. If absent, the column is not sortable. */
   readonly by?: (row: Row) => string | number;
   readonly show: (row: Row) => ComponentChildren;
-  /** First cell of a row that names it. */
+  /** Whether this column holds the row headers. */
   readonly isHead?: boolean;
 };
 
-/** `column` or `-column`, the latter from high to low. */
+/** `column` for ascending order, or `-column` for descending. */
 export type SortOrder = string;
 
 export function sortRows<Row>(
@@ -54,7 +54,7 @@ export function SortedTable<Row>(props: {
             <tr key={props.keyOf(row)} class={props.classOf?.(row)}>
               {columns.map((column) => {
                 const style = column.isNumber === true ? "number" : undefined;
-                // On a phone a row is a card, and its cells say what they are.
+                // On a phone, a row becomes a card whose cells show their column titles.
                 const names = { "data-column": column.id, "data-title": column.title };
                 return column.isHead === true ? (
                   <th key={column.id} scope="row" class={style} {...names}>
@@ -85,7 +85,7 @@ function Head<Row>(props: {
   const isRising = order === column.id;
   const isFalling = order === `-${column.id}`;
   const sorted = isRising ? "ascending" : isFalling ? "descending" : "none";
-  // Figures are looked at from the high end first.
+  // Numeric columns sort in descending order first.
   const firstOrder = column.isNumber === true ? `-${column.id}` : column.id;
   const otherOrder = column.isNumber === true ? column.id : `-${column.id}`;
   const next = order === firstOrder ? otherOrder : firstOrder;

@@ -8,7 +8,7 @@ import { Counts, countsInWords, outcomeMarks, present, total } from "./marks.tsx
 const barsMax = 30;
 const columnsMax = 14;
 
-/** Nights of the same campaign: how many runs ended how, and each cell's worst outcome. */
+/** The campaigns with this name: their run counts by outcome, and each cell's worst outcome. */
 export function TrendSection({ nights }: { nights: readonly Night[] }): VNode {
   return (
     <section id="trend" aria-labelledby="trend-title">
@@ -59,7 +59,7 @@ function Bars({ nights }: { nights: readonly Night[] }): VNode {
   );
 }
 
-/** None where only the figures of the night are left. */
+/** There is no link if only the campaign's summary remains. */
 function hrefOf({ base }: Night): { readonly href?: string } {
   if (base === null) return {};
   return { href: base === "" ? "#trend" : `${base}index.html` };

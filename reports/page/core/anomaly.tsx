@@ -21,7 +21,7 @@ type Props = {
   readonly onSelect: (index: number) => void;
 };
 
-/** One anomaly, large: the rule, what was due and what was seen, the core, and why it has no order. */
+/** One anomaly in detail: the rule, the expected and observed values, the core, and why it has no order. */
 export function AnomalySection(props: Props): VNode | null {
   const { focuses, position, bands, nodes, selected, onPosition, onSelect } = props;
   const focus = focuses[position];
@@ -89,7 +89,7 @@ function RuleLine({ rule }: Pick<Focus, "rule">) {
   );
 }
 
-/** The two answers with their difference marked; else the checker's words. */
+/** The two values with their difference marked, or failing that the checker's text. */
 function Against({ focus: { comparison, expected, observed } }: { readonly focus: Focus }) {
   if (comparison === null && expected === null && observed === null) return null;
   const said = (title: string, text: string | null): Side => ({
@@ -126,7 +126,7 @@ function Box({ name, title, pieces, by }: Side & { readonly name: string }) {
   );
 }
 
-/** Without the bracket that closes one outside of it. */
+/** Leaves out a closing bracket that was opened outside the marked text. */
 function Marked({ text }: { readonly text: string }) {
   const isClosing = text.endsWith(")") && !text.includes("(");
   return (
@@ -137,7 +137,7 @@ function Marked({ text }: { readonly text: string }) {
   );
 }
 
-/** The orders that real time allows, each with the place where it dies. */
+/** The orders that real time allows, each with the point at which it fails. */
 function Struck({ orders: { orders, realTime, struck, more } }: { readonly orders: StruckOrders }) {
   if (struck.length === 0) {
     return (
@@ -193,7 +193,7 @@ function Struck({ orders: { orders, realTime, struck, more } }: { readonly order
 
 type OfFocus = { readonly focus: Focus; readonly onSelect: (index: number) => void };
 
-/** Where what was read came from. */
+/** The write that produced the value that was read. */
 function Writer({ focus: { writer }, onSelect }: OfFocus) {
   if (writer === null) return null;
   return (
@@ -206,7 +206,7 @@ function Writer({ focus: { writer }, onSelect }: OfFocus) {
   );
 }
 
-/** What else ran on the key, a click away. */
+/** The other operations on the key, shown on click. */
 function Beside({ focus, onSelect }: OfFocus) {
   const others = focus.operations.filter(({ part }) => part === "context");
   if (others.length === 0) return null;

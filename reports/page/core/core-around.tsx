@@ -6,7 +6,7 @@ import { percent, stretch } from "./core-place.ts";
 import { isSeen, placeOn, type Stretch } from "./core-scale.ts";
 import { statesSeen } from "./core-states.ts";
 
-/** Pixels of a node's row: its role, and each state below it. */
+/** Pixel heights in a node's row, for its role and for each state below it. */
 const roleHeight = 22;
 const stateHeight = 20;
 
@@ -19,7 +19,7 @@ type BandProps = {
   readonly isBlamed: boolean;
 };
 
-/** A fault with its times above it; arrows where it goes on beyond what is drawn. */
+/** A fault with its times above it. Arrows show that it extends past the visible range. */
 export function BandRow({ band, scale, isBlamed }: BandProps): VNode {
   const { to, kind, label } = band;
   const from = heldFrom(band);
@@ -49,7 +49,7 @@ type NodeProps = {
   readonly scale: readonly Stretch[];
 };
 
-/** What a node was, and below it what was done to it. */
+/** A node's roles, with its faults below. */
 export function NodeRow({ lane, bands, scale }: NodeProps): VNode {
   const spans = lane.roles.filter(({ from, to }) => isSeen(scale, from, to));
   const states = statesSeen(lane, scale, bands);
@@ -93,12 +93,12 @@ export function NodeRow({ lane, bands, scale }: NodeProps): VNode {
   );
 }
 
-/** States at the same time are below each other. */
+/** Concurrent states are stacked. */
 function laneOf(span: StateSpan, before: readonly StateSpan[]): number {
   return before.filter(({ from, to }) => from < span.to && to > span.from).length;
 }
 
-/** Moments where stretches meet; a gap says how long it is. */
+/** Labels the boundaries between axis segments, and the duration of each gap. */
 export function Axis({ scale }: { readonly scale: readonly Stretch[] }): VNode {
   const parts = scale.filter(({ isGap }) => !isGap);
   return (

@@ -9,7 +9,7 @@ type Props = {
   readonly scale: readonly Stretch[];
 };
 
-/** From each return to the calls that it came before, unless another operation lies between. */
+/** Draws an arrow from each return to the calls that follow it, unless another operation lies between them. */
 export function Arrows({ rows, scale }: Props): VNode {
   const last = rows.at(-1);
   const lines = rows.flatMap((from) =>

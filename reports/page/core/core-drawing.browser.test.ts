@@ -10,7 +10,7 @@ t.before(async () => {
 });
 t.teardown(() => browser?.close());
 
-/** A made-up run with what the checker really says of its history. */
+/** A synthetic run with the checker's real result for its history. */
 function checkedRun() {
   const files = syntheticRun({ verdict: "invalid", operations: 300 });
   const budget = { stepsMax: 1e6, configurationsMax: 1e6, shouldStop: () => false };
@@ -21,7 +21,7 @@ function checkedRun() {
 }
 
 t.test(
-  "the core is drawn with its operations, its orders and the rest a click away",
+  "the core shows its operations and orders, and the other operations on click",
   { skip },
   async (t) => {
     const files = checkedRun();
@@ -41,7 +41,7 @@ t.test(
   },
 );
 
-t.test("the end of a node is shown with its stack, as text", { skip }, async (t) => {
+t.test("a node's exit is shown with its stack, as text", { skip }, async (t) => {
   const files = syntheticRun({ verdict: "valid", operations: 300 });
   const stack = ["panic: <b>index</b> out of range", "\traft.go:7"];
   const anomalies = [{ kind: "gave-up", related: [], time: 5e9, nodes: ["n3"] }] as const;
@@ -55,7 +55,7 @@ t.test("the end of a node is shown with its stack, as text", { skip }, async (t)
 });
 
 for (const width of [390, 700, 1024]) {
-  t.test(`at ${width} pixels no words of the core lie on others`, { skip }, async (t) => {
+  t.test(`at ${width} pixels no labels of the core overlap`, { skip }, async (t) => {
     const { page } = await browser.openRun(checkedRun(), { width });
     const overlaps = await page.evaluate(() => {
       const words = ".client, .op-line, .part, .core-line, .answered, .name, .times";
@@ -77,7 +77,7 @@ for (const width of [390, 700, 1024]) {
 }
 
 t.test(
-  "an order of a key is shown when it is asked for, and says who has no place in it",
+  "a key's order is shown on request and names the operation that does not fit",
   { skip },
   async (t) => {
     const files = checkedRun();

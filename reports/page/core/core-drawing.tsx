@@ -20,7 +20,7 @@ export type CoreProps = {
   readonly onSelect: (index: number) => void;
 };
 
-/** The operations of the core on real time, one row each; behind them the faults, below the nodes' roles. */
+/** The core's operations in real time, one per row, with the faults behind them and the nodes' roles below. */
 export function CoreDrawing(props: CoreProps): VNode | null {
   const { focus, selected, onSelect } = props;
   const core = coreOf(focus);
@@ -69,15 +69,15 @@ export function CoreDrawing(props: CoreProps): VNode | null {
   );
 }
 
-/** Without the operations that only ran at the same time. */
+/** Excludes operations that merely ran at the same time. */
 export function coreOf(focus: Focus): FocusOperation[] {
   return focus.operations.filter(({ part }) => part !== "context");
 }
 
-/** How far the axis goes on beyond the last grant of a lock, as a share of what is before it. */
+/** How far the axis extends past the last grant of a lock, as a share of the time before it. */
 const heldShare = 0.4;
 
-/** All the operations; of the time that locks were held, enough to see them overlap. */
+/** Covers all operations, and enough of the locks' holding times to show their overlap. */
 function scaleOf(core: readonly FocusOperation[]): Stretch[] {
   const first = Math.min(...core.map(({ call }) => call));
   const end = Math.max(...core.map((operation) => operation.return ?? operation.call));
@@ -92,14 +92,14 @@ function scaleOf(core: readonly FocusOperation[]): Stretch[] {
   );
 }
 
-/** Those that answered or were sent a copy, and the one that led when a deposed one answered. */
+/** The nodes that responded or received an attempt, and the real leader if a deposed leader responded. */
 function nodesOf({ serving }: Focus, core: readonly FocusOperation[]): string[] {
   const names = core.flatMap(({ node, copies }) => [node ?? [], copies.map(({ to }) => to)].flat());
   const successor = serving?.successor?.node;
   return [...new Set([...names, ...(successor === undefined ? [] : [successor])])];
 }
 
-/** The one that the sentence names first, then those on nodes that answered. */
+/** The fault that the summary names comes first, then faults on the nodes that responded. */
 function bandsNear(
   bands: readonly FaultBand[],
   scale: readonly Stretch[],

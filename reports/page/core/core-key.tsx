@@ -9,13 +9,13 @@ type Props = {
   readonly rows: readonly CoreRowPlaces[];
   readonly lanes: readonly NodeLane[];
   readonly scale: readonly Stretch[];
-  /** Kind of the fault that is drawn behind the operations. */
+  /** The kind of the fault shown behind the operations. */
   readonly tint: string | undefined;
-  /** Its operations contradict nothing: they stand around a time in which there were none. */
+  /** The operations contradict nothing. They surround a period without any operations. */
   readonly isStuck: boolean;
 };
 
-/** What the signs of the drawing mean: only those that are in it. */
+/** The legend, with only the symbols that the drawing uses. */
 export function CoreKey({ rows, lanes, scale, tint, isStuck }: Props): VNode {
   const parts = new Set(rows.map(({ operation }) => operation.part));
   const kinds = new Set(

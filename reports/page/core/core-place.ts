@@ -1,6 +1,6 @@
 import { placeOn, type Stretch } from "./core-scale.ts";
 
-/** Where a stretch of time is on a track, as CSS. */
+/** The CSS position of a time range on a track. */
 export function stretch(
   scale: readonly Stretch[],
   from: number,

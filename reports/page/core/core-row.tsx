@@ -14,7 +14,7 @@ type Props = {
   readonly onSelect: (index: number) => void;
 };
 
-/** One operation: who asked what beside its bar, and a line each for what stands below. */
+/** One operation: its client and request next to its bar, and its detail lines below. */
 export function CoreRow({ row, letter, scale, bands, isSelected, onSelect }: Props): VNode {
   const { operation, height } = row;
   const { index, part } = operation;
@@ -105,7 +105,7 @@ function Marks({ row, scale }: Pick<Props, "row" | "scale">) {
   );
 }
 
-/** What came back and when, beside the bar. */
+/** The result and its time, next to the bar. */
 function Answer({ row }: Pick<Props, "row">) {
   const { labelAt, labelTop, left, right } = row;
   const { answered, call, return: returned } = row.operation;

@@ -24,7 +24,7 @@ function rowsOf(...operations: readonly FocusOperation[]) {
   return layoutOf(operations, coreScale(spans));
 }
 
-t.test("rows stand below each other, as high as their lines need", async (t) => {
+t.test("rows are stacked, each as high as its lines need", async (t) => {
   const [first, second, third] = rowsOf(
     operation(1, 0, 400),
     operation(2, 100, 300, 3),
@@ -55,7 +55,7 @@ t.test(
   },
 );
 
-t.test("before is what had its answer first, in the history too", async (t) => {
+t.test("an operation precedes another only if it completed first in the history", async (t) => {
   t.ok(isOverBefore(operation(1, 0, 5), operation(2, 5, 9)));
   t.notOk(isOverBefore(operation(2, 0, 5), operation(1, 5, 9)), "recorded the other way around");
   t.notOk(isOverBefore(operation(1, 0, 6), operation(2, 5, 9)));

@@ -2,7 +2,7 @@ import type { FocusOperation } from "../../explanation/anomaly-view.ts";
 import { isOverBefore } from "../../explanation/finding.ts";
 import { placeOn, type Stretch } from "./core-scale.ts";
 
-/** A row of the core with the places of what is drawn in it, pixels from its top. */
+/** The layout of a row of the core, in pixels from the row's top. */
 export type CoreRowPlaces = {
   readonly operation: FocusOperation;
   readonly height: number;
@@ -17,7 +17,7 @@ export type CoreRowPlaces = {
   readonly labelAt: "left" | "right";
 };
 
-/** Of the words and the bar of an operation. */
+/** The height of an operation's label and bar. */
 export const headHeight = 64;
 export const lineHeight = 18;
 const linesMargin = 6;
@@ -25,10 +25,7 @@ const above = { labelTop: 6, barMiddle: 42 };
 const below = { labelTop: 38, barMiddle: 22 };
 const border = 1;
 
-/**
- * Rows from the top down. No label lies on a bar; it stands above it, below it where an arrow comes in
- * from an operation before.
- */
+/** Lays out the rows from the top. A label sits above its bar, or below it if an arrow arrives from an earlier operation. */
 export function layoutOf(
   operations: readonly FocusOperation[],
   scale: readonly Stretch[],

@@ -4,7 +4,7 @@ import { coreScale, placeOn } from "./core-scale.ts";
 
 const ms = 1e6;
 
-t.test("operations close together are drawn on one linear axis", async (t) => {
+t.test("operations that are close together share one linear axis", async (t) => {
   const stretches = coreScale([
     { from: 0, to: 10 * ms },
     { from: 20 * ms, to: 30 * ms },
@@ -13,7 +13,7 @@ t.test("operations close together are drawn on one linear axis", async (t) => {
   t.equal(Math.round(placeOn(stretches, 15 * ms) * 100), 50);
 });
 
-t.test("a long gap is cut short, and both sides can be seen", async (t) => {
+t.test("a long gap is compressed so that both sides are visible", async (t) => {
   const stretches = coreScale([
     { from: 0, to: 2 * ms },
     { from: 60_000 * ms, to: 60_004 * ms },
@@ -26,7 +26,7 @@ t.test("a long gap is cut short, and both sides can be seen", async (t) => {
   t.ok(width > 0.2, "two milliseconds of a minute are a fifth of the axis");
 });
 
-t.test("property: the stretches fill the axis, and later is never further left", async () => {
+t.test("property: the segments fill the axis, and a later time is never further left", async () => {
   const moment = fc.integer({ min: 0, max: 1e11 });
   const interval = fc.tuple(moment, moment).map(([a, b]) => {
     return { from: Math.min(a, b), to: Math.max(a, b) };

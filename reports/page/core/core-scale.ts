@@ -1,25 +1,25 @@
-/** A stretch of the time axis; `left` and `width` are fractions of the whole axis. */
+/** A segment of the time axis. `left` and `width` are fractions of the whole axis. */
 export type Stretch = {
   readonly from: number;
   readonly to: number;
   readonly left: number;
   readonly width: number;
-  /** Nothing of the core was under way: drawn short, and marked as such. */
+  /** No core operation was in flight. The segment is compressed and marked. */
   readonly isGap: boolean;
 };
 
 export type Interval = { readonly from: number; readonly to: number };
 
-/** A gap that is so many times longer than all that happens around it is cut short. */
+/** A gap is compressed if it is this many times longer than the activity around it. */
 const gapFactor = 3;
 const gapWidth = 0.09;
-/** What happens between two gaps gets so much room at least, as a share of an even split. */
+/** The minimum width of the activity between two gaps, as a share of an even split. */
 const clusterShare = 0.5;
 const margin = 0.03;
 
 /**
- * A time axis on which operations that are far apart can still be seen: linear in between, long gaps cut.
- * The stretches follow one another and fill the axis. `intervals` is not empty.
+ * A time axis that keeps distant operations visible. It is linear except that long gaps are compressed. The segments are
+ * contiguous and fill the axis. `intervals` must not be empty.
  */
 export function coreScale(intervals: readonly Interval[]): Stretch[] {
   const clusters = clustersOf(intervals);
@@ -43,7 +43,7 @@ export function coreScale(intervals: readonly Interval[]): Stretch[] {
   return stretches;
 }
 
-/** Where a moment is, as a fraction of the axis; moments outside are at its ends. */
+/** The position of a time as a fraction of the axis, clamped to its ends. */
 export function placeOn(stretches: readonly Stretch[], at: number): number {
   for (const { from, to, left, width } of stretches) {
     if (at < from) return left;
@@ -52,12 +52,12 @@ export function placeOn(stretches: readonly Stretch[], at: number): number {
   return 1;
 }
 
-/** Whether any of it lies outside of the gaps. */
+/** Whether any part of the range lies outside the gaps. */
 export function isSeen(stretches: readonly Stretch[], from: number, to: number): boolean {
   return stretches.some((part) => !part.isGap && from <= part.to && to >= part.from);
 }
 
-/** What lies together in time, with a margin around each. */
+/** Groups intervals that are close in time, and adds a margin around each group. */
 function clustersOf(intervals: readonly Interval[]): Interval[] {
   const merged: { from: number; to: number }[] = [];
   for (const { from, to } of [...intervals].sort((a, b) => a.from - b.from)) {

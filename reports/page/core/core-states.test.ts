@@ -4,7 +4,7 @@ import type { NodeLane, StateSpan } from "../../nodes/node-lanes.ts";
 import { coreScale } from "./core-scale.ts";
 import { statesSeen } from "./core-states.ts";
 
-/** One second is drawn; times are in hundredths of it. */
+/** The scale covers one second, and times are in hundredths of it. */
 const scale = coreScale([{ from: 0, to: 1e9 }]);
 
 function seen(...spans: readonly (readonly [StateSpan["state"], number, number, string])[]) {
@@ -20,7 +20,7 @@ function seen(...spans: readonly (readonly [StateSpan["state"], number, number, 
   return statesSeen(lane, scale, bands).map(({ from, to, words }) => [from / 1e7, to / 1e7, words]);
 }
 
-t.test("what two faults did alike is one span, cuts from others are two", async (t) => {
+t.test("equal effects of two faults merge, but cuts from different peers do not", async (t) => {
   t.same(seen(["down", 0, 50, ""], ["down", 50, 80, ""]), [[0, 80, "down"]]);
   t.same(seen(["cut", 0, 50, "was cut off from n2"], ["cut", 50, 80, "was isolated"]), [
     [0, 50, "cut off from n2"],
@@ -31,7 +31,7 @@ t.test("what two faults did alike is one span, cuts from others are two", async 
   ]);
 });
 
-t.test("that a node was cut in part is no news where it was cut off altogether", async (t) => {
+t.test("a partial cut is hidden while the node is fully cut off", async (t) => {
   t.same(seen(["partly-cut", 0, 60, "was cut off from n2"], ["cut", 40, 80, "was isolated"]), [
     [0, 40, "cut off from n2"],
     [40, 80, "isolated"],

@@ -2,10 +2,10 @@ import type { FaultBand } from "../../nodes/fault-bands.ts";
 import type { NodeLane, StateSpan } from "../../nodes/node-lanes.ts";
 import { isSeen, type Stretch } from "./core-scale.ts";
 
-/** A state of a node with its words. */
+/** A node's state with its label. */
 export type ToldState = StateSpan & { readonly words: string };
 
-/** The others are among the faults above. */
+/** The other states appear among the faults above. */
 const statesDrawn: ReadonlySet<StateSpan["state"]> = new Set([
   "cut",
   "partly-cut",
@@ -15,21 +15,21 @@ const statesDrawn: ReadonlySet<StateSpan["state"]> = new Set([
   "exited",
 ]);
 
-/** What was done to a node in the time that is drawn; what two faults did alike is one span where they meet. */
+/** The faults' effects on a node in the visible range. Equal effects that touch are merged into one span. */
 export function statesSeen(
   lane: NodeLane,
   scale: readonly Stretch[],
   bands: readonly FaultBand[],
 ): ToldState[] {
   const isDrawn = ({ from, to }: StateSpan): boolean => isSeen(scale, from, to);
-  // Before they are united too: the words are those of a fault at that time.
+  // Filter before merging too, so that the label comes from a fault in the visible range.
   const seen = lane.states.filter((span) => statesDrawn.has(span.state) && isDrawn(span));
   return united(seen.map((span) => ({ ...span, words: wordsOf(span, lane.node, bands) }))).filter(
     isDrawn,
   );
 }
 
-/** Of a cut from whom; else the state alone. */
+/** For a cut, names the lost peers. Otherwise returns only the state. */
 function wordsOf({ state, fault }: StateSpan, node: string, bands: readonly FaultBand[]): string {
   if (state !== "cut" && state !== "partly-cut") return state;
   const touched = bands.find(({ id }) => id === fault)?.touched ?? [];
@@ -40,7 +40,7 @@ function wordsOf({ state, fault }: StateSpan, node: string, bands: readonly Faul
 function united(states: readonly ToldState[]): ToldState[] {
   const spans: ToldState[] = [];
   for (const span of states.toSorted((a, b) => a.from - b.from)) {
-    // Of cuts that meet, each tells from whom.
+    // Adjacent cuts each name their own lost peers.
     const at = spans.findIndex(
       ({ state, words, to }) => state === span.state && words === span.words && to >= span.from,
     );
@@ -50,7 +50,7 @@ function united(states: readonly ToldState[]): ToldState[] {
   }
   const cuts = spans.filter(({ state }) => state === "cut");
   const cutShort = spans.map((span) => {
-    // From where a node is cut off altogether, that it was so in part is no news.
+    // Once a node is fully cut off, a partial cut adds no information.
     const cut = cuts.find(({ from, to }) => from < span.to && to > span.from);
     return span.state === "partly-cut" && cut !== undefined
       ? { ...span, to: Math.max(span.from, cut.from) }

@@ -7,7 +7,7 @@ type Props = {
   readonly onPosition: (position: number) => void;
 };
 
-/** From one anomaly to the next, or to any out of a list. */
+/** Navigates to the next anomaly, or to any anomaly from a list. */
 export function Pager({ focuses, position, onPosition }: Props): VNode {
   const last = focuses.length - 1;
   return (
@@ -34,7 +34,7 @@ export function Pager({ focuses, position, onPosition }: Props): VNode {
   );
 }
 
-/** `Stale read on k3, client 7`: enough to tell those of one run apart. */
+/** `Stale read on k3, client 7`, which is enough to distinguish a run's anomalies. */
 function nameOf({ title, key, operation, operations }: Focus): string {
   const culprit = operations.find(({ index }) => index === operation);
   const client = culprit === undefined ? "" : `, client ${culprit.process}`;

@@ -2,7 +2,7 @@ import type { Story } from "porcupine-ts";
 import type { VNode } from "preact";
 import { formatPlace, printable } from "../../wording/describe.ts";
 
-/** Who did what, side by side; a column is shaded for as long as it waits. */
+/** Each participant's actions in its own column. A column is shaded while its participant waits. */
 export function StoryTable({ story: { title, columns, rows } }: { readonly story: Story }): VNode {
   const markOf = (row: number, column: number): string => {
     const cell = rows[row]?.cells[column];

@@ -9,7 +9,7 @@ const dictionary = ["get", "put", "k1", "k2", "n1", "n2", "Timeout"];
 const texts = ['"v1"', '"v12"', '"say \\"hi\\""', '["list",7]'];
 const tookMs = [5, 200, -1, 20];
 
-/** get k1 -> v1 v3; put k2 v12, never answered; cas-like pair; a list. */
+/** get k1 -> v1 v3; put k2 v12, never completed; cas-like pair; a list. */
 function source(): FilterSource {
   const codes = (words: readonly string[]) =>
     Int32Array.from(words, (word) => dictionary.indexOf(word));
@@ -80,7 +80,7 @@ for (const { filter, rows } of cases) {
   t.test(`rows that match ${JSON.stringify(filter)}`, async (t) => t.same(rowsOf(filter), rows));
 }
 
-t.test("an operation without a key, node or error matches no choice of one", async (t) => {
+t.test("an operation without a key, node or error matches no filter on that field", async (t) => {
   t.same(rowsOf({ text: "key:k9" }), []);
   t.same(rowsOf({ text: "-node:n1" }), [1, 2]);
 });

@@ -3,7 +3,7 @@ import type { OperationTable } from "../../operations/operation-table.ts";
 import { type ValueColumns, valueForms } from "../../operations/value-columns.ts";
 import { parseQuery, type Term } from "./query.ts";
 
-/** Which operations stand out. Null = any. */
+/** Selects the operations to highlight. Null matches any value. */
 export type Filter = {
   readonly key: string | null;
   /** A process. */
@@ -13,7 +13,7 @@ export type Filter = {
   readonly outcomes: readonly Outcome[];
   /** A search, see `parseQuery`. */
   readonly text: string;
-  /** What becomes of the other operations. */
+  /** How the other operations are displayed. */
   readonly others: "dimmed" | "hidden";
 };
 
@@ -50,15 +50,15 @@ export type Matches = {
   /** 1 for each row that matches; null when all do. */
   readonly mask: Uint8Array | null;
   readonly count: number;
-  /** What of the search could not be understood. */
+  /** The parts of the search that could not be parsed. */
   readonly problems: readonly string[];
 };
 
-/** How many texts or rows are looked at between two yields: a millisecond or few. */
+/** How many strings or rows are processed between two yields, which takes a few milliseconds at most. */
 const textsAStep = 4096;
 const rowsAStep = 1 << 18;
 
-/** Whether a filter leaves everything as it is. */
+/** Whether a filter matches everything. */
 export function isOpen(filter: Filter): boolean {
   const { key, client, node, f, outcomes, text } = filter;
   const isAny = key === null && client === null && node === null && f === null;
@@ -108,7 +108,7 @@ function choices(table: FilterSource, filter: Filter): RowTest[] {
 }
 
 function isCode(column: Int32Array, code: number): RowTest {
-  // A text that nothing has is no code; -1 in the column means that there is none.
+  // A string that no operation has must not match the -1 that marks an absent value in the column.
   return code === -1 ? () => false : (row) => column[row] === code;
 }
 
@@ -189,7 +189,7 @@ function* valueTest(
   return (row) => isHit(input, row) || isHit(output, row);
 }
 
-/** A JSON text as people would write it: strings without quotes and escapes. */
+/** Formats JSON as a user would type it, with strings unquoted and unescaped. */
 function plain(json: string): string {
   if (!json.startsWith('"')) return json;
   return json.includes("\\") ? (JSON.parse(json) as string) : json.slice(1, -1);

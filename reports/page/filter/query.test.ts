@@ -57,12 +57,12 @@ const understood = [
 ];
 
 for (const { text, terms } of understood) {
-  t.test(`a search is read: ${text}`, async (t) => {
+  t.test(`a search is parsed: ${text}`, async (t) => {
     t.same(parseQuery(text), { terms, problems: [] });
   });
 }
 
-t.test("what cannot be understood is named and left out", async (t) => {
+t.test("terms that cannot be parsed are reported and ignored", async (t) => {
   t.same(parseQuery("client:seven v41").terms, [{ ...word, value: "v41" }]);
   t.match(parseQuery("client:seven").problems, ['client: expects a number, not "seven".']);
   t.match(parseQuery("took>long").problems, [/took expects a time such as took>100ms/]);

@@ -5,15 +5,15 @@ export type Field = "any" | (typeof fields)[number];
 export type Term =
   | {
       readonly field: Exclude<Field, "took">;
-      /** In lower case where it may be a part. */
+      /** Lowercased for substring matches. */
       readonly value: string;
-      /** The whole text, not a part of it. */
+      /** Matches the whole string instead of a substring. */
       readonly isExact: boolean;
       readonly isNegated: boolean;
     }
   | {
       readonly field: "took";
-      /** Nanoseconds, not included. */
+      /** Nanoseconds, exclusive. */
       readonly over: number;
       readonly under: number;
       readonly isNegated: boolean;
@@ -22,7 +22,7 @@ export type Term =
 export type Query = {
   /** All of them must hold. */
   readonly terms: readonly Term[];
-  /** What could not be understood, a sentence each; these terms are left out. */
+  /** One sentence for each term that could not be parsed. These terms are ignored. */
   readonly problems: readonly string[];
 };
 
@@ -38,10 +38,10 @@ const fields = [
   "op",
   "took",
 ] as const;
-/** Fields of which a part suffices after a colon. */
+/** Fields for which a colon means a substring match. */
 const inPart: ReadonlySet<Field> = new Set(["any", "error", "value"]);
 const numeric: ReadonlySet<Field> = new Set(["client", "version", "op"]);
-/** The words of the page for outcomes that the history calls otherwise. */
+/** The page's names for outcomes that the history names differently. */
 const outcomeWords: ReadonlyMap<string, string> = new Map([
   ["failed", "fail"],
   ["unknown", "info"],
@@ -74,7 +74,7 @@ type Parts = {
   readonly isNegated: boolean;
 };
 
-/** A sentence when it cannot be understood; null when it says nothing. */
+/** Returns an error message if the term cannot be parsed, and null if it is empty. */
 function termOf({ name, operator, value, isNegated }: Parts): Term | string | null {
   const field = fields.find((known) => known === name?.toLowerCase());
   const isComparison = operator === ">" || operator === "<";

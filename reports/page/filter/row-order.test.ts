@@ -27,7 +27,7 @@ const cases = [
 ] as const;
 
 for (const { by, up, down } of cases) {
-  t.test(`rows by ${by}: ties in call order, nothing there comes last`, async (t) => {
+  t.test(`rows by ${by}: ties in call order, missing values last`, async (t) => {
     const rows = Int32Array.of(0, 1, 2, 3);
     sortRows(rows, table, by, false);
     t.same([...rows], up);
@@ -37,7 +37,7 @@ for (const { by, up, down } of cases) {
   });
 }
 
-t.test("any numbers are put in order", async (t) => {
+t.test("arbitrary numbers are sorted", async (t) => {
   fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: 2 ** 52 })), (numbers) => {
       const rows = Int32Array.from(numbers, (_, row) => row);
@@ -50,7 +50,7 @@ t.test("any numbers are put in order", async (t) => {
   );
 });
 
-t.test("only what there is can be sorted by", async (t) => {
+t.test("only existing columns can be sorted by", async (t) => {
   t.ok(isSortColumn("took"));
   t.notOk(isSortColumn("constructor"));
 });

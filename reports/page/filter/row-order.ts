@@ -6,7 +6,7 @@ export function isSortColumn(text: string): text is SortColumn {
   return (sortColumns as readonly string[]).includes(text);
 }
 
-/** The columns of the table of operations that an order looks at. */
+/** The table columns that sorting uses. */
 export type OrderSource = {
   readonly size: number;
   readonly process: Int32Array;
@@ -20,8 +20,8 @@ export type OrderSource = {
 };
 
 /**
- * Sorts rows that are in call order, in place, linearly (by digits). Equal ones stay in call order,
- * `isDescending` or not; what has no key, node, error or completion comes last.
+ * Radix-sorts rows that are in call order, in place. Equal rows stay in call order, even if `isDescending`. Rows without a
+ * key, node, error or completion come last.
  */
 export function sortRows(
   rows: Int32Array,
@@ -38,14 +38,14 @@ export function sortRows(
   for (const row of rows) max = Math.max(max, key(row));
   const keys = Float64Array.from(rows, (row) => {
     const found = key(row);
-    // One above all others; the same either way.
+    // Missing values sort last in both directions.
     if (found < 0) return max + 1;
     return isDescending ? max - found : found;
   });
   sortByDigits(rows, keys, max + 1);
 }
 
-/** A whole number that orders rows; below zero = nothing there. */
+/** Returns an integer sort key for each row. A negative key means that the value is missing. */
 function keyOf(table: OrderSource, by: Exclude<SortColumn, "op">): (row: number) => number {
   switch (by) {
     case "client":
@@ -62,7 +62,7 @@ function keyOf(table: OrderSource, by: Exclude<SortColumn, "op">): (row: number)
   }
 }
 
-/** Place of each word in the order of people: k2 before k10. */
+/** The rank of each string in natural order (k2 before k10). */
 function ranksOf(dictionary: readonly string[]): Int32Array {
   const { compare } = new Intl.Collator("en", { numeric: true });
   const order = dictionary.map((_, code) => code);

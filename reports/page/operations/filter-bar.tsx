@@ -20,7 +20,7 @@ const searchHelp =
   'Words in keys, values, functions, nodes and errors; "a phrase", -without, and fields: ' +
   "key:k3 client:7 node:n2 f:put outcome:unknown error:timeout value=v41 version:5 took>100ms op:1234";
 
-/** What to look for, how much of it there is, and steps from one to the next. */
+/** The filter controls, the number of matches, and buttons to step through them. */
 export function FilterBar({ timeline, moves, search }: Props): VNode {
   const filter = useObserved(timeline.state, (state) => state.filter);
   const choices = useMemo(() => choicesOf(timeline.data.table), [timeline]);
@@ -73,14 +73,14 @@ export function FilterBar({ timeline, moves, search }: Props): VNode {
   );
 }
 
-/** Above this many, one is typed instead of chosen. */
+/** With more options than this, a text field replaces the list. */
 const optionsMax = 60;
 
 function Choice(props: {
   readonly label: string;
   readonly value: string | null;
   readonly options: readonly string[];
-  /** Where it is typed, only digits can be. */
+  /** The text field accepts only digits. */
   readonly isNumber?: boolean;
   readonly onChoice: (value: string | null) => void;
 }) {
@@ -110,7 +110,7 @@ function Choice(props: {
       </label>
     );
   }
-  // What a link asks for stays to be seen, also where this run has none of it.
+  // Keep a value from a link visible, even if this run does not contain it.
   const all = value === null || options.includes(value) ? options : [value, ...options];
   return (
     <label>
@@ -217,7 +217,7 @@ type Choices = {
   readonly functions: readonly string[];
 };
 
-/** What there is to choose from. */
+/** The available options of each filter. */
 function choicesOf(table: OperationTable): Choices {
   return {
     keys: table.words(table.key),

@@ -8,14 +8,14 @@ import { operationJson } from "./operation-json.ts";
 
 type Props = {
   readonly operation: LaidOperation | undefined;
-  /** What the address names although this history has no such operation. */
+  /** An operation index from the URL that does not exist in this history. */
   readonly missing: number | null;
   readonly moves: Moves;
-  /** Stands in its place while none is selected. */
+  /** Shown while no operation is selected. */
   readonly children: ComponentChildren;
 };
 
-/** The whole operation that is selected; keeps its place when none is. */
+/** The details of the selected operation. Keeps its space when nothing is selected. */
 export function OperationDetails({ operation, missing, moves, children }: Props): VNode {
   return (
     <div class="details">

@@ -1,14 +1,14 @@
 import type { PairedOperation } from "../../operations/operation.ts";
 import type { OperationTable } from "../../operations/operation-table.ts";
 
-/** One operation on one line; times in nanoseconds since the run began, null = never answered. */
+/** One operation on one line. Times are nanoseconds since the run began, and null means that it never completed. */
 export function operationJson(operation: PairedOperation): string {
   const { index, process, f, key, input, outcome, output, error, node, call } = operation;
   const fields = { index, process, f, key, input, outcome, output, error, node, call };
   return JSON.stringify({ ...fields, return: operation.return });
 }
 
-/** More of them no clipboard is for. */
+/** More operations would be too much for a clipboard. */
 export const copiedMax = 100_000;
 
 /** The operations of these rows as JSON lines, each ended by a newline. */
@@ -18,7 +18,7 @@ export function operationLines(table: OperationTable, rows: Iterable<number>): s
   return lines;
 }
 
-/** The rows that run at some time from `from` to `to` and match; `mask` null = all match. */
+/** The matching rows that overlap `from` to `to`. A null `mask` matches all rows. */
 export function rowsDuring(
   table: OperationTable,
   { from, to }: { readonly from: number; readonly to: number },

@@ -22,7 +22,7 @@ const rowHeight = 24;
 const headHeight = 26;
 const bodyHeight = 12 * rowHeight;
 const settleMs = 150;
-/** So many rows are seen below the one at which it opens. */
+/** The number of rows visible below the row at which the table opens. */
 const rowsBelow = 6;
 
 const columns: readonly (readonly [by: SortColumn, title: string, isNumber?: true])[] = [
@@ -37,8 +37,8 @@ const columns: readonly (readonly [by: SortColumn, title: string, isNumber?: tru
 ];
 
 /**
- * The operations that the filter and the timeline leave, as a table. Only the rows that can be seen
- * are in the page; arrow keys move through all of them, Enter selects.
+ * A table of the operations that match the filter and the timeline's range. Only visible rows are rendered. Arrow keys move
+ * through all rows, and Enter selects.
  */
 export function OperationsTable({ timeline, moves }: Props): VNode {
   const rows = useRows(timeline);
@@ -54,7 +54,7 @@ export function OperationsTable({ timeline, moves }: Props): VNode {
   );
 }
 
-/** In the order asked for, at once; follows the timeline once it stands still. */
+/** Applies a new sort order immediately, and follows the timeline once it stops moving. */
 function useRows(timeline: Timeline): Int32Array {
   const { table } = timeline.data;
   const { viewport } = useSettled(timeline.state, settleMs);
@@ -122,11 +122,11 @@ function Grid({ timeline, rows, sort, selected, moves }: GridProps) {
   const anomaly = useObserved(timeline.state, (state) => state.anomaly);
   const focus = timeline.data.view.focuses[anomaly];
   const marked = marksOf(focus)[0];
-  // An anomaly inside the nodes names no operation: it stands before the first one called after it.
+  // An anomaly inside the nodes has no operation, so it is placed before the next operation that was called.
   const moment = marked === undefined ? (focus?.at ?? null) : null;
   const rowAfter = moment === null ? -1 : table.firstCallAt(moment);
   const opened = useRef<number | null>(null);
-  // It opens at the anomaly, and at another one when that is shown; a reader who sorts wants the first row.
+  // Scroll to the current anomaly whenever it changes. After sorting, scroll to the first row instead.
   useEffect(() => {
     if (anomaly === opened.current || selected !== null || sort.by !== "op") return;
     const row = marked === undefined ? rowAfter : table.rowOf(marked);
@@ -136,7 +136,7 @@ function Grid({ timeline, rows, sort, selected, moves }: GridProps) {
     goTo(position + rowsBelow);
     goTo(position);
   }, [anomaly, rows]);
-  // What was selected elsewhere is shown here too.
+  // Reveal an operation that was selected elsewhere.
   useEffect(() => {
     const position = selected === null ? -1 : rows.indexOf(table.rowOf(selected));
     if (position !== -1) goTo(position);
@@ -210,7 +210,7 @@ function onRowKey(
     [" ", () => select(current)],
   ]);
   const action = actions.get(event.key);
-  // A key on a heading's button is the button's.
+  // Key presses on a header button belong to that button.
   const isOwn = event.target === event.currentTarget;
   if (action === undefined || !isOwn || event.ctrlKey || event.metaKey || event.altKey) return;
   event.preventDefault();
@@ -221,9 +221,9 @@ function Row(props: {
   readonly position: number;
   readonly operation: LaidOperation;
   readonly isActive: boolean;
-  /** It is the one that an anomaly is about. */
+  /** Whether an anomaly is about this operation. */
   readonly isMarked: boolean;
-  /** The anomaly has a moment, and this is the first operation after it. */
+  /** Whether this is the first operation after the time of the anomaly. */
   readonly isAfterMoment: boolean;
   readonly selected: number | null;
   readonly onSelect: () => void;

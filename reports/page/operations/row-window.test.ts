@@ -31,6 +31,6 @@ for (const count of [3, 1000, 333_333, 1_000_000, 20_000_000]) {
   });
 }
 
-t.test("nothing to show is no trouble", async (t) => {
+t.test("an empty table is handled", async (t) => {
   t.match(windowOf({ ...base, count: 0, scrollTop: 0 }), { first: 0, end: 0, height: 0 });
 });

@@ -1,26 +1,26 @@
-/** Heights above this are not laid out by browsers; beyond it, scrolling takes longer steps. */
+/** Browsers cannot lay out taller elements. Beyond this height, scrolling takes larger steps. */
 const heightMax = 8e6;
 
-/** Which rows of a long table are put into the page. */
+/** The rows of a long table that are rendered. */
 export type RowWindow = {
   readonly first: number;
-  /** Not included. */
+  /** Exclusive. */
   readonly end: number;
-  /** Pixels above the first of them. */
+  /** Pixels above the first rendered row. */
   readonly top: number;
-  /** Pixels of the whole, of which a part is seen. */
+  /** The height of the whole table in pixels. */
   readonly height: number;
 };
 
 export type Scrolled = {
   readonly count: number;
   readonly rowHeight: number;
-  /** Pixels scrolled, and seen at once. */
+  /** The scroll offset and the visible height, in pixels. */
   readonly scrollTop: number;
   readonly seen: number;
 };
 
-/** The rows that can be seen and a few around them. */
+/** The visible rows and a few around them. */
 export function windowOf({ count, rowHeight, scrollTop, seen }: Scrolled): RowWindow {
   const height = Math.min(count * rowHeight, Math.max(heightMax, seen));
   const atOnce = Math.ceil(seen / rowHeight);
@@ -34,7 +34,7 @@ export function windowOf({ count, rowHeight, scrollTop, seen }: Scrolled): RowWi
 
 const around = 4;
 
-/** How far to scroll so that `row` can be seen; as it is when it can be already. */
+/** The scroll offset that makes `row` visible. Unchanged if it is already visible. */
 export function scrollTo(row: number, scrolled: Scrolled): number {
   const { count, rowHeight, scrollTop, seen } = scrolled;
   const { height } = windowOf(scrolled);

@@ -8,7 +8,7 @@ import type { Timeline } from "../timeline/model/timeline-model.ts";
 import type { Moves } from "../timeline/model/timeline-moves.ts";
 import { copiedMax, operationLines, rowsDuring } from "./operation-json.ts";
 
-/** What is in the stretch that was marked, and what can be done with it. Keeps its place without one. */
+/** The contents of the selected time range, and its actions. Keeps its space when no range is selected. */
 export function StretchBar({ timeline, moves }: { timeline: Timeline; moves: Moves }): VNode {
   const { table } = timeline.data;
   const stretch = useObserved(timeline.state, (state) => state.stretch);

@@ -16,7 +16,7 @@ import { type Point, pageOf, pointsOf, underWay } from "./order-points.ts";
 import { partialOrders } from "./order-prefixes.ts";
 import { PartialOrderList } from "./partial-orders.tsx";
 
-/** How many operations of an order are drawn at once. */
+/** The number of operations per page of an order. */
 const pageSize = 60;
 const rowHeight = 18;
 
@@ -95,7 +95,7 @@ function Order(props: {
   );
 }
 
-/** An order page by page: where none goes further its end comes first, else its beginning. */
+/** Pages through an order. An order that gets stuck opens at its end, and any other at its beginning. */
 function Pages(props: {
   readonly points: readonly Point[];
   readonly stuck: PairedOperation | null;
@@ -157,7 +157,7 @@ function summaryOf(
   );
 }
 
-/** A row each in the order found: the interval, and the moment at which it takes effect. */
+/** One row per operation in the order found, with its interval and its linearization point. */
 function Drawing(props: {
   readonly points: readonly Point[];
   readonly stuck: PairedOperation | null;

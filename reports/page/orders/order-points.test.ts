@@ -11,7 +11,7 @@ function found(fields: Partial<KeyOrder>): KeyOrder {
   return { key: "k1", verdict: "valid", order: [], states: [], stuck: null, ...fields };
 }
 
-t.test("each takes effect at its call or later, and never before the one before", async (t) => {
+t.test("each operation takes effect no earlier than its call or its predecessor", async (t) => {
   const late = { ...first, index: 1, call: 50, return: 90 };
   const early = { ...second, index: 2, call: 10, return: 80 };
   const points = pointsOf(found({ order: [1, 2], states: ["a", null] }), [early, late]);
@@ -34,7 +34,7 @@ t.test("a long order is read page by page, from its beginning to its end", async
   t.match(pageOf([], 0, 60), { points: [], from: 0, to: 0, pages: 1 });
 });
 
-t.test("what was under way when no order went further is counted", async (t) => {
+t.test("operations in flight where the order got stuck are counted", async (t) => {
   const operations = [
     { ...first, index: 0, call: 0, return: 10 },
     { ...first, index: 1, call: 5, return: null },

@@ -1,16 +1,16 @@
 import type { KeyOrder } from "../../explanation/orders/find-orders.ts";
 import type { PairedOperation } from "../../operations/operation.ts";
 
-/** An operation of an order, with the moment at which it took effect in it. */
+/** An operation in an order, with its linearization point. */
 export type Point = {
   readonly operation: PairedOperation;
-  /** Between call and return, never before the one before; nanoseconds. */
+  /** Nanoseconds, between call and return, and never before the previous point. */
   readonly at: number;
-  /** The state after it, in the model's words. */
+  /** The state after the operation, as the model prints it. */
   readonly state: string;
 };
 
-/** The order of a key with its operations, which are `operations`. */
+/** The linearization points of a key's order. `operations` are the key's operations. */
 export function pointsOf(found: KeyOrder, operations: readonly PairedOperation[]): Point[] {
   const byIndex = new Map(operations.map((operation) => [operation.index, operation]));
   let at = 0;
@@ -24,16 +24,16 @@ export function pointsOf(found: KeyOrder, operations: readonly PairedOperation[]
   });
 }
 
-/** A part of a long order, to be drawn at once. */
+/** One page of a long order. */
 export type OrderPage = {
   readonly points: readonly Point[];
-  /** Places of the first and the last, from 1; 0 of an empty order. */
+  /** The first and last positions, counted from 1. Both are 0 for an empty order. */
   readonly from: number;
   readonly to: number;
   readonly pages: number;
 };
 
-/** Page `page` of an order, from 0, counted from its beginning; a page beyond is the last one. */
+/** Returns page `page` of an order, counted from 0. A larger number gives the last page. */
 export function pageOf(order: readonly Point[], page: number, size: number): OrderPage {
   const pages = Math.max(1, Math.ceil(order.length / size));
   const start = Math.min(page, pages - 1) * size;
@@ -41,7 +41,7 @@ export function pageOf(order: readonly Point[], page: number, size: number): Ord
   return { points, from: points.length === 0 ? 0 : start + 1, to: start + points.length, pages };
 }
 
-/** How many operations were under way when no order went further, and are needed by none. */
+/** Counts the operations that were in flight where the order got stuck, and that no order needs. */
 export function underWay(found: KeyOrder, operations: readonly PairedOperation[]): number {
   const stuck = operations.find(({ index }) => index === found.stuck);
   if (stuck === undefined) return 0;

@@ -19,7 +19,7 @@ function checksWith(deadEnds: readonly (readonly number[])[]) {
   return [{ ...check, anomalies: [anomaly] }];
 }
 
-t.test("the orders that get furthest go first, each with where it dies", async (t) => {
+t.test("the longest partial orders come first, each with its point of failure", async (t) => {
   const found = partialOrders(checksWith([[second], [first, third, second]]), key, operations);
   t.same(
     found?.partial.map(({ held, dies }) => [held.map(({ index }) => index), dies.index]),
@@ -31,7 +31,7 @@ t.test("the orders that get furthest go first, each with where it dies", async (
   t.match(found, { all: 20, unlisted: 14, partial: [{ states: ["empty"], moreStates: 2 }] });
 });
 
-t.test("very many are cut, none is made up", async (t) => {
+t.test("a long list of orders is truncated, and no order is invented", async (t) => {
   const many = Array.from({ length: 12 }, () => [first, second]);
   t.equal(partialOrders(checksWith(many), key, operations)?.partial.length, 8);
   t.equal(partialOrders(checksWith([[1e9]]), key, operations), null);

@@ -1,18 +1,18 @@
 import type { PairedOperation } from "../../operations/operation.ts";
 import type { CheckerResult } from "../../result.ts";
 
-/** An order of a core as far as it goes. */
+/** The valid prefix of one order of a core. */
 export type PartialOrder = {
-  /** Those that can follow each other, in this order. */
+  /** The operations that are valid in this order. */
   readonly held: readonly PairedOperation[];
-  /** The next of the order, which has no place there. */
+  /** The next operation, which is impossible at this point. */
   readonly dies: PairedOperation;
-  /** It would be possible if a write that was asked for once took effect twice. */
+  /** The operation would be possible if a single write took effect twice. */
   readonly isTwice: boolean;
-  /** The states that are possible there, in the checker's words: at most three, and how many more. */
+  /** Up to three possible states at this point, as the checker prints them, and the number of further states. */
   readonly states: readonly string[];
   readonly moreStates: number;
-  /** How many whole orders begin so. */
+  /** The number of complete orders with this prefix. */
   readonly orders: number;
 };
 
@@ -21,7 +21,7 @@ export type PartialOrders = {
   readonly partial: readonly PartialOrder[];
   /** How many operations each whole order has. */
   readonly of: number;
-  /** Of `all` orders that real time allows, those that are not listed. */
+  /** How many of the `all` orders that real time allows are not listed. */
   readonly unlisted: number;
   readonly all: number;
 };
@@ -29,8 +29,8 @@ export type PartialOrders = {
 const listedMax = 8;
 
 /**
- * How far the orders of the operations that contradict each other get on a key, and where each dies; null where
- * the checker did not tell them. `operations`: those of the key.
+ * The valid prefixes of the orders of contradicting operations on a key, and where each fails. Null if the checker did not
+ * report them. `operations` are the key's operations.
  */
 export function partialOrders(
   checks: readonly CheckerResult[],

@@ -3,7 +3,7 @@ import type { PairedOperation } from "../../operations/operation.ts";
 import { describeCall, describeResult, formatCount, plural } from "../../wording/describe.ts";
 import type { PartialOrder, PartialOrders } from "./order-prefixes.ts";
 
-/** A line for each of the orders of a core that get furthest, and where it dies. */
+/** One line for each of a core's longest partial orders, with the point at which it fails. */
 export function PartialOrderList(props: {
   readonly found: PartialOrders;
   readonly onSelect: (index: number) => void;
@@ -31,7 +31,7 @@ export function PartialOrderList(props: {
   );
 }
 
-/** One that contradicts all there is: there is no order of it to speak of. */
+/** An operation that is impossible by itself, so there are no orders to show. */
 function Alone(props: {
   readonly one: PartialOrder;
   readonly onSelect: (index: number) => void;

@@ -14,13 +14,13 @@ const second = 1e9;
 
 const answeredRows = [...table.took.keys()].filter((row) => (table.took[row] ?? -1) >= 0);
 
-t.test("of few operations all are in the scatter", async (t) => {
+t.test("the scatter plot includes all operations of a small run", async (t) => {
   const sample = sampleLatency(table, 10_000);
   t.same([...sample.rows], answeredRows);
   t.equal(sample.answered, answeredRows.length);
 });
 
-t.test("of many, the slowest and others from everywhere", async (t) => {
+t.test("a sample of a large run has its slowest operations and an even spread", async (t) => {
   const max = 400;
   const { rows, answered } = sampleLatency(table, max);
   t.equal(answered, answeredRows.length);
@@ -45,7 +45,7 @@ t.test("each point of the scatter is one operation, on the line of its outcome",
   }
 });
 
-t.test("open operations are those that are called and not ended", async (t) => {
+t.test("open operations are those that were called and have not completed", async (t) => {
   const op = (index: number, time: number, process: number, type: "invoke" | "ok") =>
     ({ index, time: time * second, process, type, f: "get", key: "k" }) as const;
   const ops = [op(0, 1, 0, "invoke"), op(1, 2, 1, "invoke"), op(2, 3, 0, "ok")];
@@ -64,7 +64,7 @@ t.test("a node's clock is on its line, null between its samples", async (t) => {
   t.ok(during.length > 10 && during.every((ms) => ms === -30_000));
 });
 
-t.test("a cut follower falls behind the leader, and a leader behind nobody", async (t) => {
+t.test("a cut follower lags behind the leader, and the leader has no lag", async (t) => {
   const [at = [], ...lines] = lagColumns(inside, view.nodes, view.endNs);
   const lagOf = (node: string, seconds: number) =>
     lines[view.nodes.findIndex((lane) => lane.node === node)]?.[

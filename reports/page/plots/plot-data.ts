@@ -3,20 +3,17 @@ import type { Inside } from "../../nodes/recordings.ts";
 import { valueAt } from "../../nodes/recordings.ts";
 import type { OperationTable } from "../../operations/operation-table.ts";
 
-/** Columns for a plot: seconds first, then one column a line; null where a line has no value. */
+/** Plot data: a column of seconds, then one column per line. Null means that a line has no value. */
 export type PlotColumns = readonly (readonly (number | null)[])[];
 
-/** Operations picked out of many, by their rows, ascending. */
+/** A sample of operations, as ascending row numbers. */
 export type Sample = { readonly rows: Int32Array; readonly answered: number };
 
 const bins = 400;
 /** Decades of latency, from a nanosecond. */
 const decades = 14;
 
-/**
- * At most about `max` of the operations that were answered: the slowest quarter as far as it goes, the
- * others evenly by their order.
- */
+/** Samples up to about `max` completed operations. Up to a quarter are the slowest, and the rest are evenly spaced. */
 export function sampleLatency(table: OperationTable, max: number): Sample {
   const counts = new Int32Array(bins);
   let answered = 0;
@@ -44,7 +41,7 @@ function binOf(took: number): number {
   return Math.min(bins - 1, Math.floor(share * bins));
 }
 
-/** The lowest bin from which on at most `most` operations are slower. */
+/** The lowest bin such that at most `most` operations are in it or above. */
 function binAbove(counts: Int32Array, most: number): number {
   let slower = 0;
   for (let bin = bins - 1; bin >= 0; bin--) {
@@ -54,7 +51,7 @@ function binAbove(counts: Int32Array, most: number): number {
   return 0;
 }
 
-/** Milliseconds by the time of the call, a line an outcome (ok, fail, info). */
+/** Latency in milliseconds by call time, with one line per outcome (ok, fail, info). */
 export function scatterColumns(table: OperationTable, { rows }: Sample): PlotColumns {
   const at: number[] = [];
   const lines: (number | null)[][] = [[], [], []];
@@ -68,14 +65,14 @@ export function scatterColumns(table: OperationTable, { rows }: Sample): PlotCol
   return [at, ...lines];
 }
 
-/** Moments at which lines of nodes are compared: as many as a wide screen has pixels for. */
+/** The number of times at which nodes are compared, which matches the pixels of a wide screen. */
 const moments = 600;
 
 function momentsOf(endNs: number): number[] {
   return Array.from({ length: moments + 1 }, (_, at) => (at * endNs) / moments);
 }
 
-/** Milliseconds by which each node's wall clock was off, a line a node; all samples, none in between. */
+/** Each node's clock offset in milliseconds, one line per node. Uses every sample and does not interpolate. */
 export function clockColumns({ nodes }: Inside): PlotColumns {
   const at = [...new Set(nodes.flatMap(({ clockOffset }) => clockOffset.at))].sort((a, b) => a - b);
   const lines = nodes.map(({ clockOffset }) => {
@@ -86,8 +83,8 @@ export function clockColumns({ nodes }: Inside): PlotColumns {
 }
 
 /**
- * By how many entries the log of each node ended before the leader's, a line a node; null for the leader
- * itself, for a node that is down, and while nobody leads.
+ * How many entries each node's log lags behind the leader's, one line per node. Null for the leader itself, for a node that is
+ * down, and while there is no leader.
  */
 export function lagColumns(
   { nodes }: Inside,
@@ -108,7 +105,7 @@ export function lagColumns(
   return [at.map((ns) => ns / 1e9), ...lines];
 }
 
-/** Of several that believe they lead, the one of the highest term. */
+/** If several nodes claim to lead, returns the node with the highest term. */
 function leaderAt(lanes: readonly NodeLane[], ns: number): string | null {
   let leader: string | null = null;
   let highest = -1;

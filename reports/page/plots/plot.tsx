@@ -7,22 +7,19 @@ import type { Viewport } from "../timeline/model/viewport.ts";
 import { onPaletteChange, type Palette, readPalette } from "../timeline/palette.ts";
 import type { PlotColumns } from "./plot-data.ts";
 
-/** The stretch of time that all plots show, and how it is changed. */
+/** The time range that all plots show, and how to change it. */
 export type PlotWindow = {
   readonly shown: Viewport;
-  /** What the timeline shows: marked where that is a part only. */
+  /** The timeline's range, which is marked if it covers only part of the plot. */
   readonly marked: Viewport;
   readonly show: (window: Viewport) => void;
 };
 
 export type PlotProps = {
   readonly title: string;
-  /** What a reader must know of it; null until that is known. Its line is kept free. */
+  /** A note for the reader, or null until it is known. Space for its line is reserved. */
   readonly note?: string | null;
-  /**
-   * Called when the plot comes near for the first time: it may take some milliseconds. Null until there
-   * is something to draw.
-   */
+  /** Called when the plot first approaches the viewport, and may take a few milliseconds. Null until there is data. */
   readonly columns: (() => PlotColumns) | null;
   readonly lines: (palette: Palette) => readonly uPlot.Series[];
   readonly scale: "log" | "from-zero" | "free";
@@ -30,16 +27,16 @@ export type PlotProps = {
   readonly bands: readonly FaultBand[];
   readonly window: PlotWindow;
   readonly figure?: (value: number) => string;
-  /** Drawn over the plot: what uPlot has no shape for. */
+  /** Draws shapes that uPlot does not support over the plot. */
   readonly overlay?: (plot: uPlot, palette: Palette) => void;
 };
 
 /** Room for the legend below. */
 const legendHeight = 30;
-/** It is drawn when it is that close to being seen. */
+/** A plot renders when it is this close to the viewport. */
 const nearPx = "600px";
 
-/** A plot of uPlot's that is made when it comes near or is printed, in a place that is kept free for it. */
+/** A uPlot plot in reserved space. It is created when it approaches the viewport or is printed. */
 export function Plot(props: PlotProps): VNode {
   const box = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot | null>(null);
@@ -85,7 +82,7 @@ export function Plot(props: PlotProps): VNode {
   );
 }
 
-/** At once, not in a microtask as by itself: what is drawn for paper would come too late. */
+/** Draws synchronously. By default uPlot draws in a microtask, which is too late for printing. */
 function drawn(
   box: HTMLElement,
   settings: uPlot.Options,
@@ -173,7 +170,7 @@ function options(
   };
 }
 
-/** A value without one before and after it is on no line: it is drawn as a point. */
+/** A value without neighbours is not part of any line, so it is shown as a point. */
 const lonely: uPlot.Series.Points = {
   show: true,
   size: 4,
@@ -186,7 +183,7 @@ const lonely: uPlot.Series.Points = {
   },
 };
 
-/** A stretch that is drawn with the pointer is shown everywhere. */
+/** Applies a range that was selected with the pointer to all views. */
 function onSelect(plot: uPlot, window: PlotWindow): void {
   const { left, width } = plot.select;
   if (width < 4) return;
@@ -202,7 +199,7 @@ export function shortFigure(value: number): string {
   return String(Number(value.toPrecision(3)));
 }
 
-/** Two lines where what the timeline shows begins and ends. */
+/** Draws two lines at the ends of the timeline's range. */
 function drawMarked(plot: uPlot, { from, to }: Viewport, palette: Palette): void {
   const { left, top, width, height } = plot.bbox;
   const x = plot.valToPos(from / 1e9, "x", true);

@@ -18,12 +18,12 @@ import {
 } from "./plot-data.ts";
 import { drawScatter } from "./scatter.ts";
 
-/** As many as can be told apart, and drawn in some milliseconds. */
+/** About as many points as are distinguishable and can be rendered in a few milliseconds. */
 const scatterMax = 12_000;
 
 type Props = { readonly timeline: Timeline; readonly moves: Moves };
 
-/** They follow the timeline when it stands still. */
+/** The plots follow the timeline once it has been still for this long. */
 const settleMs = 150;
 
 /** Latency, rate, and what the nodes' traces say of clocks and logs, with the faults behind them. */
@@ -38,7 +38,7 @@ export function Plots({ timeline, moves }: Props): VNode {
   );
   const dragged = useRef<Viewport | null>(null);
   const window: PlotWindow = {
-    // What was drawn with the pointer is meant as it is.
+    // A range that was selected with the pointer is not widened.
     shown: viewport === dragged.current ? viewport : widened(viewport, view),
     marked: viewport,
     show: (stretch) => {
@@ -111,7 +111,7 @@ function hasNodePlots({ nodes }: PageData["view"]): boolean {
     : nodes.some(({ commits }) => commits.length > 0);
 }
 
-/** Fewer of the steps in which rates and quantiles are counted make no picture. */
+/** A plot of rates or quantiles needs at least this many steps to be meaningful. */
 const stepsMin = 24;
 
 function widened(viewport: Viewport, { series, endNs }: PageData["view"]): Viewport {
@@ -148,7 +148,7 @@ function Scatter({ data, ...common }: Common & { readonly data: PageData }): VNo
   );
 }
 
-/** Their shapes are drawn by `drawScatter`. */
+/** `drawScatter` draws the points of these series. */
 const unlined: uPlot.Series = { paths: () => null, points: { show: false } };
 
 function shareOf({ rows, answered }: Sample): string {
@@ -158,7 +158,7 @@ function shareOf({ rows, answered }: Sample): string {
     : `${drawn} of ${formatCount(answered)} that ended: the slowest, and evenly of the others`;
 }
 
-/** What the nodes' traces tell; their places are kept free until those are read. */
+/** Plots from the nodes' traces. Their space is reserved until the traces are loaded. */
 function NodePlots({ data, ...common }: Common & { readonly data: PageData }): VNode {
   const { view, inside } = data;
   const clocks = useMemo(
@@ -183,7 +183,7 @@ function NodePlots({ data, ...common }: Common & { readonly data: PageData }): V
           lines(palette).map((line) => ({ ...line, spanGaps: true, points: { show: false } }))
         }
       />
-      {/* One node lags behind nobody. */}
+      {/* A single node has no lag to plot. */}
       {view.nodes.length > 1 && (
         <Plot
           {...common}

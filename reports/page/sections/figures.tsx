@@ -2,9 +2,9 @@ import type { VNode } from "preact";
 import type { CheckerResult } from "../../result.ts";
 import { formatCount, formatTook, formatValue } from "../../wording/describe.ts";
 
-/** What a check counted: plain figures in words, what has a structure of its own behind a fold as JSON. */
+/** A check's stats. Simple values are shown as text, and structured values as collapsible JSON. */
 export function Figures({ stats }: { stats: CheckerResult["stats"] | undefined }): VNode {
-  // What led to a violation stands beside the violation.
+  // The records that led to a violation are shown with the violation instead.
   const entries = Object.entries(stats ?? {}).filter(([name]) => name !== "context");
   const plain = entries.filter(([, value]) => isPlain(value));
   const others = entries.filter(([, value]) => !isPlain(value));
@@ -26,7 +26,7 @@ function isPlain(value: unknown): boolean {
   return typeof value !== "object" || value === null;
 }
 
-/** `ok at least` for `okAtLeast`, `within` for `withinMs`: the unit stands with the value. */
+/** `ok at least` for `okAtLeast`, and `within` for `withinMs`. The unit is shown with the value. */
 function inWords(name: string): string {
   return name.replace(/Ms$/, "").replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
 }

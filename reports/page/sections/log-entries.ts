@@ -3,19 +3,19 @@ import type { FaultBand } from "../../nodes/fault-bands.ts";
 import type { Inside, InsideNode } from "../../nodes/recordings.ts";
 import { describeCall, describeResult } from "../../wording/describe.ts";
 
-/** One line of the story around the anomalies: what a node, a client or the nemesis did. */
+/** One line of the merged log around the anomalies: an action of a node, a client or the nemesis. */
 export type LogEntry = {
   /** Nanoseconds since the run began. */
   readonly at: number;
   readonly source: "trace" | "log" | "fault" | "operation";
-  /** Null for what concerns no node in particular. */
+  /** Null if the entry concerns no particular node. */
   readonly node: string | null;
-  /** Kind of a trace line, else a word for what it is. */
+  /** The kind of a trace line, or a word that describes any other entry. */
   readonly kind: string;
   readonly text: string;
-  /** `index` of an operation, to go there. */
+  /** The `index` of an operation to link to. */
   readonly operation: number | null;
-  /** Replication at work: there is much of it, and seldom does it tell anything. */
+  /** Routine replication, which is plentiful and rarely informative. */
   readonly isRoutine: boolean;
 };
 
@@ -27,7 +27,7 @@ const routineKinds: ReadonlySet<string> = new Set([
   "status",
 ]);
 
-/** Everything in the windows on one clock, in time order; at one moment in the order of `source`. */
+/** All entries in the windows, in time order on one clock. Ties are ordered by `source`. */
 export function logEntries(
   { nodes, windows }: Inside,
   bands: readonly FaultBand[],
@@ -77,11 +77,11 @@ function operationEntries(operation: FocusOperation): LogEntry[] {
   return [called, { ...common, at: operation.return, kind: "return", text }];
 }
 
-/** What a reader asked for; empty sets and texts ask for nothing in particular. */
+/** The reader's filter. Empty sets and strings do not restrict anything. */
 export type LogFilter = {
-  /** Lines of these nodes, beside those of no node; null = of all. */
+  /** Keeps the lines of these nodes and lines without a node. Null keeps all. */
   readonly nodes: ReadonlySet<string> | null;
-  /** Part of text, kind or node, whatever the case. */
+  /** A case-insensitive substring of the text, kind or node. */
   readonly text: string;
   readonly hasRoutine: boolean;
 };

@@ -9,7 +9,7 @@ import { filterEntries, type LogEntry, logEntries } from "./log-entries.ts";
 
 type Props = { readonly view: ViewModel; readonly inside: Inside | null };
 
-/** What nodes traced and logged around the anomaly, and their logs beside. */
+/** The nodes' trace and log lines around the anomaly, and their full logs. */
 export function Logs({ view, inside }: Props): VNode {
   return (
     <section id="logs" aria-labelledby="logs-title">
@@ -23,12 +23,12 @@ export function Logs({ view, inside }: Props): VNode {
   );
 }
 
-/** Rows shown at first, and more each time they are asked for. */
+/** The number of rows shown initially, and added on each request for more. */
 const rowsAtOnce = 200;
 const rowsBefore = 60;
-/** So few lines need no box that scrolls. */
+/** Up to this many lines need no scroll box. */
 const shortMax = 15;
-/** Seen above the anomaly at first. */
+/** The pixels initially visible above the anomaly. */
 const leadPx = 260;
 
 function Story({ view, inside }: Props): VNode {
@@ -43,7 +43,7 @@ function Story({ view, inside }: Props): VNode {
     () => filterEntries(entries, { nodes, text, hasRoutine }),
     [entries, nodes, text, hasRoutine],
   );
-  // Until they are read a place for many is kept.
+  // Until the lines are loaded, reserve space for many.
   const isShort = inside !== null && entries.length <= shortMax;
   const toggle = (node: string) => {
     const next = new Set(nodes ?? view.result.nodes);
@@ -102,7 +102,7 @@ function Rows({ entries, anchorNs, isShort }: RowsProps): VNode {
   const [range, setRange] = useState({ from: start, to: start + rowsAtOnce });
   useEffect(() => setRange({ from: start, to: start + rowsAtOnce }), [entries]);
   const box = useRef<HTMLElement>(null);
-  // It opens where the anomaly is, with what led to it above.
+  // Open at the anomaly, with the preceding lines above it.
   useEffect(() => {
     const row = box.current?.querySelector<HTMLElement>("tr.anchor");
     if (box.current !== null && row) box.current.scrollTop = row.offsetTop - leadPx;
@@ -152,7 +152,7 @@ function Row({ entry, isAnchor }: { entry: LogEntry; isAnchor: boolean }): VNode
   );
 }
 
-/** How well the lines stand in their order, and what is not among them. */
+/** Describes how reliable the order of the lines is, and which lines are missing. */
 function clockText({ nodes }: Inside, hasTraces: boolean): string {
   const groups = new Map<string, string[]>();
   for (const { node, log } of nodes) {
@@ -171,7 +171,7 @@ function clockText({ nodes }: Inside, hasTraces: boolean): string {
   ].join(" ");
 }
 
-/** The last part of each log, read when the page has settled; a place for each node is there before. */
+/** The tail of each log, loaded once the page has settled. Space for each node is reserved in advance. */
 function FullLogs({ view }: Pick<Props, "view">): VNode {
   const [logs, setLogs] = useState<Readonly<Record<string, string>> | null>(null);
   useEffect(() => {

@@ -6,7 +6,7 @@ import { exercisedLines } from "../../wording/exercised.ts";
 import { CopyButton } from "../shared/copy-button.tsx";
 import { Figures } from "./figures.tsx";
 
-// The parts of the page that are only read.
+// The non-interactive sections of the page.
 
 const meanings = {
   vacuous:
@@ -17,7 +17,7 @@ const meanings = {
     "and not a clean bill either.",
 };
 
-/** Why a run says nothing about the subject: the first thing to know of such a page. */
+/** Explains why a run proves nothing about the subject, which is the first thing that its reader must know. */
 export function NothingClaimed({ result }: { result: RunResult }): VNode | null {
   if (result.verdict !== "vacuous" && result.verdict !== "unknown") return null;
   const undecided = result.checks
@@ -38,7 +38,7 @@ export function NothingClaimed({ result }: { result: RunResult }): VNode | null 
   );
 }
 
-/** A verdict is worth only as much as the system was put through. */
+/** Shows how hard the system was exercised, which limits what the verdict is worth. */
 export function Exercised({ result }: { result: RunResult }): VNode | null {
   const lines = exercisedLines(result);
   if (lines.length === 0) return null;
@@ -96,12 +96,12 @@ export function Faults({ view }: { view: ViewModel }): VNode {
   );
 }
 
-/** Whether a trouble is that this fault outlasted its heal: that stands beside the fault. */
+/** Whether `trouble` says that this fault outlasted its heal. That is shown next to the fault. */
 function isNotGone(trouble: string, id: string): boolean {
   return trouble.startsWith(`${id} was not gone after heal`);
 }
 
-/** They did nothing: one line for all of them. */
+/** Skipped faults had no effect, so they share one line. */
 function SkippedFaults({ faults }: { faults: readonly FaultResult[] }) {
   return (
     <details class="skipped-faults">
@@ -124,7 +124,7 @@ function SkippedFaults({ faults }: { faults: readonly FaultResult[] }) {
 type FaultRowProps = {
   readonly fault: FaultResult;
   readonly met: number | undefined;
-  /** The probes after its heal saw nothing of it. */
+  /** The probes after the heal saw no remaining effect. */
   readonly isGone: boolean;
 };
 

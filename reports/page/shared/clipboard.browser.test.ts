@@ -7,7 +7,7 @@ import { serveStore } from "../../server/server.ts";
 import { launchBrowser, skip, type TestBrowser } from "../../testing/browser.ts";
 import { syntheticRun } from "../../testing/synthetic-run.ts";
 
-// Copying from a page that a server gives: it is sandboxed, and has no origin.
+// Tests copying from a served page, which is sandboxed and has no origin.
 
 let browser: TestBrowser;
 const store = t.testdir({ run: {} });
@@ -18,7 +18,7 @@ t.before(async () => {
 });
 t.teardown(() => browser?.close());
 
-/** What is pasted into the page that comes after. */
+/** Returns the clipboard's content by pasting it into the next page. */
 async function pasted(page: Page): Promise<string> {
   await page.goto("about:blank");
   await page.setContent("<textarea></textarea>");
@@ -34,7 +34,7 @@ for (const [name, clipboard] of [
   ["refused the clipboard", refusing],
   ["without a clipboard, as over plain HTTP", "undefined"],
 ] as const) {
-  t.test(`a served report ${name}: Copy copies`, { skip }, async (t) => {
+  t.test(`a served report ${name}: the Copy button works`, { skip }, async (t) => {
     const { result } = files;
     const repeat = `${result.repeat} # ${name}`;
     const html = await renderReport({ ...files, result: { ...result, repeat } });

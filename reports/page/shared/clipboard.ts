@@ -1,8 +1,8 @@
 /**
- * Puts a text on the clipboard; says whether it did. To be called from a click.
+ * Copies text to the clipboard and returns whether it succeeded. Call it from a click handler.
  *
- * A page that a server sandboxes, or that came over plain HTTP from another machine, may have no
- * `navigator.clipboard` or no right to it: there the older way works, which asks for nothing but the click.
+ * A sandboxed page, or a page served over plain HTTP from another machine, may lack `navigator.clipboard` or the permission to
+ * use it. The legacy method works there, because it needs only the click.
  */
 export async function copyText(text: string): Promise<boolean> {
   try {
@@ -18,7 +18,7 @@ function copySelection(text: string): boolean {
   const area = document.createElement("textarea");
   area.value = text;
   area.setAttribute("aria-hidden", "true");
-  // In view, so that nothing scrolls there, and not seen.
+  // Keep the element invisible but in the viewport, so that the page does not scroll to it.
   area.style.cssText = "position: fixed; top: 0; left: 0; opacity: 0";
   document.body.append(area);
   area.select();

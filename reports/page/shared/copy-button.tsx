@@ -2,7 +2,7 @@ import type { ComponentChildren, VNode } from "preact";
 import { useState } from "preact/hooks";
 import { copyText } from "./clipboard.ts";
 
-/** Puts a text on the clipboard and says so. Where the page has no right to, it says that. */
+/** Copies text to the clipboard and shows a confirmation, or a notice if the page lacks permission. */
 export function CopyButton(props: {
   readonly text: () => string;
   readonly disabled?: boolean;

@@ -1,4 +1,4 @@
-/** Text that was deflated and written in base64. Rejects where it is damaged. */
+/** Decodes base64 and inflates the text. Rejects if the data is damaged. */
 export function inflate(base64: string): Promise<string> {
   const binary = atob(base64);
   const bytes = new Uint8Array(binary.length);

@@ -1,10 +1,10 @@
 import { useEffect, useLayoutEffect, useState } from "preact/hooks";
 
-/** A value outside of any component: what changes 60 times a second must not render any. */
+/** A value outside any component, for state that changes 60 times a second and must not trigger rendering. */
 export type Observable<T> = {
   readonly get: () => T;
   readonly set: (value: T) => void;
-  /** Calls back after each change; returns what ends that. */
+  /** Calls the listener after each change. Returns a function that unsubscribes. */
   readonly subscribe: (listener: (value: T, before: T) => void) => () => void;
 };
 
@@ -26,7 +26,7 @@ export function observable<T>(initial: T): Observable<T> {
   };
 }
 
-/** A part of a value; the component renders again when this part is another one. */
+/** Selects part of a value. The component re-renders when that part changes. */
 export function useObserved<T, Part>(from: Observable<T>, pick: (value: T) => Part): Part {
   const [part, setPart] = useState(() => pick(from.get()));
   useLayoutEffect(() => {
@@ -37,7 +37,7 @@ export function useObserved<T, Part>(from: Observable<T>, pick: (value: T) => Pa
   return part;
 }
 
-/** The value once it has stood still for `ms`: for what is too slow to follow every frame. */
+/** The value once it has been unchanged for `ms`, for work that is too slow to do in every frame. */
 export function useSettled<T>(from: Observable<T>, ms: number): T {
   const [value, setValue] = useState(from.get);
   useEffect(() => {

@@ -7,25 +7,22 @@ import { part } from "./parts.ts";
 
 export type PageData = {
   readonly view: ViewModel;
-  /**
-   * Empty until the operations were read, then complete. What stands below must not move when they
-   * come: heights depend on `view` alone.
-   */
+  /** Empty until the operations are loaded. Heights depend only on `view`, so that loading them shifts nothing. */
   readonly table: OperationTable;
-  /** What went on inside the nodes; null until it was read, or where it cannot be. */
+  /** The nodes' internal activity. Null until it is loaded, or if it cannot be loaded. */
   readonly inside: Inside | null;
-  /** Of those keys whose order was kept; null until they were read, and where no check looked for any. */
+  /** The stored orders of keys. Null until they are loaded, or if no check searched for an order. */
   readonly orders: readonly KeyOrder[] | null;
   readonly isRead: boolean;
 };
 
-/** The small part of the page's data, there at once; no operations yet. */
+/** Reads the small, immediately available part of the page's data, without operations. */
 export function readView(): PageData {
   const view = JSON.parse(document.querySelector("#data")?.textContent ?? "") as ViewModel;
   return { view, table: emptyTable(), inside: null, orders: null, isRead: false };
 }
 
-/** All of it. Rejects where the data is damaged or the browser too old. */
+/** Reads the complete data. Rejects if it is damaged or the browser is too old. */
 export async function readOperations({ view }: PageData): Promise<PageData> {
   const [operations, inside, orders] = await Promise.all([
     part("operations"),

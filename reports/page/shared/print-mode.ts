@@ -1,22 +1,22 @@
 import { type Observable, observable } from "./observable.ts";
 
 /**
- * CSS pixels at which drawings are made for paper. The style sheet fits them to the width of the sheet,
- * which an upright A4 does to three quarters: finer than a screen, and still read with ease.
+ * The width of drawings for print, in CSS pixels. The style sheet scales them to the sheet, which is three quarters of this
+ * width for portrait A4. That is finer than a screen and still easy to read.
  */
 export const paperWidth = 960;
 
 /**
- * Whether the page is on its way to paper. Nothing waits for a frame there: what is drawn on a canvas has
- * to be drawn before a change of this has been told.
+ * Whether the page is being printed. Printing does not wait for a frame, so listeners must redraw their canvases
+ * synchronously.
  */
 export const isOnPaper: Observable<boolean> = observable(false);
 
-/** Listens to the events of a browser that prints, and to a medium that is only looked at. */
+/** Listens for the browser's print events and for an emulated print medium. */
 export function followPrinting(): void {
   const medium = matchMedia("print");
   const put = (is: boolean) => {
-    // Of the style sheet this takes the light colours, which hold on the screen until the sheet is laid out.
+    // This class selects the light colours, which also apply on screen until the print layout is done.
     document.documentElement.classList.toggle("paper", is);
     isOnPaper.set(is);
   };

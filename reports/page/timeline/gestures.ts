@@ -23,8 +23,8 @@ type Held = {
 };
 
 /**
- * Moves by dragging, marks a stretch by dragging with Shift, zooms by two fingers and by the wheel,
- * and tells these from hovering and clicking. Returns what ends it.
+ * Handles drag to pan, Shift-drag to select a range, and pinch or wheel to zoom, and distinguishes them from hovering and
+ * clicking. Returns a cleanup function.
  */
 export function followGestures(surface: Surface): () => void {
   const { canvas } = surface;
@@ -68,7 +68,7 @@ export function followGestures(surface: Surface): () => void {
   canvas.addEventListener("pointerleave", () => surface.onHover(null), listen);
   canvas.addEventListener("dblclick", (event) => zoomAt(surface, 0.4, event.offsetX), listen);
   const wheel = (event: WheelEvent) => turn(surface, event);
-  // Not passive: the page must not scroll as well.
+  // The listener is not passive, so that it can stop the page from scrolling.
   canvas.addEventListener("wheel", wheel, { signal: stop.signal, passive: false });
   return () => stop.abort();
 }
@@ -90,7 +90,7 @@ function drag(surface: Surface, { kind, x, start }: Held, nowX: number): void {
   if (from < to) surface.moves.mark({ from: Math.round(from), to: Math.round(to) });
 }
 
-/** Keeps under two fingers what is under them. */
+/** Zooms so that the content under both fingers stays under them. */
 function pinch(surface: Surface, fingers: Map<number, number>, event: PointerEvent): void {
   const [first = 0, second = 0] = [...fingers.values()];
   fingers.set(event.pointerId, event.offsetX);
@@ -106,8 +106,8 @@ function pinch(surface: Surface, fingers: Map<number, number>, event: PointerEve
 }
 
 /**
- * Zooms while the canvas has the focus or Ctrl is held (which is also how browsers tell of a pinch on a
- * touchpad), moves when it turns sideways; else the page scrolls.
+ * The wheel zooms while the canvas has focus or Ctrl is held, which is also how browsers report a touchpad pinch. A sideways
+ * wheel pans. Otherwise the page scrolls.
  */
 function turn(surface: Surface, event: WheelEvent): void {
   const isZoom = event.ctrlKey || event.metaKey || document.activeElement === surface.canvas;
@@ -116,7 +116,7 @@ function turn(surface: Surface, event: WheelEvent): void {
   event.preventDefault();
   const { deltaX, deltaY } = event;
   if (isSideways) surface.moves.move((deltaX || deltaY) / (widthOf(surface) - gutter));
-  // A pinch on a touchpad turns by a few pixels where a wheel turns by a hundred.
+  // A touchpad pinch reports a few pixels where a wheel reports a hundred.
   else zoomAt(surface, wheelStep ** (event.ctrlKey ? 4 * deltaY : deltaY), event.offsetX);
 }
 

@@ -15,7 +15,7 @@ const names = [
   "candidate",
 ] as const;
 
-/** The colours of the style sheet, for what is drawn on a canvas. */
+/** The style sheet's colours, for drawing on a canvas. */
 export type Palette = Readonly<Record<(typeof names)[number], string>> & {
   readonly fault: (kind: string) => string;
 };
@@ -27,7 +27,7 @@ const faultHues = new Map([
   ["clock", 4],
 ]);
 
-/** Reads the colours in force: they depend on the colour scheme. */
+/** Reads the current colours, which depend on the colour scheme. */
 export function readPalette(): Palette {
   const styles = getComputedStyle(document.documentElement);
   const read = (name: string) => styles.getPropertyValue(`--${name}`).trim();
@@ -38,7 +38,7 @@ export function readPalette(): Palette {
   };
 }
 
-/** Calls back when the colours may have changed, for paper too; returns what undoes it. */
+/** Calls the listener when the colours may have changed, including for print. Returns a function that unsubscribes. */
 export function onPaletteChange(listener: () => void): () => void {
   const scheme = matchMedia("(prefers-color-scheme: dark)");
   scheme.addEventListener("change", listener);
@@ -66,7 +66,7 @@ export function inksOf(palette: Palette): Inks {
     context.fillStyle = colour;
     context.fillRect(0, 0, 1, 1);
     const { data } = context.getImageData(0, 0, 1, 1);
-    // Whatever order of bytes this machine has: written as bytes, read as one number.
+    // Write bytes and read them as one number, which works for either endianness.
     data[3] = Math.round(255 * alpha);
     return new Uint32Array(data.buffer)[0] ?? 0;
   };

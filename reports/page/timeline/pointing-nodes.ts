@@ -2,7 +2,7 @@ import { type NodeLane, roleName } from "../../nodes/node-lanes.ts";
 import { type Inside, insideLines } from "../../nodes/recordings.ts";
 import { formatMoment } from "../../wording/describe.ts";
 
-/** What a node was at a moment, a line each. */
+/** Tooltip lines for a node's state at a time. */
 export function nodeLines(lane: NodeLane, inside: Inside | null, at: number): string[] {
   const role = lane.roles.findLast(({ from, to }) => from <= at && at <= to);
   const states = lane.states.filter(({ from, to }) => from <= at && at <= to);

@@ -12,7 +12,7 @@ export type Pointed = {
   readonly x: number;
   readonly y: number;
   readonly lines: readonly string[];
-  /** Of the table; -1 when it is no operation. */
+  /** The table row, or -1 if the target is not an operation. */
   readonly row: number;
 };
 
@@ -22,7 +22,7 @@ export type Where = Pick<
   Scene,
   "view" | "table" | "inside" | "leaders" | "layout" | "viewport" | "width" | "mask" | "isHidden"
 > & {
-  /** Rows of the anomaly: met first where several are in reach. */
+  /** The anomaly's rows, which take priority if several rows are in reach. */
   readonly markedRows: ReadonlySet<number>;
 };
 
@@ -89,7 +89,7 @@ function nearest(lane: number, x: number, where: Where): number {
 
 const valueCharactersMax = 300;
 
-/** The whole operation, a line each. */
+/** Tooltip lines for an operation. */
 function operationLines(operation: LaidOperation): string[] {
   const { index, process, node, call, return: returned, outcome, error } = operation;
   const took = returned === null ? "never answered" : `took ${formatTook(returned - call)}`;

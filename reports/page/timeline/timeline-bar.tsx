@@ -38,7 +38,7 @@ export function TimelineBar({ timeline, moves }: { timeline: Timeline; moves: Mo
   );
 }
 
-/** Words and signs on the lanes of nodes that do not explain themselves. */
+/** Legend entries for the labels and symbols on node lanes that are not self-explanatory. */
 const stateWords = [
   ["partly-cut", "dotted upper edge: cut off from fewer than half"],
   ["retired", "retired: its data is not to be trusted, down for good"],

@@ -78,7 +78,7 @@ function follow(
     endNs: data.view.endNs,
     viewport: () => state.get().viewport,
     onHover: (point) => {
-      // Pointers move more often than frames are drawn.
+      // Pointer events fire more often than frames.
       cancelAnimationFrame(frame);
       frame = requestAnimationFrame(() => {
         const found = point === null ? null : pick(point);
@@ -113,7 +113,7 @@ function whereOf(timeline: Timeline, width: number) {
   };
 }
 
-/** The viewport as attributes, for programs that look at the page. */
+/** Exposes the viewport as attributes, for programs that inspect the page. */
 function tellViewport({ state }: Timeline, canvas: HTMLCanvasElement): () => void {
   const tell = () => {
     const { from, to } = state.get().viewport;

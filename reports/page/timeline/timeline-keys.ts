@@ -3,7 +3,7 @@ import type { Moves } from "./model/timeline-moves.ts";
 const keyPan = 0.15;
 export const keyZoom = 0.6;
 
-/** What the keys do while the timeline has the focus, as it is told to readers. */
+/** The help text for the keys that work while the timeline has focus. */
 export const keyHelp: readonly (readonly [keys: string, does: string])[] = [
   ["← →", "move"],
   ["↑ ↓ or + −", "zoom"],
@@ -17,7 +17,7 @@ export const keyHelp: readonly (readonly [keys: string, does: string])[] = [
   ["/", "search"],
 ];
 
-/** Does what a key stands for; leaves all other keys to the browser. */
+/** Performs a key's action, and leaves all other keys to the browser. */
 export function onKey(
   event: KeyboardEvent,
   moves: Moves,

@@ -18,7 +18,7 @@ const meanings: Readonly<Record<string, string>> = {
   realtime: "real time",
 };
 
-/** Transactions that each have to come before the next: a ring of arrows, and the reason of each. */
+/** Transactions that must each precede the next, shown as a ring of arrows with the reason for each. */
 export function Cycle({ cycle, onSelect }: Props): VNode {
   const link = (index: number) => (
     <button type="button" title="Show on the timeline" onClick={() => onSelect(index)}>

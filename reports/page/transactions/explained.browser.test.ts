@@ -34,7 +34,7 @@ const story = storyOf("Over its sites", [
 ]);
 
 t.test(
-  "a cycle is drawn with its reasons, a story with who waits and who is wrong",
+  "a cycle shows its reasons, and a story shows who waits and who is wrong",
   { skip },
   async (t) => {
     const browser = await launchBrowser();

@@ -12,7 +12,7 @@ import {
 } from "../../../campaign/builds/comparison-in-words.ts";
 import { plural } from "../../../wording/describe.ts";
 
-/** Images of a system, or a subject with and without a planted bug, side by side; nothing where there is one only. */
+/** Compares a system's images, or a subject with and without a planted bug. Renders nothing for a single build. */
 export function BuildsSection(props: {
   readonly comparisons: readonly BuildComparison[];
 }): VNode | null {

@@ -47,14 +47,14 @@ export function CampaignApp({ data }: { data: CampaignData }): VNode {
   };
   const minutes = formatMinutes(durationMs);
   useLayoutEffect(() => {
-    // It stands in the markup, for the first paint, and changes in the same frame as the runs below it.
+    // The header is in the static markup for the first paint, and updates in the same frame as the runs below it.
     const isAsWritten = runs === data.result.runs && durationMs === data.result.durationMs;
     const head = document.querySelector("#head");
     if (isAsWritten || head === null) return;
     const result = { ...data.result, runs, durationMs };
     head.innerHTML = campaignHeader(result, data.earlier);
     document.title = `${campaignVerdict(result)}: campaign ${result.name}`;
-    // No more often than it reads differently: a link that is replaced while it is clicked does nothing.
+    // Update only when the text changes, because a link that is replaced during a click does nothing.
   }, [runs, minutes]);
   const [left, right] = comparedRuns(state).map((at) => runs[at]);
   return (
@@ -88,7 +88,7 @@ export function CampaignApp({ data }: { data: CampaignData }): VNode {
   );
 }
 
-/** How long the campaign has taken by now, milliseconds: what goes on says more than what was written last. */
+/** The campaign's elapsed milliseconds. The live status takes precedence over the last written duration. */
 function useDuration(writtenMs: number, now: Now | null): number {
   const longest = useRef(writtenMs);
   if (now !== null) {

@@ -8,7 +8,7 @@ import { Counts } from "../marks.tsx";
 
 const rowsMax = 12;
 
-/** Cells whose runs differ in their verdicts, over seeds and nights. */
+/** Cells whose verdicts differ across seeds and campaigns. */
 export function FlakySection(props: {
   readonly cells: Iterable<OverNights>;
   readonly onChoose: (key: string) => void;

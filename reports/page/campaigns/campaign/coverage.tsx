@@ -5,7 +5,7 @@ import { formatCount } from "../../../wording/describe.ts";
 
 const phaseTitles = { steady: "steady", election: "election", overlap: "other fault" } as const;
 
-/** Which fault hit whom, and when; what never happened stands out. */
+/** Which faults hit which roles in which phases. Combinations that never occurred are highlighted. */
 export function CoverageSection({ grid }: { grid: CoverageGrid }): VNode | null {
   if (grid.rows.length === 0) return null;
   return (
@@ -75,7 +75,7 @@ export function CoverageSection({ grid }: { grid: CoverageGrid }): VNode | null 
 function Covered({ fault, cell }: { fault: string; cell: CoverageCell }): VNode {
   const where = `${fault}, ${cell.role}, ${phaseTitles[cell.phase]}`;
   if (cell.count > 0) {
-    // Four steps, so that tens and thousands can be told apart at a glance.
+    // Four levels make tens and thousands distinguishable at a glance.
     const level = Math.min(4, 1 + Math.floor(Math.log10(cell.count)));
     return (
       <td class={`number covered level-${level}`} title={`${where}: ${cell.count}`}>

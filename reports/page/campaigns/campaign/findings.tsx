@@ -6,7 +6,7 @@ import { formatCount, plural } from "../../../wording/describe.ts";
 import { StateTag, titleOfFinding } from "../finding-marks.tsx";
 import { fileHref, formatDay } from "../format.ts";
 
-/** What runs are called by, over all nights that the page knows. */
+/** The main findings of runs, across all campaigns that the page knows. */
 export function FindingsSection(props: {
   readonly findings: readonly NotedFinding[];
   readonly nights: number;
@@ -105,7 +105,7 @@ function FindingCell(props: {
   );
 }
 
-/** Shapes of a contradiction, and names of what else its runs show; what came first tonight is said. */
+/** A finding's anomaly classes and its runs' other findings. Those first seen in this campaign are marked. */
 function looksOf({ classes: shown, beside, first, last }: NotedFinding): string[] {
   const shapes = Object.entries(shown) as [AnomalyClass, string][];
   const isNewShape = (since: string) => since === last.startedAt && since !== first.startedAt;
@@ -113,7 +113,7 @@ function looksOf({ classes: shown, beside, first, last }: NotedFinding): string[
     ...(shapes.length < 2 ? [] : shapes).map(
       ([one, since]) => `${classes[one].title.toLowerCase()}${isNewShape(since) ? " (new)" : ""}`,
     ),
-    // Of `raft-kv, contradiction between clients, old answers` the end says enough here.
+    // The last part of a finding's name is enough here.
     ...Object.keys(beside).map((other) => other.slice(other.lastIndexOf(", ") + 2)),
   ];
 }
@@ -134,7 +134,7 @@ function Rate({ finding }: { finding: NotedFinding }): VNode {
 
 function Seen({ seen }: { seen: SeenAt }): VNode {
   const { base, startedAt, run } = seen;
-  // Of a campaign that compares images, the night's version is that of one of them.
+  // In a campaign that compares images, the campaign's version identifies only one of them.
   const version = run.cell.image ?? seen.version;
   const text = `${run.cell.workload}, seed ${run.seed}`;
   return (

@@ -4,7 +4,7 @@ import { classes } from "../../../explanation/anomaly-classes.ts";
 import { plural } from "../../../wording/describe.ts";
 import { Counts, countsInWords, present, ShareBar } from "../marks.tsx";
 
-/** Workloads and subjects by schedules; a cell chooses the runs that are listed below. */
+/** Workloads and subjects by schedules. Selecting a cell filters the runs listed below. */
 export function GridSection(props: {
   readonly grid: Grid;
   readonly chosen: string | null;

@@ -12,7 +12,7 @@ const barsMax = 20;
 
 type Row = { readonly campaign: ListedCampaign; readonly night: TrendNight | undefined };
 
-/** Every campaign of a store, each with what it shows that the nights before it did not. */
+/** Every campaign of a store, each with what changed since the earlier campaigns. */
 export function CampaignList(props: {
   readonly campaigns: readonly ListedCampaign[];
   readonly nights: ReadonlyMap<string, TrendNight>;
@@ -99,7 +99,7 @@ const columns: readonly Column<Row>[] = [
   },
 ];
 
-/** By name; what is new or came back goes first, what is gone stands apart. */
+/** Lists findings by name. New findings and regressions come first, and gone findings are listed separately. */
 function Findings({ campaign, night }: Row): VNode {
   const fresh = freshOf(night);
   const others = (night?.findings ?? []).filter((finding) => !fresh.includes(finding));
@@ -125,17 +125,17 @@ function Findings({ campaign, night }: Row): VNode {
   );
 }
 
-/** What no night before had, or what had been gone. */
+/** New findings and regressions. */
 function freshOf(night: TrendNight | undefined): Finding[] {
   return (night?.findings ?? []).filter(({ state }) => state === "new" || state === "back");
 }
 
-/** Without it a night that could find nothing would look green. */
+/** Without this marker, a campaign that could not detect anything would look green. */
 function MissedCanary(): VNode {
   return <span class="tag">missed a canary</span>;
 }
 
-/** Only where it is worth a look. */
+/** Shown only if the change is notable. */
 function DurationChange({ night }: { night: TrendNight | undefined }): VNode | null {
   const ratio = night?.durationRatio ?? 1;
   if (ratio > 0.8 && ratio < 1.25) return null;
@@ -149,7 +149,7 @@ function DurationChange({ night }: { night: TrendNight | undefined }): VNode | n
   );
 }
 
-/** Campaigns that came again: a bar a night, each a way to its page. */
+/** Recurring campaigns, with one bar per campaign that links to its page. */
 export function TrendList(props: {
   readonly trends: readonly Trend[];
   readonly chosen: string | undefined;

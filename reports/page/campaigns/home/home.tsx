@@ -18,12 +18,12 @@ import { Overdue } from "./overdue.tsx";
 
 const unreadableMax = 5;
 
-/** What a store holds: campaigns, single runs, and what goes on right now. */
+/** The contents of a store: campaigns, single runs, and work in progress. */
 export function HomeApp({ data }: { data: HomeData }): VNode {
   const [listing, setListing] = useState(data.listing);
   const connection = useNews("/listing.json", setListing);
   const [state, change] = useHashState();
-  // Of all, whatever is filtered: what is new in a night depends on the nights before it.
+  // Ignore the filter, because what is new in a campaign depends on the earlier campaigns.
   const trends = useMemo(() => trendsOf(listing.campaigns), [listing]);
   const isFound = (campaign: ListedCampaign) => matchesCampaign(campaign, state);
   const campaigns = listing.campaigns.filter(isFound);

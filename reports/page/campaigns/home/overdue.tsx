@@ -3,7 +3,7 @@ import { nightsOverdue } from "../../../campaign/missing-nights.ts";
 import { missingInWords } from "../../../campaign/night-news.ts";
 import type { Trend } from "../../../campaign/trend-over-nights.ts";
 
-/** Campaigns that should have come again by now: no page of theirs could say so. */
+/** Lists overdue campaigns, which have no page that could report this. */
 export function Overdue({ trends }: { trends: readonly Trend[] }): VNode {
   const overdue = trends.flatMap(({ name, folder, nights }) => {
     const starts = nights.map(({ campaign }) => campaign.startedAt);

@@ -22,7 +22,7 @@ export function drawAxis(context: CanvasRenderingContext2D, scene: Scene): void 
     const text = `${(tick * step).toFixed(decimals)} s`;
     const half = context.measureText(text).width / 2;
     const middle = Math.max(gutter + half, Math.min(width - half, x));
-    // Long numbers at the edge are pushed inwards: rather none than two in one.
+    // Long labels at the edge are pushed inwards. Skip a label instead of overlapping two.
     if (middle - half < free) continue;
     free = middle + half + labelGap;
     context.fillText(text, middle, axisHeight / 2 - 1);
@@ -54,7 +54,7 @@ export function drawGutter(context: CanvasRenderingContext2D, scene: Scene): voi
 /** Height of a name. */
 const namePx = 12;
 
-/** The lanes of the anomaly first, by their letters; of the others as many as have room. */
+/** Labels the anomaly's lanes first, with their letters, and then as many other lanes as fit. */
 function drawLaneNames(
   context: CanvasRenderingContext2D,
   { layout, table, view, viewport, lettered, palette }: Scene,
@@ -66,7 +66,7 @@ function drawLaneNames(
   context.font = `bold ${plain}`;
   context.fillStyle = palette.culprit;
   for (const [lane, { letters, process }] of [...lanesOf(lettered, table)].sort(byLane)) {
-    // Of two that are close the lower one makes room.
+    // If two labels are close, the lower label moves down.
     const y = Math.max(middleOf(lane), (taken.at(-1) ?? 0) + namePx);
     taken.push(y);
     const text = [`${letters} client ${process}`, `${letters} c. ${process}`, letters].find(

@@ -16,7 +16,7 @@ import { type Inks, type LaneBox, type Pixels, paintBar, paintCounts } from "./l
 export type OperationPainter = (context: CanvasRenderingContext2D, scene: Scene) => void;
 
 const labelsMax = 20_000;
-/** A bar narrower than this says nothing in words. */
+/** A narrower bar gets no label. */
 const labelWidthMin = 40;
 
 /** Keeps the buffers and labels from one frame to the next. */
@@ -32,7 +32,7 @@ export function operationPainter(): OperationPainter {
     const laneHeight = Math.max(3, Math.round(layout.laneHeight * ratio));
     const columnNs = (viewport.to - viewport.from) / columns;
     const first = Math.floor(viewport.from / columnNs);
-    // One more: the first may be seen in part only.
+    // Add one column, because the first may be only partly visible.
     const strip: Strip = { first, columns: columns + 1, columnNs };
     const height = Math.max(1, laneHeight * table.laneCount);
     if (sheet.width !== strip.columns || sheet.height !== height) {
@@ -65,7 +65,7 @@ export function operationPainter(): OperationPainter {
   };
 }
 
-/** Faint pixels of what is hidden are none at all. */
+/** Hidden operations are transparent instead of faint. */
 function visibleInks(inks: Inks, isHidden: boolean): Inks {
   return isHidden ? { ...inks, faint: [0, 0, 0], other: 0 } : inks;
 }
@@ -91,7 +91,7 @@ function paintBars(
     const end = Math.min(view.endNs, table.endOf(row));
     const bar = {
       from: Math.round(call / columnNs - first),
-      // A column is left free, so that two that follow each other are two.
+      // Leave one column free, so that consecutive operations look separate.
       to: Math.round(end / columnNs - first) - 1,
       outcome: table.outcome[row] as number,
       isFaint: mask !== null && mask[row] === 0,

@@ -4,12 +4,12 @@ import { gutter, type Row, toTime, toX } from "../model/layout.ts";
 import { fit } from "./draw-marks.ts";
 import type { MessageScene } from "./draw-messages.ts";
 
-/** Numbers take the place of the line where so many pixels lie between two of them. */
+/** Numbers replace the line if they are at least this many pixels apart. */
 const numberPx = 46;
 
 /**
- * How far each node had committed, on one scale for all of them, as a line in the lower half of its row;
- * as numbers where few changes are in view.
+ * Draws each node's commit index on a shared scale, as a line in the lower half of its row. If few changes are in view, it
+ * draws numbers instead.
  */
 export function drawCommits(context: CanvasRenderingContext2D, scene: MessageScene): void {
   const { inside, layout, view } = scene;
@@ -43,7 +43,7 @@ function rangeOf({ nodes }: Inside, scene: MessageScene): Range {
   let max = Number.NEGATIVE_INFINITY;
   for (const { commitIndex } of nodes) {
     const { first, last } = inView(commitIndex, scene);
-    // A restarted node begins at zero for a moment, and nowhere else does it go back.
+    // The commit index decreases only briefly, when a restarted node begins at zero.
     if (last < first) continue;
     min = Math.min(min, commitIndex.value[first] ?? min);
     max = Math.max(max, commitIndex.value[last] ?? max);
@@ -51,7 +51,7 @@ function rangeOf({ nodes }: Inside, scene: MessageScene): Range {
   return { min, max };
 }
 
-/** Rectangles on whole pixels, one a height: a path of a thousand steps takes long to stroke. */
+/** Draws one pixel-aligned rectangle per level, because a path of a thousand steps is slow to stroke. */
 function drawLine(
   context: CanvasRenderingContext2D,
   { viewport, width, palette }: MessageScene,
@@ -69,7 +69,7 @@ function drawLine(
   let y: number | null = null;
   for (let position = first; position <= last; position++) {
     const x = Math.max(gutter, Math.floor(toX(steps.at[position] as number, viewport, width)));
-    // Of the steps within one pixel the last one: a long run has a hundred thousand of them.
+    // Use only the last step within each pixel, because a long run has a hundred thousand steps.
     position = lastUntil(steps.at, toTime(x + 1, viewport, width), { from: position, last });
     const next = yOf(steps.value[position] as number);
     if (next === y) continue;
@@ -84,7 +84,7 @@ function drawLine(
   if (y !== null) context.fillRect(start, y - 1, Math.max(1, end - start), 2);
 }
 
-/** Last position from `from` on whose time is at most `ns`; `from` if there is none. Near ones are found first. */
+/** The last position at or after `from` whose time is at most `ns`, or `from` if there is none. It searches nearby first. */
 function lastUntil(
   at: readonly number[],
   ns: number,
@@ -106,7 +106,7 @@ function drawNumbers(
   { steps, first, last }: Part,
 ): void {
   const places = Array.from({ length: last - first + 1 }, (_, place) => first + place)
-    // What holds from before the picture began would lie over the role.
+    // A value from before the viewport would cover the role label.
     .filter((place) => (steps.at[place] as number) >= viewport.from)
     .map((place) => ({ x: toX(steps.at[place] as number, viewport, width), place }));
   context.fillStyle = palette.ok;

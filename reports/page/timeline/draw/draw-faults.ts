@@ -18,13 +18,13 @@ export function drawFaults(context: CanvasRenderingContext2D, scene: Scene): voi
       context.globalAlpha = 0.85;
       context.fillRect(x, row.top + 2, end - x, row.height - 4);
       context.globalAlpha = 1;
-      // A fault that no probe saw is hollow: it proves nothing.
+      // A fault that no probe confirmed is hollow, because it proves nothing.
       if (band.effective === false) {
         context.fillStyle = palette.panel;
         context.fillRect(x + 1.5, row.top + 3.5, end - x - 3, row.height - 7);
       }
       const ink = band.effective === false ? palette.ink : palette.panel;
-      // Bars of one kind may overlap: a word ends where the next one begins.
+      // Bars of one kind may overlap, so a label ends where the next bar begins.
       const next = row.bands[position + 1];
       const until = next === undefined ? end : Math.min(end, toX(next.from, viewport, width));
       words.put(labelsOf(band), { x, end: until, y: row.top + row.height / 2, ink });
@@ -32,7 +32,7 @@ export function drawFaults(context: CanvasRenderingContext2D, scene: Scene): voi
   }
 }
 
-/** From all that is known to the least that helps; the kind stands beside the row. */
+/** Candidate labels, from the most to the least detailed. The kind is shown next to the row. */
 function labelsOf({ label, kind, targets }: FaultBand): string[] {
   const withoutKind = label.startsWith(`${kind} `) ? label.slice(kind.length + 1) : label;
   const nodes = targets.join(" ");

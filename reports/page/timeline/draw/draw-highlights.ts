@@ -4,7 +4,7 @@ import type { Highlights, Scene } from "../model/scene.ts";
 import type { Box } from "./draw-marks.ts";
 import { measure } from "./draw-marks.ts";
 
-/** The anomaly, the selection, the marked stretch and the pointer: over the picture. */
+/** Draws the anomaly, the selection, the selected range and the pointer over the timeline. */
 export function drawHighlights(
   context: CanvasRenderingContext2D,
   scene: Scene,
@@ -19,7 +19,7 @@ export function drawHighlights(
   if (stretch !== null) drawStretch(context, scene, stretch);
   if (pointer !== null) drawPointer(context, scene, pointer.x);
   if (highlights.moment !== null) drawMoment(context, scene, highlights.moment);
-  // The culprit last: nothing covers it.
+  // Draw the culprit last so that nothing covers it.
   for (const index of [...marked].reverse()) {
     drawRing(context, scene, table.rowOf(index), {
       colour: scene.palette.culprit,
@@ -52,7 +52,7 @@ function drawStretch(
   context.fillRect(Math.round(end) - 1, 0, 1, layout.height);
 }
 
-/** When an invariant broke: a line through all rows under a triangle. */
+/** Marks the time of an invariant violation with a triangle and a line through all rows. */
 function drawMoment(
   context: CanvasRenderingContext2D,
   { viewport, width, layout, palette }: Scene,
@@ -68,7 +68,7 @@ function drawMoment(
   context.fill();
 }
 
-/** A hair line and the time there. */
+/** Draws a hairline at the pointer, with its time. */
 function drawPointer(context: CanvasRenderingContext2D, scene: Scene, x: number): void {
   const { viewport, width, layout, palette } = scene;
   if (x < gutter) return;
@@ -107,7 +107,7 @@ function drawRing(
 
 const tagPx = 13;
 
-/** A tag with its letter over each operation of the anomaly, beside one another where they are close. */
+/** Draws a letter tag over each operation of the anomaly. Tags that are close are placed side by side. */
 function drawLetters(context: CanvasRenderingContext2D, scene: Scene): void {
   const { lettered, palette, width } = scene;
   const placed: Tag[] = [];
@@ -121,7 +121,7 @@ function drawLetters(context: CanvasRenderingContext2D, scene: Scene): void {
     const middle = (Math.max(x, gutter) + Math.min(end, width)) / 2;
     let left = Math.min(width - tagPx, Math.max(gutter, middle - tagPx / 2));
     const tip = top - 1;
-    // Beside the one that is there, towards where there is more room.
+    // Move next to the existing tag, towards the side with more room.
     const aside = (middle < (gutter + width) / 2 ? 1 : -1) * (tagPx + 2);
     while (placed.some((one) => isOver(one, { left, tip }))) left += aside;
     placed.push({ left, tip });
@@ -148,7 +148,7 @@ function boxOf({ table, layout, viewport, width, view }: Scene, row: number): Bo
   const x = toX(table.call[row] as number, viewport, width);
   const end = toX(Math.min(view.endNs, table.endOf(row)), viewport, width);
   const top = layout.lanes.top + (table.lane[row] as number) * layout.laneHeight + 1;
-  // Not wider than can be seen: a stroke of a million pixels is slow.
+  // Clip to the visible width, because a stroke of a million pixels is slow.
   return {
     x: Math.max(-20, x),
     top,

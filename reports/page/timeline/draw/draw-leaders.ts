@@ -16,7 +16,7 @@ export function drawLeaderLines(context: CanvasRenderingContext2D, scene: Scene)
     context.globalAlpha = 0.4;
     context.fillRect(x, leaderRow.top, 1, layout.height - leaderRow.top);
     context.globalAlpha = 1;
-    // A flag: the shape of an election, also where no label has room.
+    // A flag marks an election even if no label fits.
     context.beginPath();
     context.moveTo(x, leaderRow.top + 3);
     context.lineTo(x + 6, leaderRow.top + 6);
@@ -26,7 +26,7 @@ export function drawLeaderLines(context: CanvasRenderingContext2D, scene: Scene)
   }
 }
 
-/** `n3 leads, term 5` beside each line, as far as there is room before the next. */
+/** Draws `n3 leads, term 5` next to each line, as far as it fits before the next line. */
 export function drawLeaderLabels(context: CanvasRenderingContext2D, scene: Scene): void {
   const { leaderRow } = scene.layout;
   if (leaderRow === null) return;

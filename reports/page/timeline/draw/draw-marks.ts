@@ -1,6 +1,6 @@
 import { gutter } from "../model/layout.ts";
 
-// What every part of the timeline is drawn with.
+// Drawing primitives for all parts of the timeline.
 
 export type Box = {
   readonly x: number;
@@ -15,7 +15,7 @@ export function hatch(
   colour: string,
   gap: number,
 ): void {
-  // Only what can be seen: a zoomed bar may be a million pixels wide.
+  // Clip to the visible part, because a zoomed bar may be a million pixels wide.
   const x = Math.max(box.x, gutter - gap);
   const end = Math.min(box.end, gutter + 10_000);
   context.save();
@@ -53,7 +53,7 @@ export function dashes(context: CanvasRenderingContext2D, x: number, end: number
   context.restore();
 }
 
-/** Text inside a bar, kept in view while the bar is; nothing when it does not fit. */
+/** Draws text inside a bar and keeps it in view while the bar is visible. Draws nothing if it does not fit. */
 export function drawText(
   context: CanvasRenderingContext2D,
   text: string,
@@ -62,7 +62,7 @@ export function drawText(
     readonly end: number;
     readonly y: number;
     readonly ink: string;
-    /** Pixels that the plate may be high. */
+    /** The maximum height of the plate, in pixels. */
     readonly height?: number;
     /** Colour of a plate behind the text, for bars with a pattern. */
     readonly plate?: string | undefined;
@@ -94,7 +94,7 @@ export function fit(context: CanvasRenderingContext2D, text: string, room: numbe
 const widths = new Map<string, number>();
 const widthsMax = 20_000;
 
-/** How wide a text is in the one font of the timeline. Remembered: the same ones come every frame. */
+/** Measures text in the timeline's font. Widths are cached because every frame uses the same strings. */
 export function measure(context: CanvasRenderingContext2D, text: string): number {
   const known = widths.get(text);
   if (known !== undefined) return known;

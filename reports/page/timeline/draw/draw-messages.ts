@@ -6,7 +6,7 @@ import { gutter, type Layout, toX } from "../model/layout.ts";
 import type { Viewport } from "../model/viewport.ts";
 import type { Palette } from "../palette.ts";
 
-/** What the messages are drawn on: part of a scene. */
+/** The part of a scene that is needed to draw messages. */
 export type MessageScene = {
   readonly view: { readonly nodes: readonly Pick<NodeLane, "node" | "goneFrom">[] };
   readonly layout: Pick<Layout, "nodeRows">;
@@ -16,17 +16,17 @@ export type MessageScene = {
   readonly inside: Inside | null;
 };
 
-/** More would be a grey surface. */
+/** More arrows would merge into a grey area. */
 const arrowsMax = 600;
 const lostPx = 9;
-/** A message that is on its way for longer than this on the screen shows its two ends only. */
+/** An arrow that is wider than this shows only its two ends. */
 const wholePx = 260;
-/** What is drawn of such an end. */
+/** The visible length of each such end. */
 const endPx = 22;
 
 type Arrow = {
   readonly row: number;
-  /** A message that something held is drawn as a beginning without a head and an end of its own. */
+  /** A delayed message is split into a beginning without an arrowhead and a separate end. */
   readonly part: "whole" | "beginning" | "end";
   readonly x: number;
   readonly y: number;
@@ -35,9 +35,8 @@ type Arrow = {
 };
 
 /**
- * Messages between nodes as thin arrows from row to row. Colour and dashes tell what they are about,
- * a hollow head is a reply, a cross is lost, a ring is held for long, and a line without any of them ends
- * in ignorance.
+ * Draws messages between nodes as thin arrows between rows. Colour and dashes show the kind. A hollow head is a reply, a cross
+ * is a lost message, and a ring is a long delay. A line without a marker has an unknown fate.
  */
 export function drawMessages(context: CanvasRenderingContext2D, scene: MessageScene): void {
   const { inside, palette } = scene;
@@ -70,7 +69,7 @@ function arrowsOf(
   return { arrows, inView };
 }
 
-/** What of an arrow is drawn: what never arrived does not reach the other row. */
+/** The visible parts of an arrow. A message that never arrived does not reach the other row. */
 function partsOf(whole: Arrow, isLost: boolean, width: number): Arrow[] {
   const { x, y, endX, endY } = whole;
   if (isLost) return [{ ...whole, endY: y + (endY - y) * 0.6 }];
@@ -110,7 +109,7 @@ function drawArrow(
   else if (fate !== "unknown") drawHead(context, { x, y, endX, endY });
 }
 
-/** It arrived, but much later. */
+/** Marks a message that arrived much later. */
 function drawHeld(context: CanvasRenderingContext2D, x: number, y: number): void {
   context.beginPath();
   context.arc(x, y, 2.2, 0, 2 * Math.PI);
@@ -145,7 +144,7 @@ function drawCross(context: CanvasRenderingContext2D, x: number, y: number, colo
   context.stroke();
 }
 
-/** How many are drawn, of those that are known: below the last node. */
+/** Shows how many of the known messages are visible, below the last node. */
 function drawCount(
   context: CanvasRenderingContext2D,
   scene: MessageScene,
@@ -165,7 +164,7 @@ function drawCount(
   context.fillText(text, width - 4, y, width - gutter - 8);
 }
 
-/** What the arrows mean, left of their count where there is room for both. */
+/** Draws the arrows' legend to the left of their count, if both fit. */
 function drawLegend(
   context: CanvasRenderingContext2D,
   { width, palette }: MessageScene,
@@ -191,7 +190,7 @@ function drawLegend(
 
 const reachPx = 4;
 
-/** What the message under a point is, a line each; null where there is none. */
+/** Tooltip lines for the message under a point, or null if there is none. */
 export function messageAt(
   point: { readonly x: number; readonly y: number },
   scene: Omit<MessageScene, "palette">,

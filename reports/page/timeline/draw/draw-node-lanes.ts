@@ -9,13 +9,13 @@ import type { Scene } from "../model/scene.ts";
 import { type Box, cross, dashes, hatch } from "./draw-marks.ts";
 import { wordsOf } from "./draw-words.ts";
 
-/** States of a node that is up: a dashed line below its role, or above it where its links are meant. */
+/** States of a running node are a dashed line below its role. Link states go above the role instead. */
 const atBottom: ReadonlySet<string> = new Set(["skewed", "away", "disk"]);
 const onLinks: ReadonlySet<string> = new Set(["slow", "lossy", "reset", "partly-cut"]);
-/** There is no process that could do anything. */
+/** States in which the node has no process. */
 const isGone: ReadonlySet<string> = new Set(["down", "retired", "exited"]);
 
-/** One lane a node, in the order of `view.nodes`; its words are drawn later. */
+/** Draws one lane per node, in the order of `view.nodes`. `drawNodeWords` adds the labels later. */
 export function drawNodes(context: CanvasRenderingContext2D, scene: Scene): void {
   eachNode(scene, (row, lane) => {
     const { roles, states, boxOf } = spansIn(scene, row, lane);
@@ -28,12 +28,12 @@ export function drawNodes(context: CanvasRenderingContext2D, scene: Scene): void
   });
 }
 
-/** What nodes were, in words: over the messages between them, which would strike them out. */
+/** Draws the nodes' labels on top of the message arrows, which would otherwise strike through them. */
 export function drawNodeWords(context: CanvasRenderingContext2D, scene: Scene): void {
   const { palette, width } = scene;
   eachNode(scene, (row, lane) => {
     const { roles, states, boxOf } = spansIn(scene, row, lane);
-    // The lower half is for how far it had committed.
+    // The lower half is for the commit index.
     const y = row.top + 9;
     const words = wordsOf(context, width);
     for (const span of states) {
@@ -58,7 +58,7 @@ function eachNode({ layout, view }: Scene, draw: (row: Row, lane: NodeLane) => v
   }
 }
 
-/** What of a lane is in view, and where. */
+/** The visible spans of a lane, with their positions. */
 function spansIn({ viewport, width }: Scene, row: Row, lane: NodeLane) {
   const isSeen = ({ from, to }: { from: number; to: number }) =>
     to >= viewport.from && from <= viewport.to;

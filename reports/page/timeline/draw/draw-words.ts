@@ -1,9 +1,9 @@
 import { gutter } from "../model/layout.ts";
 import { measure } from "./draw-marks.ts";
 
-/** Words that share one row: each has its own place, or is left out. */
+/** Labels that share one row. A label that would overlap another is skipped. */
 export type Words = {
-  /** The first of `texts` that fits between `x` and `end`, whole and over no other word; else none. */
+  /** Draws the first candidate that fits whole between `x` and `end` without overlapping another label, if any. */
   readonly put: (texts: readonly string[], place: WordPlace) => void;
 };
 
@@ -14,13 +14,13 @@ type WordPlace = {
   readonly ink: string;
   /** Colour of a plate behind it, for bars with a pattern. */
   readonly plate?: string;
-  /** Tried first; a word may stand at the other end too. */
+  /** The preferred side. The label may also be placed at the other end. */
   readonly align?: "right";
 };
 
 const margin = 4;
 
-/** The words of one row of the timeline, which is `width` wide. Those that matter most are put first. */
+/** Creates the labels of one timeline row of this `width`. Add the most important labels first. */
 export function wordsOf(context: CanvasRenderingContext2D, width: number): Words {
   const taken: (readonly [from: number, to: number])[] = [];
   const isFree = (from: number, to: number) =>

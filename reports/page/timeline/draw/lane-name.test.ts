@@ -1,7 +1,7 @@
 import t from "tap";
 import { laneName } from "./lane-name.ts";
 
-// One lane on which client 3 calls at 0 and 10, and client 9 at 20; each takes 5.
+// One lane in which client 3 calls at 0 and 10, and client 9 at 20. Each call takes 5.
 const table = {
   laneCount: 1,
   call: Float64Array.of(0, 10, 20),
@@ -11,7 +11,7 @@ const table = {
   laneRows: () => Int32Array.of(0, 1, 2),
 };
 
-t.test("a lane has the name of the client that is on it then", async (t) => {
+t.test("a lane is named after the client that uses it in the visible range", async (t) => {
   t.equal(laneName(table, 0, { from: 0, to: 19 }), "client 3");
   t.equal(laneName(table, 0, { from: 0, to: 20 }), "client 3 …", "another one follows");
   t.equal(laneName(table, 0, { from: 16, to: 30 }), "client 9");
@@ -19,6 +19,6 @@ t.test("a lane has the name of the client that is on it then", async (t) => {
   t.equal(laneName(table, 0, { from: 90, to: 99 }), "client 9", "over: whoever was last");
 });
 
-t.test("there is none while the operations are not read", async (t) => {
+t.test("a lane has no name until the operations are loaded", async (t) => {
   t.equal(laneName({ ...table, laneCount: 0 }, 0, { from: 0, to: 9 }), "");
 });

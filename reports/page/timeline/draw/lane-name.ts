@@ -9,9 +9,8 @@ type Lanes = Pick<
 >;
 
 /**
- * The client that a lane belongs to in a stretch of time, as the rest of the page names it; `client 7 …`
- * where others follow it. Of a stretch in which it does nothing, its next one, or else its last one. Empty
- * while the operations are not read.
+ * The client that uses a lane in a time range, or `client 7 …` if others follow it. If the lane is idle in that range, it
+ * names the next client, or failing that the last. Empty until the operations are loaded.
  */
 export function laneName(table: Lanes, lane: number, { from, to }: Viewport): string {
   const rows = lane < table.laneCount ? table.laneRows(lane) : [];

@@ -21,13 +21,13 @@ function stacked(...counts: number[]): number[] {
   return column(image, 0);
 }
 
-t.test("a column of one outcome fills its lane and nothing beside it", async (t) => {
+t.test("a column with one outcome fills its lane and nothing outside it", async (t) => {
   t.same(stacked(5, 0, 0, 0), [0, ...Array(10).fill(1), 0]);
   t.same(stacked(0, 0, 0, 5), [0, ...Array(10).fill(7), 0]);
   t.same(stacked(0, 0, 0, 0), Array(12).fill(0));
 });
 
-t.test("one failure among a thousand can be seen, in its own pattern", async (t) => {
+t.test("one failure among a thousand is visible, with its own pattern", async (t) => {
   const info = stacked(1000, 0, 1, 0);
   t.ok(info.includes(3));
   t.ok(info.slice(1, 4).includes(0), "hatched");
@@ -35,13 +35,13 @@ t.test("one failure among a thousand can be seen, in its own pattern", async (t)
   t.same(fail.slice(1, 4), [2, 0, 2], "striped");
 });
 
-t.test("a match among many others can be seen", async (t) => {
+t.test("one match among many other operations is visible", async (t) => {
   const shown = stacked(1, 0, 0, 1000);
   t.equal(shown.filter((ink) => ink === 1).length, 3);
   t.equal(shown.filter((ink) => ink === 7).length, 7);
 });
 
-t.test("patterns move with the time, not with the window", async (t) => {
+t.test("patterns are anchored to time, not to the viewport", async (t) => {
   const counts = new Uint32Array(8 * channels);
   for (let at = 0; at < 8; at++) counts[at * channels + 2] = 1;
   const [here, later] = [pixels(8), pixels(8)];
@@ -50,7 +50,7 @@ t.test("patterns move with the time, not with the window", async (t) => {
   t.same(column(later, 2), column(here, 3));
 });
 
-t.test("bars tell outcomes by shape, and what lies outside is left out", async (t) => {
+t.test("bars show outcomes by shape, and are clipped to the image", async (t) => {
   const draw = (outcome: number, from: number, to: number, isFaint = false) => {
     const image = pixels(20);
     paintBar(image, box, { from, to, outcome, isFaint }, { first: 0, inks });

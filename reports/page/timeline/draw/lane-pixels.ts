@@ -1,12 +1,12 @@
-// The pixels of the client lanes: their number bounds the work of a frame, however many operations
-// there are. Colour and shape: ok is solid, fail striped or hollow, info hatched, the rest faint.
+// Paints the client lanes pixel by pixel, so the work per frame is bounded however many operations there are. ok is solid,
+// fail is striped or hollow, info is hatched, and the rest is faint.
 
 import { channels } from "../lanes/lane-summary.ts";
 
 /** Pixels as a canvas holds them (`ImageData`), 0 = nothing. */
 export type Pixels = { readonly data: Uint32Array; readonly width: number };
 
-/** By outcome code; `other` is for what does not match. */
+/** Indexed by outcome code. `other` is for operations that do not match. */
 export type Inks = {
   readonly outcomes: readonly [ok: number, fail: number, info: number];
   readonly faint: readonly [ok: number, fail: number, info: number];
@@ -15,13 +15,12 @@ export type Inks = {
 
 export type LaneBox = { readonly top: number; readonly height: number };
 
-/** Below this, an outcome that is there at all would vanish among many others. */
+/** The minimum height that keeps a rare outcome visible. */
 const heightMin = 3;
 
 /**
- * Stacks the counts of each column: ok below, then what does not match, fail and info. Heights are
- * shares, but what is there at all can be seen. Overwrites the lane. `first` is the number of the
- * leftmost column, which anchors the patterns.
+ * Stacks each column's counts from the bottom: ok, non-matching, fail and info. Heights are proportional, but any non-zero
+ * count is visible. Overwrites the lane. `first` is the leftmost column's number, which anchors the patterns.
  */
 export function paintCounts(
   { data, width }: Pixels,
@@ -32,7 +31,7 @@ export function paintCounts(
   const { columns, first, inks } = options;
   const [okInk, failInk, infoInk] = inks.outcomes;
   const { height } = box;
-  // Most of a lane is ok: filling it at once is far cheaper than one pixel after the other.
+  // Most of a lane is ok, and one fill is much cheaper than setting each pixel.
   data.fill(okInk, box.top * width, (box.top + height) * width);
   for (let column = 0; column < columns; column++) {
     const at = column * channels;
@@ -63,7 +62,7 @@ function rowsOf(count: number, share: number, height: number): number {
 }
 
 export type Bar = {
-  /** Columns; the part outside of the image is left out. */
+  /** Columns. The part outside the image is clipped. */
   readonly from: number;
   readonly to: number;
   readonly outcome: number;

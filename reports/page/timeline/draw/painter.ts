@@ -10,16 +10,13 @@ import { drawScene } from "./draw-scene.ts";
 /** What the pointer is on. */
 export type Pointer = Observable<Highlights["pointer"]>;
 
-/**
- * Keeps the canvas up to date, drawn at most once a frame. No component renders meanwhile. Returns
- * what ends it.
- */
+/** Keeps the canvas up to date, painting at most once per frame without rendering a component. Returns a cleanup function. */
 export function keepPainted(
   timeline: Timeline,
   canvas: HTMLCanvasElement,
   pointer: Pointer,
 ): () => void {
-  // Opaque: cheaper to put on the screen.
+  // An opaque canvas is cheaper to composite.
   const context = canvas.getContext("2d", { alpha: false });
   if (context === null) return () => {};
   const operations = operationPainter();
@@ -43,7 +40,7 @@ export function keepPainted(
     canvas.height = Math.round(timeline.layout.height * devicePixelRatio);
     context.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, 0, 0);
     cancelAnimationFrame(frame);
-    // At once: a canvas that was resized is empty.
+    // Paint immediately, because resizing clears the canvas.
     paint();
   };
   const observer = new ResizeObserver(resize);
@@ -54,7 +51,7 @@ export function keepPainted(
     pointer.subscribe(request),
     onPaletteChange(() => {
       palette = readPalette();
-      // At once, and in another width: it may be for paper.
+      // Resize and paint immediately, because the page may be printing at a different width.
       resize();
     }),
     () => observer.disconnect(),

@@ -2,8 +2,8 @@
 const sliceMs = 8;
 
 /**
- * Runs a long computation in slices, so that the page draws and answers meanwhile. The first slice
- * runs at once: what is short is done when this returns. Returns what cancels it.
+ * Runs a long computation in slices so that the page stays responsive. The first slice runs synchronously, so short work is
+ * done when this returns. Returns a cancel function.
  */
 export function inSlices<T>(steps: Generator<void, T>, onDone: (result: T) => void): () => void {
   let timer: ReturnType<typeof setTimeout> | undefined;

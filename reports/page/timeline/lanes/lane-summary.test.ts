@@ -47,7 +47,7 @@ t.test("each operation is counted where it runs, by outcome, on its own lane", a
   t.same(countsOf(table, 1, quarter, null), [none, none, [0, 0, 1, 0], none]);
 });
 
-t.test("what does not match is counted apart", async (t) => {
+t.test("non-matching operations are counted separately", async (t) => {
   const whole = { first: 0, columns: 1, columnNs: endNs };
   const table = source([
     [0, 10, 5, 0],
@@ -62,7 +62,7 @@ t.test("an operation that never completed runs to the end", async (t) => {
   t.ok(counts.every(([, , info]) => (info ?? 0) > 0));
 });
 
-t.test("moving a strip by whole columns moves its counts and changes none", async (t) => {
+t.test("moving a strip by whole columns shifts its counts without changing them", async (t) => {
   const table = source(
     Array.from(
       { length: 2000 },
@@ -75,22 +75,25 @@ t.test("moving a strip by whole columns moves its counts and changes none", asyn
   t.same(moved, all.slice(100, 300));
 });
 
-t.test("close up, operations are counted exactly and wide ones stand for themselves", async (t) => {
-  const table = source([
-    [0, 100, 5, 0],
-    [0, 110, 1, 1],
-    [0, 200, 50, 2],
-  ]);
-  const strip = { first: 10, columns: 20, columnNs: 10 };
-  const into = new Uint32Array(strip.columns * channels);
-  const wide: number[] = [];
-  readOperations(table, { lane: 0, strip, endNs }, null, into, wide);
+t.test(
+  "when zoomed in, operations are counted exactly and wide operations are listed individually",
+  async (t) => {
+    const table = source([
+      [0, 100, 5, 0],
+      [0, 110, 1, 1],
+      [0, 200, 50, 2],
+    ]);
+    const strip = { first: 10, columns: 20, columnNs: 10 };
+    const into = new Uint32Array(strip.columns * channels);
+    const wide: number[] = [];
+    readOperations(table, { lane: 0, strip, endNs }, null, into, wide);
 
-  t.notOk(isSummarised(emptySummary(2, endNs), strip));
-  t.same([...into.subarray(0, 8)], [1, 0, 0, 0, 0, 1, 0, 0]);
-  t.equal(
-    into.subarray(8).some((count) => count > 0),
-    false,
-  );
-  t.same(wide, [2]);
-});
+    t.notOk(isSummarised(emptySummary(2, endNs), strip));
+    t.same([...into.subarray(0, 8)], [1, 0, 0, 0, 0, 1, 0, 0]);
+    t.equal(
+      into.subarray(8).some((count) => count > 0),
+      false,
+    );
+    t.same(wide, [2]);
+  },
+);

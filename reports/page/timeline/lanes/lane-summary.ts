@@ -1,5 +1,5 @@
-// How many operations of a lane run in each stretch of time, at every zoom: a picture of a million
-// operations reads a few numbers a pixel instead of the operations.
+// Counts a lane's operations per time bucket at every zoom level, so that drawing a million operations reads only a few
+// numbers per pixel.
 
 import { firstPlace } from "../../../first-place.ts";
 
@@ -15,7 +15,7 @@ export type SummarySource = {
   laneRows(lane: number): Int32Array;
 };
 
-/** Counts kept of each bucket: matching ok, fail and info, and all that does not match. */
+/** The counts per bucket: matching ok, fail and info, and all non-matching operations. */
 export const channels = 4;
 const otherChannel = 3;
 
@@ -23,7 +23,7 @@ type Level = {
   /** Nanoseconds of one bucket. */
   readonly bucketNs: number;
   readonly buckets: number;
-  /** `channels` numbers a bucket, bucket after bucket, lane after lane; they stop at 65,535. */
+  /** `channels` numbers per bucket, ordered by lane and then by bucket. They saturate at 65,535. */
   readonly counts: Uint16Array;
 };
 
@@ -39,7 +39,7 @@ const bucketsMin = 256;
 const bucketsMax = 1 << 15;
 const bucketsOfAllLanes = 1 << 19;
 
-/** Room for a summary of `laneCount` lanes over a run that ends at `endNs`. */
+/** Allocates a summary of `laneCount` lanes for a run that ends at `endNs`. */
 export function emptySummary(laneCount: number, endNs: number): Summary {
   let buckets = bucketsMax;
   while (buckets > bucketsMin && buckets * laneCount > bucketsOfAllLanes) buckets /= 2;
@@ -110,15 +110,15 @@ export type Strip = {
   readonly columnNs: number;
 };
 
-/** Whether the strip is so far out that the summary stands for the operations. */
+/** Whether the strip is zoomed out far enough to use the summary instead of the operations. */
 export function isSummarised(summary: Summary, strip: Strip): boolean {
   const finest = summary.levels[0];
   return finest !== undefined && finest.bucketNs <= strip.columnNs;
 }
 
 /**
- * Writes the counts of each column of a strip, `channels` numbers a column. Every bucket belongs to
- * exactly one column, and columns stand still in time, so that nothing flickers while it moves.
+ * Writes `channels` counts for each column of a strip. Every bucket belongs to exactly one column, and columns are fixed in
+ * time, so nothing flickers while panning.
  */
 export function readSummary(
   summary: Summary,
@@ -138,7 +138,7 @@ export function readSummary(
   let at = 0;
   for (let column = 0; column < columns; column++) {
     const next = Math.min(buckets, Math.ceil((first + column + 1) * perColumn));
-    // Written out: this runs for each pixel of each lane in every frame.
+    // Unrolled, because this runs for each pixel of each lane in every frame.
     let ok = 0;
     let fail = 0;
     let info = 0;
@@ -157,12 +157,12 @@ export function readSummary(
   }
 }
 
-/** From this many columns on, an operation is drawn by itself. */
+/** An operation that spans at least this many columns gets its own bar. */
 export const wideColumns = 3;
 
 /**
- * The same from the operations themselves, for strips that are closer than the summary: those narrower
- * than `wideColumns` are counted, and the rows of all others put into `wide`.
+ * Like `readSummary`, but reads the operations themselves when zoomed in beyond the summary. It counts operations narrower
+ * than `wideColumns` and puts the rows of all others into `wide`.
  */
 export function readOperations(
   table: SummarySource,

@@ -6,7 +6,7 @@ function lane(node: string, roles: NodeLane["roles"]): NodeLane {
   return { node, roles, states: [], commits: [] } as unknown as NodeLane;
 }
 
-t.test("every node that comes to lead is named with its term, in time order", async (t) => {
+t.test("every new leader is listed with its term, in time order", async (t) => {
   const changes = leaderChanges([
     lane("n1", [
       { from: 0, to: 5, role: "leader", term: 1 },

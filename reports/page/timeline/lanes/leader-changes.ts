@@ -1,6 +1,6 @@
 import type { NodeLane } from "../../../nodes/node-lanes.ts";
 
-/** A node came to lead. */
+/** A node became the leader. */
 export type LeaderChange = {
   /** Nanoseconds since the run began. */
   readonly at: number;
@@ -11,8 +11,8 @@ export type LeaderChange = {
 };
 
 /**
- * In time order. A leader that goes on in the same term (traced twice) is no change. Neither is a leader
- * that responds again after a silence, unless another node took over meanwhile.
+ * In time order. A leader that is traced twice in the same term is not a change. Neither is a leader that responds again after
+ * a silence, unless another node took over meanwhile.
  */
 export function leaderChanges(lanes: readonly NodeLane[]): LeaderChange[] {
   const changes: LeaderChange[] = [];

@@ -20,7 +20,7 @@ function messages(frames: readonly object[], received: readonly (number | null)[
   ]);
 }
 
-t.test("what a message is about is told by its type and its entries", async (t) => {
+t.test("a message's kind follows from its type and its entries", async (t) => {
   const frames = [
     { type: "preVote", term: 1 },
     { type: "requestVoteReply", term: 1 },
@@ -58,7 +58,7 @@ t.test("a tooltip says who sent what, and that it was lost", async (t) => {
   t.equal(messageLines(all, 1, moment).at(-1), "arrived at 250, 0.00 ms on its way");
 });
 
-t.test("of more than can be drawn only the telling ones are", async (t) => {
+t.test("above the limit, only informative messages are shown", async (t) => {
   const frames = Array.from({ length: 50 }, (_, at) => ({
     type: at % 10 === 0 ? "requestVote" : "appendEntries",
   }));

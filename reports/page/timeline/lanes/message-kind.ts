@@ -1,6 +1,6 @@
 import { type Messages, messageFates } from "../../../nodes/messages.ts";
 
-/** What a message is about: what its colour and shape tell. */
+/** The kind of a message, which determines its colour and shape. */
 export type MessageKind = "vote" | "entries" | "heartbeat" | "snapshot" | "other";
 
 export type MessageLook = {
@@ -9,7 +9,7 @@ export type MessageLook = {
   readonly fate: (typeof messageFates)[number];
 };
 
-/** Names of the messages of a Raft in which replies end in `Reply`. */
+/** Recognizes the message names of a Raft implementation in which replies end in `Reply`. */
 export function lookOf({ dictionary, type, fields, fate }: Messages, row: number): MessageLook {
   const name = dictionary[type[row] ?? 0] ?? "";
   const lower = name.toLowerCase();
@@ -28,7 +28,7 @@ function kindOf(name: string, fields: string): MessageKind {
   return /\bentries [1-9]/.test(fields) ? "entries" : "heartbeat";
 }
 
-/** What was sent, by whom, and what became of it: a line each. */
+/** Tooltip lines with a message's content, sender and fate. */
 export function messageLines(
   messages: Messages,
   row: number,
@@ -59,7 +59,7 @@ function tookText(ns: number): string {
   return ns < 1e9 ? `${(ns / 1e6).toFixed(2)} ms` : `${(ns / 1e9).toFixed(2)} s`;
 }
 
-/** Rows that were sent or arrived in a stretch of time, the telling ones last, at most `max`. */
+/** At most `max` rows that were sent or arrived in a time range, with the informative rows last. */
 export function visibleMessages(
   messages: Messages,
   { from, to }: { readonly from: number; readonly to: number },
@@ -76,7 +76,7 @@ export function visibleMessages(
     (isRoutine ? routine : telling).push(row);
   }
   const inView = telling.length + routine.length;
-  // Some of the routine would be arbitrary: all of it, or none.
+  // Show all routine messages or none, because a subset would be arbitrary.
   const rows = inView <= max ? [...routine, ...telling] : telling.slice(0, max);
   return { rows, inView };
 }

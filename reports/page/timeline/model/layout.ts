@@ -2,7 +2,7 @@ import type { FaultBand } from "../../../nodes/fault-bands.ts";
 import type { ViewModel } from "../../../view-model.ts";
 import type { Viewport } from "./viewport.ts";
 
-// Where things are on the timeline, in CSS pixels; the drawing and the pointer share it.
+// The timeline's layout in CSS pixels, shared by drawing and hit testing.
 
 export const gutter = 100;
 export const axisHeight = 22;
@@ -41,7 +41,7 @@ export function layOut(view: ViewModel, hasLeaders: boolean): Layout {
     return row;
   });
   top += faultRows.length > 0 ? groupGap : 0;
-  // Messages are drawn between the rows, and known around anomalies only.
+  // Message arrows need space between the rows, and messages exist only around anomalies.
   const gap = view.focuses.length > 0 ? messageGap : 0;
   const nodeRows = view.nodes.map(() => {
     const row = { top, height: nodeRowHeight };

@@ -3,10 +3,10 @@ import { frame, type Viewport, zoom } from "./viewport.ts";
 
 export type Run = Pick<ViewModel, "endNs" | "focuses">;
 
-/** A page opens at least so far around its anomaly: enough to see the faults and elections beside it. */
+/** The minimum initial range around an anomaly, which is enough to show the nearby faults and elections. */
 const homeSpanNs = 3e9;
 
-/** What the timeline shows at first: the stretch around an anomaly, or the whole run where none has a time. */
+/** The timeline's initial range: around an anomaly, or the whole run if no anomaly has a time. */
 export function homeOf({ endNs, focuses }: Run, anomaly: number): Viewport {
   const core = coreStretch(focuses[anomaly]);
   if (core === null) return { from: 0, to: endNs };
@@ -16,7 +16,7 @@ export function homeOf({ endNs, focuses }: Run, anomaly: number): Viewport {
   return span >= homeSpanNs ? near : zoom(near, homeSpanNs / span, middle, endNs);
 }
 
-/** From the first call to the last return of what contradicts each other; null where nothing has a time. */
+/** From the first call to the last return of the contradicting operations. Null if nothing has a time. */
 export function coreStretch(focus: Run["focuses"][number] | undefined): Viewport | null {
   if (focus === undefined) return null;
   const core = focus.operations.filter(({ part }) => part !== "context");

@@ -8,27 +8,27 @@ import type { Layout } from "./layout.ts";
 import type { Lettered } from "./timeline-model.ts";
 import type { Viewport } from "./viewport.ts";
 
-/** Everything that one picture of the timeline depends on. */
+/** Everything that one frame of the timeline depends on. */
 export type Scene = {
   readonly view: ViewModel;
   readonly table: OperationTable;
   readonly summary: Summary;
-  /** Null until it was read. */
+  /** Null until it is loaded. */
   readonly inside: Inside | null;
   readonly leaders: readonly LeaderChange[];
   readonly layout: Layout;
   readonly viewport: Viewport;
   readonly width: number;
   readonly palette: Palette;
-  /** 1 for each row of the table that stands out; null = all do. */
+  /** 1 for each highlighted row of the table. Null highlights all rows. */
   readonly mask: Uint8Array | null;
-  /** What does not stand out is left out. */
+  /** Whether rows that are not highlighted are hidden. */
   readonly isHidden: boolean;
   /** The operations of the anomaly that is shown. */
   readonly lettered: readonly Lettered[];
 };
 
-/** What is drawn over a scene. */
+/** The overlays of a scene. */
 export type Highlights = {
   readonly selected: number | null;
   /** Where the pointer is, if it is on the timeline. */

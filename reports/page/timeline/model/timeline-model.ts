@@ -9,23 +9,23 @@ import { type LeaderChange, leaderChanges } from "../lanes/leader-changes.ts";
 import { type Layout, layOut } from "./layout.ts";
 import type { TimelineState } from "./timeline-state.ts";
 
-/** What the parts of the timeline share. Lives as long as the page. */
+/** The state that the parts of the timeline share. It lives as long as the page. */
 export type Timeline = {
   readonly data: PageData;
   readonly layout: Layout;
   readonly leaders: readonly LeaderChange[];
   readonly state: Observable<TimelineState>;
-  /** What the filter leaves; behind `state` by some milliseconds while `isBusy`. */
+  /** The filter's matches. They lag behind `state` by a few milliseconds while `isBusy`. */
   readonly matches: Observable<Found>;
   /** Counts that agree with `matches`. */
   readonly summary: Summary;
-  /** Ends its work. */
+  /** Stops the timeline's background work. */
   readonly end: () => void;
 };
 
 export type Found = Matches & { readonly isBusy: boolean };
 
-/** The state outlives the data: the page has it before its operations are read. */
+/** The state outlives the data, because the page creates it before the operations are loaded. */
 export function createTimeline(data: PageData, state: Observable<TimelineState>): Timeline {
   const { table, view } = data;
   const summary = emptySummary(table.laneCount, view.endNs);
@@ -66,14 +66,14 @@ export function marksOf(focus: Focus | undefined): readonly number[] {
   return named.sort((a, b) => rank[a.part] - rank[b.part]).map(({ index }) => index);
 }
 
-/** An operation of the anomaly that is shown, by the letter that the drawing of the anomaly gives it. */
+/** An operation of the current anomaly, with its letter in the anomaly's diagram. */
 export type Lettered = {
   readonly row: number;
   readonly process: number;
   readonly letter: string;
 };
 
-/** Those of them that are in the table, in the order of their letters. */
+/** The lettered operations that are in the table, in letter order. */
 export function letteredNow({ data, state }: Timeline): readonly Lettered[] {
   const focus = data.view.focuses[state.get().anomaly];
   return (focus?.operations ?? [])
@@ -84,7 +84,7 @@ export function letteredNow({ data, state }: Timeline): readonly Lettered[] {
     .filter(({ row }) => row !== -1);
 }
 
-/** When the anomaly that is shown happened, where it names no operation, as inside of the nodes. */
+/** The time of the current anomaly if it has no operation, as with an anomaly inside the nodes. */
 export function momentNow({ data, state }: Timeline): number | null {
   const focus = data.view.focuses[state.get().anomaly];
   return marksOf(focus).length > 0 ? null : (focus?.at ?? null);

@@ -5,19 +5,19 @@ import { markedNow, type Timeline } from "./timeline-model.ts";
 import type { Sort, TimelineState } from "./timeline-state.ts";
 import { between, frame, pan, type Viewport, zoom } from "./viewport.ts";
 
-/** Everything that a reader can do to the timeline, by whatever means. */
+/** All actions that a reader can perform on the timeline, with any input device. */
 export type Moves = {
   readonly show: (viewport: Viewport) => void;
-  /** By a share of what is shown; to the right if positive. */
+  /** Pans by a share of the visible range, to the right if positive. */
   readonly move: (share: number) => void;
-  /** Below 1 = closer; around the middle without an anchor. */
+  /** A factor below 1 zooms in. The anchor defaults to the middle. */
   readonly scale: (factor: number, anchor?: number) => void;
   readonly fit: () => void;
   /** Shows the anomaly and selects its culprit. */
   readonly jump: () => void;
   /** Selects an operation and brings it into view. */
   readonly select: (index: number | null) => void;
-  /** Selects the operation so many places on in the same lane. */
+  /** Selects the next or previous operation in the same lane. */
   readonly step: (by: 1 | -1) => void;
   /** Selects the next or previous operation that matches the filter, in call order. */
   readonly stepMatch: (by: 1 | -1) => void;
@@ -26,7 +26,7 @@ export type Moves = {
   readonly zoomToStretch: () => void;
   readonly sort: (sort: Sort) => void;
   readonly showAnomaly: (position: number) => void;
-  /** Takes back one thing: the stretch, else the selection. */
+  /** Clears the selected range, or the selected operation if there is no range. */
   readonly escape: () => void;
 };
 
@@ -79,7 +79,7 @@ function spanOf({ from, to }: Viewport): number {
   return to - from;
 }
 
-/** A viewport in which the operation can be seen; none when it can be already. */
+/** Returns a viewport that shows the operation, or no change if it is already visible. */
 function reveal({ state, data }: Timeline, index: number | null): Partial<TimelineState> {
   const { table, view } = data;
   const row = index === null ? -1 : table.rowOf(index);
@@ -90,7 +90,7 @@ function reveal({ state, data }: Timeline, index: number | null): Partial<Timeli
   const isInside = call >= from && end <= to;
   const isWideEnough = (to - from) / 400 < end - call;
   if (isInside && isWideEnough) return {};
-  // One that never ended is framed by its beginning.
+  // For an operation that never completed, show its beginning.
   const until = table.endOf(row) === Infinity ? Math.min(end, call + 50e6) : end;
   return { viewport: frame(call, until, view.endNs) };
 }
@@ -106,7 +106,7 @@ function neighbour({ state, data }: Timeline, by: 1 | -1): number | null {
   return row === undefined ? null : (table.index[row] as number);
 }
 
-/** From the selected operation on, else from the left edge of what is shown; at the end from the start again. */
+/** Searches from the selected operation, or failing that from the left edge of the viewport. Wraps around at the end. */
 function nextMatch({ state, data, matches }: Timeline, by: 1 | -1): number | null {
   const { table } = data;
   const { mask } = matches.get();

@@ -3,13 +3,13 @@ import type { SortColumn } from "../../filter/row-order.ts";
 import { homeOf, type Run } from "./opening-view.ts";
 import type { Viewport } from "./viewport.ts";
 
-/** What a reader chose to see of the timeline; a link holds all of it. */
+/** The reader's view of the timeline. A link encodes all of it. */
 export type TimelineState = {
   readonly viewport: Viewport;
   readonly filter: Filter;
   /** `index` of the operation whose details are shown. */
   readonly selected: number | null;
-  /** A stretch of time that was marked by hand. */
+  /** A time range that the reader selected. */
   readonly stretch: Viewport | null;
   /** Which of the anomalies is shown. */
   readonly anomaly: number;

@@ -15,19 +15,16 @@ t.test("no move leaves the run", async (t) => {
   t.same(pan({ from: 10e9, to: 20e9 }, 90e9, endNs), { from: 50e9, to: 60e9 });
 });
 
-t.test("a single moment is framed by a stretch that can be seen", async (t) => {
+t.test("a single instant is framed by a visible range", async (t) => {
   const { from, to } = frame(30e9, 30e9, endNs);
   t.ok(to - from > 0 && from < 30e9 && 30e9 < to);
 });
 
-t.test(
-  "a stretch is shown whichever way it was drawn, and never closer than can be seen",
-  async (t) => {
-    t.same(between(20e9, 10e9, endNs), { from: 10e9, to: 20e9 });
-    const { from, to } = between(60e9, 60e9, endNs);
-    t.ok(to - from > 0 && to === endNs);
-  },
-);
+t.test("a range is shown whichever way it was dragged, within the zoom limit", async (t) => {
+  t.same(between(20e9, 10e9, endNs), { from: 10e9, to: 20e9 });
+  const { from, to } = between(60e9, 60e9, endNs);
+  t.ok(to - from > 0 && to === endNs);
+});
 
 t.test("one end moves alone, and never past the other", async (t) => {
   const view = { from: 10e9, to: 20e9 };

@@ -1,4 +1,4 @@
-/** The stretch of time that the timeline shows, nanoseconds since the run began. */
+/** The time range that the timeline shows, in nanoseconds since the run began. */
 export type Viewport = { readonly from: number; readonly to: number };
 
 /** Closest zoom: a tenth of a millisecond across the timeline. */

@@ -8,7 +8,7 @@ export const overviewHeight = 58;
 const markHeight = 9;
 const faultHeight = 5;
 
-/** How many operations run when, by outcome, over the whole run; faults above, anomalies as triangles. */
+/** Draws the number of running operations by outcome over the whole run, with faults above and anomalies as triangles. */
 export function drawOverview(
   context: CanvasRenderingContext2D,
   timeline: Timeline,
@@ -47,7 +47,7 @@ export function drawOverview(
   }
 }
 
-/** Another anomaly than the one that is shown: small, so that the shown one stands out. */
+/** Marks another anomaly with a small tick, so that the current anomaly stands out. */
 function drawTick(context: CanvasRenderingContext2D, palette: Palette, x: number) {
   context.strokeStyle = palette.culprit;
   context.lineWidth = 1;
@@ -75,7 +75,7 @@ function drawDensity(
   options: { readonly width: number; readonly palette: Palette; readonly endNs: number },
 ): void {
   const { width, palette, endNs } = options;
-  // Half as many columns as pixels: a summary has a bucket for each of these at least.
+  // Use half as many columns as pixels, because a summary has at least one bucket for each of those.
   const columns = Math.max(1, Math.min(256, Math.floor(width / 2)));
   const strip = { first: 0, columns, columnNs: endNs / columns };
   const sums = sumsOf(summary, strip);
@@ -107,7 +107,7 @@ function drawDensity(
   context.globalAlpha = 1;
 }
 
-/** Of all lanes together. */
+/** Sums the counts of all lanes. */
 function sumsOf(
   summary: Summary,
   strip: { readonly first: number; readonly columns: number; readonly columnNs: number },

@@ -51,7 +51,7 @@ export function Overview({ timeline, moves }: Props): VNode {
   );
 }
 
-/** Draws again when what it shows changes: never while the timeline only moves. */
+/** Redraws when the overview's content changes, but not when the timeline only pans or zooms. */
 function keepDrawn(timeline: Timeline, box: HTMLElement): () => void {
   const canvas = box.querySelector("canvas");
   const context = canvas?.getContext("2d");
@@ -134,7 +134,7 @@ function keepBrush({ state, data }: Timeline, box: HTMLElement): () => void {
 }
 
 const brushWidthMin = 2;
-/** Nobody listens to a new value 60 times a second. */
+/** Throttles announcements, because nobody can listen to a new value 60 times a second. */
 const tellMs = 100;
 
 function tellBrush(box: HTMLElement, { from, to }: Viewport): void {
@@ -167,7 +167,7 @@ function useBrushDrag(
       const at = timeAt(event);
       const isWhole = start.from <= 0 && start.to >= endNs;
       const part = (event.target as HTMLElement).dataset["part"] as Part | undefined;
-      // There is nothing to move while all is shown: a stretch is drawn instead.
+      // While the whole run is shown there is nothing to pan, so dragging selects a range instead.
       held.current = {
         part: part === undefined || (isWhole && part === "middle") ? "new" : part,
         at,
@@ -190,7 +190,7 @@ function useBrushDrag(
       const drag = held.current;
       held.current = null;
       if (drag?.part !== "new" || Math.abs(timeAt(event) - drag.at) > endNs / 500) return;
-      // A click brings the brush there.
+      // A click moves the brush to that position.
       const { from, to } = drag.start;
       moves.show(pan(drag.start, drag.at - (from + to) / 2, endNs));
     },
