@@ -1,6 +1,6 @@
 import { bootRaftKv, median } from "../testing/raft-kv-cluster.ts";
 
-// From nothing to the first acknowledged write of a cluster of five in Docker, and gone again.
+// Measures a five-node Docker cluster from boot to the first acknowledged write, and its removal.
 
 const rounds = 5;
 const upMs: number[] = [];

@@ -11,14 +11,14 @@ import { campaignWriter } from "../../reports/store/campaign-folder.ts";
 import { projectRoot } from "../interfaces/project.ts";
 import { median } from "../testing/raft-kv-cluster.ts";
 
-// A campaign in the simulator beside a sweep of the same seeds, and how long a year of such nights takes to open:
-// 40 runs each, of which three found something. Whatever else the machine does slows all of it.
+// Compares a simulated campaign with a sweep of the same seeds, and measures how long a year of nightly campaigns takes to
+// open (40 runs each, three with findings). Other load on the machine slows all of these figures.
 
 const launcher = join(projectRoot, "cluster/cli/whitewater.mjs");
 const folder = mkdtempSync(join(tmpdir(), "whitewater-bench-"));
 const runsOfNight = 40;
 const dayMs = 86_400_000;
-/** `npm run bench:campaign -- 1` for a quick look. */
+/** Use `npm run bench:campaign -- 1` for a quick estimate. */
 const rounds = Number(process.argv[2] ?? 3);
 
 async function timed(work: () => Promise<unknown>): Promise<number> {
@@ -31,7 +31,7 @@ function whitewater(...args: readonly string[]): Promise<unknown> {
   return execa(process.execPath, [launcher, ...args], { cwd: folder, reject: false });
 }
 
-/** Of one more run, milliseconds: what it takes to start, and the first run, which leaves a page, are left out. */
+/** Milliseconds per additional run. Excludes startup and the first run, which writes a report. */
 async function perRun(play: (seeds: string) => Promise<unknown>): Promise<number> {
   const few = await timed(() => play("1..2"));
   const all = await timed(() => play(`1..${runsOfNight}`));
@@ -101,7 +101,7 @@ async function writeNights(
     };
     await campaignWriter(path, [])(result, true);
   }
-  // As the next campaign does when it begins.
+  // The next campaign does the same when it starts.
   await rememberNights(join(store, night));
   return night;
 }

@@ -5,8 +5,8 @@ import { createSiteMap } from "../subjects/two-phase-commit/site-map.ts";
 import { subject as twoPhaseCommit } from "../subjects/two-phase-commit/subject.ts";
 import { bootHealthy, median } from "../testing/raft-kv-cluster.ts";
 
-// What a transaction over two sites costs, in puts of raft-kv: three nodes of each in Docker, asked in turns. No two
-// clients share a key.
+// Measures the cost of a two-site transaction relative to a raft-kv put. Each system has three nodes in Docker, and the two
+// are measured alternately. No two clients share a key.
 
 const rounds = 11;
 const sliceMs = 1000;

@@ -12,16 +12,16 @@ import { checkSimulated, judgeSimulated } from "../simulator/check-simulated.ts"
 import { createPlans, drawSimulation, type SimPlan } from "../simulator/sim-plan.ts";
 import { simulate } from "../simulator/simulate.ts";
 
-// Does one defect have one name? Planted bugs are played for two nights with different seeds, each as if nobody knew of it.
-// Printed for each: the findings that its runs are called by, and what the second night wrongly calls new or gone.
+// Checks that one defect gets one name. Each planted bug runs in two campaigns with different seeds, as if it were unknown.
+// For each bug, prints the names of its findings, and those that the second campaign wrongly calls new or gone.
 
 const { values } = parseArgs({
   options: {
-    /** One of each family of the catalogue, and two of its clients. */
+    /** One bug from each family of the catalogue, and two client bugs. */
     bugs: { type: "string", default: "K1,S1,L1,M1,M16,M26,M28,M33,M42,M47" },
-    /** Of each bug in each night. */
+    /** Runs per bug in each campaign. */
     runs: { type: "string", default: "20" },
-    /** Keeps what was played, and judges what it holds already: to try another way of naming. */
+    /** Keeps the runs, and reuses those already stored, for trying another naming scheme. */
     keep: { type: "string" },
   },
 });
@@ -50,7 +50,7 @@ for (const { bugs, workloads } of entrants) {
     const findings = findingsOver(nights).filter(({ runs }) => runs > 0);
     const [first, second] = nights.map(({ counts }) => counts.invalid ?? 0);
     const stateIs = (state: string) => findings.filter((one) => one.state === state).length;
-    // Of a bug that the first night missed, everything is new.
+    // If the first campaign missed the bug, all its findings really are new.
     const [falselyNew, falselyGone] = [first === 0 ? 0 : stateIs("new"), stateIs("gone")];
     console.log(
       `${id}: ${first} and ${second} of ${runsANight} runs found it; ${falselyNew} falsely new, ${falselyGone} falsely gone`,

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { bootRaftKv, linksAround, median } from "../testing/raft-kv-cluster.ts";
 
-// After an 8 s cut of one node: how long from heal until it has an entry that was written after it.
+// Cuts off one node for 8 s, and measures the time from the heal until the node has an entry written after the heal.
 
 const rounds = 10;
 const cutMs = 8000;

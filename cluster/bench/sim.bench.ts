@@ -8,9 +8,9 @@ import { createPlan } from "../simulator/sim-plan.ts";
 import { runSeed, type SeedOutcome } from "../simulator/sweep/run-seed.ts";
 import { summarize } from "../simulator/sweep/summary.ts";
 
-// How fast a sweep of the default workload goes on one core, Raft's invariants checked at every
-// record, and whether its clusters are alive. Arguments: runs to measure (default 100), and runs of
-// the memory test (default 300). Processor time beside wall time: the machine may have other work.
+// Measures a sweep of the default workload on one core, with Raft's invariants checked at every record, and whether its
+// clusters make progress. Arguments: runs to measure (default 100), and runs of the memory test (default 300). Reports CPU
+// time as well as wall time, because the machine may have other work.
 
 const [runs = 100, memoryRuns = 300] = process.argv.slice(2).map(Number);
 const warmUpRuns = 30;

@@ -4,8 +4,7 @@ import { join } from "node:path";
 import { plantedBugs, writeLab } from "../cli/lab/testing/write-lab.ts";
 import { startCli } from "../testing/cli.ts";
 
-// Does `whitewater lab` stay quiet on our own lab, and find each bug that is planted in it within three runs? Exits 1
-// when it does not.
+// Checks that `whitewater lab` passes the reference lab, and finds each planted bug within three runs. Exits with 1 otherwise.
 
 const runsMax = 3;
 const folder = await mkdtemp(join(tmpdir(), "whitewater-soak-labs-"));

@@ -4,7 +4,7 @@ import { compareWithSearch } from "../../checker/testing/transactions/compare-wi
 const shape = { transactions: 30, processes: 4, keys: 4, length: 4, unknown: 0.1 };
 const isolations = ["strict-serializable", "strong-snapshot-isolation", "read-committed"] as const;
 
-/** Holds the checker of transactions against an exhaustive search, and against simulated databases that keep their promise. */
+/** Tests the transaction checker against an exhaustive search, and against simulated databases that are correct. */
 export function soakTransactions(check: (line: string, isMet: boolean) => void): void {
   for (const kind of ["list-append", "rw-register"] as const) {
     const { histories, tooStrict, tooLenient } = compareWithSearch(kind, { seeds: 100_000 });

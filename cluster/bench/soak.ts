@@ -5,9 +5,9 @@ import { startCli } from "../testing/cli.ts";
 import { soakTransactions } from "./soak-transactions.ts";
 import { checkSystemTruths } from "./system-truths.ts";
 
-// What takes too long for `npm test`: is the checker of transactions right, does kv-contended stay quiet on the correct
-// subject, does every kind of fault take effect, and does it find the planted bugs? Are stores that are not ours judged as
-// is known of them? Exits 1 when one of these is not so.
+// Checks that take too long for `npm test`: the transaction checker is correct, kv-contended passes on the correct subject,
+// every kind of fault takes effect, the planted bugs are found, and third-party stores get their known verdicts. Exits with 1
+// if any of these fails.
 
 type Run = {
   readonly verdict: string;

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { projectRoot } from "../interfaces/project.ts";
 import { median } from "../testing/raft-kv-cluster.ts";
 
-// How long commands take that only tell something, beside a Node process that does nothing. In turns, so that
-// whatever else the machine does slows all of them.
+// Compares the startup time of informational commands with an idle Node process. They run alternately, so that other load on
+// the machine affects all of them equally.
 
 const rounds = 11;
 const launcher = join(projectRoot, "cluster/cli/whitewater.mjs");

@@ -10,11 +10,10 @@ import { loadRegistries } from "../registry/registry.ts";
 import { createPlan, drawSimulation } from "../simulator/sim-plan.ts";
 import { simulate } from "../simulator/simulate.ts";
 
-// Simulated events and runs a second of processor time: each subject against raft-kv with the same nodes, rate, keys, faults and
-// snapshots, and against `sim-default`, where five nodes send mostly heartbeats. Each has a process. They take short turns of
-// equal length, so that they warm up alike and share the machine's noise; and all begins anew several times, because no two
-// processes compile alike.
-// Arguments: the subjects (default: all).
+// Measures simulated events and runs per CPU second. Each subject is compared with raft-kv on the same nodes, rate, keys,
+// faults and snapshots, and with `sim-default`, where five nodes send mostly heartbeats. Each has its own process. They take
+// short turns of equal length, so that they warm up alike and share the machine's noise. The measurement restarts several
+// times, because JIT compilation varies between processes. Arguments: the subjects (default: all).
 
 type Speed = { readonly events: number; readonly runs: number };
 type Played = { readonly seed: number; readonly events: number; readonly seconds: number };
@@ -43,13 +42,13 @@ async function compare(subject: string): Promise<void> {
   const alike = {
     ...own,
     subject: "raft-kv",
-    // It speaks no model of theirs, but for that of primary-backup.
+    // Of these subjects' models, raft-kv implements only that of primary-backup.
     ...(subject !== "primary-backup" && {
       model: "versioned-kv",
       operations: usual.operations,
       check: usual.check,
     }),
-    // Raft has an odd number of them.
+    // Raft needs an odd number of nodes.
     nodes: nodes | 1,
     options: { snapshotEntriesMax: options["snapshotEntriesMax"] },
   };
@@ -69,7 +68,7 @@ async function compare(subject: string): Promise<void> {
   }
 }
 
-/** Goes on until each has played every seed after its warm-up. */
+/** Continues until each workload has run every seed after its warm-up. */
 async function race(workloads: readonly unknown[]): Promise<Speed[]> {
   const players = workloads.map((workload) => ({
     child: fork(fileURLToPath(import.meta.url), [stringify(workload)]),
@@ -88,7 +87,7 @@ async function race(workloads: readonly unknown[]): Promise<Speed[]> {
   return players.map(({ played }) => speedOf(played));
 }
 
-/** Each seed counts once, with its mean: some take five times as long as others. */
+/** Each seed counts once, with its mean, because some seeds take five times as long as others. */
 function speedOf(played: readonly Played[]): Speed {
   let [events, seconds] = [0, 0];
   for (const run of played) {
@@ -99,7 +98,7 @@ function speedOf(played: readonly Played[]): Speed {
   return { events: events / seconds, runs: seeds / seconds };
 }
 
-/** Each turn goes on with the seed after the last one played. */
+/** Each turn continues with the next seed. */
 function createPlayer(text: string): () => Played[] {
   const workload = loadWorkload({ file: "bench", text, registries });
   const plan = createPlan({ workload, bug: null }, registries);

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { startCli } from "../testing/cli.ts";
 
-/** What is known of stores that are not ours: under these runs each of them keeps its promise, or breaks it. */
+/** The known behavior of third-party stores: in each of these runs, the store either meets or violates its guarantee. */
 const truths: readonly (readonly [truth: string, run: readonly string[], begins: string])[] = [
   ["PostgreSQL keeps what it promised through kill -9", ["postgres/kills.yaml"], "valid"],
   [
@@ -47,7 +47,7 @@ function writeSkewAt(level: string): string[] {
   ];
 }
 
-/** Plays each, and says whether it holds. */
+/** Runs each case, and reports whether it has the known result. */
 export async function checkSystemTruths(
   folder: string,
   check: (line: string, isMet: boolean) => void,

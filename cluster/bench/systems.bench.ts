@@ -15,8 +15,8 @@ import { readSystem } from "../systems/read-system.ts";
 import { systemSubject } from "../systems/system-subject.ts";
 import { median } from "../testing/raft-kv-cluster.ts";
 
-// What the clients of a system file can do where the store answers at once: the whole way of an operation, from the
-// generator to the history on disk. On a busy machine the processor time of this process tells more than the rate.
+// Measures the throughput of a system file's clients against a store that responds immediately, from the generator to the
+// history on disk. On a busy machine, this process's CPU time is more meaningful than the rate.
 
 const clients = 32;
 const operationsEach = 10_000;
@@ -29,7 +29,7 @@ const ways = [
   { name: "client programs", ...openSystem("program"), wanted: 2000 },
 ];
 for (const { name, run, end, wanted } of ways) {
-  // Programs start, and code is compiled.
+  // Warm up: programs start, and code is compiled.
   await run(2 * operationsEach);
   const measured: Awaited<ReturnType<typeof run>>[] = [];
   for (let round = 0; round < rounds; round++) measured.push(await run(operationsEach));
@@ -44,7 +44,7 @@ for (const { name, run, end, wanted } of ways) {
 server.disconnect();
 rmSync(folder, { recursive: true });
 
-/** `run` ends soon after so many operations. */
+/** The returned `run` ends soon after the given number of operations. */
 function openSystem(name: string) {
   const file = join(projectRoot, `cluster/bench/at-once/${name}.yaml`);
   const system = readSystem(file, new Map(Object.entries(models)));

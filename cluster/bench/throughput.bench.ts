@@ -11,8 +11,8 @@ import type { RequestOperation, System } from "../systems/system.ts";
 import { systemSubject } from "../systems/system-subject.ts";
 import { bootHealthy, bootRaftKv, median } from "../testing/raft-kv-cluster.ts";
 
-// Acknowledged writes a second of raft-kv beside etcd: five nodes of each in Docker, every write on the disks of a
-// majority. Both are asked at their leader, over HTTP, by the same client, in turns; each client has a key of its own.
+// Compares acknowledged writes per second of raft-kv and etcd. Each has five nodes in Docker, and every write reaches the
+// disks of a majority. The same HTTP client writes to each leader alternately, and each client has its own key.
 
 const rounds = 11;
 const sliceMs = 1500;
@@ -79,7 +79,7 @@ async function writesPerSecond(store: Store, clients: number, forMs: number): Pr
   return (count * 1000) / (performance.now() - startMs);
 }
 
-/** Puts onto a key of its own, one after another. How many were acknowledged. */
+/** Writes sequentially to a dedicated key, and returns the number of acknowledged puts. */
 async function writeUntil(endMs: number, store: Store, leader: NodeName): Promise<number> {
   const { client } = store.system;
   const put = client.kind === "http" ? client.operations["put"] : undefined;
@@ -92,7 +92,7 @@ async function writeUntil(endMs: number, store: Store, leader: NodeName): Promis
       acknowledged += 1;
       version += 1;
     } else {
-      // Another node leads, or nobody knows which version the key has.
+      // The leader has changed, or the key's version is unknown.
       node = await leaderOf(store);
       key = `bench-${fresh++}`;
       version = 0;

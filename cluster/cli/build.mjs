@@ -1,8 +1,8 @@
-// Compiles the sources to dist/ and checker/dist/ (TypeScript to JavaScript, file by file), and packs
-// what threads of a sweep run, and the scripts of pages.
+// Compiles the sources to dist/ and checker/dist/ (TypeScript to JavaScript, file by file), and bundles the sweep threads and
+// the reports' scripts.
 //
-// `npm ci` and `npm pack` call it through `prepare`; the launcher calls it when a source is newer than the build, and
-// so does `npm test`, before tests that run side by side would each.
+// `npm ci` and `npm pack` call it through `prepare`. The launcher calls it when a source is newer than the build. `npm test`
+// calls it up front, so that parallel tests do not each build.
 import { spawnSync } from "node:child_process";
 import {
   chmodSync,
@@ -27,7 +27,7 @@ const folders = ["checker", "cluster", "workloads", "nemesis", "reports"];
 const settings = ["package-lock.json", "tsconfig.json"];
 const ignored = new Set(["dist", "node_modules", "runs", "testdata"]);
 
-/** Whether a source (or a compiler setting) changed, came or went after the last build. */
+/** Whether a source file or compiler setting was changed, added or removed after the last build. */
 export function isStale() {
   if (!existsSync(stamp)) return true;
   const { newestMs, names } = sources();
@@ -35,8 +35,8 @@ export function isStale() {
 }
 
 /**
- * The files that a build depends on. Not the times of folders: those change with whatever else comes to
- * lie there, the folder of the first run among it.
+ * The files that a build depends on. Folder times are ignored, because any new entry changes them, such as the folder of the
+ * first run.
  */
 function sources() {
   const names = [...settings];
@@ -54,8 +54,8 @@ function sources() {
 }
 
 /**
- * Builds everything; throws with the compiler's output when it does not compile. What is there stays
- * until the new build is whole, so that one that is interrupted breaks nothing.
+ * Builds everything, and throws with the compiler's output on failure. The old build stays until the new one is complete, so
+ * an interrupted build breaks nothing.
  */
 export async function build() {
   const startedAt = new Date();
@@ -64,21 +64,21 @@ export async function build() {
   try {
     const checker = join(workshop, "checker");
     compile("checker/tsconfig.json", checker);
-    // The rest is compiled against its types.
+    // The rest is compiled against the checker's types.
     replace(join(root, "checker", "dist"), checker);
 
     const dist = join(workshop, "dist");
     compile("cluster/cli/tsconfig.build.json", dist);
-    // What `import { run } from "whitewater"` is told of its types.
+    // The type declarations for `import { run } from "whitewater"`.
     compile("cluster/cli/tsconfig.types.json", dist);
-    // The launcher asks this file at every start whether a build is due: the packer is loaded for a build only.
+    // The launcher loads this file at every start, so load the bundler only for a build.
     const { bundleThreads } = await import("./bundle-threads.mjs");
     await bundleThreads(dist);
     const { packPages } = await import(pathToFileURL(join(dist, "reports/html/bundle-page.js")));
     await packPages();
     const built = join(dist, ".built");
     writeFileSync(built, names);
-    // Whatever is edited while it is built is newer than it.
+    // Use the start time, so that files edited during the build count as newer.
     utimesSync(built, startedAt, startedAt);
     replace(join(root, "dist"), dist);
   } finally {
@@ -86,11 +86,11 @@ export async function build() {
   }
 }
 
-/** A new folder beside `dist`, so that a build can be renamed into its place. */
+/** A new folder next to `dist`, so that a build can be renamed into place. */
 function makeWorkshop() {
   const folder = join(root, ".build");
   mkdirSync(folder, { recursive: true });
-  // What interrupted builds left; younger ones may go on in another process.
+  // Remove leftovers of interrupted builds. Recent ones may still be running in another process.
   const hourAgo = Date.now() - 3_600_000;
   for (const name of readdirSync(folder)) {
     const left = statSync(join(folder, name), { throwIfNoEntry: false });
@@ -101,7 +101,7 @@ function makeWorkshop() {
   return mkdtempSync(join(folder, "b-"));
 }
 
-/** Puts a folder in the place of another. */
+/** Replaces one folder with another. */
 function replace(place, folder) {
   for (let attempt = 1; ; attempt += 1) {
     try {
@@ -109,7 +109,7 @@ function replace(place, folder) {
       renameSync(folder, place);
       return;
     } catch (error) {
-      // Another process that builds was faster: whoever comes last stays.
+      // A concurrent build got there first. The last one wins.
       if (attempt === 10) throw error;
     }
   }
@@ -121,7 +121,7 @@ function compile(project, outDir) {
     "bin",
     "tsc",
   );
-  // Loaders that a test runner or a user's shell asks for are not for the compiler.
+  // The compiler must not use the loaders of a test runner or the user's shell.
   const env = { ...process.env, NODE_OPTIONS: "" };
   const args = [tsc, "-p", join(root, project), "--outDir", outDir];
   const result = spawnSync(process.execPath, args, { encoding: "utf8", env });
@@ -129,9 +129,9 @@ function compile(project, outDir) {
 }
 
 /**
- * What npm calls after it installed the checkout's dependencies, and before it packs. The first `npx whitewater`
- * calls it too, while npx links the checkout into its cache: a build that is interrupted there would leave
- * half a link, and `npx whitewater` broken for good. The launcher builds instead.
+ * npm calls this after installing the checkout's dependencies, and before packing. The first `npx whitewater` also calls it,
+ * while npx links the checkout into its cache. A build interrupted there would leave a partial link and break `npx whitewater`
+ * permanently, so the launcher builds instead.
  */
 async function prepare() {
   if (process.env.npm_command === "exec") return;

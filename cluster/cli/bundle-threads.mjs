@@ -1,14 +1,14 @@
-// Packs what a thread of a sweep runs into one file each, beside the compiled entry: NAME.bundle.js.
+// Bundles each entry point of the sweep threads into NAME.bundle.js, next to the compiled entry.
 //
-// Modules that call each other across files look every function up before they call it. Packed, the
-// first runs of a sweep take 5 percent less, and those after them too.
+// Calls across modules look up the function every time. Bundling makes the runs of a sweep 5 percent faster, both the first
+// runs and later ones.
 import { readFileSync } from "node:fs";
 import { dirname, join, relative, sep } from "node:path";
 import { build } from "esbuild";
 
 const entries = ["cluster/simulator/worker/worker", "cluster/bench/sim.bench"];
 
-/** Throws with the packer's messages when something cannot be packed. */
+/** Throws with the bundler's messages on failure. */
 export async function bundleThreads(dist) {
   await Promise.all(entries.map((entry) => bundleThread(dist, entry)));
 }
@@ -28,7 +28,7 @@ async function bundleThread(dist, entry) {
   });
 }
 
-/** What is loaded only when it is called for stays a file of the build: packed, it would slow the rest. */
+/** Lazily loaded modules stay separate files, because bundling them would slow the rest. */
 function laterPlugin(outfile) {
   return {
     name: "later",
@@ -45,7 +45,7 @@ function laterPlugin(outfile) {
   };
 }
 
-/** Each module goes on knowing where it would lie on its own: what lies beside it is found from there. */
+/** Preserves each module's original location, so that it still finds the files next to it. */
 function placePlugin(outfile) {
   return {
     name: "place",
@@ -57,7 +57,7 @@ function placePlugin(outfile) {
   };
 }
 
-/** The expression by which code in `outfile` tells the URL of another file of the build. */
+/** An expression that gives code in `outfile` the URL of another file of the build. */
 function urlOf(file, outfile) {
   const path = JSON.stringify(slashes(relative(dirname(outfile), file)));
   return `new URL(${path}, import.meta.url).href`;

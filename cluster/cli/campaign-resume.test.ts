@@ -16,7 +16,7 @@ import type { CampaignRun } from "../../reports/campaign/campaign.ts";
 import { type CliEnd, startCli } from "../testing/cli.ts";
 import { putsWorkload } from "../testing/puts-workload.ts";
 
-// Campaigns that are killed and go on, in the simulator.
+// Tests for simulated campaigns that are killed and resumed.
 
 const workload = putsWorkload("10s");
 
@@ -48,7 +48,7 @@ t.test("a campaign that is killed twice and resumed ends with each run exactly o
   const flags = ["--out", "out", "--resume", "--budget", "10m"];
   for (const until of [/run 3 of 12/, /run 7 of 12/]) {
     const { child, ended, until: seen } = startCli([...typed, ...flags], folder);
-    // While this test is stalled it may end: then there is less to go on with.
+    // The campaign may finish while this test is stalled, which leaves less to resume.
     await seen(until).catch(() => undefined);
     child.kill("SIGKILL");
     await ended;
@@ -71,7 +71,7 @@ t.test("a campaign that is killed twice and resumed ends with each run exactly o
 });
 
 t.test(
-  "what the budget left out is told as not run, and is played with a larger one",
+  "runs beyond the budget are reported as not run, and run with a larger budget",
   async (t) => {
     const folder = folderOf(t, twelve);
     const flags = ["--out", "out", "--json"];
@@ -95,7 +95,7 @@ t.test(
   },
 );
 
-t.test("nothing is overwritten where a campaign cannot begin or go on", async (t) => {
+t.test("nothing is overwritten if a campaign cannot start or resume", async (t) => {
   const folder = folderOf(t, "{ name: night, workloads: [puts], seeds: [1] }\n");
   const start = (...more: string[]): Promise<CliEnd> => startCli([...typed, ...more], folder).ended;
   t.equal((await start("--out", "out", "-q")).code, 0);

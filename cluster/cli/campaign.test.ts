@@ -19,12 +19,12 @@ import { projectRoot } from "../interfaces/project.ts";
 import { startCli } from "../testing/cli.ts";
 import { putsWorkload } from "../testing/puts-workload.ts";
 
-// Whole campaigns in the simulator, from a folder outside the checkout, as users start them.
+// Runs whole campaigns in the simulator as users do, from a folder outside the checkout.
 
-/** The planted bug M28 shows after the end of the load that is asked for here. */
+/** The planted bug M28 shows only after the end of this short load. */
 const workload = putsWorkload("5s");
 
-/** Outside the checkout, whose own folders would be found from within. */
+/** Run outside the checkout, because its own folders would otherwise be found. */
 const folder = mkdtempSync(join(tmpdir(), "whitewater campaign "));
 t.teardown(() => rmSync(folder, { recursive: true }));
 
@@ -40,11 +40,11 @@ async function campaign(...args: readonly string[]) {
   return { code, stderr, result: JSON.parse(stdout) };
 }
 
-t.test("the command given with a run repeats it, whatever the campaign set", async (t) => {
+t.test("a run's reproduce command repeats it, whatever the campaign set", async (t) => {
   mkdirSync(join(folder, "mine"));
   write({
     "mine/puts.yaml": workload,
-    // Of the same name as one that comes with Whitewater, and that the workloads ask for.
+    // This has the same name as the built-in schedule that the workloads use.
     "partitions.yaml": "faults: [{ fault: pause, nodes: leader, every: 2s, for: 1s }]\n",
     "matrix.yaml": `name: matrix
 workloads: [mine/puts.yaml]
@@ -64,7 +64,7 @@ duration: 20s
     const env = { NODE_OPTIONS: "" };
     const again = await execa("sh", ["-c", command], { cwd: folder, env, reject: false });
     const second = JSON.parse(readFileSync(join(folder, `again-${at}`, "result.json"), "utf8"));
-    // Of a simulated run its id says what was played.
+    // A simulated run's id identifies its inputs.
     t.equal(second.run, digest?.run, `${command}\n${again.stderr}`);
     t.equal(second.sentence, sentence);
   }
@@ -79,7 +79,7 @@ duration: 20s
   t.match(result.counts, { planned: 2, played: 2, notRun: 0, invalid: 1 });
 });
 
-t.test("with a baseline a campaign fails only for what is new, or came back", async (t) => {
+t.test("with a baseline, a campaign fails only for new findings and regressions", async (t) => {
   write({
     "puts.yaml": workload,
     "known.yaml": "{ name: known, workloads: [puts], bugs: [M16], seeds: [1], duration: 20s }",
@@ -106,7 +106,7 @@ t.test("with a baseline a campaign fails only for what is new, or came back", as
   t.match(JSON.parse(page).notes, mended);
 });
 
-t.test("a baseline that is none is refused before anything is run", async (t) => {
+t.test("an invalid baseline is rejected before anything runs", async (t) => {
   write({
     "puts.yaml": workload,
     "one.yaml": "{ name: one, workloads: [puts], seeds: [1], duration: 20s }",
@@ -124,7 +124,7 @@ t.test("a baseline that is none is refused before anything is run", async (t) =>
   }
 });
 
-t.test("a dry run tells the matrix and its time, and leaves nothing", async (t) => {
+t.test("a dry run prints the matrix and its estimated time, and writes nothing", async (t) => {
   write({
     "puts.yaml": workload,
     "dry.yaml": "{ name: dry, workloads: [puts], seeds: [1], duration: 20s }",
@@ -139,10 +139,12 @@ t.test("a dry run tells the matrix and its time, and leaves nothing", async (t) 
   t.same(readdirSync(folder), before);
 });
 
-t.test("others are told of a campaign, and no file of it holds their addresses", async (t) => {
-  write({
-    "puts.yaml": workload,
-    "told.yaml": `name: told
+t.test(
+  "a campaign sends notifications, and none of its files contains their addresses",
+  async (t) => {
+    write({
+      "puts.yaml": workload,
+      "told.yaml": `name: told
 workloads: [puts]
 bugs: [none, m28]
 seeds: [15]
@@ -151,36 +153,37 @@ expect: { m28: invalid }
 ping: \${secret.BASE}/ping-secret
 notify: { json: "\${secret.BASE}/json-secret" }
 `,
-  });
-  const heard = new Map<string | undefined, unknown>();
-  const server = createServer(async (request, response) => {
-    let text = "";
-    for await (const chunk of request) text += chunk;
-    heard.set(request.url, JSON.parse(text));
-    response.end();
-  });
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  t.teardown(() => server.close());
-  process.env["BASE"] = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    });
+    const heard = new Map<string | undefined, unknown>();
+    const server = createServer(async (request, response) => {
+      let text = "";
+      for await (const chunk of request) text += chunk;
+      heard.set(request.url, JSON.parse(text));
+      response.end();
+    });
+    await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+    t.teardown(() => server.close());
+    process.env["BASE"] = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 
-  const { code, result, stderr } = await campaign("told.yaml", "--out", "told");
+    const { code, result, stderr } = await campaign("told.yaml", "--out", "told");
 
-  t.equal(code, 0, stderr);
-  t.match(result.canaries, [{ name: "m28", runs: [{ verdict: "invalid" }] }]);
-  t.match(heard.get("/ping-secret"), { campaign: "told", verdict: "valid" });
-  t.match(heard.get("/json-secret"), { sentence: "1 of 1 run valid", findings: [] });
-  const files = readdirSync(join(folder, "told"), { recursive: true, withFileTypes: true });
-  for (const file of files.filter((entry) => entry.isFile())) {
-    const text = readFileSync(join(file.parentPath, file.name), "utf8");
-    t.notOk(/(ping|json)-secret/.test(text), file.name);
-  }
-});
+    t.equal(code, 0, stderr);
+    t.match(result.canaries, [{ name: "m28", runs: [{ verdict: "invalid" }] }]);
+    t.match(heard.get("/ping-secret"), { campaign: "told", verdict: "valid" });
+    t.match(heard.get("/json-secret"), { sentence: "1 of 1 run valid", findings: [] });
+    const files = readdirSync(join(folder, "told"), { recursive: true, withFileTypes: true });
+    for (const file of files.filter((entry) => entry.isFile())) {
+      const text = readFileSync(join(file.parentPath, file.name), "utf8");
+      t.notOk(/(ping|json)-secret/.test(text), file.name);
+    }
+  },
+);
 
 t.test("a campaign that misses its canary proves nothing", async (t) => {
   const system = join(projectRoot, "workloads/systems/etcd/system.yaml");
   write({
     "calm.yaml": workload.replace("nemesis: partitions\n", ""),
-    // It needs containers, so that the simulator cannot catch it.
+    // This system needs containers, so the simulator cannot catch it.
     "weak.yaml": `extends: ${system}\n`,
     "blind.yaml": "{ name: blind, workloads: [calm, weak], seeds: [1], expect: { weak: invalid } }",
   });
@@ -193,7 +196,7 @@ t.test("a campaign that misses its canary proves nothing", async (t) => {
   t.match([title, first], [/vacuous: campaign blind/, /canary weak was missed: it was not run/]);
 });
 
-t.test("each workload runs on each system, also the one that suits it", async (t) => {
+t.test("each workload runs on each system, including the system's default workload", async (t) => {
   const system = join(projectRoot, "workloads/systems/etcd/system.yaml");
   const onKeys = "name: on-keys\nsystem: ./strong.yaml\nduration: 5s\noperations: [{ f: get }]\n";
   write({
@@ -227,7 +230,7 @@ t.test("each workload runs on each system, also the one that suits it", async (t
   t.match(await refused("lost.yaml"), { code: 64, stderr: lost });
 });
 
-t.test("a system file beside a campaign is a workload that suits its model", async (t) => {
+t.test("a system file next to a campaign acts as a workload that suits its model", async (t) => {
   const system = join(projectRoot, "workloads/systems/etcd/system.yaml");
   const own = `extends: ${system}\n`;
   const onKeys = "name: on-keys\nsystem: ./own.yaml\nduration: 5s\noperations: [{ f: get }]\n";

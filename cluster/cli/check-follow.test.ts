@@ -4,12 +4,12 @@ import { formatOp, type Op } from "porcupine-ts";
 import t from "tap";
 import { runCli, startCli } from "../testing/cli.ts";
 
-// Builds once where sources are newer.
+// Build once if sources are newer.
 await runCli("--help");
 
 const header = '{"whitewater":1,"run":"r","seed":1,"subject":"kvsrv","model":"versioned-kv"}\n';
 
-/** A get by itself that answers `version`. */
+/** A get that overlaps no other operation and returns `version`. */
 function get(index: number, version: number): string {
   const common = { process: 0, f: "get", key: "k" };
   const value = { value: version === 0 ? null : "x", version };
@@ -18,7 +18,7 @@ function get(index: number, version: number): string {
   return `${formatOp(call)}\n${formatOp(answer)}\n`;
 }
 
-t.test("--follow tells a violation at once and ends with the run", async (t) => {
+t.test("--follow reports a violation immediately and exits when the run ends", async (t) => {
   const dir = t.testdir({ "history.jsonl": `${header}${get(0, 0)}` });
   const file = join(dir, "history.jsonl");
   const { child, until, ended } = startCli(["check", file, "--follow", "--json"]);
@@ -42,7 +42,7 @@ t.test("--follow tells a violation at once and ends with the run", async (t) => 
   );
 });
 
-t.test("--follow ends at Ctrl-C with 130", async (t) => {
+t.test("--follow exits with 130 on Ctrl-C", async (t) => {
   const file = join(t.testdir({ "h.jsonl": `${header}${get(0, 0)}` }), "h.jsonl");
   const { child, until, ended } = startCli(["check", file, "--follow", "--json"]);
   await until(/1 operation so far/);
@@ -53,7 +53,7 @@ t.test("--follow ends at Ctrl-C with 130", async (t) => {
   t.match(JSON.parse(stdout), { verdict: "valid", operationCount: 1 });
 });
 
-t.test("--follow refuses what it cannot judge", async (t) => {
+t.test("--follow rejects what it cannot check", async (t) => {
   const file = join(t.testdir({ "h.jsonl": `${header}${get(0, 0)}` }), "h.jsonl");
   const stats = await runCli("check", file, "--follow", "--checker", "stats");
   t.equal(stats.code, 64);

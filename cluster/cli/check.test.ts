@@ -5,7 +5,7 @@ import { execa } from "execa";
 import t from "tap";
 import { runCli, startCli } from "../testing/cli.ts";
 
-// Builds once where sources are newer.
+// Build once if sources are newer.
 await runCli("--help");
 
 const log = (...lines: readonly string[]): string =>
@@ -44,7 +44,7 @@ t.test("a history comes from a file, a pipe or standard input", async (t) => {
   t.notMatch(torn.stderr, /whitewater-/, "where it was kept is nobody's concern");
 });
 
-t.test("a run's folder is judged by the model of its result", async (t) => {
+t.test("a run's folder is checked with the model in its result", async (t) => {
   const checks = [{ checker: "stats" }, { checker: "linearizable", stats: { model: "register" } }];
   const run = t.testdir({
     "history.jsonl": `${header}${calls.join("\n")}\n`,
@@ -115,31 +115,34 @@ t.test("clients with names are checked, and reported by name", async (t) => {
   t.same([operationCount, Object.values(clientNames)], [2, ["seeder", "api-1"]]);
 });
 
-t.test("and by the isolation level of its workload, unless another one is asked for", async (t) => {
-  const skew = ["x", "y"].flatMap((key, process) => {
-    const value = [
-      ["r", key === "x" ? "y" : "x", null],
-      ["w", key, 1],
-    ];
-    return ["invoke", "ok"].map(
-      (type) => `${JSON.stringify({ process, type, f: "txn", value })}\n`,
-    );
-  });
-  const run = t.testdir({
-    "history.jsonl": skew.join(""),
-    "workload.yaml":
-      "duration: 5s\ncheck: [{ checker: transactions, consistency: snapshot-isolation }]",
-  });
+t.test(
+  "a run's folder is checked at its workload's isolation level, unless another is requested",
+  async (t) => {
+    const skew = ["x", "y"].flatMap((key, process) => {
+      const value = [
+        ["r", key === "x" ? "y" : "x", null],
+        ["w", key, 1],
+      ];
+      return ["invoke", "ok"].map(
+        (type) => `${JSON.stringify({ process, type, f: "txn", value })}\n`,
+      );
+    });
+    const run = t.testdir({
+      "history.jsonl": skew.join(""),
+      "workload.yaml":
+        "duration: 5s\ncheck: [{ checker: transactions, consistency: snapshot-isolation }]",
+    });
 
-  t.match(await runCli("check", run), {
-    code: 0,
-    stdout: /nothing that snapshot-isolation .*assume/,
-  });
-  t.match(await runCli("check", run, "--consistency", "serializable"), {
-    code: 1,
-    stdout: /G2-item/,
-  });
-});
+    t.match(await runCli("check", run), {
+      code: 0,
+      stdout: /nothing that snapshot-isolation .*assume/,
+    });
+    t.match(await runCli("check", run, "--consistency", "serializable"), {
+      code: 1,
+      stdout: /G2-item/,
+    });
+  },
+);
 
 t.test("several histories have a line each, a summary and the worst exit code", async (t) => {
   const folder = t.testdir({ good, bad });
@@ -160,63 +163,66 @@ t.test("several histories have a line each, a summary and the worst exit code", 
   t.equal(refused.code, 64, "what could not be read is not passed over");
 });
 
-t.test("transactions are held to an isolation level, also in a packed file", async (t) => {
-  const skew = [
-    [
-      0,
-      "invoke",
+t.test(
+  "transactions are checked against an isolation level, also in a compressed file",
+  async (t) => {
+    const skew = [
       [
-        ["r", "x", null],
-        ["append", "y", 1],
+        0,
+        "invoke",
+        [
+          ["r", "x", null],
+          ["append", "y", 1],
+        ],
       ],
-    ],
-    [
-      1,
-      "invoke",
       [
-        ["r", "y", null],
-        ["append", "x", 1],
+        1,
+        "invoke",
+        [
+          ["r", "y", null],
+          ["append", "x", 1],
+        ],
       ],
-    ],
-    [
-      0,
-      "ok",
       [
-        ["r", "x", []],
-        ["append", "y", 1],
+        0,
+        "ok",
+        [
+          ["r", "x", []],
+          ["append", "y", 1],
+        ],
       ],
-    ],
-    [
-      1,
-      "ok",
       [
-        ["r", "y", []],
-        ["append", "x", 1],
+        1,
+        "ok",
+        [
+          ["r", "y", []],
+          ["append", "x", 1],
+        ],
       ],
-    ],
-  ].map(([process, type, value]) => JSON.stringify({ process, type, f: "txn", value }));
-  const packed = gzipSync(skew.join("\n"));
-  const folder = t.testdir({ packed, torn: packed.subarray(0, 40) });
-  const file = join(folder, "packed");
+    ].map(([process, type, value]) => JSON.stringify({ process, type, f: "txn", value }));
+    const packed = gzipSync(skew.join("\n"));
+    const folder = t.testdir({ packed, torn: packed.subarray(0, 40) });
+    const file = join(folder, "packed");
 
-  const [strict, weak, other, torn] = await Promise.all([
-    runCli("check", file, "--json"),
-    runCli("check", file, "--consistency", "snapshot-isolation"),
-    runCli("check", file, "--model", "append-list"),
-    runCli("check", join(folder, "torn")),
-  ]);
+    const [strict, weak, other, torn] = await Promise.all([
+      runCli("check", file, "--json"),
+      runCli("check", file, "--consistency", "snapshot-isolation"),
+      runCli("check", file, "--model", "append-list"),
+      runCli("check", join(folder, "torn")),
+    ]);
 
-  t.equal(strict.code, 1);
-  t.match(JSON.parse(strict.stdout), {
-    ...{ verdict: "invalid", checker: "transactions", excluded: ["repeatable-read"] },
-    ...{
-      strongest: ["strong-snapshot-isolation"],
-      anomalies: [{ isolation: { name: "G2-item" } }],
-    },
-  });
-  t.equal(weak.code, 0, weak.stderr);
-  t.equal(other.code, 64);
-  t.match(other.stderr, /got a transaction: use checker transactions/);
-  t.equal(torn.code, 64);
-  t.match(torn.stderr, /cannot unpack .*torn: expected a whole gzip file/);
-});
+    t.equal(strict.code, 1);
+    t.match(JSON.parse(strict.stdout), {
+      ...{ verdict: "invalid", checker: "transactions", excluded: ["repeatable-read"] },
+      ...{
+        strongest: ["strong-snapshot-isolation"],
+        anomalies: [{ isolation: { name: "G2-item" } }],
+      },
+    });
+    t.equal(weak.code, 0, weak.stderr);
+    t.equal(other.code, 64);
+    t.match(other.stderr, /got a transaction: use checker transactions/);
+    t.equal(torn.code, 64);
+    t.match(torn.stderr, /cannot unpack .*torn: expected a whole gzip file/);
+  },
+);

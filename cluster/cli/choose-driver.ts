@@ -16,8 +16,8 @@ import { simDriver } from "../simulator/driver/driver.ts";
 export const driverNames = ["auto", "docker", "process", "sim"] as const;
 
 /**
- * The driver to run on. `auto` takes Docker when a daemon answers, else local processes, and says
- * which and why. Throws a `ClusterError` when the one that was asked for cannot work here.
+ * Chooses the driver. `auto` uses Docker if it is available and otherwise local processes, and prints the choice and the
+ * reason. Throws a `ClusterError` if the requested driver cannot work here.
  */
 export async function chooseDriver(
   choice: string,
@@ -60,7 +60,7 @@ async function requireProcessDriver(noDocker?: string): Promise<Driver> {
   );
 }
 
-/** Throws an `InputError` for what no machine could play with. */
+/** Throws an `InputError` for driver options that are invalid on any machine. */
 export function checkDriverName(choice: string, options: ImageChoice): void {
   if (!driverNames.some((name) => name === choice)) {
     throw new InputError(`--driver takes ${driverNames.join(", ")}, got ${choice}`);
@@ -71,7 +71,7 @@ export function checkDriverName(choice: string, options: ImageChoice): void {
   }
 }
 
-/** Of a cluster that runs already, whose system file says where. Throws an `InputError` for flags about booting one. */
+/** The driver for an existing cluster, which its system file locates. Throws an `InputError` for flags about booting. */
 export async function driverOfRunning(
   { name, running }: { readonly name: string; readonly running: RunningCluster },
   { driver, image, base }: ImageChoice & { readonly driver: string },
@@ -82,7 +82,7 @@ export async function driverOfRunning(
   return (await import("../drivers/running/running-driver.ts")).runningDriver(running);
 }
 
-/** For planning runs that other machines play, whatever works on this one. */
+/** A driver for planning runs that other machines execute, whether or not it works on this machine. */
 export async function driverElsewhere(name: DriverName): Promise<Driver> {
   const { capabilities } =
     name === "sim"
@@ -96,7 +96,7 @@ export async function driverElsewhere(name: DriverName): Promise<Driver> {
   };
 }
 
-// Drivers are loaded where they are wanted: with what they stand on they are a third of all that a run loads.
+// Drivers are loaded lazily, because with their dependencies they are a third of the code that a run loads.
 
 async function loadProcessDriver(): Promise<Driver> {
   return (await import("../drivers/process/process-driver.ts")).processDriver();
@@ -107,8 +107,8 @@ async function loadDockerDriver(options: ImageChoice = {}): Promise<Driver> {
 }
 
 /**
- * The driver without the faults of these workloads that do not work on this machine. Only those that work in some
- * places are tried, and only the first time.
+ * Removes from the driver the workloads' faults that do not work on this machine. Only machine-dependent faults are tested,
+ * and only the first time.
  */
 export async function onThisMachine(
   driver: AnyDriver,

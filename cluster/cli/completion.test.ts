@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import t from "tap";
 import { runCli } from "../testing/cli.ts";
 
-/** What bash offers for the last of these words. */
+/** The completions that bash offers for the last of these words. */
 async function offered(script: string, ...words: string[]): Promise<string[]> {
   const [current = "", before = ""] = [...words].reverse();
   const ask = `${script}
@@ -13,7 +13,7 @@ printf '%s\\n' "\${COMPREPLY[@]}"`;
   return out.split("\n").filter((line) => line !== "");
 }
 
-t.test("commands, options and the names that list tells are completed", async (t) => {
+t.test("commands, options and the names from list are completed", async (t) => {
   const { code, stdout } = await runCli("completion", "bash");
   t.equal(code, 0);
   const cases: readonly (readonly [string, readonly string[]])[] = [
@@ -32,6 +32,6 @@ t.test("commands, options and the names that list tells are completed", async (t
   }
 });
 
-t.test("another shell is refused by name", async (t) => {
+t.test("an unsupported shell is rejected by name", async (t) => {
   t.match(await runCli("completion", "fish"), { code: 64, stderr: /bash, zsh.*got fish/ });
 });

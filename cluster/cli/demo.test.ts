@@ -4,7 +4,7 @@ import { join } from "node:path";
 import t from "tap";
 import { startCli } from "../testing/cli.ts";
 
-t.test("demo finds what it planted, and leaves a page beside the user's files", async (t) => {
+t.test("demo finds its planted bug, and writes a report in the user's folder", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "whitewater-demo-"));
   t.teardown(() => rmSync(folder, { recursive: true }));
 

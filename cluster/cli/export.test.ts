@@ -67,7 +67,7 @@ t.test("a run is exported as a trace, from its folder or its history", async (t)
 });
 
 t.test(
-  "what a read of nil says is a choice for files of others, and stands in our own",
+  "the meaning of a nil read is an option for other tools' files, and is recorded in exported ones",
   async (t) => {
     const read = [
       { index: 3, time: 4, process: 1, type: "invoke", f: "read", key: "k" },

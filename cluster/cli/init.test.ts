@@ -21,12 +21,12 @@ import { loadRegistries } from "../registry/registry.ts";
 import { readSystem } from "../systems/read-system.ts";
 import { startCli } from "../testing/cli.ts";
 
-/** Outside the checkout, as users stand. */
+/** Run outside the checkout, as users do. */
 const folder = mkdtempSync(join(tmpdir(), "whitewater-init-"));
 t.teardown(() => rmSync(folder, { recursive: true }));
 const cli = (...args: string[]) => startCli(args, folder).ended;
 
-t.test("init workload writes a file that runs as it is, and never over another", async (t) => {
+t.test("init workload writes a file that runs unchanged, and never overwrites one", async (t) => {
   const first = await cli("init", "workload");
   t.equal(first.code, 0, first.stderr);
   t.match(first.stdout, /wrote workload\.yaml; next:\n {2}.*whitewater.* run workload\.yaml\n$/);
@@ -44,7 +44,7 @@ t.test("init workload writes a file that runs as it is, and never over another",
   t.match(await cli("validate", "Two Locks.yaml", "--json"), { stdout: /"name":"two-locks"/ });
 });
 
-t.test("init system writes a file that is read without a mistake, for each store", async (t) => {
+t.test("init system writes a valid file for each store", async (t) => {
   const { models: known } = await loadRegistries();
   const first = await cli("init", "system");
   t.match(first, {
@@ -75,7 +75,7 @@ t.test("init system writes a file that is read without a mistake, for each store
   t.match(misplaced, { code: 64, stderr: /--from is for init system/ });
 });
 
-t.test("init writes a campaign, and what plays it at night from this folder", async (t) => {
+t.test("init writes a campaign, and the files that run it nightly from this folder", async (t) => {
   for (const what of ["workload", "campaign"]) await cli("init", what, `nights/${what}.yaml`);
   const valid = await cli("validate", "nights/campaign.yaml");
   t.match(valid.stdout, /^nights\/campaign\.yaml: valid campaign, 60 runs/, valid.stderr);
@@ -94,7 +94,7 @@ t.test("init writes a campaign, and what plays it at night from this folder", as
   t.match(campaigns, [{ run: /--shard "\$\{\{ matrix\.part \}\}\/4"/ }]);
 });
 
-t.test("init ci writes a workflow, and tells what GitHub would not find", async (t) => {
+t.test("init ci writes a workflow, and reports what GitHub would not find", async (t) => {
   const bare = await cli("init", "ci");
   t.match(bare, {
     code: 0,

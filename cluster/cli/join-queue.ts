@@ -17,9 +17,9 @@ import type { WithSystems } from "./with-system.ts";
 
 /** The workers of a queue, for one campaign. */
 export type CampaignQueue = {
-  /** What they play with. */
+  /** The workers' driver. */
   readonly driver: Driver;
-  /** `folder`: the campaign's. */
+  /** `folder` is the campaign's folder. */
   open(folder: string): Promise<Elsewhere>;
   /** Ends the connection. */
   close(): void;
@@ -34,8 +34,8 @@ type Playing = {
 };
 
 /**
- * Connects to the Redis of `--queue`. `--driver auto` takes the driver of the workers there, and waits for the first one.
- * Throws an `InputError` for a wrong address, a `ClusterError` where no Redis is, or only workers of other versions.
+ * Connects to the Redis of `--queue`. `--driver auto` waits for the first worker and uses its driver. Throws an `InputError`
+ * for an invalid address, and a `ClusterError` if Redis is unreachable or all workers have other versions.
  */
 export async function joinQueue(
   url: string,
@@ -93,7 +93,7 @@ async function driverOfWorkers(
   }
 }
 
-/** With what a user fills in for the password. */
+/** The command has a placeholder for the password. */
 function workerCommand({ address }: Redis, driver: DriverName): string {
   const { shown, hasPassword } = address;
   const url = hasPassword ? shown.replace("//", "//:PASSWORD@") : shown;
@@ -105,7 +105,7 @@ function workerCommand({ address }: Redis, driver: DriverName): string {
   );
 }
 
-/** Kept for the next start: what came meanwhile is found by it. */
+/** The id is stored, so that a resumed campaign finds the results that arrived meanwhile. */
 function campaignId(folder: string): string {
   const file = join(folder, "queue.json");
   if (!existsSync(file)) writeFileSync(file, `${JSON.stringify({ id: randomUUID() })}\n`);

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import t from "tap";
 import { run } from "./library.ts";
 
-t.test("a test of the user's own fails with the sentence of the page", async (t) => {
+t.test("a user's test fails with the report's summary", async (t) => {
   const said: string[] = [];
   const out = join(t.testdir(), "run");
   const outcome = await run("quickstart", {
@@ -17,7 +17,7 @@ t.test("a test of the user's own fails with the sentence of the page", async (t)
   t.not(said.length, 0);
 });
 
-t.test("what cannot be played rejects with what to do, and leaves nothing", async (t) => {
+t.test("a run that cannot start rejects with advice, and leaves nothing behind", async (t) => {
   await t.rejects(run("quickstar"), { name: "InputError", message: /quickstart/ });
   await t.rejects(run("quickstart", { driver: "sim", seed: 0.5 }), {
     name: "InputError",
@@ -26,7 +26,7 @@ t.test("what cannot be played rejects with what to do, and leaves nothing", asyn
   await t.rejects(run(undefined as unknown as string), /run takes the path or name of a workload/);
 });
 
-t.test("a signal ends a run early, and in order", async (t) => {
+t.test("a signal ends a run early and gracefully", async (t) => {
   const early = new AbortController();
   const outcome = await run("quickstart", {
     ...{ driver: "process", duration: "60s", out: join(t.testdir(), "run") },

@@ -5,15 +5,15 @@ import { reviewRun } from "./review-run.ts";
 import type { RunOutcome } from "./run-outcome.ts";
 import { visible } from "./terminal/output.ts";
 
-/** What `import ... from "whitewater"` gives. */
+/** The public API of `import ... from "whitewater"`. */
 
 export type { RunOutcome } from "./run-outcome.ts";
 
-/** The flags of `whitewater run`, each with what it is without one. */
+/** The flags of `whitewater run`, with the same defaults. */
 export type RunOptions = {
   /** System under test, or its system file; default: the workload's. */
   readonly subject?: string;
-  /** Default `auto`: Docker when an engine answers, else local processes. */
+  /** Default `auto`: Docker if it is available, and otherwise local processes. */
   readonly driver?: "auto" | "docker" | "process" | "sim";
   /** Size of the cluster; default: the workload's. */
   readonly nodes?: number;
@@ -21,11 +21,11 @@ export type RunOptions = {
   readonly nemesis?: string;
   /** Length of the load, e.g. `20s`; default: the workload's. */
   readonly duration?: string;
-  /** Decides everything that is drawn; default: a new one. */
+  /** The seed for all random choices; default: random. */
   readonly seed?: number;
-  /** Starts the subject with one rule broken. */
+  /** The id of a planted bug to start the subject with. */
   readonly bug?: string;
-  /** The folder of the run, which must be new or empty; default: one of its own in `whitewater-runs/`. */
+  /** The folder of the run, which must be new or empty; default: a new folder in `whitewater-runs/`. */
   readonly out?: string;
   /** Docker: runs nodes in this image. */
   readonly image?: string;
@@ -33,21 +33,24 @@ export type RunOptions = {
   readonly base?: string;
   /** Leaves the cluster running at the end, or only when something was found. */
   readonly keep?: boolean | "failed";
-  /** Leaves out faults that the driver cannot do. */
+  /** Skips faults that the driver does not support. */
   readonly skipUnsupported?: boolean;
   /** Suppresses the warning for a run folder from another machine, whose commands are executed. */
   readonly trust?: boolean;
-  /** Ends the run early and in order: heals, checks what was recorded, removes the cluster. Rejects where no load had begun. */
+  /**
+   * Ends the run early: heals the faults, checks what was recorded, and removes the cluster. `run` rejects if the load had not
+   * started.
+   */
   readonly signal?: AbortSignal;
-  /** Told what goes on, a line each. */
+  /** Receives each progress line. */
   readonly onProgress?: (line: string) => void;
 };
 
 /**
- * Plays one run of a workload or a system file, named as `whitewater run` takes it, and writes its page.
+ * Runs a workload or a system file once, and writes its report. `workload` is the argument of `whitewater run`.
  *
- * An anomaly is an answer (`verdict`), no error. Rejects for what cannot be played: the message says what is wrong and
- * what to do, its name is `InputError` where the input is at fault and `ClusterError` where the machine is.
+ * An anomaly is a result (`verdict`), not an error. Rejects if the run is not possible, with a message that gives the problem
+ * and a remedy. The error's name is `InputError` for bad input, and `ClusterError` for a problem with the machine.
  */
 export async function run(workload: string, options: RunOptions = {}): Promise<RunOutcome> {
   const { nodes, seed, signal, trust, onProgress = () => undefined, ...named } = options;

@@ -19,7 +19,7 @@ nemesis: { faults: [{ fault: partition, shape: isolate-leader, every: 2s, for: 1
 check: [{ checker: linearizable, model: versioned-kv }, { checker: stats, okAtLeast: 1 }]
 `;
 
-t.test("a campaign that two machines play is one again, with every run once", async (t) => {
+t.test("a campaign that ran on two machines merges into one, with every run once", async (t) => {
   const cwd = t.testdir({ "night.yaml": night, "two-keys.yaml": workload });
   const play = (shard: string, out: string) =>
     startCli(["campaign", "night.yaml", "--driver", "sim", "--shard", shard, "--out", out], cwd)

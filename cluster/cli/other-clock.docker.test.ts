@@ -7,7 +7,7 @@ import type { RunResult } from "../../reports/result.ts";
 import { requireDocker } from "../drivers/docker/testing/require-docker.ts";
 import { runCli } from "../testing/cli.ts";
 
-// As with Docker Desktop or an engine on another machine: our monotonic clock is not that of the nodes.
+// The local monotonic clock differs from the nodes' clock, as with Docker Desktop or a remote engine.
 
 const elsewhere = ["-u", "NODE_OPTIONS", "unshare", "--time", "--monotonic", "1000"];
 const isPossible = spawnSync("env", [...elsewhere, "true"]).status === 0;
@@ -25,7 +25,7 @@ check: [{ checker: linearizable, model: versioned-kv }]
 `;
 
 t.test(
-  "what nodes recorded is judged and told in the run's time, whatever clock they have",
+  "the nodes' traces are checked and reported in the run's time, whatever their clock",
   isPossible ? await requireDocker() : { skip: "needs unshare(1) and the right to use it" },
   async (t) => {
     const folder = t.testdir({ "calm.yaml": workload });
@@ -43,7 +43,7 @@ t.test(
     t.equal(inside?.verdict, "invalid", `${stderr}\n${inside?.summary}`);
     const lines = readFileSync(join(out, "history.jsonl"), "utf8").trim().split("\n").slice(1);
     const [first, last] = [lines[0], lines.at(-1)].map((line) => JSON.parse(line ?? "").time);
-    // The first operation is executed right after it was called, and no later than it is answered.
+    // The first operation is executed right after its invocation, and no later than its response.
     const brokenNs = inside?.anomalies[0]?.time ?? 0;
     t.ok(brokenNs > first - 5e9 && brokenNs < last, `${first} ${brokenNs} ${last}`);
     t.match(result.provenance["clock of the nodes"], /exact to \d+\.\d ms/);

@@ -10,7 +10,7 @@ import { shellWord } from "../run/shell-word.ts";
 import type { RunFlags } from "./prepare-run.ts";
 import type { RunOutcome } from "./run-outcome.ts";
 
-/** Plays a run that was prepared, and says meanwhile in its folder what goes on. */
+/** Executes a prepared run, and publishes its progress in its folder. */
 export async function playRun(
   request: RunRequest,
   { nemesis = "own" }: RunFlags,
@@ -44,7 +44,7 @@ export async function playRun(
   return { result, outcome: outcomeOf(request, result, kept) };
 }
 
-/** What a user types to end a cluster that was left running. */
+/** The command that removes a cluster that was left running. */
 export function removalOf(run: string): string {
   return `npx whitewater clean ${shellWord(run)}`;
 }

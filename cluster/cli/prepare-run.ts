@@ -18,20 +18,20 @@ import { addSystem, type WithSystems, withSystem } from "./with-system.ts";
 
 const violationsMax = 5;
 
-/** What a run is asked for with, as typed. */
+/** The flags of a run, as the user typed them. */
 export type RunFlags = PlanFlags & {
   readonly driver: string;
   readonly seed?: string;
   readonly out?: string;
 };
 
-/** Who hears of a run, and who ends it early. */
+/** The callbacks that observe a run, and the signals that end it early. */
 export type RunWatcher = Pick<RunRequest, "soft" | "hard" | "onProgress"> & {
-  /** What is good to know. */
+  /** Receives informational messages. */
   readonly onNote: (line: string) => void;
 };
 
-/** Reads what is named and makes the folder of the run. Throws an `InputError` or a `ClusterError`. */
+/** Reads the named files and creates the run's folder. Throws an `InputError` or a `ClusterError`. */
 export async function prepareRun(
   name: string,
   typed: RunFlags,
@@ -68,7 +68,7 @@ export async function prepareRun(
   };
 }
 
-/** A store that has lost its data is wrong on each of some hundred keys. */
+/** Limits the output, because a store that has lost its data has a violation on each of hundreds of keys. */
 function firstViolations(onNote: RunWatcher["onNote"]): RunRequest["onViolation"] {
   let count = 0;
   return (line) => {
@@ -79,7 +79,7 @@ function firstViolations(onNote: RunWatcher["onNote"]): RunRequest["onViolation"
   };
 }
 
-/** The workload of a file, of a system file or of an earlier run. `isWritten`: by the user, who is told what is odd in it. */
+/** Reads the workload of a file, a system file or an earlier run. `isWritten`: the user wrote it, and gets its warnings. */
 async function readPlayed(name: string, flags: RunFlags, onNote: RunWatcher["onNote"]) {
   const loaded = await withScheduleFile(await loadRegistries(), flags.nemesis);
   const isFile = /\.ya?ml$/.test(flags.subject ?? "");
@@ -105,7 +105,7 @@ async function readPlayed(name: string, flags: RunFlags, onNote: RunWatcher["onN
   return { file: named.file, text, registries, flags, isWritten: text === named.text };
 }
 
-/** A system's nodes have an image of their own: what `--image` names is none that ours could run in. */
+/** For a system file, `--image` names the system's image, in which built-in nodes could not run. */
 function ofOwnNodes(
   { image, ...flags }: RunFlags,
   { subject }: Pick<RunPlan["workload"], "subject">,
@@ -115,7 +115,7 @@ function ofOwnNodes(
   return isSystem || image === undefined ? flags : { ...flags, image };
 }
 
-/** With the schedule of the user's file beside those of the project, when it is a file that is named. */
+/** If the flag names a schedule file, adds that schedule to the built-in ones. */
 async function withScheduleFile(
   registries: FullRegistries,
   name: string | undefined,
@@ -125,7 +125,7 @@ async function withScheduleFile(
   return { ...registries, schedules: new Map([...registries.schedules, [name, text]]) };
 }
 
-/** A simulated run has the same id each time; its folder must be new nevertheless. */
+/** A simulated run has the same id each time, but still needs a new folder. */
 function folderOf({ run, driver }: RunPlan): string {
   return driver.name === "sim" ? `${run}-${timestamp(new Date())}` : run;
 }

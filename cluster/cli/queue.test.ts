@@ -8,7 +8,7 @@ import { startCli } from "../testing/cli.ts";
 import { putsWorkload } from "../testing/puts-workload.ts";
 import { startRedis, withoutRedis } from "../testing/redis-server.ts";
 
-// Campaigns whose runs are played by workers, in the simulator, over a real Redis.
+// Tests for simulated campaigns whose runs are executed by workers, over a real Redis.
 
 const workload = putsWorkload("10s");
 

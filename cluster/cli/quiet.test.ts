@@ -4,7 +4,7 @@ import { runCli } from "../testing/cli.ts";
 
 const campaign = "name: one\nworkloads: [sim-busy]\nseeds: [1]\nduration: 5s\n";
 
-t.test("-q says the line with the verdict and nothing else", async (t) => {
+t.test("-q prints only the verdict line", async (t) => {
   const folder = t.testdir({ "one.yaml": campaign });
   const run = join(folder, "run");
   const simulated = ["--driver", "sim", "--out"];

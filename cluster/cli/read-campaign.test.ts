@@ -8,7 +8,7 @@ import { getImages } from "../run/campaign/get-images.ts";
 import { planCell } from "../run/campaign/plan-campaign.ts";
 import { readCampaign } from "./read-campaign.ts";
 
-// What a campaign makes of system files. No engine is asked.
+// Tests how a campaign handles system files, without Docker.
 
 const registries = await loadRegistries();
 const system = `
@@ -25,7 +25,7 @@ function read(t: Test, text: string) {
   return readCampaign(named, registries, {});
 }
 
-t.test("each system runs in each image, side by side with each seed", async (t) => {
+t.test("each system runs in each image, with the images paired for each seed", async (t) => {
   const found = await read(
     t,
     `workloads: [store.yaml, kv-contended]
@@ -55,17 +55,23 @@ images: [store:2.3, { packages: [store=2.4] }, { build: ./next }]
   t.match(third, { subject: { containers: { images: [{ build: join(t.testdirName, "next") }] } } });
 });
 
-t.test("images are at least two, each once, of systems that the campaign tests", async (t) => {
-  const refused = (text: string, message: RegExp) =>
-    t.rejects(read(t, `workloads: [default]\nsystems: [store.yaml]\n${text}`), { message });
+t.test(
+  "images must be at least two, distinct, and for systems that the campaign tests",
+  async (t) => {
+    const refused = (text: string, message: RegExp) =>
+      t.rejects(read(t, `workloads: [default]\nsystems: [store.yaml]\n${text}`), { message });
 
-  await refused("images: [a]", /at least two different images, got a list of 1/);
-  await refused("images: [a, a]", /at least two different images, got a list of 2/);
-  await refused("images: [a, [b, c]]", /images\[1\]: expected the name of an image, .*got a list/);
-  await t.rejects(read(t, "workloads: [kv-contended]\nimages: [a, b]"), {
-    message: /night\.yaml:4:1: images: expected systems that could run in them/,
-  });
-});
+    await refused("images: [a]", /at least two different images, got a list of 1/);
+    await refused("images: [a, a]", /at least two different images, got a list of 2/);
+    await refused(
+      "images: [a, [b, c]]",
+      /images\[1\]: expected the name of an image, .*got a list/,
+    );
+    await t.rejects(read(t, "workloads: [kv-contended]\nimages: [a, b]"), {
+      message: /night\.yaml:4:1: images: expected systems that could run in them/,
+    });
+  },
+);
 
 t.test("a campaign that lacks an image ends before its first run", async (t) => {
   const asked: unknown[] = [];

@@ -10,11 +10,11 @@ import { addSystem, type WithSystems, withSystem } from "./with-system.ts";
 
 export type ReadCampaign = {
   readonly campaign: Campaign;
-  /** With the schedules that lie beside the campaign, and the systems that it plays. */
+  /** Includes the schedules next to the campaign file, and the systems that it tests. */
   readonly registries: WithSystems;
 };
 
-/** A campaign with all that it names. Throws a `WorkloadError` or an `InputError`. */
+/** Reads a campaign and everything that it references. Throws a `WorkloadError` or an `InputError`. */
 export async function readCampaign(
   named: NamedFile,
   shipped: FullRegistries,
@@ -24,7 +24,7 @@ export async function readCampaign(
   const context = await readBeside(named, { registries: shipped, workloads });
   let registries: WithSystems = context.registries;
   const texts = new Map(context.workloads);
-  // A system file is a workload, too: the one that suits its model.
+  // A system file also acts as a workload that suits its model.
   for (const [name, file] of context.workloadFiles) {
     const runnable = withSystem({ file, text: texts.get(name) ?? "" }, registries, asked.onWarning);
     texts.set(name, runnable.text);
@@ -42,7 +42,7 @@ export async function readCampaign(
   return { campaign, registries };
 }
 
-/** A bug that one subject of the matrix has is left out where it runs on another. */
+/** Rejects only bugs that no subject has. A bug of one subject is skipped on the others. */
 function rejectUnknownBugs({ runs: tested, canaries }: Campaign, { subjects }: WithSystems): void {
   const runs = [...tested, ...canaries.flatMap((canary) => canary.runs)];
   const names = new Set(runs.map(({ workload }) => workload.subject));

@@ -7,7 +7,7 @@ import { throwIfAny } from "../../workloads/yaml/workload-error.ts";
 import { parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
 import { readNamed } from "./terminal/inputs.ts";
 
-/** Beside the folder that holds the campaigns, which git rarely does. */
+/** This file is next to the campaigns' folder, because that folder is rarely committed to Git. */
 export const notesFile = "whitewater-findings.yaml";
 
 const note = { title: 'a note such as "known, ticket 123"', type: ["string", "null"] };
@@ -18,8 +18,8 @@ const schema = {
 };
 
 /**
- * What people noted beside the store that a campaign goes to, and in the file that is its baseline. Throws a
- * `WorkloadError`, or an `InputError` where there is no such file.
+ * Reads the notes next to a campaign's store, and those in its baseline file. Throws a `WorkloadError`, or an `InputError` if
+ * that file does not exist.
  */
 export async function readNotes(flags: {
   readonly out?: string;

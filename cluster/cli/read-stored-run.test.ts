@@ -3,7 +3,7 @@ import { join } from "node:path";
 import t from "tap";
 import { run } from "./library.ts";
 
-t.test("the folder of a run is played again, with its driver, seed and bug", async (t) => {
+t.test("a run's folder is run again with its driver, seed and bug", async (t) => {
   const folder = t.testdir();
   const play = async (name: string, out: string, options = {}) => {
     await run(name, { ...options, out: join(folder, out) });

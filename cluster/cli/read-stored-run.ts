@@ -9,18 +9,18 @@ import { systemSubject } from "../systems/system-subject.ts";
 import { findShipped, type NamedFile, readNamed } from "./terminal/inputs.ts";
 import type { WithSystems } from "./with-system.ts";
 
-/** What a run was played with. */
+/** The inputs of a stored run. */
 type StoredRun = NamedFile & {
   readonly registries: WithSystems;
   readonly flags: { readonly driver: string; readonly seed: string; readonly bug?: string };
 };
 
-/** The name of one of our workloads means that, whatever folder lies here. */
+/** The name of a built-in workload takes precedence over a local folder of that name. */
 export function isStoredRun(name: string): boolean {
   return existsSync(join(name, "result.json")) && findShipped(name, "workloads") === undefined;
 }
 
-/** From its folder alone, to be played again. Throws an `InputError` or `E_RUN_DIR`. */
+/** Reads a run from its folder alone, in order to repeat it. Throws an `InputError` or `E_RUN_DIR`. */
 export async function readStoredRun(
   runDir: string,
   registries: WithSystems,

@@ -1,26 +1,26 @@
-/** What there is to know of a run at a glance: printed by `whitewater run --json`, and given by `run` to programs. */
+/** The summary of a run, which `whitewater run --json` prints and the library's `run` returns. */
 export type RunOutcome = {
   readonly verdict: "valid" | "invalid" | "unknown" | "vacuous";
-  /** The title of the page. */
+  /** The report's headline. */
   readonly sentence: string;
-  /** Of the page, from the folder where this was started; null: it could not be written. */
+  /** The report's path, relative to the working directory; null if it could not be written. */
   readonly report: string | null;
-  /** The folder with all that was recorded, from the same place. */
+  /** The run's folder, also relative to the working directory. */
   readonly runDir: string;
   readonly seed: number;
   /** The command that repeats the run. */
   readonly repeat: string;
-  /** By how they ended; `info`: nobody knows. */
+  /** Operation counts by outcome. `info` means that the outcome is unknown. */
   readonly operations: { readonly ok: number; readonly fail: number; readonly info: number };
-  /** Of a workload with a `rate`: how many operations were to begin. */
+  /** For a workload with a `rate`: how many operations were scheduled to start. */
   readonly arrivals?: number;
-  /** For so many of them no client was free. */
+  /** How many of those were dropped because no client was free. */
   readonly droppedArrivals: number;
   readonly faults: readonly {
     readonly id: string;
     readonly fault: string;
     readonly targets: readonly string[];
-    /** Whether it was proven to have changed something; null: nobody could tell. */
+    /** Whether the fault was shown to take effect; null if that could not be determined. */
     readonly effective: boolean | null;
     readonly evidence: string;
     /** Why it was not injected. */

@@ -66,7 +66,7 @@ function nodeOf(orchestrator: number | undefined, node: string): number {
 
 await runCli("--help");
 
-t.test("a run ends with one JSON value, and leaves what it promises", async (t) => {
+t.test("a run prints one JSON value, and writes its documented files", async (t) => {
   const folder = t.testdir({ "tiny.yaml": workload.replace("DURATION", "7s") });
 
   const { code, stdout, stderr } = await runCli(...runArgs(folder), "--json");
@@ -95,34 +95,37 @@ t.test("a run ends with one JSON value, and leaves what it promises", async (t) 
   t.equal(JSON.parse(again.stdout).verdict, "valid");
 });
 
-t.test("a node that crashes is a finding; one that is killed from outside is none", async (t) => {
-  const elsewhere = workload.replace("nodes: leader", "nodes: [[n1]]");
-  const folder = t.testdir({ "tiny.yaml": elsewhere.replace("DURATION", "5s") });
-  for (const [signal, code] of [
-    ["SIGABRT", 1],
-    ["SIGKILL", 69],
-  ] as const) {
-    const out = join(folder, signal);
-    const run = startCli([...runArgs(folder), "--out", out, "--json"]);
-    await run.until(/pause-1: (?!healed)/);
-    process.kill(nodeOf(run.child.pid, "n2"), signal);
-    const ended = await run.ended;
-    const { checks, environment } = JSON.parse(readFileSync(join(out, "result.json"), "utf8"));
-    t.equal(ended.code, code, ended.stderr);
-    const exits = checks.filter(({ checker }: { checker: string }) => checker === "exits");
-    if (signal === "SIGKILL") {
-      t.same(exits, []);
-      t.match(environment, [/^n2 was ended by the machine, not by a fault: ended by SIGKILL/]);
-      continue;
+t.test(
+  "a node that crashes is a finding, but a node that is killed from outside is not",
+  async (t) => {
+    const elsewhere = workload.replace("nodes: leader", "nodes: [[n1]]");
+    const folder = t.testdir({ "tiny.yaml": elsewhere.replace("DURATION", "5s") });
+    for (const [signal, code] of [
+      ["SIGABRT", 1],
+      ["SIGKILL", 69],
+    ] as const) {
+      const out = join(folder, signal);
+      const run = startCli([...runArgs(folder), "--out", out, "--json"]);
+      await run.until(/pause-1: (?!healed)/);
+      process.kill(nodeOf(run.child.pid, "n2"), signal);
+      const ended = await run.ended;
+      const { checks, environment } = JSON.parse(readFileSync(join(out, "result.json"), "utf8"));
+      t.equal(ended.code, code, ended.stderr);
+      const exits = checks.filter(({ checker }: { checker: string }) => checker === "exits");
+      if (signal === "SIGKILL") {
+        t.same(exits, []);
+        t.match(environment, [/^n2 was ended by the machine, not by a fault: ended by SIGKILL/]);
+        continue;
+      }
+      t.match(exits, [{ verdict: "invalid", anomalies: [{ kind: "gave-up", nodes: ["n2"] }] }]);
+      t.match(JSON.parse(ended.stdout).sentence, /n2 ended by itself: ended by SIGABRT/);
+      t.match(readFileSync(join(out, "report.md"), "utf8"), "## The last that n2 logged");
+      t.same(environment, []);
     }
-    t.match(exits, [{ verdict: "invalid", anomalies: [{ kind: "gave-up", nodes: ["n2"] }] }]);
-    t.match(JSON.parse(ended.stdout).sentence, /n2 ended by itself: ended by SIGABRT/);
-    t.match(readFileSync(join(out, "report.md"), "utf8"), "## The last that n2 logged");
-    t.same(environment, []);
-  }
-});
+  },
+);
 
-t.test("Ctrl-C ends a run in order: 130, history checked, nothing left running", async (t) => {
+t.test("Ctrl-C ends a run gracefully: 130, history checked, nothing left running", async (t) => {
   const folder = t.testdir({ "tiny.yaml": workload.replace("DURATION", "60s") });
   const run = startCli([...runArgs(folder), "--json"]);
 
@@ -136,7 +139,7 @@ t.test("Ctrl-C ends a run in order: 130, history checked, nothing left running",
   t.same(processesNaming("whitewater-process-"), [], "no node is left");
 });
 
-t.test("a second signal skips what is not clean-up", async (t) => {
+t.test("a second signal skips everything except cleanup", async (t) => {
   const folder = t.testdir({ "tiny.yaml": workload.replace("DURATION", "60s") });
   const run = startCli([...runArgs(folder), "--json"]);
 
@@ -170,7 +173,7 @@ t.test("a killed orchestrator leaves a readable history, and no node", async (t)
 });
 
 t.test("a campaign writes an index and JUnit, and exits by its worst verdict", async (t) => {
-  // Too short for the acknowledged writes that the workload asks for: vacuous, never green.
+  // Too short for the acknowledged writes that the workload requires, so the run is vacuous and never passes.
   const campaign = "name: tiny\nworkloads: [kvsrv-unreliable]\nseeds: [1]\nduration: 3s\n";
   const folder = t.testdir({ "tiny.yaml": campaign });
   const out = join(folder, "out");
@@ -203,7 +206,7 @@ t.test("--keep leaves nodes running until `clean` is given the name of their run
   const without = await runCli(...runArgs(folder), ...args, "--out", join(folder, "without"));
   t.notMatch(JSON.parse(without.stdout), { kept: {} }, "nothing was found");
 
-  // The option stands before the workload, as a released command line may have it.
+  // The option precedes the workload, which released versions accept.
   const [command = "", ...rest] = runArgs(folder);
   const { stdout, stderr } = await runCli(command, "--json", "--keep", ...rest);
   const { nodes, remove } = JSON.parse(stdout).kept;
@@ -224,13 +227,16 @@ t.test("--keep leaves nodes running until `clean` is given the name of their run
   t.match((await runCli("clean", name)).stdout, `nothing is left of ${name}`);
 });
 
-t.test("--keep says what it takes, and that a simulated run has nothing to keep", async (t) => {
-  const folder = t.testdir({ "tiny.yaml": calm });
-  const wrong = await runCli(...runArgs(folder), "--keep", "sometimes");
-  t.equal(wrong.code, 64);
-  t.match(wrong.stderr, '--keep takes "failed" or nothing, got sometimes');
-  t.equal((await runCli("run", "--keep")).code, 64, "a workload is missing");
+t.test(
+  "--keep reports its valid values, and that a simulated run has nothing to keep",
+  async (t) => {
+    const folder = t.testdir({ "tiny.yaml": calm });
+    const wrong = await runCli(...runArgs(folder), "--keep", "sometimes");
+    t.equal(wrong.code, 64);
+    t.match(wrong.stderr, '--keep takes "failed" or nothing, got sometimes');
+    t.equal((await runCli("run", "--keep")).code, 64, "a workload is missing");
 
-  const simulated = await runCli(...runArgs(folder), "--driver", "sim", "--keep");
-  t.match(simulated.stderr, "--keep: a simulated run has no nodes that could be left running");
-});
+    const simulated = await runCli(...runArgs(folder), "--driver", "sim", "--keep");
+    t.match(simulated.stderr, "--keep: a simulated run has no nodes that could be left running");
+  },
+);

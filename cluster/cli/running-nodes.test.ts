@@ -9,7 +9,7 @@ import { readResult } from "../../reports/store/run-folder.ts";
 import { startCli } from "../testing/cli.ts";
 import { run } from "./library.ts";
 
-/** A store that ran before: one register a path. */
+/** An existing store, with one register per path. */
 const store = `
 const values = new Map([["/whitewater", "of somebody else"]]);
 require("node:http").createServer((request, response) => {
@@ -40,7 +40,7 @@ ${more}`;
 
 const options = { duration: "5s", seed: 1 };
 
-t.test("a cluster that runs already is judged, and nothing of it is touched", async (t) => {
+t.test("an existing cluster is checked, and left untouched", async (t) => {
   const { child, port } = await startStore();
   const folder = t.testdir({ "staging.yaml": system(port) });
   const out = join(folder, "run");
@@ -62,7 +62,7 @@ t.test("a cluster that runs already is judged, and nothing of it is touched", as
   t.ok(ours.length > 0 && ours.every(([path]) => /^\/whitewater-[\da-f-]{36}-/.test(path)));
 });
 
-t.test("its user's commands break it, and it is whole at the end", async (t) => {
+t.test("the user's commands inject faults, and the cluster is healed at the end", async (t) => {
   const { child, port } = await startStore();
   const log = join(t.testdir({}), "log");
   const signal = (name: string): string =>
@@ -86,20 +86,23 @@ t.test("its user's commands break it, and it is whole at the end", async (t) => 
   t.notMatch(stdout, "T", "it goes on");
 });
 
-t.test("an order that fails ends the run with 69 and its place, and blames nobody", async (t) => {
-  const { port } = await startStore();
-  const folder = t.testdir({
-    "staging.yaml": system(port, "commands: { promote: 'echo no standby; exit 1' }"),
-    "promote.yaml": "script: [{ after: 100ms, fault: order, order: promote, nodes: n1 }]\n",
-  });
-  const args = ["run", "staging.yaml", "--nemesis", "promote.yaml", "--duration", "2s", "--json"];
-  const { code, stdout, stderr } = await startCli(args, folder).ended;
-  t.equal(code, 69, stderr);
-  t.match(stderr, /staging\.yaml:7:13: promote of n1 ended with 1: no standby/);
-  t.match(JSON.parse(stdout).verdict, /vacuous|unknown/);
-});
+t.test(
+  "a failed admin command exits with 69 and its location, and does not blame the store",
+  async (t) => {
+    const { port } = await startStore();
+    const folder = t.testdir({
+      "staging.yaml": system(port, "commands: { promote: 'echo no standby; exit 1' }"),
+      "promote.yaml": "script: [{ after: 100ms, fault: order, order: promote, nodes: n1 }]\n",
+    });
+    const args = ["run", "staging.yaml", "--nemesis", "promote.yaml", "--duration", "2s", "--json"];
+    const { code, stdout, stderr } = await startCli(args, folder).ended;
+    t.equal(code, 69, stderr);
+    t.match(stderr, /staging\.yaml:7:13: promote of n1 ended with 1: no standby/);
+    t.match(JSON.parse(stdout).verdict, /vacuous|unknown/);
+  },
+);
 
-t.test("what has no meaning for nodes that run already is refused", async (t) => {
+t.test("settings that do not apply to an existing cluster are rejected", async (t) => {
   const folder = t.testdir({
     "staging.yaml": system(1),
     "both.yaml": system(1).replace("1]", "1, https://127.0.0.1:2]"),

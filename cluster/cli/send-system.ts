@@ -10,12 +10,12 @@ import { folderOfAll } from "../systems/kept/copy-system.ts";
 import { readSystem } from "../systems/read-system.ts";
 import { addSystem, type WithSystems } from "./with-system.ts";
 
-/** The files of one system, packed. */
+/** The size limit of one system's compressed files. */
 const systemMiBMax = 64;
 
 /**
- * Puts the files of the systems that a campaign plays into Redis, and returns which a run takes. Throws an `InputError`
- * where they are too large, or not here to be sent.
+ * Uploads the files of a campaign's systems to Redis, and returns a lookup of each run's system. Throws an `InputError` if the
+ * files are too large or missing.
  */
 export async function sendSystems(
   { client }: Redis,
@@ -56,7 +56,7 @@ export async function sendSystems(
   };
 }
 
-/** With the system that came with a run, its files in `folder`. Its pages name the file on the machine of the campaign. */
+/** Adds the system that was sent with a run, whose files are in `folder`. Reports name the file on the campaign's machine. */
 export function withSentSystem(
   shipped: WithSystems,
   { cell, system }: QueuedRun,

@@ -3,7 +3,7 @@ import type { AddressInfo } from "node:net";
 import t from "tap";
 import { runCli, startCli } from "../testing/cli.ts";
 
-t.test("serve prints one JSON value, answers, warns, and ends by Ctrl-C", async (t) => {
+t.test("serve prints one JSON value, responds, warns, and exits on Ctrl-C", async (t) => {
   const store = t.testdir({});
   const args = ["serve", "--port", "0", "--host", "0.0.0.0", "--store", store, "--json"];
   const { child, ended, until } = startCli(args);
@@ -22,7 +22,7 @@ t.test("serve prints one JSON value, answers, warns, and ends by Ctrl-C", async 
   t.equal((await ended).code, 130);
 });
 
-t.test("what cannot be served says why, with the exit code of its kind", async (t) => {
+t.test("serve reports why it cannot start, with the matching exit code", async (t) => {
   const taken = createServer().listen(0, "127.0.0.1");
   t.teardown(() => taken.close());
   await new Promise((resolve) => taken.once("listening", resolve));

@@ -24,13 +24,13 @@ check:
   - { checker: stats, okAtLeast: 20 }
 `;
 
-/** As a shell reads them. */
+/** Splits a command into words as a shell does. */
 function wordsOf(command: string): string[] {
   const script = `printf '%s\\0' ${command}`;
   return execFileSync("sh", ["-c", script], { encoding: "utf8" }).split("\0").slice(0, -1);
 }
 
-t.test("a sweep adds up its runs, however many workers play them", async (t) => {
+t.test("a sweep's totals do not depend on the number of workers", async (t) => {
   const file = join(t.testdir({ "short.yaml": workload }), "short.yaml");
   const sweep = (jobs: string) =>
     runCli("sim", file, "--seeds", "3..8", "--jobs", jobs, "--verify", "--json");
@@ -58,7 +58,7 @@ t.test("a sweep adds up its runs, however many workers play them", async (t) => 
   ]);
 });
 
-t.test("a planted bug is caught, told with its repetition, and that repeats it", async (t) => {
+t.test("a planted bug is caught and reported with a command that reproduces it", async (t) => {
   const folder = t.testdir({ "it's short.yaml": workload });
   const file = join(folder, "it's short.yaml");
 
@@ -73,37 +73,34 @@ t.test("a planted bug is caught, told with its repetition, and that repeats it",
   t.equal(code, 1);
   t.match(failure, { verdict: "invalid", caughtBy: ["linearizable"], seed: Number });
   t.equal(again.code, 1, again.stderr);
-  // The same claim; what the node was by its trace is known to the run only, as a sweep keeps no traces.
+  // Compare only the claim. A sweep keeps no traces, so only the single run knows the node's role.
   const claim = failure?.sentence.split(/; n\d/)[0] ?? "no failure";
   t.ok(JSON.parse(again.stdout).sentence.startsWith(claim), again.stdout);
 });
 
-t.test(
-  "a run's schedule, played again from its file, gives clients the same answers",
-  async (t) => {
-    const folder = t.testdir({ "short.yaml": workload });
-    const play = async (name: string, ...flags: string[]): Promise<string[]> => {
-      const out = join(folder, name);
-      const file = join(folder, "short.yaml");
-      const args = ["run", file, "--driver", "sim", "--seed", "4", "--out", out, ...flags];
-      const { code, stderr } = await runCli(...args);
-      t.equal(code, 0, stderr);
-      const lines = readFileSync(join(out, "history.jsonl"), "utf8").split("\n").slice(1);
-      // The nemesis looks at the cluster again, at moments of its own.
-      const ofClients = lines.filter((line) => line !== "" && !line.includes('"nemesis"'));
-      return ofClients.map((line) => line.replace(/"index":\d+,/, ""));
-    };
+t.test("replaying a run's schedule from its file gives clients the same responses", async (t) => {
+  const folder = t.testdir({ "short.yaml": workload });
+  const play = async (name: string, ...flags: string[]): Promise<string[]> => {
+    const out = join(folder, name);
+    const file = join(folder, "short.yaml");
+    const args = ["run", file, "--driver", "sim", "--seed", "4", "--out", out, ...flags];
+    const { code, stderr } = await runCli(...args);
+    t.equal(code, 0, stderr);
+    const lines = readFileSync(join(out, "history.jsonl"), "utf8").split("\n").slice(1);
+    // Ignore nemesis lines, because the nemesis probes the cluster at different times.
+    const ofClients = lines.filter((line) => line !== "" && !line.includes('"nemesis"'));
+    return ofClients.map((line) => line.replace(/"index":\d+,/, ""));
+  };
 
-    const first = await play("first");
-    const again = await play("again", "--nemesis", join(folder, "first", "schedule.yaml"));
-    const without = await play("without", "--nemesis", "none");
+  const first = await play("first");
+  const again = await play("again", "--nemesis", join(folder, "first", "schedule.yaml"));
+  const without = await play("without", "--nemesis", "none");
 
-    t.equal(again.join("\n"), first.join("\n"));
-    t.not(without.join("\n"), first.join("\n"));
-  },
-);
+  t.equal(again.join("\n"), first.join("\n"));
+  t.not(without.join("\n"), first.join("\n"));
+});
 
-t.test("bad input of a sweep is 64", async (t) => {
+t.test("a sweep exits with 64 on bad input", async (t) => {
   const cases = [
     { args: ["--seeds", "9..1"], says: /--seeds takes a range .* got 9\.\.1/ },
     { args: ["--seeds", "all"], says: /--seeds takes a range .* got all/ },
@@ -135,7 +132,7 @@ t.test("running out of memory is an environment error with advice", async (t) =>
   t.match(stderr, /ran out of memory.*--max-old-space-size/);
 });
 
-t.test("a scorecard without time to play anything is bad input", async (t) => {
+t.test("a scorecard with a zero budget is bad input", async (t) => {
   const { code, stdout, stderr } = await runCli("scorecard", "--bugs", "M28", "--budget", "0s");
   t.equal(code, 64);
   t.equal(stdout, "");

@@ -22,7 +22,7 @@ check: [{ checker: linearizable, model: versioned-kv }]
 
 await runCli("--help");
 
-t.test("validate knows every kind of file by its keys", async (t) => {
+t.test("validate recognizes every kind of file by its keys", async (t) => {
   const folder = t.testdir(files);
   const names = ["workload", "campaign", "schedule", "script"];
 
@@ -42,7 +42,7 @@ t.test("validate knows every kind of file by its keys", async (t) => {
   ]);
 });
 
-t.test("of several files each gets its line, and the worst decides the exit code", async (t) => {
+t.test("each of several files gets a line, and the worst decides the exit code", async (t) => {
   const folder = t.testdir(files);
   const names = ["typo", "workload", "bug", "compose"].map((name) => join(folder, `${name}.yaml`));
 
@@ -57,7 +57,7 @@ t.test("of several files each gets its line, and the worst decides the exit code
   t.match(json, [{ problem: /laeder/ }, { kind: "workload", value: { nodes: 5 } }, {}, {}]);
 });
 
-t.test("a file of another kind is told what it is, and the command that takes it", async (t) => {
+t.test("the error for a file of another kind names that kind and its command", async (t) => {
   const folder = t.testdir(files);
   const at = (name: string): string => join(folder, name);
   for (const [args, says] of [

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-// Runs the built CLI. In a checkout it builds first when a source is newer: an edit is never silently
-// ignored. An installed package brings its build, and no builder.
+// Runs the built CLI. In a checkout, it builds first if a source is newer, so an edit is never silently ignored. An installed
+// package contains the build and no builder.
 import { existsSync } from "node:fs";
 import * as util from "node:util";
 

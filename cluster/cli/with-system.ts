@@ -10,11 +10,11 @@ import { readSystem } from "../systems/read-system.ts";
 import { systemSubject } from "../systems/system-subject.ts";
 import type { NamedFile } from "./terminal/inputs.ts";
 
-/** What there is, with the stores that system files describe. */
+/** The registries, including the stores that system files describe. */
 export type WithSystems = Omit<FullRegistries, "subjects"> &
   Pick<Registries, "subjects" | "systemFiles">;
 
-/** The text of a workload file, or, of a system file, of one that suits its model. The system is among the subjects then. */
+/** Returns the text of a workload file. For a system file, returns its default workload and adds the system to the subjects. */
 export function withSystem(
   { file, text }: NamedFile,
   registries: WithSystems,
@@ -34,7 +34,7 @@ export function withSystem(
   return isSystem ? added : { ...added, text };
 }
 
-/** With the system of this file among the subjects, and the text of a workload that suits it. */
+/** Adds this file's system to the subjects, and returns the text of its default workload. */
 export function addSystem(
   path: string,
   registries: WithSystems,

@@ -4,7 +4,7 @@ import { loadOwn } from "./load-own.ts";
 
 type Module = { readonly thing: string };
 
-t.test("a user's file beside ours is found, and nothing else", async (t) => {
+t.test("a user's file next to the built-in ones is found, and nothing else", async (t) => {
   const folder = pathToFileURL(
     `${t.testdir({
       "listed.ts": `export const thing = "listed";`,
@@ -22,7 +22,7 @@ t.test("a user's file beside ours is found, and nothing else", async (t) => {
   );
 });
 
-t.test("a user's folder is found by the file that it must have", async (t) => {
+t.test("a user's folder is recognized by its required file", async (t) => {
   const folder = pathToFileURL(
     `${t.testdir({
       mine: { "subject.ts": `export const thing = "mine";` },

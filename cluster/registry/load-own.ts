@@ -6,8 +6,8 @@ import { extname, parse } from "node:path";
 const extension = extname(import.meta.url);
 
 /**
- * What users put beside ours without naming it in our list: modules of a folder, found by their names.
- * `fileOf` tells where in the folder the module of a name lies, without its extension.
+ * Loads custom modules that users add next to the built-in ones without listing them. `fileOf` returns the path of a name's
+ * module within the folder, without its extension.
  */
 export async function loadOwn<Module>(
   folder: URL,

@@ -4,8 +4,8 @@ import { fileURLToPath } from "node:url";
 const extension = extname(fileURLToPath(import.meta.url));
 
 /**
- * The module whose `runNode` runs a subject's program on a real clock, network and disk. Drivers pack
- * it with the program, and import nothing of it.
+ * The module whose `runNode` runs a subject's program on a real clock, network and disk. Drivers bundle it with the program,
+ * and do not import it.
  */
 export const nodeRuntimeFile: string = fileURLToPath(
   new URL(`../node-runtime/run-node${extension}`, import.meta.url),

@@ -7,17 +7,17 @@ import type { OwnSubject } from "../interfaces/subject.ts";
 import { loadFaults } from "./faults.ts";
 import { loadSubjects } from "./subjects.ts";
 
-/** What there is, by name, whole: a workload needs less of it (`workloads/reader/registries.ts`). */
+/** All registries, with their complete entries. Workloads need only a subset (`workloads/reader/registries.ts`). */
 export type FullRegistries = {
   readonly subjects: ReadonlyMap<string, OwnSubject>;
   readonly faults: ReadonlyMap<string, Fault>;
   readonly checkers: ReadonlyMap<string, Checker>;
   readonly models: ReadonlyMap<string, Pick<Model, "name" | "functions">>;
-  /** YAML texts. */
+  /** The YAML source of each schedule. */
   readonly schedules: ReadonlyMap<string, string>;
 };
 
-/** These have no specification for single operations, but a checker each. */
+/** These models have no specification of single operations. Each has its own checker instead. */
 const checkedModels = Object.entries({
   "list-append": "transactions",
   "rw-register": "transactions",
@@ -49,7 +49,7 @@ function byName<Item extends Named>(items: readonly Item[]): Map<string, Item> {
   return new Map(items.map((item) => [item.name, item]));
 }
 
-/** Texts of `nemesis/schedules/*.yaml`, by name. */
+/** The contents of `nemesis/schedules/*.yaml`, by name. */
 async function loadSchedules(): Promise<Map<string, string>> {
   const folder = join(projectRoot, "nemesis", "schedules");
   const files = (await readdir(folder)).filter((file) => file.endsWith(".yaml")).sort();

@@ -19,45 +19,45 @@ import type { BugInfo, Shipped, Subject } from "../interfaces/subject.ts";
 import { voterNames } from "./node-names.ts";
 import { openObserved } from "./observe-client.ts";
 
-/** What a run is for those who act in it, whatever it runs on. */
+/** The part of a run that clients and nemesis need, on any driver. */
 export type Play = {
   readonly workload: Workload;
-  /** The model that the clients speak. */
+  /** The model that the clients implement. */
   readonly model: string;
   readonly subject: Pick<Subject, "openClient" | "status" | "order" | "protocol"> &
     Partial<Pick<Shipped, "timeouts">>;
   readonly bug: Pick<BugInfo, "openClient"> | null;
   readonly faults: ReadonlyMap<string, Fault>;
   readonly seed: number;
-  /** Null when nobody watches. */
+  /** Null if progress is not displayed. */
   readonly onProgress: ((line: string) => void) | null;
 };
 
-/** Everyone who acts during the load, on one recorder. */
+/** The clients and the nemesis, which share one history recorder. */
 export type ClientsAndNemesis = {
   readonly interpreter: Interpreter;
   readonly nemesis: Nemesis;
   readonly recorder: Recorder;
   /** How soon the system must serve requests after all faults are healed. */
   readonly recoveryMs: number;
-  /** Why the history could not be written on, once that happened. */
+  /** Holds the error once writing the history has failed. */
   readonly failure: { error: Error | null };
 };
 
 const probeTimeoutMs = 500;
-/** An order may wait for a commit, or for another leader. */
+/** An admin command may wait for a commit or for a new leader. */
 const orderTimeoutMs = 1000;
 
-/** Brings clients and nemesis together; the nemesis starts at once, the clients wait to be told. */
+/** Creates the clients and the nemesis. The nemesis starts immediately; the caller starts the clients. */
 export function createClientsAndNemesis(options: {
   readonly play: Play;
   readonly control: Control;
   /** Absent: no system file describes the nodes. */
   readonly runOrder?: RunOrder;
   readonly env: ClientEnv;
-  /** What the nemesis asks nodes through; absent: what clients do. */
+  /** The environment for the nemesis's requests to nodes. Default: the clients' environment. */
   readonly nemesisEnv?: ClientEnv;
-  /** In the simulator: what one fault sends its requests through. */
+  /** Simulator only: opens the environment for the requests of one fault. */
   readonly openFaultEnv?: (draws: string | undefined) => ClientEnv & Recorded;
   readonly journal: Journal;
 }): ClientsAndNemesis {
@@ -144,7 +144,7 @@ function alsoTo(leadership: Leadership, journal: Journal): Journal {
   };
 }
 
-/** A program of ours takes its orders as requests. */
+/** Built-in subjects receive admin commands as requests. */
 function postOrders({ requester }: ClientEnv): RunOrder {
   return (node, order, done) =>
     requester.request(

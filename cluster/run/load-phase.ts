@@ -29,10 +29,10 @@ export type LoadOptions = {
 };
 
 /**
- * Runs the workload with its nemesis against a healthy cluster: load, heal, settle, final reads.
+ * Runs the workload and its nemesis against a healthy cluster: load, heal, settle, final reads.
  *
- * Ends early, in the same order, when a signal is aborted or the history cannot be written any
- * more (then throws that error, with everything healed).
+ * Ends early, through the same steps, when a signal is aborted or writing the history fails. A write error is thrown after all
+ * faults are healed.
  */
 export async function runLoadPhase(options: LoadOptions): Promise<Load> {
   const { request, cluster, header } = options;
@@ -87,7 +87,7 @@ export async function runLoadPhase(options: LoadOptions): Promise<Load> {
   };
 }
 
-/** What there is of a run whose nodes ended by themselves before a client could ask them anything. */
+/** The load of a run whose nodes crashed before any client could send a request. */
 export function emptyLoad(
   { request, cluster, header }: LoadOptions,
   exits: readonly ProcessExit[],
@@ -108,7 +108,7 @@ export function emptyLoad(
   };
 }
 
-/** Each has ended by itself, and no fault has started one again. */
+/** Whether every node has crashed, and no fault has restarted one. */
 function areAllGone(cluster: Cluster, exits: readonly ProcessExit[]): boolean {
   const hasEnded = (node: string) =>
     exits.some((exit) => exit.node === node && !exit.isStartedAgain);
@@ -116,8 +116,8 @@ function areAllGone(cluster: Cluster, exits: readonly ProcessExit[]): boolean {
 }
 
 /**
- * Puts into `exits` what ended meanwhile. What the machine ended ends the load too, and so does the end of all nodes:
- * the rest would prove nothing.
+ * Adds node exits to `exits`. Stops the load if the host kills a node or all nodes are gone, because the rest would prove
+ * nothing.
  */
 async function runUntilEnd(
   { request, cluster, env }: LoadOptions,
@@ -137,7 +137,7 @@ async function runUntilEnd(
     exits.push(...seen);
     for (const { node, reason, isOutOfReach } of seen) {
       if (isOutOfReach !== true) onProgress(`${node} ended: ${reason}`);
-      // What holds for one node then holds for all.
+      // If one node is unreachable, all are, so report it once.
       else if (!areOutOfReach) onProgress(`${node}: ${reason}`);
       areOutOfReach ||= isOutOfReach === true;
     }

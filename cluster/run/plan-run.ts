@@ -12,20 +12,20 @@ import { runId } from "./run-id.ts";
 import type { AnyDriver, RunRequest } from "./run-request.ts";
 import { withImage } from "./with-image.ts";
 
-/** What flags and a workload may name. */
+/** The items that flags and workloads can refer to by name. */
 export type Registries = {
   readonly subjects: ReadonlyMap<string, Subject>;
   readonly faults: ReadonlyMap<string, Fault>;
-  /** Names of stores by the absolute paths of the system files that describe them. */
+  /** Maps the absolute path of each system file to the name of its store. */
   readonly systemFiles?: ReadonlyMap<string, string>;
 };
 
-/** What a run is, but for where it goes and who watches it. */
+/** A run request without its output folder, signals and callbacks. */
 export type RunPlan = Omit<RunRequest, "runDir" | "soft" | "hard" | "onProgress" | "onViolation">;
 
 /**
- * Resolves a loaded workload and flags to a run; nothing is booted or written. Throws an
- * `InputError` for what cannot be run.
+ * Resolves a loaded workload and flags to a run, without booting or writing anything. Throws an `InputError` if the run is not
+ * possible.
  */
 export function planRun(options: {
   readonly workload: Workload;
@@ -48,7 +48,7 @@ export function planRun(options: {
     );
   }
   const { needs, unsupported } = splitFaults(workload, { driver, subject, faults });
-  // Of a system file nobody has asked for these faults.
+  // The default faults of a system file were not requested by the user.
   const isAsked =
     flags.nemesis !== undefined || registries.systemFiles?.has(resolve(source)) !== true;
   if (unsupported.length > 0 && isAsked && flags.skipUnsupported !== true) {
@@ -73,7 +73,7 @@ export function planRun(options: {
   };
 }
 
-/** Throws an `InputError` unless the nodes of a system can do without containers. */
+/** Throws an `InputError` unless the system's nodes can run without containers. */
 function checkLocal(
   { name, containers }: Extract<Subject, { readonly containers: unknown }>,
   driver: AnyDriver,
@@ -91,7 +91,7 @@ function checkLocal(
   }
 }
 
-/** Why this driver or this subject cannot do a kind of fault; null: both can. */
+/** Why the driver or the subject does not support a kind of fault; null if both do. */
 export function whyNot(
   fault: Fault | undefined,
   { driver, subject }: Pick<RunPlan, "driver" | "subject">,
@@ -141,7 +141,7 @@ function whyUnsupported(
   return `${run.source} asks for ${told.join(", and for ")}; take ${ways.join(", or ")}`;
 }
 
-/** What the schedule needs of the driver, and which kinds this driver or this subject cannot do. */
+/** The driver capabilities that the schedule needs, and the fault kinds that the driver or subject does not support. */
 function splitFaults(
   { nemesis }: Workload,
   run: Pick<RunPlan, "driver" | "subject" | "faults">,

@@ -11,11 +11,11 @@ import type { NodeName } from "../interfaces/node-env.ts";
 import type { BugInfo, Subject } from "../interfaces/subject.ts";
 import type { Judged } from "./verdict/judged.ts";
 
-/** One run, everything resolved. */
+/** A fully resolved run. */
 export type RunRequest = {
   readonly run: string;
   readonly workload: Workload;
-  /** The model that the clients speak. */
+  /** The model that the clients implement. */
   readonly model: string;
   readonly subject: Subject;
   readonly driver: AnyDriver;
@@ -23,67 +23,70 @@ export type RunRequest = {
   readonly faults: ReadonlyMap<string, Fault>;
   readonly seed: number;
   readonly bug: BugInfo | null;
-  /** Absolute, exists, empty. */
+  /** The absolute path of an existing, empty folder. */
   readonly runDir: string;
   readonly repeat: string;
-  /** Kinds of fault that were asked for and left out. */
+  /** Fault kinds that were requested but skipped. */
   readonly skippedFaults: readonly string[];
-  /** Whether the cluster is left running at the end; `failed`: only when something was found. */
+  /** Whether the cluster is left running at the end. `failed`: only if the run found something. */
   readonly keep: Keep;
-  /** The first Ctrl-C: end early, in order. */
+  /** The first Ctrl-C: end early and shut down gracefully. */
   readonly soft: AbortSignal;
-  /** The second one: clean up, nothing else. */
+  /** The second Ctrl-C: only clean up. */
   readonly hard: AbortSignal;
   readonly onProgress: (line: string) => void;
-  /** What the clients' answers show already while they come in, one line each. */
+  /** Receives one line for each violation that is detected while the run is in progress. */
   readonly onViolation: (line: string) => void;
-  /** The cluster was left running, and this is how its nodes are reached. */
+  /** Called with the nodes' addresses if the cluster is left running. */
   readonly onKept?: (nodes: readonly KeptNode[]) => void;
-  /** What else of the subject has ended by itself, beside its nodes: asked when logs are collected. */
+  /** Finds crashes of the subject's processes other than its nodes. Called when logs are collected. */
   readonly findExits?: (runDir: string, ops: readonly Op[]) => Promise<readonly ProcessExit[]>;
-  /** What a verdict might be taken to speak of, and does not: a clause each. */
+  /** What the verdict does not cover although a reader might assume so, one clause each. */
   readonly notJudged?: readonly string[];
 };
 
 export type Keep = "never" | "failed" | "always";
 
-/** What became of a run before it is judged. */
+/** The outcome of a run before it is checked. */
 export type Driven = {
   readonly load: Load;
   readonly provenance: Readonly<Record<string, string>>;
-  /** How long it took in its own time; absent: in ours. */
+  /** The duration in the run's own (virtual) time. Absent: real time applies. */
   readonly durationMs?: number;
-  /** Verdicts that were reached already; absent: history and traces are still to be checked. */
+  /** Results of checks that already ran. Absent: the history and traces still need checking. */
   readonly checks?: readonly CheckerResult[];
-  /** When the traces were collected, nanoseconds of the run. */
+  /** When the traces were collected, in nanoseconds of run time. */
   readonly collectedNs?: number;
-  /** When the load began, nanoseconds from when the cluster was asked to boot; absent: times count from the load. */
+  /** When the load began, in nanoseconds since the boot request. Absent: times already count from the load. */
   readonly loadNs?: number;
-  /** Time 0 of the run by the wall clock, milliseconds since 1970; absent: no load began. */
+  /** The run's time 0 as Unix time in milliseconds. Absent: the load never began. */
   readonly loadAtMs?: number;
-  /** How far the nodes' times may be off from the history's, nanoseconds; absent: not at all. */
+  /** The maximum offset between the nodes' timestamps and the history's, in nanoseconds. Default: 0. */
   readonly clockErrorNs?: number;
-  /** Resolves once the cluster is removed, or kept for what was found, with what went wrong; called in any case. */
+  /** Always called. Removes the cluster, or keeps it because of a finding, and resolves with any errors. */
   readonly release?: (isFound: boolean) => Promise<readonly string[]>;
 };
 
-/** A driver that plays the whole run by itself, in virtual time. */
+/** A driver that executes the whole run itself, in virtual time. */
 export type Simulator = Pick<Driver, "name" | "capabilities" | "missing"> & {
   /** Writes `history.jsonl`, `trace/` and `logs/` into the run's folder. */
   drive(request: RunRequest): Promise<Driven>;
-  /** Begins a thread that plays runs one after the other; what is being played is given up once `hard` is aborted. */
+  /** Starts a thread that executes runs one at a time. Aborting `hard` abandons the current run. */
   openThread(hard: AbortSignal): SimulatorThread;
 };
 
 export type SimulatorThread = Pick<Simulator, "drive"> & {
-  /** Plays a run and writes nothing. One at a time. Rejects with what the thread throws, and with `E_INTERRUPTED` soon after `soft` is aborted. */
+  /**
+   * Executes a run without writing files, one at a time. Rejects with the thread's error, or with `E_INTERRUPTED` soon after
+   * `soft` is aborted.
+   */
   play(
     run: Pick<RunRequest, "workload" | "bug" | "seed"> & { readonly soft?: AbortSignal },
   ): Promise<UnwrittenRun>;
   close(): void;
 };
 
-/** A run that left no files: what is known of it, as plain JSON. */
+/** The result of a run that wrote no files, as plain JSON. */
 export type UnwrittenRun = Pick<RunResult, "nodes" | "durationMs" | "provenance"> & {
   readonly judged: Judged;
   readonly figures: HistoryFigures;
@@ -92,15 +95,15 @@ export type UnwrittenRun = Pick<RunResult, "nodes" | "durationMs" | "provenance"
 
 export type AnyDriver = Driver | Simulator;
 
-/** What the load phase leaves, read back from the history on disk. */
+/** The output of the load phase, read back from the history on disk. */
 export type Load = {
   readonly ops: readonly Op[];
   readonly records: readonly FaultRecord[];
   readonly nodes: readonly NodeName[];
-  /** The faults as they went: text of `schedule.yaml`. */
+  /** The faults as they were executed: the contents of `schedule.yaml`. */
   readonly schedule: string;
   readonly droppedArrivals: number;
-  /** Exits of processes that no fault asked for. */
+  /** Process exits that no fault caused. */
   readonly exits: readonly ProcessExit[];
   /** Figures about this machine, for provenance. */
   readonly machine: Readonly<Record<string, string>>;

@@ -11,7 +11,7 @@ export type CliEnd = {
 const root = fileURLToPath(new URL("../..", import.meta.url));
 const launcher = fileURLToPath(new URL("../cli/whitewater.mjs", import.meta.url));
 
-/** Starts the command line as users do, in `cwd`: through the launcher, which builds when sources are newer. `input`: what it reads. */
+/** Starts the CLI in `cwd` as users do: through the launcher, which builds if sources are newer. `input` is its standard input. */
 export function startCli(
   args: readonly string[],
   cwd: string = root,
@@ -19,7 +19,7 @@ export function startCli(
 ): {
   readonly child: ChildProcess;
   readonly ended: Promise<CliEnd>;
-  /** Resolves when stderr has matched; rejects when the command ends before. */
+  /** Resolves when stderr matches, and rejects if the command exits first. */
   until(pattern: RegExp): Promise<void>;
 } {
   // Through env(1), as the test runner puts its loaders into every child's NODE_OPTIONS.

@@ -4,26 +4,25 @@ import type { Test } from "tap";
 import type { Cluster, Control, Done, Link, LinkState } from "../interfaces/control.ts";
 import type { Json, NodeName, Outcome, Request } from "../interfaces/node-env.ts";
 
-/** What differs between drivers by design. */
+/** Intended differences between drivers. */
 export type ContractOptions = {
   /**
-   * What a one-way cut stops: the frames of one direction, or its packets, which takes the
-   * acknowledgements of the other direction too.
+   * What a one-way cut stops: the frames of one direction, or its packets, which include the acknowledgements for the other
+   * direction.
    */
   readonly oneWay: "frames" | "packets";
-  /** The true wall clock; the host's unless told. */
+  /** The true wall clock. Default: the host's. */
   readonly wallMs?: () => number;
 };
 
-/** What the echo program is told at start. */
+/** The options that the echo program starts with. */
 export const contractNodeOptions = { flavour: 7 };
 
 /**
- * The promises of `Control` and `Cluster`, kept by every driver.
+ * Tests the contract of `Control` and `Cluster`, which every driver must satisfy.
  *
- * `boot` boots the echo program (`testing/echo.ts`) on n1, n2 and n3 with everything that the
- * driver can do. The contract takes the cluster down. Nothing here is about speed: waiting ends
- * with the effect.
+ * `boot` boots the echo program (`testing/echo.ts`) on n1, n2 and n3 with all of the driver's capabilities. The contract takes
+ * the cluster down. Nothing here tests speed: each wait ends when the effect appears.
  */
 export async function controlContract(
   t: Test,
@@ -184,18 +183,18 @@ async function testEnds(t: Test, cluster: Cluster, nodes: Nodes): Promise<void> 
 }
 
 const echo: Request = { method: "POST", path: "/echo", body: "hello" };
-/** Of one request; long enough for a busy machine, short enough to see that nobody answers. */
+/** The timeout of one request: long enough for a busy machine, and short enough to detect a silent node. */
 const timeoutMs = 1000;
 
 type Nodes = {
   outcome(to: NodeName, request: Request): Promise<Outcome>;
-  /** The body of the answer; undefined without one. */
+  /** Resolves with the response body, or undefined if there is no response. */
   ask(to: NodeName, request: Request): Promise<Json | undefined>;
   untilAnswers(node: NodeName): Promise<void>;
   send(link: Link): Promise<void>;
-  /** How many frames of this link its far end heard since it started. */
+  /** How many frames the far end of this link has received since it started. */
   heard(link: Link): Promise<number>;
-  /** Sends until one more arrives: frames are lossy. */
+  /** Sends until one more frame arrives, because frames can be lost. */
   untilDelivered(link: Link): Promise<void>;
   /** How far a node's wall clock is ahead of the true one. */
   aheadMs(node: NodeName): Promise<number>;
@@ -236,7 +235,7 @@ function createNodes({ requester }: Cluster, wallMs: () => number): Nodes {
   };
 }
 
-/** Waits until it holds; after half a minute that is an error. */
+/** Waits until the condition holds, and throws after half a minute. */
 async function eventually(holds: () => Promise<boolean>): Promise<void> {
   const startedAtMs = performance.now();
   while (!(await holds())) {

@@ -2,16 +2,16 @@ import type { Json } from "../interfaces/node-env.ts";
 import type { NodeProgram } from "../interfaces/program.ts";
 
 type EchoRules = {
-  /** What `POST /echo` answers. */
+  /** Computes the response to `POST /echo`. */
   readonly echo: (body: Json) => Json;
 };
 
 /**
- * The smallest program that uses every port: tests of the runtime and the drivers run it.
+ * The smallest program that uses every port, for tests of the runtime and the drivers.
  *
- * `POST /echo` answers the body. `POST /append` answers once the body is durable, `GET /file` what
- * is on disk. `GET /wall` answers the node's wall clock, `GET /options` its options. `POST /send` with `{to, text}` sends a
- * frame; `GET /heard` answers the frames heard in this incarnation, `GET /slow` nothing ever.
+ * `POST /echo` returns the body. `POST /append` responds once the body is durable, and `GET /file` returns what is on disk.
+ * `GET /wall` returns the node's wall clock, and `GET /options` its options. `POST /send` with `{to, text}` sends a frame.
+ * `GET /heard` returns the frames received since the last start. `GET /slow` never responds.
  */
 export const program: NodeProgram<EchoRules> = {
   rules: { echo: (body) => body },

@@ -2,7 +2,7 @@ import { fileURLToPath } from "node:url";
 import { processDriver } from "../drivers/process/process-driver.ts";
 import { capabilities } from "../drivers/real-control.ts";
 
-// A process that boots three nodes, freezes one, says `ready` and waits: tests kill it.
+// A process for tests to kill. It boots three nodes, freezes one, prints `ready` and waits.
 
 const cluster = await processDriver().boot({
   run: "orphans",

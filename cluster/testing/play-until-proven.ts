@@ -1,6 +1,6 @@
 /**
- * Plays a run in real time until it proves something, three times at most: where the machine stalls through a fault,
- * a run rightly ends `vacuous`, which tells nothing of the code under test.
+ * Repeats a real-time run until it proves something, at most three times. If the machine stalls during a fault, the run is
+ * correctly `vacuous`, which says nothing about the code under test.
  */
 export async function playUntilProven<Ended extends { readonly verdict: string }>(
   play: () => Promise<Ended>,

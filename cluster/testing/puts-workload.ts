@@ -1,4 +1,4 @@
-/** A workload that a simulated campaign plays in a moment: puts on two keys under partitions. */
+/** A workload that a simulated campaign runs quickly: puts on two keys under partitions. */
 export function putsWorkload(duration: string): string {
   return `
 name: puts

@@ -12,13 +12,13 @@ export type RaftKvCluster = {
   readonly nodes: readonly NodeName[];
   openClient(process: number): Client;
   leader(): Promise<NodeName>;
-  /** `lastApplied` of a node; -1 when it does not answer. */
+  /** `lastApplied` of a node; -1 if it does not respond. */
   appliedOn(node: NodeName): Promise<number>;
 };
 
 const fiveNodes: readonly NodeName[] = ["n1", "n2", "n3", "n4", "n5"];
 
-/** Healthy nodes of any subject in Docker, five unless told. The caller takes them down. */
+/** Boots healthy nodes of any subject in Docker, five by default. The caller takes them down. */
 export async function bootHealthy(
   run: string,
   subject: Subject,
@@ -52,7 +52,7 @@ export async function bootHealthy(
   return { cluster, env };
 }
 
-/** Healthy raft-kv nodes in Docker, five unless told. The caller takes them down. */
+/** Boots healthy raft-kv nodes in Docker, five by default. The caller takes them down. */
 export async function bootRaftKv(
   run: string,
   needs: readonly Capability[],
@@ -97,7 +97,7 @@ export function linksAround(node: NodeName, nodes: readonly NodeName[]): Link[] 
     ]);
 }
 
-/** The upper median; NaN of none. */
+/** The upper median; NaN for an empty list. */
 export function median(figures: readonly number[]): number {
   const sorted = [...figures].sort((one, other) => one - other);
   return sorted[Math.floor(sorted.length / 2)] ?? Number.NaN;

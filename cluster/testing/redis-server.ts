@@ -8,13 +8,13 @@ import type { Test } from "tap";
 
 const isRequired = process.env["WHITEWATER_REQUIRE_DOCKER"] === "1";
 
-/** Why tests that need a Redis are skipped here; false where there is one. CI installs it. */
+/** The reason for skipping tests that need Redis; false if Redis is installed, as it is in CI. */
 export const withoutRedis: string | false =
   !isRequired && spawnSync("redis-server", ["--version"]).error !== undefined
     ? "redis-server is not installed"
     : false;
 
-/** Starts a Redis of the test's own, which ends with it. Returns its port on 127.0.0.1. */
+/** Starts a Redis that stops when the test ends. Returns its port on 127.0.0.1. */
 export async function startRedis(t: Test): Promise<number> {
   const folder = mkdtempSync(join(tmpdir(), "whitewater-redis-"));
   const port = await findFreePort();

@@ -1,6 +1,6 @@
 import { createInterface } from "node:readline";
 
-// Answers at once, as the client program of a store without keys would.
+// A client program that responds immediately, as for an empty store.
 
 for await (const line of createInterface({ input: process.stdin })) {
   const { id, f } = JSON.parse(line);

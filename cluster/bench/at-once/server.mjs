@@ -1,6 +1,6 @@
 import { createServer } from "node:http";
 
-// Answers at once, as a store without keys would.
+// A server that responds immediately, as an empty store would.
 
 const answer = '{"value":null}';
 const headers = { "content-type": "application/json", "content-length": answer.length };

@@ -1,7 +1,7 @@
 import t from "tap";
 import { listKnownBugs, pickKnownBugs } from "./known-bugs.ts";
 
-t.test("a workload of a folder `known` with a control beside it is a known bug", async (t) => {
+t.test("a workload in a `known` folder is a known bug if it has a control", async (t) => {
   const folder = t.testdir({
     log: {
       "system.yaml": "",

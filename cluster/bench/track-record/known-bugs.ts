@@ -1,9 +1,9 @@
 import { readdirSync } from "node:fs";
 
-/** A workload that shows a bug of a released store, and the same load without what brings it out, as `run` takes them. */
+/** A workload that shows a bug in a released store, and a control workload without the trigger, as arguments of `run`. */
 export type KnownBug = { readonly name: string; readonly control: string };
 
-/** `NAME.yaml` in `STORE/known`, with `NAME-control.yaml` beside it. */
+/** Finds each `STORE/known/NAME.yaml` that has a `NAME-control.yaml` next to it. */
 export function listKnownBugs(systemsFolder: string): readonly KnownBug[] {
   return readdirSync(systemsFolder, { recursive: true, encoding: "utf8" })
     .sort()
@@ -13,7 +13,7 @@ export function listKnownBugs(systemsFolder: string): readonly KnownBug[] {
     });
 }
 
-/** Those whose names begin with one of `wanted`; all when none is. Throws when one fits none. */
+/** The bugs whose names start with an entry of `wanted`, or all if it is empty. Throws if an entry matches none. */
 export function pickKnownBugs(
   bugs: readonly KnownBug[],
   wanted: readonly string[],

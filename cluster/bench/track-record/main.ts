@@ -12,7 +12,7 @@ import {
   type RunEnd,
 } from "./play-known-bug.ts";
 
-// Plays every known bug of a released store, and its control: is it found again?
+// Runs each known bug of a released store, and its control, to check that it is still found.
 //
 //   npm run track-record                             until each is found, five runs at most
 //   npm run track-record -- --runs 10 redis etcd     some of them, ten times each, for the rate

@@ -3,7 +3,7 @@ import { exitCodeOf, formatScores, playKnownBug, type RunEnd } from "./play-know
 
 const bug = { name: "log/known/7", control: "log/known/7-control" };
 
-/** Plays it with runs that end so, in turn; the last one again and again. */
+/** Runs the bug with fake runs that have these results in order. The last result repeats. */
 async function play(
   ends: { readonly bug: readonly number[]; readonly control: readonly number[] },
   runs: number | null = null,
@@ -18,7 +18,7 @@ async function play(
   return { score, played, code: exitCodeOf([score]), text: formatScores([score]) };
 }
 
-t.test("a bug is played until it is found, and its control until it is valid", async (t) => {
+t.test("a bug runs until it is found, and its control until it is valid", async (t) => {
   const { played, code, text } = await play({ bug: [0, 3, 1], control: [2, 0] });
   t.same(played, { bug: 3, control: 2 });
   t.equal(code, 0);
@@ -29,29 +29,26 @@ t.test("a bug is played until it is found, and its control until it is valid", a
   t.match(text, /control: 1 of 1 valid, 1 undecided$/);
 });
 
-t.test("a number of runs is kept to, whatever they find", async (t) => {
+t.test("a fixed number of runs is completed, whatever they find", async (t) => {
   const { played, text } = await play({ bug: [1], control: [0] }, 4);
   t.same(played, { bug: 4, control: 4 });
   t.match(text, /found in 4 of 4 runs .* control: 4 of 4 valid/);
 });
 
-t.test(
-  "what was not found, found where nothing is wrong, or not played is no success",
-  async (t) => {
-    const missed = await play({ bug: [0], control: [0] });
-    t.match(missed, { code: 1, played: { bug: 5 }, text: /not found in 0 of 5 runs/ });
-    t.equal((await play({ bug: [1], control: [1] })).code, 1);
-    t.equal((await play({ bug: [3, 2], control: [0] })).code, 3);
-    t.equal((await play({ bug: [1], control: [3] })).code, 3);
-    const absent = await play({ bug: [69], control: [0] });
-    t.match(absent, {
-      code: 69,
-      played: { bug: 1, control: 0 },
-      text: /not played {3}ended with 69/,
-    });
-    t.match(await play({ bug: [1, 69], control: [0] }, 2), {
-      code: 0,
-      text: /1 of 1 runs.*1 undecided/,
-    });
-  },
-);
+t.test("a missed bug, a false alarm or a bug that could not run is not a success", async (t) => {
+  const missed = await play({ bug: [0], control: [0] });
+  t.match(missed, { code: 1, played: { bug: 5 }, text: /not found in 0 of 5 runs/ });
+  t.equal((await play({ bug: [1], control: [1] })).code, 1);
+  t.equal((await play({ bug: [3, 2], control: [0] })).code, 3);
+  t.equal((await play({ bug: [1], control: [3] })).code, 3);
+  const absent = await play({ bug: [69], control: [0] });
+  t.match(absent, {
+    code: 69,
+    played: { bug: 1, control: 0 },
+    text: /not played {3}ended with 69/,
+  });
+  t.match(await play({ bug: [1, 69], control: [0] }, 2), {
+    code: 0,
+    text: /1 of 1 runs.*1 undecided/,
+  });
+});

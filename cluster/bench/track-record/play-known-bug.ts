@@ -2,15 +2,15 @@ import { wilsonInterval } from "../../../reports/campaign/scorecard.ts";
 import { exitCodes, worstExitCode } from "../../cli/terminal/exit-code.ts";
 import type { KnownBug } from "./known-bugs.ts";
 
-/** How one run ended: its exit code, and the line that says why. */
+/** How one run ended: its exit code, and the line that gives the reason. */
 export type RunEnd = { readonly code: number; readonly line: string };
 
 export type RunCounts = {
   readonly valid: number;
   readonly invalid: number;
-  /** Ended `unknown` or `vacuous`, or for want of the machine: no evidence either way. */
+  /** Runs that were `unknown` or `vacuous`, or had an environment failure. They are no evidence either way. */
   readonly undecided: number;
-  /** Why it cannot be played here, such as a store that does not boot; null: it can. */
+  /** Why the bug cannot run here, such as a store that does not boot; null if it can. */
   readonly problem: string | null;
 };
 
@@ -20,12 +20,12 @@ export type KnownBugScore = {
   readonly control: RunCounts;
 };
 
-/** Without a number of runs, a workload has so many in which to show what is expected of it. */
+/** Without a fixed number of runs, a workload has this many attempts to show its expected result. */
 const triesMax = 5;
 
 /**
- * Plays a known bug and its control `runs` times each, with seeds from 1; null: until the one is found and the other
- * ends `valid`. The control of a bug whose store cannot run is not played.
+ * Runs a known bug and its control `runs` times each, with seeds from 1. If `runs` is null, runs until the bug is found and
+ * the control is `valid`. Skips the control if the store cannot run.
  */
 export async function playKnownBug(
   { name, control }: KnownBug,
@@ -45,7 +45,7 @@ async function playRuns(
   const counts = { valid: 0, invalid: 0, undecided: 0, problem: null };
   for (let seed = 1; seed <= (runs ?? triesMax); seed += 1) {
     const { code, line } = await play(seed);
-    // Later on it has been seen to run, and something came in between.
+    // After the first seed the store is known to run, so a failure is transient.
     if (code > exitCodes.vacuous && seed === 1) return { ...counts, problem: line };
     if (code === exitCodes.valid) counts.valid += 1;
     else if (code === exitCodes.invalid) counts.invalid += 1;
@@ -87,8 +87,8 @@ function apart(undecided: number): string {
 }
 
 /**
- * 0: every bug was found, and every control was quiet. 1: one was not found, or a control was `invalid`. 69: a store
- * cannot run here. 3: no run of a bug, or of a control, decided anything.
+ * 0: every bug was found, and every control passed. 1: a bug was not found, or a control was `invalid`. 69: a store cannot run
+ * here. 3: no run of some bug or control was conclusive.
  */
 export function exitCodeOf(scores: readonly KnownBugScore[]): number {
   const codes = scores.flatMap(({ bug, control }) => {

@@ -26,7 +26,7 @@ type SimFlags = {
 };
 
 const seedsMax = 10_000_000;
-/** More runs that proved nothing than this say that the sweep did not do its work. */
+/** A sweep with a higher share of vacuous runs has not tested enough. */
 const vacuousPercentMax = 2;
 const seedsShownMax = 10;
 
@@ -89,7 +89,7 @@ async function simCommand(name: string, flags: SimFlags): Promise<number> {
   };
   const codes: number[] = [];
   try {
-    // Never here: a run holds its thread, which would be deaf to signals.
+    // Always use workers, because a run blocks its thread, which could then not handle signals.
     await playInWorkers({ spec, jobs, next, onResult, soft: interrupt.soft, hard: interrupt.hard });
   } catch (error) {
     // An error such as lack of memory must not hide what earlier seeds have found.
@@ -99,7 +99,7 @@ async function simCommand(name: string, flags: SimFlags): Promise<number> {
   } finally {
     interrupt.dispose();
   }
-  // One that came after the last run changes nothing.
+  // An interruption after the last run changes nothing.
   const isPartial = results.length <= to - from;
   const summary: SweepSummary = {
     ...summarize(results, { jobs, repeat }),
@@ -145,7 +145,7 @@ function showProgress(output: Output, results: readonly SeedResult[], of: number
   if (isDue) output.progress(`${length} of ${of} runs`);
 }
 
-/** The word for the whole sweep: what its exit code says. */
+/** The verdict of the whole sweep, which matches its exit code. */
 function worstOf(summary: SweepSummary): Verdict {
   if (summary.runs === 0) return "unknown";
   const words: Readonly<Record<number, Verdict>> = { 0: "valid", 1: "invalid", 3: "vacuous" };

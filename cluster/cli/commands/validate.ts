@@ -14,7 +14,7 @@ import { type NamedFile, readNamed } from "../terminal/inputs.ts";
 import { createOutput } from "../terminal/output.ts";
 import { withSystem } from "../with-system.ts";
 
-/** What a file says: in a few words, and with its defaults. */
+/** A file's short description, and its value with defaults applied. */
 type Content = { readonly told: string; readonly value: unknown };
 
 const jsonHelp = "one JSON value on stdout: the file with its defaults; of several a list";
@@ -63,7 +63,7 @@ function kindOf({ file, text }: NamedFile): FileKind {
   return fileKindOf(source);
 }
 
-/** By the kind of a file: all that the command which takes it would refuse. */
+/** One reader per kind of file. Each rejects everything that the command for that kind would reject. */
 const readers: Readonly<
   Record<FileKind, (...of: [NamedFile, FullRegistries, OnWarning]) => Promise<Content>>
 > = {

@@ -4,7 +4,7 @@ import { processDriver } from "../../drivers/process/process-driver.ts";
 import type { Cluster } from "../../interfaces/control.ts";
 import { tryFaults } from "./try-faults.ts";
 
-t.test("each fault is tried for real, and one without an effect is told", async (t) => {
+t.test("each fault is really injected, and a fault without an effect is reported", async (t) => {
   const driver = processDriver();
   const cluster = await driver.boot({
     run: `doctor-test-${process.pid}`,

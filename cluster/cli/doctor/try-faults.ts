@@ -10,20 +10,20 @@ import {
 } from "../../interfaces/control.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 
-/** What came of one fault: null when its effect was seen, and gone once it was healed; else what was wrong. */
+/** The result of one fault. `problem` is null if its effect appeared and then disappeared after the heal. */
 export type Tried = { readonly fault: Capability; readonly problem: string | null };
 
-/** How long an effect may take to show, and a node to answer again. */
+/** How long an effect may take to appear, and a node to respond again. */
 const showsWithinMs = 5_000;
 const silentForMs = 300;
 const wrongByMs = 60_000;
-/** One direction for each fault of links. */
+/** Each link fault uses its own direction. */
 const cutLink = { from: "n1", to: "n2" };
 const shapedLink = { from: "n2", to: "n1" };
 
 /**
- * Does each fault of `cluster` for real, on the nodes n1 and n2, which run `clock-program.ts`, and looks whether it
- * took effect. What concerns different nodes is done side by side.
+ * Injects each fault of `cluster` on the nodes n1 and n2, which run `clock-program.ts`, and checks that it takes effect.
+ * Faults on different nodes run in parallel.
  */
 export async function tryFaults(cluster: Cluster): Promise<readonly Tried[]> {
   const { control } = cluster;
@@ -37,7 +37,7 @@ export async function tryFaults(cluster: Cluster): Promise<readonly Tried[]> {
     tried.push({ fault, problem });
   };
   await Promise.all(["n1", "n2"].map((node) => untilWall(cluster, node, () => true)));
-  // A link may be looked at through the nodes that it joins: both must be up meanwhile.
+  // A link may be probed through its nodes, so both must be up meanwhile.
   await Promise.all([
     attempt("cut", () => tryCut(control)),
     attempt("shape-links", () => tryShape(control)),
@@ -108,7 +108,7 @@ function call(work: (done: Done) => void): Promise<void> {
   });
 }
 
-/** The clock of a node, or null when it does not answer. */
+/** The clock of a node, or null if it does not respond. */
 function wallOf({ requester }: Cluster, node: NodeName, timeoutMs: number): Promise<number | null> {
   return new Promise((resolve) => {
     requester.request(node, { method: "GET", path: "/" }, timeoutMs, (outcome) =>

@@ -5,8 +5,8 @@ import { shellWord } from "../../run/shell-word.ts";
 import { missing } from "./template.ts";
 
 /**
- * What is to be typed after a workflow was written that plays these files. GitHub installs what `package.json` names:
- * that has to be an address, or a tarball that is committed.
+ * The commands to run after writing a workflow for these files. GitHub installs what `package.json` names, which must be a URL
+ * or a committed tarball.
  */
 export function nextForGitHub(file: string, ...played: readonly string[]): string[] {
   const spec = installedFrom();
@@ -43,7 +43,7 @@ function isConfigured(setting: string): boolean {
   return new RegExp(`^${setting}\\s*=\\s*(root|all)`, "m").test(npmrc);
 }
 
-/** What the package.json here says of where Whitewater comes from; empty where it says nothing. */
+/** Where the local package.json installs Whitewater from; empty if it does not say. */
 function installedFrom(): string {
   if (!existsSync("package.json")) return "";
   const { dependencies, devDependencies } = JSON.parse(readFileSync("package.json", "utf8"));

@@ -4,24 +4,24 @@ import { typedCommand } from "../../run/repeat-command.ts";
 
 /** A file that `init` writes. */
 export type Template = {
-  /** Paths in the project; the first becomes the file that is named, the others lie beside it. */
+  /** Paths in the project. The first becomes the named file, and the others are written next to it. */
   readonly sources: readonly [string, ...string[]];
-  /** Where it goes unless the user says so. */
+  /** The default output file. */
   readonly file: string;
-  /** For the file that it becomes. */
+  /** Adapts the template to its output file. */
   fill(text: string, file: string): string;
-  /** Commands that are still to be typed. */
+  /** The commands that the user should run next. */
   next(file: string): readonly string[];
 };
 
-/** Commands that write those of `workload.yaml` and `campaign.yaml` that are not here yet. */
+/** The commands that create `workload.yaml` and `campaign.yaml` if they are missing. */
 export function missing(files: readonly string[]): string[] {
   return files
     .filter((file) => !existsSync(file))
     .map((file) => typedCommand("init", basename(file, ".yaml")));
 }
 
-/** A name as workloads have it, from the file's. */
+/** Derives a workload name from a file name. */
 export function kebabCase(file: string): string {
   const words = basename(file)
     .replace(/\.ya?ml$/, "")

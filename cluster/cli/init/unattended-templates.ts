@@ -10,7 +10,7 @@ import { kebabCase, missing, type Template } from "./template.ts";
 const folder = "cluster/cli/templates";
 const installedCommand = "node_modules/.bin/whitewater";
 
-/** A campaign, and what plays it every night without anybody there. */
+/** Templates for a campaign, and for running it unattended every night. */
 export const unattendedTemplates: ReadonlyMap<string, Template> = new Map<string, Template>([
   [
     "campaign",
@@ -93,7 +93,7 @@ export const unattendedTemplates: ReadonlyMap<string, Template> = new Map<string
   ],
 ]);
 
-/** With the folder in which it was written and the Node that wrote it: neither cron nor systemd would find them. */
+/** Fills in the current folder and Node executable, which neither cron nor systemd would find. */
 function placed(text: string, quote: (path: string) => string, quoteCommand = quote): string {
   const path = "/usr/local/bin:/usr/bin:/bin";
   const bin = dirname(process.execPath);

@@ -22,7 +22,7 @@ const dockerfile = `FROM scratch
 COPY lab /lab
 ENTRYPOINT ["/lab"]
 `;
-/** Of what the compiler says. */
+/** How many lines of compiler output to show. */
 const linesMax = 20;
 
 export type LabBuild = {
@@ -30,14 +30,14 @@ export type LabBuild = {
   readonly lab: Lab;
   /** Where the program goes. */
   readonly into: string;
-  /** For what else the build needs. */
+  /** The folder for other build files. */
   readonly cache: string;
   readonly findsRaces: boolean;
 };
 
 /**
- * Writes the system file of a lab and a workload for it. Those that are there already are the user's where `isKept`.
- * `hasSnapshots`: its servers are told to make some.
+ * Writes a lab's system file and workload. With `isKept`, existing files belong to the user. `hasSnapshots` configures the
+ * servers to take snapshots.
  */
 export async function describeLab(options: {
   readonly lab: Lab;
@@ -56,8 +56,8 @@ export async function describeLab(options: {
 }
 
 /**
- * Builds servers and clerks of a lab into one program, `into/lab`. Nothing is written into the student's folder: Go is
- * told what to take for its files. Throws an `InputError` with the words of the compiler.
+ * Builds a lab's servers and clerks into one program, `into/lab`. Nothing is written to the student's folder, because Go is
+ * given replacement files instead. Throws an `InputError` with the compiler's output.
  */
 export async function buildLab(build: LabBuild): Promise<void> {
   const { into } = build;
@@ -75,7 +75,7 @@ export async function buildLab(build: LabBuild): Promise<void> {
   }
 }
 
-/** Writes what takes the place of the student's files, and gives the flags that say so. */
+/** Writes the replacements for the student's files, and returns the Go flags that apply them. */
 async function prepareGo({ course, lab, cache }: LabBuild): Promise<string[]> {
   const { folder, module } = course;
   const replaced: Record<string, string> = {};
@@ -101,9 +101,9 @@ async function compile(
   flags: readonly string[],
   { file, platform }: { readonly file: string; readonly platform: "linux" | null },
 ): Promise<void> {
-  // One that runs cannot be written.
+  // A running executable cannot be overwritten.
   const next = `${file}.next`;
-  // The detector is in C; all of it must be in the program, as there is no library in its container.
+  // The race detector is written in C. Link it statically, because the container has no libraries.
   const linked = "-ldflags=-linkmode=external -extldflags=-static";
   const race = findsRaces ? ["-race", "-tags=netgo,osusergo", linked] : [];
   const { exitCode, stderr } = await execa(

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { Op } from "porcupine-ts";
 import { endingOf, type ProcessExit, processExit } from "../../interfaces/exits.ts";
 
-/** How operations are answered whose clerks are gone. */
+/** The error of operations whose clerk process has exited. */
 const ended = /`\.\/lab clerks` ended with exit code (\d+)/;
 
 /** The exit of the clerk process during a run, if there was one. Only the operations that were in flight record it. */

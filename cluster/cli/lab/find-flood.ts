@@ -1,17 +1,17 @@
 import { readdir, readFile } from "node:fs/promises";
 import { basename, join } from "node:path";
 
-/** As the package `prints` of a lab's program says it. */
+/** The message of the `prints` package in a lab's program. */
 const tooMuch = /whitewater: (printed more than \d+ MB within \d+ s)/;
 
-/** What to tell of a lab whose log says that it printed too much; else null. */
+/** The message for a lab whose log shows that it printed too much; otherwise null. */
 export function floodIn(log: string, who: string): string | null {
   const told = tooMuch.exec(log)?.[1];
   if (told === undefined) return null;
   return `${who} ${told}, which leaves it little time for its work: switch its prints off (Debug = false), or take out those that come with each message`;
 }
 
-/** The same of the first such log of a run. */
+/** The same message for the first such log of a run. */
 export async function findFlood(runDir: string): Promise<string | null> {
   const folder = join(runDir, "logs");
   for (const name of (await readdir(folder).catch(() => [])).sort()) {

@@ -7,17 +7,17 @@ import { type Lab, labs } from "./labs.ts";
 
 /** A student's folder: the one with `go.mod`. */
 export type Course = {
-  /** Absolute, and no symbolic link. */
+  /** An absolute path, with symbolic links resolved. */
   readonly folder: string;
-  /** What imports begin with. */
+  /** The module path, which is the prefix of imports. */
   readonly module: string;
-  /** The Go that it asks for, such as `1.22`. */
+  /** The required Go version, such as `1.22`. */
   readonly goVersion: string;
-  /** Those that are there, done or not, in the order of `labs`. */
+  /** The labs that exist, finished or not, in the order of `labs`. */
   readonly labs: readonly Lab[];
 };
 
-/** Throws an `InputError` that names the right folder, where another one is near. `named`: only this lab. */
+/** Throws an `InputError` for a wrong folder, naming the right one if it is nearby. `named` selects one lab. */
 export function findLabs(path: string, named?: string): Course {
   if (!existsSync(path) || !statSync(path).isDirectory()) {
     throw new InputError(`${path} is no folder: name the one of the labs that has go.mod`);

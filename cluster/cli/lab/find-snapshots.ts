@@ -5,8 +5,8 @@ import { withoutComments } from "./go-source.ts";
 import type { Lab } from "./labs.ts";
 
 /**
- * Whether the servers of a lab make snapshots: somewhere above Raft its `Snapshot` is called, with what is to be kept.
- * One that was asked to and cannot would lose data that it never promised to keep.
+ * Whether a lab's servers take snapshots, that is, whether code above Raft calls `Snapshot` with arguments. A server that is
+ * required to take snapshots and cannot would lose data that it never promised to keep.
  */
 export async function findSnapshots({ folder }: Course, { name, hidden }: Lab): Promise<boolean> {
   for (const file of await readdir(join(folder, name), { recursive: true })) {

@@ -1,12 +1,12 @@
 import { execa } from "execa";
 import { ClusterError } from "../../interfaces/errors.ts";
 
-/** The first that builds files which lie elsewhere without asking git about them. */
+/** The first version that builds files from another location without querying Git about them. */
 const oldestUsable = "1.18";
-/** From this one on Go gets by itself what a module asks for. */
+/** From this version on, Go downloads the toolchain that a module requires. */
 const getsOthers = "1.21";
 
-/** Throws `E_GO` when there is no Go that can build a module of this version, with what to do. */
+/** Throws `E_GO`, with advice, if no installed Go can build a module of this version. */
 export async function checkGo(wanted: string): Promise<void> {
   const needed = isOlder(wanted, oldestUsable) ? oldestUsable : wanted;
   const install = `install Go ${needed} or newer: https://go.dev/dl`;

@@ -20,7 +20,7 @@ faults: [{ fault: partition, shape: deafen-leader, for: 4s }]
 `;
 
 t.test(
-  "a lab that saves nothing is found out, and its folder stays as it was",
+  "a lab that persists nothing is caught, and its folder is unchanged",
   { ...requireGo, ...(await requireDocker()) },
   async (t) => {
     const folder = t.testdir({ student: {}, cache: {}, "kills.yaml": kills });
@@ -41,7 +41,7 @@ t.test(
 );
 
 t.test(
-  "without Docker its servers are local processes, which a partition parts",
+  "without Docker, a lab's servers are local processes that can be partitioned",
   requireGo,
   async (t) => {
     const folder = t.testdir({ student: {}, cache: {}, "cuts.yaml": cuts });

@@ -23,13 +23,13 @@ const lab = (cwd: string, ...args: readonly string[]): Promise<CliEnd> =>
   startCli(["lab", ...args], cwd).ended;
 
 t.test(
-  "what is not done is said, the next lab is built, and the folder stays",
+  "an unfinished lab is reported, the next lab is built, and the folder is unchanged",
   requireGo,
   async (t) => {
     const folder = t.testdir({ src: {}, built: {} });
     const student = join(folder, "src");
     writeLab(student);
-    // As a lab is handed out: it answers, and does nothing.
+    // The lab's starter code, which responds but does nothing.
     const server = join(student, "kvraft1/server.go");
     const code = readFileSync(server, "utf8");
     writeFileSync(server, code.replace("*reply = done.put\n", "_ = done\n"));
@@ -63,31 +63,24 @@ t.test(
   },
 );
 
-t.test(
-  "a lab that prints without end is told so, before the run or after it",
-  requireGo,
-  async (t) => {
-    const folder = t.testdir({ src: {} });
-    writeLab(join(folder, "src"));
-    const server = join(folder, "src/kvsrv1/server.go");
-    const code = readFileSync(server, "utf8").replace(
-      "import (",
-      'import (\n"fmt"\n"os"\n"strings"',
-    );
-    const printing = (when: string) => {
-      const prints = `for at := 0; os.Args[1] == "${when}" && at < 1e4; at++ { fmt.Println(strings.Repeat("x", 1e5)) }`;
-      writeFileSync(server, code.replace(/^func StartKVServer.*$/m, `$&\n${prints}`));
-      return lab(folder, "src", "--lab", "kvsrv1", ...shortly);
-    };
-    t.match(await printing("try"), { code: 64, stderr: /kvsrv1 printed more than 50 MB.*switch/ });
-    t.match(await printing("serve"), {
-      code: 64,
-      stderr: /your server n1 printed more than 50 MB/,
-    });
-  },
-);
+t.test("a lab that prints endlessly is reported, before or after the run", requireGo, async (t) => {
+  const folder = t.testdir({ src: {} });
+  writeLab(join(folder, "src"));
+  const server = join(folder, "src/kvsrv1/server.go");
+  const code = readFileSync(server, "utf8").replace("import (", 'import (\n"fmt"\n"os"\n"strings"');
+  const printing = (when: string) => {
+    const prints = `for at := 0; os.Args[1] == "${when}" && at < 1e4; at++ { fmt.Println(strings.Repeat("x", 1e5)) }`;
+    writeFileSync(server, code.replace(/^func StartKVServer.*$/m, `$&\n${prints}`));
+    return lab(folder, "src", "--lab", "kvsrv1", ...shortly);
+  };
+  t.match(await printing("try"), { code: 64, stderr: /kvsrv1 printed more than 50 MB.*switch/ });
+  t.match(await printing("serve"), {
+    code: 64,
+    stderr: /your server n1 printed more than 50 MB/,
+  });
+});
 
-t.test("servers are told to make snapshots where the lab has them", async (t) => {
+t.test("servers are configured to take snapshots if the lab implements them", async (t) => {
   const into = t.testdir();
   const [lab] = labs;
   if (lab === undefined) throw new Error("there is one");
@@ -101,7 +94,7 @@ t.test("servers are told to make snapshots where the lab has them", async (t) =>
 });
 
 t.test(
-  "labs as they were until 2024 are built, do something, and draw by chance",
+  "labs from 2024 and earlier build, work, and get different random numbers",
   requireGo,
   async (t) => {
     const folder = t.testdir({ src: {}, built: {} });
@@ -138,7 +131,7 @@ t.test("clerks may take their ids from a package-level counter", requireGo, asyn
   t.match(stderr, /n1\W+up$/m, "--verbose prints the output of the servers");
 });
 
-t.test("a lab without a leader, and one that ends by itself, are told apart", async (t) => {
+t.test("a lab without a leader is distinguished from a lab that crashes", async (t) => {
   const folder = t.testdir();
   const program = join(folder, "lab");
   const tell = (script: string) => {
@@ -153,7 +146,7 @@ t.test("a lab without a leader, and one that ends by itself, are told apart", as
   t.match(await tell("kill -KILL $$"), { kind: "not-done" }, "the machine's doing is no finding");
 });
 
-t.test("a folder that is not the one of the labs is refused, with the right one", async (t) => {
+t.test("a wrong folder is rejected, and the error names the right one", async (t) => {
   const folder = t.testdir({ src: { "go.mod": "module 6.5840\n\ngo 1.22\n", mr: {} }, other: {} });
   const src = join(folder, "src");
   t.throws(() => findLabs(folder), { name: "InputError", message: `lab ${src}` });
@@ -164,7 +157,7 @@ t.test("a folder that is not the one of the labs is refused, with the right one"
   t.throws(() => findLabs(src, "kvraft2"), { message: /did you mean kvraft\d?\?/ });
 });
 
-t.test("without Go, or with one that is too old, it says which to install", async (t) => {
+t.test("if Go is missing or too old, the error says which version to install", async (t) => {
   const bin = t.testdir();
   const path = process.env["PATH"];
   t.teardown(() => {
@@ -183,7 +176,7 @@ t.test("without Go, or with one that is too old, it says which to install", asyn
   await t.rejects(checkGo("1.22"), { code: "E_GO", message: /there is no Go.*1\.22/ });
 });
 
-t.test("snapshots are found where the lab hands them to Raft", async (t) => {
+t.test("snapshots are detected if the lab passes them to Raft", async (t) => {
   const folder = t.testdir();
   writeLab(folder);
   const course = findLabs(folder, "kvraft1");

@@ -1,11 +1,11 @@
-/** One lab of the course that keeps keys and values. */
+/** One key-value lab of the course. */
 export type Lab = {
-  /** Its folder there. */
+  /** The name of its folder in the course. */
   readonly name: string;
-  /** Where its system file and its workload lie, from `workloads/systems/mit-6.5840`. */
+  /** The folder of its system file and workload, relative to `workloads/systems/mit-6.5840`. */
   readonly described: string;
   readonly nodes: number;
-  /** Files of the course that must not be compiled: what they offer is replaced, and they are tests. */
+  /** Course files that must not be compiled, because they are test code whose definitions are replaced. */
   readonly hidden: readonly string[];
 };
 
@@ -15,7 +15,7 @@ export const replacedPackages: readonly string[] = ["labrpc", "tester1", "kvtest
 const hiddenIn = (folder: string, ...files: readonly string[]): string[] =>
   files.map((file) => `${folder}/${file}.go`);
 
-/** What builds on others stands first. `kvraft1` and `kvsrv1` are of 2025 and 2026, the others of 2023 and 2024. */
+/** Labs that build on others come first. `kvraft1` and `kvsrv1` are from 2025 and 2026, the others from 2023 and 2024. */
 export const labs: readonly Lab[] = [
   {
     name: "kvraft1",

@@ -55,8 +55,8 @@ export async function findChangedFiles(
 }
 
 /**
- * For each file, the latest commit that is not an edit by the student. A commit of the student's that adds one of the
- * files is taken for a copy of the course's code.
+ * For each file, the latest commit that is not an edit by the student. A student's commit that adds one of the files is
+ * treated as a copy of the course's code.
  */
 async function findOriginalCommits(
   folder: string,

@@ -5,20 +5,20 @@ import { type ProcessExit, processExit } from "../../interfaces/exits.ts";
 import { floodIn } from "./find-flood.ts";
 import type { Lab } from "./labs.ts";
 
-/** How far a lab came, as its program says. */
+/** How far a lab got, as its program reports. */
 type Progress = { readonly stage: "leader" | "put" | "get" | "done"; readonly said?: string };
 
-/** Characters: the reason of a crash stands above the stacks of all goroutines. */
+/** In characters. It is large because a crash prints its cause before the stacks of all goroutines. */
 const tailLength = 2 ** 18;
 const withinMs = 60_000;
 
-/** What came of a lab's first operations. `why` is a clause about the lab. */
+/** The result of a lab's first operations. `why` is a clause about the lab. */
 export type Trial =
   | { readonly kind: "done" }
   | { readonly kind: "not-done"; readonly why: string }
   | { readonly kind: "crashed"; readonly exit: ProcessExit };
 
-/** Lets all servers and a clerk of a lab do something in one process. Throws an `InputError` where it prints too much. */
+/** Runs a lab's servers and one clerk briefly in one process. Throws an `InputError` if the lab prints too much. */
 export async function tryLab(program: string, { name, nodes }: Lab): Promise<Trial> {
   const child = spawn(program, ["try", String(nodes)], {
     stdio: ["ignore", "pipe", "pipe"],
@@ -31,7 +31,7 @@ export async function tryLab(program: string, { name, nodes }: Lab): Promise<Tri
     told += text;
   });
   let flood: string | null = null;
-  // A lab may print without end.
+  // A lab may print endlessly.
   child.stderr.setEncoding("utf8").on("data", (text: string) => {
     printed = (printed + text).slice(-tailLength);
     flood ??= floodIn(text, name);

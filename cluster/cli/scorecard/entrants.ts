@@ -7,7 +7,7 @@ import { projectRoot } from "../../interfaces/project.ts";
 import type { FullRegistries } from "../../registry/registry.ts";
 import type { Entrant } from "./trials.ts";
 
-/** The generic workloads of each subject: none knows of any bug. */
+/** The generic workloads of each subject. None targets a specific bug. */
 const generic: Readonly<Record<string, readonly string[]>> = {
   "raft-kv": ["sim-default", "sim-busy", "sim-append", "sim-lease-lock", "sim-members"],
   kvsrv: ["kvsrv-unreliable", "kvsrv-lock"],
@@ -27,7 +27,7 @@ const real: typeof generic = {
   gfs: ["gfs"],
 };
 
-/** Who is measured, and how many bugs of the catalogue some schedule can show. */
+/** Chooses the subjects to measure, and counts the bugs of the catalogue that some schedule can expose. */
 export async function chooseEntrants(
   registries: FullRegistries,
   ids: readonly string[] | null,

@@ -9,7 +9,7 @@ import type { AnyDriver } from "../../run/run-request.ts";
 import type { Interrupt } from "../terminal/interrupt.ts";
 import type { PlayTrials } from "./trials.ts";
 
-/** Plays trials as whole runs on a real driver, each in a folder below `folder`. */
+/** Executes trials as whole runs on a real driver, each in a subfolder of `folder`. */
 export function playReal(context: {
   readonly registries: FullRegistries;
   readonly driver: AnyDriver;

@@ -8,7 +8,7 @@ import { chooseEntrants } from "./entrants.ts";
 import { playScorecard } from "./play-scorecard.ts";
 import { measureAblation, measureBugs, type PlayTrials } from "./trials.ts";
 
-// Who plays is made up: what becomes of its trials and errors is not.
+// The trials are faked, but the handling of their results and errors is real.
 
 const { entrants, totalBugs } = await chooseEntrants(
   await loadRegistries(),
@@ -45,7 +45,7 @@ async function score(
   return { code, said: said.join(""), card, page: read("scorecard.html") };
 }
 
-/** Each bug is caught, the correct build is not; where asked, one run ends with an error of ours. */
+/** Fake trials that catch each bug and not the correct build. Optionally, one run ends with an internal error. */
 function playing(correct: Trial["verdict"], errorOf: string | null): PlayTrials {
   return async ({ bug }, { first }, { onError }) => {
     if (bug === errorOf) onError(first, "DivergenceError: two runs of seed 1 diverge");
@@ -53,29 +53,32 @@ function playing(correct: Trial["verdict"], errorOf: string | null): PlayTrials 
   };
 }
 
-t.test("a scorecard without a false alarm and without an error is 0", async (t) => {
+t.test("a scorecard without false alarms or errors exits with 0", async (t) => {
   const { code, card } = await score(t, playing("valid", ""));
   t.equal(code, 0);
   t.match(card, { caughtBugs: 3, totalBugs: 3, correct: { runs: 1, falseAlarms: 0 } });
   t.notHas(card, { interrupted: true });
 });
 
-t.test("an error of ours is 70, told with its seed, and hides nothing", async (t) => {
-  for (const where of ["M6", null]) {
-    const { code, said, card } = await score(t, playing("valid", where));
-    t.equal(code, 70);
-    t.match(said, "seed 1: DivergenceError: two runs of seed 1 diverge");
-    t.match(card, { caughtBugs: 3 });
-  }
-});
+t.test(
+  "an internal error exits with 70, is reported with its seed, and hides nothing",
+  async (t) => {
+    for (const where of ["M6", null]) {
+      const { code, said, card } = await score(t, playing("valid", where));
+      t.equal(code, 70);
+      t.match(said, "seed 1: DivergenceError: two runs of seed 1 diverge");
+      t.match(card, { caughtBugs: 3 });
+    }
+  },
+);
 
-t.test("a false alarm is 1, whatever else went wrong", async (t) => {
+t.test("a false alarm exits with 1, whatever else went wrong", async (t) => {
   const { code, said } = await score(t, playing("invalid", "M6"));
   t.equal(code, 1);
   t.match(said, "false alarm: npx whitewater run w --driver sim --seed 1");
 });
 
-t.test("an interrupted scorecard is 130, and says that it is a part", async (t) => {
+t.test("an interrupted scorecard exits with 130, and says that it is partial", async (t) => {
   const interrupt = new AbortController();
   const play: PlayTrials = async ({ bug }, seeds, limits) => {
     const trials = await playing("valid", "M28")({ workloads: [], bug }, seeds, limits);
@@ -112,7 +115,7 @@ t.test("an ablation names the bugs that are not caught without a family of fault
   t.same([...stops], [undefined, true], "whoever is caught without it needs no more runs");
 });
 
-t.test("a family that no schedule of a subject has costs its bugs no run", async (t) => {
+t.test("an ablation runs nothing for a fault family that a subject's schedules lack", async (t) => {
   const { entrants } = await chooseEntrants(await loadRegistries(), ["M20", "K1"], true);
   const without = (name: string): boolean =>
     entrants.some(({ workloads }) =>

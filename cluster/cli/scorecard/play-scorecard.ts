@@ -12,17 +12,17 @@ import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
 import { type Output, visiblePath } from "../terminal/output.ts";
 import { type MeasureOptions, measureAblation, measureBugs, measureCorrect } from "./trials.ts";
 
-/** What is measured, and where it goes. */
+/** What to measure, and where to write the results. */
 export type ScorecardPlan = {
   readonly driver: string;
-  /** The catalogue without what no schedule can show. */
+  /** The number of catalogued bugs that some schedule can expose. */
   readonly totalBugs: number;
   readonly hasAblation: boolean;
   readonly folder: string;
   readonly output: Output;
 };
 
-/** Measures, writes and announces a scorecard; the exit code that it deserves. */
+/** Measures, writes and prints a scorecard, and returns the exit code. */
 export async function playScorecard(
   measure: Omit<MeasureOptions, "onBug" | "onError">,
   { driver, totalBugs, hasAblation, folder, output }: ScorecardPlan,

@@ -32,7 +32,7 @@ function limits(more: Partial<Limits>): Limits {
 
 const seeds = { first: 4, step: 2 };
 
-t.test("seeds are played as asked", async (t) => {
+t.test("the requested seeds are run", async (t) => {
   const workloads = [workload("1s")];
   const trials = await playSimulated({ workloads, bug: null }, seeds, limits({}));
   t.match(trials, [{ seed: 4, verdict: "valid" }, { seed: 6 }, { seed: 8 }]);
@@ -58,9 +58,9 @@ check: [{ checker: linearizable, model: mutex }, { checker: liveness }, { checke
   t.match(trials, [{ verdict: "valid" }, { verdict: "valid" }, { verdict: "valid" }]);
 });
 
-t.test("an error of ours is told with its seed, and is no trial", async (t) => {
+t.test("an internal error is reported with its seed, and does not count as a trial", async (t) => {
   const errors: [number, string][] = [];
-  // Nothing that loads has such a checker.
+  // No loadable workload has such a checker.
   const plain = workload("1s");
   const broken = { ...plain, check: [...plain.check, { checker: "no-such", options: {} }] };
   const trials = await playSimulated(
@@ -77,7 +77,7 @@ t.test("an error of ours is told with its seed, and is no trial", async (t) => {
   for (const [, error] of errors) t.match(error, /a loaded workload has no checker no-such/);
 });
 
-t.test("a run that has begun can be given up", async (t) => {
+t.test("a run in progress can be aborted", async (t) => {
   const soft = new AbortController();
   const hard = new AbortController();
   // Hours of virtual time: it does not end within this test.

@@ -4,7 +4,7 @@ import { playInWorkers, type SweepSpec } from "../../simulator/sweep/play-in-wor
 import type { SeedResult } from "../../simulator/sweep/run-seed.ts";
 import type { PlayTrials } from "./trials.ts";
 
-/** Plays the seeds that `next` gives, until there is none left. */
+/** Runs the seeds that `next` returns, until none is left. */
 type PlaySpec = (options: {
   readonly spec: SweepSpec;
   readonly next: () => number | undefined;
@@ -14,12 +14,12 @@ type PlaySpec = (options: {
   readonly hard: AbortSignal;
 }) => Promise<void>;
 
-/** Plays trials in simulation, on a worker thread of their own. */
+/** Runs trials in simulation, on a dedicated worker thread. */
 export const playSimulated: PlayTrials = trialsBy(({ isStepwise, ...options }) =>
   playInWorkers({ ...options, jobs: 1, ...(isStepwise ? { seedsAtATime: 1 } : {}) }),
 );
 
-/** Trials in simulation, played by `play`. */
+/** Simulated trials that `play` executes. */
 export function trialsBy(play: PlaySpec): PlayTrials {
   return ({ workloads, bug }, seeds, limits) => playTrials(play, { workloads, bug }, seeds, limits);
 }
@@ -43,7 +43,7 @@ async function playTrials(
     const sinceMs = performance.now() - resultMs;
     resultMs += sinceMs;
     if ("error" in result) {
-      // Budget that is gone too: runs that all end like this must end some time.
+      // Errors also use up the budget, so that the loop ends even if every run fails.
       spent += sinceMs / 1000;
       limits.onError(result.seed, result.error);
       return;

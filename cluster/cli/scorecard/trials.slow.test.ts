@@ -6,13 +6,13 @@ import { chooseEntrants } from "./entrants.ts";
 import { trialsBy } from "./play-simulated.ts";
 import { type MeasureOptions, measureBugs, measureCorrect } from "./trials.ts";
 
-// A small scorecard: generic schedules catch the bugs of the catalogue within so many seeds, but for the
-// few that say why they need guidance, and cry no wolf over the correct build.
+// A small scorecard. Generic schedules must catch each catalogued bug within this many seeds, except the few that document why
+// they need guidance, and must raise no false alarm on the correct build.
 
 const runsMax = 15;
-/** Caught after 20 runs and more, which takes too long here: `whitewater scorecard` plays them. */
+/** These need 20 runs or more, which takes too long here. `whitewater scorecard` covers them. */
 const rare = new Set(["M8", "M14", "M38"]);
-/** Of the stores beside Raft's two bugs each, for the same reason; each of the others has a test of its witness. */
+/** For the same reason, only two bugs of each non-Raft store run here. Each of the others has a test of its witness. */
 const beyondSample = /^[GPTZ](?![12]$)/;
 
 const registries = await loadRegistries();
@@ -23,7 +23,7 @@ const entrants = catalogue.map((entrant) => ({
     ({ id, guided }) => guided === null && !rare.has(id) && !beyondSample.test(id),
   ),
 }));
-// On this thread, which knows the code by then: a worker for each bug would begin anew with all of it.
+// Run on this warm thread, because a worker per bug would have to compile all the code again.
 const play = trialsBy(async ({ spec, next, onResult }) => {
   const planOf = createPlans(spec, registries);
   for (let seed = next(); seed !== undefined; seed = next()) {

@@ -16,23 +16,23 @@ export type Entrant = {
   readonly workloads: readonly Workload[];
 };
 
-/** How long one thing is played. */
+/** How long one bug or build is run. */
 export type Limits = {
-  /** Of one core, for each bug. A run that has begun is finished. */
+  /** Seconds of one core per bug. A run that has started is finished. */
   readonly budgetSeconds: number;
-  /** Fewer runs than the budget allows, where given. */
+  /** An optional limit on the number of runs within the budget. */
   readonly runsMax?: number;
-  /** Whether a bug that was caught is played no more. */
+  /** Whether to stop running a bug once it is caught. */
   readonly stopsWhenCaught?: boolean;
-  /** An error of ours in a run. */
+  /** Called for an internal error in a run. */
   readonly onError: (seed: number, error: string) => void;
-  /** Once aborted, no run is begun any more. */
+  /** Once aborted, no new run starts. */
   readonly soft: AbortSignal;
-  /** Once aborted, runs are given up in their middle. */
+  /** Once aborted, runs in progress are abandoned. */
   readonly hard: AbortSignal;
 };
 
-/** Plays one bug, or the correct build, on the workloads in turn, seed after seed. */
+/** Runs one bug, or the correct build, with one seed after another, rotating through the workloads. */
 export type PlayTrials = (
   what: { readonly workloads: readonly Workload[]; readonly bug: string | null },
   seeds: { readonly first: number; readonly step: number },
@@ -43,17 +43,17 @@ export type MeasureOptions = Limits & {
   readonly entrants: readonly Entrant[];
   readonly play: PlayTrials;
   readonly jobs: number;
-  /** Whether a bug's own script shows it; null where it has none. */
+  /** Whether a bug's own script exposes it; null if it has no script. */
   readonly witness: (bug: BugInfo) => boolean | null;
   readonly onBug: (score: BugScore, done: number, of: number) => void;
 };
 
-/** Beyond it the correct build is played no longer, in seconds of one core. */
+/** The time limit for the correct build, in seconds of one core. */
 const correctSecondsMax = 600;
 
 /**
- * Plays every bug under generic schedules until its budget is spent; bugs side by side, one core
- * each. In the order of the entrants, without those that an interruption left unplayed.
+ * Runs every bug under generic schedules until its budget is spent, in parallel with one core each. Scores are in the order of
+ * the entrants, and omit bugs that did not run because of an interruption.
  */
 export async function measureBugs(options: MeasureOptions): Promise<BugScore[]> {
   const tasks = options.entrants.flatMap(({ subject, bugs, workloads }) =>
@@ -83,7 +83,7 @@ export async function measureBugs(options: MeasureOptions): Promise<BugScore[]> 
   return scores.filter((score) => score !== undefined);
 }
 
-/** Plays the correct build of each subject as often as its bugs together were. */
+/** Runs the correct build of each subject as many times as all its bugs combined. */
 export async function measureCorrect(
   options: MeasureOptions,
   scores: readonly BugScore[],
@@ -108,8 +108,8 @@ export async function measureCorrect(
 }
 
 /**
- * What is no longer caught when one kind of fault is taken out of every schedule. Each bug is played
- * until it is caught, and not at all where none of its schedules has that kind.
+ * Finds the bugs that are no longer caught when one kind of fault is removed from every schedule. Each bug runs until it is
+ * caught, and is skipped if none of its schedules has that kind.
  */
 export async function measureAblation(
   options: MeasureOptions,
@@ -133,7 +133,7 @@ export async function measureAblation(
       }));
     const onBug = (): void => undefined;
     const left = await measureBugs({ ...options, entrants, onBug, stopsWhenCaught: true });
-    // Of a family that was not played to its end nothing follows.
+    // A family that was interrupted gives no conclusion.
     if (options.soft.aborted) break;
     const ablation = { without, ...compareAblated(scores, left) };
     ablations.push(ablation);
@@ -150,7 +150,7 @@ function leaveOut(workload: Workload, without: string): Workload {
   return { ...workload, nemesis: withoutKinds(workload.nemesis, new Set([without])) };
 }
 
-/** So many at a time, in order; each gets its place in the list. */
+/** Processes the items in order with limited concurrency, and passes each its index. */
 async function inLanes<T>(
   lanes: number,
   items: readonly T[],

@@ -24,7 +24,7 @@ import { type Output, visiblePath } from "./output.ts";
 const findingsShownMax = 20;
 const vacuousShownMax = 10;
 
-/** As if runs had found nothing that only show what is known. */
+/** Treats runs that show only known findings as valid. */
 export function withoutKnown(result: CampaignResult): CampaignResult {
   return {
     ...result,
@@ -41,7 +41,7 @@ export type ToldCampaign = {
   readonly nothingRan?: "rebuilt" | "finished";
 };
 
-/** The verdict of a campaign, its findings by name with the command that repeats each, and where its page is. */
+/** Prints a campaign's verdict, its findings with their reproduce commands, and the path of its report. */
 export function announceCampaign(output: Output, folder: string, told: ToldCampaign): void {
   const { result, earlier, nothingRan } = told;
   const stored = campaignVerdict(result);

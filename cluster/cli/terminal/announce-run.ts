@@ -19,7 +19,7 @@ export function announceRun(
   for (const problem of result.environment) output.warn(`environment: ${problem}`);
   output.verdict(result.verdict, result.sentence);
   for (const line of lastWords(result.checks)[0]?.lines ?? []) output.say(`  ${visible(line)}`);
-  // Who has found something needs no advice on how to find more.
+  // A run with a finding needs no advice on how to find more.
   if (result.vacuous.length > 0 && result.verdict !== "invalid") {
     for (const reason of result.vacuous) output.say(`  vacuous: ${reason}`);
     const file = visiblePath(join(request.runDir, "workload.yaml"));
@@ -31,7 +31,7 @@ export function announceRun(
   for (const [label, text] of exercisedLines(result)) {
     output.say(`  ${label.toLowerCase()}: ${visible(text)}`);
   }
-  // Where there is none, `environment` says why.
+  // If there is no report, `environment` gives the reason.
   if (outcome.report !== null) output.say(`report  ${visiblePath(outcome.report)}`);
   output.say(`repeat  ${result.repeat}`);
   output.json(outcome);

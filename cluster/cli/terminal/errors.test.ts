@@ -6,7 +6,7 @@ import { errorExitCode, formatError } from "./errors.ts";
 
 const environment = 69;
 
-/** What the system says of a disk without room. */
+/** The operating system's error for a full disk. */
 function fullDisk(): unknown {
   try {
     writeFileSync("/dev/full", "x");
@@ -17,7 +17,7 @@ function fullDisk(): unknown {
 }
 
 t.test(
-  "a full disk is the machine's failure, told with what to do",
+  "a full disk is an environment failure, reported with a remedy",
   { skip: fullDisk() === null && "no /dev/full here" },
   (t) => {
     const cause = fullDisk();
@@ -30,7 +30,7 @@ t.test(
   },
 );
 
-t.test("of several errors the first decides, and all are told", (t) => {
+t.test("the first of several errors decides the exit code, and all are printed", (t) => {
   const full = new ClusterError("E_DOCKER", "no space left on device");
   const several = new AggregateError([full, new Error("boot 1 was not removed")], "both");
 
@@ -42,7 +42,7 @@ t.test("of several errors the first decides, and all are told", (t) => {
   t.end();
 });
 
-t.test("an error from another thread counts as what it was there", async (t) => {
+t.test("an error from another thread keeps its kind", async (t) => {
   const script = `
     class ClusterError extends Error { name = "ClusterError"; code = "E_DISK"; }
     throw new ClusterError("the disk is full");`;
@@ -53,7 +53,7 @@ t.test("an error from another thread counts as what it was there", async (t) => 
   t.equal(errorExitCode(error), environment);
 });
 
-t.test("an error that nobody foresaw is ours", (t) => {
+t.test("an unexpected error is an internal error", (t) => {
   t.equal(errorExitCode(new TypeError("undefined is no function")), 70);
   t.equal(errorExitCode(new InputError("--seed takes a number")), 64);
   t.end();

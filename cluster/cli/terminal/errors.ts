@@ -1,7 +1,7 @@
 import { exitCodes } from "./exit-code.ts";
 import { visible, visiblePath } from "./output.ts";
 
-/** By name: an error that comes from another thread has lost its class. */
+/** Keyed by name, because an error from another thread has lost its class. */
 const exitCodeOfName: ReadonlyMap<string, number> = new Map([
   ["InputError", exitCodes.badInput],
   ["WorkloadError", exitCodes.badInput],
@@ -10,7 +10,7 @@ const exitCodeOfName: ReadonlyMap<string, number> = new Map([
   ["ClusterError", exitCodes.environment],
 ]);
 
-/** What the operating system refuses, and no change of ours can help. */
+/** Operating system errors that no change to Whitewater can fix. */
 const ofTheMachine: ReadonlyMap<string, string> = new Map([
   ["ENOSPC", "make room on that disk, or name a folder on another one with --out"],
   ["EDQUOT", "your quota on that disk is used up: make room, or name another folder with --out"],
@@ -26,7 +26,7 @@ const ofTheMachine: ReadonlyMap<string, string> = new Map([
   ],
 ]);
 
-/** The exit code that an error deserves. Of several, the first is the cause of the others. */
+/** The exit code for an error. With several errors, the first counts, because it caused the others. */
 export function errorExitCode(error: unknown): number {
   if (error instanceof AggregateError) return errorExitCode(error.errors[0]);
   if (!(error instanceof Error)) return exitCodes.ourBug;
@@ -36,7 +36,7 @@ export function errorExitCode(error: unknown): number {
   return exitCodeOfName.get(error.name) ?? exitCodes.ourBug;
 }
 
-/** What a person reads: one line, or with the stack where the fault is ours. */
+/** Formats an error for the user: one line, or with the stack for an internal error. */
 export function formatError(error: unknown): string {
   const folder = error instanceof Error && "logFolder" in error ? error.logFolder : null;
   return visible(textOf(error)) + (typeof folder === "string" ? `\n${logsLine(folder)}` : "");
@@ -63,7 +63,7 @@ function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** Those that say more than what they caused. */
+/** The causes whose message is not already part of the error that they caused. */
 function causes(error: unknown): string[] {
   const lines: string[] = [];
   for (let at = error; at instanceof Error && at.cause instanceof Error; at = at.cause) {
@@ -72,7 +72,7 @@ function causes(error: unknown): string[] {
   return lines;
 }
 
-/** What to do where the operating system refused. */
+/** Advice for an operating system error. */
 function remedy(error: unknown): string[] {
   const refusal = codeOf(error) === "E_DISK" ? (error as Error).cause : error;
   const known = ofTheMachine.get(codeOf(refusal));

@@ -1,7 +1,7 @@
 import t from "tap";
 import { runExitCode, worstExitCode } from "./exit-code.ts";
 
-t.test("where several exit codes hold, 1 > 130 > 70 > 69 > 64 > 2 > 3 > 0", async (t) => {
+t.test("exit codes have the precedence 1 > 130 > 70 > 69 > 64 > 2 > 3 > 0", async (t) => {
   const order = [1, 130, 70, 69, 64, 2, 3, 0];
   for (const [at, code] of order.entries()) {
     t.equal(worstExitCode(order.slice(at).reverse()), code);

@@ -22,7 +22,7 @@ t.test("inside GitHub Actions a run annotates and adds to the summary of its ste
   t.equal(readFileSync(file, "utf8"), "# invalid\n# invalid\n");
 });
 
-t.test("a summary is never filled above what is shown of it", async (t) => {
+t.test("a step summary never exceeds GitHub's size limit", async (t) => {
   const file = join(t.testdir(), "summary.md");
   writeFileSync(file, "x".repeat(stepSummaryBytesMax - 20));
   const lines = tell({ GITHUB_ACTIONS: "true", GITHUB_STEP_SUMMARY: file }, "y".repeat(20));
@@ -31,7 +31,7 @@ t.test("a summary is never filled above what is shown of it", async (t) => {
 });
 
 t.test(
-  "elsewhere nothing is told, and a summary that cannot be written is a warning",
+  "nothing is printed outside GitHub Actions, and an unwritable summary is a warning",
   async (t) => {
     t.same(tell({ GITHUB_STEP_SUMMARY: join(t.testdir(), "summary.md") }), []);
     const lines = tell({ GITHUB_ACTIONS: "true", GITHUB_STEP_SUMMARY: t.testdir() });

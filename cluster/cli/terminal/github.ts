@@ -4,8 +4,8 @@ import type { Suite } from "../../../reports/exports/suite.ts";
 import type { Output } from "./output.ts";
 
 /**
- * Inside GitHub Actions: annotations for what was not valid, and `markdown` in the summary of the step.
- * Elsewhere nothing. A summary that cannot be written is a note, never a failure.
+ * In GitHub Actions, annotates results that are not valid and adds `markdown` to the step summary. Does nothing elsewhere. An
+ * unwritable summary causes a note, never a failure.
  */
 export function tellGitHub(
   suite: Suite,

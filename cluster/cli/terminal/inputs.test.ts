@@ -2,7 +2,7 @@ import { join } from "node:path";
 import t from "tap";
 import { readNamed } from "./inputs.ts";
 
-t.test("a file of the user is read as he saved it, or one sentence says why not", async (t) => {
+t.test("a user's file is read as it was saved, or one sentence says why not", async (t) => {
   const folder = t.testdir({
     utf16: Buffer.from("\ufeffname: Rösten\n", "utf16le"),
     old: Buffer.from("name: x\nsummary: Rösten\n", "latin1"),
@@ -23,6 +23,6 @@ t.test("a folder does not hide the workload of its name", async (t) => {
   t.match(await readNamed("quickstart", "workloads"), { text: /^name: quickstart$/m });
 });
 
-t.test("a workload of a system is named by its place", async (t) => {
+t.test("a system's workload is named by its path", async (t) => {
   t.match(await readNamed("etcd/known/20418", "workloads"), { text: /^system: /m });
 });

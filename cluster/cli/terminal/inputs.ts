@@ -7,10 +7,10 @@ import { durationPattern, parseDurationMs } from "../../../workloads/yaml/units.
 import { InputError } from "../../interfaces/errors.ts";
 import { projectRoot } from "../../interfaces/project.ts";
 
-/** A file named on the command line: as it was named for errors, and its text. */
+/** A file named on the command line: its name for error messages, and its contents. */
 export type NamedFile = { readonly file: string; readonly text: string };
 
-/** Folders of the project with files that users name: workloads, those of systems, campaigns and schedules. */
+/** The folders of built-in files that users can name: workloads, system workloads, campaigns and schedules. */
 const shippedFolders = [
   "workloads",
   "workloads/systems",
@@ -18,29 +18,29 @@ const shippedFolders = [
   "nemesis/schedules",
 ];
 
-/** `NAME.yaml` of this folder of the project, or else of another one. */
+/** Finds the built-in `NAME.yaml` in this folder, or otherwise in another built-in folder. */
 export function findShipped(name: string, folder: string): string | undefined {
   const places = [folder, ...shippedFolders].map((at) => join(projectRoot, at, `${name}.yaml`));
   return places.find((place) => existsSync(place));
 }
 
 /**
- * Reads a file of the user, or, when a plain name is given and no such file exists, `NAME.yaml` of
- * a folder of the project, or else of another one: its loader then says what that is. Throws an `InputError`.
+ * Reads a user's file. For a plain name that is not a file, reads the built-in `NAME.yaml` from `folder`, or from another
+ * built-in folder, in which case the loader reports the wrong kind. Throws an `InputError`.
  */
 export async function readNamed(name: string, folder: string): Promise<NamedFile> {
   const shipped = findShipped(name, folder);
-  // A folder of that name, such as one that a run left, is not meant.
+  // Ignore a folder of that name, such as one that a run left.
   const isFree = statSync(name, { throwIfNoEntry: false })?.isDirectory() ?? true;
   const file = isFree && shipped !== undefined ? relative(".", shipped) : name;
-  // A pipe that nobody writes to would be waited for without end.
+  // Reading a pipe without a writer would block forever.
   if (statSync(file, { throwIfNoEntry: false })?.isFIFO() === true) {
     throw new InputError(`cannot read ${file}: expected a YAML file, got a named pipe`);
   }
   try {
     return { file, text: decodeText(await readFile(file)) };
   } catch (error) {
-    // It says all there is: what Node calls it helps nobody.
+    // This message is complete, and Node's own error would add nothing.
     if (error instanceof HistoryError) throw new InputError(`${file}, ${error.message}`);
     const shippedNames = readdirSync(join(projectRoot, folder)).flatMap((entry) =>
       entry.endsWith(".yaml") ? [entry.slice(0, -".yaml".length)] : [],
@@ -57,13 +57,13 @@ export async function readNamed(name: string, folder: string): Promise<NamedFile
 /** Seeds are 0..seedMax, in campaign files too. */
 export const seedMax = 0xffff_ffff;
 
-/** Milliseconds of a flag that takes a time. */
+/** Parses a duration flag into milliseconds. */
 export function parseTime(flag: string, text: string, example: string): number {
   if (new RegExp(durationPattern).test(text)) return parseDurationMs(text);
   throw new InputError(`${flag} takes a time with its unit, e.g. ${example}, got ${text}`);
 }
 
-/** Whole number of a flag in `from..to`. */
+/** Parses an integer flag in `from..to`. */
 export function parseInteger(flag: string, text: string, from: number, to: number): number {
   const value = /^-?\d+$/.test(text) ? Number(text) : Number.NaN;
   if (value >= from && value <= to) return value;

@@ -4,7 +4,7 @@ import { setTimeout } from "node:timers/promises";
 import t from "tap";
 import { runCli, startCli } from "../../testing/cli.ts";
 
-// Ctrl-C while something is played in virtual time, which never waits for anything.
+// Tests Ctrl-C during a simulation, which runs in virtual time and never waits.
 
 const workload = `name: long
 subject: raft-kv
@@ -24,7 +24,7 @@ const endless = workload.replace("DURATION", "24h");
 
 await runCli("--help");
 
-t.test("Ctrl-C ends a simulated run in order: 130, with what came so far", async (t) => {
+t.test("Ctrl-C ends a simulated run gracefully, with 130 and the partial result", async (t) => {
   const folder = t.testdir({ "long.yaml": endless });
   const out = join(folder, "out");
   const args = ["run", join(folder, "long.yaml"), "--driver", "sim", "--seed", "5", "--out", out];
@@ -32,7 +32,7 @@ t.test("Ctrl-C ends a simulated run in order: 130, with what came so far", async
 
   await run.until(/partition-3: healed/);
   run.child.kill("SIGINT");
-  // npm passes on what the terminal has told this process already.
+  // npm forwards the signal that the terminal has already sent to this process.
   await setTimeout(20);
   run.child.kill("SIGINT");
   const { code, stdout, stderr } = await run.ended;
@@ -46,7 +46,7 @@ t.test("Ctrl-C ends a simulated run in order: 130, with what came so far", async
   t.equal(check.code, 0, "the history is whole");
 });
 
-t.test("Ctrl-C twice gives up a simulated run", async (t) => {
+t.test("a second Ctrl-C abandons a simulated run", async (t) => {
   const folder = t.testdir({ "long.yaml": endless });
   const args = ["run", join(folder, "long.yaml"), "--driver", "sim", "--out", join(folder, "out")];
   const run = startCli(args);
@@ -58,7 +58,7 @@ t.test("Ctrl-C twice gives up a simulated run", async (t) => {
   t.equal(code, 130, stderr);
 });
 
-t.test("Ctrl-C ends a sweep: 130, and it says how much was played", async (t) => {
+t.test("Ctrl-C ends a sweep with 130, and reports how much has run", async (t) => {
   const text = workload.replace("DURATION", "200ms").replace(/nemesis:.*\n.*/, "");
   const file = join(t.testdir({ "short.yaml": text }), "short.yaml");
   // Seeds for many hours.
@@ -72,7 +72,7 @@ t.test("Ctrl-C ends a sweep: 130, and it says how much was played", async (t) =>
   t.match(stderr, "interrupted: ending the runs");
 });
 
-t.test("Ctrl-C ends a scorecard: 130, and it says that it is a part", async (t) => {
+t.test("Ctrl-C ends a scorecard with 130, and says that it is partial", async (t) => {
   const out = join(t.testdir({}), "out");
   const bugs = ["--bugs", "K1,K2,K3", "K5", "L1", "L2", "L3"];
   const args = ["scorecard", ...bugs, "--runs", "1", "--jobs", "1", "--out", out, "--json"];

@@ -1,6 +1,6 @@
 /**
- * Ctrl-C and SIGTERM: the first one ends the run early but in order (heal, collect, check, clean up),
- * the second one skips what is not clean-up, further ones are told that clean-up is going on.
+ * Ctrl-C and SIGTERM. The first ends the run early and gracefully (heal, collect, check, clean up). The second skips
+ * everything except cleanup. Further signals print that cleanup is in progress.
  */
 export type Interrupt = {
   /** Aborted by the first signal. */
@@ -10,7 +10,7 @@ export type Interrupt = {
   dispose(): void;
 };
 
-/** What a person is told at the first signal, at the second one, and at any more. */
+/** The messages for the first signal, the second, and any further ones. */
 export type InterruptWords = {
   readonly first: string;
   readonly second: string;
@@ -23,7 +23,7 @@ export const wordsOfRun: InterruptWords = {
   further: "still cleaning up: containers and processes of this run are being removed",
 };
 
-/** Of many simulated runs: there is nothing to clean up. */
+/** For a sweep of simulated runs, which has nothing to clean up. */
 export const wordsOfSweep: InterruptWords = {
   first:
     "interrupted: ending the runs that have begun; any that need more than a second are dropped",
@@ -31,7 +31,7 @@ export const wordsOfSweep: InterruptWords = {
   further: "still ending",
 };
 
-/** Of a campaign whose runs are played by workers. */
+/** For a campaign whose runs are executed by workers. */
 export const wordsOfQueue: InterruptWords = {
   first:
     "interrupted: taking back the runs that wait, and waiting for those that are being played (again to leave them to --resume)",
@@ -47,7 +47,7 @@ const echoMs = 250;
 
 type StopSignal = "SIGINT" | "SIGTERM";
 
-/** Calls `act` at each Ctrl-C and SIGTERM, one that npm repeats counted once, until what it returns is called. */
+/** Calls `act` on each Ctrl-C and SIGTERM, ignoring npm's duplicate. The returned function removes the handlers. */
 export function onStopSignal(act: (signal: StopSignal) => void): () => void {
   const last = new Map<StopSignal, number>();
   const hear = (signal: StopSignal): void => {

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import t from "tap";
 import { openInBrowser } from "./open-browser.ts";
 
-// Openers of our own stand for the desktop's.
+// Fake openers replace the desktop's.
 
 const skip = process.platform === "linux" ? false : "looks for xdg-open";
 
@@ -27,13 +27,13 @@ async function openWith(t: Tap, script: string | null) {
 
 type Tap = { testdir(): string };
 
-t.test("an opener gets the address, and nothing is said", { skip }, async (t) => {
+t.test("an opener gets the address, and nothing is printed", { skip }, async (t) => {
   const { notes, folder } = await openWith(t, 'echo "$1" > "$(dirname "$0")/opened"');
   t.same(notes, []);
   t.equal(readFileSync(join(folder, "opened"), "utf8"), "http://127.0.0.1:8090/\n");
 });
 
-t.test("no display, no opener: the address is told", { skip }, async (t) => {
+t.test("without a display or an opener, the address is printed", { skip }, async (t) => {
   for (const script of ["exit 3", null]) {
     const { notes } = await openWith(t, script);
     t.equal(notes.length, 1);

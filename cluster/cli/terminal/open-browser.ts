@@ -1,12 +1,12 @@
 import { setTimeout as wait } from "node:timers/promises";
 import { execa } from "execa";
 
-/** What fails at all fails sooner. */
+/** An opener that fails does so within this time. */
 const failsWithinMs = 1500;
 
 /**
- * Asks the desktop to show an address or a file. Never waits for the browser and never ends it; where none
- * can be opened, as on a machine without a display, `note` says so, and what to open elsewhere.
+ * Asks the desktop to open a URL or a file. Never waits for the browser or closes it. If no browser can be opened, as on a
+ * machine without a display, `note` receives a message with the address to open elsewhere.
  */
 export async function openInBrowser(address: string, note: (line: string) => void): Promise<void> {
   const opener = { darwin: "open", win32: "explorer" }[process.platform as string] ?? "xdg-open";
@@ -17,7 +17,7 @@ export async function openInBrowser(address: string, note: (line: string) => voi
     cleanup: false,
   });
   started.unref();
-  // Some openers end at once, others with the browser.
+  // Some openers exit immediately, and others only when the browser does.
   const controller = new AbortController();
   const ended = await Promise.race([
     started,

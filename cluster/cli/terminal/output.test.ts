@@ -40,7 +40,7 @@ t.test("off a terminal there are plain lines and no colours", async (t) => {
   t.equal(stderr.text, "booting\n");
 });
 
-t.test("--quiet leaves the line with the verdict, and what went wrong", async (t) => {
+t.test("--quiet prints only the verdict line and warnings", async (t) => {
   const stdout = sink(false);
   const stderr = sink(true);
   const output = createOutput({ json: false, quiet: true, stdout, stderr });
@@ -56,7 +56,7 @@ t.test("--quiet leaves the line with the verdict, and what went wrong", async (t
 });
 
 t.test(
-  "on a terminal progress rewrites one line, and what stays is not written into it",
+  "on a terminal, progress rewrites one line, and permanent lines do not mix with it",
   async (t) => {
     const stdout = sink(true);
     const stderr = sink(true);
@@ -70,7 +70,7 @@ t.test(
   },
 );
 
-t.test("what came from a history does not speak to the terminal", async (t) => {
+t.test("text from a history cannot control the terminal", async (t) => {
   t.equal(
     visible("a\u001b[2J\u0007\r\u009b31m\u202eb\u007f"),
     "a\\u001b[2J\\u0007\\u000d\\u009b31m\\u202eb\\u007f",
@@ -83,7 +83,7 @@ t.test("what came from a history does not speak to the terminal", async (t) => {
   t.equal(stderr.text, "\\u001b[2J\n");
 });
 
-t.test("no line of a text becomes a workflow command of GitHub", async (t) => {
+t.test("no printed line becomes a GitHub workflow command", async (t) => {
   const text = "a\n::error::b\n \r ::warning::c\n##[error]d\n  because: e";
   const shown =
     /^a\\u000a::error::b\\u000a \\u000d ::warning::c\\u000a##\[error\]d\n {2}because: e$/;

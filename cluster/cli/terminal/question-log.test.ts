@@ -12,7 +12,7 @@ function logged(play: (log: QuestionLog) => void): readonly string[] {
   return said;
 }
 
-t.test("a question that is asked again and again is told once", async (t) => {
+t.test("a repeated request is printed once", async (t) => {
   const said = logged((log) => {
     for (let round = 1; round <= 40; round += 1) {
       log.hear("read", "n1", { f: "read", key: `k${round}` }, served as never);
@@ -29,7 +29,7 @@ t.test("a question that is asked again and again is told once", async (t) => {
   );
 });
 
-t.test("the answer that came at last is the one that is told", async (t) => {
+t.test("the last response is the one that is printed", async (t) => {
   const said = logged((log) => {
     log.hear("write", "n1", { f: "write", key: "k1" }, unserved as never);
     log.hear("write", "n1", { f: "write", key: "k2" }, served as never);

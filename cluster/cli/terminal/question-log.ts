@@ -7,13 +7,13 @@ type Asked = { readonly text: string; readonly sinceMs: number; count: number };
 type Last = { readonly question: string; readonly shown: string; readonly answer: string };
 
 /**
- * Tells what the first check asks, and what came. One that is asked again until it is answered as expected is told
- * once: with the last answer, how often it was asked, and for how long.
+ * Prints the requests of the first check and their responses. A request that is repeated until it gets the expected response
+ * is printed once, with the last response, the number of attempts and their duration.
  */
 export class QuestionLog {
   readonly #say: (text: string) => void;
   readonly #asked = new Map<string, Asked>();
-  /** Questions with the kind of answer that was told of them. */
+  /** The requests that were printed, each with its kind of response. */
   readonly #told = new Set<string>();
   #last: Last | null = null;
 
@@ -31,13 +31,13 @@ export class QuestionLog {
     this.#asked.set(question, asked);
     const shown = `${question} ${answered.completion.type}`;
     const isSame = this.#last?.question === question;
-    // A script that begins anew leads up to the question that stopped it.
+    // A restarted script repeats the requests before the one that stopped it.
     if (!isSame && this.#told.has(shown)) return;
     if (!isSame) this.end();
     this.#last = { question, shown, answer: visible(answerOf(answered)) };
   }
 
-  /** Tells the last one, too. */
+  /** Prints the last request. */
   end(): void {
     if (this.#last === null) return;
     const { question, shown, answer } = this.#last;

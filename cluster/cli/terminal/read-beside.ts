@@ -5,8 +5,8 @@ import { parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
 import { type NamedFile, readNamed } from "./inputs.ts";
 
 /**
- * What a campaign may refer to: the workloads and schedules of `shipped`, and before them files that its names and
- * paths find from the campaign's own folder. Throws an `InputError`.
+ * The files that a campaign can refer to: the workloads and schedules of `shipped`, and files relative to the campaign's
+ * folder, which take precedence. Throws an `InputError`.
  */
 export async function readBeside<Context extends CampaignContext>(
   campaign: NamedFile,
@@ -14,7 +14,7 @@ export async function readBeside<Context extends CampaignContext>(
 ): Promise<
   Context &
     Required<Pick<CampaignContext, "workloadFiles" | "scheduleFiles">> & {
-      /** Where system files are, by what the campaign calls them. */
+      /** The paths of system files, keyed by their names in the campaign. */
       readonly systemPaths: ReadonlyMap<string, string>;
     }
 > {
@@ -25,7 +25,7 @@ export async function readBeside<Context extends CampaignContext>(
   const workloads = await readFiles(folder, value?.workloads);
   const systems = await readFiles(folder, value?.systems);
   const schedules = await readFiles(folder, value?.schedules);
-  // By path, as `run --nemesis` has them: a name in a workload goes on to mean the schedule that comes with Whitewater.
+  // Keyed by path, as for `run --nemesis`, so that a name in a workload still means the built-in schedule.
   const byPath = [...schedules.files].map(
     ([name, file]) => [file, schedules.texts.get(name) ?? ""] as const,
   );
@@ -42,7 +42,10 @@ export async function readBeside<Context extends CampaignContext>(
   };
 }
 
-/** By name as it is written: the file of that path, or NAME.yaml. What is no list is refused later, with its place. */
+/**
+ * Reads each name as a path or as NAME.yaml, keyed as written. A value that is not a list is rejected later, with its
+ * location.
+ */
 async function readFiles(folder: string, names: unknown) {
   const texts = new Map<string, string>();
   const files = new Map<string, string>();

@@ -20,16 +20,16 @@ const words: InterruptWords = {
 };
 
 /**
- * Judges a history that is being written: a violation is told at once, on stderr; the verdict when
- * the run is over (its `result.json` lies beside the history) or at Ctrl-C.
+ * Checks a history while it is written. Violations are printed to stderr immediately. The verdict follows when the run is over
+ * (its `result.json` appears next to the history) or at Ctrl-C.
  */
 export async function followHistory(options: {
   readonly file: string;
-  /** Instead of the model that the file names. */
+  /** Overrides the model that the file names. */
   readonly model?: string;
   /** A name of `formats`, or `auto`. */
   readonly format: string;
-  /** What functions of the file are taken for. */
+  /** Maps the file's function names to the model's. */
   readonly functions: FunctionMap;
   readonly nil: "unknown" | "absent";
   /** See `beginWith`. */
@@ -76,7 +76,7 @@ export async function followHistory(options: {
     output.json(
       checkJson({
         ...{ file, checker: "linearizable", result, core: anomalies[0]?.core ?? [] },
-        // Read and judged at once, and mostly waited for.
+        // Reading and checking are interleaved and mostly wait, so they have no meaningful timings.
         ...{ checkMs: null, facts: { ...facts, operationCount, parseMs: null } },
         peakRssBytes: Math.max(0, process.resourceUsage().maxRSS * 1024 - rssBytes),
       }),

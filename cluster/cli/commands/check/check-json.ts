@@ -1,7 +1,7 @@
 import type { CheckResult } from "porcupine-ts";
 import { type FileFacts, withClientNames } from "porcupine-ts/node";
 
-/** What is known of a check, whichever way it was made; null for what that way does not tell. */
+/** The result of a check in any mode. A field is null if that mode does not provide it. */
 type Checked = {
   readonly file: string;
   readonly checker: string;
@@ -43,7 +43,7 @@ export function checkJson({
     clientNames: facts?.clientNames ?? {},
     truncatedAtLine: facts?.truncatedAtLine ?? null,
     progress: progress ?? null,
-    // Of transactions: the weakest isolation levels that fall, and the strongest that are left.
+    // For transactions: the weakest isolation levels that are violated, and the strongest that still hold.
     ...("excluded" in stats && { excluded: stats["excluded"], strongest: stats["strongest"] }),
     anomalies,
     stats,

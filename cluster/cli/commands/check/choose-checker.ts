@@ -7,7 +7,7 @@ export type CheckerFlags = {
   readonly checker?: string;
   readonly model?: string;
   readonly consistency?: string;
-  /** Names between commas. */
+  /** Comma-separated names. */
   readonly assume?: string;
 };
 
@@ -15,10 +15,13 @@ export type ChosenChecker = { readonly checker: string; readonly options: CheckO
 
 const linearizable = "linearizable";
 const transactions = "transactions";
-/** What Elle calls the checker of transactions, by what keys hold; ours sees that by itself. */
+/** Elle's names for the transaction checker, by value type. Whitewater detects the type itself. */
 const alsoTransactions: ReadonlySet<unknown> = new Set(["list-append", "rw-register"]);
 
-/** What the flags ask for; null: nothing, so that the history tells. Throws an `InputError` for unknown names, and flags that do not fit. */
+/**
+ * The checker that the flags select; null if the history should decide. Throws an `InputError` for unknown names and
+ * incompatible flags.
+ */
 export function chooseChecker(flags: CheckerFlags): ChosenChecker | null {
   const { model, consistency, assume } = flags;
   const isElle = alsoTransactions.has(flags.checker) || alsoTransactions.has(model);
@@ -41,7 +44,7 @@ export function chooseChecker(flags: CheckerFlags): ChosenChecker | null {
   return { checker: named ?? linearizable, options };
 }
 
-/** Whether what clients speak is judged by the checker of the same name alone: `bank`, `znodes`. */
+/** Whether a model is checked only by the checker of the same name, as `bank` and `znodes` are. */
 function isOwnChecker(model: string): boolean {
   return Object.hasOwn(checkers, model) && !Object.hasOwn(models, model);
 }
@@ -59,10 +62,10 @@ function isolationOptions({ consistency, assume }: CheckerFlags): CheckOptions {
   };
 }
 
-/** What the function of a transaction looks like in every format that has one. */
+/** Matches a transaction's function in every format that has transactions. */
 const transaction = /"f"\s*:\s*"txn"|:f\s+:txn\b/;
 
-/** Of a history that nobody chose a checker for. */
+/** Detects the checker for a history if the user chose none. */
 export function checkerOf(file: string): ChosenChecker {
   const start = Buffer.alloc(65_536);
   const fd = openSync(file, "r");

@@ -15,7 +15,7 @@ function check(ops: readonly Partial<Op>[], isStopped = false): CheckResult {
   return result;
 }
 
-t.test("an invalid history: the reason, then each operation of the core", async (t) => {
+t.test("an invalid history shows the reason, then each operation of the core", async (t) => {
   const lines = explanationOf(
     check([
       { process: 0, type: "invoke", f: "write", value: "a" },
@@ -43,7 +43,7 @@ t.test("an invalid history: the reason, then each operation of the core", async 
 });
 
 t.test(
-  "an unknown one: what was due where the search stopped, and what was open there",
+  "an unknown history shows what was due and what was open where the search stopped",
   async (t) => {
     // Values that are written twice, so that only the search can decide.
     const writers = [0, 1, 2].map((process) => {
@@ -68,6 +68,6 @@ t.test(
   },
 );
 
-t.test("a valid one needs no words", async (t) => {
+t.test("a valid history has no explanation", async (t) => {
   t.same(explanationOf(check([])), []);
 });

@@ -8,18 +8,18 @@ import type {
 } from "porcupine-ts";
 import { plural } from "../../../../reports/wording/describe.ts";
 
-/** What `check --explain` prints below the verdict: why, line by line. */
+/** The lines that `check --explain` prints below the verdict. */
 export function explanationOf({ anomalies, progress }: CheckResult): string[] {
   if (progress !== undefined) return progressLines(progress);
   return anomalies.flatMap((anomaly) => anomalyLines(anomaly));
 }
 
-/** What it prints without `--explain`. */
+/** The lines that `check` prints without `--explain`. */
 export function briefly({ isolation, reason, observed }: Anomaly): string[] {
   return isolation === undefined ? [`  ${reason ?? observed}`] : isolationLines(isolation, reason);
 }
 
-/** Each edge of a cycle has a line, with the operations by which it can be checked. */
+/** One line per edge of a cycle, with the operations that prove it. */
 function isolationLines(
   { name, title, effect, cycle }: IsolationAnomaly,
   reason: string | undefined,

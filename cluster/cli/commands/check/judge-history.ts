@@ -18,21 +18,21 @@ import { accountForTruncation } from "./incomplete-history.ts";
 import { openHistory } from "./open-history.ts";
 import { optionsOfRun } from "./options-of-run.ts";
 
-/** How histories are to be judged, whichever they are. */
+/** The check settings that apply to every history. */
 export type CheckRequest = Omit<
   CheckFileInput,
   "file" | "checker" | "options" | "onReading" | "onRead"
 > & {
-  /** Null: the history tells. */
+  /** Null: detect the checker from the history. */
   readonly chosen: ChosenChecker | null;
   readonly isExplained: boolean;
-  /** Lines name their history: there are several. */
+  /** Whether output lines name their history, because there are several. */
   readonly isNamed: boolean;
 };
 
 export type Judged = { readonly verdict: Verdict; readonly json: object };
 
-/** Checks the history that is named so (see `openHistory`) and says what came of it. Throws an error that names it. */
+/** Checks the named history (see `openHistory`) and prints the result. Errors name the history. */
 export async function judgeHistory(
   name: string,
   { isExplained, isNamed, chosen, ...request }: CheckRequest,
@@ -52,7 +52,7 @@ export async function judgeHistory(
       const result = accountForTruncation(judged.result, { file, checker, facts: judged.facts });
       return { ...judged, result, checker };
     } catch (error) {
-      // It was read from elsewhere, which nobody needs to know.
+      // Show the user's name for the history, not the path that was actually read.
       if (error instanceof Error) error.message = error.message.replaceAll(file, name);
       throw error;
     } finally {
@@ -71,7 +71,7 @@ export async function judgeHistory(
   return { verdict: result.verdict, json };
 }
 
-/** What cannot be read is the fault of who named it. */
+/** An unreadable file is an input error. */
 export async function ofNamed<T>(name: string, read: () => Promise<T>): Promise<T> {
   try {
     return await read();

@@ -6,8 +6,8 @@ import type { Output } from "../../terminal/output.ts";
 import { type CheckRequest, judgeHistory } from "./judge-history.ts";
 
 /**
- * Checks one history after another, and says how many there were of each verdict. One that cannot be used is told, and the
- * others are judged all the same. Answers the worst exit code.
+ * Checks the histories in order, prints a count of each verdict, and returns the worst exit code. An unusable history is
+ * reported, and the others are still checked.
  */
 export async function judgeMany(
   names: readonly string[],

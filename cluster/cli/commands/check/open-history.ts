@@ -17,24 +17,24 @@ import { createGunzip } from "node:zlib";
 import { InputError } from "../../../interfaces/errors.ts";
 import { exitCodes } from "../../terminal/exit-code.ts";
 
-/** A history as the command line names it, and where it can be read again and again. */
+/** A history named on the command line, and a path from which it can be read repeatedly. */
 export type OpenHistory = {
   readonly file: string;
-  /** Where the folder of a run was named. */
+  /** Set if the user named the folder of a run. */
   readonly folder?: string;
   close(): void;
 };
 
-/** What folders call their history: Whitewater's, and Jepsen's. */
+/** The history's file name in Whitewater's and Jepsen's run folders. */
 const historyNames = ["history.jsonl", "history.edn"];
 
-/** What a file begins with that `gzip` packed. */
+/** The magic bytes of a gzip file. */
 const gzipStart = Buffer.from([0x1f, 0x8b]);
 
 /**
- * A file is itself (unpacked, when `gzip` packed it), a folder the history in it. `-` is standard input: this, and what
- * comes out of a named pipe or `<(...)`, is kept in a temporary file until `close`, as a history is read more than
- * once. Throws an `InputError` for a folder without a history.
+ * Opens a file (decompressing gzip), the history in a folder, or standard input for `-`. Standard input, named pipes and
+ * `<(...)` are copied to a temporary file until `close`, because a history is read more than once. Throws an `InputError` for
+ * a folder without a history.
  */
 export async function openHistory(name: string): Promise<OpenHistory> {
   if (name === "-") return await keep(process.stdin);
@@ -62,7 +62,7 @@ async function unpack(name: string): Promise<OpenHistory> {
   }
 }
 
-/** `through`: what is done to it on the way. */
+/** `through` transforms the data while it is copied. */
 async function keep(
   stream: NodeJS.ReadableStream,
   through: NodeJS.ReadWriteStream = new PassThrough(),

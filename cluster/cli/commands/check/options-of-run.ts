@@ -4,9 +4,9 @@ import { type CheckOptions, checkers } from "porcupine-ts";
 
 type Named = { readonly checker?: unknown };
 
-/** What a checker was told in the run of this folder: model, isolation level, total. Empty where the folder does not tell. */
+/** The options that a checker had in this folder's run: model, isolation level, total. Empty if they are not recorded. */
 export async function optionsOfRun(folder: string, checker: string): Promise<CheckOptions> {
-  // Torn, or none of ours: the history names a model too, and all else has defaults.
+  // Tolerate truncated or foreign files: the history also names a model, and everything else has defaults.
   const [model, written] = await Promise.all(
     [modelOfResult(folder), optionsOfWorkload(folder, checker)].map((read) =>
       read.catch(() => ({})),
@@ -23,7 +23,7 @@ async function modelOfResult(folder: string): Promise<CheckOptions> {
 
 async function optionsOfWorkload(folder: string, checker: string): Promise<CheckOptions> {
   const text = readFileSync(join(folder, "workload.yaml"), "utf8");
-  // Not loaded for a history alone, whose check should begin at once.
+  // Loaded lazily, so that checking a plain history starts quickly.
   const { parse } = await import("yaml");
   const { parseCheck } = await import("../../../../workloads/reader/convert-workload.ts");
   const { parseDurationMs } = await import("../../../../workloads/yaml/units.ts");

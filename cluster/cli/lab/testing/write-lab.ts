@@ -3,7 +3,7 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { projectRoot } from "../../../interfaces/project.ts";
 
-/** One line of our own lab, and what a student may write in its place. */
+/** One line of the reference lab, and a mistake that a student might write instead. */
 type PlantedBug = { readonly file: string; readonly right: string; readonly wrong: string };
 
 export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
@@ -39,7 +39,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
 
 const sources = join(projectRoot, "cluster/cli/lab/testing");
 
-/** Our own lab in a new folder, as a student's would lie there. `bug`: a name of `plantedBugs`. */
+/** Writes the reference lab into a new folder, laid out like a student's. `bug` is a key of `plantedBugs`. */
 export function writeLab(folder: string, bug?: string): void {
   cpSync(join(sources, "own-lab"), folder, { recursive: true });
   if (bug === undefined) return;
@@ -54,7 +54,7 @@ export function editLab(folder: string, file: string, before: string, after: str
   writeFileSync(join(folder, file), text.replace(before, after));
 }
 
-/** The same as labs were until 2024: clerks number their requests, and Raft has its types in its own package. */
+/** The same in the layout used until 2024: clerks number their requests, and Raft's types are in its own package. */
 export function writeOldLab(folder: string): void {
   cpSync(join(sources, "own-lab-2024"), folder, { recursive: true });
   cpSync(join(sources, "own-lab", "labgob"), join(folder, "labgob"), { recursive: true });
