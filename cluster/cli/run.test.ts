@@ -40,7 +40,7 @@ function processesNaming(text: string): string[] {
       try {
         return [readFileSync(`/proc/${pid}/environ`, "utf8")];
       } catch {
-        return []; // it ended, or is not ours
+        return []; // it exited, or belongs to another user
       }
     })
     .filter((environ) => environ.includes(text));
@@ -57,7 +57,7 @@ function nodeOf(orchestrator: number | undefined, node: string): number {
         environ.includes(`"node":"${node}"`)
       );
     } catch {
-      return false; // it ended, or is no process
+      return false; // it exited, or is not a process
     }
   });
   if (pid === undefined) throw new Error(`${node} is up, below process ${orchestrator}`);

@@ -3,7 +3,7 @@ export function createTurns(): <Result>(work: () => Promise<Result>) => Promise<
   let last: Promise<unknown> = Promise.resolve();
   return (work) => {
     const result = last.then(work);
-    last = result.catch(() => {}); // whoever asked for it hears of it
+    last = result.catch(() => {}); // the caller receives the error
     return result;
   };
 }

@@ -3,7 +3,7 @@ import { open } from "node:fs/promises";
 /** At most `bytesMax` from the end of a file, starting at a line boundary. Empty if there is no file. */
 export async function readTail(path: string, bytesMax: number): Promise<Buffer> {
   const file = await open(path).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === "ENOENT") return null; // the node never came to write one
+    if (error.code === "ENOENT") return null; // the node never wrote the file
     throw error;
   });
   if (file === null) return Buffer.alloc(0);

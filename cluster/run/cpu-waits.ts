@@ -31,6 +31,6 @@ function readWaitNs(pid: number): number | null {
   try {
     return Number(readFileSync(`/proc/${pid}/schedstat`, "utf8").split(" ")[1]);
   } catch {
-    return null; // it has ended, or there is no such file: another system than Linux
+    return null; // the process has exited, or this is not Linux
   }
 }

@@ -32,6 +32,6 @@ function expiryOf(file: string): Date | null {
   try {
     return findExpiry(readFileSync(file), Date.now() + soonMs);
   } catch {
-    return null; // whoever needs the file tells what is wrong with it
+    return null; // the code that needs the file reports the problem
   }
 }

@@ -55,7 +55,7 @@ async function testProcesses(t: Test, cluster: Cluster, nodes: Nodes): Promise<v
     t.same(cluster.unexpectedExits(), [], "what was asked for is not unexpected");
   });
 
-  await t.test("pause freezes a node, resume lets it go on", async (t) => {
+  await t.test("pause freezes a node, and resume unfreezes it", async (t) => {
     await perform(control, "pause", "n2");
     await perform(control, "pause", "n2");
     t.equal(await nodes.ask("n2", echo), undefined, "a paused node does not answer");

@@ -66,7 +66,7 @@ async function removeWorkspace(folder: string): Promise<unknown[]> {
 function endKept(socket: string): Promise<void> {
   return new Promise((resolve) => {
     const connection = connect(socket, () => connection.write("end"));
-    connection.on("error", () => connection.destroy()); // nobody does, as "close" then says
+    connection.on("error", () => connection.destroy()); // no listener; "close" follows
     connection.on("close", () => resolve());
   });
 }

@@ -31,7 +31,7 @@ serveCommands<LinkProxyCommand>((command) => {
       return null;
     case "stay":
       stays = true;
-      process.stderr.on("error", () => undefined); // nobody reads it any more
+      process.stderr.on("error", () => undefined); // its reader is gone
       return listenForEnd(command.socket);
     default:
       command.links.map(directionOf).forEach(command.kind === "cut" ? cut : join);

@@ -179,7 +179,7 @@ function freshFiles(folder: string): string[] {
     }
     return files;
   } catch {
-    return []; // a store has made it its own
+    return []; // unreadable, because a store took ownership
   }
 }
 
@@ -198,7 +198,7 @@ function hasOthers(folder: string, files: readonly string[]): boolean {
     for (const file of filesIn(folder)) if (!known.has(file)) return true;
     return false;
   } catch {
-    return true; // a store has made it its own
+    return true; // unreadable, because a store took ownership
   }
 }
 

@@ -27,7 +27,7 @@ export function programFiles({ command, folder }: System["programs"][number]): s
       if (statSync(path).isDirectory()) return sourcesIn(path, ".go");
       return [path, ...(sourceEnding.test(path) ? sourcesIn(dirname(path), extname(path)) : [])];
     } catch {
-      return []; // most words are no files
+      return []; // most words are not files
     }
   });
   return [...new Set(found)];

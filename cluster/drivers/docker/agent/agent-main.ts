@@ -24,7 +24,7 @@ const calls: AgentCalls = {
   async hello({ wantsFirewall, wantsShaping, turnsClocks }) {
     await listenForBeacons();
     const server = createServer((socket) => {
-      socket.on("error", () => socket.destroy()); // whoever asked is gone
+      socket.on("error", () => socket.destroy()); // the client is gone
       socket.end(process.env["WHITEWATER_BOOT"] ?? "");
     });
     server.listen(agentPort);

@@ -38,7 +38,7 @@ export const hearBeacons: AgentCalls["hear"] = async ({ nonce, from, withinMs })
   const heardNow = (): string[] => from.filter((address) => heard.get(nonce)?.has(address));
   const signal = AbortSignal.timeout(withinMs);
   while (heardNow().length < from.length && !signal.aborted) {
-    await once(udp, "message", { signal }).catch(() => undefined); // in vain: the time is over
+    await once(udp, "message", { signal }).catch(() => undefined); // timed out
   }
   return heardNow();
 };

@@ -38,7 +38,7 @@ export async function openPacketQueue(
   const { stdin, stdout, stderr } = spawn("perl", ["-e", relay]).on("error", (error) =>
     stdout.destroy(error),
   );
-  stdin.on("error", () => undefined); // its output has ended too, and tells
+  stdin.on("error", () => undefined); // the end of its output reports this
   stderr.pipe(process.stderr);
   const send = (kind: number, attribute: Buffer, flags = 1): void => {
     const message = Buffer.alloc(sentBytes);

@@ -130,7 +130,7 @@ function hear({ host, port }: Address, withinMs: number): Promise<string> {
       said += text;
     });
     socket.on("timeout", () => socket.destroy());
-    socket.on("error", () => socket.destroy()); // what "close" then resolves to says it
+    socket.on("error", () => socket.destroy()); // "close" then resolves the promise
     socket.on("close", () => resolve(said));
   });
 }
