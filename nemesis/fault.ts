@@ -103,6 +103,8 @@ export type Fault = {
   readonly name: string;
   /** A few words for `whitewater list faults`. */
   readonly summary: string;
+  /** Entries of a schedule's `faults` list in YAML, for `whitewater list faults NAME` and the manual. */
+  readonly examples?: readonly string[];
   /** What the driver must be able to do; `orders`: what the subject must take; `written-orders`: what its system file must have. */
   readonly needs: Capability | "orders" | "written-orders";
   /** Over as soon as it is done: there is nothing that heal takes away. */

@@ -18,19 +18,19 @@ export const checker: Checker = {
       type: "integer",
       minimum: 0,
       default: 100,
-      description: "acknowledged mutations without which the run is vacuous",
+      description: "The minimum number of acknowledged writes. With fewer, the run is `vacuous`.",
     },
     rateAtLeastPerSecond: {
       type: "integer",
       minimum: 1,
-      description: "operations a second, whatever became of them, without which the run is vacuous",
+      description:
+        "The minimum rate of operations sent, regardless of their outcome, such as `2700/s`. Below it, the run is `vacuous`. Default: not checked.",
     },
     overMs: {
       type: "number",
       exclusiveMinimum: 0,
       description:
-        "how long that rate is asked for, from the first operation on; default: the duration of the workload, " +
-        "or the whole history",
+        "The period for `rateAtLeast`, counted from the first operation. Default: the workload's `duration`, or the whole history.",
     },
   },
   required: [],

@@ -1,109 +1,131 @@
 import type { Command } from "commander";
 
 export type CommandEntry = {
-  /** Its name and arguments. */
+  /** The command's name and arguments. */
   readonly call: string;
   readonly description: string;
-  /** Loads its code, which adds arguments, options and what it does. */
+  /** The manual page that `--help` links to, relative to the project root. */
+  readonly manual: string;
+  /** Loads the function that declares the command's arguments, options and action. */
   readonly load: () => Promise<(command: Command) => void>;
 };
 
-/** In the order of the help: what people try first stands first. */
+/** In the order of `--help`, which starts with the commands that new users need. */
 export const commands: readonly CommandEntry[] = [
   {
     call: "demo",
-    description: "a planted bug, found in seconds, and the page that explains it",
+    description: "find a planted bug in seconds, without Docker, and write its report",
+    manual: "cluster/docs/first-run.md",
     load: async () => (await import("./commands/demo.ts")).declareDemo,
   },
   {
     call: "run <workload>",
-    description: "one run: boot, load, break, heal, check, report",
+    description:
+      "start a cluster, run a workload under faults, check the history and write a report",
+    manual: "cluster/docs/first-run.md",
     load: async () => (await import("./commands/run.ts")).declareRun,
   },
   {
     call: "init <what> [file]",
-    description:
-      "write a workload or a system file to start from, or a workflow for GitHub Actions",
+    description: "create a workload, system file, campaign or CI configuration from a template",
+    manual: "workloads/docs/first-workload.md",
     load: async () => (await import("./commands/init.ts")).declareInit,
   },
   {
     call: "validate <files...>",
-    description: "check workloads, campaigns, schedules and systems without running them",
+    description: "check workload, campaign, schedule and system files without running them",
+    manual: "workloads/docs/workloads.md",
     load: async () => (await import("./commands/validate.ts")).declareValidate,
   },
   {
     call: "sim [workload]",
-    description: "many simulated runs: virtual time, one seed each, exactly repeatable",
+    description: "run a workload with many seeds in the deterministic simulator",
+    manual: "cluster/docs/simulator.md",
     load: async () => (await import("./commands/sim.ts")).declareSim,
   },
   {
     call: "try <system>",
-    description: "boot a system once, do each operation, show question and answer",
+    description: "test a system file: run each operation and print the requests and responses",
+    manual: "cluster/docs/own-system.md",
     load: async () => (await import("./commands/try.ts")).declareTry,
   },
   {
     call: "lab <folder>",
-    description: "your labs of MIT 6.5840 as a real cluster: what it is put through, and a verdict",
+    description: "test your MIT 6.5840 labs as a real cluster under faults",
+    manual: "cluster/docs/labs.md",
     load: async () => (await import("./commands/lab.ts")).declareLab,
   },
   {
     call: "campaign <file>",
-    description: "many runs: a matrix of workloads, schedules and seeds; index page and JUnit",
+    description: "run a matrix of workloads, schedules and seeds, with HTML and JUnit reports",
+    manual: "workloads/docs/campaigns.md",
     load: async () => (await import("./commands/campaign.ts")).declareCampaign,
   },
   {
     call: "worker",
-    description: "play the runs that `campaign --queue` puts into a queue, on this machine",
+    description: "execute campaign runs from a Redis queue on this machine",
+    manual: "workloads/docs/shards-and-workers.md",
     load: async () => (await import("./commands/worker.ts")).declareWorker,
   },
   {
     call: "merge <folders...>",
-    description: "make one campaign of the parts that several machines have played",
+    description: "combine the shards of a campaign into one result",
+    manual: "workloads/docs/shards-and-workers.md",
     load: async () => (await import("./commands/merge.ts")).declareMerge,
   },
   {
     call: "check <history...>",
-    description: "check recorded histories",
+    description: "check recorded histories from Whitewater, Jepsen or Porcupine",
+    manual: "checker/docs/check-histories.md",
     load: async () => (await import("./commands/check/check.ts")).declareCheck,
   },
   {
     call: "report <run-dir>",
-    description: "write the page of a run again",
+    description: "regenerate the HTML report of a run",
+    manual: "reports/docs/run-report.md",
     load: async () => (await import("./commands/report.ts")).declareReport,
   },
   {
     call: "serve",
-    description: "browse all runs and campaigns, live, in a browser",
+    description: "browse runs and campaigns in a local web server",
+    manual: "reports/docs/campaign-report.md",
     load: async () => (await import("./commands/serve.ts")).declareServe,
   },
   {
-    call: "list <what>",
-    description: "what there is: subjects, workloads, faults, schedules, checkers, models, bugs",
+    call: "list <what> [name]",
+    description:
+      "list the built-in systems, workloads, faults, schedules, checkers, models or bugs",
+    manual: "cluster/docs/cli-reference.md",
     load: async () => (await import("./commands/list.ts")).declareList,
   },
   {
     call: "export <history>",
-    description: "write a history as Jepsen's EDN, for Knossos and Elle, or a run as a trace",
+    description: "export a history as EDN for Knossos and Elle, or a run as a Perfetto trace",
+    manual: "checker/docs/history-formats.md",
     load: async () => (await import("./commands/export.ts")).declareExport,
   },
   {
     call: "scorecard",
-    description: "which planted bugs generic schedules catch, how often and how fast",
+    description: "measure how often and how fast generic schedules detect the planted bugs",
+    manual: "cluster/docs/scorecard.md",
     load: async () => (await import("./commands/scorecard.ts")).declareScorecard,
   },
   {
     call: "doctor",
-    description: "what works on this machine: engine, memory, disk, and each fault, tried for real",
+    description: "check that Docker and each fault work on this machine",
+    manual: "cluster/docs/troubleshooting.md",
     load: async () => (await import("./commands/doctor.ts")).declareDoctor,
   },
   {
     call: "clean [run]",
-    description: "remove what `run --keep` left running, or what killed runs left",
+    description: "remove clusters left by `run --keep` or by killed runs",
+    manual: "cluster/docs/reproduce.md",
     load: async () => (await import("./commands/clean.ts")).declareClean,
   },
   {
     call: "completion <shell>",
-    description: "a script with which bash or zsh completes commands, options and names",
+    description: "print a completion script for bash or zsh",
+    manual: "cluster/docs/install.md",
     load: async () => (await import("./commands/completion.ts")).declareCompletion(commands),
   },
 ];

@@ -104,6 +104,7 @@ t.test("bad input is refused with 64 and says what was expected", async (t) => {
     { args: ["check", at("history.jsonl"), "--timeout", "soon"], says: /--timeout.*soon/ },
     { args: ["report", at("full")], says: /result\.json/ },
     { args: ["list", "fautls"], says: /faults/ },
+    { args: ["list", "faults", "kil"], says: /did you mean kill/ },
     { args: ["campaign", "nigthly"], says: /cannot read nigthly/ },
     {
       args: ["campaign", at("all-left-out.yaml"), "--driver", "process"],
@@ -157,6 +158,7 @@ t.test("help is no error, and every command has an example", async (t) => {
     const { code, stdout } = await runCli(command, "--help");
     t.equal(code, 0);
     t.match(stdout, /Example:\n {2}whitewater /, command);
+    t.match(stdout, /\nManual: \S.*docs.[a-z-]+\.md\n$/, command);
   }
 });
 
@@ -174,6 +176,22 @@ t.test("--json lists are exactly one value", async (t) => {
   const folder = new URL("../../nemesis/faults/", import.meta.url);
   const files = readdirSync(folder).filter((file) => /^[a-z-]+\.ts$/.test(file));
   t.same(names, files.map((file) => file.replace(".ts", "")).sort());
+});
+
+t.test("list faults NAME shows parameters, defaults, drivers and an example", async (t) => {
+  const { stdout } = await runCli("list", "faults", "kill");
+  t.match(stdout, /^ {2}signal \(.*default: SIGKILL\)$/m);
+  t.match(stdout, /^ {2}restartAfter \(.*required\)$/m);
+  t.match(stdout, /^ {2}Existing cluster +with commands$/m);
+  t.match(stdout, /^ {2}- \{ fault: kill, /m);
+
+  const json = await runCli("list", "faults", "wipe", "--json");
+  t.match(JSON.parse(json.stdout), {
+    name: "wipe",
+    drivers: { Simulator: "yes", "Docker, system file": "no" },
+  });
+  const model = await runCli("list", "models", "queue", "--json");
+  t.equal(JSON.parse(model.stdout).name, "queue");
 });
 
 t.test("a recorded anomaly is found again by check, with exit code 1", async (t) => {

@@ -1,31 +1,36 @@
+import { join } from "node:path";
 import { Command, CommanderError } from "commander";
-import { projectVersion } from "../interfaces/project.ts";
+import { projectRoot, projectVersion } from "../interfaces/project.ts";
 import { commands } from "./command-table.ts";
 import { exitCodes, worstExitCode } from "./terminal/exit-code.ts";
 import { visible } from "./terminal/output.ts";
 
 const exitCodeHelp = `
 Exit codes:
-  0 valid   1 invalid   2 unknown   3 vacuous (nothing was proven)
-  64 bad arguments or input   69 the environment failed   70 a bug of Whitewater   130 interrupted`;
+  0 valid   1 invalid   2 unknown   3 vacuous (the run proved nothing)
+  64 bad arguments or input   69 environment failure   70 internal error   130 interrupted`;
+
+const manualHelp = (page: string): string => `\nManual: ${join(projectRoot, page)}`;
 
 /** Runs the command line; sets `process.exitCode`, never throws. */
 export async function main(args: readonly string[]): Promise<void> {
   const program = new Command("whitewater")
-    .description("fault injection for distributed systems, checked for linearizability")
+    .description("Test distributed systems by injecting faults and checking their consistency")
     .version(projectVersion)
     .configureOutput({ writeErr: (text) => process.stderr.write(visible(text)) })
     .configureHelp({ subcommandTerm: (command) => `${command.name()} ${command.usage()}` })
     .showSuggestionAfterError()
     .showHelpAfterError("(--help shows what there is)")
     .addHelpText("after", exitCodeHelp)
+    .addHelpText("after", manualHelp("cluster/docs/cli-reference.md"))
     .exitOverride();
-  for (const { call, description, load } of commands) {
+  for (const { call, description, manual, load } of commands) {
     const [name = "", ...usage] = call.split(" ");
     const command = program.command(name).description(description);
     command.usage(["[options]", ...usage].join(" "));
     // The code of all of them takes ten times as long to load as Node does to start.
     if (args.includes(name)) (await load())(command);
+    command.addHelpText("after", manualHelp(manual));
   }
   // A log file on a full disk must not crash the command, which would exit with the code for an anomaly.
   let isOutputLost = false;

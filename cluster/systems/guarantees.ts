@@ -9,33 +9,33 @@ import type { WrittenSystem } from "./written-system.ts";
 export const guaranteeKeys: KeySchemas = {
   consistency: key(
     oneOf(isolationLevels),
-    "The isolation level of transactions. Default: strict-serializable.",
+    "The isolation level that the default run checks transactions against. Default: `strict-serializable`.",
   ),
   promise: key(
     oneOf(["linearizable", "session", "eventual"]),
-    "How strong the promise is.",
+    "The consistency model that the system guarantees: `linearizable`, `session` (each client sees its own writes, and never reads older data than before) or `eventual`.",
     "linearizable",
   ),
   delivery: key(
     oneOf(["exactly-once", "at-least-once"]),
-    "For a queue: whether a message may be delivered more than once. Default: exactly-once, or at-least-once with promise: eventual.",
+    "For a queue: whether a message may be delivered more than once. Default: `exactly-once`, or `at-least-once` with `promise: eventual`.",
   ),
   order: key(
     oneOf(["fifo", "any"]),
-    "For a queue: whether messages are delivered in the order in which they were sent. Default: fifo, or any with promise: eventual.",
+    "For a queue: whether messages are delivered in the order in which they were sent. Default: `fifo`, or `any` with `promise: eventual`.",
   ),
   survives: key(
     { title: "a list of faults", type: "array", uniqueItems: true, items: oneOf(defaultFaults) },
-    "The faults that the default schedule may inject. Default: all of these.",
+    "The faults that the system tolerates. The default run skips the other faults and lists them with the verdict. Your own workloads can still inject them. Default: all.",
   ),
   failover: key(
     boolean,
-    "Whether another node takes over automatically when the leader is lost. With false, the default schedule does not wait for a failover.",
+    "Whether another node takes over automatically when the leader fails. With `false`, the default run does not wait for a failover, and faults on the leader last 8 s.",
     true,
   ),
   restartAll: key(
     boolean,
-    "Whether the default schedule kills and restarts all nodes at once. Default: true, but false for an existing cluster.",
+    "Whether the default run kills and restarts all nodes at once. Set it to `false` if the system needs an operator after that, as Galera does. Default: `true`, but `false` for an existing cluster.",
   ),
 };
 

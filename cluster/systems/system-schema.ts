@@ -2,6 +2,7 @@ import { imageForms, imageSchema } from "../../workloads/reader/image.ts";
 import { nodesMax } from "../../workloads/reader/registries.ts";
 import { transactionModels } from "../../workloads/transaction-models.ts";
 import {
+  boolean,
   duration,
   integer,
   type KeySchemas,
@@ -31,55 +32,82 @@ const request: Schema = {
 const body: Schema = { title: "a text, sent as it is, or a value, sent as JSON" };
 
 const http: KeySchemas = {
-  http: key(request, "Sent to the node."),
-  headers: key(texts, "Sent with it; a text that gives null leaves one out."),
-  body: key(body, "Sent with it."),
+  http: key(request, "The HTTP method and path, such as `GET /health`."),
+  headers: key(texts, "The request headers. A header whose expression returns null is omitted."),
+  body: key(
+    body,
+    "The request body. A string is sent unchanged, and any other value is sent as JSON.",
+  ),
 };
 const asked: KeySchemas = {
   ...http,
-  tcp: key(text, "A line, sent to the node instead of http; a line comes back."),
+  tcp: key(
+    text,
+    "A line to send over TCP, instead of `http`. The response is one line, which expressions see as `body`.",
+  ),
 };
 
 const operation = mapping("a request: a mapping with at least http or tcp", {
   ...asked,
-  refused: key(text, "Gives the model's word of refusal such as ErrVersion, or null."),
+  refused: key(
+    text,
+    "An expression that returns one of the model's rejections, such as `ErrVersion`, or null. A rejected operation had no effect.",
+  ),
   ok: key(
     text,
-    "Whether the answer says that it happened. Default, with http: any status from 200 to 299.",
+    "An expression that is true if the operation succeeded. Required with `tcp`. Default: any status from 200 to 299.",
   ),
-  value: key(text, "What was read."),
+  value: key(
+    text,
+    "An expression that extracts the result from the response, such as the value of a read.",
+  ),
 });
 
 const leader = mapping(
   "a request that tells who leads: a mapping with http or tcp, and leads",
   {
     ...asked,
-    leads: key(text, "Whether the node that was asked leads."),
-    term: key(text, "A number that grows with each new leader."),
+    leads: key(text, "An expression that is true if the responding node is the leader."),
+    term: key(
+      text,
+      "An expression for the leader's term or epoch: a number that increases with each new leader.",
+    ),
   },
   "leads",
 );
 
 const auth = mapping(
   "a request for a token: a mapping with http and token",
-  { ...http, token: key(text, "Finds it in the answer. Requests name it in a header.") },
+  {
+    ...http,
+    token: key(
+      text,
+      "An expression that extracts the token from the response. Requests can then use `${token}`, for example in `headers`.",
+    ),
+  },
   "http",
   "token",
 );
 
 const probe = mapping("a mapping with command, http or log", {
-  command: key(text, "Runs with sh in each node. The node is ready when it exits with code 0."),
+  command: key(
+    text,
+    "A command that runs with `sh` in each node. The node is ready when the command exits with code 0. Needs Docker.",
+  ),
   log: key(
     text,
-    "A regular expression. The node is ready once it has printed a matching line since its latest start.",
+    "A regular expression. The node is ready once it has printed a matching line since its latest start. Not available for an existing cluster.",
   ),
   ...http,
-  port: key(integer(1, 65_535), "The port for http. Default: the port for clients."),
+  port: key(
+    integer(1, 65_535),
+    "The port for `http`. Not available with `local`. Default: the client port.",
+  ),
   ok: key(
     text,
-    "Whether the response means that the node is ready. Default: any status from 200 to 299.",
+    "An expression that is true if the node is ready. Default: any status from 200 to 299.",
   ),
-  timeout: key(duration, "For one command or request.", readyTimeoutDefault),
+  timeout: key(duration, "The time limit for one command or request.", readyTimeoutDefault),
 });
 
 /** Not `anyOf`, which would hide the mistake inside a mapping. */
@@ -93,15 +121,24 @@ const images: Schema = {
 
 const file = mapping(
   "a file",
-  { from: text, fill: { title: "true or false", type: "boolean" } },
+  {
+    from: key(text, "The file to copy, relative to this file."),
+    fill: key(boolean, "Whether to evaluate the `${...}` expressions in the file.", false),
+  },
   "from",
 );
 
 const tls = mapping("certificates, in PEM", {
-  ca: key(text, "File with who signed those of the nodes. Default: whom this machine trusts."),
-  cert: key(text, "File with that of the clients, for nodes that ask for one."),
-  key: key(text, "File with its key."),
-  name: key(text, "What each node's is for. Default: the node's name, or its address."),
+  ca: key(
+    text,
+    "The PEM file of the certificate authority that signed the nodes' certificates. Default: the authorities that this machine trusts.",
+  ),
+  cert: key(text, "The PEM file of the client certificate, for mutual TLS."),
+  key: key(text, "The PEM file of the client certificate's private key."),
+  name: key(
+    text,
+    "The server name that the nodes' certificates are issued for. Default: each node's name or address.",
+  ),
 });
 
 const nodes: Schema = {
@@ -122,17 +159,20 @@ const program = mapping(
   {
     command: key(
       text,
-      "For sh, in the folder of this file: reads operations and writes answers, a JSON line each.",
+      "The command that starts the program. It runs with `sh` in the folder of this file. The program reads one JSON request per line and writes one JSON response per line.",
     ),
-    image: key(images, "Runs it in a container of its own. Default: on this machine."),
+    image: key(
+      images,
+      "Runs the program in a container with this image, on the run's network. It takes the same forms as the top-level `image`. Default: the program runs on this machine.",
+    ),
     outstanding: key(
       integer(1, 1000),
-      "So many clients have one process, which is asked again before it has answered.",
+      "The number of clients per process. Above 1, a process has several requests in flight.",
       1,
     ),
     shared: key(
-      { title: "true or false", type: "boolean" },
-      "One process serves all clients.",
+      boolean,
+      "Whether one process serves all clients. Responses may then come in any order.",
       false,
     ),
   },
@@ -141,30 +181,73 @@ const program = mapping(
 
 /** What nodes run. */
 const software: KeySchemas = {
-  image: key(images, "Of a list, the first that can be had is taken."),
+  image: key(
+    images,
+    "The nodes' image: a name, `{ build: FOLDER }` for a folder with a Dockerfile, or `{ packages: [...] }` for Debian packages. For a list, Whitewater uses the first image that is available. It uses an image for another CPU architecture only if no later entry works. Not needed with `compose` or for an existing cluster.",
+  ),
   compose: key(
     text,
-    "In place of all this a Compose file: its services that nodes names run as it says.",
+    "A Docker Compose file, instead of `image`, `command`, `user`, `env`, `files` and `restart`. List the services that are nodes in `nodes`.",
   ),
   ignore: key(
     { title: "a list of keys and services", type: "array", items: text },
-    "What to leave out of the Compose file: keys of its services, and services beside the nodes.",
+    "The parts of the Compose file to ignore: service keys such as `privileged`, and services that are not nodes.",
   ),
   command: key(
     text,
-    "One line: words for the image's entrypoint, as in Compose. A block (|): a script for sh, in its place.",
+    "The nodes' command. A single line is passed as arguments to the image's entrypoint, as in Compose. A YAML block (`|`) is a script that replaces the entrypoint and runs with `sh` at every start. Default: the image's command.",
   ),
-  local: key(text, "Without Docker: a program of this machine for each node, and its arguments."),
-  user: text,
-  env: texts,
+  local: key(
+    text,
+    "The command that starts a node as a local process, for runs without Docker. Default: Docker is required.",
+  ),
+  user: key(text, "The user that the nodes run as, as in Compose. Default: the image's user."),
+  env: key(texts, "Environment variables for the nodes, in addition to those of the image."),
   files: {
     title: "paths in the container, each with a file beside this one",
+    description:
+      "Files to copy into each node, by their path in the container: `{ /etc/x.conf: ./x.conf }`. Use `{ from: ./x.conf, fill: true }` for a template.",
     type: "object",
     additionalProperties: {
       title: "the path of a file, or { from: path, fill: true }",
       anyOf: [text, file],
     },
   },
+};
+
+/** How clients send operations and interpret the responses. */
+const clientKeys: KeySchemas = {
+  headers: key(texts, "HTTP headers to send with every operation."),
+  auth: key(
+    auth,
+    "A login request that returns a token. Whitewater sends it once for all clients, and again after a response with status 401.",
+  ),
+  tls: key(
+    { title: "true, or a mapping with ca, cert, key or name", anyOf: [{ type: "boolean" }, tls] },
+    "Whether clients use TLS. `true` trusts the same certificate authorities as this machine. Nodes with an `https://` address always use TLS. Whitewater warns about certificates among the system's files that expire within an hour.",
+    false,
+  ),
+  operations: {
+    title: "the model's operations: a request for each, or a list where a client program does them",
+    description:
+      "A request for each operation of the model, by operation name. With `client`, the list of operations that the program supports.",
+    anyOf: [
+      { type: "object", additionalProperties: operation },
+      { type: "array", minItems: 1, items: text },
+    ],
+  },
+  client: key(
+    { title: "a command, or { command: ... }", anyOf: [text, program] },
+    "A client program that performs the operations, for protocols such as gRPC or SQL: a command or a mapping. Default: Whitewater sends the requests in `operations`.",
+  ),
+  fail: key(
+    patterns,
+    "Regular expressions for responses that mean that the operation had no effect and never will. They are matched against `STATUS BODY`, or against the line for `tcp`.",
+  ),
+  elsewhere: key(
+    patterns,
+    "Like `fail`, but another node may accept the operation, so the client tries that node next.",
+  ),
 };
 
 /** What a file has to say: `running` names nodes that are there, `part` extends another file. */
@@ -181,63 +264,61 @@ export function systemSchema(
   kind: keyof typeof requiredKeys = "whole",
 ): Schema {
   const keys: KeySchemas = {
-    system: key(text, "Its name in reports and campaigns."),
-    summary: sentence,
-    extends: key(text, "Another system file, of which this one changes a part."),
+    system: key(text, "The name of the system in reports and campaigns."),
+    summary: key(sentence, "A one-sentence description of the system."),
+    extends: key(
+      text,
+      "Another system file to inherit from. Keys in this file override the inherited keys, and required keys can be inherited. `system` then defaults to the name of this file. Each path is relative to the file that contains it.",
+    ),
     ...software,
     nodes: key(
       nodes,
-      "How many, named n1, n2, ...; which services of the Compose file; or where they run already: they are loaded and judged, and never broken without commands.",
+      "The number of nodes, which are named `n1`, `n2` and so on and reach each other by these names. With `compose`, the list of services that are nodes. For an existing cluster, the list of node addresses.",
       3,
     ),
     commands: key(
       scripts("commands for nodes that run already"),
-      "For sh on this machine: kill and start, pause and resume of nodes that run already; others are orders.",
+      "For an existing cluster: commands by name, which run with `sh` on this machine. `kill` and `start` enable the `kill` fault, and `pause` and `resume` enable the `pause` fault. Other names are admin commands. Default: Whitewater never stops a node.",
     ),
     orders: key(
       scripts("a mapping of commands"),
-      "For sh in a node, when a schedule has the fault order: the promotion of a replica, say.",
+      "Admin commands by name, such as the promotion of a replica. The `order` fault runs them with `sh` in a node.",
     ),
-    port: key(integer(1, 65_535), "Where clients ask."),
+    port: key(
+      integer(1, 65_535),
+      "The port that clients connect to. Not needed for an existing cluster.",
+    ),
     setup: key(
       { title: "a command, or a list of commands", anyOf: [text, { type: "array", items: text }] },
-      "Run with sh in the first node. Each is repeated until it exits with code 0, for at most timeouts.setup.",
+      "One or more commands that initialize the cluster. They run with `sh` in the first node. Each is retried until it exits with code 0, for at most `timeouts.setup`.",
     ),
     ready: key(
       ready,
-      "Checks that a node is ready, after setup and after each restart. false drops an inherited probe.",
+      "A readiness probe with exactly one of `command`, `http` and `log`. It runs after `setup` and after each restart. `false` removes an inherited probe. Default: a node is ready when it responds.",
     ),
     restart: key(
       oneOf(["always"]),
-      "A node that ends by itself is started again and counted. Default: such an end is a finding.",
+      "With `always`, Whitewater restarts a node that exits unexpectedly, and the report counts the restarts. Default: an unexpected exit after the load has started is a finding.",
     ),
-    leader,
-    timeouts: key(timeoutsSchema, "How long to wait for a slow system."),
-    model: key(modelSchema(models), "What clients are promised (whitewater list models)."),
+    leader: key(
+      leader,
+      "A request that reports whether a node is the leader. A client program reports this with its `status` operation instead. Without either, the default run infers the leader from which node accepts writes.",
+    ),
+    timeouts: key(timeoutsSchema, "Time limits for a slow system, each from 1ms to 24h."),
+    model: key(
+      modelSchema(models),
+      "The model that the system implements. `whitewater list models` explains when to choose each model. A database with transactions can list several transaction models, and the default run uses the first.",
+    ),
     ...guaranteeKeys,
-    headers: texts,
-    auth: key(auth, "Asked once, and again after an answer with status 401."),
-    tls: key(
-      { title: "true, or a mapping with ca, cert, key or name", anyOf: [{ type: "boolean" }, tls] },
-      "Speaks HTTPS with the nodes.",
-      false,
-    ),
-    operations: {
-      title:
-        "the model's operations: a request for each, or a list where a client program does them",
-      anyOf: [
-        { type: "object", additionalProperties: operation },
-        { type: "array", minItems: 1, items: text },
-      ],
-    },
-    client: { title: "a command, or { command: ... }", anyOf: [text, program] },
-    fail: key(patterns, "Of answers (STATUS BODY) that did nothing and never will."),
-    elsewhere: key(
+    ...clientKeys,
+    logs: key(
       patterns,
-      "Of answers that did nothing where another node may: it is asked next.",
+      "Glob patterns of log files in the container, such as `/var/log/postgresql/*.log`. Whitewater saves them in addition to the node's output.",
     ),
-    logs: key(patterns, "Files in the container to collect beside what it prints."),
-    version: key(text, "A command whose output goes into the report."),
+    version: key(
+      text,
+      "A command that prints the system's version, for the report. Default: the image digest.",
+    ),
   };
   return {
     $schema: "http://json-schema.org/draft-07/schema#",

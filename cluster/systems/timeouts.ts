@@ -12,21 +12,27 @@ export type WrittenTimeouts = Readonly<
 const keys = {
   start: key(
     duration,
-    "For each wait at the start: Compose dependencies, ports, the ready probe, a leader, and the first check. " +
-      `Default ${durationText(defaultStartMs.plain)}, or ${durationText(defaultStartMs.compose)} with compose (more if a health check allows more).`,
+    "The limit for each wait during startup, separately: a Compose dependency, the ports during `setup`, the `ready` probe, responses and a leader, and the first check. " +
+      `Default: ${durationText(defaultStartMs.plain)}, or ${durationText(defaultStartMs.compose)} with Compose (longer if a health check allows it).`,
   ),
-  setup: key(duration, "For each setup command, once the ports are open.", "60s"),
-  restart: key(duration, "From the restart of a killed node until it is ready again.", "60s"),
-  failover: key(
+  setup: key(
     duration,
-    "How long the default schedule holds a fault while it waits for a failover.",
-    "30s",
+    "The limit for each `setup` command, counted from when all ports are open.",
+    "60s",
   ),
-  operation: key(duration, "For one client operation, unless a workload sets timeout. Default 1s."),
+  restart: key(
+    duration,
+    "The limit from the restart of a killed node until it responds and is ready. This time does not count against `recovery`.",
+    "60s",
+  ),
+  failover: key(duration, "How long the default run waits for another node to take over.", "30s"),
+  operation: key(
+    duration,
+    "The limit for one client operation, unless the workload sets `timeout`. It also raises the limits for status requests and for operations during startup. Default: `1s`.",
+  ),
   recovery: key(
     duration,
-    "From the end of an outage until the system must serve requests, unless a workload sets its own limit. " +
-      "Default 30s in the default workload, 10s in others.",
+    "The limit until the system serves requests again, after a majority is back and at the end of the run. A workload can set its own limit. Default: `30s` in the default run, `10s` in your own workloads.",
   ),
 };
 

@@ -35,13 +35,27 @@ const settingSchema = {
  */
 export const fault: Fault = {
   name: "clock",
-  summary: "shift the wall clock of nodes and let it run too fast or too slow",
+  summary: "Cause clock skew or clock drift on nodes",
+  examples: [
+    "{ fault: clock, nodes: minority, offset: -90s..90s, rate: 0.5..2, every: 10s, for: 5s }",
+    "{ fault: clock, nodes: leader, offset: 30s, strobe: 200ms, every: 15s, for: 3s }",
+  ],
   needs: "clock",
   parameters: {
     nodes: nodesSchema,
-    offset: signedDurationSchema,
-    rate: rateSchema,
-    strobe: durationSchema,
+    offset: {
+      ...signedDurationSchema,
+      description: "How far the wall clock jumps. A negative value sets it back. Default: `0s`.",
+    },
+    rate: {
+      ...rateSchema,
+      description: "The speed of the wall clock, as a factor of the true speed. Default: `1`.",
+    },
+    strobe: {
+      ...durationSchema,
+      description:
+        "The interval at which the clock switches between the skewed time and the true time. Default: no switching.",
+    },
   },
   required: [],
 

@@ -10,9 +10,16 @@ import { linkFault } from "./shared/link-fault.ts";
  */
 export const fault: Fault = linkFault({
   name: "clog",
-  summary: "hold back frames between nodes, deliver them late",
+  summary: "Hold back messages between nodes and deliver them late",
+  examples: ["{ fault: clog, to: leader, drain: 100ms..500ms, every: 10s, for: 2s }"],
   mark: "cut",
-  parameters: { drain: durationSchema },
+  parameters: {
+    drain: {
+      ...durationSchema,
+      description:
+        "The time over which the held messages are delivered after the fault ends. Default: all at once.",
+    },
+  },
   detail: { drainMs: amountSchema },
   // One that is not asked for is not drawn: schedules with a seed stay what they were.
   draw: ({ drain }, rng) => (drain === undefined ? {} : { drainMs: drawNumber(drain, rng, 0) }),

@@ -18,9 +18,18 @@ const points = [
  */
 export const fault: Fault = stopFault({
   name: "crash-point",
-  summary: "kill nodes at a certain point of what they do, start them again later",
+  summary: "Crash nodes just before or after a disk write or a send, and restart them later",
+  examples: [
+    "{ fault: crash-point, nodes: leader, point: [before-append, after-append], every: 8s, for: 1s }",
+  ],
   needs: "crash-point",
-  words: { point: points },
+  words: {
+    point: {
+      values: points,
+      description:
+        "The point in its disk or network I/O at which a node crashes. Default: chosen at random.",
+    },
+  },
   stop: (control, node, done, { point }) =>
     control.crashAt(node, points.find((word) => word === point) ?? "before-append", done),
   start: (control, node, done) =>

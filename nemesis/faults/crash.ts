@@ -10,11 +10,19 @@ const step = { type: "string", minLength: 1 };
 export const fault: Fault = {
   ...crashPoint,
   name: "crash",
-  summary: "end nodes at a step of their protocol, start them again later",
+  summary: "Crash nodes at a named step of their protocol and restart them later",
+  examples: [
+    "{ fault: crash, nodes: coordinator, step: after-decision, for: 3s }",
+    "crash: { node: coordinator, at: after-decision } # the same, in short form",
+  ],
   needs: "crash-step",
   parameters: {
     nodes: nodesSchema,
-    step: orListOf("a step of the subject, or a list to draw from", step),
+    step: {
+      ...orListOf("a step of the subject, or a list to draw from", step),
+      description:
+        "The protocol step at which a node crashes, such as `after-decision`. Each built-in system defines its own steps.",
+    },
   },
   required: ["step"],
 

@@ -27,13 +27,27 @@ import { diskEffect, diskKind, diskKindNames } from "./shared/disk-kinds.ts";
  */
 export const fault: Fault = {
   name: "disk",
-  summary: "disks that are slow, full, rotten, fail, lose writes or put them elsewhere",
+  summary: "Make disks slow or full, or inject I/O errors, corruption and lost writes",
+  examples: [
+    "{ fault: disk, nodes: leader, kind: slow, slowBy: 100ms, every: 10s, for: 2s }",
+    "{ fault: disk, nodes: random, kind: [rot, lost-writes], chance: 30%, for: 2s }",
+  ],
   needs: "disk",
   parameters: {
     nodes: nodesSchema,
-    kind: wordsSchema(diskKindNames),
-    chance: shareSchema,
-    slowBy: durationSchema,
+    kind: {
+      ...wordsSchema(diskKindNames),
+      description: "The kind of disk failure. Default: chosen at random.",
+    },
+    chance: {
+      ...shareSchema,
+      description:
+        "The probability that a disk operation is affected. Applies to `write-errors`, `rot`, `lost-writes` and `misdirected-writes`. Default: `20%`.",
+    },
+    slowBy: {
+      ...durationSchema,
+      description: "The delay that `kind: slow` adds to every fsync. Default: `50ms`.",
+    },
   },
   required: [],
 

@@ -10,9 +10,19 @@ import { stopFault } from "./shared/stop-fault.ts";
  */
 export const fault: Fault = stopFault({
   name: "kill",
-  summary: "kill nodes with SIGKILL or SIGTERM, start them again later",
+  summary: "Crash nodes with SIGKILL, or stop them with SIGTERM, and restart them later",
+  examples: [
+    "{ fault: kill, nodes: leader, every: 15s, restartAfter: 2s..4s }",
+    "{ fault: kill, nodes: random, signal: SIGTERM, every: 12s, restartAfter: 2s }",
+  ],
   needs: "kill",
-  words: { signal: ["SIGKILL", "SIGTERM"] },
+  words: {
+    signal: {
+      values: ["SIGKILL", "SIGTERM"],
+      description:
+        "`SIGKILL` crashes a node. `SIGTERM` gives it up to 10 s to shut down gracefully, and does not work on an existing cluster. Default: `SIGKILL`.",
+    },
+  },
   drawsOnlyWritten: true,
   stop: (control, node, done, { signal }) =>
     signal === "SIGTERM" ? control.terminate(node, done) : control.kill(node, done),

@@ -20,9 +20,20 @@ const lossesExpectedMin = 10;
  */
 export const fault: Fault = {
   name: "lose-messages",
-  summary: "lose requests of clients and replies to them",
+  summary: "Drop client requests and responses",
+  examples: ["{ fault: lose-messages, requests: 10%, replies: 10%, every: 10s, for: 3s }"],
   needs: "lose-messages",
-  parameters: { nodes: nodesSchema, requests: shareSchema, replies: shareSchema },
+  parameters: {
+    nodes: {
+      ...nodesSchema,
+      description: "The nodes whose client traffic is affected. Default: `all`.",
+    },
+    requests: {
+      ...shareSchema,
+      description: "The percentage of client requests to drop. Default: `0%`.",
+    },
+    replies: { ...shareSchema, description: "The percentage of responses to drop. Default: `0%`." },
+  },
   required: [],
 
   resolve(view, parameters, rng) {

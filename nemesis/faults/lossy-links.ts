@@ -6,9 +6,22 @@ import { linkFault } from "./shared/link-fault.ts";
 /** Loses a share of the frames on the links of its targets, and sends another share twice. */
 export const fault: Fault = linkFault({
   name: "lossy-links",
-  summary: "lose and duplicate frames between nodes",
+  summary: "Cause packet loss and duplication between nodes",
+  examples: [
+    "{ fault: lossy-links, nodes: all, direction: both, loss: 5%..30%, every: 10s, for: 3s }",
+  ],
   mark: "lossy",
-  parameters: { loss: shareSchema, duplicates: shareSchema },
+  parameters: {
+    loss: {
+      ...shareSchema,
+      description: "The percentage of messages or packets to drop. Default: `10%`.",
+    },
+    duplicates: {
+      ...shareSchema,
+      description:
+        "The percentage of messages to deliver twice. Only the simulator duplicates messages. Default: `10%`.",
+    },
+  },
   detail: { lossPermille: permilleSchema, duplicatePermille: permilleSchema },
   draw: ({ loss, duplicates }, rng) => {
     const lossPermille = drawNumber(loss, rng, 100);

@@ -17,9 +17,17 @@ const standings = ["removed", "learner"] as const satisfies readonly Standing[];
  */
 export const fault: Fault = {
   name: "membership",
-  summary: "remove voters, or make them learners; later they are voters again",
+  summary: "Remove voters or demote them to learners, and restore them later",
+  examples: ["{ fault: membership, nodes: [leader, random], as: removed, every: 8s, for: 3s }"],
   needs: "orders",
-  parameters: { nodes: nodesSchema, as: wordsSchema(standings) },
+  parameters: {
+    nodes: nodesSchema,
+    as: {
+      ...wordsSchema(standings),
+      description:
+        "Whether the nodes stay `removed` during the fault, or each rejoins at once as a `learner`. Default: chosen at random.",
+    },
+  },
   required: [],
 
   resolve(view, parameters, rng) {

@@ -11,11 +11,16 @@ const nameSchema = { title: "the name of an order", type: "string", minLength: 1
  */
 export const fault: Fault = {
   name: "order",
-  summary: "run a command of the system file in nodes, such as a promotion",
+  summary: "Run an admin command from the system file on nodes, such as a promotion",
+  examples: ["{ fault: order, order: promote, nodes: n2, for: 1s }"],
   needs: "written-orders",
   isMomentary: true,
   parameters: {
-    order: orListOf("the name of an order, or a list to draw from", nameSchema),
+    order: {
+      ...orListOf("the name of an order, or a list to draw from", nameSchema),
+      description:
+        "The name of an admin command under `orders` in the system file, or under `commands` for an existing cluster.",
+    },
     nodes: nodesSchema,
   },
   required: ["order"],

@@ -17,6 +17,7 @@ import { unlessCut } from "./shared/link-fault.ts";
 /** Sides by name, instead of a shape. */
 const groupsSchema = {
   title: "a list of groups of nodes, such as [[n1, n2], [n3, n4, n5]]",
+  description: "The sides of the partition by node name, such as `[[n1, n2], [n3, n4, n5]]`.",
   type: "array",
   minItems: 2,
   items: {
@@ -50,9 +51,19 @@ const shapes = [
  */
 export const fault: Fault = {
   name: "partition",
-  summary: "cut links between nodes",
+  summary: "Create a network partition between nodes",
+  examples: [
+    "{ fault: partition, shape: [isolate-leader, halves], every: 10s..20s, for: 5s }",
+    "{ fault: partition, groups: [[n1, n2], [n3, n4, n5]], every: 15s, for: 4s }",
+  ],
   needs: "cut",
-  parameters: { shape: wordsSchema(shapes), groups: groupsSchema },
+  parameters: {
+    shape: {
+      ...wordsSchema(shapes),
+      description: "Which links to cut. Set either `shape` or `groups`.",
+    },
+    groups: groupsSchema,
+  },
   // One of the two: `checkNemesis` says so.
   required: [],
 

@@ -10,7 +10,8 @@ import { stopFault } from "./shared/stop-fault.ts";
  */
 export const fault: Fault = stopFault({
   name: "pause",
-  summary: "freeze the processes of nodes, thaw them later",
+  summary: "Freeze the processes of nodes and resume them later",
+  examples: ["{ fault: pause, nodes: leader, every: 15s, for: 1s..5s }"],
   needs: "pause",
   effect: (paused) => ({ paused }),
   stop: (control, node, done) => control.pause(node, done),

@@ -10,9 +10,18 @@ const survivals = ["all", "none", "prefix", "torn"] as const satisfies readonly 
  */
 export const fault: Fault = stopFault({
   name: "power-loss",
-  summary: "kill nodes and lose what they did not fsync, start them again later",
+  summary: "Kill nodes, discard writes that they did not fsync, and restart them later",
+  examples: [
+    "{ fault: power-loss, nodes: all, survives: [none, torn], every: 10s, restartAfter: 1s }",
+  ],
   needs: "power-loss",
-  words: { survives: survivals },
+  words: {
+    survives: {
+      values: survivals,
+      description:
+        "Which unsynced writes survive: `all`, `none`, the oldest ones (`prefix`), or the oldest ones and a partly written record (`torn`). Default: chosen at random.",
+    },
+  },
   stop: (control, node, done, { survives }) =>
     control.losePower(node, survivals.find((word) => word === survives) ?? "none", done),
   counter: "powerLosses",

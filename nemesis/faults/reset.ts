@@ -12,7 +12,8 @@ const everyMaxMs = 90;
 export const fault: Fault = {
   ...linkFault({
     name: "reset",
-    summary: "break connections between nodes, over and over",
+    summary: "Reset the connections between nodes repeatedly",
+    examples: ["{ fault: reset, nodes: leader, direction: both, every: 10s, for: 1s..3s }"],
     mark: "reset",
     detail: { everyMs: amountSchema },
     draw: (_parameters, rng) => ({ everyMs: rng.int(everyMinMs, everyMaxMs) }),

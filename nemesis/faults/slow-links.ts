@@ -12,9 +12,28 @@ import { linkFault } from "./shared/link-fault.ts";
  */
 export const fault: Fault = linkFault({
   name: "slow-links",
-  summary: "delay frames between nodes, in order or not",
+  summary: "Add network latency between nodes, with or without reordering",
+  examples: [
+    "{ fault: slow-links, nodes: all, direction: both, latency: 80ms, jitter: 20ms, every: 15s, for: 5s }",
+    "{ fault: slow-links, from: leader, delayUpTo: 300ms, every: 10s, for: 3s }",
+  ],
   mark: "slow",
-  parameters: { delayUpTo: durationSchema, latency: durationSchema, jitter: durationSchema },
+  parameters: {
+    delayUpTo: {
+      ...durationSchema,
+      description:
+        "The upper limit of a random delay for each message, which reorders messages. Ignored if `latency` or `jitter` is set. Default: `100ms`.",
+    },
+    latency: {
+      ...durationSchema,
+      description: "A fixed delay for each message. Messages stay in order. Default: `0s`.",
+    },
+    jitter: {
+      ...durationSchema,
+      description:
+        "The upper limit of a random delay that is added to `latency`. Messages stay in order. Default: `0s`.",
+    },
+  },
   detail: { delayMinMs: amountSchema, delayMaxMs: amountSchema, isOrdered: { type: "boolean" } },
   draw({ delayUpTo, latency, jitter }, rng) {
     if (latency === undefined && jitter === undefined) {

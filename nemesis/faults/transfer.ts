@@ -10,10 +10,13 @@ import { drawNodes, nodesSchema, whyNoVoter } from "../targets/select-nodes.ts";
  */
 export const fault: Fault = {
   name: "transfer",
-  summary: "order the leader to hand leadership to another node",
+  summary: "Transfer leadership to another node",
+  examples: ["{ fault: transfer, to: follower, every: 5s, for: 1s }"],
   needs: "orders",
   isMomentary: true,
-  parameters: { to: nodesSchema },
+  parameters: {
+    to: { ...nodesSchema, description: "The node that becomes the leader. Default: `follower`." },
+  },
   required: [],
 
   resolve(view, parameters, rng) {

@@ -8,7 +8,8 @@ import { stopFault } from "./shared/stop-fault.ts";
  */
 export const fault: Fault = stopFault({
   name: "wipe",
-  summary: "kill nodes and start them again with an empty disk (beyond what Raft survives)",
+  summary: "Kill nodes and restart them with an empty disk, which Raft does not tolerate",
+  examples: ["{ fault: wipe, nodes: minority, every: 12s, for: 1s }"],
   needs: "wipe",
   effect: (targets) => ({ down: targets, forgets: targets }),
   stop: (control, node, done) =>

@@ -20,7 +20,8 @@ export const nodesSchema: object = {
   ...orListOf(`${selectors.join(", ")}, a node, or a list to draw from`, name, {
     anyOf: [name, names],
   }),
-  description: "A list is drawn from, one entry each time; a fixed set of nodes is one entry.",
+  description:
+    "The target nodes: `leader`, `follower`, `minority`, `majority`, `random`, `all` or a node name. `[n1, n2]` picks one of the two, and `[[n1, n2]]` targets both. Default: `random`.",
 };
 
 /** A selector from a parameter: one of the words, a node's name, or a list of names. */

@@ -22,17 +22,37 @@ const address: Schema = {
 const images: Schema = {
   title: "a list of at least two different images",
   description:
-    "Each system runs in each of these instead of the image that its file names, side by side; the campaign's page compares them with the first.",
+    "Images to compare. Each system runs with each image instead of the `image` in its file, and the report compares each image with the first. An entry is one image: a name, `{ build: FOLDER }` or `{ packages: [...] }`. Default: the system file's image.",
   type: "array",
   minItems: 2,
   uniqueItems: true,
   items: imageSchema,
 };
 
+const seeds: Schema = {
+  title: "a range of seeds such as 1..20, a list of them, or { count: 20 }",
+  description:
+    "The seeds: a range such as `1..20`, a list, or `{ count: 20 }`. Every combination runs once with each seed. A seed is an integer from 0 to 4294967295.",
+  anyOf: [
+    { type: "string", pattern: "^[0-9]+\\.\\.[0-9]+$" },
+    { type: "array", minItems: 1, uniqueItems: true, items: integer(0, 0xffff_ffff) },
+    mapping(
+      "a mapping with count",
+      {
+        count: key(
+          integer(1, runsMax),
+          "The number of random seeds. Each campaign picks new seeds and records them.",
+        ),
+      },
+      "count",
+    ),
+  ],
+};
+
 const maxVacuous: Schema = {
   title: "a percentage from 0% to 100%",
   description:
-    "The campaign is vacuous if a larger share of its runs is vacuous, or if every run of a matrix cell is. Default: 20%.",
+    "The campaign is `vacuous` if more than this percentage of its runs are vacuous, or if every run of a matrix cell is. Default: `20%`.",
   type: "string",
   pattern: "^(100|[0-9]{1,2}(\\.[0-9]+)?) ?%$",
 };
@@ -52,63 +72,63 @@ export function campaignSchema({ subjects, schedules }: Registries): Schema {
     examples: ["own", ...schedules.keys()],
   };
   const keys = {
-    name: key(kebabCase, "Equals the file's name."),
-    summary: sentence,
+    name: key(kebabCase, "The name of the campaign, in kebab-case. Use the name of the file."),
+    summary: key(sentence, "A one-sentence description of the campaign."),
     workloads: key(
       listOf("workloads", workload),
-      "Names or paths of files beside this one, or names of those that come with Whitewater, without .yaml.",
+      "The workloads to run. An entry is the name or path of a file, relative to this file, or the name of a built-in workload. `default` is the default run of each system in `systems`.",
     ),
     subjects: key(
       listOf("subjects", oneOf(subjects.keys())),
-      "Each workload runs on each of these. Default: the workload's own.",
+      "Built-in systems. Each workload runs on each system. Default: the workload's system.",
     ),
     systems: key(
       listOf("system files", { title: "the path of a system file", type: "string" }),
-      "Each workload runs on each of these, too; the workload `default` is what suits a system.",
+      "The paths of system files. Each workload runs on each of these systems, in addition to `subjects`.",
     ),
     schedules: key(
       listOf("schedules", schedule),
-      "Each workload runs under each of these. Default: own, the workload's own; what suits a system whose leader is known also runs under late-answers.",
+      "Fault schedules, by name or path. Each workload runs with each schedule. `own` is the workload's `nemesis`. Default: `[own]`, plus `late-answers` for the default run of a system that reports its leader.",
     ),
     bugs: key(
       listOf("planted bugs", bug),
-      "Each subject runs with each of these rules broken (whitewater list bugs); none is the correct build. Default: none.",
+      "Planted bugs, from `whitewater list bugs`. Each built-in system runs with each bug. `none` is the correct build. Default: `[none]`.",
     ),
     images,
-    seeds: {
-      title: "a range of seeds such as 1..20, a list of them, or { count: 20 }",
-      description:
-        "Every combination runs once with each seed, from 0 to 4294967295. With count, each campaign uses new random seeds and records them.",
-      anyOf: [
-        { type: "string", pattern: "^[0-9]+\\.\\.[0-9]+$" },
-        { type: "array", minItems: 1, uniqueItems: true, items: integer(0, 0xffff_ffff) },
-        mapping("a mapping with count", { count: integer(1, runsMax) }, "count"),
-      ],
-    },
-    duration: key(duration, "Of each run. Default: the workload's own."),
+    seeds,
+    duration: key(
+      duration,
+      "The length of the load in each run. Default: the workload's `duration`.",
+    ),
     budget: {
-      ...key(duration, "No run begins after it. Default: none."),
+      ...key(
+        duration,
+        "The time budget. No run starts after this time. For a resumed campaign, the time of all its starts counts. Default: no limit.",
+      ),
       title: "a duration such as 8h or 30m",
     },
     maxVacuous,
     expect: {
       title: "a mapping from entries of this campaign to invalid, such as { M20: invalid }",
       description:
-        "Canaries: workloads, subjects, schedules or bugs of this campaign in which an anomaly has to be found. Each is run until it is, five times at most; one that is missed makes the campaign vacuous.",
+        "Canaries: workloads, systems, schedules or bugs of this campaign that must produce an anomaly, such as `{ M20: invalid }`. Each canary runs until it is detected, at most five times. A missed canary makes the campaign `vacuous`.",
       type: "object",
       minProperties: 1,
       additionalProperties: { enum: ["invalid"] },
     },
     ping: key(
       address,
-      `Called at the end of a campaign that tested something, so that silence can raise an alarm (healthchecks.io and the like). \${secret.NAME} is taken from the environment.`,
+      `A heartbeat URL for a monitor such as healthchecks.io. Whitewater sends it a POST request at the end, unless the campaign was vacuous, missed a canary or stopped early. \`\${secret.NAME}\` inserts an environment variable.`,
     ),
     notify: {
       ...mapping("a mapping with slack or json, each a URL", {
-        slack: key(address, "Gets a message as Slack and Mattermost take it."),
-        json: key(address, "Gets the same as plain JSON, with the fields of each finding."),
+        slack: key(address, "The URL of a Slack or Mattermost incoming webhook."),
+        json: key(
+          address,
+          "The URL of a webhook that receives the result as JSON, with the fields of each finding.",
+        ),
       }),
-      description: "Webhooks that are told of each campaign and its new findings.",
+      description: "Webhooks that receive the verdict and the new findings of every campaign.",
       minProperties: 1,
     },
     keep: keepSchema,

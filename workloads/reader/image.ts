@@ -21,10 +21,19 @@ export const imageForms: readonly Schema[] = [
   text,
   mapping(
     "a folder with a Dockerfile",
-    { build: key(text, "Path of the folder, from this file.") },
+    {
+      build: key(
+        text,
+        "A folder with a Dockerfile, relative to this file. Whitewater builds it with `docker build`.",
+      ),
+    },
     "build",
   ),
-  mapping("Debian packages", { packages: key(packages, "Installed on Debian.") }, "packages"),
+  mapping(
+    "Debian packages",
+    { packages: key(packages, "Debian packages to install on a Debian base image.") },
+    "packages",
+  ),
 ];
 
 export const imageSchema: Schema = {

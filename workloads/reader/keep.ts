@@ -22,20 +22,20 @@ export const keepSchema: Schema = {
   ...mapping("what stays of earlier nights, such as { valid: 14 nights, size: 20GB }", {
     failures: key(
       { title: "always, or until noted", enum: ["always", "until noted"] },
-      "Folders of runs that found something, or came to no verdict, are never removed; until noted: those of findings that people note as known go like others.",
+      "With `always`, the folders of failed runs and of runs without a verdict are never deleted. With `until noted`, a failed run expires like other runs once a note marks its finding as known.",
       "always",
     ),
     valid: key(
       { title: "nights, such as 14 nights", type: "string", pattern: "^[1-9][0-9]* nights?$" },
-      "How many nights the folders of all other runs stay. Default: for good.",
+      "How long the folders of the other runs are kept, such as `14 nights`. The count includes the current campaign. Default: forever.",
     ),
     size: key(
       { title: "a size such as 500MB or 20GB", type: "string", pattern: "^[1-9][0-9]*(MB|GB|TB)$" },
-      "Of all nights of this campaign together; the oldest folders of other runs go first. Default: no bound.",
+      "The size limit for all campaigns with this name in one folder, such as `20GB`. The oldest of the runs that may expire are deleted first. Default: no limit.",
     ),
   }),
   description:
-    "Which folders of runs stay. Lines, pages and the command that plays a run again always do. Default: all.",
+    "The retention policy for run folders, applied when a campaign starts. Campaign reports and each run's result and reproduce command are always kept. Default: keep everything.",
 };
 
 /** `raw` fits the schema. */

@@ -16,43 +16,44 @@ import { shortCrashLasts } from "./short-crashes.ts";
 
 const every = key(
   durationRange,
-  "From one instance's start to the next one's. Default: only one instance.",
+  "The interval from the start of one injection to the start of the next. Not allowed with `sequential`. Default: the fault is injected once.",
 );
 
 /** A `nemesis:` mapping, and with a name and a summary a file of `nemesis/schedules`. */
 export function nemesisSchema({ faults }: Pick<Registries, "faults">): Schema {
   return mapping("a mapping with faults or a script", {
-    name: key(kebabCase, "Of a schedule in a file of its own."),
-    summary: sentence,
+    name: key(kebabCase, "The name of the schedule, if it is in a separate file."),
+    summary: key(sentence, "A one-sentence description of the schedule."),
     quiet: key(
-      mapping("a mapping with first and last", { first: duration, last: duration }),
-      "No fault in the first and last part of the run. Default 0s each.",
+      mapping("a mapping with first and last", {
+        first: key(duration, "The fault-free period at the start of the load. Default: `0s`."),
+        last: key(duration, "The fault-free period at the end of the load. Default: `0s`."),
+      }),
+      "Periods without faults. Together they must be shorter than `duration`. Ignored in a script whose steps have `at`.",
     ),
     overlap: key(
       boolean,
-      "Whether faults of different entries may be active at once. Default false.",
+      "Whether faults from different entries may be active at the same time. Default: `false`.",
     ),
     sequential: key(
       boolean,
-      "Whether the faults run in order, each when the system has recovered from the previous one. " +
-        "Without a duration, the load ends after the last fault. Default false.",
+      "Whether the faults run in order, each after the system has recovered from the previous fault. Without a `duration`, the load ends after the last fault. Cannot be combined with `overlap`, `swarm` or `script`. Default: `false`.",
     ),
     swarm: key(
       boolean,
-      "Whether every run draws from its seed which entries it leaves out, how fast the others " +
-        "come and what of their lists and ranges is used. Default false.",
+      "Swarm testing: whether each run uses a random variation of the schedule. The seed decides which entries are omitted, how often the others occur, and which parts of their lists and ranges are used. Default: `false`.",
     ),
     atlas: key(
       oneOf(["within", "beyond"]),
-      "within (default): faults that Raft must survive. beyond: only safety is expected, " +
-        "where it is still defined.",
+      "The fault limits. `within` injects only faults that a correct Raft cluster must tolerate. `beyond` allows more, such as data loss on a majority. Only safety is then checked, as far as it is still defined. Default: `within`.",
     ),
     faults: {
       title: "a list of faults",
+      description: "The faults to inject. Set either `faults` or `script`.",
       type: "array",
       items: orShortCrash(
         faults.get("crash"),
-        { every, for: key(durationRange, "How long the node is down.", shortCrashLasts) },
+        { every, for: key(durationRange, "How long the node stays down.", shortCrashLasts) },
         {
           title: "a mapping with fault",
           type: "object",
@@ -64,25 +65,13 @@ export function nemesisSchema({ faults }: Pick<Registries, "faults">): Schema {
     },
     every: key(
       durationRange,
-      "From one playing of a script of steps to the next one's. Default: it is played once.",
+      "For a script of steps: the interval from the start of one repetition to the start of the next. Default: the script runs once.",
     ),
     end: key(
       duration,
-      "In a run's schedule.yaml: when the load ends if the workload sets no duration.",
+      "The time at which the load ends if the workload has no `duration`. Whitewater writes it to a run's `schedule.yaml`. It needs a script whose steps have `at`.",
     ),
-    script: {
-      title: "a list of steps",
-      description:
-        "Instead of faults: what breaks, step by step, around roles such as leader and new-leader. Or by moments, " +
-        "as a run's schedule.yaml tells it.",
-      type: "array",
-      items: {
-        if: { anyOf: [{ required: ["at"] }, { required: ["action"] }] },
-        // biome-ignore lint/suspicious/noThenProperty: a keyword of JSON Schema
-        then: momentSchema(faults.keys()),
-        else: stepSchema([...faults.values()]),
-      },
-    },
+    script: scriptListSchema(faults),
   });
 }
 
@@ -91,20 +80,41 @@ export function lastingKey(fault: unknown): "for" | "restartAfter" {
   return fault === "kill" || fault === "power-loss" ? "restartAfter" : "for";
 }
 
-function faultSchema({ name, parameters, required }: Fault): Schema {
+function scriptListSchema(faults: Registries["faults"]): Schema {
+  return {
+    title: "a list of steps",
+    description:
+      "A fault script, instead of `faults`. Its steps run in order, and can target roles such as `leader` and `new-leader`. Alternatively, every step has a fixed time in `at`, as in a run's `schedule.yaml`.",
+    type: "array",
+    items: {
+      if: { anyOf: [{ required: ["at"] }, { required: ["action"] }] },
+      // biome-ignore lint/suspicious/noThenProperty: a keyword of JSON Schema
+      then: momentSchema(faults.keys()),
+      else: stepSchema([...faults.values()]),
+    },
+  };
+}
+
+/** One entry of `faults`. */
+export function faultSchema({ name, parameters, required }: Fault): Schema {
   const lasting = lastingKey(name);
   return {
     additionalProperties: false,
     required: [lasting, ...required],
     properties: {
-      fault: { const: name },
+      fault: key({ const: name }, "The name of the fault."),
       ...parameters,
       every,
       until: key(
         oneOf(["failover"]),
-        `With sequential: heal after a failover, or after ${lasting}.`,
+        "With `sequential`: heals a fault on the leader after a failover. `for` or `restartAfter` is then the time limit.",
       ),
-      [lasting]: key(durationRange, "How long an instance lasts."),
+      [lasting]: key(
+        durationRange,
+        lasting === "for"
+          ? "How long each injection lasts. It may be longer than the run. `kill` and `power-loss` take `restartAfter` instead."
+          : "How long the nodes stay down. Only `kill` and `power-loss` take this key, instead of `for`.",
+      ),
     },
   };
 }
@@ -112,10 +122,17 @@ function faultSchema({ name, parameters, required }: Fault): Schema {
 /** Each fault takes its own parameters; a step without one heals, or only waits. */
 function stepSchema(faults: readonly Fault[]): Schema {
   const waits = {
-    until: key(oneOf(["new leader"]), "Waits until another node leads than before."),
-    after: key(durationRange, "So long after the step before was done.", "0s"),
+    until: key(oneOf(["new leader"]), "Waits until a different node is the leader."),
+    after: key(
+      durationRange,
+      "The delay after the previous step has finished, and after `until`.",
+      "0s",
+    ),
   };
-  const id = key(kebabCase, "What heal calls it. Default: the name of the fault.");
+  const id = key(
+    kebabCase,
+    "The name by which a later step heals this fault. Required in a step with `at`. Default: the name of the fault.",
+  );
   const crash = faults.find(({ name }) => name === "crash");
   return orShortCrash(
     crash,
@@ -131,12 +148,23 @@ function stepSchema(faults: readonly Fault[]): Schema {
         oneOf: faults.map(({ name, parameters, required }) => ({
           additionalProperties: false,
           required,
-          properties: { fault: { const: name }, ...waits, ...parameters, id },
+          properties: {
+            fault: key(
+              { const: name },
+              "The fault to inject. Add its parameters to the same step.",
+            ),
+            ...waits,
+            ...parameters,
+            id,
+          },
         })),
       },
       else: mapping("a mapping with fault, heal or until", {
         ...waits,
-        heal: key({ title: "the id of a fault", type: "string" }, "Ends it now."),
+        heal: key(
+          { title: "the id of a fault", type: "string" },
+          "Heals the fault with this `id`.",
+        ),
       }),
     },
   );
@@ -146,7 +174,10 @@ function stepSchema(faults: readonly Fault[]): Schema {
 function orShortCrash(fault: Fault | undefined, beside: KeySchemas, other: Schema): Schema {
   if (fault === undefined) return other;
   const { nodes: node = {}, step: at = {} } = fault.parameters as KeySchemas;
-  const crash = mapping("a mapping with node and at", { node, at }, "at");
+  const crash = key(
+    mapping("a mapping with node and at", { node, at }, "at"),
+    "The short form of the `crash` fault, with `node` for `nodes` and `at` for `step`.",
+  );
   return {
     if: { type: "object", required: ["crash"] },
     // biome-ignore lint/suspicious/noThenProperty: a keyword of JSON Schema
@@ -158,24 +189,53 @@ function orShortCrash(fault: Fault | undefined, beside: KeySchemas, other: Schem
 const simulatorTiming = mapping(
   "a mapping with seed, start, aheadNs and draws",
   {
-    seed: { type: "integer", minimum: 0 },
-    start: oneOf(["probe", "time", "step"]),
-    aheadNs: { type: "integer", minimum: 0 },
-    queued: boolean,
-    heal: oneOf(["step"]),
-    draws: { title: "ranges such as 12-19 40-41", type: "string", pattern: "^[0-9 -]*$" },
+    seed: key(
+      { type: "integer", minimum: 0 },
+      "The seed of the recorded run. Other seeds ignore the entry.",
+    ),
+    start: key(oneOf(["probe", "time", "step"]), "What triggered the injection."),
+    aheadNs: key(
+      { type: "integer", minimum: 0 },
+      "How long before the injection its probes began.",
+    ),
+    queued: key(
+      boolean,
+      "Whether the probes began after another fault's requests in the same nanosecond.",
+    ),
+    heal: key(oneOf(["step"]), "Present if a script step healed the fault."),
+    draws: key(
+      { title: "ranges such as 12-19 40-41", type: "string", pattern: "^[0-9 -]*$" },
+      "The positions of the random numbers that its requests used.",
+    ),
   },
   ...["seed", "start", "aheadNs", "draws"],
 );
 
 function momentSchema(faults: Iterable<string>): Schema {
   const keys = {
-    at: key(duration, "Since the run began."),
-    action: oneOf(["inject", "heal"]),
-    id: { title: "an id such as partition-1", type: "string", minLength: 1 },
-    fault: oneOf(faults),
-    instance: { title: "a mapping with targets, detail and effect", type: "object" },
-    simulator: key(simulatorTiming, "Written by a simulated run, so that its replay is exact."),
+    at: key(
+      duration,
+      "The time of the step, counted from the start of the run. Either all steps have `at`, or none.",
+    ),
+    action: key(
+      oneOf(["inject", "heal"]),
+      "In a step with `at`: whether to inject or heal the fault.",
+    ),
+    id: key(
+      { title: "an id such as partition-1", type: "string", minLength: 1 },
+      "The name that pairs an injection with its heal.",
+    ),
+    fault: key(oneOf(faults), "The fault to inject."),
+    instance: {
+      title: "a mapping with targets, detail and effect",
+      description:
+        "In a step with `at`: the injection. `targets` lists the nodes, and `detail` has the chosen parameter values, as in a run's `schedule.yaml`. `effect` is needed only for a `partition`: `{ cut: [{ from: n1, to: n3 }] }`.",
+      type: "object",
+    },
+    simulator: key(
+      simulatorTiming,
+      "The timing and random numbers of an injection, which the simulator records for an exact replay. Do not edit this entry. Delete it if you change the step.",
+    ),
   };
   const { title } = keys.instance;
   return {

@@ -73,22 +73,3 @@ t.test("the example of the README loads, and has ten lines", async (t) => {
   t.equal(text.trimEnd().split("\n").length, 10);
   t.equal(workload.nemesis.faults[0]?.fault, "kill");
 });
-
-t.test("the READMEs explain every key of workloads, schedules and campaigns", async (t) => {
-  const readmes = ["workloads", "nemesis"].map((name) =>
-    readFileSync(join(projectRoot, name, "README.md"), "utf8"),
-  );
-  // The subjects' README explains their options.
-  const { allOf, ...workload } = workloadSchema(registries);
-  const missing = keysIn([workload, campaignSchema(registries)]).filter(
-    (key) => !new RegExp(`\`[^\` ]*\\b${key}[\`.[]`).test(readmes.join()),
-  );
-
-  t.same(missing, []);
-});
-
-function keysIn(schema: unknown): string[] {
-  if (typeof schema !== "object" || schema === null) return [];
-  const { properties = {} } = schema as { readonly properties?: object };
-  return [...Object.keys(properties), ...Object.values(schema).flatMap(keysIn)];
-}

@@ -15,111 +15,144 @@ import {
 import { nemesisSchema } from "./nemesis-schema.ts";
 import { nodesMax, type RegisteredSubject, type Registries } from "./registries.ts";
 
-/** How many clients ask, and how often. */
+/** The number of clients and their request rate. */
 export const loadKeys: KeySchemas = {
   clients: key(
     integer(1, 1000),
-    "Threads at the start. With more than 10 nodes, the default is one per node.",
+    "The number of concurrent clients at the start. With more than 10 nodes, the default is one client per node.",
     10,
   ),
   clientsMax: key(
     integer(1, 10_000),
-    "Threads at most in the open loop. Default: ten times clients.",
+    "With `rate`: the maximum number of clients, at least `clients`. An operation that finds all clients busy is never sent. Default: ten times `clients`.",
   ),
   route: key(
     oneOf(["pinned", "follow", "leader", "random"]),
-    "The node a client asks first.",
+    "The node that a client contacts first. All routes follow redirects. `pinned`: client number t uses node t modulo the node count. `follow`: like `pinned`, but the client stays with the target of a redirect until that node stops responding. `leader`: the leader. `random`: a random node.",
     "pinned",
   ),
   duration: key(
     duration,
-    "How long the clients run, at most 24h. Default: as long as a sequential schedule needs, otherwise 60s.",
+    "How long the load runs: more than 0s and at most 24h. Default: `60s`, or as long as a sequential or replayed schedule needs.",
   ),
-  rate: key(rate, "Operations a second, whatever the answers (open loop). Default: closed loop."),
-  timeout: key(duration, "Bound of one operation, resends included.", "1s"),
+  rate: key(
+    rate,
+    "Operations start at this rate, regardless of responses (open loop). Without `rate`, each client finishes one operation before it starts the next (closed loop).",
+  ),
+  timeout: key(
+    duration,
+    "The time limit for one operation, including retries. Default: `timeouts.operation` of the system file, or `1s`.",
+    "1s",
+  ),
 };
 
-/** Which keys of the store they ask for: `keys`. */
+/** The entries of `keys`. */
 export const storeKeys: KeySchemas = {
-  count: key(integer(1, 100_000), "Keys in use at a time.", 6),
+  count: key(integer(1, 100_000), "The number of keys in use at a time.", 6),
   choose: key(
     oneOf(["uniform", "zipf", "sequential"]),
-    "How an operation picks its key.",
+    "The key distribution. `uniform`: all keys are equally likely. `zipf`: key number i, counted from 0, has the weight 1/(i+1). `sequential`: the keys are used in turn.",
     "uniform",
   ),
   rotateAfterOps: key(
     integer(1, 1_000_000_000),
-    "A key is replaced by a fresh one after so many operations. Default: never.",
+    "Replaces a key with a new key after it has been chosen this many times: `k3` becomes `k3-1`, and so on. Default: never.",
   ),
 };
 
-/** One of `operations`, beside its function. */
+/** The keys of an entry of `operations`, other than `f`. */
 export const operationKeys: KeySchemas = {
-  weight: key(integer(1, 1_000_000), "Relative frequency.", 1),
-  value: key(oneOf(["unique"]), "What is written: a value never used before."),
+  weight: key(integer(1, 1_000_000), "The relative frequency of this operation.", 1),
+  value: key(
+    oneOf(["unique"]),
+    "The values to write. `unique` is the only choice: every write uses a new value (`v1`, `v2` and so on). Default: `unique`.",
+  ),
   version: key(
     oneOf(["last-seen", "latest", "random"]),
-    "Of a conditional put: the one the client saw last, the one any client saw last, or " +
-      "one around the client's.",
+    "For a conditional `put`: the expected version. `last-seen`: the last version that this client saw. `latest`: the last version that any client saw. `random`: a version within 2 of `last-seen`. Default: `last-seen`.",
   ),
   length: key(
     {
       title: "a number of keys such as 2, or a range such as 1..4",
       anyOf: [{ type: "integer" }, { type: "string", pattern: "^\\d+\\.\\.\\d+$" }],
     },
-    "Of a transaction: how many keys it draws. Default: 1..4.",
+    "For a transaction: how many keys it chooses, from 1 to 100. A key can be chosen twice. Default: `1..4`.",
   ),
-  keys: key(integer(1, 100_000), "Of a transaction: among how many keys. Default: keys.count."),
+  keys: key(
+    integer(1, 100_000),
+    "For a transaction: the number of keys to choose from. Fewer keys cause more conflicts. Default: `keys.count`.",
+  ),
   shape: key(
     oneOf(["mixed", "read", "write", "read-then-write"]),
-    "Of a transaction: it reads or writes each key, reads all, writes all, or reads all and then writes one. Default: mixed.",
+    "For a transaction: its access pattern. `mixed` reads or writes each key. `read` reads all keys, and `write` writes all keys. `read-then-write` reads all keys and then writes one. Default: `mixed`.",
   ),
 };
 
-/** What follows the load: `after`. */
+/** The entries of `after`. */
 export const afterKeys: KeySchemas = {
-  heal: { title: "true", const: true, description: "Faults are always healed." },
-  settle: key(duration, "Between heal and the final reads.", "5s"),
+  heal: {
+    title: "true",
+    const: true,
+    description: "Whitewater always heals all faults after the load. Default: `true`.",
+  },
+  settle: key(
+    duration,
+    "The wait between healing the faults and the final reads, at most 24h.",
+    "5s",
+  ),
   readEveryKey: key(
     boolean,
-    "One read per key at the end. Default: true where the model can be read.",
+    "Whether to read every key at the end, so that lost writes are detected. Default: `true` if the model has a read operation.",
   ),
 };
 
-/** Of a workload file: what it may refer to comes from the registries. */
+/** The JSON Schema of a workload file. The registries provide the names that it accepts. */
 export function workloadSchema(registries: Registries): Schema {
   const { subjects, schedules, models } = registries;
   const functions = new Set([...models.values()].flatMap((model) => model.functions));
-  const f = key(oneOf(functions), "The function, one of the model's.");
+  const f = key(
+    oneOf(functions),
+    "The operation. The model must define it, and the system's client must support it.",
+  );
   const keys = {
-    name: key(kebabCase, "Equals the file's name."),
-    summary: key(sentence, "What it is good for."),
-    subject: key(oneOf(subjects.keys()), "The system under test."),
+    name: key(kebabCase, "The name of the workload, in kebab-case. Use the name of the file."),
+    summary: key(sentence, "A one-sentence description of the workload."),
+    subject: key(
+      oneOf(subjects.keys()),
+      "The built-in system to test. Omit it if you set `system`.",
+    ),
     system: key(
       { title: "the path of a system file", type: "string" },
-      "Instead of subject: a store of your own, described in a file.",
+      "The path of a system file, relative to this file. Use it instead of `subject` to test your own system.",
     ),
-    nodes: key(integer(1, nodesMax), "Nodes of the cluster. Default: the subject's."),
+    nodes: key(
+      integer(1, nodesMax),
+      "The number of nodes, which are named `n1`, `n2` and so on. The system must support this cluster size. Default: set by the system.",
+    ),
     options: {
       title: "a mapping of the subject's options",
-      description: "What its nodes are told at start. Default: the subject's own.",
+      description: "Settings that the nodes of a built-in system receive at startup.",
       type: "object",
     },
     ...loadKeys,
     model: key(
       oneOf(models.keys()),
-      "What the clients speak. Default: the model of the first check that has one.",
+      "The model whose operations the clients run. Default: the model of the first check that has one.",
     ),
-    keys: mapping("a mapping with count, choose, rotateAfterOps", storeKeys),
+    keys: key(
+      mapping("a mapping with count, choose, rotateAfterOps", storeKeys),
+      "The keys that operations use.",
+    ),
     operations: {
       title: "a list of operations",
-      description: "What clients do, drawn by weight.",
+      description: "The operations that clients run. Each operation is chosen at random by weight.",
       type: "array",
       minItems: 1,
       items: mapping("a mapping with f", { f, ...operationKeys }, "f"),
     },
     nemesis: {
-      description: "What breaks: faults, or the name of a schedule. Default: nothing.",
+      description:
+        "The fault schedule: a mapping, or the name of a built-in schedule. Default: no faults.",
       title: "a mapping with faults, or the name of a schedule",
       if: { type: "string" },
       // biome-ignore lint/suspicious/noThenProperty: a keyword of JSON Schema
@@ -128,10 +161,12 @@ export function workloadSchema(registries: Registries): Schema {
     },
     after: key(
       mapping("a mapping with heal, settle, readEveryKey", afterKeys),
-      "What follows the load.",
+      "What happens after the load ends.",
     ),
     check: {
       title: "a list of checks",
+      description:
+        "The checks to run on the history. Each entry has a `checker` and that checker's options.",
       type: "array",
       minItems: 1,
       items: checkSchema(registries),
@@ -157,7 +192,8 @@ function subjectOptions({ name, options }: RegisteredSubject): Schema {
   };
 }
 
-function checkSchema({ checkers, models }: Registries): Schema {
+/** One entry of `check`. */
+export function checkSchema({ checkers, models }: Registries): Schema {
   const sequential = [...models.keys()].filter((name) => !hasOwnChecker(name));
   return {
     title: "a mapping with checker",
@@ -168,7 +204,7 @@ function checkSchema({ checkers, models }: Registries): Schema {
       additionalProperties: false,
       required: required.map(writtenOption),
       properties: {
-        checker: { const: name },
+        checker: key({ const: name }, "The checker to run."),
         ...Object.fromEntries(
           Object.entries(options).map(([option, schema]) => [
             writtenOption(option),

@@ -9,10 +9,14 @@ export type Schema = { readonly [keyword: string]: unknown };
 /** Of the keys of a mapping. */
 export type KeySchemas = Readonly<Record<string, Schema>>;
 
-/** One key; what editors show ends with its default. */
+/**
+ * Describes one key. A description ends with `Default: ...`, which the generated reference shows in a separate column.
+ * That sentence is added for `byDefault` unless the description already has it.
+ */
 export function key(schema: Schema, description: string, byDefault?: unknown): Schema {
   if (byDefault === undefined) return { ...schema, description };
-  return { ...schema, description: `${description} Default ${byDefault}.`, default: byDefault };
+  const ending = description.includes("Default: ") ? "" : ` Default: \`${byDefault}\`.`;
+  return { ...schema, description: description + ending, default: byDefault };
 }
 
 /** These keys and no others. */

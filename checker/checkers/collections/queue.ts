@@ -38,12 +38,12 @@ export const checker: Checker = {
     delivery: {
       enum: ["exactly-once", "at-least-once"],
       default: "exactly-once",
-      description: "whether an element may be taken more than once",
+      description: "Whether a message may be delivered more than once.",
     },
     order: {
       enum: ["fifo", "any"],
       default: "fifo",
-      description: "whether elements come out in the order in which they went in",
+      description: "Whether messages must be delivered in the order in which they were enqueued.",
     },
   },
   required: [],

@@ -31,7 +31,7 @@ export const checker: Checker = {
     linearizable: {
       type: "boolean",
       default: false,
-      description: "whether an element that is late to show is a violation",
+      description: "Whether it is a violation if an acknowledged element becomes visible late.",
     },
   },
   required: [],

@@ -18,7 +18,8 @@ export const checker: Checker = {
   options: {
     total: {
       type: "integer",
-      description: "what the accounts hold together; default: what the first read saw",
+      description:
+        "The expected sum of all balances. In a Whitewater run, the sum is 0. Default: the sum in the first read.",
     },
   },
   required: [],

@@ -5,7 +5,7 @@ export const settledOption = {
   type: "number",
   minimum: 0,
   description:
-    "only reads count that were called so long after the last write of any key: a store may be behind before",
+    "Check only the reads that start at least this long after the last write to any key. Use it for eventual consistency. Default: all reads are checked.",
 } as const;
 
 const looks: ReadonlySet<string> = new Set(["read", "get"]);

@@ -24,7 +24,10 @@ export const checker: Checker = {
   name: "linearizable",
   summary: "some order of the operations explains every answer",
   options: {
-    model: { enum: Object.keys(models), description: "what one correct copy would do" },
+    model: {
+      enum: Object.keys(models),
+      description: "The model that the history is checked against.",
+    },
   },
   required: ["model"],
   check: (ops, options, budget) => checkOperations(operationsOf(ops), options, budget),

@@ -34,12 +34,13 @@ export const checker: Checker = {
     versionsMax: {
       type: "integer",
       minimum: 0,
-      description: "versions that a read may be behind",
+      description:
+        "How many versions a read may lag behind. Without `versionsMax` or `within`, a stale read makes the verdict `unknown`.",
     },
     withinMs: {
       type: "number",
       minimum: 0,
-      description: "time for which a version may still be read after a newer one was known",
+      description: "How long an old version may still be read after a newer version is known.",
     },
     settledMs: settledOption,
   },

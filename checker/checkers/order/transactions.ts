@@ -17,13 +17,14 @@ export const checker: Checker = {
     consistency: {
       enum: levels,
       default: "strict-serializable",
-      description: "the isolation level that the database promises",
+      description: "The isolation level that the database guarantees.",
     },
     assume: {
       type: "array",
       items: { enum: Object.keys(assumptions) },
       default: [],
-      description: "what is known of each register by itself",
+      description:
+        "Additional guarantees that the database gives for each single key. They help to order the writes of registers. Default: none.",
     },
   },
   required: [],

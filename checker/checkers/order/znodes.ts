@@ -29,12 +29,12 @@ export const checker: Checker = {
       enum: freshReads,
       default: freshReads[0],
       description:
-        "which reads see all that was committed: after a sync, unless a deposed leader answers; after any sync; all",
+        "Which reads must see every committed write. `after-sync-in-epoch`: reads after a sync, unless a deposed leader serves them. `after-sync`: all reads after a sync. `all`: every read.",
     },
     expiresWithinMs: {
       type: "number",
       exclusiveMinimum: 0,
-      description: "how long ephemeral znodes may outlive their client; default: not judged",
+      description: "How long an ephemeral znode may outlive its client. Default: not checked.",
     },
   },
   required: [],

@@ -24,7 +24,8 @@ export const checker: Checker = {
       type: "number",
       exclusiveMinimum: 0,
       default: 10_000,
-      description: "from the heal of the core until every live node has caught up",
+      description:
+        "The time limit from healing a core majority of the nodes until every live node has caught up. Default: `10s`.",
     },
   },
   required: [],

@@ -36,7 +36,8 @@ export const checker: Checker = {
       type: "number",
       exclusiveMinimum: 0,
       default: 10_000,
-      description: "from the return of a connected majority to the first acknowledged operation",
+      description:
+        "The time limit from the return of a connected majority until the first acknowledged operation. Default: `10s`, or `timeouts.recovery` of the system file.",
     },
   },
   required: [],

@@ -31,18 +31,21 @@ export const checker: Checker = {
     p99BelowMs: {
       type: "number",
       exclusiveMinimum: 0,
-      description: "99 of 100 operations are answered in less",
+      description:
+        "The limit for the 99th percentile of latency, such as `200ms`. Set at least one of the three limits. Default: not checked.",
     },
     errorsBelow: {
       type: "string",
       pattern: "^(?!0*(\\.0*)?%)[0-9]{1,2}(\\.[0-9]+)?%$",
       title: "a share such as 1% or 0.5%",
-      description: "share of the operations that are not served",
+      description:
+        "The limit for the percentage of operations that are not served, such as `1%`. Default: not checked.",
     },
     goneAtMostMs: {
       type: "number",
       exclusiveMinimum: 0,
-      description: "longest time for which clients ask and nobody is served",
+      description:
+        "The limit for the longest outage, in which clients send requests and none is served. Default: not checked.",
     },
   },
   required: [],

@@ -15,15 +15,15 @@ type Assumption = {
 /** What users may know of the registers of their database, and what follows for the order of their values. */
 export const assumptions: Readonly<Record<AssumptionName, Assumption>> = {
   "wfr-keys": {
-    summary: "who reads a value and writes another one replaces what he read",
+    summary: "a transaction that reads a key and then writes it overwrites the value it read",
     tell: tellReplaced,
   },
   "sequential-keys": {
-    summary: "each key alone keeps the order of every process",
+    summary: "each key is sequentially consistent",
     tell: tellSessions,
   },
   "linearizable-keys": {
-    summary: "each key alone keeps real time",
+    summary: "each key is linearizable",
     tell: tellRealTime,
   },
 };

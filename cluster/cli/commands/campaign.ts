@@ -71,43 +71,57 @@ const queuedDefault = 200;
 
 export function declareCampaign(command: Command): void {
   command
-    .argument("<file>", "a campaign file, or the name of one in workloads/campaigns/")
+    .argument("<file>", "a campaign file or a built-in campaign")
     .option(
       "--driver <name>",
-      "docker, process, sim, or auto: docker when an engine answers",
+      "docker, process, sim, or auto, which uses Docker if it is available and local processes otherwise",
       "auto",
     )
-    .option("--seeds <seeds>", "A..B, or some with commas between, instead of the file's")
-    .option("--shard <part>", "1/4: the first of four parts, for as many machines; see merge")
+    .option(
+      "--seeds <seeds>",
+      "a range such as 1..5 or a list such as 3,7 (default: set by the file)",
+    )
+    .option(
+      "--shard <part>",
+      "run one shard of the campaign, such as 1/4; `whitewater merge` combines the shards",
+    )
     .option(
       "--jobs <count>",
-      "runs at a time (default: by cores and memory; 1 with local processes or an existing cluster; 200 in a queue)",
+      "the number of parallel runs (default: based on cores and memory; 1 for local processes or an existing cluster; 200 with a queue)",
     )
     .option(
       "--queue <url>",
-      "redis://HOST:PORT: let the workers there play the runs (whitewater worker)",
+      "send the runs to workers through this Redis server, as redis://HOST:PORT; see `whitewater worker`",
     )
-    .option("--budget <time>", "begin no run after this long, e.g. 8h (default: the file's)")
-    .option("--out <folder>", `where the campaign goes (default: ${runsFolder()}/CAMPAIGN)`)
+    .option(
+      "--budget <time>",
+      "start no run after this time, such as 8h (default: set by the file)",
+    )
+    .option("--out <folder>", `the output folder (default: ${runsFolder()}/CAMPAIGN)`)
     .option(
       "--resume",
-      "resume the campaign in --out; without --out, resume the latest one or start a new one",
+      "resume the campaign in --out, skipping finished runs; without --out, resume the latest campaign with this name or start a new one",
     )
-    .option("--baseline <file>", "fail only for findings that are not in this file")
-    .option("--image <name>", "docker: run nodes in this image as it is")
-    .option("--base <name>", "docker: base to build the nodes' image on")
-    .option("--skip-unsupported", "leave out faults that the driver cannot do, and say so")
-    .option("--dry-run", "tell the matrix, and how long it would take; run nothing")
+    .option("--baseline <file>", "fail only for findings that are not in this baseline file")
+    .option("--image <name>", "run the nodes in this Docker image, unmodified")
+    .option("--base <name>", "the Docker base image on which the nodes' image is built")
+    .option(
+      "--skip-unsupported",
+      "skip and list the faults that the driver or the system does not support",
+    )
+    .option("--dry-run", "print the matrix and the estimated time without running anything")
     .option(...quietFlag)
-    .option("--json", "one JSON value on stdout")
+    .option("--json", "print the result as JSON")
     .addHelpText(
       "after",
       `
-A campaign leaves findings.yaml: what it found, by name, with a note for each. Copied to ${notesFile} beside
-the folder of the campaigns, and with notes of your own, it is shown by the next ones; --baseline takes it, too.
+A campaign writes its findings by name to findings.yaml, with a note for each. You can pass that
+file to \`--baseline\`. To show your own notes in later campaigns, copy it to ${notesFile}
+next to the folder that holds the campaigns, and edit the notes.
 
-Runs in Docker have networks and volumes of their own, but share the cores: where a node waits for one, what was
-to be done in time is \`unknown\`. Local processes share their ports, too, and are played one run at a time.
+Parallel runs in Docker have separate networks and volumes, but share the CPU. A run that misses a
+time limit because it was short of CPU is \`unknown\`. Local processes also share ports, so the
+process driver executes one run at a time.
 
 Example:
   whitewater campaign smoke --seeds 1..5 --dry-run`,

@@ -10,16 +10,16 @@ import { visible } from "../terminal/output.ts";
 type CleanFlags = { readonly kept?: boolean };
 
 const help = `
-Without a name it removes what killed runs left, as each run does when it begins.
-What a run was told to keep goes only by its name, or with --kept.
+Without a name, removes the leftovers of killed runs. Every run also does this when it starts.
+A cluster from \`run --keep\` is removed only by its name or with \`--kept\`.
 
 Example:
   whitewater clean quickstart-7-20261122-105348`;
 
 export function declareClean(command: Command): void {
   command
-    .argument("[run]", "the name of a run, or its folder")
-    .option("--kept", "also everything that `run --keep` left running")
+    .argument("[run]", "the name or the folder of a run")
+    .option("--kept", "also remove all clusters that `run --keep` left running")
     .addHelpText("after", help)
     .action(clean);
 }

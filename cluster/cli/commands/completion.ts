@@ -27,9 +27,10 @@ export function declareCompletion(commands: readonly Entry[]): (command: Command
       .addHelpText(
         "after",
         `
-Completes commands, options and the names that \`whitewater list\` tells, behind npx too.
+The script completes commands, options and the names from \`whitewater list\`, also after npx.
+For zsh, use \`zsh\` and \`~/.zshrc\` in the example.
 
-Example, for zsh with .zshrc:
+Example:
   whitewater completion bash > ~/.whitewater-completion
   echo 'source ~/.whitewater-completion' >> ~/.bashrc`,
       )
@@ -92,7 +93,7 @@ async function casesOf(command: Command): Promise<string> {
     const choices = argument.description.split(" | ");
     const known = choices.length > 1 ? choices : await namesOf(argument.name());
     names.push(...known);
-    if (choices.length === 1) files = " files=too";
+    if (choices.length === 1 && argument.name() !== "name") files = " files=too";
   }
   if (names.length > 0) add(`"${name} "*`, `names="${names.join(" ")}"${files}`);
   return lines.join("");

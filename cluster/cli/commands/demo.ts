@@ -25,13 +25,13 @@ const seed = 56;
 
 export function declareDemo(command: Command): void {
   command
-    .option("--open", "open the page in the browser")
-    .option("--json", "one JSON value on stdout")
+    .option("--open", "open the report in the browser")
+    .option("--json", "print the result as JSON")
     .addHelpText(
       "after",
       `
-Five nodes of a store are simulated, one rule of Raft is broken in them, and links and nodes fail. It needs no
-Docker. Exit code 0: the bug was found.
+Simulates a five-node cluster with a planted Raft bug, and injects network and node faults.
+Docker is not needed. Exits with code 0 if the bug is found.
 
 Example:
   whitewater demo --open`,

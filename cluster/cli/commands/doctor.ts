@@ -38,12 +38,12 @@ const faults: Readonly<Partial<Record<Capability, readonly [name: string, advice
 
 export function declareDoctor(command: Command): void {
   command
-    .option("--json", "one JSON value on stdout")
+    .option("--json", "print the result as JSON")
     .addHelpText(
       "after",
       `
-Looks at the engine, memory and disk, and tries each fault for real on two small nodes, which it removes.
-Exit code 69 when something does not work.
+Checks Docker, memory and disk space. Then injects each fault into a temporary two-node cluster.
+Exits with code 69 if a check fails.
 
 Example:
   whitewater doctor`,

@@ -21,22 +21,29 @@ type ExportFlags = {
 };
 
 export function declareExport(command: Command): void {
-  const format = new Option("--format <name>", "edn: Jepsen's; trace: for ui.perfetto.dev")
+  const format = new Option("--format <name>", "edn for Jepsen, or trace for ui.perfetto.dev")
     .choices(["edn", "trace"])
     .default("edn");
   command
-    .argument("<history>", "a history.jsonl, or the folder of a run; a trace needs a finished one")
-    .requiredOption("--out <file>", "the file to write, - for stdout")
+    .argument("<history>", "a history.jsonl file or a run folder; a trace needs a finished run")
+    .requiredOption("--out <file>", "the file to write, or - for stdout")
     .addOption(format)
-    .option("--elle", "edn: appends and reads as transactions of one operation (list-append)")
-    .option("--json", "one JSON value on stdout")
+    .option(
+      "--elle",
+      "with edn, write appends and reads as single-operation transactions for Elle's list-append",
+    )
+    .option("--json", "print the result as JSON")
     .addHelpText(
       "after",
-      "\nedn: a key becomes part of the value, [key value], as jepsen.independent has it;\n" +
-        "a completion repeats the value of its call, and the first line says what a read of nil means.\n" +
-        "trace: Chrome's Trace Event Format; clients, nodes and faults as tracks.\n" +
-        `\nExample:\n  whitewater export ${runsFolder()}/RUN/history.jsonl --out history.edn` +
-        `\n  whitewater export ${runsFolder()}/RUN --format trace --out trace.json`,
+      `
+In EDN, each value is a \`[key value]\` pair, as in jepsen.independent. A completion repeats the
+value of its invocation. The first line states what a read of nil means.
+
+A trace uses Chrome's Trace Event Format, with tracks for clients, nodes and faults.
+
+Example:
+  whitewater export ${runsFolder()}/RUN/history.jsonl --out history.edn
+  whitewater export ${runsFolder()}/RUN --format trace --out trace.json`,
     )
     .action(exportCommand);
 }

@@ -77,14 +77,18 @@ export function declareInit(command: Command): void {
   const files = [...templates].map(([what, { file }]) => `${what}: ${file}`).join(", ");
   command
     .argument("<what>", [...templates.keys()].join(" | "))
-    .argument("[file]", `where it goes (default: ${files})`)
-    .option("--from <store>", `of a system: ${[...systems.keys()].join(" | ")} (default: etcd)`)
+    .argument("[file]", `the file to write (default: ${files})`)
+    .option(
+      "--from <store>",
+      `for \`init system\`, the example to start from: ${[...systems.keys()].join(", ")} (default: etcd)`,
+    )
     .addHelpText(
       "after",
       `
-Writes a commented file, and says what to type next. A file that exists is left alone. A system file describes a
-store that is not ours. For one of your own: http where requests will do, program where a client program does the
-operations, in any language. All others work as they are.
+Writes a commented file and prints the commands to run next. Existing files are never overwritten.
+
+To test your own system, start with \`--from http\` if it has an HTTP API, or with \`--from program\`
+to write a client program in any language. The other examples work without changes.
 
 Examples:
   whitewater init workload && whitewater run workload.yaml

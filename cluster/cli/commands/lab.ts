@@ -48,34 +48,38 @@ type LabFlags = {
 
 export function declareLab(command: Command): void {
   command
-    .argument("<folder>", "the folder of the labs that has go.mod")
-    .option("--lab <name>", `only this one: ${labs.map(({ name }) => name).join(" | ")}`)
-    .option("--snapshots", "servers make snapshots (default: when the lab calls Raft's Snapshot)")
-    .option("--no-snapshots", "they make none")
+    .argument("<folder>", "the lab folder that contains go.mod")
+    .option("--lab <name>", `the lab to test: ${labs.map(({ name }) => name).join(", ")}`)
+    .option("--snapshots", "enable snapshots (default: enabled if the lab calls Raft's Snapshot)")
+    .option("--no-snapshots", "disable snapshots")
     .option("--race", "build with Go's race detector, which needs gcc")
-    .option("--build <folder>", "only build, and write the system file and the workload there")
+    .option(
+      "--build <folder>",
+      "only build the lab, and write the system file and the workload to this folder",
+    )
     .addOption(
-      new Option("--driver <name>", "where the servers run; auto: in Docker if it answers")
+      new Option("--driver <name>", "where the servers run; auto uses Docker if it is available")
         .choices(["auto", "docker", "process"])
         .default("auto"),
     )
-    .option("--nemesis <schedule>", "what breaks: a name in nemesis/schedules/, or a file")
+    .option("--nemesis <schedule>", "the fault schedule: a built-in schedule or a file")
     .option(
       "--duration <time>",
-      "limit for the load (default: until all faults have run; 30s for one server)",
+      "the time limit for the load (default: until all faults have run, or 30s for one server)",
     )
-    .option("--seed <number>", "decides everything that is drawn (default: a new one)")
-    .option("--out <folder>", "where the run goes")
+    .option("--seed <number>", "the seed for all random choices (default: random)")
+    .option("--out <folder>", "the output folder")
     .option(...quietFlag)
     .option(...verboseFlag)
-    .option("--json", "one JSON value on stdout")
+    .option("--json", "print the result as JSON")
     .addHelpText(
       "after",
       `
-Runs the key-value store of your labs of MIT 6.5840 (2023 to 2026) as a real cluster: its servers
-are killed and cut off, your own clerks use them, and every answer is checked. It takes the store on Raft when that is
-done, else the key-value server. Needs Go; without Docker the servers are local processes.
-Nothing is written into your folder.
+Runs the key-value store from your MIT 6.5840 labs (2023 to 2026) as a real cluster. Whitewater
+kills and partitions the servers, sends requests through your clerks, and checks every response.
+It tests the Raft-based store if you have implemented it, and the key-value server otherwise.
+
+Go is required. Without Docker, the servers run as local processes. Your folder is not modified.
 
 Example:
   whitewater lab ~/6.5840/src`,

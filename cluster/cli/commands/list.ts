@@ -32,17 +32,31 @@ async function loadSubjects(): Promise<readonly Subject[]> {
 export function declareList(command: Command): void {
   command
     .argument("<what>", [...lists.keys()].join(" | "))
-    .option("--json", "one JSON value on stdout")
-    .addHelpText("after", "\nExample:\n  whitewater list faults")
-    .action(async (what: string, flags: { readonly json?: boolean }) => {
+    .argument(
+      "[name]",
+      "show only this entry; for a fault, also its parameters, drivers and examples",
+    )
+    .option("--json", "print the result as JSON")
+    .addHelpText("after", "\nExample:\n  whitewater list faults\n  whitewater list faults kill")
+    .action(async (what: string, only: string | undefined, flags: { readonly json?: boolean }) => {
       const output = createOutput({ json: flags.json === true, ...process });
-      const entries = await findByName("list", what, lists)();
+      const all = await findByName("list", what, lists)();
+      const byName = new Map(all.map((entry) => [entry.name, entry]));
+      const entries = only === undefined ? all : [findByName(what.slice(0, -1), only, byName)];
+      if (what === "faults" && only !== undefined) {
+        const { describeFault, faultText } = await import("../reference/describe-fault.ts");
+        const fault = await describeFault(only);
+        output.say(faultText(fault, process.stdout.columns));
+        output.json(fault);
+        return;
+      }
       const width = Math.max(0, ...entries.map(({ name }) => name.length));
       for (const { name, summary, details = [] } of entries) {
         output.say(`${name.padEnd(width)}  ${summary}`);
         for (const line of details) output.say(`${" ".repeat(width)}  ${line}`);
       }
-      output.json(entries.map(({ details: _, ...entry }) => entry));
+      const values = entries.map(({ details: _, ...entry }) => entry);
+      output.json(only === undefined ? values : values[0]);
     });
 }
 

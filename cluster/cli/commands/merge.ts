@@ -15,20 +15,20 @@ type MergeFlags = {
 
 export function declareMerge(command: Command): void {
   command
-    .argument("<folders...>", "those of the parts, as `campaign --shard` left them")
-    .option("--out <folder>", "where the whole campaign goes; new or empty")
-    .option("--baseline <file>", "fail only for findings that are not in this file")
+    .argument("<folders...>", "the output folders of `whitewater campaign --shard`")
+    .option("--out <folder>", "the output folder, which must be new or empty")
+    .option("--baseline <file>", "fail only for findings that are not in this baseline file")
     .option(...quietFlag)
-    .option("--json", "one JSON value on stdout")
+    .option("--json", "print the result as JSON")
     .addHelpText(
       "after",
       `
-Copies the folders of all runs, and ends with the exit code of the whole campaign.
+Copies the folders of all runs, and exits with the code of the whole campaign.
 If a shard is missing or unfinished, the result is vacuous (exit code 3) at best.
 
 Example:
   whitewater campaign nightly --shard 1/2 --out part-1    # and 2/2 on another machine
-  whitewater merge part-1 part-2 --out night`,
+  whitewater merge part-1 part-2 --out merged`,
     )
     .action(async (folders: readonly string[], flags: MergeFlags) => {
       process.exitCode = await mergeCommand(folders, flags);

@@ -10,8 +10,8 @@ type ReportFlags = { readonly json?: boolean; readonly open?: boolean };
 export function declareReport(command: Command): void {
   command
     .argument("<run-dir>", "the folder of a finished run")
-    .option("--open", "open it in the browser")
-    .option("--json", "one JSON value on stdout")
+    .option("--open", "open the report in the browser")
+    .option("--json", "print the result as JSON")
     .addHelpText("after", `\nExample:\n  whitewater report ${runsFolder()}/RUN`)
     .action(async (runDir: string, flags: ReportFlags) => {
       const output = createOutput({ json: flags.json === true, ...process });

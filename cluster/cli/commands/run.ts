@@ -36,38 +36,58 @@ export function declareRun(command: Command): void {
     // In brackets because `--keep WORKLOAD` gives the option what was meant for the argument.
     .argument(
       "[workload]",
-      "a workload file, the name of one in workloads/, or the folder of a run to repeat",
+      "a workload file, a system file, a built-in workload, or the folder of a run to reproduce",
     )
-    .option("--subject <name>", "system under test, or its system file (default: the workload's)")
+    .option(
+      "--subject <name>",
+      "the system to test: a built-in system or a system file (default: set by the workload)",
+    )
     .option(
       "--driver <name>",
-      "docker, process, sim, or auto: docker when an engine answers",
+      "docker, process, sim, or auto, which uses Docker if it is available and local processes otherwise",
       "auto",
     )
-    .option("--nodes <count>", "size of the cluster")
+    .option("--nodes <count>", "the number of nodes (default: set by the workload)")
     .option(
       "--nemesis <schedule>",
-      "instead of the workload's: a name in nemesis/schedules/, or a file, e.g. RUN_DIR/schedule.yaml",
+      "the fault schedule: a built-in schedule or a file, such as RUN_DIR/schedule.yaml (default: set by the workload)",
     )
-    .option("--duration <time>", "length of the load, e.g. 60s")
-    .option("--seed <number>", "decides everything that is drawn (default: a new one)")
-    .option("--bug <id>", "start the subject with one rule broken (whitewater list bugs)")
-    .option("--out <folder>", `where the run goes (default: ${runsFolder()}/RUN)`)
+    .option(
+      "--duration <time>",
+      "the length of the load, such as 60s (default: set by the workload)",
+    )
+    .option("--seed <number>", "the seed for all random choices (default: random)")
+    .option("--bug <id>", "enable a planted bug; see `whitewater list bugs`")
+    .option("--out <folder>", `the output folder (default: ${runsFolder()}/RUN)`)
     .option(
       "--image <name>",
-      "docker: run nodes in this image as it is, also those of a system file",
+      "run the nodes in this Docker image, unmodified; overrides the image of a system file",
     )
-    .option("--base <name>", "docker: base to build the nodes' image on")
+    .option("--base <name>", "the Docker base image on which the nodes' image is built")
     .option(
       "--keep [failed]",
-      "leave the cluster running at the end, or only when something was found; `clean RUN` removes it",
+      "leave the cluster running, or with `failed` only if an anomaly was found; `whitewater clean RUN` removes it",
     )
-    .option("--skip-unsupported", "leave out faults that the driver cannot do, and say so")
-    .option("--trust", "run the commands in a run folder from another machine without asking")
+    .option(
+      "--skip-unsupported",
+      "skip and list the faults that the driver or the system does not support",
+    )
+    .option(
+      "--trust",
+      "run the commands in a run folder from another machine without asking for confirmation",
+    )
     .option(...quietFlag)
     .option(...verboseFlag)
-    .option("--json", "one JSON value on stdout")
-    .addHelpText("after", "\nExample:\n  whitewater run kv-contended --seed 7")
+    .option("--json", "print the result as JSON")
+    .addHelpText(
+      "after",
+      `
+The first Ctrl-C ends the run early: Whitewater heals the faults, checks the recorded history and
+cleans up. A second Ctrl-C only cleans up.
+
+Example:
+  whitewater run kv-contended --seed 7`,
+    )
     .action(async (argument: string | undefined, { keep, ...flags }: TypedFlags) => {
       const workload = argument ?? (typeof keep === "string" ? keep : undefined);
       if (workload === undefined) command.error("error: missing required argument 'workload'");

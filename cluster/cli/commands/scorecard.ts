@@ -29,21 +29,25 @@ type ScorecardFlags = {
 export function declareScorecard(command: Command): void {
   command
     .option("--driver <name>", "sim, docker or process", "sim")
+    .option("--bugs <ids...>", "the bugs to test, separated by spaces or commas (default: all)")
+    .option("--budget <time>", "the single-core time budget for each bug", "60s")
+    .option("--runs <count>", "the maximum number of runs for each bug")
     .option(
-      "--bugs <ids...>",
-      "only these, with spaces or commas between (default: the whole catalogue)",
+      "--jobs <count>",
+      "the number of bugs to test in parallel (default: one per core in the simulator, otherwise 1)",
     )
-    .option("--budget <time>", "time of one core for each bug", "60s")
-    .option("--runs <count>", "at most so many runs of each bug")
-    .option("--jobs <count>", "bugs at a time (default: one a core; 1 on a real driver)")
-    .option("--ablation", "then again without each family of faults: what is lost")
-    .option("--out <folder>", `where the page goes (default: ${runsFolder()}/SCORECARD)`)
-    .option("--json", "one JSON value on stdout")
+    .option(
+      "--ablation",
+      "repeat the test without each family of faults, and report which bugs are then missed",
+    )
+    .option("--out <folder>", `the output folder (default: ${runsFolder()}/SCORECARD)`)
+    .option("--json", "print the result as JSON")
     .addHelpText(
       "after",
       `
-The correct build is played as often as all bugs together, for ten minutes of one core at most.
-Exit code: 0 without a false alarm, else 1; 70 after an error of ours.
+To detect false positives, the correct build gets as many runs as all bugs together, for at most
+ten minutes on one core. Exits with code 1 after a false positive, 70 after an internal error,
+and 0 otherwise.
 
 Example:
   whitewater scorecard --bugs M6,M20 --budget 10s`,

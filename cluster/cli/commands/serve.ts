@@ -21,20 +21,21 @@ type ServeFlags = {
 };
 
 const help = `
-Shows campaigns and runs, live while they go on, two runs side by side, and nights together.
-Only files of the store are given away, and only to this machine unless --host says otherwise.
-Ctrl-C ends it.
+Shows runs and campaigns, with live updates while they are in progress. You can compare two runs
+side by side, and view several campaigns together. Press Ctrl-C to stop the server.
+
+Serves only files under \`--store\`, and only to localhost unless you set \`--host\`.
 
 Example:
   whitewater serve --store ${runsFolder()} --port 8090`;
 
 export function declareServe(command: Command): void {
   command
-    .option("--port <number>", "0 takes any that is free", "8090")
-    .option("--host <address>", "address to listen at", "127.0.0.1")
-    .option("--store <folder>", `what is shown (default: ${runsFolder()})`)
+    .option("--port <number>", "the port to listen on; 0 picks a free port", "8090")
+    .option("--host <address>", "the address to listen on", "127.0.0.1")
+    .option("--store <folder>", `the folder with the runs and campaigns (default: ${runsFolder()})`)
     .option("--open", "open the browser")
-    .option("--json", "one JSON value with the address on stdout")
+    .option("--json", "print the server's address as JSON")
     .addHelpText("after", help)
     .action(async (flags: ServeFlags) => {
       process.exitCode = await serveCommand(flags);

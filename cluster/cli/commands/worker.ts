@@ -34,25 +34,30 @@ const words: InterruptWords = {
 
 export function declareWorker(command: Command): void {
   command
-    .requiredOption("--queue <url>", "redis://HOST:PORT, where campaigns put their runs")
+    .requiredOption("--queue <url>", "the Redis server that holds the queue, as redis://HOST:PORT")
     .option(
       "--driver <name>",
-      "docker, process, sim, or auto: docker when an engine answers",
+      "docker, process, sim, or auto, which uses Docker if it is available and local processes otherwise",
       "docker",
     )
-    .option("--jobs <count>", "runs at a time (default: 1; in the simulator one a core)")
+    .option(
+      "--jobs <count>",
+      "the number of parallel runs (default: 1, or one per core in the simulator)",
+    )
     .option(
       "--gone-after <time>",
-      "give its runs to other workers when it has shown no sign of life for so long",
+      "reassign this worker's runs to other workers if it is unresponsive for this long",
       "30s",
     )
     .option(...quietFlag)
-    .option("--json", "one JSON value on stdout, at the end")
+    .option("--json", "print a summary as JSON when the worker exits")
     .addHelpText(
       "after",
       `
-Plays what \`whitewater campaign FILE --queue URL\` puts there, until Ctrl-C. The first one lets it end the run that has
-begun; the second one gives that run back. Whoever may write to that Redis may run any command on this machine.
+Executes the runs that \`whitewater campaign FILE --queue URL\` adds to the queue. After the first
+Ctrl-C, the worker finishes its current run and exits. A second Ctrl-C returns the run to the queue.
+
+Anyone who can write to the Redis server can run any command on this machine.
 
 Example:
   whitewater worker --queue redis://10.0.0.5:6379`,

@@ -1,22 +1,24 @@
-# Every workload under each kind of harm, with seed after seed: whitewater campaign campaign.yaml --dry-run
+# A campaign runs every workload with every schedule and seed.
+# Preview the matrix: npx whitewater campaign campaign.yaml --dry-run
 name: campaign
-summary: what is played every night
+summary: the nightly campaign
 
-# Paths beside this file, or names of what comes with Whitewater (whitewater list workloads). A system file is one, too.
+# Workload or system files, relative to this file, or built-in workloads (npx whitewater list workloads).
 workloads: [workload.yaml]
-schedules: [own, partitions, crashes] # whitewater list schedules; own: what the workload says itself
+schedules: [own, partitions, crashes] # npx whitewater list schedules; own is the workload's own schedule
 seeds: { count: 20 } # new random seeds for each campaign, recorded for replay; 1..20 always runs the same ones
-budget: 5h # no run begins later; what is left out is told
-# maxVacuous: 20% # the share of runs that may prove nothing in a campaign that passes
+budget: 5h # no run starts after this time; the report lists the skipped runs
+# maxVacuous: 20% # the campaign fails if more of its runs prove nothing
 
-# A canary: this planted bug has to be found, or the night proves nothing and says so. Of a system of yours take a
-# copy in a weak configuration instead, such as one that does not sync its disk.
+# A canary: the campaign must detect this planted bug, or its verdict is vacuous. For your own system, use a
+# copy of the system file with a weak configuration instead, such as one without fsync.
 bugs: [none, M20]
 expect: { M20: invalid }
 
-# Of a system file: the old version against the next one, side by side.
+# For a system file: compare two versions.
 # images: [store:2.3, store:2.4]
 
-# Called after a night that tested something: the service raises an alarm when nobody calls. From the environment.
+# A heartbeat URL, called after each campaign that tested something. Your monitor alerts you if the calls stop.
+# ${secret.NAME} reads an environment variable.
 # ping: ${secret.PING_URL}
-# notify: { slack: "${secret.SLACK_URL}" } # gets the sentence of each new finding; or json
+# notify: { slack: "${secret.SLACK_URL}" } # receives the verdict and new findings; use json for other webhooks

@@ -1,7 +1,7 @@
-# Plays campaign.yaml every night on four machines, each with a part of its runs, and keeps the pages.
-# To look at the parts as one campaign, download them and run: npx whitewater merge whitewater-*
+# Runs campaign.yaml every night in four shards, and saves the reports.
+# To combine the shards into one report, download them and run: npx whitewater merge whitewater-*
 #
-# Whitewater is not on npm: package.json has to name it by what GitHub can reach, and package-lock.json has to be committed.
+# Whitewater is not published on npm. Install it from a source that GitHub can reach, and commit package-lock.json.
 # For a Git URL, npm 12 also needs allow-git=root in a committed .npmrc.
 name: whitewater nightly
 
@@ -14,28 +14,28 @@ permissions:
 
 jobs:
   campaign:
-    runs-on: ubuntu-latest # has Docker, for the nodes
+    runs-on: ubuntu-latest # includes Docker
     timeout-minutes: 350
     strategy:
-      fail-fast: false # a finding on one machine must not end the others
+      fail-fast: false # a finding in one shard must not cancel the others
       matrix:
         part: [1, 2, 3, 4]
     env:
       NIGHT: whitewater-runs/${{ github.run_id }}-${{ github.run_attempt }}
-      # For `ping` in campaign.yaml. A check for each machine (.../whitewater-0 to -3), or the others would hide that one is silent.
+      # For `ping` in campaign.yaml. Each shard needs its own monitor (.../whitewater-0 to -3), so that a missing shard is noticed.
       PING_URL: ${{ secrets.PING_URL }}-${{ strategy.job-index }}
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
       - uses: actions/setup-node@48b55a011bda9f5d6aeb4c2d9c7362e8dae4041e # v6.4.0
         with: { node-version: 22, cache: npm }
       - run: npm ci && echo "$PWD/node_modules/.bin" >> "$GITHUB_PATH"
-      # What earlier nights found tells what is new, and which nights are missing.
+      # Whitewater uses earlier results to identify new findings and missed nightly runs.
       - uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
           path: whitewater-runs/*/campaign.json
           key: whitewater-${{ strategy.job-index }}-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: whitewater-${{ strategy.job-index }}-
-      # A finding ends the job as failed, and so does a night that proved nothing. The step's summary has the report.
+      # The job fails if the campaign has a finding or proves nothing. The report is in the step summary.
       # With exec and without npx, Whitewater receives the signal when the job is cancelled.
       - run: exec node_modules/.bin/whitewater campaign campaign.yaml --driver docker --shard "${{ matrix.part }}/4" --budget 5h --out "$NIGHT"
       - uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5

@@ -1,10 +1,10 @@
-# Plays campaigns in a container, with the nodes beside it on the engine whose socket it is given:
+# Runs campaigns in a container. The nodes run as sibling containers, through the mounted Docker socket:
 #
 #   docker build -f whitewater.Dockerfile -t whitewater-campaign .
 #   docker run --rm --init --pid host --stop-timeout 300 -v /var/run/docker.sock:/var/run/docker.sock \
 #     -v "$PWD/whitewater-runs:/campaign/whitewater-runs" whitewater-campaign campaign.yaml
 #
-# Whoever has that socket is root on the machine. With --pid host the next run sees that one was killed, and removes its nodes.
+# Access to that socket is equivalent to root on the host. With --pid host, the next run can detect a killed run and remove its nodes.
 # --stop-timeout gives Whitewater time to write the report and remove the nodes after `docker stop`.
 ARG BASE=node:22-bookworm-slim
 FROM ${BASE}

@@ -1,38 +1,41 @@
-# What clients do, what breaks meanwhile, and what must hold.
-# On containers, or on local processes without Docker: npx whitewater run workload.yaml
-# In virtual time, in seconds: npx whitewater run workload.yaml --driver sim
-# After an edit: npx whitewater validate workload.yaml
+# A workload defines the client operations, the faults and the checks.
+# Run it in Docker, or with local processes if Docker is unavailable: npx whitewater run workload.yaml
+# Run it in the simulator, which takes seconds: npx whitewater run workload.yaml --driver sim
+# Check it after an edit: npx whitewater validate workload.yaml
 name: workload
-summary: conditional puts on a few keys while leaders die and are cut off
+summary: conditional puts on a few keys while leaders are killed and partitioned
 
-# The store under test (npx whitewater list subjects).
+# The system under test (npx whitewater list subjects).
 subject: raft-kv
 nodes: 5
 
-# So many operations begin, whatever the answers. Without a rate each client sends the next one when the last has ended.
+# Operations start at `rate`, regardless of responses.
+# Without `rate`, each client finishes one operation before it starts the next.
 clients: 8
 rate: 200/s
 duration: 20s
 keys: { count: 5 }
 
-# Drawn by weight. A put counts only if the key still has the version that the client saw last.
+# Operations are chosen at random by weight.
+# A put succeeds only if the key still has the version that the client last saw.
 operations:
   - { f: get, weight: 1 }
   - { f: put, weight: 1, value: unique, version: last-seen }
 
-# What breaks (npx whitewater list faults). Instead of the mapping a name will do (npx whitewater list schedules):
+# The faults to inject (npx whitewater list faults).
+# You can also name a built-in schedule (npx whitewater list schedules):
 # nemesis: partitions
 nemesis:
-  quiet: { first: 2s, last: 4s } # nothing breaks at the beginning and at the end
+  quiet: { first: 2s, last: 4s } # no faults at the start and at the end
   faults:
     - { fault: kill, nodes: leader, every: 6s, restartAfter: 1s..3s }
     - { fault: partition, shape: [isolate-leader, halves], every: 7s, for: 2s..4s }
 
-# What must hold (npx whitewater list checkers).
+# The checks to run on the history (npx whitewater list checkers).
 check:
-  # Some order of all operations explains every answer.
+  # The history must be linearizable.
   - { checker: linearizable, model: versioned-kv }
-  # Writes are acknowledged again soon after a majority is back.
+  # The system must serve requests within 10s after a majority is back.
   - { checker: recovery, within: 10s }
-  # With fewer acknowledged writes a run proves nothing.
+  # A run with fewer acknowledged writes proves nothing, so its verdict is vacuous.
   - { checker: stats, okAtLeast: 100 }

@@ -13,11 +13,11 @@ export const exitCodes = {
 } as const;
 
 /** An anomaly that was found is never hidden by what went wrong afterwards. */
-const precedence: readonly number[] = [1, 130, 70, 69, 64, 2, 3, 0];
+export const exitCodePrecedence: readonly number[] = [1, 130, 70, 69, 64, 2, 3, 0];
 
 /** The code to exit with where several hold: 1 > 130 > 70 > 69 > 64 > 2 > 3 > 0. */
 export function worstExitCode(codes: readonly number[]): number {
-  return precedence.find((code) => codes.includes(code)) ?? exitCodes.vacuous;
+  return exitCodePrecedence.find((code) => codes.includes(code)) ?? exitCodes.vacuous;
 }
 
 /** The codes that a finished run deserves. */

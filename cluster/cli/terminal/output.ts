@@ -116,7 +116,10 @@ export function createOutput(options: {
 }
 
 /** Of a command that ends with a verdict. */
-export const quietFlag = ["-q, --quiet", "the line with the verdict only"] as const;
+export const quietFlag = [
+  "-q, --quiet",
+  "print only the verdict line, and errors on stderr",
+] as const;
 
 /** For a command that starts nodes. */
 export const verboseFlag = [

@@ -8,53 +8,58 @@ import { sessionsMaxDefault } from "../versioned-store/state-machine.ts";
 export const optionSchemas: Readonly<Record<string, OptionSchema>> = {
   electionTimeoutMinMs: milliseconds("electionTimeoutMinMs", "The shortest election timeout."),
   electionTimeoutMaxMs: milliseconds("electionTimeoutMaxMs", "The longest election timeout."),
-  heartbeatMs: milliseconds("heartbeatMs", "From one heartbeat of a leader to the next."),
+  heartbeatMs: milliseconds("heartbeatMs", "The interval between the leader's heartbeats."),
   batchEntriesMax: {
     type: "integer",
     minimum: 1,
     maximum: 100_000,
     default: raftOptionsDefault.batchEntriesMax,
-    description: "At most so many entries go to a follower in one message.",
+    description: "The maximum number of log entries in one message to a follower.",
   },
   snapshotEntriesMax: {
     type: "integer",
     minimum: 1,
     maximum: 1_000_000_000,
     default: raftOptionsDefault.snapshotEntriesMax,
-    description: "A snapshot takes the place of the log when more entries than this were executed.",
+    description:
+      "A node replaces its log with a snapshot after it has applied more than this many entries.",
   },
   snapshotChunkChars: {
     type: "integer",
     minimum: 1,
     maximum: 10_000_000,
     default: raftOptionsDefault.snapshotChunkChars,
-    description: "How much of a snapshot goes to a follower in one message.",
+    description: "The size of a snapshot chunk in one message to a follower, in characters.",
   },
   initialVoters: {
     type: "integer",
     minimum: 0,
     maximum: 7,
     default: raftOptionsDefault.initialVoters,
-    description: "So many nodes, from the first on, are voters at the start; 0: all of them.",
+    description:
+      "How many nodes are voters at the start, counted from `n1`. With 0, all nodes are voters.",
   },
   leaseReads: {
     type: "boolean",
     default: raftOptionsDefault.leaseReads,
-    description: "Whether a leader serves reads by its lease, and asks nobody while it holds.",
+    description:
+      "Whether the leader serves reads without contacting other nodes while it holds a lease.",
   },
   clockDriftPermille: {
     type: "integer",
     minimum: 0,
     maximum: 900,
     default: raftOptionsDefault.clockDriftPermille,
-    description: "By how much the rates of two monotonic clocks may differ; leases rest on it.",
+    description:
+      "The maximum drift between two monotonic clocks, in thousandths. Leases rely on this bound.",
   },
   sessionsMax: {
     type: "integer",
     minimum: 1,
     maximum: 1_000_000,
     default: sessionsMaxDefault,
-    description: "Clients whose latest append is remembered; the longest unused one expires.",
+    description:
+      "The number of client sessions whose latest append is remembered. The least recently used session expires.",
   },
 };
 

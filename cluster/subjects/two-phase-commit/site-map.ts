@@ -13,7 +13,7 @@ export const mapOptions: Readonly<Record<string, OptionSchema>> = Object.fromEnt
     optionOf(site),
     {
       ...{ type: "integer", minimum: 0, maximum: shardCount, default: shardCount / sites.length },
-      description: `How many of the ${shardCount} shards of keys site ${site} keeps.`,
+      description: `How many of the ${shardCount} shards belong to site ${site}.`,
     },
   ]),
 );

@@ -13,7 +13,7 @@ import {
 const directions = ["both", "from", "to"] as const;
 
 /** What one fault that shapes the links of its targets has of its own. */
-export type LinkFault = Pick<Fault, "name" | "summary" | "probe" | "judge" | "fit"> & {
+export type LinkFault = Pick<Fault, "name" | "summary" | "examples" | "probe" | "judge" | "fit"> & {
   /** What the links bear. Those that are `cut` are clogged. */
   readonly mark: "cut" | "slow" | "lossy" | "reset";
   readonly parameters?: Fault["parameters"];
@@ -29,9 +29,17 @@ export function linkFault({ mark, parameters, detail, draw, ...given }: LinkFaul
     needs: "shape-links",
     parameters: {
       nodes: nodesSchema,
-      direction: wordsSchema(directions),
-      from: nodesSchema,
-      to: nodesSchema,
+      direction: {
+        ...wordsSchema(directions),
+        description:
+          "Which traffic of `nodes` is affected: what they send (`from`), what they receive (`to`), or `both`. Default: chosen at random.",
+      },
+      from: {
+        ...nodesSchema,
+        description:
+          "The senders. Use `from` and `to` instead of `nodes` and `direction`. Default: `all`, if `to` is set.",
+      },
+      to: { ...nodesSchema, description: "The receivers. Default: `all`, if `from` is set." },
       ...parameters,
     },
     required: [],

@@ -10,9 +10,11 @@ import { drawWord, wordsSchema } from "../../targets/draw-words.ts";
 import { drawNodes, nodesSchema } from "../../targets/select-nodes.ts";
 
 /** What one fault that stops the processes of its targets, and starts them at heal, has of its own. */
-export type StopFault = Pick<Fault, "name" | "summary" | "needs"> & {
+export type StopFault = Pick<Fault, "name" | "summary" | "examples" | "needs"> & {
   /** Parameters that say how: a word of each is drawn for an instance, into its detail. */
-  readonly words?: Readonly<Record<string, readonly string[]>>;
+  readonly words?: Readonly<
+    Record<string, { readonly values: readonly string[]; readonly description: string }>
+  >;
   /** Words that are not written are left out of the detail, not drawn. */
   readonly drawsOnlyWritten?: boolean;
   /** What is done to the targets; `down` when absent. */
@@ -39,7 +41,10 @@ export function stopFault({
   ...named
 }: StopFault): Fault {
   const ways = Object.entries(words);
-  const schemas = ways.map(([name, some]) => [name, wordsSchema(some)]);
+  const schemas = ways.map(([name, { values, description }]) => [
+    name,
+    { ...wordsSchema(values), description },
+  ]);
   return {
     ...named,
     parameters: { nodes: nodesSchema, ...Object.fromEntries(schemas) },
@@ -50,11 +55,11 @@ export function stopFault({
       if (typeof targets === "string") return targets;
       const drawn = ways
         .filter(([name]) => !drawsOnlyWritten || parameters[name] !== undefined)
-        .map(([name, some]) => [name, drawWord(parameters[name], some, rng)]);
+        .map(([name, { values }]) => [name, drawWord(parameters[name], values, rng)]);
       return { targets, detail: Object.fromEntries(drawn), effect: effect(targets) };
     },
 
-    detail: () => Object.fromEntries(ways.map(([name, some]) => [name, { enum: some }])),
+    detail: () => Object.fromEntries(ways.map(([name, { values }]) => [name, { enum: values }])),
 
     effectOf: ({ targets }) => effect(targets),
 

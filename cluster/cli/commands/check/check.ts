@@ -42,52 +42,85 @@ function wrapped(names: readonly string[]): string {
 
 export function declareCheck(command: Command): void {
   command
-    .argument("<history...>", "files of any format, folders of runs, - for standard input")
-    .option("--format <name>", "auto, or one of the formats below", "auto")
+    .argument("<history...>", "history files, run folders, or - for standard input")
+    .option("--format <name>", "one of the formats below, or auto to detect the format", "auto")
     .addOption(
-      new Option("--nil <meaning>", "what a read of nil says in files that others recorded")
+      new Option(
+        "--nil <meaning>",
+        "the meaning of a read that returns nil, in histories from other tools",
+      )
         .choices(["unknown", "absent"])
         .default("unknown"),
     )
-    .option("--model <name>", "sequential specification (default: the one the history names)")
-    .option("--initial <value>", "what each object has before the first operation: 42, [1,2], abc")
-    .option("--checker <name>", "whitewater list checkers (default: linearizable or transactions)")
-    .option("--consistency <level>", "what transactions are held to (default: strict-serializable)")
-    .option("--assume <names>", "what is known of registers in transactions, see below")
-    .option("--map <f=known>", "take a function for one that is known: write-set=add", listed)
-    .option("--ignore <f>", "leave out the operations of a function", listed)
-    .option("--timeout <time>", "give up with unknown when the check takes longer", "60s")
-    .option("--memory <size>", "give up with unknown above this, e.g. 512MB", "2GB")
+    .option(
+      "--model <name>",
+      "the model to check against; see `whitewater list models` (default: set by the history)",
+    )
+    .option("--initial <value>", "the initial value of every key, such as 42, [1,2] or abc")
+    .option(
+      "--checker <name>",
+      "the checker to run; see `whitewater list checkers` (default: linearizable, or transactions for a history of transactions)",
+    )
+    .option(
+      "--consistency <level>",
+      "the isolation level to check transactions against (default: strict-serializable)",
+    )
+    .option(
+      "--assume <names>",
+      "per-key guarantees for transactions on registers, separated by commas; see below",
+    )
+    .option(
+      "--map <f=known>",
+      "treat an operation as one that the model defines, such as write-set=add; can be repeated",
+      listed,
+    )
+    .option("--ignore <f>", "ignore the operations with this name; can be repeated", listed)
+    .option(
+      "--timeout <time>",
+      "the time limit for the check; if it is exceeded, the verdict is unknown",
+      "60s",
+    )
+    .option(
+      "--memory <size>",
+      "the memory limit, such as 512MB; if it is exceeded, the verdict is unknown",
+      "2GB",
+    )
     .option(
       "--follow",
-      "judge it while a run writes it, until result.json lies beside it or Ctrl-C (130)",
+      "check the history while a run writes it, until result.json appears next to it or you press Ctrl-C",
     )
     .option(
       "--explain",
-      "say why, with every operation that it takes; of unknown, where it got stuck",
+      "explain an anomaly with all operations involved; for unknown, show where the search stopped",
     )
     .option(...quietFlag)
-    .option("--json", "one JSON value on stdout: verdict, operationCount, core, reason, ...")
+    .option(
+      "--json",
+      "print the result as JSON, with verdict, operationCount, core, reason and other fields",
+    )
     .addHelpText(
       "after",
       `
 Formats:
 ${formatHelp}
 
-A read of nil that ended well tells nothing in Jepsen's histories, and is left out. With --nil absent it
-found nothing there; files of Whitewater and what it exports mean that by themselves.
+In a Jepsen history, a successful read of nil carries no information, so Whitewater ignores it.
+With \`--nil absent\`, it means that the key did not exist. It always has that meaning in
+Whitewater's own histories and exports.
 
-Of several histories each has a line, the exit code is the worst, and --json prints
-{"verdict":...,"histories":[...]}: of each what it prints of one, or {"history":...,"error":...}.
+With several histories, the command prints one line for each and exits with the worst code.
+\`--json\` then prints \`{"verdict":...,"histories":[...]}\`. Each entry is the result for one history,
+or \`{"history":...,"error":...}\`.
 
-Transactions are held to --consistency, the isolation level that the database promises:
+Isolation levels for \`--consistency\`:
 ${wrapped(isolationLevels)}
-Of registers, --assume tells what the database promises for each key alone, names between commas:
+
+Guarantees for \`--assume\`:
 ${assumptionHelp}
 
+\`--follow\` always uses the linearizable checker. \`--timeout\` and \`--memory\` do not apply to it.
+
 Exit codes: 0 valid, 1 invalid, 2 unknown, 3 vacuous, 64 bad input, 130 interrupted.
-With --follow, --checker is linearizable, and --timeout and --memory do not apply.
-The models are told by: whitewater list models
 
 Example:
   whitewater check ${runsFolder()}/RUN

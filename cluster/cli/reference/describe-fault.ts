@@ -1,0 +1,99 @@
+import type { Fault } from "../../../nemesis/fault.ts";
+import { faultSchema } from "../../../workloads/reader/nemesis-schema.ts";
+import { runningDriver } from "../../drivers/running/running-driver.ts";
+import type { RunningCluster } from "../../interfaces/running.ts";
+import type { Subject } from "../../interfaces/subject.ts";
+import { loadRegistries } from "../../registry/registry.ts";
+import { findByName } from "../../run/find-by-name.ts";
+import { whyNot } from "../../run/plan-run.ts";
+import { driverElsewhere } from "../choose-driver.ts";
+import { type KeyRow, keyRows } from "./key-rows.ts";
+
+/** A fault, as the manual and `whitewater list faults NAME` show it. */
+export type FaultDescription = Pick<Fault, "name" | "summary"> & {
+  /** The fault's own parameters, and the keys that all faults share. */
+  readonly parameters: readonly KeyRow[];
+  /** By environment: `yes`, `no`, or the condition under which the fault is supported. */
+  readonly drivers: Readonly<Record<string, string>>;
+  readonly examples: readonly string[];
+};
+
+export async function describeFault(name: string): Promise<FaultDescription> {
+  const { faults, subjects } = await loadRegistries();
+  const fault = findByName("fault", name, faults);
+  return {
+    name,
+    summary: fault.summary,
+    parameters: keyRows(faultSchema(fault)).filter((row) => row.name !== "fault"),
+    drivers: await driverSupport(fault, [...subjects.values()]),
+    examples: fault.examples ?? [],
+  };
+}
+
+/** Uses the check that rejects unsupported faults before a run, so that the two cannot disagree. */
+async function driverSupport(
+  fault: Fault,
+  builtIn: readonly Subject[],
+): Promise<Record<string, string>> {
+  const [sim, local, docker] = await Promise.all([
+    driverElsewhere("sim"),
+    driverElsewhere("process"),
+    driverElsewhere("docker"),
+  ]);
+  const onBuiltIn = (driver: typeof sim): string => {
+    const able = builtIn.filter((subject) => whyNot(fault, { driver, subject }) === null);
+    if (able.length === builtIn.length) return "yes";
+    return able.map(({ name }) => `\`${name}\``).join(", ") || "no";
+  };
+  // A stand-in for a system file, with only the fields that `whyNot` reads.
+  const works = (driver: typeof sim, software: object, writtenOrders: string[] = []): boolean => {
+    const subject = {
+      systemText: "",
+      order: null,
+      writtenOrders,
+      ...software,
+    } as unknown as Subject;
+    return whyNot(fault, { driver, subject }) === null;
+  };
+  const worksOnExisting = (...names: string[]): boolean => {
+    const running = { commands: Object.fromEntries(names.map((name) => [name, {}])) };
+    return works(runningDriver(running as RunningCluster), { running }, names);
+  };
+  const containers = { containers: {} };
+  const withOrders = works(docker, containers, ["promote"]) ? "with `orders`" : "no";
+  const withCommands = worksOnExisting("kill", "start", "pause", "resume", "promote")
+    ? "with `commands`"
+    : "no";
+  return {
+    Simulator: onBuiltIn(sim),
+    "Process, built-in system": onBuiltIn(local),
+    "Docker, built-in system": onBuiltIn(docker),
+    "Process, system file": works(local, containers) ? "yes" : "no",
+    "Docker, system file": works(docker, containers) ? "yes" : withOrders,
+    "Existing cluster": worksOnExisting() ? "yes" : withCommands,
+  };
+}
+
+/** The description for a terminal with this many columns. */
+export function faultText(
+  { name, summary, parameters, drivers, examples }: FaultDescription,
+  columns = 100,
+): string {
+  const line = new RegExp(`\\S.{0,${Math.max(40, columns) - 7}}(?=\\s|$)|\\S+`, "g");
+  const indented = (text: string): string[] =>
+    (text.match(line) ?? []).map((part) => `      ${part}`);
+  const lines = [
+    `${name}: ${summary}`,
+    "\nParameters:",
+    ...parameters.flatMap((row) => {
+      const isValue = row.default !== "" && row.default !== "required";
+      const notes = [row.type, isValue ? `default: ${row.default}` : row.default].filter(Boolean);
+      return [`  ${row.name} (${notes.join("; ")})`, ...indented(row.description)];
+    }),
+    "\nDrivers:",
+    ...Object.entries(drivers).map(([driver, support]) => `  ${driver.padEnd(26)}${support}`),
+    ...(examples.length > 0 ? ["\nExample, under nemesis.faults in a workload:"] : []),
+    ...examples.map((example) => `  - ${example}`),
+  ];
+  return lines.join("\n").replaceAll("`", "");
+}

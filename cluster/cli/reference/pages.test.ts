@@ -1,0 +1,77 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import t from "tap";
+import { campaignSchema } from "../../../workloads/reader/campaign-schema.ts";
+import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
+import { nemesisSchema } from "../../../workloads/reader/nemesis-schema.ts";
+import { workloadSchema } from "../../../workloads/reader/workload-schema.ts";
+import { projectRoot } from "../../interfaces/project.ts";
+import { loadRegistries } from "../../registry/registry.ts";
+import { systemSchema } from "../../systems/system-schema.ts";
+import { describeFault } from "./describe-fault.ts";
+import { keyRows } from "./key-rows.ts";
+import { generatePages } from "./pages.ts";
+
+const registries = await loadRegistries();
+
+t.test("the reference pages are current (if not, run npm run schemas)", async (t) => {
+  for (const [page, text] of await generatePages()) {
+    t.equal(readFileSync(join(projectRoot, page), "utf8"), text, page);
+  }
+});
+
+t.test("every key of every file has a description", async (t) => {
+  const schemas = [
+    workloadSchema(registries),
+    nemesisSchema(registries),
+    campaignSchema(registries),
+    systemSchema(registries.models.keys()),
+  ];
+  const faults = await Promise.all([...registries.faults.keys()].map(describeFault));
+  const rows = [...schemas.flatMap(keyRows), ...faults.flatMap(({ parameters }) => parameters)];
+
+  t.same(
+    rows.filter(({ description }) => !/^\S.*\.$/.test(description)),
+    [],
+  );
+  t.match(
+    rows.find(({ name }) => name === "keys.count"),
+    { type: "integer (1 to 100000)", default: "`6`" },
+  );
+  t.match(
+    rows.find(({ name }) => name === "operations.NAME.ok"),
+    { type: "string" },
+  );
+});
+
+t.test("every fault has an example, and every example is valid", async (t) => {
+  for (const { name, examples = [] } of registries.faults.values()) {
+    const text = `
+name: example
+subject: ${name === "crash" ? "two-phase-commit" : "raft-kv"}
+operations: [{ f: ${name === "crash" ? "txn" : "read"} }]
+model: ${name === "crash" ? "list-append" : "append-list"}
+check: [{ checker: stats }]
+nemesis:
+  faults:${examples.map((example) => `\n    - ${example}`).join("")}`;
+    const { nemesis } = loadWorkload({ file: "example.yaml", text, registries });
+
+    t.same([...new Set(nemesis.faults.map(({ fault }) => fault))], [name]);
+  }
+});
+
+t.test("driver support depends on the driver and on the system", async (t) => {
+  const support = async (name: string) => Object.values((await describeFault(name)).drivers);
+
+  t.same(await support("disk"), ["yes", "no", "no", "no", "no", "no"]);
+  t.same(await support("slow-links"), ["yes", "no", "yes", "no", "yes", "no"]);
+  t.same(await support("clock"), ["yes", "yes", "yes", "no", "yes", "no"]);
+  t.same(await support("order"), [
+    "`gfs`",
+    "`gfs`",
+    "`gfs`",
+    "no",
+    "with `orders`",
+    "with `commands`",
+  ]);
+});

@@ -1,0 +1,225 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { Command } from "commander";
+import { runsFolder } from "../../../reports/store/runs-folder.ts";
+import { campaignSchema } from "../../../workloads/reader/campaign-schema.ts";
+import { nemesisSchema } from "../../../workloads/reader/nemesis-schema.ts";
+import { checkSchema, workloadSchema } from "../../../workloads/reader/workload-schema.ts";
+import type { Schema } from "../../../workloads/yaml/schema.ts";
+import { projectRoot } from "../../interfaces/project.ts";
+import { type FullRegistries, loadRegistries } from "../../registry/registry.ts";
+import { systemSchema } from "../../systems/system-schema.ts";
+import { type CommandEntry, commands } from "../command-table.ts";
+import { exitCodePrecedence, exitCodes } from "../terminal/exit-code.ts";
+import { describeFault } from "./describe-fault.ts";
+import { type KeyRow, keyRows } from "./key-rows.ts";
+
+const pages = [
+  "cluster/docs/cli-reference.md",
+  "cluster/docs/system-reference.md",
+  "workloads/docs/workload-reference.md",
+  "workloads/docs/campaign-reference.md",
+  "nemesis/docs/faults.md",
+];
+
+const exitCodeMeanings: Record<keyof typeof exitCodes, string> = {
+  valid: "`valid`: no anomaly was found, or a command without a verdict succeeded.",
+  invalid: "`invalid`: an anomaly was found.",
+  unknown:
+    "`unknown`: the result is inconclusive, for example because a checker reached its time or memory limit.",
+  vacuous: "`vacuous`: the run proved nothing, for example because no fault took effect.",
+  badInput: "Bad arguments or an invalid input file.",
+  environment:
+    "Environment failure, such as no Docker, a full disk or a fault that could not be healed.",
+  ourBug: "Internal error in Whitewater.",
+  interrupted: "Interrupted. Whitewater has cleaned up.",
+};
+
+type Regions = Record<string, string>;
+
+/**
+ * The reference pages by path, with the current text between each `<!-- generated: NAME -->` and `<!-- end generated -->`.
+ * Throws if a marker is unknown, or if a region is on no page, such as that of a new fault.
+ */
+export async function generatePages(): Promise<Map<string, string>> {
+  const registries = await loadRegistries();
+  const regions = {
+    ...fileRegions(registries),
+    ...(await faultRegions(registries)),
+    ...(await cliRegions()),
+  };
+  const unused = new Set(Object.keys(regions));
+  const filled = pages.map((page): [string, string] => [
+    page,
+    readFileSync(join(projectRoot, page), "utf8").replace(
+      /(<!-- generated: (.*) -->)[\s\S]*?(<!-- end generated -->)/g,
+      (_, start, name, end) => {
+        if (!unused.delete(name)) throw new Error(`${page}: ${start} is unknown or repeated`);
+        return `${start}\n\n${regions[name]}\n\n${end}`;
+      },
+    ),
+  ]);
+  for (const name of unused)
+    throw new Error(
+      `Add <!-- generated: ${name} --> and <!-- end generated --> to one of ${pages.join(", ")}`,
+    );
+  return new Map(filled);
+}
+
+function fileRegions(registries: FullRegistries): Regions {
+  const without = (pattern: RegExp, schema: Schema): KeyRow[] =>
+    keyRows(schema).filter(({ name }) => !pattern.test(name));
+  const parameters = [...registries.faults.values()].flatMap((fault) =>
+    Object.keys(fault.parameters),
+  );
+  const checks = (checkSchema(registries)["oneOf"] as Schema[]).map((check) =>
+    without(/^checker$/, check),
+  );
+  const options = [...registries.subjects.values()].map(({ options }) =>
+    keyRows({ properties: options }),
+  );
+  const steps = new RegExp(`^script\\[\\]\\.(crash\\.|simulator\\.|(${parameters.join("|")})\\b)`);
+  const schedule = without(steps, nemesisSchema(registries));
+  return {
+    workload: keyTable(without(/^check\[/, workloadSchema(registries))),
+    schedule: keyTable(schedule.filter(({ name }) => !name.includes("["))),
+    // Which keys a step requires depends on its kind, so the descriptions say that.
+    script: keyTable(
+      schedule
+        .filter(({ name }) => name.startsWith("script["))
+        .map((row) => ({ ...row, default: row.default.replace("required", "") })),
+    ),
+    checks: groupedKeyTable("Checker", [...registries.checkers.keys()], checks),
+    options: groupedKeyTable("System", [...registries.subjects.keys()], options),
+    campaign: keyTable(without(/^images\[/, campaignSchema(registries))),
+    system: keyTable(without(/image[.[]/, systemSchema(registries.models.keys()))),
+  };
+}
+
+async function faultRegions({ faults }: FullRegistries): Promise<Regions> {
+  const described = await Promise.all([...faults.keys()].map(describeFault));
+  const regions: Regions = {};
+  const common = new Map<string, KeyRow>();
+  for (const { name, parameters, examples } of described) {
+    const own = parameters.filter((row) => row.name in (faults.get(name)?.parameters ?? {}));
+    for (const row of parameters) if (!own.includes(row)) common.set(row.name, row);
+    regions[`fault ${name}`] =
+      `${keyTable(own)}\n\n${fenced("yaml", examples.map((example) => `- ${example}`).join("\n"))}`;
+  }
+  return {
+    ...regions,
+    "fault-common": keyTable([...common.values()]),
+    "fault-drivers": table(
+      ["Fault", ...Object.keys(described[0]?.drivers ?? {})],
+      described.map(({ name, drivers }) => [`[\`${name}\`](#${name})`, ...Object.values(drivers)]),
+    ),
+  };
+}
+
+async function cliRegions(): Promise<Regions> {
+  const rows: string[][] = [];
+  const sections: string[] = [];
+  for (const entry of commands) {
+    const command = new Command(entry.call.split(" ")[0]);
+    (await entry.load())(command);
+    const hasJson = command.options.some(({ long }) => long === "--json");
+    rows.push([
+      `[\`${command.name()}\`](#whitewater-${command.name()})`,
+      sentence(entry.description),
+      hasJson ? "yes" : "no",
+    ]);
+    sections.push(commandSection(command, entry));
+  }
+  return {
+    "command-list": table(["Command", "Purpose", "`--json`"], rows),
+    // In a checkout, the help names another folder.
+    commands: sections.join("\n\n").replaceAll(runsFolder(), "whitewater-runs"),
+    "exit-codes": [
+      table(
+        ["Code", "Meaning"],
+        Object.entries(exitCodes).map(([name, code]) => [
+          `${code}`,
+          exitCodeMeanings[name as keyof typeof exitCodes],
+        ]),
+      ),
+      `If several codes apply, Whitewater exits with the first of ${exitCodePrecedence.join(", ")}. A later error therefore never hides an anomaly.`,
+    ].join("\n\n"),
+  };
+}
+
+function commandSection(command: Command, { call, description, manual }: CommandEntry): string {
+  const rows = [...command.registeredArguments, ...command.options].map((input) => {
+    const isOption = "flags" in input;
+    const [, text = "", stated = ""] =
+      /^(.*?)(?: \(default: (.*)\))?$/.exec(input.description) ?? [];
+    const choices = input.argChoices ?? (text.includes(" | ") ? text.split(" | ") : []);
+    const values = choices.length > 0 ? `Values: \`${choices.join("`, `")}\`.` : "";
+    const value = input.defaultValue === undefined ? stated : `\`${input.defaultValue}\``;
+    const isRequired = isOption ? input.mandatory : call.includes(`<${input.name()}`);
+    const name = isOption ? input.flags : input.name();
+    return [
+      `\`${name}\``,
+      isRequired ? "required" : value,
+      `${text.includes(" | ") ? "" : sentence(text)} ${values}`.trim(),
+    ];
+  });
+  // Commander has no getter for the text after the options, so print the help without its main part.
+  let notes = "";
+  command.helpInformation = () => "";
+  command
+    .configureOutput({
+      writeOut: (text) => {
+        notes += text;
+      },
+    })
+    .outputHelp();
+  const page = manual.endsWith("cli-reference.md") ? "" : ` See the [guide](../../${manual}).`;
+  return [
+    `### whitewater ${command.name()}`,
+    `\`whitewater ${call}\`: ${description}.${page}`,
+    table(["Argument or option", "Default", "Description"], rows),
+    notes
+      .replace(
+        /(^ {2}.*\n)+/gm,
+        (block) => `\n${fenced("text", block.replace(/^ {2}/gm, "").trimEnd())}\n`,
+      )
+      .trim(),
+  ].join("\n\n");
+}
+
+const keyHeader = ["Key", "Type", "Default", "Description"];
+
+function keyCells(row: KeyRow): string[] {
+  return [`\`${row.name}\``, row.type, row.default, row.description];
+}
+
+function keyTable(rows: readonly KeyRow[]): string {
+  return table(keyHeader, rows.map(keyCells));
+}
+
+function groupedKeyTable(
+  title: string,
+  names: readonly string[],
+  groups: readonly KeyRow[][],
+): string {
+  const rows = groups.flatMap((group, at) =>
+    group.map((row) => [`\`${names[at]}\``, ...keyCells(row)]),
+  );
+  const empty = names.filter((_, at) => groups[at]?.length === 0);
+  return `${table([title, ...keyHeader], rows)}\n\nThese have no options: \`${empty.join("`, `")}\`.`;
+}
+
+function table(header: readonly string[], rows: readonly (readonly string[])[]): string {
+  return [header, header.map(() => "---"), ...rows]
+    .map((cells) => `| ${cells.map((cell) => cell.replaceAll("|", "\\|")).join(" | ")} |`)
+    .join("\n");
+}
+
+function fenced(language: string, text: string): string {
+  return `\`\`\`${language}\n${text}\n\`\`\``;
+}
+
+/** Help text is in lower case and has no full stop. A leading value, such as `docker,`, keeps its case. */
+function sentence(text: string): string {
+  return `${text.replace(/^(?!(docker|sim|edn)\b)[a-z]/, (letter) => letter.toUpperCase())}.`;
+}
