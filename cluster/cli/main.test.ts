@@ -180,9 +180,9 @@ t.test("--json lists are exactly one value", async (t) => {
 
 t.test("list faults NAME shows parameters, defaults, drivers and an example", async (t) => {
   const { stdout } = await runCli("list", "faults", "kill");
-  t.match(stdout, /^ {2}signal \(.*default: SIGKILL\)$/m);
+  t.match(stdout, /^ {2}signal \(.*default: `SIGKILL`\)$/m);
   t.match(stdout, /^ {2}restartAfter \(.*required\)$/m);
-  t.match(stdout, /^ {2}Existing cluster +with commands$/m);
+  t.match(stdout, /^ {2}Existing cluster +with `commands`$/m);
   t.match(stdout, /^ {2}- \{ fault: kill, /m);
 
   const json = await runCli("list", "faults", "wipe", "--json");

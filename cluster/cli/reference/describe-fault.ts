@@ -95,5 +95,5 @@ export function faultText(
     ...(examples.length > 0 ? ["\nExample, under nemesis.faults in a workload:"] : []),
     ...examples.map((example) => `  - ${example}`),
   ];
-  return lines.join("\n").replaceAll("`", "");
+  return lines.join("\n");
 }
