@@ -6,9 +6,9 @@ import { pairOperations } from "../history/pairing.ts";
 type Count = { invoke: number; ok: number; fail: number; info: number };
 
 /**
- * Counts client operations by `f` and by what became of them, and says whether the run did enough to
- * prove anything: `vacuous` with fewer acknowledged mutations than `okAtLeast`, without an acknowledged
- * read where reads were invoked, or at a lower rate than was asked for.
+ * Counts client operations by `f` and outcome, and checks that the run did enough to prove anything. The verdict is `vacuous`
+ * if there are fewer acknowledged mutations than `okAtLeast`, if reads were invoked but none was acknowledged, or if the rate
+ * was lower than requested.
  */
 export const checker: Checker = {
   name: "stats",
@@ -74,7 +74,7 @@ function check(ops: readonly Op[], options: CheckOptions): CheckResult {
   };
 }
 
-/** Operations a second that clients began, in whole numbers. */
+/** The number of operations that clients started per second, as an integer. */
 function rateOf(ops: readonly Op[], overMs: unknown): number {
   const ofClients = ops.filter(({ process }) => process !== "nemesis");
   const firstNs = ofClients[0]?.time ?? 0;

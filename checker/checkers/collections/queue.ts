@@ -14,22 +14,20 @@ import { QueueTimeline, queueColumns } from "../evidence/queues.ts";
 import { sweep, type Timeline, timelines } from "../evidence/timelines.ts";
 
 /**
- * A queue: `enqueue` of an element, `dequeue` of one (or `fail` with `empty`), `drain` of all that are
- * left (it takes until it finds the queue empty; its list is in the order in which it took). Each key is a
- * queue of its own.
+ * Checks a queue with `enqueue`, `dequeue` (which may `fail` with `empty`) and `drain`. A drain dequeues until it finds the
+ * queue empty, and returns the elements in that order. Each key is a separate queue.
  *
- * Exactly once: what was acknowledged is not `lost` (there when the queue was found empty, and never
- * taken), and nothing is `duplicated` (taken more often than enqueued), `phantom` (taken though nobody had
- * enqueued it by then) or `hidden` (the queue was found empty while it was there: it was enqueued
- * before and taken after). At least once: `duplicated` and `hidden` are counted only, and the queue is proven
- * empty only by a drain, or by a last dequeue that found nothing once all else had ended. With `order: fifo` nothing is `overtaken`: enqueued before
- * another was asked for, and taken after it (elements enqueued once and taken once only), or left behind.
- * At least once, an overtaken element is only counted as `requeued` if an interrupted dequeue may have held it.
+ * With exactly-once delivery, no acknowledged element may be `lost` (enqueued before the queue was found empty, and never
+ * dequeued). No element may be `duplicated` (dequeued more often than enqueued), `phantom` (dequeued before any enqueue of it)
+ * or `hidden` (the queue was found empty between its enqueue and its dequeue). With at-least-once delivery, `duplicated` and
+ * `hidden` are only counted, and only a drain or a last empty dequeue after all other operations ended proves the queue empty.
+ * With `order: fifo`, no element may be `overtaken`: enqueued before another's enqueue was called, but left behind, or
+ * dequeued after it (checked only for elements enqueued and dequeued once). With at-least-once delivery, an overtaken element
+ * is only counted as `requeued` if an interrupted dequeue may have held it.
  *
- * `invalid`: one of these. A dequeue of unknown outcome may have taken one element, a drain any number: so
- * many missing ones are `unaccounted`, not lost. An element in a queue never seen empty `remains`.
- * `recovered`: taken, though its enqueue was not acknowledged. `vacuous`: no element was taken and none
- * was missed.
+ * `invalid`: one of these anomalies. A dequeue of unknown outcome may have taken one element, and a drain any number, so that
+ * many missing elements are `unaccounted`, not lost. An element in a queue never seen empty `remains`. `recovered`: dequeued
+ * although its enqueue was not acknowledged. `vacuous`: no element was dequeued and none was missing.
  */
 export const checker: Checker = {
   name: "queue",
@@ -124,7 +122,7 @@ type Subject = {
 /** `element` was enqueued before `overtaker`, which was taken first. `row` took `element`; -1 if nothing did. */
 type Overtaking = { readonly row: number; readonly element: number; readonly overtaker: number };
 
-/** Judges one queue. */
+/** Checks one queue. */
 class Judge {
   readonly #operations: Operations;
   readonly #queue: QueueTimeline;
@@ -132,7 +130,7 @@ class Judge {
   readonly #counts: Counts;
   readonly #findings: Findings;
   readonly #permitted: Findings;
-  /** Call of the last operation that found the queue empty: what was there by then is not left behind. */
+  /** The call of the last operation that found the queue empty. No element enqueued before it can remain. */
   #provenUntil = -1;
 
   constructor(operations: Operations, { queue, rules, counts, findings, permitted }: Subject) {
@@ -144,7 +142,7 @@ class Judge {
     this.#permitted = permitted;
   }
 
-  /** What was taken without having been there, or once too often. */
+  /** Finds elements that were dequeued without being enqueued, or dequeued too often. */
   judgeElements(): void {
     const { enqueuedBy, takenBy, attempts, acknowledged, taken } = this.#queue;
     const { call, return: returned } = this.#operations;
@@ -174,7 +172,7 @@ class Judge {
     }
   }
 
-  /** Acknowledged elements that nobody took. */
+  /** Finds acknowledged elements that were never dequeued. */
   judgeMissing(timeline: Timeline): void {
     const { return: returned, call } = this.#operations;
     const { empties, openDequeues, openDrains, acknowledged, taken, enqueuedBy } = this.#queue;
@@ -186,7 +184,7 @@ class Judge {
     const missing: number[] = [];
     for (let element = 0; element < taken.length; element++) {
       if ((acknowledged[element] ?? 0) <= (taken[element] ?? 0)) continue;
-      // Of an element enqueued more than once it is not known which enqueue is missing.
+      // For an element enqueued more than once, it is unknown which enqueue is missing.
       const isOnce = this.#queue.attempts[element] === 1;
       const put = enqueuedBy[element] ?? -1;
       const isDue = (returned[put] ?? never) < this.#provenUntil;
@@ -215,13 +213,13 @@ class Judge {
     }
   }
 
-  /** Queues found empty although something was in them all the time. */
+  /** Finds operations that saw an empty queue although it held an element the whole time. */
   judgeEmpties(timeline: Timeline): void {
     const { call, return: returned } = this.#operations;
     const { takenBy, enqueuedBy, empties } = this.#queue;
     const { element: elementOf } = this.#queue.columns;
     const isEmpty = new Set(empties);
-    /** Of the elements put in by now, the one that was taken last. */
+    /** Among the elements enqueued so far, the one that was dequeued last. */
     let last = -1;
     const lastAt = new Map<number, number>();
     const takenAt = (element: number): number => call[takenBy[element] ?? -1] ?? -1;
@@ -247,14 +245,14 @@ class Judge {
     }
   }
 
-  /** Elements taken after one that was put in later. */
+  /** Finds elements that were dequeued after an element that was enqueued later. */
   judgeOrder(timeline: Timeline): void {
     const { call, return: returned } = this.#operations;
     const { enqueuedBy, takers } = this.#queue;
     const putCall = (element: number): number => call[enqueuedBy[element] ?? -1] ?? -1;
     const latest = (a: number, b: number): number => (putCall(b) > putCall(a) ? b : a);
     const { isTaker, ahead: aheadAt } = this.#queue.columns;
-    /** Of the elements taken by now, the one that was put in last. */
+    /** Among the elements dequeued so far, the one that was enqueued last. */
     let ahead = -1;
     sweep(this.#operations, timeline, {
       onCall: (row) => {
@@ -283,7 +281,7 @@ class Judge {
   #judgeOvertaken(timeline: Timeline, late: Overtaking[], left: readonly Overtaking[]): void {
     const { takenBy, openDequeues } = this.#queue;
     const { isExact } = this.#rules;
-    // Dequeues of unknown outcome may have taken that many of those that were left behind.
+    // Each dequeue of unknown outcome may have taken one of the elements left behind.
     const unexplained = left.length - openDequeues.length;
     const all = unexplained > 0 ? [...late, ...left] : late;
     if (all.length === 0) return;
@@ -311,7 +309,7 @@ class Judge {
     this.#report("unordered", row < 0 ? taker : row, { related, expected }, { what, permission });
   }
 
-  /** Acknowledged before `ahead` was asked for, and nobody took it, though `ahead` was taken. */
+  /** Elements acknowledged before the enqueue of `ahead` was called and never dequeued, although `ahead` was. */
   #leftBehind(ahead: number): Overtaking[] {
     const { call, return: returned } = this.#operations;
     const { enqueuedBy, attempts, acknowledged, taken, openDrains } = this.#queue;
@@ -327,7 +325,7 @@ class Judge {
     return left;
   }
 
-  /** Nothing was in flight beside it, and nothing came after it. */
+  /** Whether no other operation overlaps or follows the row. */
   #isQuiet(row: number, { calls, returns }: Timeline): boolean {
     const { call, return: returned } = this.#operations;
     const before = returns.at(-2) ?? -1;

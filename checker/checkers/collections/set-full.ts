@@ -9,19 +9,18 @@ import { Impossible, lastAbsences, SetTimeline } from "../evidence/sets.ts";
 import { timelines } from "../evidence/timelines.ts";
 
 /**
- * A set that only grows, judged by every read: what became of each element over time. Functions as for
- * `set`: `add` (or `append`) and `read`; each key is a set of its own.
+ * Checks a grow-only set using every read, and tracks each element over time. The functions are those of `set`: `add` (or
+ * `append`) and `read`. Each key is a separate set.
  *
- * An element is *known* once its add was acknowledged or a read that lists it returned. A read called
- * after that must list it. One that does not makes the element `lost` if every read that lists it had
- * returned by then, else `stale`: for at least the time from when it was known to the call of the last read
- * that lacks it. `stable`: some read lists it and it is not lost; `neverRead`: acknowledged, and no read
- * was called after.
+ * An element is *known* once its add was acknowledged or a read that lists it returned. Every read called after that must list
+ * it. If a read does not, the element is `lost` if every read that lists it had returned by then. Otherwise it is `stale`, at
+ * least from when it was known until the call of the last read that lacks it. `stable`: some read lists it and it is not lost.
+ * `neverRead`: it was acknowledged, and no read was called afterwards.
  *
- * `invalid`: something is lost, listed more often than it was added, listed though nobody had added it by
- * then, or, with `linearizable`, stale. A store that is slow to the end of the history cannot be told from
- * one that lost an element: let it settle before the last reads. `vacuous`: no read could have shown or
- * lacked a known element. Linear in the operations and the elements that reads list.
+ * `invalid`: an element is lost, listed more often than it was added, listed before any add of it, or (with `linearizable`)
+ * stale. A store that still lags at the end of the history looks like a store that lost an element, so let it settle before
+ * the last reads. `vacuous`: no read could have shown or lacked a known element. Runs in time linear in the operations and the
+ * listed elements.
  */
 export const checker: Checker = {
   name: "set-full",
@@ -135,7 +134,7 @@ function classify(operations: Operations, set: SetTimeline, tally: Tally): void 
 }
 
 type Sightings = {
-  /** Row of the acknowledgement or read by whose return the element was known first; -1 for none. */
+  /** The row of the add or read whose return first made the element known; -1 for none. */
   readonly knownBy: Int32Array;
   /** Row of the read that lists it and returned last; -1 for none. */
   readonly presentAt: Int32Array;

@@ -7,10 +7,10 @@ import { operationsOf } from "../../history/operations-of.ts";
 import { anomalyAt, Findings } from "../evidence/findings.ts";
 
 /**
- * Transfers move money between accounts, so every `read` of all balances has the same total. A key is one bank.
+ * Transfers move money between accounts, so every `read` of all balances must have the same total. Each key is one bank.
  *
- * `invalid`: a read saw half of a transfer, or one was lost in part. `vacuous`: no transfer was acknowledged, or no read
- * saw any money. It does not see a transfer that is lost as a whole: `transactions` does.
+ * `invalid`: a read saw half of a transfer, or a transfer was partly lost. `vacuous`: no transfer was acknowledged, or no read
+ * saw any money. This checker cannot detect a transfer that is lost entirely; `transactions` can.
  */
 export const checker: Checker = {
   name: "bank",
@@ -32,7 +32,7 @@ function checkOperations(operations: Operations, { total }: CheckOptions): Check
   refuseForeignFunctions(checker, operations);
   const { count, functions, f, key, outcome, process } = operations;
   const findings = new Findings();
-  /** By key: what is due, and the last read that saw it. */
+  /** By key: the expected total, and the last read that saw it. */
   const banks = new Map<number | undefined, { readonly due: number; right: number }>();
   const stats = { transfers: 0, reads: 0 };
   let hasSeenMoney = false;
@@ -75,7 +75,7 @@ function checkOperations(operations: Operations, { total }: CheckOptions): Check
   return { verdict: "valid", summary, anomalies, stats };
 }
 
-/** Of a list of balances, or a mapping from accounts to them. Whole numbers only: sums of fractions are not exact. */
+/** Reads a list of balances or a map from accounts to balances. Integers only, because fractional sums are inexact. */
 function balancesAt({ values, output, index }: Operations, row: number): number[] {
   const read = valueAt(values, output, row);
   const balances = typeof read === "object" && read !== null ? Object.values(read) : null;

@@ -1,6 +1,6 @@
 import { never, type Operations } from "../../history/operations.ts";
 
-/** An option of checkers that judge reads: which of them count. */
+/** The option that selects which reads a checker considers. */
 export const settledOption = {
   type: "number",
   minimum: 0,
@@ -11,8 +11,8 @@ export const settledOption = {
 const looks: ReadonlySet<string> = new Set(["read", "get"]);
 
 /**
- * Tells the reads called `settledMs` or longer after everything that is no read had been called and, if it ever did,
- * had returned; all reads without such a time. In a history without times the order alone counts.
+ * Selects the reads called at least `settledMs` after the last call or return of any other kind of operation. Selects all
+ * reads if `settledMs` is not set. In a history without times, only the order counts.
  */
 export function settledReads(operations: Operations, settledMs: unknown): (row: number) => boolean {
   if (typeof settledMs !== "number") return () => true;

@@ -15,10 +15,10 @@ import { models } from "../../models.ts";
 import { settledReads } from "../evidence/settled-reads.ts";
 
 /**
- * Whether the operations of a history can be put in an order that respects real time and that a
- * sequential model allows (Herlihy & Wing 1990), key by key where the model's keys are independent.
+ * Checks whether the operations can be put in an order that respects real time and that a sequential model allows (Herlihy &
+ * Wing 1990). Works key by key if the model's keys are independent.
  *
- * `unknown` when the budget ended first. The anomaly names the operation whose return leaves no order.
+ * Returns `unknown` if the budget runs out first. The anomaly names the operation whose return leaves no valid order.
  */
 export const checker: Checker = {
   name: "linearizable",
@@ -48,7 +48,7 @@ function checkOperations(
   return checkLinearizable(model, operations, budget);
 }
 
-/** The same for any model, listed or not. */
+/** Checks linearizability against any model, built-in or custom. */
 export function checkLinearizable(
   model: Model,
   operations: Operations,

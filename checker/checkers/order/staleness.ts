@@ -13,19 +13,17 @@ import { timelines } from "../evidence/timelines.ts";
 import { emptyVersions, findVersions, roles, versionedFunctions } from "../evidence/versions.ts";
 
 /**
- * How stale reads were: the diagnosis of a store that is eventually consistent.
+ * Measures how stale reads were, to diagnose an eventually consistent store.
  *
- * A read is stale when a newer version was known before it was called: some operation that made or saw one
- * had returned. It is stale by the number of newer versions known by then, and by the time from when the
- * first of them was known to the call; both are least values, the truth may be more. Which
- * version is newer is known as for `session-guarantees`: by version (numbers that nobody saw count
- * too), by length for lists, by real time for registers of values written once.
+ * A read is stale if a newer version was known before its call, that is, an operation that created or saw one had returned.
+ * Staleness is the number of newer versions known by then, and the time from when the first of them was known until the call.
+ * Both are lower bounds. Versions are ordered as in `session-guarantees`: by version (including numbers that were never seen),
+ * by length for lists, and by real time for registers whose values are written once.
  *
- * `invalid`: a read was staler than `versionsMax` or `withinMs` allow. `valid`: none was; without bounds, only
- * if no read was stale at all. `unknown`: some were, and no bound says whether they may, or a bound is
- * in time and the history has none. `vacuous`: no read's version is known. No read of a linearizable
- * history is stale. With `settledMs` only those count that were called so long after the last write: a store
- * that may be behind must have caught up by then.
+ * `invalid`: a read was staler than `versionsMax` or `withinMs` allow. `valid`: no read was, or, without bounds, no read was
+ * stale at all. `unknown`: some reads were stale and no bound is set, or the bound is a time and the history has no times.
+ * `vacuous`: no read's version is known. A linearizable history has no stale reads. With `settledMs`, only reads called at
+ * least that long after the last write count, which gives a lagging store time to catch up.
  */
 export const checker: Checker = {
   name: "staleness",

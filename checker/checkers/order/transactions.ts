@@ -7,8 +7,8 @@ import { assumptions } from "../../transactions/orders/assumptions.ts";
 import { parseOptions } from "../../transactions/parse-options.ts";
 
 /**
- * Which isolation levels transactions on lists (`append`) or registers (`w`) exclude: the anomalies of Adya 1999, found as Elle does
- * (Kingsbury & Alvaro 2020). `invalid` iff `consistency` is excluded.
+ * Determines which isolation levels a history of transactions on lists (`append`) or registers (`w`) excludes. Finds the
+ * anomalies of Adya 1999 as Elle does (Kingsbury & Alvaro 2020). `invalid` iff `consistency` is excluded.
  */
 export const checker: Checker = {
   name: "transactions",

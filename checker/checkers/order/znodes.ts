@@ -18,8 +18,9 @@ import { Watches } from "../../znodes/watches.ts";
 import { Findings } from "../evidence/findings.ts";
 
 /**
- * What ZooKeeper promises (Hunt et al. 2010), of any service that numbers its writes: they have one order, reads may be
- * stale, no session goes back, watches come first, ephemerals go with their session. It sorts, and never searches.
+ * Checks any service that numbers its writes against ZooKeeper's guarantees (Hunt et al. 2010): writes have one order, reads
+ * may be stale, no session goes backwards, watch events arrive first, and ephemerals end with their session. Uses only
+ * sorting, never a search.
  */
 export const checker: Checker = {
   name: "znodes",

@@ -6,15 +6,14 @@ import { pairOperations } from "../../history/pairing.ts";
 import { formatTime, silenceAt } from "../../history/unavailability.ts";
 
 /**
- * Once a core of the cluster is healed for good, it serves again within a bound.
+ * Checks that a core of the cluster serves requests again within a bound once it is permanently healed.
  *
- * The nemesis line `liveness` of the last phase of a run tells, in milliseconds since the core was
- * whole, null for what did not happen: `writtenMs` when a mutation was acknowledged, `caughtUpMs` when
- * a leader led and every live node had applied what it had committed; `tookMs` when the line was written.
- * `missing` says in words what was waited for, and `others` how the nodes beyond the core stayed away
- * meanwhile. `deposed` says in words how `leader`, which all of a core heard in `term`, ceased to lead: nobody who is
- * cut off may do that (thesis §9.6). Without such a line the run did not come so far: `unknown`. A bound
- * that was missed while the machine stalled is `unknown` too.
+ * The nemesis line `liveness` in a run's last phase reports milliseconds since the core was healed, or null if the event did
+ * not happen: `writtenMs` until a mutation was acknowledged, `caughtUpMs` until there was a leader and every live node had
+ * applied its commits, and `tookMs` until the line was written. `missing` describes what was still awaited, and `others`
+ * describes how the nodes outside the core were kept away. `deposed` describes how `leader`, which the whole core heard from
+ * in `term`, lost its leadership; an isolated node must not cause that (thesis §9.6). The verdict is `unknown` if the run
+ * ended before this line, or if a bound was missed while the machine stalled.
  */
 export const checker: Checker = {
   name: "liveness",
@@ -61,13 +60,13 @@ function check(ops: readonly Op[], options: CheckOptions): CheckResult {
   return { verdict: hasStalled ? "unknown" : "invalid", summary, anomalies, stats };
 }
 
-/** What was demanded of whom. */
+/** The nodes that had to recover, and their deadline. */
 type Demand = { readonly nodes: string; readonly withinMs: number };
 type Finding = Omit<Anomaly, "kind"> & { readonly summary: string };
 
 function deposition(line: Op, nodes: string): Finding {
   const { deposed, core, leader, term } = fieldsOf(line.value);
-  // Older histories have only the sentence.
+  // Older histories have only the text description.
   const hasFields = typeof leader === "string" && typeof term === "number" && Array.isArray(core);
   return {
     ...(hasFields && { detail: { kind: "deposed", core, leader, term } }),
@@ -79,7 +78,7 @@ function deposition(line: Op, nodes: string): Finding {
   };
 }
 
-/** Nobody was served since long before the heal, or what was missing after it. */
+/** Reports either an outage that began before the heal, or what was missing after the heal. */
 function missed(ops: readonly Op[], line: Op, { nodes, withinMs }: Demand): Finding {
   const { writtenMs, caughtUpMs, tookMs, missing } = fieldsOf(line.value);
   const since = line.time - (typeof tookMs === "number" ? tookMs : withinMs) * 1e6;
@@ -88,7 +87,7 @@ function missed(ops: readonly Op[], line: Op, { nodes, withinMs }: Demand): Find
   const away = typeof others === "string" ? { away: others } : {};
   const healed = `${nodes} had been healed at ${formatTime(since)}${othersOf(line, " (", ")")}`;
   const { last, next, startNs, text } = silenceAt(ops, line.index);
-  // Between the load and the heal there may be nobody who asks.
+  // There may be no client requests between the end of the load and the heal.
   const isAsked = ops.some(
     ({ process, type, time }) =>
       process !== "nemesis" && type === "invoke" && time > startNs && time < since,
@@ -112,7 +111,7 @@ function demandOf(line: Op, withinMs: number): string {
   return `a leader, an acknowledged write and every live node caught up within ${withinMs} ms${othersOf(line, " while ")}`;
 }
 
-/** How the nodes beyond the core stayed away, between two texts; nothing where there were none. */
+/** How the nodes outside the core were kept away, wrapped in `before` and `after`; empty if there were none. */
 function othersOf(line: Op, before: string, after = ""): string {
   const { others } = fieldsOf(line.value);
   return typeof others === "string" ? `${before}${others}${after}` : "";

@@ -21,12 +21,12 @@ type Stretch = {
 type Outcome = "met" | "missed" | "stalled" | "undecided";
 
 /**
- * The system answers again within a bound after a connected majority is back.
+ * Checks that the system responds again within a bound after a connected majority returns.
  *
- * Nemesis lines tell: `quorum` with `{"majority": boolean}` when there is one (true at the start),
- * `stall` with `{"ms": n}` at the end of a standstill of the machine itself, or of time for which it had
- * no core for a node. A bound that was missed while the machine stalled for more than 500 ms is `unknown`. A stretch that ended before the bound,
- * or in which no client asked for anything, decides nothing.
+ * Uses two nemesis lines. `quorum` with `{"majority": boolean}` reports whether there is a majority (initially true). `stall`
+ * with `{"ms": n}` ends a period in which the machine stalled or had no CPU for a node. A bound that was missed while the
+ * machine stalled for more than 500 ms gives `unknown`. A period with a majority is ignored if it ended before the bound or if
+ * no client sent a request during it.
  */
 export const checker: Checker = {
   name: "recovery",
@@ -79,7 +79,7 @@ function check(ops: readonly Op[], options: CheckOptions): CheckResult {
   };
 }
 
-/** Why no recovery was seen: faults that leave a majority ask for none. */
+/** Explains why no recovery was seen. Faults that leave a majority need no recovery. */
 function nothingJudged(ops: readonly Op[], returns: number): string {
   if (returns > 0) {
     return `a majority came back ${times(returns)}, never for long enough to judge`;

@@ -13,16 +13,16 @@ import { unservedTimes } from "../evidence/unserved-times.ts";
 const nsPerMs = 1_000_000;
 
 /**
- * How well clients were served: how long they waited, how often for nothing, and for how long nobody was served.
+ * Checks how well clients were served: latency, error rate, and the longest outage.
  *
- * Served is who was acknowledged, or refused for what the store holds (`ErrVersion`, `held`, `empty`, ...); all else is
- * an error. Of an operation without an answer `p99Below` knows only how long its client waited, and counts it if that was
- * too long. Operations do not count that were in flight while the machine stalled for more than 500 ms, or while no
- * majority was connected (nemesis lines `stall` and `quorum`, as for `recovery`).
+ * An operation is served if it was acknowledged, or rejected because of the store's contents (`ErrVersion`, `held`, `empty`,
+ * ...). Anything else is an error. For an operation without a response, `p99Below` knows only how long the client waited, and
+ * counts it if that was too long. Operations are ignored if they were in flight while the machine stalled for more than 500
+ * ms, or while no majority was connected (nemesis lines `stall` and `quorum`, as for `recovery`).
  *
- * `invalid`: a bound is broken. `unknown`: nobody was served for too long, and the machine stalled meanwhile; or no bound is
- * given. `vacuous`: too little was asked to tell, and what was asked does not break the bound by itself: a p99 takes
- * 100 operations, a share of 1 % as many, `goneAtMost` a history that is longer.
+ * `invalid`: a bound is violated. `unknown`: an outage was too long but the machine stalled during it, or no bound is given.
+ * `vacuous`: there is too little data, and that data alone does not violate the bound. A p99 or an error rate of 1 % needs 100
+ * operations, and `goneAtMost` needs a history longer than the bound.
  */
 export const checker: Checker = {
   name: "service",
@@ -52,7 +52,7 @@ export const checker: Checker = {
   check,
 };
 
-/** What one bound comes to. */
+/** The result of checking one bound. */
 type Judgement = {
   readonly verdict: Verdict;
   readonly text: string;
@@ -86,13 +86,13 @@ function check(ops: readonly Op[], options: CheckOptions): CheckResult {
 
 type Call = { readonly ms: number; readonly isServed: boolean };
 
-/** Operations that ended, but those that were in flight in one of these stretches. */
+/** The completed operations, except those that were in flight during an `excused` period. */
 function callsIn(ops: readonly Op[], excused: readonly Stretch[]): Call[] {
   const coming = [...excused].sort((a, b) => a.fromNs - b.fromNs);
   const invokedNs = new Map<Op["process"], number>();
   const calls: Call[] = [];
   let next = 0;
-  /** The latest end of the stretches that have begun. */
+  /** The latest end among the periods that have begun. */
   let excusedNs = -Infinity;
   for (const op of ops) {
     if (op.process === "nemesis") continue;

@@ -2,7 +2,7 @@ import type { Roles } from "../history/roles.ts";
 import { endings, type Transactions } from "../history/transactions.ts";
 import { type KeyVisit, visitsOf } from "./key-visits.ts";
 
-/** Says of a key that one version of it comes before another. */
+/** Records that one version of a key precedes another. */
 export type TellOrder = (key: number, before: number, after: number) => void;
 
 export type AssumptionName = "wfr-keys" | "sequential-keys" | "linearizable-keys";
@@ -12,7 +12,7 @@ type Assumption = {
   tell(transactions: Transactions, roles: Roles, tell: TellOrder): void;
 };
 
-/** What users may know of the registers of their database, and what follows for the order of their values. */
+/** Guarantees that users may assume for their database's registers, and the version order that each implies. */
 export const assumptions: Readonly<Record<AssumptionName, Assumption>> = {
   "wfr-keys": {
     summary: "a transaction that reads a key and then writes it overwrites the value it read",
@@ -53,7 +53,7 @@ function tellSessions(transactions: Transactions, roles: Roles, tell: TellOrder)
   }
 }
 
-/** An ended visit that no other ended one follows stays until one does: there are at most as many as clients. */
+/** A finished visit is kept until a later visit finishes, so a key never has more of them than there are clients. */
 function tellRealTime(transactions: Transactions, roles: Roles, tell: TellOrder): void {
   const latest = new Map<number, readonly KeyVisit[]>();
   const open = new Map<number, readonly { visit: KeyVisit; before: readonly KeyVisit[] }[]>();
