@@ -2,8 +2,8 @@ import type { NodeEnv } from "../interfaces/node-env.ts";
 import { crashPath } from "../interfaces/node-launch.ts";
 
 /**
- * The environment of a node that can be told at which step to crash. What it sent before that step still has to leave
- * the process, so `end` is called a tick later; meanwhile no port does anything.
+ * Wraps a node's environment so that the node can be made to crash at a given step. Messages sent before that step must still
+ * leave the process, so `end` is called a tick later. Until then, all ports do nothing.
  */
 export function withCrashes(env: Omit<NodeEnv, "reach">, end: (step: string) => void): NodeEnv {
   const { network, disk, server } = env;

@@ -9,7 +9,7 @@ const filesIn = (folder: string) => ({
 });
 const linesOf = (file: string): string[] => readFileSync(file, "utf8").split("\n").slice(0, -1);
 
-t.test("lines are in the file after a flush, and those of a later start behind them", async (t) => {
+t.test("lines are in the file after a flush, and a later start appends to them", async (t) => {
   const files = filesIn(t.testdir());
   for (const start of [1, 2]) {
     const ring = openLineFile(files);
@@ -30,7 +30,7 @@ t.test("lines are written within 200 ms without a flush", async (t) => {
 });
 
 t.test(
-  "however much is added, the last lines are there, in order, in a bounded space",
+  "keeps the latest lines in order and in bounded space, however many are added",
   async (t) => {
     const files = filesIn(t.testdir());
     const bytesMax = 100_000;

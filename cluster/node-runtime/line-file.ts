@@ -1,21 +1,21 @@
 import { appendFileSync, closeSync, fstatSync, openSync, renameSync } from "node:fs";
 
 export type LineFile = {
-  /** A line without its end. */
+  /** Adds a line, given without its newline. */
   add(line: string): void;
-  /** Hands everything to the kernel. */
+  /** Writes all buffered lines to the kernel. */
   flush(): void;
 };
 
-/** Of each of two files; together some hundred thousand messages. */
+/** The limit for each of the two files. Together they hold on the order of 100,000 messages. */
 const fileBytesMax = 8 * 2 ** 20;
 const pendingCharsMax = 64 * 1024;
-/** What a killed node loses at most of what nobody flushed. */
+/** A killed node loses at most this many milliseconds of unflushed lines. */
 const flushEveryMs = 50;
 
 /**
- * A file that lines are added to, over all starts of a node. Where `older` is given it keeps the last
- * ones only: when it is full it takes the place of that file.
+ * A file of lines that is appended to across all starts of a node. If `older` is given, only the latest lines are kept: a full
+ * file replaces the `older` file.
  */
 export function openLineFile({
   file,
@@ -26,7 +26,7 @@ export function openLineFile({
   readonly file: string;
   readonly older?: string;
   readonly bytesMax?: number;
-  /** A line could not be written: none is written any more. */
+  /** Called when a line could not be written. No further lines are written. */
   readonly onError?: (error: Error) => void;
 }): LineFile {
   let handle: number | null = null;
@@ -38,7 +38,7 @@ export function openLineFile({
     try {
       step();
     } catch (error) {
-      // A node must not behave otherwise because there is no room to tell of it.
+      // A lack of disk space for its records must not change the node's behaviour.
       if (handle !== null) closeSync(handle);
       handle = null;
       onError(error as Error);

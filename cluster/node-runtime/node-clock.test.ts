@@ -11,7 +11,7 @@ t.test("now counts from the origin, whatever the wall clock shows", async (t) =>
   t.ok(now >= 0 && now < 60e9, String(now));
 });
 
-t.test("a wall clock that is set wrong jumps by its offset and runs at its rate", async (t) => {
+t.test("a skewed wall clock jumps by its offset and runs at its rate", async (t) => {
   const clock = createNodeClock(0);
 
   clock.setWallClock({ offsetMs: -90_000, rate: 2 });

@@ -4,7 +4,7 @@ import type { Clock } from "../interfaces/node-env.ts";
 
 export type NodeClock = Clock & { setWallClock(setting: ClockSetting): void };
 
-/** The host's clocks; only the wall clock can be set wrong, never `now` or a timer. */
+/** The host's clocks. Only the wall clock can be skewed, never `now` or a timer. */
 export function createNodeClock(originNs: number): NodeClock {
   const host = createHostClock(originNs);
   let wallMs = host.wallMs;

@@ -10,7 +10,7 @@ type Served = {
   readonly requests: readonly Request[];
   readonly effects: readonly string[];
   readonly ask: (request: Request, timeoutMs?: number) => Promise<Outcome>;
-  /** The status line that raw bytes are answered with. */
+  /** Sends raw bytes, and returns the status line of the response. */
   readonly say: (text: string) => Promise<string>;
 };
 
@@ -49,7 +49,7 @@ async function serve(
 
 t.teardown(() => setImmediate(() => process.exit()));
 
-t.test("a request comes with method, path and body, and is answered", async (t) => {
+t.test("passes the method, path and body to the handler, and sends its response", async (t) => {
   const { ask, requests, effects } = await serve(t);
 
   const body = { value: "ü", version: 3 };
@@ -64,7 +64,7 @@ t.test("a request comes with method, path and body, and is answered", async (t) 
   t.same(effects, ["flush", "flush"], "the trace is flushed before an answer leaves");
 });
 
-t.test("malformed, forbidden and too long requests never reach the program", async (t) => {
+t.test("malformed, forbidden and oversized requests never reach the program", async (t) => {
   const { say, ask, requests } = await serve(t);
   const head = "host: x\r\ncontent-length: 3\r\n\r\n";
 
@@ -77,7 +77,7 @@ t.test("malformed, forbidden and too long requests never reach the program", asy
   t.same(requests, []);
 });
 
-t.test("an answer may come later, at once for several, or never", async (t) => {
+t.test("a response may be sent later, for several requests at once, or never", async (t) => {
   const waiting: (() => void)[] = [];
   const { ask } = await serve(t, ({ path }, respond) => {
     if (path === "/never") return;
@@ -92,7 +92,7 @@ t.test("an answer may come later, at once for several, or never", async (t) => {
   t.match(await never, { kind: "lost" });
 });
 
-t.test("an answer to a client that has gone is dropped", async (t) => {
+t.test("a response to a disconnected client is dropped", async (t) => {
   let late: (() => void) | null = null;
   const { ask } = await serve(t, ({ path }, respond) => {
     if (path === "/late") late = () => respond({ status: 200, body: "x".repeat(100_000) });

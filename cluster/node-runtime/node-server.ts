@@ -3,7 +3,7 @@ import type { Address, Json, Method, Request, Response, Server } from "../interf
 
 const bodyBytesMax = 1_000_000;
 
-/** Serves clients over HTTP and JSON. `beforeEffect` is called before an answer leaves. */
+/** Serves clients with JSON over HTTP. `beforeEffect` is called before a response is sent. */
 export function createNodeServer({
   listen,
   beforeEffect,
@@ -34,7 +34,7 @@ export function createNodeServer({
           else handler(request, answer);
         });
       });
-      // A client that reuses a connection must never race with our closing it for idleness.
+      // Never close idle connections, because that would race with a client that reuses one.
       server.keepAliveTimeout = 0;
       server.requestTimeout = 0;
       server.on("connection", (socket) => socket.setNoDelay(true));
@@ -46,7 +46,7 @@ export function createNodeServer({
 
 const methods: ReadonlySet<string> = new Set(["GET", "PUT", "POST"] satisfies Method[]);
 
-/** The request, or why it is refused; `body` is null when it is too long. */
+/** Returns the request, or a response that rejects it. `body` is null if it was too long. */
 function parseRequest(incoming: IncomingMessage, body: Buffer | null): Request | Response {
   const method = incoming.method as Method;
   const path = incoming.url ?? "/";
@@ -56,7 +56,7 @@ function parseRequest(incoming: IncomingMessage, body: Buffer | null): Request |
   try {
     return { method, path, body: JSON.parse(body.toString("utf8")) as Json };
   } catch {
-    // The client's mistake, and all it needs to know of it.
+    // This is the client's error, and it needs no further details.
     return { status: 400, body: { error: "no JSON" } };
   }
 }

@@ -4,14 +4,14 @@ import type { Clock, NodeName, TraceRecord } from "../interfaces/node-env.ts";
 import { openLineFile } from "./line-file.ts";
 
 export type NodeTrace = {
-  /** The node's start, from 1. */
+  /** The number of this start of the node, counting from 1. */
   readonly inc: number;
   trace(record: TraceRecord): void;
-  /** Hands everything recorded to the kernel: called before any effect leaves the node. */
+  /** Writes all records to the kernel. It is called before any effect leaves the node. */
   flush(): void;
 };
 
-/** A node's trace file: JSON lines, appended to over all incarnations. */
+/** A node's trace file, in JSON Lines. All incarnations append to it. */
 export function openNodeTrace({
   node,
   clock,
@@ -35,7 +35,7 @@ export function openNodeTrace({
     flush,
     trace(record) {
       const stamp = `"mono":${clock.now()},"wall":${clock.wallMs()},"node":${name},"inc":${inc},"seq":${seq++}`;
-      // Joined as text: to copy the record into a stamped one costs more than to write it.
+      // Concatenate strings, because copying the record into a stamped object costs more than serializing it.
       add(`{${stamp},${JSON.stringify(record).slice(1)}`);
     },
   };

@@ -16,7 +16,7 @@ const { code } = await bundleProgram({ programFile });
 type Started = {
   readonly child: ChildProcess;
   readonly traceFile: string;
-  /** Exit code and everything it printed. */
+  /** Resolves to the node's exit code and all of its output. */
   readonly ended: Promise<{ readonly exitCode: number | null; readonly log: string }>;
   readonly ask: (request: Request) => Promise<Outcome>;
   readonly untilAnswers: () => Promise<void>;
@@ -69,7 +69,7 @@ async function addresses(): Promise<readonly [Address, Address]> {
   ];
 }
 
-t.test("a node's trace is on disk before its answer arrives", async (t) => {
+t.test("a node's trace is on disk before its response arrives", async (t) => {
   const [client, peer] = await addresses();
   const { ask, untilAnswers, traceFile } = startBundle(t, client, peer);
   await untilAnswers();
@@ -106,7 +106,7 @@ t.test("a line on standard input moves the wall clock", async (t) => {
   t.ok(behindMs < 100_000, String(behindMs));
 });
 
-t.test("fatal ends the node with its message as the last line and code 1", async (t) => {
+t.test("fatal prints its message as the last line and exits with code 1", async (t) => {
   const [client, peer] = await addresses();
   const { ask, untilAnswers, ended } = startBundle(t, client, peer);
   await untilAnswers();
@@ -119,7 +119,7 @@ t.test("fatal ends the node with its message as the last line and code 1", async
 });
 
 for (const taken of ["client", "peer"] as const) {
-  t.test(`a ${taken} port in use ends the node and is named`, async (t) => {
+  t.test(`exits and names the ${taken} port if it is in use`, async (t) => {
     const [client, peer] = await addresses();
     const port = taken === "client" ? client.port : peer.port;
     const other = createServer();
@@ -133,7 +133,7 @@ for (const taken of ["client", "peer"] as const) {
   });
 }
 
-t.test("a node ends with its standard input", async (t) => {
+t.test("a node exits when its standard input closes", async (t) => {
   const [client, peer] = await addresses();
   const { child, untilAnswers, ended } = startBundle(t, client, peer);
   await untilAnswers();

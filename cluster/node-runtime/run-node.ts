@@ -21,11 +21,10 @@ import { createNodeServer } from "./node-server.ts";
 import { openNodeTrace } from "./node-trace.ts";
 
 /**
- * Runs a program on the real clock, network and disk: what every bundle calls.
+ * Runs a program with the real clock, network and disk. Every node bundle calls this function.
  *
- * Reads its `NodeLaunch` from `WHITEWATER_NODE` and `NodeCommand`s from standard input. Standard
- * output is the node's log. An operator's error (port in use, unusable folder) or `fatal` ends it
- * with code 1.
+ * It reads its `NodeLaunch` from `WHITEWATER_NODE`, and `NodeCommand`s from standard input. Standard output is the node's log.
+ * It exits with code 1 on `fatal` or an operator error, such as a port in use or an unusable folder.
  */
 export function runNode<Rules>(program: NodeProgram<Rules>, rules: Rules): void {
   const launch = JSON.parse(process.env["WHITEWATER_NODE"] ?? "null") as NodeLaunch | null;
@@ -43,7 +42,7 @@ export function runNode<Rules>(program: NodeProgram<Rules>, rules: Rules): void 
     dataDir: files.data,
     onError: (error) => log(`${traceEnds}: ${error.message}`),
   });
-  // Nothing leaves the node before what it traced is out of the process.
+  // Flush the trace before any effect leaves the node.
   const beforeEffect = trace.flush;
   process.on("exit", trace.flush);
   const messages = openLineFile({ file: files.messages, older: files.olderMessages });
@@ -89,7 +88,7 @@ function obeyCommands(clock: NodeClock, exitWithStdin: boolean): void {
     }
     endsWithStdin = false;
     const other = connect(command.stayWith);
-    other.on("error", () => other.destroy()); // gone, as "close" then says
+    other.on("error", () => other.destroy()); // "close" reports it
     other.on("close", () => process.exit(0));
   });
   lines.on("close", () => {
@@ -97,12 +96,12 @@ function obeyCommands(clock: NodeClock, exitWithStdin: boolean): void {
   });
 }
 
-/** Written at once: a line must not be lost in the process that ends next. */
+/** Writes synchronously, so that the line is not lost if the process exits next. */
 function print(line: string): void {
   try {
     writeSync(1, `${line}\n`);
   } catch {
-    // A log that has no room or no reader left must not change what the node does.
+    // A full disk or a closed pipe for the log must not change the node's behaviour.
   }
 }
 

@@ -1,8 +1,8 @@
 import type { Json } from "../interfaces/node-env.ts";
 
 /**
- * A hash of a text (MurmurHash3's mixing over UTF-16 units), for comparing traces only. It has 31 bits:
- * what fits in a small integer costs the engine no object.
+ * Hashes a string (MurmurHash3's mixing over UTF-16 units), only for comparing traces. The hash has 31 bits, because the
+ * JavaScript engine stores a small integer without allocating.
  */
 export function hashText(text: string, seed: number): number {
   let hash = seed ^ text.length;
@@ -15,7 +15,7 @@ export function hashText(text: string, seed: number): number {
   return (hash ^ (hash >>> 16)) >>> 1;
 }
 
-/** The same for a JSON value: equal values have equal hashes, if their fields stand in one order. */
+/** Hashes a JSON value. Equal values have equal hashes if their fields are in the same order. */
 export function hashJson(value: Json, seed: number): number {
   if (typeof value !== "object" || value === null) return hashText(String(value), seed);
   let hash = seed;
@@ -29,6 +29,6 @@ export function hashJson(value: Json, seed: number): number {
     const field = fields[key];
     if (field !== undefined) hash = hashJson(field, hashText(key, hash));
   }
-  // An end of its own: else fields of an inner object would be those of the outer one.
+  // Hash an end marker. Otherwise, an inner object's fields would be indistinguishable from the outer object's.
   return hashText("", hash);
 }

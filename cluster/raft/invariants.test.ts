@@ -9,7 +9,7 @@ import { starts } from "./invariants/testing/starts.ts";
 import { invariants } from "./invariants.ts";
 import { hashAt, nothing, Story } from "./testing/story.ts";
 
-// For each invariant: a trace that breaks it, and one that comes close and is correct.
+// For each invariant, one trace that violates it and a similar trace that is correct.
 
 const cases = [...elections, ...logs, ...starts, ...commits, ...members, ...snapshots];
 
@@ -27,7 +27,7 @@ for (const { invariant, name, broken, says, near } of cases) {
   });
 }
 
-t.test("a disk of which it is told that it was replaced is no violation", async (t) => {
+t.test("a disk that is declared as replaced causes no violation", async (t) => {
   const wiped = settled(new Story(three));
   wiped.invariants.forgive("n3");
   wiped.start("n3", nothing);
@@ -36,20 +36,26 @@ t.test("a disk of which it is told that it was replaced is no violation", async 
   t.same(wiped.invariants.violations(), []);
 });
 
-t.test("a leader that is deposed by a snapshot did not change the members itself", async (t) => {
-  const story = settled(new Story(three)).elect("n2", 2, ["n1"]);
-  story.say("n2", { kind: "config", term: 3, index: 9, voters: three, learners: [] });
-  story.role("n2", "follower", 3, "n3");
-  t.same(story.invariants.violations(), []);
-});
+t.test(
+  "a leader that is deposed by a snapshot is not blamed for the snapshot's membership change",
+  async (t) => {
+    const story = settled(new Story(three)).elect("n2", 2, ["n1"]);
+    story.say("n2", { kind: "config", term: 3, index: 9, voters: three, learners: [] });
+    story.role("n2", "follower", 3, "n3");
+    t.same(story.invariants.violations(), []);
+  },
+);
 
-t.test("a vote counts also when one of a later term reaches the disk with it", async (t) => {
-  const story = new Story(three);
-  story.role("n1", "candidate", 1).vote("n1", "n1").persisted("n1");
-  story.role("n2", "follower", 1).vote("n2", "n1").role("n2", "follower", 2).vote("n2", "n3");
-  story.persisted("n2").role("n1", "leader", 1, "n1");
-  t.same(story.invariants.violations(), []);
-});
+t.test(
+  "a vote also counts if it reaches the disk together with a vote of a later term",
+  async (t) => {
+    const story = new Story(three);
+    story.role("n1", "candidate", 1).vote("n1", "n1").persisted("n1");
+    story.role("n2", "follower", 1).vote("n2", "n1").role("n2", "follower", 2).vote("n2", "n3");
+    story.persisted("n2").role("n1", "leader", 1, "n1");
+    t.same(story.invariants.violations(), []);
+  },
+);
 
 t.test("one-vote: a vote is not taken back within its term", async (t) => {
   const story = new Story(three);
@@ -60,17 +66,17 @@ t.test("one-vote: a vote is not taken back within its term", async (t) => {
   ]);
 });
 
-t.test("a disk whose faults are told may lose anything", async (t) => {
+t.test("a disk with declared faults may lose any data", async (t) => {
   const story = settled(new Story(three));
   story.invariants.forgive("n3");
   story.start("n3", { last: 0, lastTerm: 0 }).append("n3", 1).persisted("n3");
   t.same(story.invariants.violations(), []);
 });
 
-t.test("what missing lines may have shown is not judged", async (t) => {
+t.test("draws no conclusions from missing trace lines", async (t) => {
   const story = settled(new Story(three));
   story.invariants.missing("n2");
-  // n2 was elected, made index 2 and committed it, unseen.
+  // In the missing lines, n2 was elected, appended index 2 and committed it.
   story.append("n3", 2).persisted("n3").role("n3", "follower", 2).commit("n3", 2);
   story.say("n2", { kind: "append", term: 2, index: 3, count: 1, hashes: [hashAt(3, 2)] });
   story.say("n2", {

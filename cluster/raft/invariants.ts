@@ -1,9 +1,9 @@
 /**
- * Raft's promises, checked on the traces of all nodes of a cluster.
+ * Checks Raft's invariants on the traces of all nodes of a cluster.
  *
- * Fed with one record at a time, in the order in which things happened: then whatever a record rests on
- * was seen before it, since nodes trace before any effect leaves them. Pure, and cheap enough to look
- * at every step of a simulation; it never invents what a trace does not show.
+ * Pass one record at a time, in the order in which the events happened. Nodes write a trace record before its effects leave
+ * the node, so every record follows the records that it depends on. The checker is pure, and cheap enough for every step of a
+ * simulation. It assumes nothing that a trace does not show.
  */
 import type { NodeName, TraceRecord } from "../interfaces/node-env.ts";
 import { ClusterView } from "./invariants/cluster-view.ts";
@@ -20,24 +20,24 @@ import type { Violation } from "./invariants/violation.ts";
 export { type Invariant, invariants, type Violation } from "./invariants/violation.ts";
 
 export type Invariants = {
-  /** A node's next record; `inc` counts its starts from 1. */
+  /** Takes a node's next record. `inc` counts the node's starts from 1. */
   observe(node: NodeName, inc: number, record: TraceRecord, timeNs: number): void;
-  /** Lines of this node are missing before its next: what rests on them is not judged from here on. */
+  /** Declares a gap before this node's next record. From now on, checks that depend on the missing lines are skipped. */
   missing(node: NodeName): void;
-  /** A fault took from this node's disk what it had confirmed: its promises up to now are void. */
+  /** Declares that a fault destroyed durable data on this node's disk, which voids its earlier promises. */
   forgive(node: NodeName): void;
-  /** The first violations, in order. The first of all says what led to it. */
+  /** Returns the first violations, in order. The very first includes the records that led to it. */
   violations(): readonly Violation[];
-  /** All of them by promise and in order; of more than 8,192 of one promise an even sample. */
+  /** Returns all violations, by invariant and in order. Beyond 8,192 for one invariant, returns an even sample. */
   sample(): readonly Violation[];
-  /** How many there were in all. */
+  /** Returns the total number of violations. */
   violationCount(): number;
   observedCount(): number;
 };
 
 type Rule = (view: ClusterView, node: NodeView, record: never) => void;
 
-/** What looks at the records of each kind. */
+/** The rule that checks each kind of record. */
 const rulesOf: ReadonlyMap<string, Rule> = new Map<string, Rule>([
   ["append", onAppend],
   ["apply", onApply],
@@ -52,7 +52,7 @@ const rulesOf: ReadonlyMap<string, Rule> = new Map<string, Rule>([
   ["vote", onVote],
 ]);
 
-/** For a cluster of these nodes, from its very beginning. */
+/** Creates a checker for a cluster of these nodes. It must see the traces from the very beginning. */
 export function createInvariants(nodes: readonly NodeName[]): Invariants {
   const view = new ClusterView(nodes);
   const { book } = view;
@@ -69,7 +69,7 @@ export function createInvariants(nodes: readonly NodeName[]): Invariants {
       const node = view.node(name);
       if (node === undefined) return;
       book.see(name, inc, record, timeNs);
-      // A new incarnation says first what it found on its disk.
+      // The first record of a new incarnation must report what it found on its disk.
       if (inc !== node.incarnation && record.kind !== "start") missing(name);
       node.incarnation = inc;
       rulesOf.get(record.kind)?.(view, node, record as never);

@@ -21,44 +21,45 @@ import { createTracer, hashSnapshot, type Tracer } from "./trace.ts";
 
 const statusEveryMs = 1000;
 
-/** Executes committed commands, on every node in the same order. Must be deterministic. */
+/** Applies committed commands, in the same order on every node. It must be deterministic. */
 export type StateMachine<Reply> = {
   apply(command: Json): Reply;
-  /** A 32-bit number that tells replies apart: nodes in the same state give the same. */
+  /** A 32-bit digest of a reply. Nodes in the same state must return the same digest. */
   digest(reply: Reply): number;
   /**
-   * Everything that later replies depend on, as text: the same on every node at the same place. A function is asked
-   * for it when it is first needed, however many commands later: it must hold a copy of the state as it is now.
+   * Serializes everything that later replies depend on. The string must be the same on every node at the same index. If it
+   * returns a function, Raft calls it when the string is first needed, possibly many commands later. The function must
+   * therefore capture a copy of the current state.
    */
   snapshot(): string | (() => string);
-  /** Becomes what such a text says. */
+  /** Replaces the state with that of a snapshot. */
   restore(snapshot: string): void;
 };
 
-/** How a command ended: refused, or with the reply of the state machine. */
+/** Receives the result of a command: either a rejection or the state machine's reply. */
 export type Done<Reply> = (refusal: Refusal | null, reply: Reply | null) => void;
 
-/** Callbacks (`done`) may come before the call returns, and must not call the node themselves. */
+/** A `done` callback may run before the call returns, and must not call the node itself. */
 export type RaftNode<Reply> = {
-  /** Replicates a command, not null; `done` once it was executed here, or it is refused. */
+  /** Replicates a non-null command. Calls `done` once the command was applied on this node, or was rejected. */
   propose(command: Json, done: Done<Reply>): void;
-  /** Calls back when the state machine may be read, or with the refusal. */
+  /** Calls back when the state machine may be read, or with a rejection. */
   read(done: (refusal: Refusal | null) => void): void;
-  /** Hands leadership over; calls back when it is gone, or with the refusal. */
+  /** Transfers leadership. Calls back when this node is no longer the leader, or with a rejection. */
   transfer(to: NodeName, done: (refusal: Refusal | null) => void): void;
-  /** Adds, promotes or removes a server; calls back once that is committed, or with the refusal. */
+  /** Adds, promotes or removes a server. Calls back once the change is committed, or with a rejection. */
   changeMembers(change: MemberChange, done: (refusal: Refusal | null) => void): void;
-  /** Its state, to look at; null until the disk has been read. */
+  /** Returns the node's state for inspection, or null until the disk has been read. */
   state(): Raft | null;
 };
 
 export type RaftNodeSetup<Reply> = {
-  /** Every server there may be, this node included. */
+  /** Every possible server, including this node. */
   readonly nodes: readonly NodeName[];
   readonly rules: RaftRules;
   readonly options: RaftOptions;
   readonly machine: StateMachine<Reply>;
-  /** `hashed` (default): for Raft's invariants. `plain`: for people, without the hashes, which take time. */
+  /** `hashed` (default) supports the invariant checks. `plain` is for people, and omits the costly hashes. */
   readonly trace?: "hashed" | "plain" | "none";
 };
 
@@ -121,15 +122,15 @@ function nowMs(env: NodeEnv): number {
   return env.clock.now() / 1e6;
 }
 
-/** Frames arrive whole or not at all, so a look at the tag is enough. */
+/** Frames arrive complete or not at all, so checking the type tag is enough. */
 function parseMessage(frame: Json): Message | null {
   const message = frame as unknown as Message | null;
   return typeof message?.type === "string" ? message : null;
 }
 
 /**
- * Inputs of every kind in one shape, and one object for all steps of a node: they are what a
- * simulation does most, and the core looks at each of them several times.
+ * One object shape for every kind of input, and one object for all steps of a node. Inputs are the hot path of a simulation,
+ * and the core reads each input several times.
  */
 type MutableInput = {
   kind: Input["kind"];
@@ -144,7 +145,7 @@ type MutableInput = {
   snapshot: Snapshot | null;
 };
 
-/** A node whose disk has been read: feeds the core and does what it says. */
+/** A node whose disk has been read. It passes inputs to the core and performs the core's outputs. */
 class Running<Reply> {
   readonly raft: Raft;
   readonly #env: NodeEnv;
@@ -161,9 +162,9 @@ class Running<Reply> {
     this.#step();
   };
   readonly #onStatusDue = (): void => this.#traceStatus();
-  /** Of the entries that are being executed. */
+  /** The replies of the entries that are being applied. */
   readonly #replies: (Reply | null)[] = [];
-  /** Taken in this step, and not yet told to the core. */
+  /** A snapshot that was taken in this step and not yet passed to the core. */
   #snapshot: Snapshot | null = null;
   readonly #input: MutableInput = {
     kind: "time",
@@ -195,7 +196,7 @@ class Running<Reply> {
     this.#step();
   }
 
-  /** What a client wants of the node: its kind, and what belongs to that. */
+  /** Passes a client's call to the core. `call` has the input's kind and its fields. */
   ask(call: Partial<MutableInput>, ticket: Done<Reply>): void {
     Object.assign(this.#input, call).ticket = ticket;
     this.#next(this.#input.kind);
@@ -247,17 +248,17 @@ class Running<Reply> {
     }
   }
 
-  /** Executes one entry, and returns its reply's digest; the reply is kept at this place. */
+  /** Applies one entry, stores its reply at position `at`, and returns the reply's digest. */
   #execute({ entry }: Execution, at: number): number {
     const reply = entry.command === null ? null : this.#machine.apply(entry.command);
     this.#replies[at] = reply;
     return reply === null ? 0 : this.#machine.digest(reply);
   }
 
-  /** All are executed, and traced, before anyone is answered. */
+  /** Applies and traces all entries before any client gets a response. */
   #apply(executions: readonly Execution[]): void {
     const replies = this.#replies;
-    // Most often there is one: a list that begins empty makes room for many.
+    // There is usually one entry. Pushing to an empty array would allocate space for many.
     const digests = [this.#execute(executions[0] as Execution, 0)];
     for (let at = 1; at < executions.length; at++) {
       digests.push(this.#execute(executions[at] as Execution, at));
@@ -291,13 +292,13 @@ class Running<Reply> {
     }
   }
 
-  /** One timer, for the earliest deadline seen: a later one is found when it fires. */
+  /** Keeps one timer for the earliest deadline seen. If the deadline has moved later, the timer is set again on firing. */
   #arm(): void {
     const wantedMs = deadlineMs(this.raft);
     if (this.#timer !== null && this.#timerMs <= wantedMs) return;
     this.#timer?.cancel();
     this.#timerMs = wantedMs;
-    // Never zero: rounding must not make a timer fire again and again at one moment.
+    // The delay is never zero, so that rounding cannot make a timer fire repeatedly at the same instant.
     const delayMs = Math.max(0.01, wantedMs - nowMs(this.#env));
     this.#timer = this.#env.clock.setTimer(delayMs, this.#onTimer);
   }
@@ -308,7 +309,7 @@ class Running<Reply> {
   }
 }
 
-/** Tickets are the callbacks of those who wait. */
+/** A ticket is the callback of a waiting caller. */
 function answer<Reply>(ticket: Ticket, refusal: Refusal | null, reply: Reply | null): void {
   (ticket as Done<Reply>)(refusal, reply);
 }

@@ -7,7 +7,7 @@ const place = {
   members: { voters: ["n1"], learners: [] },
 };
 
-t.test("a text is made when it is first read, and once", async (t) => {
+t.test("a lazy snapshot is serialized once, when it is first read", async (t) => {
   let calls = 0;
   const snapshot = snapshotOf(place, () => `call ${++calls}`);
 
@@ -16,7 +16,7 @@ t.test("a text is made when it is first read, and once", async (t) => {
   t.same([snapshot.data, snapshot.data], ["call 1", "call 1"]);
 });
 
-t.test("on a disk both kinds are the same record", async (t) => {
+t.test("lazy and eager snapshots are the same record on disk", async (t) => {
   const record = JSON.stringify({ ...place, data: "state" });
 
   t.equal(JSON.stringify(snapshotOf(place, "state")), record);

@@ -3,8 +3,8 @@ import type { Index, Members, Snapshot, Term } from "./core/persistent-state.ts"
 type Place = Omit<Snapshot, "data">;
 
 /**
- * A snapshot of what a state machine gave. A function is called once at most, when `data` is read: a simulated disk
- * keeps records as they are, and most snapshots are replaced there before anybody has read them.
+ * Builds a snapshot from a state machine's output. A function is called at most once, when `data` is read. A simulated disk
+ * does not serialize its records, and most snapshots are replaced there before they are ever read.
  */
 export function snapshotOf(place: Place, text: string | (() => string)): Snapshot {
   if (typeof text !== "string") return new LazySnapshot(place, text);
@@ -12,7 +12,7 @@ export function snapshotOf(place: Place, text: string | (() => string)): Snapsho
   return { lastIncludedIndex, lastIncludedTerm, members, data: text };
 }
 
-/** A class, because a getter on each object would cost more than the text. So `data` is lost where it is spread. */
+/** A class, because a getter on each object would cost more than serializing. Spreading an instance loses `data`. */
 class LazySnapshot implements Snapshot {
   readonly lastIncludedIndex: Index;
   readonly lastIncludedTerm: Term;

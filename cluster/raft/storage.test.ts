@@ -22,7 +22,7 @@ function persist(sequence: number): Persist {
 
 const wholeFrame = encodeRecord(walRecord([{ ...persist(1), entries: entriesOf(1, 1) }]));
 
-/** Runs one program that only recovers, on a disk that holds these bytes. */
+/** Runs a program that only performs recovery, on a disk with these bytes. */
 function recoverFrom(wal: Uint8Array, snapshot?: Uint8Array) {
   const recovered: unknown[] = [];
   const start = (env: NodeEnv): void => recover(env, raftRules, (one) => recovered.push(one));
@@ -34,7 +34,7 @@ function recoverFrom(wal: Uint8Array, snapshot?: Uint8Array) {
   return { recovered, world };
 }
 
-t.test("a torn tail is cut off the file before the node goes on", async (t) => {
+t.test("a torn tail is truncated before the node continues", async (t) => {
   const torn = Uint8Array.of(...wholeFrame, ...wholeFrame.slice(0, 30));
 
   const { recovered, world } = recoverFrom(torn);
@@ -44,38 +44,44 @@ t.test("a torn tail is cut off the file before the node goes on", async (t) => {
   t.match(repaired.recovered, [{ entries: entriesOf(1, 1), tornBytes: 0 }]);
 });
 
-t.test("a corrupt middle ends the node, with a message that says where", async (t) => {
-  const file = Uint8Array.of(...wholeFrame, ...wholeFrame);
-  file[15] = 0;
+t.test(
+  "corruption in the middle of the log is fatal, with a message that gives the position",
+  async (t) => {
+    const file = Uint8Array.of(...wholeFrame, ...wholeFrame);
+    file[15] = 0;
 
-  const { recovered, world } = recoverFrom(file);
+    const { recovered, world } = recoverFrom(file);
 
-  t.same(recovered, []);
-  t.match(world.fatals.get("n1"), /write-ahead log is corrupt.*byte 0 is damaged/);
-});
+    t.same(recovered, []);
+    t.match(world.fatals.get("n1"), /write-ahead log is corrupt.*byte 0 is damaged/);
+  },
+);
 
 const members = { voters: ["n1"], learners: [] };
 const snapshot = { lastIncludedIndex: 2, lastIncludedTerm: 1, members, data: "two" };
 const snapshotBytes = encodeRecord(snapshot);
 
-t.test("a snapshot whose log was not yet cut: what follows its last entry stays", async (t) => {
-  const cases = [
-    { log: entriesOf(1, 1, 1), left: [{ command: "c3" }], why: "the log goes on after it" },
-    { log: entriesOf(1), left: [], why: "the log does not reach it" },
-    { log: entriesOf(1, 2, 2), left: [], why: "the log is of another history" },
-  ];
-  for (const { log, left, why } of cases) {
-    const wal = encodeRecord(walRecord([{ ...persist(1), entries: log }]));
+t.test(
+  "with a snapshot and an uncompacted log, keeps the entries after the snapshot",
+  async (t) => {
+    const cases = [
+      { log: entriesOf(1, 1, 1), left: [{ command: "c3" }], why: "the log goes on after it" },
+      { log: entriesOf(1), left: [], why: "the log does not reach it" },
+      { log: entriesOf(1, 2, 2), left: [], why: "the log is of another history" },
+    ];
+    for (const { log, left, why } of cases) {
+      const wal = encodeRecord(walRecord([{ ...persist(1), entries: log }]));
 
-    const { recovered, world } = recoverFrom(wal, snapshotBytes);
+      const { recovered, world } = recoverFrom(wal, snapshotBytes);
 
-    t.match(recovered, [{ snapshot, entries: left }], why);
-    const again = recoverFrom(world.files.get("n1/wal") ?? wal, snapshotBytes);
-    t.same(again.recovered, recovered, "and so it stands on the disk");
-  }
-});
+      t.match(recovered, [{ snapshot, entries: left }], why);
+      const again = recoverFrom(world.files.get("n1/wal") ?? wal, snapshotBytes);
+      t.same(again.recovered, recovered, "and so it stands on the disk");
+    }
+  },
+);
 
-t.test("a log without the snapshot that it follows ends the node", async (t) => {
+t.test("a compacted log without its snapshot is fatal", async (t) => {
   const compaction = { snapshot, hardState: { currentTerm: 1, votedFor: null }, entries: [] };
   const { recovered, world } = recoverFrom(encodeRecord(compactedRecord(compaction)));
 
@@ -83,13 +89,13 @@ t.test("a log without the snapshot that it follows ends the node", async (t) => 
   t.match(world.fatals.get("n1"), /begins after index 2, but the snapshot ends at 0/);
 });
 
-t.test("a snapshot that is not whole ends the node", async (t) => {
+t.test("an incomplete snapshot is fatal", async (t) => {
   const { world } = recoverFrom(wholeFrame, snapshotBytes.slice(0, 20));
 
   t.match(world.fatals.get("n1"), /snapshot is corrupt/);
 });
 
-t.test("a compaction replaces the snapshot before the log, in its turn", async (t) => {
+t.test("a compaction waits its turn, and replaces the snapshot before the log", async (t) => {
   const asked: { what: string; onDurable: (error: Error | null) => void }[] = [];
   const disk: Partial<Disk> = {
     append: (file, _, onDurable) => asked.push({ what: `append ${file}`, onDurable }),
@@ -110,7 +116,7 @@ t.test("a compaction replaces the snapshot before the log, in its turn", async (
   t.same(durable, [1, 2, 3, 5]);
 });
 
-t.test("one write is under way, and what comes meanwhile shares the next", async (t) => {
+t.test("one write is in flight at a time, and later persists share the next write", async (t) => {
   const appended: { record: Json; onDurable: (error: Error | null) => void }[] = [];
   const append: Disk["append"] = (_, record, onDurable) => appended.push({ record, onDurable });
   const durable: number[] = [];
@@ -129,7 +135,7 @@ t.test("one write is under way, and what comes meanwhile shares the next", async
   t.match(recoverWal(records), { entries: [{}, {}, {}, { command: "c4" }] });
 });
 
-t.test("a write that fails ends the node", async (t) => {
+t.test("a failed write is fatal", async (t) => {
   const append: Disk["append"] = (_, __, onDurable) => onDurable(new Error("ENOSPC"));
   const fatal = (message: string): never => {
     throw new Error(message);

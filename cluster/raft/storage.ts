@@ -13,13 +13,13 @@ export type Recovered = {
   readonly snapshot: Snapshot | null;
   /** The log after the snapshot. */
   readonly entries: readonly Entry[];
-  /** Bytes of a torn last write that were cut off. */
+  /** The number of bytes that were truncated from a torn last write. */
   readonly tornBytes: number;
 };
 
 /**
- * Reads what an earlier incarnation left, and mends what a crash left half done: a torn tail, and a
- * snapshot whose log was not yet cut. Fatal when anything is corrupt.
+ * Reads the state from before a restart, and repairs what a crash left unfinished: a torn tail, or a snapshot whose log was
+ * not yet compacted. Any corruption is fatal.
  */
 export function recover(
   env: NodeEnv,
@@ -49,12 +49,12 @@ export function recover(
 
 function snapshotIn(env: NodeEnv, content: FileContent): Snapshot | null {
   const { records, tornBytes } = recordsIn(env, "snapshot", content);
-  // It is replaced whole: what is not whole has rotted.
+  // The file is replaced atomically, so an incomplete snapshot is corrupt.
   if (tornBytes > 0) refuse(env, "snapshot", "its end is damaged");
   return (records[0] ?? null) as Snapshot | null;
 }
 
-/** The part of the log that follows the snapshot; nothing of a log of another history. */
+/** Returns the part of the log after the snapshot, or nothing if the log conflicts with the snapshot. */
 function entriesAfter(
   env: NodeEnv,
   rules: RaftRules,
@@ -88,19 +88,19 @@ function refuse(env: NodeEnv, what: string, reason: string): never {
 export type WalWriter = { write(persist: Persist): void };
 
 /**
- * Group commit: one write is under way, and everything that comes meanwhile goes into the next; a
- * compaction is a write of its own. `onDurable` names the last persist that is on disk. A failed
- * write is fatal: what the kernel kept of it is unknown, so a second try could lie.
+ * Group commit: one write is in flight, and everything that arrives meanwhile goes into the next write. A compaction is a
+ * separate write. `onDurable` receives the last persist that is on disk. A failed write is fatal, because it is unknown what
+ * the kernel kept, and a retry could falsely report success.
  */
 export function createWalWriter(
   env: NodeEnv,
   rules: RaftRules,
   onDurable: (sequence: number) => void,
 ): WalWriter {
-  /** What came while a write was under way. */
+  /** The persists that arrived while a write was in flight. */
   const queue: Persist[] = [];
   let isWriting = false;
-  /** The last persist of the append under way. */
+  /** The last persist in the append that is in flight. */
   let appending = 0;
 
   function onAppended(error: Error | null): void {
@@ -114,7 +114,7 @@ export function createWalWriter(
     write(queue.splice(0, Math.max(1, count)));
   }
 
-  /** A compaction, or persists without any. */
+  /** Writes either one compaction or a group of persists without a compaction. */
   function write(group: readonly Persist[]): void {
     isWriting = true;
     const { compaction, sequence } = group[group.length - 1] as Persist;

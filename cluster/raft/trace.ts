@@ -5,13 +5,13 @@ import type { Raft, Role } from "./core/raft-state.ts";
 import { hashJson, hashText } from "./hash.ts";
 
 /**
- * Writes a node's trace from what changed in a step. Records of entries cover a run of them: `index`
- * is the last one, `count` how many, `hashes` one number each, first to last. Equal hashes at
- * one index and term mean equal entries, on every node.
+ * Writes a node's trace from the changes in a step. A record can cover a range of entries: `index` is the last index, `count`
+ * is their number, and `hashes` has one number per entry, in order. Equal hashes at the same index and term mean equal
+ * entries, on every node.
  */
 export type Tracer = {
   onStep(persist: Persist | null): void;
-  /** What the state machine executed, and a digest of each reply. */
+  /** Traces the entries that the state machine applied, with a digest of each reply. */
   onApplied(executions: readonly Execution[], replies: readonly number[]): void;
   status(): void;
 };
@@ -40,7 +40,7 @@ export function createTracer(env: NodeEnv, raft: Raft, isHashed: boolean): Trace
       ({ role, currentTerm: term, leader } = raft);
       env.trace({ kind: "role", term, role, leader });
     }
-    // The same candidate in a newer term is another vote.
+    // A vote for the same candidate in a newer term is a new vote.
     if (raft.votedFor !== votedFor || votedTerm !== term) {
       ({ votedFor, currentTerm: votedTerm } = raft);
       if (votedFor !== null) env.trace({ kind: "vote", term, votedFor });
@@ -70,7 +70,7 @@ export function createTracer(env: NodeEnv, raft: Raft, isHashed: boolean): Trace
 
   return {
     onStep: (persist) => {
-      // First what came in: a leader's own vote is on disk before it is leader.
+      // Trace the input first, because a leader's own vote is on disk before it becomes leader.
       onDurable();
       onState();
       if (persist !== null) onPersist(persist);
@@ -95,16 +95,16 @@ export function createTracer(env: NodeEnv, raft: Raft, isHashed: boolean): Trace
   };
 }
 
-/** The latest snapshot's text: in a simulation all nodes have the same, one soon after the other. */
+/** Caches the latest snapshot's hash. In a simulation, all nodes take the same snapshot in quick succession. */
 let latest = { data: "", hash: hashText("", 0) };
 
-/** Equal states have equal hashes, whatever entry they come after. */
+/** Equal states have equal hashes, regardless of their index. */
 export function hashSnapshot(data: string): number {
   if (latest.data !== data) latest = { data, hash: hashText(data, 0) };
   return latest.hash;
 }
 
-/** One record for each run of one term: `term` is that of the entries. */
+/** Writes one record for each range of entries with the same term. `term` is the term of the entries. */
 function traceAppend(
   env: NodeEnv,
   first: Index,
@@ -122,8 +122,8 @@ function traceAppend(
 }
 
 /**
- * Hashes of the latest entries: each is traced when it is appended and again when it is executed, and
- * in a simulation by all nodes. Only remembered, never decided upon.
+ * Caches the hashes of recent entries. Each entry is traced when it is appended and when it is applied, and in a simulation by
+ * all nodes. The cache never affects behaviour.
  */
 const recentMax = 512;
 const recent: { index: Index; term: Term; command: Json; hash: number }[] = Array.from(

@@ -18,7 +18,7 @@ const written = [
   walRecord([persist({ truncateFrom: 2, first: 2, entries: entriesOf(1, 1, 2).slice(2) })]),
 ];
 
-t.test("what was written comes back, in order", async (t) => {
+t.test("recovers what was written, in order", async (t) => {
   t.match(recoverWal(written), {
     kind: "recovered",
     hardState: { currentTerm: 2, votedFor: null },
@@ -28,7 +28,7 @@ t.test("what was written comes back, in order", async (t) => {
   t.match(recoverWal([]), { hardState: { currentTerm: 0 }, entries: [] });
 });
 
-t.test("a record that leaves a gap in the log is refused", async (t) => {
+t.test("rejects a record that leaves a gap in the log", async (t) => {
   const records = [1, 4].map((first) => walRecord([persist({ first, entries: entriesOf(1, 1) })]));
 
   t.match(recoverWal(records), { kind: "corrupt", reason: /index 4, but the log ends at 2/ });

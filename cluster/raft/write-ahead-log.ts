@@ -1,12 +1,12 @@
 /**
- * The write-ahead log: each record of its file is the changes of one or more persists, written
- * together. A compacted one begins after the snapshot that was the latest then.
+ * The write-ahead log. Each record in the file has the changes of one or more persists that were written together. A compacted
+ * log starts after the snapshot that was the latest at the time of the compaction.
  */
 import type { Json } from "../interfaces/node-env.ts";
 import type { Compaction, Persist } from "./core/inputs-and-effects.ts";
 import type { Entry, HardState, Index } from "./core/persistent-state.ts";
 
-/** The changes of one persist, without its number. */
+/** The changes of one persist, without its sequence number. */
 type WalChange = Pick<Persist, "hardState" | "truncateFrom" | "first" | "entries">;
 
 export type Recovery =

@@ -13,12 +13,12 @@ import { exitsResult } from "../run/verdict/node-exits.ts";
 import type { SimPlan } from "./sim-plan.ts";
 import type { Simulated } from "./simulate.ts";
 
-/** Counted in steps, never in time: a verdict must be the same on every machine. */
+/** The budget counts steps, never time, because a verdict must be the same on every machine. */
 const budget = { stepsMax: 20_000_000, configurationsMax: 4_000_000, shouldStop: () => false };
 
 const needsLiveness: ReadonlySet<string> = new Set(["liveness", "recovery", "service"]);
 
-/** Every verdict on a simulated run: the workload's checks, Raft's promises, nodes that gave up. */
+/** Runs all checks on a simulated run: the workload's checkers, Raft's invariants and unexpected node exits. */
 export function checkSimulated(
   { workload, subject }: SimPlan,
   simulated: Simulated,
@@ -40,7 +40,7 @@ export function checkSimulated(
       invariantsResult(before, { problem: null, notes: [], tookMs: 0, moments, untilNs }),
     );
   }
-  // Who finds that it had forgotten may give up.
+  // A node that discovers that it has lost data is allowed to exit.
   if (!isSafe) return checks;
   if (subject.protocol !== undefined && watch !== undefined) {
     checks.push({ ...watch.judge(ops), checker: subject.protocol.checker, tookMs: 0 });
@@ -49,14 +49,14 @@ export function checkSimulated(
   return [...checks, ...checkAvailability(workload, load)];
 }
 
-/** The history as far as anything was promised: until a node takes part that has forgotten what it promised. */
+/** Returns the part of the history in which safety is guaranteed. It ends when a node that lost durable data rejoins. */
 export function judgedOps(workload: Workload, { load }: Simulated): readonly Op[] {
   const { safeUntilNs } = expectationsOf(voterNames(workload), load.records);
   if (safeUntilNs === Number.POSITIVE_INFINITY) return load.ops;
   return load.ops.filter(({ time }) => time < safeUntilNs);
 }
 
-/** What a simulated run is worth, by the same rules as any other. */
+/** Computes the verdict of a simulated run, by the same rules as for any other run. */
 export function judgeSimulated(
   workload: Workload,
   simulated: Simulated,
@@ -65,11 +65,11 @@ export function judgeSimulated(
   const { load, stats, unhealthy, lives } = simulated;
   const durationMs = Math.round(stats.virtualNs / 1e6);
   const judged = judge({ workload, load, checks, durationMs, environment: [], lives });
-  // Nothing was asked of a cluster that never came up: that it did not is all there is to say.
+  // If the cluster never came up, that is the only finding, so drop the reasons for a vacuous run.
   return unhealthy === null ? judged : { ...judged, vacuous: [] };
 }
 
-/** Without the violations from this moment on. */
+/** Returns the invariants without the violations from `untilNs` onwards. */
 function observedBefore(invariants: Invariants, untilNs: number): Invariants {
   if (untilNs === Number.POSITIVE_INFINITY) return invariants;
   const isBefore = ({ timeNs }: Violation): boolean => timeNs < untilNs;
@@ -90,7 +90,7 @@ function checkNow({ checker: name, options }: CheckSpec, ops: readonly Op[]): Ch
   return { ...checkSafely(name, options, ops), checker: name, tookMs: 0 };
 }
 
-/** A checker that throws has decided nothing. */
+/** The verdict is `unknown` if the checker throws. */
 function checkSafely(name: string, options: CheckSpec["options"], ops: readonly Op[]): CheckResult {
   const checker = checkers[name];
   if (checker === undefined) throw new RangeError(`a loaded workload has no checker ${name}`);

@@ -14,7 +14,7 @@ function compare(...runs: readonly Run[]): void {
   }
 }
 
-t.test("two runs of one seed are the same, or the first difference is reported", async (t) => {
+t.test("reports the first difference between two runs of one seed, if there is any", async (t) => {
   const one = { history: [1, 5, 9], trace: [3, 7] };
 
   t.doesNotThrow(() => compare(one, one));

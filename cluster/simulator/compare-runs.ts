@@ -3,12 +3,12 @@ import type { NodeOutput } from "./observe-nodes.ts";
 import { drawSimulation, type SimPlan } from "./sim-plan.ts";
 import { type Simulated, simulate } from "./simulate.ts";
 
-/** Two runs of one seed were not the same: a bug of ours (exit code 70). */
+/** Two runs of one seed differed, which is an internal error (exit code 70). */
 export class DivergenceError extends Error {
   override readonly name = "DivergenceError";
 }
 
-/** So many lines of each file are kept as text. Of later lines only a hash is kept, to save memory. */
+/** This many lines of each file are kept as text. To save memory, later lines are kept only as hashes. */
 const textLinesMax = 5000;
 
 /** One run of a `Comparison`. */
@@ -20,7 +20,7 @@ export type ComparedRun = Pick<NodeOutput, "trace"> & {
 
 type Difference = {
   readonly where: string;
-  /** From 1. */
+  /** Counts from 1. */
   readonly line: number;
   readonly one: string | number | undefined;
   readonly other: string | undefined;

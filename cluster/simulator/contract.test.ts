@@ -9,7 +9,7 @@ import { createWorld, type World } from "./world/world.ts";
 
 const nodes = ["n1", "n2", "n3"];
 
-/** A world as a driver would hand it over: its time goes on, far faster than the host's. */
+/** Boots a world as a driver would. Its time advances automatically, much faster than the host's time. */
 function boot(): { readonly cluster: Cluster; readonly world: World } {
   const texts: Record<string, string> = {};
   const keep = (file: string, line: string): void => {
@@ -58,7 +58,7 @@ function boot(): { readonly cluster: Cluster; readonly world: World } {
   };
 }
 
-t.test("a simulated cluster keeps the contract of Control", (t) => {
+t.test("a simulated cluster satisfies the contract of Control", (t) => {
   const { cluster, world } = boot();
   const { wallMs } = world.clientEnv.clock;
   return controlContract(t, { oneWay: "frames", wallMs }, async () => cluster);

@@ -3,8 +3,8 @@ import type { Rng } from "../interfaces/rng.ts";
 import type { BackgroundFaults } from "./world/background-faults.ts";
 
 /**
- * What a world does wrong by itself in one run of a sweep: from a good network on good disks to a
- * bad one, each part drawn by itself. Bad is still good enough to serve: the worst are faults.
+ * Chooses the background faults for one run of a sweep. Each part is chosen independently, from a good network and good disks
+ * to bad ones. Even the bad settings let the cluster serve clients. Anything worse is an injected fault.
  */
 export function drawBackgroundFaults(
   rng: Rng,
@@ -25,8 +25,8 @@ export function drawBackgroundFaults(
       delayMaxUs: rng.pick([1000, 2000, 5000, 10_000]),
       ...drawSlow(rng),
     },
-    // Real crystals are off by tens; the last is what leases survive by default, 5 % between two clocks.
-    // Where less is declared, no two are further apart than that.
+    // Real crystals drift by tens of ppm. The last value is the most that leases tolerate by default, 5% between two clocks.
+    // If the options declare a lower limit, no two clocks drift further apart than that.
     clock: {
       driftPpmMax: Math.min(rng.pick([0, 20, 100, 25_000]), Number(clockDriftPermille) * 500),
     },

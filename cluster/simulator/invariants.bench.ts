@@ -1,6 +1,6 @@
 /**
- * What the invariants cost for each trace record: the records of a simulated minute of five raft-kv nodes
- * under load and faults, over and over. Prints nanoseconds a record.
+ * Measures the cost of the invariant checks, in nanoseconds per trace record. It repeatedly checks the records of one
+ * simulated minute of five raft-kv nodes under load and faults.
  */
 import type { TraceRecord } from "../interfaces/node-env.ts";
 import { createInvariants } from "../raft/invariants.ts";
@@ -32,7 +32,7 @@ function replay(): number {
 
 for (let round = 0; round < rounds / 10; round++) replay();
 const before = process.memoryUsage().heapUsed;
-// Processor time: a busy machine must not show.
+// Measure CPU time, so that other load on the machine does not affect the result.
 const startedUs = process.cpuUsage().user;
 let violations = 0;
 for (let round = 0; round < rounds; round++) violations += replay();

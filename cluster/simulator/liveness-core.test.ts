@@ -14,7 +14,7 @@ import {
 
 const nodes = ["n1", "n2", "n3", "n4", "n5"];
 
-t.test("a core is a majority or more, never with a node that lost its data", async (t) => {
+t.test("a core is at least a majority, and never includes a node that lost its data", async (t) => {
   const plans = Array.from({ length: 200 }, (_, seed) =>
     drawCore(nodes, new Set(["n2"]), createRng(seed)),
   );
@@ -28,7 +28,7 @@ t.test("a core is a majority or more, never with a node that lost its data", asy
   t.ok(new Set(plans.map(({ core }) => core.join())).size > 4, "else another one each time");
 });
 
-t.test("with a bare majority left, that is the core", async (t) => {
+t.test("if only a bare majority is left, it is the core", async (t) => {
   const lost = new Set(["n1", "n5"]);
   const plan = drawCore(nodes, lost, createRng(1));
   t.match(plan, { core: ["n2", "n3", "n4"], away: ["n1", "n5"] });
@@ -41,7 +41,7 @@ t.test("with a bare majority left, that is the core", async (t) => {
   t.equal(describeAway({ ...plan, away: [] }), null);
 });
 
-/** What becomes of a cluster of calls on its control, in order. */
+/** Returns the calls that `play` makes on a cluster's control, in order. */
 function callsOf(play: (control: Control, done: Done) => void): string[] {
   const calls: string[] = [];
   const node = (what: string) => (name: NodeName, done: Done) => {
@@ -63,7 +63,7 @@ function callsOf(play: (control: Control, done: Done) => void): string[] {
   return calls;
 }
 
-t.test("who is away is stopped, or up and cut off from the core as drawn", async (t) => {
+t.test("nodes outside the core are stopped or cut off, as the plan specifies", async (t) => {
   const plan = (absence: Absence): CorePlan => ({
     core: ["n1", "n2", "n3"],
     away: ["n4", "n5"],

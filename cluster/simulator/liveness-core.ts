@@ -4,24 +4,24 @@ import type { NodeName } from "../interfaces/node-env.ts";
 import type { Rng } from "../interfaces/rng.ts";
 
 /**
- * How the others stay away while the core must serve: stopped, or up and cut off from it, both ways
- * or one way only. A node that hears nobody and is heard by all must not disturb who leads.
+ * How the other nodes are excluded while the core must serve. They are either stopped, or running but cut off in one or both
+ * directions. A node that can send but not receive must not disrupt the leader.
  */
 const absences = ["stopped", "cut-off", "only-sends", "only-hears"] as const;
 export type Absence = (typeof absences)[number];
 
-/** The nodes that must serve in the end, and those that stay away while they show it. */
+/** The nodes that must serve at the end of a run, and the nodes that are excluded meanwhile. */
 export type CorePlan = {
   readonly core: readonly NodeName[];
   readonly away: readonly NodeName[];
-  /** Of `away`, those that have lost their data: they are stopped in any case, and for good. */
+  /** The nodes in `away` that have lost their data. They are always stopped permanently. */
   readonly lost: ReadonlySet<NodeName>;
   readonly absence: Absence;
 };
 
 /**
- * Draws a core: in every second run all nodes that can be asked, else a majority or more of the
- * cluster. `lost`: nodes that have lost their data and must never take part again.
+ * Chooses a random core: all eligible nodes in half of the runs, and otherwise at least a majority of the cluster. The nodes
+ * in `lost` have lost their data and must never take part again.
  */
 export function drawCore(
   nodes: readonly NodeName[],
@@ -38,12 +38,12 @@ export function drawCore(
   return { core, away, lost, absence: rng.pick(absences) };
 }
 
-/** Whether somebody is up who could disturb the core. */
+/** Whether any excluded node is running and could disrupt the core. */
 export function isDisturbed({ away, lost, absence }: CorePlan): boolean {
   return absence !== "stopped" && away.some((node) => !lost.has(node));
 }
 
-/** Stops or cuts off who stays away, and starts the rest: a node that had given up is not given up. */
+/** Stops or cuts off the excluded nodes, and starts the rest, including any node that had exited. */
 export function isolateCore(plan: CorePlan, control: Control, done: Done): void {
   const stopped = plan.away.filter((node) => plan.absence === "stopped" || plan.lost.has(node));
   const up = control.nodes.filter((node) => !stopped.includes(node));
@@ -57,7 +57,7 @@ export function isolateCore(plan: CorePlan, control: Control, done: Done): void 
   });
 }
 
-/** How those that stay away do, for whoever reads of the demand: `n4 was cut off from them`; null when all are there. */
+/** Describes the excluded nodes for a report, such as `n4 was cut off from them`. Returns null if there are none. */
 export function describeAway({ away, lost, absence }: CorePlan): string | null {
   const clauses = away.map(
     (node) => `${node} ${lost.has(node) ? "was down for good" : absenceClauses[absence]}`,
@@ -72,7 +72,7 @@ const absenceClauses: Readonly<Record<Absence, string>> = {
   "only-hears": "heard them and was heard by none of them",
 };
 
-/** Undoes `isolateCore`, but for nodes that have lost their data. */
+/** Undoes `isolateCore`, except for nodes that have lost their data. */
 export function reunite(plan: CorePlan, control: Control, done: Done): void {
   const returning = plan.away.filter((node) => !plan.lost.has(node));
   control.join(linksCut(plan), (error) => {

@@ -5,7 +5,7 @@ import { memoryOutput } from "./testing/memory-output.ts";
 import { calm } from "./world/background-faults.ts";
 import { createWorld } from "./world/world.ts";
 
-/** Says every second that it lives. */
+/** A program that reports every second that it is alive. */
 const program: NodeProgram<null> = {
   rules: null,
   start: ({ clock, trace }) => {
@@ -18,7 +18,7 @@ const program: NodeProgram<null> = {
   },
 };
 
-t.test("a line of a trace has the wall clock of its node, right or wrong", async (t) => {
+t.test("a trace line has its node's wall clock time, even if the clock is skewed", async (t) => {
   const nodes = ["n1", "n2"];
   const output = memoryOutput();
   const observer = observeNodes(nodes, output);
@@ -36,25 +36,28 @@ t.test("a line of a trace has the wall clock of its node, right or wrong", async
   t.same(wallOf("n1"), [0, 1000, -87_500, -85_500], "90 s behind from 1.5 s on, twice as fast");
 });
 
-t.test("a node lives from a start to the last line before the next, in a sweep too", async (t) => {
-  const nodes = ["n1", "n2"];
-  const observer = observeNodes(nodes, undefined);
-  const { onTrace } = observer;
-  const shape = { options: {}, seed: 1, background: calm, codecs: false };
-  const world = createWorld({ program, rules: null, nodes, ...shape, onTrace });
-  observer.begin(world);
-  world.runUntil(2.5e9);
-  world.control.kill("n1", () => undefined);
-  world.runUntil(4e9);
-  world.control.start("n1", () => undefined);
-  world.runUntil(5.5e9);
+t.test(
+  "a node's life lasts from a start to the last line before the next start, also in a sweep",
+  async (t) => {
+    const nodes = ["n1", "n2"];
+    const observer = observeNodes(nodes, undefined);
+    const { onTrace } = observer;
+    const shape = { options: {}, seed: 1, background: calm, codecs: false };
+    const world = createWorld({ program, rules: null, nodes, ...shape, onTrace });
+    observer.begin(world);
+    world.runUntil(2.5e9);
+    world.control.kill("n1", () => undefined);
+    world.runUntil(4e9);
+    world.control.start("n1", () => undefined);
+    world.runUntil(5.5e9);
 
-  t.same(observer.lives["n1"], [
-    { from: 0, to: 2e9 },
-    { from: 4e9, to: 5e9 },
-  ]);
-  t.same(observer.lives["n2"], [{ from: 0, to: 5e9 }]);
-});
+    t.same(observer.lives["n1"], [
+      { from: 0, to: 2e9 },
+      { from: 4e9, to: 5e9 },
+    ]);
+    t.same(observer.lives["n2"], [{ from: 0, to: 5e9 }]);
+  },
+);
 
 t.test(
   "messages are recorded at both ends, on the world's clock, if traces are kept",

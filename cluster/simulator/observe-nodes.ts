@@ -9,16 +9,16 @@ import { messageLine, recordMessages } from "../node-runtime/network/record-mess
 import { createInvariants, type Invariants } from "../raft/invariants.ts";
 import type { World } from "./world/world.ts";
 
-/** Takes the lines that the nodes write. Logs and messages are not produced unless it takes them. */
+/** Receives the lines that the nodes write. Logs and messages are produced only if it has methods for them. */
 export type NodeOutput = {
   trace(node: NodeName, line: string): void;
   log?(node: NodeName, line: string): void;
   message?(node: NodeName, line: string): void;
 };
 
-/** What is seen of the nodes while a run goes on. */
+/** Observes the nodes during a run. */
 export type NodeObserver = {
-  /** Before anything runs. */
+  /** Call this before anything runs. */
   begin(world: World): void;
   readonly onTrace: (node: NodeName, inc: number, record: TraceRecord) => void;
   readonly onLog: (node: NodeName, line: string) => void;
@@ -26,24 +26,24 @@ export type NodeObserver = {
   /** How often a node became leader. */
   elections(): number;
   readonly lives: Lives;
-  /** What each node was, since when. */
+  /** The roles of each node, with the time at which each role started. */
   readonly turns: Readonly<Record<NodeName, readonly RoleTurn[]>>;
-  /** The program with its messages recorded, where the output takes them. */
+  /** Wraps the program so that its messages are recorded, if the output accepts messages. */
   watched(program: NodeProgram<unknown>): NodeProgram<unknown>;
 };
 
-/** A node whose disk did one of these had promised what it cannot keep: the fault's doing, not its own. */
+/** These disk faults destroy durable data. The fault, not the node, is then to blame for a broken promise. */
 const harms: readonly Counter[] = ["recordsRotten", "writesMisdirected", "writesLost", "wipes"];
 
 type Life = { readonly from: number; to: number };
 
-/** From the first to the last record of each incarnation. */
+/** Tracks the time from the first to the last record of each incarnation. */
 function followLives(): {
   readonly lives: Lives;
   readonly follow: (node: NodeName, kind: string, nowNs: number) => void;
 } {
   const lives: Record<NodeName, readonly Life[]> = {};
-  /** The last of each node: touched by every record. */
+  /** The latest life of each node, which every record extends. */
   const living = new Map<NodeName, Life>();
   return {
     lives,
@@ -75,10 +75,10 @@ function followTurns(timeNs: () => number): {
   };
 }
 
-/** Who is fed what nodes trace: the invariants of Raft, the watch of another protocol, or nobody. */
+/** The consumer of the nodes' traces: Raft's invariants, another protocol's watch, or none. */
 export type TraceJudge = "raft" | ProtocolWatch | null;
 
-/** A store on Raft that does not answer for its invariants traces too little for them. */
+/** A Raft-based store that opts out of the trace check does not trace enough for Raft's invariants. */
 export function traceJudgeOf(
   subject: Partial<Pick<Subject, "checkTraces">>,
   watch: ProtocolWatch | undefined,
@@ -86,7 +86,7 @@ export function traceJudgeOf(
   return watch ?? (subject.checkTraces === null ? null : "raft");
 }
 
-/** Feeds every trace record to the judge, in the order in which things happened. */
+/** Passes every trace record to `judge`, in the order in which the events happened. */
 export function observeNodes(
   nodes: readonly NodeName[],
   output: NodeOutput | undefined,
@@ -96,7 +96,7 @@ export function observeNodes(
   const { lives, follow } = followLives();
   const { turns, turn } = followTurns(timeNs);
   const starts = new Map<NodeName, number>();
-  /** The next line's number, of the incarnation that is up. */
+  /** The next line number of each node's current incarnation. */
   const nextSeq = new Map<NodeName, number>();
   const harmCounts = new Map<NodeName, number>();
   let world: World | null = null;
@@ -106,7 +106,7 @@ export function observeNodes(
     return world?.now() ?? 0;
   }
 
-  /** What a disk lost shows when the node starts again, and not before. */
+  /** Data that a disk lost becomes visible only when the node restarts. */
   function forgiveHarmed(node: NodeName): void {
     const counters = world?.counters(node);
     const count = harms.reduce((sum, harm) => sum + (counters?.[harm] ?? 0), 0);

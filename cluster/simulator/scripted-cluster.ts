@@ -5,8 +5,8 @@ import type { TraceJudge } from "./observe-nodes.ts";
 import { createWorld, type World, type WorldOptions } from "./world/world.ts";
 
 /**
- * A simulated cluster that a script moves. Virtual time passes in `run` and in what waits; everything
- * else is done at once. Raft's invariants, or the promises of another protocol, are observed at every step.
+ * A simulated cluster that a script controls. Virtual time advances in `run` and in methods that wait. Everything else happens
+ * instantly. The invariants of Raft, or of another protocol, are checked at every step.
  */
 export class ScriptedCluster {
   readonly nodes: readonly NodeName[];
@@ -28,12 +28,12 @@ export class ScriptedCluster {
     });
   }
 
-  /** Lets milliseconds pass. */
+  /** Advances virtual time by `ms`. */
   run(ms: number): void {
     this.world.runUntil(this.world.now() + ms * 1e6);
   }
 
-  /** The nodes but these, in order. */
+  /** Returns all nodes except these, in order. */
   others(...nodes: readonly NodeName[]): readonly NodeName[] {
     return this.nodes.filter((node) => !nodes.includes(node));
   }
@@ -56,7 +56,7 @@ export class ScriptedCluster {
     return !this.#down.has(node);
   }
 
-  /** Nobody hears anybody of another group; whoever is in none is alone. */
+  /** Partitions the cluster into groups. A node that is in no group is isolated. */
   split(...groups: readonly (readonly NodeName[])[]): void {
     this.join();
     const groupOf = (node: NodeName) => groups.find((group) => group.includes(node)) ?? [node];
@@ -66,18 +66,18 @@ export class ScriptedCluster {
     this.world.control.cut(apart, check);
   }
 
-  /** All links carry again. */
+  /** Restores all cut links. */
   join(): void {
     this.world.control.join(linksBetween(this.nodes, this.nodes), check);
   }
 }
 
-/** One way, from each of these to each of those. */
+/** Returns the one-way links from each node in `from` to each node in `to`. */
 export function linksBetween(from: readonly NodeName[], to: readonly NodeName[]): readonly Link[] {
   return from.flatMap((a) => to.filter((b) => b !== a).map((b) => ({ from: a, to: b })));
 }
 
-/** What is done to a simulated cluster cannot fail, but for a mistake in the script. */
+/** An action on a simulated cluster fails only if the script has a mistake. */
 export const check: Done = (error) => {
   if (error !== null) throw error;
 };

@@ -12,11 +12,11 @@ import { calm } from "./world/background-faults.ts";
 /** What all runs of a sweep have in common. */
 export type SimPlan = Omit<Play, "seed" | "onProgress" | "subject"> & {
   readonly subject: Pick<Subject, "openClient" | "status" | "order" | "checkTraces" | "protocol">;
-  /** With the planted bug in it, if there is one. */
+  /** The program, including the planted bug if there is one. */
   readonly program: NodeProgram<unknown>;
 };
 
-/** A workload's plan, with the bug of this id planted. */
+/** Creates the plan for a workload, and plants the bug with this ID. */
 export function createPlan(
   { workload, bug: id }: { readonly workload: Workload; readonly bug: string | null },
   { subjects, faults }: Pick<FullRegistries, "subjects" | "faults">,
@@ -28,14 +28,14 @@ export function createPlan(
   return { workload, model: modelOf(workload), subject, bug, faults, program };
 }
 
-/** What is played of one workload or several, which are taken in turn, by the seed: plain JSON. */
+/** The workloads to simulate, as plain JSON. If there are several, consecutive seeds cycle through them. */
 export type SimTask = {
   readonly workloads: readonly Workload[];
-  /** Id of a planted bug. */
+  /** The ID of a planted bug. */
   readonly bug: string | null;
 };
 
-/** The plan of each seed. */
+/** Returns a function that gives the plan for each seed. */
 export function createPlans(
   { workloads, bug }: SimTask,
   registries: Pick<FullRegistries, "subjects" | "faults">,
@@ -48,7 +48,7 @@ export function createPlans(
   };
 }
 
-/** One run of the plan: everything that is drawn before it begins comes from the seed. */
+/** Creates one run of the plan. The seed determines all random choices that are made before the run starts. */
 export function drawSimulation(
   plan: SimPlan,
   seed: number,

@@ -28,35 +28,35 @@ import { type NodeObserver, type NodeOutput, observeNodes, traceJudgeOf } from "
 import type { BackgroundFaults } from "./world/background-faults.ts";
 import { createWorld, type World } from "./world/world.ts";
 
-/** One simulated run, everything drawn but what its seed draws while it runs. */
+/** One simulated run. All random choices are already made, except those that its seed makes during the run. */
 export type Simulation = Play & {
   readonly subject: Partial<Pick<Subject, "checkTraces">>;
-  /** With the planted bug in it, if there is one. */
+  /** The program, including the planted bug if there is one. */
   readonly program: NodeProgram<unknown>;
   readonly background: BackgroundFaults;
   /** Whether frames and records pass through the real codecs. */
   readonly codecs: boolean;
-  /** Takes the traces, logs and messages of the nodes. Without it, the run also leaves no schedule. */
+  /** Receives the traces, logs and messages of the nodes. Without it, the run also produces no schedule. */
   readonly output?: NodeOutput;
-  /** False: only `listener` gets the history, and `load.ops` stays empty. */
+  /** If false, only `listener` gets the history, and `load.ops` stays empty. */
   readonly keepsHistory?: boolean;
   /** The run throws an `InputError` when its load exceeds this. Default: `operationsMax`. */
   readonly operationsLimit?: number;
-  /** Asked after each event of the load: once it says so the run ends early, in order. */
+  /** Polled after each event of the load. Once it returns true, the run ends early and gracefully. */
   readonly isInterrupted?: () => boolean;
-  /** Hears of each line of the history when it is recorded. */
+  /** Receives each line of the history when it is recorded. */
   readonly listener?: Journal;
 };
 
 export type Simulated = {
   readonly load: Load;
-  /** Why no load could begin: the cluster did not come up although nothing had been broken. */
+  /** Why the load could not start: the cluster did not come up, although no fault had been injected. */
   readonly unhealthy: string | null;
-  /** What the nodes' traces say of Raft's promises. */
+  /** The results of checking Raft's invariants on the nodes' traces. */
   readonly invariants: Invariants;
-  /** Has seen the same traces, where the subject has a protocol of its own. */
+  /** Has observed the same traces, if the subject defines its own protocol. */
   readonly watch: ProtocolWatch | undefined;
-  /** Ends of nodes that no fault asked for. */
+  /** The node exits that no fault caused. */
   readonly exits: readonly Exit[];
   readonly stats: SimulatedStats;
   readonly lives: Lives;
@@ -72,18 +72,18 @@ export type SimulatedStats = {
 };
 
 const healthyWithinMs = 30_000;
-/** Beyond the load, for all that a run waits for but operations: each has a bound of its own, far below. */
+/** The time allowed after the load for all waits other than operations. Each wait has its own, much lower limit. */
 const overtimeMs = 600_000;
-/** That may follow one another beyond the load: five attempts to read each of a thousand keys, and a few. */
+/** The maximum number of sequential operations after the load: five attempts for each of 1,000 keys, plus a few. */
 const lateOperationsMax = 5010;
-/** By which an operation that nobody answers may exceed its timeout. */
+/** How far an operation without a response may exceed its timeout. */
 const guardMs = 2000;
-/** Beyond two of the longest election timeouts of any shipped workload. */
+/** More than twice the longest election timeout of any shipped workload. */
 const steadyMs = 1500;
 
 /**
- * Plays one whole run in virtual time, at once: the same clients, nemesis, recorder and phases as
- * in Docker. The same simulation gives the same history and the same traces, byte for byte.
+ * Runs one whole simulation synchronously in virtual time, with the same clients, nemesis, recorder and phases as in Docker.
+ * The same simulation gives the same history and traces, byte for byte.
  */
 export function simulate(simulation: Simulation): Simulated {
   const { workload, seed, background, codecs } = simulation;
@@ -133,7 +133,7 @@ export function simulate(simulation: Simulation): Simulated {
   };
 }
 
-/** Null when all is well, else what is wrong. */
+/** Waits for the cluster to be healthy. Returns null on success, and otherwise the problem. */
 function bringUp({ subject }: Simulation, world: World): string | null {
   let outcome: string | null | undefined;
   awaitHealth(
@@ -198,7 +198,7 @@ function play(simulation: Simulation, world: World, ops: Op[]): Played {
     }
     return false;
   };
-  // A sweep is not interrupted, and asks for nothing after each of its millions of events.
+  // A sweep is never interrupted, so it skips the poll after each of its millions of events.
   world.runUntil(endNs, isInterrupted === undefined ? undefined : endIfInterrupted);
   if (actors.failure.error !== null) throw actors.failure.error;
   assert(isDone, "a simulated run ends");
@@ -228,7 +228,7 @@ function limitedJournal(simulation: Simulation, ops: Op[]): Journal {
   };
 }
 
-/** Who has lost its data, and who could not be made a voter again. */
+/** Returns the nodes that have lost their data or could not be made voters again. */
 function neverBack(records: readonly FaultRecord[]): Set<NodeName> {
   return new Set(
     records.flatMap(({ effect: { retired = [], away = [] }, injectedAt, healed }) => {
@@ -239,8 +239,8 @@ function neverBack(records: readonly FaultRecord[]): Set<NodeName> {
 }
 
 /**
- * Heals a core for good and demands service of it, and a leader that stays although others are about;
- * then these come back.
+ * Heals a core permanently and requires it to serve, with a stable leader even if other nodes are running. Then the other
+ * nodes rejoin.
  */
 function demandOfCore(
   of: {

@@ -36,7 +36,7 @@ const machines = {
 };
 
 for (const [name, { create, draw }] of Object.entries(machines)) {
-  t.test(`${name}: a snapshot that is read late tells the state when it was taken`, async (t) => {
+  t.test(`${name}: a snapshot that is read late has the state from its creation`, async (t) => {
     const rng = createRng(1);
     const machine = create();
     let restored = create();

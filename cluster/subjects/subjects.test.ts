@@ -56,7 +56,7 @@ function open(subject: OwnSubject, model: string, outcome: Outcome | null) {
 }
 
 for (const subject of subjects) {
-  t.test(`${subject.name} is what its subject.ts says`, async (t) => {
+  t.test(`${subject.name} matches its subject.ts`, async (t) => {
     t.ok(subject.nodeCounts.includes(subject.nodesDefault));
     t.ok(Object.keys(subject.models).length > 0);
     const module: { program: NodeProgram<unknown> } = await import(
@@ -82,7 +82,7 @@ for (const subject of subjects) {
     }
   });
 
-  t.test(`${subject.name}'s clients never lie about what nobody answered`, async (t) => {
+  t.test(`${subject.name}'s clients report unanswered requests truthfully`, async (t) => {
     const refused: Outcome = { kind: "not-sent", error: "ECONNREFUSED" };
     const broken: Outcome = { kind: "response", status: 500, body: null };
     const outcomes: readonly (Outcome | null)[] = [refused, broken, null];
@@ -113,7 +113,7 @@ for (const subject of subjects) {
     }
   });
 
-  t.test(`${subject.name}'s status probe tells refusal from silence`, async (t) => {
+  t.test(`${subject.name}'s probe distinguishes refused from silent`, async (t) => {
     const probes: string[] = [];
     const outcomes: readonly Outcome[] = [
       { kind: "not-sent", error: "ECONNREFUSED" },

@@ -2,24 +2,24 @@ import { writeSync } from "node:fs";
 import { type FileHandle, open, rename } from "node:fs/promises";
 import { join } from "node:path";
 
-/** Files of one folder. Calls must not overlap. */
+/** The files in one folder. Calls must not overlap. */
 export type DurableFiles = {
-  /** What it gives survives a crash, also what an earlier incarnation wrote and did not sync. */
+  /** Returns only durable data, even if an earlier incarnation wrote it without syncing. */
   read(file: string): Promise<Buffer>;
-  /** Adds bytes at the end, creating the file; done when they survive a crash. */
+  /** Appends bytes, creating the file if necessary. Resolves when they are durable. */
   append(file: string, bytes: Uint8Array): Promise<void>;
-  /** A crash leaves the old file or the new one. */
+  /** Replaces the file atomically: a crash leaves either the old file or the new file. */
   replace(file: string, bytes: Uint8Array): Promise<void>;
 };
 
 export function openDurableFiles(folder: string): DurableFiles {
-  /** Of files that are appended to: open until the file is replaced or fails. */
+  /** The handles for appending. Each stays open until its file is replaced or fails. */
   const handles = new Map<string, FileHandle>();
 
   async function openForAppend(file: string): Promise<FileHandle> {
     const handle = await open(join(folder, file), "a");
     handles.set(file, handle);
-    // The file may be new: without this its name could be gone after a crash.
+    // The file may be new. Without this sync, a crash could lose its directory entry.
     await syncFolder(folder);
     return handle;
   }
@@ -40,11 +40,11 @@ export function openDurableFiles(folder: string): DurableFiles {
     async append(file, bytes) {
       try {
         const handle = handles.get(file) ?? (await openForAppend(file));
-        // Into the page cache only, which takes microseconds; a hop to a thread and back takes more.
+        // A synchronous write to the page cache takes microseconds, which is less than a round trip to the thread pool.
         for (let at = 0; at < bytes.length; ) at += writeSync(handle.fd, bytes, at);
         await handle.datasync();
       } catch (error) {
-        await close(file).catch(() => undefined); // the first error counts
+        await close(file).catch(() => undefined); // report the first error
         throw error;
       }
     },

@@ -32,7 +32,7 @@ function open(t: Test, beforeEffect: () => void = () => undefined): PromisedDisk
   };
 }
 
-t.test("operations are done in the order they were asked for", async (t) => {
+t.test("operations complete in the order in which they were requested", async (t) => {
   const { append, replace, read, folder } = open(t);
 
   const asked = [
@@ -52,7 +52,7 @@ t.test("operations are done in the order they were asked for", async (t) => {
   t.same(readdirSync(folder).sort(), ["log", "other"], "no temporary file stays");
 });
 
-t.test("appends of one turn are written together, and each is confirmed in order", async (t) => {
+t.test("appends in the same tick are written together, and confirmed in order", async (t) => {
   let effects = 0;
   const { disk, read } = open(t, () => {
     effects += 1;
@@ -81,7 +81,7 @@ t.test("an append continues a file of an earlier incarnation", async (t) => {
   t.equal(await read("log"), "old new");
 });
 
-t.test("an error reaches every append of its group, and later writes work", async (t) => {
+t.test("an error fails every append in its group, and later writes succeed", async (t) => {
   const { append, replace, read, folder } = open(t);
   mkdirSync(join(folder, "busy"));
 

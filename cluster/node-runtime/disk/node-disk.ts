@@ -13,9 +13,8 @@ type Write = {
 };
 
 /**
- * A node's disk: files in one folder, one operation at a time. Appends that were asked for while
- * another was on its way are written and synced together. `beforeEffect` is called before anything is
- * written.
+ * A node's disk: files in one folder, with one operation at a time. Appends that are requested while another is in flight are
+ * written and synced together. `beforeEffect` is called before anything is written.
  */
 export function createNodeDisk({
   folder,
@@ -30,7 +29,7 @@ export function createNodeDisk({
 
   function enqueue(task: Task): void {
     queue.push(task);
-    // Not at once, so that what is asked for in one turn is one group.
+    // Start on the next tick, so that all requests in this tick form one group.
     if (!isBusy) process.nextTick(work);
     isBusy = true;
   }
@@ -70,7 +69,7 @@ export function createNodeDisk({
   };
 }
 
-/** Takes the appends to this file from the queue's head. */
+/** Removes the appends to this file from the head of the queue. */
 function takeAppends(queue: Task[], file: string): Write[] {
   const taken: Write[] = [];
   for (let next = queue[0]; next?.kind === "append" && next.file === file; next = queue[0]) {

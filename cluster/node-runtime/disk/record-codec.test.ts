@@ -8,13 +8,13 @@ function join(...frames: readonly Uint8Array[]): Uint8Array {
 const records = [{ votedFor: "n2" }, [1, 2, null], "three"];
 const written = records.map(encodeRecord);
 
-t.test("what was written comes back, in order", async (t) => {
+t.test("decodes what was encoded, in order", async (t) => {
   t.same(decodeRecords(join(...written)), { kind: "records", records, tornBytes: 0 });
   t.same(decodeRecords(encodeRecords(records)), { kind: "records", records, tornBytes: 0 });
   t.same(decodeRecords(new Uint8Array(0)), { kind: "records", records: [], tornBytes: 0 });
 });
 
-t.test("any text comes back as it was", async (t) => {
+t.test("any string survives a round trip", async (t) => {
   const text = '\u0000\ud800 "quoted" \n 日本語 \u{1f600}';
 
   t.match(decodeRecords(encodeRecord(text)), { records: [text] });
@@ -37,7 +37,7 @@ t.test("a torn write that left garbage or zeros is reported", async (t) => {
   }
 });
 
-t.test("a changed byte is refused wherever it is, or changes nothing", async (t) => {
+t.test("a changed byte at any position is reported as corruption, or has no effect", async (t) => {
   const file = join(...written);
   const endMarks: number[] = [];
   for (const { length } of written) endMarks.push((endMarks.at(-1) ?? -1) + length);
@@ -50,7 +50,7 @@ t.test("a changed byte is refused wherever it is, or changes nothing", async (t)
   }
 });
 
-t.test("damage is reported with its place", async (t) => {
+t.test("corruption is reported with its position", async (t) => {
   const file = join(...written);
   const damaged = file.slice();
   damaged[20] = 0;

@@ -1,19 +1,19 @@
 /**
- * How records lie in a file: frames of `magic, length, CRC-32` (4 bytes each, big endian), a payload
- * of UTF-8 JSON and an end mark, one frame a record.
+ * The file format for records. Each record is one frame: `magic, length, CRC-32` (4 bytes each, big endian), a UTF-8 JSON
+ * payload, and an end mark.
  *
- * A crash cuts the last write short, or leaves zeros where it did not come to: a bad frame at the end
- * whose end mark is missing was never durable, and is told as torn. Any other bad frame was written
- * whole and has changed since, so what was acknowledged is gone: corrupt, and refused.
+ * A crash truncates the last write, or leaves zeros in its unwritten part. A bad final frame without an end mark was therefore
+ * never durable, and is reported as torn. Any other bad frame was written completely and has changed since. Acknowledged data
+ * is then lost, so the file is rejected as corrupt.
  */
 
 import type { FileContent, Json } from "../../interfaces/node-env.ts";
 import { crc32 } from "./crc32.ts";
 
-/** 0xff never occurs in UTF-8: no payload can look like the start of a frame. */
+/** 0xff never occurs in UTF-8, so no payload can look like the start of a frame. */
 const magic: readonly number[] = [0xff, 0x57, 0x57, 0x31];
 const headerBytes = 12;
-/** One byte, which never occurs in UTF-8 either. Its value is looked at in bad frames only. */
+/** This byte never occurs in UTF-8 either. Its value is checked only in bad frames. */
 const endMark = 0xfe;
 
 const decoder = new TextDecoder();
@@ -30,12 +30,12 @@ export function encodeRecord(record: Json): Uint8Array {
   return frame;
 }
 
-/** A whole file. */
+/** Encodes a whole file. */
 export function encodeRecords(records: readonly Json[]): Uint8Array {
   return Buffer.concat(records.map(encodeRecord));
 }
 
-/** Reads a whole file. */
+/** Decodes a whole file. */
 export function decodeRecords(
   bytes: Uint8Array,
 ): Extract<FileContent, { readonly kind: "records" | "corrupt" }> {
@@ -59,7 +59,7 @@ export function decodeRecords(
   return { kind: "records", records, tornBytes };
 }
 
-/** The payload of the frame that starts here, or null when there is no whole and valid one. */
+/** Returns the payload of the frame at this offset, or null if there is no complete, valid frame. */
 function payloadAt(bytes: Uint8Array, at: number): Uint8Array | null {
   if (bytes.length - at <= headerBytes) return null;
   if (magic.some((byte, offset) => bytes[at + offset] !== byte)) return null;
@@ -70,7 +70,7 @@ function payloadAt(bytes: Uint8Array, at: number): Uint8Array | null {
   return crc32(payload) === view.getUint32(8) ? payload : null;
 }
 
-/** Where the next valid frame starts, from `from` on. */
+/** Returns the offset of the next valid frame at or after `from`. */
 function nextFrame(bytes: Uint8Array, from: number): number | null {
   for (let at = bytes.indexOf(0xff, from); at !== -1; at = bytes.indexOf(0xff, at + 1)) {
     if (payloadAt(bytes, at) !== null) return at;

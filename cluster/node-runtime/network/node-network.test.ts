@@ -15,7 +15,7 @@ type Node = {
   readonly log: readonly string[];
 };
 
-/** Sockets of a network live until its process ends: the test process is ended by the runner. */
+/** A network's sockets stay open until the process exits, so the test runner has to end the test process. */
 function startNode(node: string, listen: Address, peers: Readonly<Record<string, Address>>): Node {
   const heard: Heard[] = [];
   const log: string[] = [];
@@ -39,7 +39,7 @@ async function until(holds: () => boolean): Promise<void> {
   }
 }
 
-/** What a raw connection to a node's port for peers gets back until it is closed. */
+/** Sends raw bytes to a node's peer port, and returns everything received until the connection closes. */
 function say(t: Test, address: Address, bytes: Uint8Array): Promise<Buffer> {
   const socket = connect(address);
   t.teardown(() => socket.destroy());
@@ -74,7 +74,7 @@ t.test("frames arrive in order, with the name of their sender", async (t) => {
   t.ok(n2.heard.every(({ from }) => from === "n1"));
 });
 
-t.test("a frame of several megabytes arrives whole", async (t) => {
+t.test("a frame of several megabytes arrives intact", async (t) => {
   const [a, b] = await findFreePorts(2);
   const n1 = startNode("n1", local(a), { n2: local(b) });
   const n2 = startNode("n2", local(b), { n1: local(a) });
@@ -101,7 +101,7 @@ t.test("a full queue drops its oldest frames", async (t) => {
   t.equal(counts().length, 15, "what fits into 16 MB");
 });
 
-t.test("a link that was cut delivers over a newly dialled connection once it heals", async (t) => {
+t.test("a cut link delivers over a new connection once it heals", async (t) => {
   const [a, b] = await findFreePorts(2);
   const link = { from: "n1", to: "n2" };
   const proxy = await startLinkProxy([{ ...link, target: local(b) }], { isTwoWay: false });
@@ -127,7 +127,7 @@ t.test("a link that was cut delivers over a newly dialled connection once it hea
   t.ok(n1.log.filter((line) => line === "connected to n2").length >= 2, n1.log.join("\n"));
 });
 
-t.test("a receiver that never acknowledges is dialled again", async (t) => {
+t.test("reconnects to a receiver that never acknowledges", async (t) => {
   const [a] = await findFreePorts(1);
   const dials: Socket[] = [];
   const hellos: Json[] = [];
@@ -152,7 +152,7 @@ t.test("a receiver that never acknowledges is dialled again", async (t) => {
   t.ok(dials[0]?.destroyed || dials[0]?.readableEnded);
 });
 
-t.test("a quiet connection is kept", async (t) => {
+t.test("an idle connection stays open", async (t) => {
   const [a, b] = await findFreePorts(2);
   const n1 = startNode("n1", local(a), { n2: local(b) });
   const n2 = startNode("n2", local(b), { n1: local(a) });
@@ -179,7 +179,7 @@ t.test("a probe is echoed", async (t) => {
   t.same(await say(t, local(a), probe), probe);
 });
 
-t.test("bytes that are no frame of a member close their connection and nothing else", async (t) => {
+t.test("bytes that are not a member's frame close only their own connection", async (t) => {
   const [a, b] = await findFreePorts(2);
   const n1 = startNode("n1", local(a), { n2: local(b) });
   const long = Buffer.alloc(8, 0xff);

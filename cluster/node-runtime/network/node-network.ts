@@ -3,15 +3,15 @@ import { createFrameReader, encodeFrame } from "../../interfaces/frame-stream.ts
 import type { Address, Json, Network, NodeName } from "../../interfaces/node-env.ts";
 import { createPeerLink, type PeerLink } from "./peer-link.ts";
 
-/** How long the receiver gathers before it acknowledges; far below the sender's patience of 1 s. */
+/** How long the receiver delays an acknowledgement. This is far below the sender's timeout of 1 s. */
 const acknowledgeAfterMs = 100;
 const acknowledgement = Buffer.from(".");
 
 /**
- * Frames between nodes over TCP: one connection per ordered pair, frames one way only.
+ * Sends frames between nodes over TCP. Each ordered pair of nodes has one connection, which carries frames one way.
  *
- * A connection opens with `{"hello": NODE}`; what comes from a name that is no member is ignored. A
- * connection that opens with `{"probe": ...}` gets that frame back: so drivers look at a link.
+ * A connection opens with `{"hello": NODE}`, and frames from a non-member are ignored. A connection that opens with `{"probe":
+ * ...}` gets that frame back, which lets drivers probe a link.
  */
 export function createNodeNetwork({
   node,
@@ -26,7 +26,7 @@ export function createNodeNetwork({
   readonly peers: Readonly<Record<NodeName, Address>>;
   readonly beforeEffect: () => void;
   readonly log: (line: string) => void;
-  /** The port cannot be listened on. */
+  /** Called if listening on the port fails. */
   readonly onError: (error: Error) => void;
 }): Network {
   const links = new Map<NodeName, PeerLink>();
@@ -43,7 +43,7 @@ export function createNodeNetwork({
         receive(socket, {
           onHello(from) {
             if (!links.has(from)) return false;
-            // A peer has one connection: the one before is a remnant of a cut.
+            // A peer has only one connection, so the previous connection is left over from a cut link.
             current.get(from)?.destroy();
             current.set(from, socket);
             return true;
@@ -57,11 +57,11 @@ export function createNodeNetwork({
   };
 }
 
-/** Reads one incoming connection. Whatever is wrong with it closes it and nothing else. */
+/** Reads one incoming connection. Any error closes only that connection. */
 function receive(
   socket: Socket,
   on: {
-    /** Whether frames of this name are wanted. */
+    /** Returns whether to accept frames from this node. */
     readonly onHello: (from: NodeName) => boolean;
     readonly onFrame: (from: NodeName, frame: Json) => void;
   },

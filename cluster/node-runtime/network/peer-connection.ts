@@ -2,27 +2,26 @@ import { connect } from "node:net";
 import type { Address } from "../../interfaces/node-env.ts";
 
 const dialTimeoutMs = 300;
-/** Longer without a sign of life from the receiver, while frames wait for one: it is lost. */
+/** The connection counts as lost if frames stay unacknowledged for longer than this. */
 const progressMs = 1000;
-/** Handed to the socket at once; the rest stays with the caller. */
+/** The limit on bytes handed to the socket at once. The rest stays with the caller. */
 const writtenBytesMax = 1_000_000;
 
 export type PeerConnection = {
   isConnected(): boolean;
-  /** Writes what `next` gives until it gives nothing, or enough is on its way. */
+  /** Writes the buffers that `next` returns, until there are no more or enough bytes are in flight. */
   write(next: () => Buffer | undefined): void;
 };
 
 /**
- * Dials a peer. The receiver acknowledges with single bytes that frames arrive: a connection that stays
- * without such a byte for a second while frames wait is lost, because TCP's back-off would keep it dead
- * for seconds after the network healed.
+ * Connects to a peer. The receiver acknowledges arriving frames with single bytes. If frames stay unacknowledged for a second,
+ * the connection counts as lost, because TCP's backoff would keep it dead for seconds after the network healed.
  */
 export function dialPeer(
   { host, port }: Address,
   on: {
     readonly connect: () => void;
-    /** There is room for more. */
+    /** Called when the connection can accept more bytes. */
     readonly drain: () => void;
     /** Called once, whatever the reason. */
     readonly lost: (reason: string, wasConnected: boolean) => void;
@@ -31,7 +30,7 @@ export function dialPeer(
   const socket = connect({ host, port, noDelay: true });
   let isConnected = false;
   let isLost = false;
-  /** Runs while frames were written and none was acknowledged since. */
+  /** Runs while written frames have had no acknowledgement. */
   let progressTimer: NodeJS.Timeout | undefined;
 
   function onProgress(): void {

@@ -2,17 +2,17 @@ import { encodeFrame } from "../../interfaces/frame-stream.ts";
 import type { Address, Json, NodeName } from "../../interfaces/node-env.ts";
 import { dialPeer, type PeerConnection } from "./peer-connection.ts";
 
-/** Between the failure of one connection and dialling the next. */
+/** The delay between a failed connection and the next attempt. */
 const redialAfterMs = 50;
-/** Beyond it the oldest frames of the queue are dropped; the newest stays, however long. */
+/** Beyond this size, the oldest queued frames are dropped. The newest frame is kept, however long it is. */
 const queuedBytesMax = 16_000_000;
 
-/** Frames to one peer. */
+/** Sends frames to one peer. */
 export type PeerLink = { send(frame: Json): void };
 
 /**
- * The sending end of one ordered pair: one TCP connection, dialled when there is something to send,
- * and again when it is lost. Frames are lossy: those of a connection that failed are gone.
+ * The sending end of one ordered pair of nodes. It opens a TCP connection when there is something to send, and reconnects when
+ * the connection is lost. Delivery is unreliable: the frames on a failed connection are lost.
  */
 export function createPeerLink({
   self,
@@ -25,7 +25,7 @@ export function createPeerLink({
   readonly to: NodeName;
   readonly address: Address;
   readonly beforeEffect: () => void;
-  /** What happened to the connection, for the node's log. */
+  /** Receives connection events for the node's log. */
   readonly onEvent: (event: string) => void;
 }): PeerLink {
   const queue = new FrameQueue();
@@ -33,7 +33,7 @@ export function createPeerLink({
   let isFlushPlanned = false;
   let isWaitingToDial = false;
 
-  /** After what runs now, so that frames of one input leave in one write, and at once. */
+  /** Flushes right after the current task, so that the frames caused by one input are sent promptly in one write. */
   function planFlush(): void {
     if (isFlushPlanned) return;
     isFlushPlanned = true;

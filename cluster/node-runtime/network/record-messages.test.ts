@@ -4,7 +4,7 @@ import { type MessageRecord, messageLine, recordMessages, summaryOf } from "./re
 
 type Sent = { readonly to: string; readonly envelope: Json };
 
-/** One recorded end, and what it put on the wire. */
+/** Creates one recording endpoint, and captures what it sends. */
 function end(inc: number): {
   readonly network: Network;
   readonly wire: readonly Sent[];
@@ -27,7 +27,7 @@ function end(inc: number): {
   return { network, wire, records, heard, deliver: (from, envelope) => deliver(from, envelope) };
 }
 
-t.test("what is sent arrives as it was, and both ends know it by one id", async (t) => {
+t.test("a frame arrives unchanged, and both ends record the same ID", async (t) => {
   const [n1, n2] = [end(1), end(4)];
   const frame = { type: "appendEntries", term: 3, entries: [{ term: 3 }], round: 9 };
 
@@ -48,7 +48,7 @@ t.test("what is sent arrives as it was, and both ends know it by one id", async 
   ]);
 });
 
-t.test("frames of equal content have ids of their own, in every start of the node", async (t) => {
+t.test("frames with equal content have distinct IDs, even across restarts", async (t) => {
   const [first, second] = [end(1), end(2)];
   for (const one of [first, second]) {
     one.network.send("n2", { type: "preVote" });
@@ -59,7 +59,7 @@ t.test("frames of equal content have ids of their own, in every start of the nod
   t.same(ids, ["1.1", "1.2", "2.1", "2.2"]);
 });
 
-t.test("a doubled frame arrives twice under its id", async (t) => {
+t.test("a duplicated frame arrives twice with the same ID", async (t) => {
   const n2 = end(1);
   n2.deliver("n1", ["1.7", { type: "preVote", term: 2 }]);
   n2.deliver("n1", ["1.7", { type: "preVote", term: 2 }]);
@@ -92,7 +92,7 @@ t.test("a summary is flat and short, whatever the frame holds", async (t) => {
 });
 
 t.test(
-  "a line is JSON, also of a frame without fields and a peer with a strange name",
+  "a line is valid JSON, even for a frame without fields or a peer with an unusual name",
   async (t) => {
     const record = { kind: "send", peer: 'n"1', id: "1.1", frame: {} } as const;
 

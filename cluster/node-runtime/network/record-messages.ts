@@ -4,9 +4,9 @@ import type { Json, Network, NodeName } from "../../interfaces/node-env.ts";
 export type MessageRecord = {
   readonly kind: "send" | "recv";
   readonly peer: NodeName;
-  /** Given by the sender, `START.NUMBER`: the same at both ends, and never twice from one sender. */
+  /** Assigned by the sender as `START.NUMBER`. It is the same at both ends, and unique per sender. */
   readonly id: string;
-  /** Of a frame that is sent: what `summaryOf` keeps. Of one that came: its `type` and `term`. */
+  /** For a sent frame, the result of `summaryOf`. For a received frame, its `type` and `term`. */
   readonly frame: Summary;
 };
 
@@ -15,11 +15,10 @@ export type Summary = { readonly [field: string]: number | boolean | string };
 const textMax = 32;
 
 /**
- * A network whose frames are recorded at both ends.
+ * Wraps a network so that frames are recorded at both ends.
  *
- * Each frame travels as `[id, frame]`, so that what was lost, doubled or overtaken on the way can be
- * told for certain, also between two frames of the same content. A send is recorded before it
- * happens, an arrival before the node sees it.
+ * Each frame travels as `[id, frame]`, so loss, duplication and reordering can be identified even among frames with the same
+ * content. A send is recorded before it happens, and an arrival before the node sees it.
  */
 export function recordMessages(
   network: Network,
@@ -37,7 +36,7 @@ export function recordMessages(
     onFrame(handler) {
       network.onFrame((from, envelope) => {
         const [id, frame] = Array.isArray(envelope) ? (envelope as readonly Json[]) : [];
-        // Not from a node of this run.
+        // The frame is not from a node of this run.
         if (typeof id !== "string" || frame === undefined) return;
         record({ kind: "recv", peer: from, id, frame: nameOf(frame) });
         handler(from, frame);
@@ -46,7 +45,7 @@ export function recordMessages(
   };
 }
 
-/** The fields of a frame, and of the objects in it, that fit into a line; of lists only their lengths. */
+/** Returns the fields of a frame and its nested objects that fit on a line. Lists are reduced to their lengths. */
 export function summaryOf(frame: Json): Summary {
   const summary: Record<string, number | boolean | string> = {};
   addFields(summary, frame, true);
@@ -60,7 +59,7 @@ function addFields(
 ): void {
   if (typeof frame !== "object" || frame === null) return;
   const fields = frame as Readonly<Record<string, Json | undefined>>;
-  // Not `Object.entries`: this runs for every message.
+  // Avoid `Object.entries`, because this runs for every message.
   for (const name in fields) {
     const value = fields[name];
     if (typeof value === "number" || typeof value === "boolean") summary[name] = value;
@@ -71,7 +70,7 @@ function addFields(
   }
 }
 
-/** Which of its kind it is; the other fields stand where it was sent. */
+/** Returns only the fields that identify the kind of frame. The sender's record has the others. */
 function nameOf(frame: Json): Summary {
   const { type, term } = (frame ?? {}) as { readonly type?: Json; readonly term?: Json };
   return {
@@ -80,7 +79,7 @@ function nameOf(frame: Json): Summary {
   };
 }
 
-/** Its line in a file, without the line's end. Nanoseconds of the run. */
+/** Formats a record as a line without a newline. `mono` is in nanoseconds since the start of the run. */
 export function messageLine(mono: number, { kind, peer, id, frame }: MessageRecord): string {
   const fields = JSON.stringify(frame).slice(1);
   const stamp = `"mono":${mono},"kind":"${kind}","peer":${JSON.stringify(peer)},"id":"${id}"`;

@@ -1,7 +1,7 @@
 import type { Disk, NodeName } from "../../interfaces/node-env.ts";
 import { decodeRecords, encodeRecord, encodeRecords } from "../disk/record-codec.ts";
 
-/** What a node's disk has been asked to append and has not done, oldest first. */
+/** The pending appends on a node's disk, oldest first. */
 export type Appending = { readonly path: string; readonly bytes: Uint8Array }[];
 
 export function appendTo(files: Map<string, Uint8Array>, path: string, bytes: Uint8Array): void {
@@ -12,7 +12,7 @@ export function appendTo(files: Map<string, Uint8Array>, path: string, bytes: Ui
   files.set(path, after);
 }
 
-/** One node's part of `files`; operations are done in the order they were asked for. */
+/** Creates a disk over one node's part of `files`. Operations complete in the order in which they were requested. */
 export function createFakeDisk(
   files: Map<string, Uint8Array>,
   node: NodeName,

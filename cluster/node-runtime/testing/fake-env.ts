@@ -1,8 +1,8 @@
 /**
- * A small world in virtual time for tests: nodes, their disks, the network between them and clients,
- * all over the ports of `cluster/env`. Same seed, same world.
+ * A small, virtual-time world for tests, with nodes, disks, a network and clients behind the ports of `NodeEnv` and
+ * `ClientEnv`. The same seed gives the same world.
  *
- * Disks take 1 to 8 ms. A kill loses the appends that are not durable, and tears the oldest of them.
+ * Disk operations take 1 to 8 ms. A kill loses the appends that are not durable, and tears the oldest of them.
  */
 import type { ClientEnv, NodeEnv, NodeName, TraceRecord } from "../../interfaces/node-env.ts";
 import type { NodeOptions, NodeProgram } from "../../interfaces/program.ts";
@@ -11,16 +11,16 @@ import { type Appending, appendTo, createFakeDisk } from "./fake-disk.ts";
 import { createFakeNetwork, type FakeNetwork, type Listener } from "./fake-network.ts";
 import { createSchedule, Fatal, type Schedule } from "./fake-schedule.ts";
 
-/** A trace record, with its node and the virtual nanoseconds. */
+/** A trace record, with its node and its virtual time in nanoseconds. */
 export type Traced = TraceRecord & { readonly node: NodeName; readonly mono: number };
 
 export type FakeWorld = {
   readonly clientEnv: ClientEnv;
   readonly network: FakeNetwork;
   readonly trace: readonly Traced[];
-  /** Messages of `fatal`, by node. */
+  /** The messages passed to `fatal`, by node. */
   readonly fatals: ReadonlyMap<NodeName, string>;
-  /** By `NODE/FILE`. */
+  /** Keyed by `NODE/FILE`. */
   readonly files: Map<string, Uint8Array>;
   start(node: NodeName): void;
   kill(node: NodeName): void;

@@ -9,10 +9,10 @@ import type {
 import type { Rng } from "../../interfaces/rng.ts";
 import type { Schedule } from "./fake-schedule.ts";
 
-/** Chances in thousandths, for every frame between nodes. */
+/** Probabilities in thousandths, which apply to every frame between nodes. */
 export type Hostility = { readonly lossPermille: number; readonly duplicatePermille: number };
 
-/** What a node that is up listens with. */
+/** The handlers of a running node. */
 export type Listener = {
   onFrame: ((from: NodeName, frame: Json) => void) | null;
   onRequest: ((request: Request, respond: (response: Response) => void) => void) | null;
@@ -20,14 +20,14 @@ export type Listener = {
 
 export type FakeNetwork = Requester & {
   hostility: Hostility;
-  /** These nodes and the others do not hear each other; clients reach everyone. */
+  /** These nodes are partitioned from the others. Clients still reach every node. */
   isolated: readonly NodeName[];
-  /** Links that carry nothing, one way each, as `n1>n2`. */
+  /** The one-way links that are cut, written as `n1>n2`. */
   cut: ReadonlySet<string>;
   send(from: NodeName, to: NodeName, frame: Json): void;
 };
 
-/** Everything takes 0.2 to 2 ms, so that messages overtake each other. */
+/** Every message takes 0.2 to 2 ms, so messages can be reordered. */
 export function createFakeNetwork(
   rng: Rng,
   schedule: Schedule,

@@ -1,6 +1,6 @@
 import type { Timer } from "../../interfaces/node-env.ts";
 
-/** Thrown where a node ends itself: the rest of the world goes on. */
+/** Thrown when a node calls `fatal`. The rest of the world continues. */
 export class Fatal extends Error {}
 
 type Event = { readonly at: number; readonly order: number; run: (() => void) | null };
@@ -12,7 +12,7 @@ export type Schedule = {
   run(ms: number): void;
 };
 
-/** Events in the order of their time, then of their making. */
+/** Runs events in order of time, and then of creation. */
 export function createSchedule(): Schedule {
   let nowNs = 0;
   let order = 0;

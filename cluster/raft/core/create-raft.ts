@@ -9,12 +9,12 @@ import { type RaftOptions, raftOptionsDefault } from "./raft-options.ts";
 import type { Raft, RaftRules } from "./raft-state.ts";
 import { StepList } from "./step-list.ts";
 
-/** A node as it comes up, with what its disk held. */
+/** The state of a node at startup, including what it read from its disk. */
 export type RaftStart = {
   readonly id: NodeName;
-  /** Every server there may be, this one included. */
+  /** Every possible server, including this one. */
   readonly nodes: readonly NodeName[];
-  /** The voters at the start of the log; all `nodes` unless given. */
+  /** The voters at the start of the log. The default is all `nodes`. */
   readonly voters?: readonly NodeName[];
   readonly rules: RaftRules;
   readonly rng: Rng;
@@ -55,7 +55,7 @@ export function createRaft(start: RaftStart): Raft {
     nowMs,
     startedMs: nowMs,
     electionDeadlineMs: 0,
-    // An earlier incarnation may have granted a lease until an election timeout from now.
+    // Before a restart, this node may have granted a lease that lasts up to one election timeout from now.
     leaderHeardMs: options.leaseReads ? nowMs : Number.NEGATIVE_INFINITY,
     heartbeatDeadlineMs: 0,
     preVotes: new Set(),

@@ -1,17 +1,14 @@
 import type { Json } from "../../interfaces/node-env.ts";
 import type { Entry, Index, Term } from "./persistent-state.ts";
 
-/** What happened to the log since the last look: a cut, then entries added from `first` on. */
+/** The changes to the log since the last `takeChange`: a truncation, and then entries added from `first` onwards. */
 export type LogChange = {
   readonly truncateFrom: Index | null;
   readonly first: Index;
   readonly entries: readonly Entry[];
 };
 
-/**
- * The log, changed in place: the entries after its snapshot (§7). It remembers its own changes, so
- * that none can miss the disk.
- */
+/** The entries after the snapshot (§7), modified in place. The log tracks its changes, so that all reach the disk. */
 export class RaftLog {
   readonly #entries: Entry[];
   #snapshotIndex: Index;
@@ -26,7 +23,7 @@ export class RaftLog {
     this.#snapshotTerm = snapshotTerm;
   }
 
-  /** The last index that is in the snapshot; 0 without one. */
+  /** The last index in the snapshot, or 0 if there is no snapshot. */
   get snapshotIndex(): Index {
     return this.#snapshotIndex;
   }
@@ -43,10 +40,7 @@ export class RaftLog {
     return this.#entries.at(-1)?.term ?? this.#snapshotTerm;
   }
 
-  /**
-   * The term at an index: 0 before the first entry, null beyond the last and for what only the
-   * snapshot holds.
-   */
+  /** Returns the term at an index: 0 before the first entry, and null beyond the last entry or for a compacted entry. */
   termAt(index: Index): Term | null {
     if (index === this.#snapshotIndex) return this.#snapshotTerm;
     return this.#entries[index - this.#snapshotIndex - 1]?.term ?? null;
@@ -77,18 +71,18 @@ export class RaftLog {
     if (index > this.lastIndex) return;
     this.#entries.length = index - this.#snapshotIndex - 1;
     if (this.#appendedFrom !== null && index <= this.#appendedFrom) this.#appendedFrom = null;
-    // Entries that were never handed out need no cut of their own, but a cut of more is harmless.
+    // Entries that were never handed to the disk need no truncation there, but truncating more is harmless.
     this.#truncateFrom = Math.min(this.#truncateFrom ?? index, index);
   }
 
-  /** Forgets the entries up to `index`, which a snapshot now holds, and keeps those that follow. */
+  /** Discards the entries up to `index`, which a snapshot now covers, and keeps the rest. */
   compactTo(index: Index, term: Term): void {
     this.#entries.splice(0, index - this.#snapshotIndex);
     this.#snapshotIndex = index;
     this.#snapshotTerm = term;
   }
 
-  /** Forgets everything: a snapshot that ends with this entry takes its place. */
+  /** Discards all entries, because a snapshot that ends with this entry replaces them. */
   resetTo(index: Index, term: Term): void {
     this.#entries.length = 0;
     this.#truncateFrom = index + 1;
@@ -97,7 +91,7 @@ export class RaftLog {
     this.#snapshotTerm = term;
   }
 
-  /** Entries from `first` on, at least one if there is one, within both bounds (`charsMax`: about). */
+  /** Returns entries from `first` onwards, within both limits (`charsMax` is approximate) but at least one if any exist. */
   batch(first: Index, bounds: { countMax: number; charsMax: number }): readonly Entry[] {
     const last = Math.min(this.lastIndex, first + bounds.countMax - 1);
     if (last === first) return [this.entryAt(first)];
@@ -116,7 +110,7 @@ export class RaftLog {
     return this.#entries.slice();
   }
 
-  /** The first index in the log that has the same term as `index` has. */
+  /** Returns the first index in the log with the same term as `index`. */
   firstIndexOfTermAt(index: Index): Index {
     const term = this.termAt(index);
     let first = index;
@@ -149,10 +143,10 @@ export class RaftLog {
   }
 }
 
-/** About how long a command is as JSON, without its punctuation. */
+/** Estimates the length of a command as JSON, without punctuation. */
 function charsOf(command: Json | undefined): number {
   if (typeof command === "string") return command.length;
-  // To write a number out takes longer than all else here.
+  // Use a constant, because formatting a number would take longer than everything else here.
   if (typeof command !== "object" || command === null) return 8;
   let chars = 0;
   if (Array.isArray(command)) for (const value of command) chars += charsOf(value);

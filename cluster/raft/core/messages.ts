@@ -5,7 +5,7 @@ export type RequestVote = {
   readonly term: Term;
   readonly lastLogIndex: Index;
   readonly lastLogTerm: Term;
-  /** The round in which the leader of the term before told the candidate to run, or null. */
+  /** The round in which the previous term's leader sent TimeoutNow to the candidate, or null. */
   readonly consentRound: number | null;
 };
 
@@ -15,10 +15,10 @@ export type RequestVoteReply = {
   readonly granted: boolean;
 };
 
-/** Asks whether `requestVote` for `term`, in which nobody is yet, would be granted (thesis §9.6). */
+/** Asks whether a `requestVote` for `term`, which has not started yet, would be granted (thesis §9.6). */
 export type PreVote = Omit<RequestVote, "type" | "consentRound"> & { readonly type: "preVote" };
 
-/** `term` is the one asked for when granted, else the voter's own. */
+/** `term` is the requested term if the pre-vote is granted, and otherwise the voter's own term. */
 export type PreVoteReply = Omit<RequestVoteReply, "type"> & { readonly type: "preVoteReply" };
 
 export type AppendEntries = {
@@ -29,11 +29,11 @@ export type AppendEntries = {
   /** Empty in a heartbeat. */
   readonly entries: readonly Entry[];
   readonly leaderCommit: Index;
-  /** The latest round of heartbeats when it was sent: an answer proves leadership after it began. */
+  /** The latest heartbeat round at sending. A response proves leadership at some time after that round started. */
   readonly round: number;
 };
 
-/** Repeats what it needs of its request: replies arrive late, twice and in any order. */
+/** Repeats the fields that it needs from its request, because replies can be late, duplicated or reordered. */
 export type AppendEntriesReply = {
   readonly type: "appendEntriesReply";
   readonly term: Term;
@@ -42,7 +42,7 @@ export type AppendEntriesReply = {
   readonly prevLogIndex: Index;
   readonly result:
     | { readonly success: true; readonly matchIndex: Index }
-    /** Where the logs part (§5.3, end): null when the follower's log is too short. */
+    /** Where the logs diverge (end of §5.3). The term is null if the follower's log is too short. */
     | {
         readonly success: false;
         readonly conflictTerm: Term | null;
@@ -50,24 +50,24 @@ export type AppendEntriesReply = {
       };
 };
 
-/** Tells the target of a transfer to run at once (thesis §3.10); void once a later round began. */
+/** Asks the target of a transfer to start an election now (thesis §3.10). It expires when a later round starts. */
 export type TimeoutNow = {
   readonly type: "timeoutNow";
   readonly term: Term;
   readonly round: number;
 };
 
-/** One part of a snapshot (fig. 13). */
+/** One chunk of a snapshot (fig. 13). */
 export type InstallSnapshot = {
   readonly type: "installSnapshot";
   readonly term: Term;
   readonly lastIncludedIndex: Index;
   readonly lastIncludedTerm: Term;
   readonly members: Members;
-  /** Where `data` begins in the snapshot's text. */
+  /** The offset of `data` in the serialized snapshot. */
   readonly offset: number;
   readonly data: string;
-  /** Whether this is the last part. */
+  /** Whether this is the last chunk. */
   readonly done: boolean;
   /** As in `AppendEntries`. */
   readonly round: number;
@@ -79,7 +79,7 @@ export type InstallSnapshotReply = {
   readonly requestTerm: Term;
   readonly round: number;
   readonly lastIncludedIndex: Index;
-  /** How much of the text the follower has, from its beginning. */
+  /** The length of the snapshot prefix that the follower has. */
   readonly offset: number;
   /** Whether the follower holds everything up to `lastIncludedIndex`. */
   readonly isHeld: boolean;

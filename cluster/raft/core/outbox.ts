@@ -2,9 +2,9 @@ import type { NodeName } from "../../interfaces/node-env.ts";
 import type { Send } from "./inputs-and-effects.ts";
 import type { Message } from "./messages.ts";
 
-/** The messages of one step, in a list that the next step uses again, and so what is in it. */
+/** The messages of one step. The next step reuses both the list and its items. */
 export class Outbox {
-  /** Only the first `count` are of this step. */
+  /** Only the first `count` items belong to this step. */
   readonly items: Send[] = [];
   count = 0;
 

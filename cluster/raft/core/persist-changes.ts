@@ -3,9 +3,8 @@ import type { HardState } from "./persistent-state.ts";
 import type { Raft } from "./raft-state.ts";
 
 /**
- * What must go to disk: whatever differs from before, the hard state if it is not the same. Found
- * here, once, so that no handler can forget it: a vote lost in a crash could be cast twice in one
- * term (§5.2).
+ * Returns what must be persisted: everything that changed, including the hard state unless `isSame`. This is computed in one
+ * place so that no handler can forget it. A vote lost in a crash could be cast twice in one term (§5.2).
  */
 export function persistChanges(raft: Raft, isSame: boolean): Persist | null {
   const change = raft.log.takeChange();
@@ -18,7 +17,7 @@ export function persistChanges(raft: Raft, isSame: boolean): Persist | null {
   raft.persistSequence += 1;
   const cut = change?.truncateFrom ?? null;
   if (cut !== null) {
-    // A write under way still holds what was cut: it proves nothing about what replaced it.
+    // A write in flight still contains the truncated entries, so it proves nothing about their replacements.
     for (const one of [raft.durable, ...raft.persisting]) {
       one.lastIndex = Math.min(one.lastIndex, cut - 1);
     }

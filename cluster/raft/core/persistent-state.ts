@@ -1,27 +1,24 @@
 /**
- * What a node keeps on disk (fig. 2, persistent state; fig. 13). Names here and in the other files are
- * those of figure 2 of the extended Raft paper, cited as "fig. 2" and "§"; "thesis" is Ongaro's.
+ * A node's persistent state (fig. 2, fig. 13). Names here and in the other files follow figure 2 of the extended Raft paper.
+ * "fig." and "§" refer to that paper, and "thesis" refers to Ongaro's dissertation.
  */
 import type { Json, NodeName } from "../../interfaces/node-env.ts";
 
 export type Term = number;
 
-/** Position in the log; the first entry has index 1 and 0 stands before it. */
+/** A position in the log. The first entry has index 1, and 0 is the position before it. */
 export type Index = number;
 
-/** Voters decide; learners follow and count for nothing (thesis §4.2.1). */
+/** Learners replicate the log, but only voters count towards a majority (thesis §4.2.1). */
 export type Members = {
   readonly voters: readonly NodeName[];
   readonly learners: readonly NodeName[];
 };
 
-/** Members, and the index of the entry that names them; 0 for those of the start. */
+/** The members, and the index of the entry that lists them. The initial configuration has index 0. */
 export type Configuration = { readonly index: Index; readonly members: Members };
 
-/**
- * One log entry. `command` is the client's affair; null is the no-op of a new leader (§8), or an entry
- * that changes the members. Never changed.
- */
+/** An immutable log entry. `command` is opaque to Raft. It is null in a new leader's no-op (§8) and in a membership change. */
 export type Entry = {
   readonly term: Term;
   readonly command: Json;
@@ -30,11 +27,11 @@ export type Entry = {
 
 export type HardState = { readonly currentTerm: Term; readonly votedFor: NodeName | null };
 
-/** The state machine after the entry `lastIncludedIndex`, in place of the log up to there (§7). */
+/** The state machine after entry `lastIncludedIndex`. It replaces the log up to that entry (§7). */
 export type Snapshot = {
   readonly lastIncludedIndex: Index;
   readonly lastIncludedTerm: Term;
-  /** Those in force at that entry. */
+  /** The members in effect at that entry. */
   readonly members: Members;
   readonly data: string;
 };

@@ -1,15 +1,15 @@
 import type { Index } from "./persistent-state.ts";
 import type { Progress, Raft } from "./raft-state.ts";
 
-/** What is asked of followers: here once, since a function made anew at every answer costs more than its call. */
+/** Accessors for a follower's progress. They are defined once, because creating a closure costs more than calling it. */
 export const matchIndexOf = ({ matchIndex }: Progress): Index => matchIndex;
 export const ackedRoundOf = ({ ackedRound }: Progress): number => ackedRound;
 export const heardMsOf = ({ heardMs }: Progress): number => heardMs;
 
-/** Reused, since commits and reads ask at every answer; what lies behind the count is old. */
+/** Reused, because commits and reads need a quorum value at every response. Items beyond the count are stale. */
 const values: number[] = [];
 
-/** The highest value that a majority of the voters has reached, our own value counted if we are one. */
+/** Returns the highest value that a majority of voters has reached. This node's value counts only if it is a voter. */
 export function reachedByQuorum(
   raft: Raft,
   own: number,
@@ -23,7 +23,7 @@ export function reachedByQuorum(
   return raft.quorum <= count ? (values[raft.quorum - 1] ?? 0) : 0;
 }
 
-/** Among the first so many values, of which the highest stands first. */
+/** Inserts a value among the first `count` values, which are sorted in descending order. */
 function insert(value: number, count: number): void {
   let at = count;
   while (at > 0 && (values[at - 1] ?? 0) < value) {

@@ -1,22 +1,22 @@
 export type RaftOptions = {
-  /** Election timeouts are drawn from this range, bounds included (§5.2). */
+  /** Election timeouts are chosen at random from this inclusive range (§5.2). */
   readonly electionTimeoutMinMs: number;
   readonly electionTimeoutMaxMs: number;
   readonly heartbeatMs: number;
-  /** Bounds of one AppendEntries; a single larger entry still goes. */
+  /** The limits of one AppendEntries. A single larger entry is still sent. */
   readonly batchEntriesMax: number;
   readonly batchCharsMax: number;
-  /** AppendEntries with entries that may be unanswered, per follower. */
+  /** The maximum number of unacknowledged, non-empty AppendEntries per follower. */
   readonly inflightMax: number;
-  /** A snapshot is taken when so many entries have been executed since the last one, and one more. */
+  /** A snapshot is taken when more than this many entries have been applied since the last snapshot. */
   readonly snapshotEntriesMax: number;
-  /** How much of a snapshot's text goes in one message. */
+  /** The number of characters of a snapshot in one message. */
   readonly snapshotChunkChars: number;
-  /** Reads are served by a lease where there is one, else by a round (thesis §6.4.1). */
+  /** Serve reads under a lease if there is one, and otherwise after a heartbeat round (thesis §6.4.1). */
   readonly leaseReads: boolean;
-  /** By how much the rates of any two monotonic clocks may differ: leases rest on it. */
+  /** The maximum difference between the rates of any two monotonic clocks. Leases depend on this bound. */
   readonly clockDriftPermille: number;
-  /** So many nodes, from the first on, are voters at the start, and the others wait; 0: all. */
+  /** This many nodes, counting from the first, are initially voters, and the others wait. 0 means all nodes. */
   readonly initialVoters: number;
 };
 

@@ -26,24 +26,24 @@ import type { StepList } from "./step-list.ts";
 
 export type Role = "follower" | "candidate" | "leader";
 
-/** The state of one node, changed in place by `step` and read by everyone else. */
+/** The state of one node. `step` modifies it in place, and all other code only reads it. */
 export type Raft = {
   readonly id: NodeName;
-  /** Every server there may be; any of them may be a member. */
+  /** Every possible server. Any of them may be a member. */
   readonly known: readonly NodeName[];
   readonly options: RaftOptions;
   readonly rules: RaftRules;
   readonly rng: Rng;
   readonly log: RaftLog;
 
-  /** The one at which the log begins, then those in it, oldest first. */
+  /** The configuration at the start of the log, followed by those in the log, oldest first. */
   configurations: Configuration[];
-  /** The latest, which is in force, and what follows from it. */
+  /** The latest configuration, which is in effect, and the values derived from it. */
   configuration: Configuration;
   peers: readonly NodeName[];
   quorum: number;
   isVoter: boolean;
-  /** Leader: nobody is left who is not a member. */
+  /** Leader: whether all removed members have been dropped. */
   isSettled: boolean;
 
   currentTerm: Term;
@@ -54,71 +54,71 @@ export type Raft = {
   lastApplied: Index;
 
   nowMs: number;
-  /** When this incarnation began. */
+  /** When this incarnation started. */
   readonly startedMs: number;
   electionDeadlineMs: number;
-  /** When an AppendEntries of a leader came last. */
+  /** When the last AppendEntries from a leader arrived. */
   leaderHeardMs: number;
   heartbeatDeadlineMs: number;
-  /** The latest round of heartbeats of the term: begun by us, or heard from its leader. */
+  /** The latest heartbeat round of the term, either started by this node or received from the leader. */
   round: number;
 
-  /** Who would vote for us in the next term; empty while we do not ask. */
+  /** The nodes that would vote for this node in the next term. Empty unless a pre-vote is in progress. */
   preVotes: Set<NodeName>;
-  /** Candidate: who voted for us, ourselves only once that vote is on disk. */
+  /** Candidate: the nodes that voted for this node. Its own vote is added only once it is on disk. */
   votes: Set<NodeName>;
-  /** Leader: its followers; otherwise as they stood when it led last. */
+  /** Leader: the progress of its followers. In other roles, the progress from its last term as leader. */
   progress: Map<NodeName, Progress>;
-  /** The values of `progress`: they are gone through at every turn. */
+  /** The values of `progress` as an array, because they are iterated constantly. */
   followers: readonly Progress[];
-  /** Leader: the calls that wait, oldest first: mostly a few. */
+  /** Leader: the pending calls, oldest first. There are usually only a few. */
   proposals: Proposal[];
   transfer: Transfer | null;
-  /** Leader: the round whose answers will renew the lease, null for none, and when it was sent. */
+  /** Leader: the round whose responses will renew the lease, or null, and when that round was sent. */
   leaseRound: number | null;
   leaseRoundSentMs: number;
   leaseStartMs: number;
   reads: PendingRead[];
-  /** Reads that came before an entry of this term was committed. */
+  /** Reads that arrived before an entry of this term was committed. */
   earlyReads: Ticket[];
 
-  /** The latest one, which the log follows; null as long as the log is whole. */
+  /** The latest snapshot, which the log follows. Null until the log is first compacted. */
   snapshot: Snapshot | null;
-  /** Whether it is not yet handed to the disk. */
+  /** Whether the snapshot still has to be handed to the disk. */
   isSnapshotNew: boolean;
-  /** Parts of a leader's snapshot that have come so far. */
+  /** The chunks of a leader's snapshot that have arrived so far. */
   incoming: IncomingSnapshot | null;
 
   persistSequence: number;
-  /** Persists on their way, and what will be durable after each. */
+  /** The persists in flight, and what will be durable after each. */
   persisting: { readonly sequence: number; readonly hardState: HardState; lastIndex: Index }[];
   durable: { sequence: number; hardState: HardState; lastIndex: Index };
 
-  /** Collected while `step` runs, for its caller. */
+  /** Collected during `step` for its caller. */
   readonly effects: StepList<Effect>;
   readonly outbox: Outbox;
 };
 
-/** What a leader knows of one follower. */
+/** A leader's knowledge of one follower. */
 export type Progress = {
   readonly peer: NodeName;
   nextIndex: Index;
   matchIndex: Index;
-  /** Batches on their way; bounded by `inflightMax`. */
+  /** The batches in flight, limited by `inflightMax`. */
   readonly inflight: Inflight;
-  /** True from a refusal until an agreement: one request at a time looks for the common prefix. */
+  /** True from a rejection until a success. The leader then searches for the common prefix, one request at a time. */
   isProbing: boolean;
-  /** The latest round it answered. */
+  /** The latest round that the follower responded to. */
   ackedRound: number;
-  /** A snapshot on its way, finished even if a newer one exists; how much of its text has arrived. */
+  /** The snapshot being sent, and how much of it has arrived. It is finished even if a newer snapshot exists. */
   sending: { readonly snapshot: Snapshot; offset: number } | null;
-  /** When it answered last, in our term. */
+  /** When the follower last responded in the current term. */
   heardMs: number;
-  /** Whether it counts in a majority. */
+  /** Whether the follower counts towards a majority. */
   isVoter: boolean;
 };
 
-/** A leader that hands over takes no proposals and begins no round. */
+/** During a transfer, the leader accepts no proposals and starts no new round. */
 export type Transfer = {
   readonly ticket: Ticket;
   readonly to: NodeName;
@@ -126,18 +126,18 @@ export type Transfer = {
   isTold: boolean;
 };
 
-/** A call that waits for the entry at `index` to be executed. */
+/** A call that waits for the entry at `index` to be applied. */
 export type Proposal = { readonly index: Index; readonly ticket: Ticket };
 
 export type PendingRead = {
   readonly ticket: Ticket;
-  /** `commitIndex` when it arrived. */
+  /** The `commitIndex` when the read arrived. */
   readonly readIndex: Index;
-  /** Only answers to this round or a later one prove that we still lead. */
+  /** Only responses to this round or a later round prove that this node is still the leader. */
   readonly round: number;
 };
 
-/** The beginning of a snapshot's text; a later part of another one takes its place. */
+/** The received prefix of a snapshot. A chunk of a later snapshot replaces it. */
 export type IncomingSnapshot = {
   readonly from: NodeName;
   readonly term: Term;
@@ -146,84 +146,84 @@ export type IncomingSnapshot = {
 };
 
 /**
- * The decisions on which Raft's safety rests, each with its place in the paper. They look and never
- * change anything but what the generator draws. A planted bug is this table with one entry replaced.
+ * The rules that Raft's safety depends on, each with a reference to the paper. They have no side effects, apart from consuming
+ * random numbers. A planted bug is this table with one entry replaced.
  */
 export type RaftRules = {
-  /** How many of the members are a majority (§5.2). */
+  /** The size of a majority of the members (§5.2). */
   quorum(memberCount: number): number;
-  /** How long we wait for a leader before we run, drawn anew each time (§5.2). */
+  /** How long to wait for a leader before starting an election, chosen at random each time (§5.2). */
   electionTimeoutUs(raft: Raft): number;
-  /** Whether a member's vote and copy count in a majority (thesis §4.2.1). */
+  /** Whether a member's vote and log count towards a majority (thesis §4.2.1). */
   isCounted(members: Members, node: NodeName): boolean;
-  /** Whether the next change of the members may begin (thesis §4.1; Ongaro, raft-dev, 2015). */
+  /** Whether the next membership change may start (thesis §4.1; Ongaro, raft-dev, 2015). */
   mayChangeMembers(raft: Raft): boolean;
   /** Whether a learner may become a voter without holding up the others (thesis §4.2.1). */
   hasCaughtUp(raft: Raft, node: NodeName): boolean;
-  /** Whether we may run for leader (thesis §4.2.2). */
+  /** Whether this node may start an election (thesis §4.2.2). */
   mayRun(raft: Raft): boolean;
-  /** Whether a message's newer term makes us a follower in that term (fig. 2, all servers). */
+  /** Whether a message's newer term makes this node a follower in that term (fig. 2, all servers). */
   adoptsTerm(raft: Raft, message: Message): boolean;
-  /** Whether this candidate may have our vote of the current term (§5.2). */
+  /** Whether this node can still vote for the candidate in the current term (§5.2). */
   isVoteFree(raft: Raft, from: NodeName): boolean;
-  /** Our vote of the term once it has a leader, ourselves perhaps: it stands (§5.2). */
+  /** This node's vote once the term has a leader, possibly itself. The vote must not change (§5.2). */
   voteUnder(raft: Raft, leader: NodeName): NodeName | null;
-  /** What the disk keeps of term and vote (fig. 2, persistent state). */
+  /** The term and vote to persist (fig. 2, persistent state). */
   savedHardState(hardState: HardState): HardState;
-  /** Whether a candidate's log holds all that may be committed (§5.4.1). */
+  /** Whether a candidate's log contains every entry that may be committed (§5.4.1). */
   isUpToDate(log: RaftLog, request: RequestVote | PreVote): boolean;
-  /** Whether we have a leader, and so encourage nobody to run (thesis §9.6). */
+  /** Whether this node has a live leader, and therefore supports no candidate (thesis §9.6). */
   hasLeader(raft: Raft): boolean;
-  /** The round in which the leader consents to our running; null: first we ask (thesis §9.6). */
+  /** The round in which the leader consented to this election, or null if a pre-vote is needed (thesis §9.6). */
   consentRound(raft: Raft, order: TimeoutNow | null): number | null;
-  /** Whether the leader of a term may still be handing over since this round (thesis §3.10). */
+  /** Whether the transfer that the leader of a term started in this round may still be in progress (thesis §3.10). */
   isHandingOver(raft: Raft, order: { readonly term: Term; readonly round: number }): boolean;
-  /** Whether a leader has heard from a majority lately; else it steps down (thesis §6.2). */
+  /** Whether a leader has had recent contact with a majority. If not, it steps down (thesis §6.2). */
   hearsQuorum(raft: Raft): boolean;
-  /** Whether a request comes from a leader that is deposed (§5.1). */
+  /** Whether a request comes from a deposed leader (§5.1). */
   isDeposed(raft: Raft, request: { readonly term: Term }): boolean;
   /** The consistency check of AppendEntries (§5.3). */
   matchesLog(log: RaftLog, request: AppendEntries): boolean;
-  /** How many of a request's entries the log holds already; from the next on it is overwritten. */
+  /** How many of a request's entries the log already contains. The log is overwritten from the next entry onwards. */
   heldCount(log: RaftLog, request: AppendEntries): number;
   /** A follower's commit index after a request that matched (fig. 2, AppendEntries 5). */
   followerCommit(raft: Raft, request: AppendEntries): Index;
-  /** The entries of one request, from `first` on: never changed after they are handed over. */
+  /** The entries for one request, from `first` onwards. The array must not change after it is returned. */
   batch(log: RaftLog, first: Index, options: RaftOptions): readonly Entry[];
-  /** What a new leader knows a follower to hold, `before` being left from when it led earlier. */
+  /** A new leader's initial `matchIndex` for a follower. `before` is left over from its previous term as leader. */
   initialMatch(before: Progress | undefined): Index;
-  /** A follower's `matchIndex` after it agreed. */
+  /** A follower's `matchIndex` after a successful reply. */
   matchAfter(progress: Progress, reply: { readonly matchIndex: Index }): Index;
-  /** Whether a reply belongs to what we do now, and not to an earlier term. */
+  /** Whether a reply belongs to the current term rather than an earlier term. */
   isCurrent(raft: Raft, reply: { readonly term: Term; readonly requestTerm: Term }): boolean;
-  /** Up to where the leader's own log counts in a majority. */
+  /** The index up to which the leader's own log counts towards a majority. */
   ownMatch(raft: Raft): Index;
-  /** Whether a leader may commit by counting up to here (§5.4.2, figure 8). */
+  /** Whether a leader may commit up to this index by counting replicas (§5.4.2, figure 8). */
   isCommittable(raft: Raft, index: Index): boolean;
-  /** The leader's commit index as its followers stand (§5.3, §5.4.2). */
+  /** The leader's commit index, given the progress of its followers (§5.3, §5.4.2). */
   leaderCommit(raft: Raft): Index;
   /** Whether a message must wait until everything before it is on disk. */
   waitsForDisk(message: Message): boolean;
-  /** The commit index of a node that starts (fig. 2, volatile state). */
+  /** The commit index at startup (fig. 2, volatile state). */
   initialCommit(log: RaftLog): Index;
-  /** Up to where entries are executed, and their clients answered. */
+  /** The index up to which entries are applied and their clients get a response. */
   executable(raft: Raft): Index;
-  /** Whether enough was executed since the last snapshot for another one (§7). */
+  /** Whether enough entries were applied since the last snapshot to take another (§7). */
   isSnapshotDue(raft: Raft): boolean;
-  /** The term that a snapshot of everything executed ends with: that of its last entry (fig. 13). */
+  /** The term of a snapshot of everything applied, which is the term of its last entry (fig. 13). */
   lastIncludedTerm(raft: Raft, lastIncludedIndex: Index): Term;
-  /** Whether a leader's snapshot holds more than we have: state must not go back (fig. 13). */
+  /** Whether a leader's snapshot is ahead of this node. The state must never move backwards (fig. 13). */
   isSnapshotNeeded(raft: Raft, request: InstallSnapshot): boolean;
-  /** Whether the log goes on after a snapshot's last entry, or is of another history (fig. 13, 6). */
+  /** Whether the log continues from a snapshot's last entry, rather than conflicting with it (fig. 13, 6). */
   keepsSuffix(log: RaftLog, snapshot: Snapshot): boolean;
-  /** What is replaced first when the log is compacted: a crash in between must lose nothing. */
+  /** The order in which a compaction replaces the files. A crash between them must lose nothing. */
   compactionOrder(): readonly ("snapshot" | "log")[];
   /** The index that a read arriving now must see, or null while it cannot be known (§8). */
   readIndex(raft: Raft): Index | null;
-  /** From when on the lease counts that a majority has granted (thesis §6.4.1). */
+  /** The start time of a lease that a majority has granted (thesis §6.4.1). */
   leaseStartMs(raft: Raft): number;
-  /** Whether nobody else can lead yet, so that a read needs no round of its own (thesis §6.4.1). */
+  /** Whether no other node can be leader yet, so that a read needs no heartbeat round (thesis §6.4.1). */
   hasLease(raft: Raft): boolean;
-  /** Whether we have certainly led at some moment after the read arrived (§8). */
+  /** Whether this node was definitely the leader at some time after the read arrived (§8). */
   isReadConfirmed(raft: Raft, read: PendingRead): boolean;
 };

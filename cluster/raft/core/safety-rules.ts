@@ -1,7 +1,7 @@
 import { ackedRoundOf, heardMsOf, matchIndexOf, reachedByQuorum } from "./quorum.ts";
 import type { Raft, RaftRules } from "./raft-state.ts";
 
-/** What `RaftRules` asks, answered as the paper and the thesis do. */
+/** The correct implementation of `RaftRules`, following the paper and the thesis. */
 export const raftRules: RaftRules = {
   quorum: (memberCount) => Math.floor(memberCount / 2) + 1,
 
@@ -10,7 +10,7 @@ export const raftRules: RaftRules = {
 
   isCounted: ({ voters }, node) => voters.includes(node),
 
-  // A change that an earlier leader began may be out of force elsewhere, until one of ours commits.
+  // Until an entry of this term commits, other nodes may not have a change that an earlier leader started.
   mayChangeMembers: (raft) =>
     raft.log.termAt(raft.commitIndex) === raft.currentTerm &&
     raft.configuration.index <= raft.commitIndex,
@@ -22,15 +22,15 @@ export const raftRules: RaftRules = {
     return isHeard && raft.log.lastIndex - progress.matchIndex <= raft.options.batchEntriesMax;
   },
 
-  // A server that is being removed may be the only one who can still commit its removal.
+  // A server that is being removed may be the only server that can still commit its removal.
   mayRun: ({ id, configuration, configurations, commitIndex }) => {
     if (configuration.members.voters.includes(id)) return true;
     const before = configurations.at(-2);
     return configuration.index > commitIndex && before?.members.voters.includes(id) === true;
   },
 
-  // Of a pre-vote that is granted, nobody is in the term yet. And a candidate must not depose the
-  // leader that we hear: whoever is really in a newer term says so when it answers that leader.
+  // The term of a granted pre-vote has not started yet. A candidate also must not depose a live leader. A node that really is
+  // in a newer term reports that term in its reply to the leader.
   adoptsTerm: (raft, message) => {
     if (message.type === "preVote") return false;
     if (message.type === "preVoteReply" && message.granted) return false;
@@ -50,16 +50,16 @@ export const raftRules: RaftRules = {
       ? request.lastLogIndex >= lastIndex
       : request.lastLogTerm > lastTerm,
 
-  // A node that was cut off must not depose, when it is back, the leader that the others hear.
+  // A node that rejoins after a partition must not depose a leader that the other nodes still reach.
   hasLeader: (raft) =>
     raft.role === "leader" || raft.nowMs - raft.leaderHeardMs < raft.options.electionTimeoutMinMs,
 
   consentRound: (_, order) => order?.round ?? null,
 
-  // No round begins during a transfer: a later one proves that it was given up.
+  // No round starts during a transfer, so a later round proves that the transfer was aborted.
   isHandingOver: (raft, { term, round }) => {
     const { leaseReads, electionTimeoutMinMs } = raft.options;
-    // A node that has just started may have heard one, and forgotten it.
+    // A node that has just started may have seen a later round and forgotten it.
     const isFresh = leaseReads && raft.nowMs - raft.startedMs < electionTimeoutMinMs;
     if (raft.currentTerm === term) return raft.round <= round && !isFresh;
     return raft.currentTerm < term;
@@ -74,7 +74,7 @@ export const raftRules: RaftRules = {
 
   matchesLog: (log, { prevLogIndex, prevLogTerm }) => log.termAt(prevLogIndex) === prevLogTerm,
 
-  // Only a conflict truncates: an old, short request must not cut off what a later one added.
+  // Only a conflict truncates. An old, short request must not remove what a later request added.
   heldCount: (log, { prevLogIndex, entries }) => {
     let held = 0;
     while (held < entries.length && log.termAt(prevLogIndex + 1 + held) === entries[held]?.term) {
@@ -83,14 +83,14 @@ export const raftRules: RaftRules = {
     return held;
   },
 
-  // Bounded by what this request verified: what follows in our log may be a rival's.
+  // Limited to what this request verified, because later entries in the log may be from another leader.
   followerCommit: (raft, { prevLogIndex, entries, leaderCommit }) =>
     Math.max(raft.commitIndex, Math.min(leaderCommit, prevLogIndex + entries.length)),
 
   batch: (log, first, { batchEntriesMax, batchCharsMax }) =>
     log.batch(first, { countMax: batchEntriesMax, charsMax: batchCharsMax }),
 
-  // What it held then may have been overwritten since.
+  // The entries that the follower had then may have been overwritten since.
   initialMatch: () => 0,
 
   matchAfter: (progress, { matchIndex }) => Math.max(progress.matchIndex, matchIndex),
@@ -100,7 +100,7 @@ export const raftRules: RaftRules = {
 
   ownMatch: (raft) => raft.durable.lastIndex,
 
-  // Entries of earlier terms are committed only beneath one of the own term.
+  // Entries of earlier terms are committed only indirectly, through an entry of the current term.
   isCommittable: (raft, index) => raft.log.termAt(index) === raft.currentTerm,
 
   leaderCommit: (raft) => {
@@ -110,22 +110,21 @@ export const raftRules: RaftRules = {
     return isCommitted ? candidate : commitIndex;
   },
 
-  // A leader's entries may leave before they are on its own disk (§10.2.1 of Ongaro's thesis):
-  // `ownMatch` counts them only afterwards. A snapshot is committed, a pre-vote
-  // promises nothing; everything else does.
+  // A leader may send entries before they are on its own disk (§10.2.1 of Ongaro's thesis), because `ownMatch` counts them
+  // only afterwards. A snapshot is already committed, and a pre-vote promises nothing. All other messages must wait.
   waitsForDisk: ({ type }) =>
     type !== "appendEntries" &&
     type !== "installSnapshot" &&
     type !== "preVote" &&
     type !== "preVoteReply",
 
-  // What of the log was committed is found out anew; a snapshot holds nothing else.
+  // A snapshot contains only committed entries. The node learns again how much of the rest is committed.
   initialCommit: (log) => log.snapshotIndex,
 
   executable: (raft) => raft.commitIndex,
 
-  // A leader waits a little for followers that answer: what is cut off under way to them would have
-  // to go as a snapshot. Never long, for the log is bounded.
+  // A leader briefly waits for responsive followers, because it would have to send them any compacted entries as a snapshot.
+  // It never waits long, because the log is bounded.
   isSnapshotDue: (raft) => {
     const { snapshotEntriesMax } = raft.options;
     const count = raft.lastApplied - raft.log.snapshotIndex;
@@ -139,13 +138,13 @@ export const raftRules: RaftRules = {
   keepsSuffix: (log, { lastIncludedIndex, lastIncludedTerm }) =>
     log.termAt(lastIncludedIndex) === lastIncludedTerm,
 
-  // A snapshot beside a log that is too long says itself where that log goes on.
+  // If a crash leaves a new snapshot with the old log, the snapshot shows where that log continues.
   compactionOrder: () => ["snapshot", "log"],
 
   readIndex: (raft) =>
     raft.log.termAt(raft.commitIndex) === raft.currentTerm ? raft.commitIndex : null,
 
-  // The followers' promises began later than this, when they heard the round.
+  // The followers' promises started later than this, when they received the round.
   leaseStartMs: (raft) => raft.leaseRoundSentMs,
 
   hasLease: (raft) => {
@@ -157,7 +156,7 @@ export const raftRules: RaftRules = {
   isReadConfirmed: (raft, read) => read.round <= reachedByQuorum(raft, raft.round, ackedRoundOf),
 };
 
-/** Whether a follower that answered within the last heartbeats lacks what was executed. */
+/** Whether a follower that responded within the last two heartbeats lacks applied entries. */
 function isAwaited({ followers, lastApplied, nowMs, options }: Raft): boolean {
   for (const { matchIndex, heardMs } of followers) {
     if (matchIndex < lastApplied && nowMs - heardMs < 2 * options.heartbeatMs) return true;

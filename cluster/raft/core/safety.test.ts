@@ -10,8 +10,8 @@ import { raftOptionsDefault } from "./raft-options.ts";
 import type { RaftRules } from "./raft-state.ts";
 import { raftRules } from "./safety-rules.ts";
 
-// Whole clusters under loss, duplication, reordering, partitions and crashes that lose what was
-// not yet durable. Everything follows from the seed.
+// Tests whole clusters under message loss, duplication, reordering, partitions and crashes that lose data that is not yet
+// durable. The seed determines the whole run.
 
 type Run = { readonly violation: string | null; readonly acknowledged: number };
 
@@ -83,7 +83,7 @@ function simulate(rules: RaftRules, seed: number): Run {
   return { violation, acknowledged: acknowledged.length };
 }
 
-/** After everything healed, all nodes have executed the same, and each acknowledged call once. */
+/** After healing, checks that all nodes have applied the same commands, and each acknowledged call exactly once. */
 function findLoss(
   names: readonly NodeName[],
   machines: ReadonlyMap<NodeName, CommandList>,
@@ -97,11 +97,11 @@ function findLoss(
   return lost === undefined ? null : `${lost} was acknowledged, and executed not exactly once`;
 }
 
-/** How many runs must be clean, and within how many a broken rule must show. */
+/** The number of runs that must pass, and the number within which a broken rule must be detected. */
 const cleanRuns = 60;
 const brokenRunsMax = 400;
 
-t.test("fig. 3 election safety, log matching, state machine safety hold", async (t) => {
+t.test("fig. 3 election safety, log matching and state machine safety hold", async (t) => {
   let acknowledged = 0;
   for (let seed = 0; seed < cleanRuns; seed++) {
     const run = simulate(raftRules, seed);
@@ -111,7 +111,7 @@ t.test("fig. 3 election safety, log matching, state machine safety hold", async 
   t.ok(acknowledged > cleanRuns * 50, `${acknowledged} acknowledged`);
 });
 
-t.test("these runs would show a broken rule", async (t) => {
+t.test("these runs detect a broken rule", async (t) => {
   const broken: Readonly<Record<string, Partial<RaftRules>>> = {
     "M1 and M21: nothing waits for the disk": { waitsForDisk: () => false },
     "M5: any log is up to date": { isUpToDate: () => true },

@@ -1,6 +1,6 @@
-/** What one step hands over, in a list that the next step uses again. */
+/** The outputs of one step, in a list that the next step reuses. */
 export class StepList<Item> {
-  /** Only the first `count` are of this step. */
+  /** Only the first `count` items belong to this step. */
   readonly items: Item[] = [];
   count = 0;
 

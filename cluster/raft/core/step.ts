@@ -1,10 +1,9 @@
 /**
- * The Raft consensus core (Ongaro and Ousterhout, extended version, figure 2), one node of it.
+ * The Raft consensus core for one node (Ongaro and Ousterhout, extended version, figure 2).
  *
- * Deterministic: the same inputs give the same effects; no clock, no I/O, and randomness only from
- * the generator it was given. Persisting is asynchronous: `step` goes on while a write is under way,
- * and messages name the write that they wait for. Tolerates loss, duplication and reordering of
- * messages.
+ * It is deterministic: the same inputs give the same effects. It has no clock or I/O, and takes randomness only from the given
+ * generator. Persistence is asynchronous: `step` continues while a write is in flight, and each message names the write that
+ * it waits for. Messages may be lost, duplicated or reordered.
  */
 import type { Json, NodeName } from "../../interfaces/node-env.ts";
 import { adoptTerm, becomeFollower } from "./elections/follow-leader.ts";
@@ -37,17 +36,17 @@ import {
 import { onInstallSnapshot } from "./snapshots/install-snapshot.ts";
 import { onSnapshotTaken, takeSnapshotWhenDue } from "./snapshots/take-snapshot.ts";
 
-/** With what waits for a snapshot, and what a deposed leader leaves: below 8 times in all. */
+/** With entries that await a snapshot and those a deposed leader leaves, the log stays below 8 × `snapshotEntriesMax`. */
 const uncommittedSnapshots = 4;
 
-/** When the node wants the next input of kind `time`, at the latest. */
+/** Returns the latest time at which the node needs its next `time` input. */
 export function deadlineMs(raft: Raft): number {
   return raft.role === "leader" ? raft.heartbeatDeadlineMs : raft.electionDeadlineMs;
 }
 
 /**
- * Advances the node by one input. The caller persists what is returned, does what is in `effects` and
- * sends what is in `outbox`, in this order and without waiting for the disk, before the next step.
+ * Advances the node by one input. Before the next step, the caller must persist the result, perform `effects` and send
+ * `outbox`, in this order and without waiting for the disk.
  */
 export function step(raft: Raft, input: Input): Persist | null {
   const { currentTerm, votedFor } = raft;
@@ -68,7 +67,7 @@ export function step(raft: Raft, input: Input): Persist | null {
   return persist;
 }
 
-/** While a write is under way, what must not leave before it waits for it. */
+/** Marks the messages that must wait for the write in flight. */
 function holdBack({ outbox, rules, persistSequence }: Raft): void {
   for (let at = 0; at < outbox.count; at++) {
     const send = outbox.items[at] as Send;
@@ -107,7 +106,7 @@ function dispatch(raft: Raft, input: Input): void {
   }
 }
 
-/** A leader that a majority may have left must not hold its clients, nor its followers, for ever. */
+/** A leader that may have lost its majority must not block its clients or its followers forever. */
 function leadOn(raft: Raft): void {
   if (raft.rules.hearsQuorum(raft)) {
     beginRoundInTransfer(raft);
@@ -159,12 +158,12 @@ function onPropose(raft: Raft, ticket: Ticket, command: Json): void {
   raft.proposals.push({ index: appendEntry(raft, command), ticket });
 }
 
-/** A leader that cannot commit takes no more: only what was executed can leave the log again. */
+/** A leader that cannot commit stops accepting proposals, because only applied entries can be compacted. */
 function hasRoom({ log, commitIndex, options }: Raft): boolean {
   return log.lastIndex - commitIndex < uncommittedSnapshots * options.snapshotEntriesMax;
 }
 
-/** The own vote and the own copy of an entry count from here on. */
+/** From now on, the node's own vote and its own copy of the entries count. */
 function onPersisted(raft: Raft, sequence: number): void {
   while (raft.persisting[0] !== undefined && raft.persisting[0].sequence <= sequence) {
     raft.durable = raft.persisting[0];

@@ -11,9 +11,9 @@ export class ClusterView {
   readonly entries: EntryTable = new EntryTable();
   readonly elections: Elections;
   readonly nodes: readonly NodeView[];
-  /** The furthest index that anyone is known to have committed. */
+  /** The highest index that any node is known to have committed. */
   commitIndex: Index = 0;
-  /** Some node's trace lacks lines: that something was not seen proves nothing any more. */
+  /** Whether any trace has a gap. If so, the absence of a record proves nothing. */
   isPartial = false;
 
   constructor(names: readonly NodeName[]) {
@@ -23,7 +23,7 @@ export class ClusterView {
   }
 
   node(name: NodeName): NodeView | undefined {
-    // There are few, so that looking at each is faster than a map.
+    // There are so few nodes that a linear search is faster than a map.
     for (const node of this.nodes) if (node.name === name) return node;
     return undefined;
   }
@@ -32,14 +32,14 @@ export class ClusterView {
     return this.nodes[id]?.name ?? "?";
   }
 
-  /** The nodes of these names that there are. */
+  /** Returns the nodes with these names, skipping unknown names. */
   named(names: readonly NodeName[]): NodeView[] {
     return this.nodes.filter(({ name }) => names.includes(name));
   }
 
   /**
-   * The term of the entry at an index of the log that ends with this entry, from what all logs have
-   * shown: null when no log has shown such a log.
+   * Returns the term at `index` in the log that ends with entry `last`, based on all logs seen so far. Returns null if no
+   * trace has shown such a log.
    */
   termInLog(last: { readonly index: Index; readonly term: Term }, index: Index): Term | null {
     let { index: at, term } = last;
@@ -53,7 +53,7 @@ export class ClusterView {
     return term;
   }
 
-  /** What no node can mention any more is forgotten. */
+  /** Discards the state that no node can refer to any more. */
   forget(): void {
     let [base, term] = [Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY];
     for (const node of this.nodes) {

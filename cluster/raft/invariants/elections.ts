@@ -8,15 +8,15 @@ export type Elected = {
   readonly lastTerm: Term;
 };
 
-/** What the leaders of a term are known to have committed at least. */
+/** A lower bound on what the leaders of a term have committed. */
 type Committed = { readonly term: Term; index: Index; entryTerm: Term };
 
 const noneElected: readonly Elected[] = [];
 
-/** Votes on disk, leaders and what they committed, by term; terms that all nodes have left are forgotten. */
+/** The durable votes, leaders and commits of each term. Terms that all nodes have left are discarded. */
 export class Elections {
   readonly #nodeCount: number;
-  /** Of each term: for each node 1 + the number of whom it voted for, 0 for nobody. */
+  /** For each term and voter: the candidate's node number plus 1, or 0 for no vote. */
   readonly #votes = new Map<Term, Uint8Array>();
   readonly #elected = new Map<Term, Elected>();
   #latestTerm: Term = 0;
@@ -27,7 +27,7 @@ export class Elections {
     this.#nodeCount = nodeCount;
   }
 
-  /** Whom the node had voted for in this term before, null for nobody; keeps the first vote. */
+  /** Records a node's first vote in a term. Returns its earlier vote in that term, or null. */
   vote(term: Term, voter: number, candidate: number): number | null {
     let votes = this.#votes.get(term);
     if (votes === undefined) {
@@ -53,9 +53,9 @@ export class Elections {
     this.#latestTerm = Math.max(this.#latestTerm, elected.term);
   }
 
-  /** Leaders of later terms than this, the earliest first. */
+  /** Returns the leaders of later terms, earliest first. */
   electedAfter(term: Term): readonly Elected[] {
-    // Nearly always asked by the latest leader.
+    // Fast path: the caller is nearly always checking the latest leader.
     if (term >= this.#latestTerm) return noneElected;
     const later: Elected[] = [];
     for (const elected of this.#elected.values()) if (elected.term > term) later.push(elected);
@@ -72,7 +72,7 @@ export class Elections {
     this.#committed.push({ term, index, entryTerm });
   }
 
-  /** The furthest entry that leaders of earlier terms have committed. */
+  /** Returns the highest entry that leaders of earlier terms have committed. */
   committedBefore(term: Term): Committed | null {
     let furthest: Committed | null = null;
     for (const committed of this.#committed) {
@@ -81,7 +81,7 @@ export class Elections {
     return furthest;
   }
 
-  /** No node acts in an earlier term than this any more. */
+  /** Discards the terms before this term, in which no node acts any more. */
   forgetBelow(term: Term): void {
     if (term <= this.#forgottenBelow) return;
     this.#forgottenBelow = term;

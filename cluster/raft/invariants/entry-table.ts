@@ -1,7 +1,7 @@
 import type { Index, Term } from "../core/persistent-state.ts";
 import { unknownTerm } from "./term-log.ts";
 
-/** One entry of one index, when there is more than one. */
+/** An additional entry at an index that has entries from several terms. */
 type Rival = {
   readonly term: Term;
   previous: Term;
@@ -9,7 +9,7 @@ type Rival = {
   readonly author: number;
 };
 
-/** How an appended entry compares with what all logs have shown at its index and term. */
+/** How an appended entry compares with the entries seen so far at its index and term. */
 export type Match = "new" | "same" | "other-entry" | "other-history";
 
 export type Applied = "same" | "other-entry" | "other-reply";
@@ -17,13 +17,14 @@ export type Applied = "same" | "other-entry" | "other-reply";
 const columnsMin = 1024;
 
 /**
- * The entries of all logs of a cluster, a column each: nearly always one at an index, the rest aside.
+ * The entries of all logs in a cluster, stored in columns. An index nearly always has one entry, so any others are stored
+ * separately.
  *
- * An entry knows the term of the one before it. So comparing at one index and term decides by induction
- * whether two logs are the same up to there, and a log is found again from its last index and term.
+ * Each entry records the term of the previous entry. By induction, a comparison at one index and term therefore decides
+ * whether two logs are equal up to there, and a log can be reconstructed from its last index and term.
  */
 export class EntryTable {
-  /** Everything up to here is forgotten. */
+  /** Everything up to this index has been discarded. */
   base: Index = 0;
   #origin: Index = 0;
   #size: number = columnsMin;
@@ -38,7 +39,7 @@ export class EntryTable {
   readonly #states = new Map<Index, { readonly hash: number; readonly owner: number }>();
   readonly #rivals = new Map<Index, Rival[]>();
 
-  /** Compares, and keeps what is new. `author` is a node's number. */
+  /** Compares an entry with the known entries, and stores it if it is new. `author` is a node number. */
   note(index: Index, term: Term, previous: Term, hash: number, author: number): Match {
     const at = this.#at(index);
     if (at < 0) return "same";
@@ -78,7 +79,7 @@ export class EntryTable {
     return this.#rivals.get(index)?.find((rival) => rival.term === term);
   }
 
-  /** The term before the entry, `unknownTerm` when it is not known, null when no log has shown it. */
+  /** Returns the previous entry's term, `unknownTerm` if that is unknown, or null if no log has shown this entry. */
   previousOf(index: Index, term: Term): Term | null {
     if (index <= this.base) return unknownTerm;
     const at = this.#at(index);
@@ -86,7 +87,7 @@ export class EntryTable {
     return this.#rival(index, term)?.previous ?? null;
   }
 
-  /** The node that first showed the entry. */
+  /** Returns the node whose trace first showed the entry. */
   authorOf(index: Index, term: Term): number | null {
     if (index <= this.base) return null;
     const at = this.#at(index);
@@ -94,7 +95,7 @@ export class EntryTable {
     return this.#rival(index, term)?.author ?? null;
   }
 
-  /** The term of the committed entry; 0 when none is known to be. */
+  /** Returns the term of the committed entry at an index, or 0 if none is known to be committed. */
   committedTerm(index: Index): Term {
     return index <= this.base ? 0 : (this.#committed[this.#at(index)] ?? 0);
   }
@@ -104,7 +105,7 @@ export class EntryTable {
     if (at >= 0) this.#committed[at] = term;
   }
 
-  /** Whether what was executed at this index before was the same, and gave the same reply. */
+  /** Records an applied entry, and compares it and its reply with what was first applied at this index. */
   apply(index: Index, hash: number, reply: number, applier: number): Applied {
     const at = this.#at(index);
     if (at < 0) return "same";
@@ -118,12 +119,12 @@ export class EntryTable {
     return this.#replies[at] === reply >>> 0 ? "same" : "other-reply";
   }
 
-  /** The node that first executed this index. */
+  /** Returns the node that first applied this index. */
   applierOf(index: Index): number {
     return (this.#appliers[this.#at(index)] ?? 0) - 1;
   }
 
-  /** As `apply`, of the whole state machine after this index. */
+  /** Like `apply`, but for the whole state after this index. Returns the node whose state differed, or null. */
   noteState(index: Index, hash: number, owner: number): number | null {
     if (index <= this.base) return null;
     const known = this.#states.get(index);
@@ -140,7 +141,7 @@ export class EntryTable {
     this.base = base;
   }
 
-  /** The place of an index in the columns, made if there is none; -1 when it is forgotten. */
+  /** Returns the position of an index in the columns, growing them if necessary, or -1 if the index was discarded. */
   #at(index: Index): number {
     if (index <= this.base) return -1;
     if (index - this.#origin > this.#size) this.#makeRoom(index);
@@ -150,7 +151,7 @@ export class EntryTable {
   #makeRoom(index: Index): void {
     const from = Math.min(this.base - this.#origin, this.#size);
     let size = this.#size;
-    // Half the room stays free, so that moving costs little for each entry.
+    // Keep half of the capacity free, so that the amortized cost of moving entries is low.
     while ((index - this.base) * 2 > size) size *= 2;
     this.#terms = moved(this.#terms, new Int32Array(size), from);
     this.#previous = moved(this.#previous, new Int32Array(size), from);

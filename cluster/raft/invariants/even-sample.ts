@@ -1,6 +1,6 @@
 /**
- * A bounded sample of a sequence, spread evenly over it: everything until `max` is reached, then every
- * second, every fourth and so on. The first one always stays.
+ * A bounded, evenly spaced sample of a sequence. It keeps every item until `max` is reached, then every second item, every
+ * fourth, and so on. The first item is always kept.
  */
 export class Spread<T> {
   readonly #max: number;

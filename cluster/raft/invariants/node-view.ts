@@ -3,26 +3,26 @@ import type { Index, Term } from "../core/persistent-state.ts";
 import type { Role } from "../core/raft-state.ts";
 import { TermLog } from "./term-log.ts";
 
-/** A digest of the state machine's state after the entry `index`, as it went to the disk. */
+/** A digest of the state machine after entry `index`, as it was written to disk. */
 export type SavedState = { readonly index: Index; readonly hash: number };
 
 export type Vote = { readonly term: Term; readonly votedFor: NodeName };
 
-/** What the trace of one node has shown of it. Nodes have numbers here, from 0. */
+/** The state of one node according to its trace. Nodes are numbered from 0 here. */
 export class NodeView {
   readonly name: NodeName;
   readonly id: number;
   incarnation = 0;
-  /** Lines of its trace are missing: what it did meanwhile is not known. */
+  /** Whether its trace has a gap, during which its actions are unknown. */
   isPartial = false;
-  /** Its disk lost things that it had confirmed, by a fault: its earlier promises are void. */
+  /** Whether a fault destroyed durable data on its disk, which voids its earlier promises. */
   isForgiven = false;
 
   term: Term = 0;
   role: Role = "follower";
-  /** Who decides, as it believes: all nodes, unless it says otherwise. */
+  /** The voters according to this node. The default is all nodes. */
   voters: readonly NodeView[] = [];
-  /** The entry that names them; 0 for those of the start. */
+  /** The index of the entry that lists the voters, or 0 for the initial configuration. */
   configIndex: Index = 0;
   /** The latest vote of this incarnation, and the term it is for. */
   votedIn: Term = 0;
@@ -46,13 +46,13 @@ export class NodeView {
     this.id = id;
   }
 
-  /** Whether the entry is certainly not in its log; what is in a snapshot or not known counts as there. */
+  /** Whether the entry is definitely not in the log. Compacted and untraced entries count as present. */
   lacks(index: Index, term: Term): boolean {
     if (index <= this.log.base) return false;
     return this.log.termAt(index) !== term;
   }
 
-  /** As `lacks`, of what is on its disk. */
+  /** Like `lacks`, but for the log on disk. */
   lacksOnDisk(index: Index, term: Term): boolean {
     return index > this.durableIndex || this.lacks(index, term);
   }

@@ -3,17 +3,17 @@ import type { Index, Term } from "../core/persistent-state.ts";
 /** The term of an entry that the trace does not show. */
 export const unknownTerm = -1;
 
-/** The terms of one node's log as its trace shows it, without the entries. */
+/** The terms in one node's log according to its trace, without the entries themselves. */
 export class TermLog {
   /** Entries up to here are in a snapshot, or the trace does not show them. */
   base: Index = 0;
   last: Index = 0;
   #baseTerm: Term = 0;
-  /** Index `#origin + 1` is at 0. */
+  /** The term of index `#origin + 1` is at position 0. */
   #origin: Index = 0;
   #terms: Int32Array = new Int32Array(64);
 
-  /** Empty, after an entry of this term. */
+  /** Empties the log, which then starts after an entry at `base` with this term. */
   reset(base: Index, baseTerm: Term): void {
     this.base = base;
     this.last = base;
@@ -21,7 +21,7 @@ export class TermLog {
     this.#origin = base;
   }
 
-  /** 0 before the first entry; `unknownTerm` below `base` and beyond the end. */
+  /** Returns 0 before the first entry, and `unknownTerm` below `base` or beyond the end. */
   termAt(index: Index): Term {
     if (index > this.base) {
       return index > this.last ? unknownTerm : (this.#terms[index - this.#origin - 1] ?? 0);
@@ -47,7 +47,7 @@ export class TermLog {
     else if (last < this.last) this.last = last;
   }
 
-  /** Forgets what a snapshot up to `base` holds. */
+  /** Discards the terms that a snapshot up to `base` covers. */
   compact(base: Index, baseTerm: Term): void {
     if (base <= this.base) return;
     if (base >= this.last) {
@@ -58,7 +58,7 @@ export class TermLog {
     this.base = base;
   }
 
-  /** Room is made by moving what is left to the front, or by a larger array. */
+  /** Makes space by moving the remaining terms to the front, or into a larger array. */
   #grow(): void {
     const from = this.base - this.#origin;
     const kept = this.last - this.base;

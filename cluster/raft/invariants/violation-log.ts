@@ -5,17 +5,17 @@ import type { Invariant, Observed, Violation } from "./violation.ts";
 
 const violationsMax = 50;
 const contextMax = 40;
-/** Of each promise: what a client was hurt by need not be among the first. */
+/** The sample size per invariant. The violation that affected a client may not be among the first. */
 const sampleMax = 8192;
 
 /** The latest records, and the violations found in them. */
 export class Book {
   readonly violations: Violation[] = [];
-  /** By promise, of many an even sample. */
+  /** The violations of each invariant, or an even sample if there are many. */
   readonly samples: Map<Invariant, Spread<Violation>> = new Map();
   count = 0;
   timeNs = 0;
-  /** How many records there were. */
+  /** The number of records observed. */
   seen = 0;
   readonly #nodes: (NodeName | null)[] = new Array(contextMax).fill(null);
   readonly #incs: number[] = new Array(contextMax).fill(0);
@@ -50,7 +50,7 @@ export class Book {
     sample.add(violation);
   }
 
-  /** The latest records, so many at most. */
+  /** Returns up to `max` of the latest records. */
   #context(max: number = contextMax): Observed[] {
     const context: Observed[] = [];
     for (let seen = Math.max(0, this.seen - max); seen < this.seen; seen++) {

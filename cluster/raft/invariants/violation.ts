@@ -1,7 +1,7 @@
 import type { NodeName, TraceRecord } from "../../interfaces/node-env.ts";
 import type { Index, Term } from "../core/persistent-state.ts";
 
-/** What a correct Raft never breaks, with its place in the paper. */
+/** The invariants of a correct Raft implementation, with references to the paper. */
 export const invariants = {
   "election-safety": "at most one leader in a term (Raft paper, figure 3, §5.2)",
   "election-majority":
@@ -50,12 +50,12 @@ export type Observed = {
 export type Violation = {
   readonly invariant: Invariant;
   readonly timeNs: number;
-  /** The node whose record shows it first, then those that it contradicts. */
+  /** The node whose record revealed the violation, followed by the nodes that it contradicts. */
   readonly nodes: readonly NodeName[];
   readonly term?: Term;
   readonly index?: Index;
-  /** One plain sentence that names them all, with a stop. */
+  /** One plain sentence that names all of those nodes and ends with a period. */
   readonly sentence: string;
-  /** The records up to it, its own the last; of any but the first violation its own alone. */
+  /** The records up to and including the violating record. Every violation after the first has only its own record. */
   readonly context: readonly Observed[];
 };

@@ -7,15 +7,15 @@ import { raftRules } from "../core/safety-rules.ts";
 import { type RaftNode, startRaftNode } from "../raft-node.ts";
 import { type CommandList, createCommandList } from "./command-list.ts";
 
-/** Raft nodes in a fake world; each executes by remembering the commands. */
+/** Raft nodes in a fake world. Each state machine records the commands that it applies. */
 export type RaftCluster = {
   readonly world: FakeWorld;
   readonly names: readonly NodeName[];
   node(name: NodeName): RaftNode<null>;
   executed(name: NodeName): readonly string[];
-  /** Who leads the highest term among the nodes that are up, or null. */
+  /** Returns the leader of the highest term among the running nodes, or null. */
   leader(): Raft | null;
-  /** Runs until somebody leads; fails after ten virtual seconds. */
+  /** Runs until there is a leader. Fails after ten virtual seconds. */
   untilLeader(): Raft;
   /** How many times a node has become leader so far. */
   elections(): number;
@@ -71,7 +71,7 @@ function unknownNode(name: NodeName): never {
   throw new Error(`${name} was never started`);
 }
 
-/** All links between the nodes of different groups, both ways; a node may be in several groups. */
+/** Returns all links between nodes of different groups, in both directions. A node may be in several groups. */
 export function linksBetween(groups: readonly (readonly NodeName[])[]): Set<string> {
   const names = [...new Set(groups.flat())];
   const meet = (a: NodeName, b: NodeName): boolean =>

@@ -2,7 +2,7 @@ import type { NodeName } from "../../interfaces/node-env.ts";
 import type { Traced } from "../../node-runtime/testing/fake-env.ts";
 import { createInvariants } from "../invariants.ts";
 
-/** The first violation in a trace of a cluster that has all been up once, or null. */
+/** Returns the first violation, or null, in the trace of a cluster whose nodes have all started at least once. */
 export function findViolation(trace: readonly Traced[]): string | null {
   const invariants = createInvariants([...new Set(trace.map(({ node }) => node))]);
   const incs = new Map<NodeName, number>();

@@ -10,7 +10,7 @@ import { deadlineMs, step } from "../core/step.ts";
 
 export const fiveNodes: readonly NodeName[] = ["n1", "n2", "n3", "n4", "n5"];
 
-/** Entries of these terms; each command is its own index. */
+/** Creates entries with these terms. Each entry's command is its index. */
 export function entriesOf(...terms: readonly number[]): readonly Entry[] {
   return terms.map((term, at) => ({ term, command: `c${at + 1}` }));
 }
@@ -30,7 +30,7 @@ export function createNode(start: Partial<RaftStart> = {}): Raft {
   });
 }
 
-/** All that a step leaves to do, in order. */
+/** The outputs of a step, in order. */
 export type Todo =
   | ({ readonly kind: "persist" } & Persist)
   | Effect
@@ -48,7 +48,7 @@ function todoAfter(raft: Raft, input: Input): readonly Todo[] {
 
 type InputNow = Input extends infer One ? (One extends Input ? Omit<One, "nowMs"> : never) : never;
 
-/** Steps without letting time pass. */
+/** Runs a step without advancing time. */
 export function stepNow(raft: Raft, input: InputNow): readonly Todo[] {
   return todoAfter(raft, { ...input, nowMs: raft.nowMs } as Input);
 }
@@ -65,12 +65,12 @@ export function read(raft: Raft, ticket: number): readonly Todo[] {
   return stepNow(raft, { kind: "read", ticket });
 }
 
-/** Lets time pass up to the node's deadline. */
+/** Advances time to the node's deadline. */
 export function expire(raft: Raft): readonly Todo[] {
   return todoAfter(raft, { kind: "time", nowMs: Math.max(raft.nowMs, deadlineMs(raft)) });
 }
 
-/** As `expire`; whoever asks for pre-votes then gets those of n2 and n3. */
+/** Like `expire`. If the node then requests pre-votes, n2 and n3 grant them. */
 export function timeOut(raft: Raft): readonly Todo[] {
   const effects = expire(raft);
   if (raft.preVotes.size === 0) return effects;
@@ -78,12 +78,12 @@ export function timeOut(raft: Raft): readonly Todo[] {
   return [...receive(raft, "n2", reply), ...receive(raft, "n3", reply)];
 }
 
-/** The disk has everything that was asked for. */
+/** Completes all pending persists. */
 export function persistAll(raft: Raft): readonly Todo[] {
   return stepNow(raft, { kind: "persisted", sequence: raft.persistSequence });
 }
 
-/** Makes the node leader of the next term, by the votes of n2 and n3. */
+/** Makes the node the leader of the next term, with the votes of n2 and n3. */
 export function elect(raft: Raft): readonly Todo[] {
   timeOut(raft);
   persistAll(raft);
@@ -91,7 +91,7 @@ export function elect(raft: Raft): readonly Todo[] {
   return [...receive(raft, "n2", vote), ...receive(raft, "n3", vote)];
 }
 
-/** A follower agrees up to `matchIndex`, in answer to the given round. */
+/** Delivers a follower's successful reply up to `matchIndex`, for the given round. */
 export function agree(
   raft: Raft,
   from: NodeName,

@@ -1,7 +1,7 @@
 import type { NodeName, TraceRecord } from "../../interfaces/node-env.ts";
 import { createInvariants, type Invariants } from "../invariants.ts";
 
-/** What a node of a story has done so far: the rest of its records is filled in from here. */
+/** The state of a node in a story so far. It supplies the remaining fields of the node's records. */
 type Told = {
   inc: number;
   term: number;
@@ -10,11 +10,11 @@ type Told = {
   lastTerm: number;
   snapshotIndex: number;
   snapshotTerm: number;
-  /** Of the state in its snapshot. */
+  /** The hash of the state in its snapshot. */
   hash: number;
 };
 
-/** A new disk. */
+/** An empty disk. */
 export const nothing: Omit<Told, "inc"> = {
   term: 0,
   votedFor: null,
@@ -26,15 +26,15 @@ export const nothing: Omit<Told, "inc"> = {
 };
 
 /**
- * A trace told by hand: each call is one record, or the few that always come together. Entries are
- * hashed as `index * 1000 + term`, unless told.
+ * Builds a trace by hand. Each call adds one record, or a few that always occur together. By default, the hash of an entry is
+ * `index * 1000 + term`.
  */
 export class Story {
   readonly invariants: Invariants;
   readonly #told: ReadonlyMap<NodeName, Told>;
   #timeNs = 0;
 
-  /** All nodes are up, with empty disks. */
+  /** Starts all nodes with empty disks. */
   constructor(nodes: readonly NodeName[]) {
     this.invariants = createInvariants(nodes);
     this.#told = new Map(nodes.map((node) => [node, { ...nothing, inc: 0 }]));
@@ -53,7 +53,7 @@ export class Story {
     return this;
   }
 
-  /** Comes up with what it has, unless the disk holds something else. */
+  /** Starts a node with its current state. `disk` overrides what it finds on its disk. */
   start(node: NodeName, disk: Partial<Told> = {}): this {
     const told = Object.assign(this.#of(node), disk);
     told.inc += 1;
@@ -75,19 +75,19 @@ export class Story {
     return this.say(node, { kind: "vote", term: told.term, votedFor });
   }
 
-  /** Term, vote and log are on disk. */
+  /** Records that the term, vote and log are on disk. */
   persisted(node: NodeName, index: number = this.#of(node).last): this {
     const { term, votedFor } = this.#of(node);
     return this.say(node, { kind: "persisted", term, index, durableTerm: term, votedFor });
   }
 
-  /** Who decides, in the log of this node. */
+  /** Records the voters according to this node's log. */
   config(node: NodeName, voters: readonly NodeName[]): this {
     const { term, last: index } = this.#of(node);
     return this.say(node, { kind: "config", term, index, voters, learners: [] });
   }
 
-  /** A leader changes the members: they are in force before the entry is on disk. */
+  /** A leader changes the membership. The change takes effect before the entry is on disk. */
   change(leader: NodeName, voters: readonly NodeName[]): this {
     const { term, last } = this.#of(leader);
     this.say(leader, { kind: "config", term, index: last + 1, voters, learners: [] });
@@ -125,7 +125,7 @@ export class Story {
     });
   }
 
-  /** In place of the log up to this entry; the rest of the log stays unless `last` says otherwise. */
+  /** Replaces the log up to this entry with a snapshot. The rest of the log stays, up to the node's `last`. */
   snapshot(node: NodeName, index: number, lastIncludedTerm: number, hash: number): this {
     const told = this.#of(node);
     if (told.last <= index) Object.assign(told, { last: index, lastTerm: lastIncludedTerm });
@@ -134,7 +134,7 @@ export class Story {
     return this.say(node, { kind: "snapshot", term, index, lastIncludedTerm, lastLogIndex, hash });
   }
 
-  /** Votes, on disk, and then the leader; each voter must be in an earlier term. */
+  /** Records durable votes, and then the new leader. Each voter must be in an earlier term. */
   elect(leader: NodeName, term: number, voters: readonly NodeName[]): this {
     for (const voter of [leader, ...voters]) {
       this.role(voter, voter === leader ? "candidate" : "follower", term);
@@ -143,7 +143,7 @@ export class Story {
     return this.role(leader, "leader", term, leader);
   }
 
-  /** The leader makes an entry, and it and the others have it on disk. */
+  /** The leader appends an entry, which it and the other nodes then have on disk. */
   replicate(leader: NodeName, others: readonly NodeName[], count = 1): this {
     const { term } = this.#of(leader);
     for (const node of [leader, ...others]) this.append(node, term, count).persisted(node);

@@ -7,7 +7,7 @@ const nodes = ["n1", "n2", "n3"];
 
 type Fields = { readonly kind: string; readonly [field: string]: unknown };
 
-/** Lines of one incarnation, one every `everyMs`, from `fromMs` on. */
+/** Builds the trace lines of one incarnation, one every `everyMs`, starting at `fromMs`. */
 function lines(node: string, inc: number, fromMs: number, records: readonly Fields[]): string[] {
   return records.map((record, seq) =>
     JSON.stringify({ mono: (fromMs + seq) * 1e6, wall: 0, node, inc, seq, ...record }),
@@ -32,7 +32,7 @@ function voterFor(candidate: string, term: number): Fields[] {
   ];
 }
 
-/** n1 is elected for term 1 by all: what each node's file holds. */
+/** Returns each node's trace file for a unanimous election of n1 in term 1. */
 function election(): Record<string, string[]> {
   const leads = { kind: "role", term: 1, role: "leader", leader: "n1" };
   return {
@@ -66,7 +66,7 @@ t.test("traces are merged by time", async (t) => {
   });
 });
 
-t.test("a violation says which promise, when and where", async (t) => {
+t.test("a violation names the invariant, the time and the place", async (t) => {
   const files = election();
   const leads = { kind: "role", term: 1, role: "leader", leader: "n3" };
   files["n3"]?.push(JSON.stringify({ mono: 90e6, wall: 0, node: "n3", inc: 1, seq: 4, ...leads }));
@@ -83,7 +83,7 @@ t.test("a violation says which promise, when and where", async (t) => {
   t.match(cutOff, { verdict: "valid" }, "lines after the end are not looked at");
 });
 
-t.test("a torn line, and the next incarnation right after it", async (t) => {
+t.test("handles a torn line that is directly followed by the next incarnation", async (t) => {
   const files = election();
   const again = { ...start, term: 1, votedFor: "n1" };
   files["n2"]?.push(`{"mono":60000000,"wa${lines("n2", 2, 70, [again])[0]}`);
@@ -92,7 +92,7 @@ t.test("a torn line, and the next incarnation right after it", async (t) => {
   t.match(result.stats?.["notes"], [/^1 line of the trace of n2 is torn or damaged$/]);
 });
 
-t.test("what is missing is said, and never invented", async (t) => {
+t.test("reports missing lines, and assumes nothing about them", async (t) => {
   const files = election();
   const capped = { ...files, n2: files["n2"]?.slice(2) ?? [] };
   t.match(await check(t, capped), {
@@ -104,7 +104,7 @@ t.test("what is missing is said, and never invented", async (t) => {
   t.match(await check(t, { n1: [], n2: [], n3: [] }), { verdict: "unknown", summary: /empty/ });
 });
 
-t.test("a node whose trace ended early hides nothing", async (t) => {
+t.test("a trace that ends early hides no violations", async (t) => {
   const files = election();
   const runDir = t.testdir();
   for (const folder of ["trace", "logs"]) await mkdir(join(runDir, folder));

@@ -4,7 +4,7 @@ import type { TracesToCheck } from "../../interfaces/trace-check.ts";
 import { createInvariants } from "../invariants.ts";
 import { invariantsResult } from "./invariants-result.ts";
 
-/** Raft's invariants, over the traces that a run has left. Never throws. */
+/** Checks Raft's invariants on the trace files of a run. Never throws. */
 export async function checkTraces(traces: TracesToCheck): Promise<CheckedResult> {
   const startedMs = performance.now();
   const invariants = createInvariants(traces.nodes);

@@ -6,7 +6,7 @@ import { violationsNear } from "./violations-near.ts";
 
 const anomaliesMax = 10;
 
-/** What was observed, as one more check of the run. */
+/** Converts the observations into a check result of the run. */
 export function invariantsResult(
   invariants: Invariants,
   {
@@ -16,13 +16,13 @@ export function invariantsResult(
     moments = [],
     untilNs = null,
   }: {
-    /** Why the traces do not show everything, or null. */
+    /** Why the traces are incomplete, or null. */
     readonly problem: string | null;
     readonly notes: readonly string[];
     readonly tookMs: number;
-    /** When the operations were answered that other checks name. */
+    /** The times of the operations that other checks reported. */
     readonly moments?: readonly Moment[];
-    /** From when on Raft promises nothing more, and nothing was judged. */
+    /** The time after which Raft's guarantees no longer apply, and nothing was checked. */
     readonly untilNs?: number | null;
   },
 ): CheckedResult {
@@ -63,7 +63,7 @@ function summaryOf(invariants: Invariants, { invariant, sentence, timeNs }: Viol
   return `${invariant}: ${sentence.replace(/\.$/, "")}, at ${at} s${more}`;
 }
 
-/** As an anomaly, with the record that shows it. */
+/** Converts a violation to an anomaly, with the record that shows it. */
 function nearOf(violation: Violation): Readonly<Record<string, unknown>> {
   const { invariant, term, index, context } = violation;
   const { time, nodes, expected, observed, detail } = anomalyOf(violation);

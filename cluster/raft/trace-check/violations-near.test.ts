@@ -6,7 +6,7 @@ import { createInvariants } from "../invariants.ts";
 import { invariantsResult } from "./invariants-result.ts";
 import { violationsNear } from "./violations-near.ts";
 
-/** n1 executes 200 entries, one a second, that it never committed. */
+/** n1 applies 200 uncommitted entries, one per second. */
 function ahead() {
   const invariants = createInvariants(["n1", "n2", "n3"]);
   const none = { term: 0, votedFor: null, snapshotIndex: 0, snapshotTerm: 0 };
@@ -19,7 +19,7 @@ function ahead() {
   return invariants;
 }
 
-t.test("of many violations those are kept that bear on what a client was told", async (t) => {
+t.test("keeps the violations that are relevant to a client's wrong response", async (t) => {
   const ops: Op[] = [
     { index: 0, time: 149.5e9, process: 3, type: "invoke", f: "put", key: "k" },
     { index: 1, time: 149.9e9, process: 4, type: "invoke", f: "get", key: "k" },

@@ -1,13 +1,13 @@
 import type { Moment } from "../../interfaces/trace-check.ts";
 import type { Violation } from "../invariants.ts";
 
-/** Together, over all promises and moments. */
+/** The limit across all invariants and moments. */
 const violationsMax = 40;
 
 /**
- * Of each promise what bears on operations that clients were told something wrong by: of the node that
- * answered, the latest violation until it did; and the latest of any node while it was at it. In order of
- * time, each once; the latest where there are too many.
+ * Selects the violations relevant to operations that got a wrong response. For each invariant, these are the responding node's
+ * latest violation up to its response, and any node's latest violation during the operation. The result is in time order
+ * without duplicates. If there are too many, the latest are kept.
  */
 export function violationsNear(
   violations: readonly Violation[],

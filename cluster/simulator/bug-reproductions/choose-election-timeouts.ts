@@ -2,8 +2,8 @@ import type { NodeName } from "../../interfaces/node-env.ts";
 import type { RaftRules } from "../../raft/core/raft-state.ts";
 
 /**
- * The rules with election timeouts as the stage wants them: favoured nodes draw the shortest that
- * the options allow, the others the longest. Null: as the rules would.
+ * Returns the rules with the election timeouts that the stage chooses. Favoured nodes get the shortest timeout that the
+ * options allow, and the others get the longest. For null, the original rule applies.
  */
 export function chooseElectionTimeouts<Rules extends { readonly raft: RaftRules }>(
   rules: Rules,

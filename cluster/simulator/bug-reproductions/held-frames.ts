@@ -3,11 +3,11 @@ import type { SentFrame } from "../../interfaces/witness.ts";
 
 type Hold = { readonly fits: (frame: SentFrame) => boolean; readonly sends: (() => void)[] };
 
-/** Lets a witness keep single messages back, where a cut link would stop all. */
+/** Lets a witness hold back individual messages, whereas a cut link would stop all of them. */
 export class HeldFrames {
   #holds: readonly Hold[] = [];
 
-  /** As `Stage.hold` says. */
+  /** Implements `Stage.hold`. */
   hold(fits: Hold["fits"]): () => void {
     const hold: Hold = { fits, sends: [] };
     this.#holds = [...this.#holds, hold];
@@ -17,7 +17,7 @@ export class HeldFrames {
     };
   }
 
-  /** The program whose frames can be held. */
+  /** Wraps a program so that its frames can be held. */
   around(program: NodeProgram<unknown>): NodeProgram<unknown> {
     return {
       ...program,
@@ -26,7 +26,7 @@ export class HeldFrames {
         const send: typeof network.send = (to, frame) => {
           const hold = this.#holds.find(({ fits }) => fits({ ...(frame as object), from, to }));
           if (hold === undefined) network.send(to, frame);
-          // The timer of an incarnation that has ended never fires.
+          // Send through a timer, because the timer of a dead incarnation never fires.
           else hold.sends.push(() => clock.setTimer(0, () => network.send(to, frame)));
         };
         program.start({ ...env, network: { ...network, send } }, config, rules);

@@ -11,12 +11,12 @@ import { witnesses as znodes } from "../../subjects/znodes/witnesses.ts";
 import { chooseElectionTimeouts } from "./choose-election-timeouts.ts";
 import { runWitness } from "./run-witness.ts";
 
-/** A witness is timed, not forced: it may need another seed. */
+/** A witness relies on timing, so it may need another seed. */
 const seedsMax = 8;
 
 type Rules = { readonly raft: RaftRules };
 
-/** Whose bugs have witnesses. */
+/** The witnesses of each subject that has any. */
 const witnessesOf: Readonly<Record<string, Readonly<Record<string, Witness>>>> = {
   kvsrv,
   "raft-kv": raftKv,
@@ -26,10 +26,7 @@ const witnessesOf: Readonly<Record<string, Readonly<Record<string, Witness>>>> =
   gfs,
 };
 
-/**
- * Plays the witnesses of the subjects' bugs: whether one shows its bug under one of a few seeds, null
- * for a bug that has none.
- */
+/** Runs the subjects' witnesses. The result for a bug is whether one of a few seeds exposes it, or null if it has no witness. */
 export function playWitnesses(
   subjects: ReadonlyMap<string, OwnSubject>,
 ): (bug: BugInfo) => boolean | null {

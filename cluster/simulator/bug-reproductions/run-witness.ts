@@ -12,9 +12,9 @@ import { NotSetUp, Stage } from "./stage.ts";
 type Finding = { readonly kind: FindingKind; readonly text: string };
 
 export type WitnessRun = {
-  /** Whether the schedule went as it was meant to. */
+  /** Whether the schedule went as intended. */
   readonly isSetUp: boolean;
-  /** In the order of kinds: invariants, exits, liveness, anomalies. */
+  /** Ordered by kind: invariants, exits, liveness, anomalies. */
   readonly findings: readonly Finding[];
 };
 
@@ -22,21 +22,21 @@ export type WitnessRequest<Rules> = {
   readonly witness: Witness;
   readonly program: NodeProgram<Rules>;
   readonly subject: Pick<Subject, "openClient" | "options" | "checkTraces" | "protocol">;
-  /** Null: the correct build. */
+  /** Null for the correct build. */
   readonly bug: Bug<Rules> | null;
   readonly seed: number;
-  /** Lets the stage say who draws a short election timeout. */
+  /** Lets the stage choose which nodes get a short election timeout. */
   readonly chooseElectionTimeouts: (
     rules: Rules,
     isFavoured: (node: NodeName) => boolean | null,
   ) => Rules;
 };
 
-/** How long everything that is healed may take to recover. */
+/** How long the cluster may take to recover after all faults are healed. */
 const recoverWithinMs = 10_000;
 const budget = { stepsMax: 1e6, configurationsMax: 1e6, shouldStop: () => false };
 
-/** Plays one witness under one seed, heals, demands recovery, and judges what was seen. */
+/** Runs one witness with one seed, heals the cluster, requires it to recover, and checks the observations. */
 export function runWitness<Rules>(request: WitnessRequest<Rules>): WitnessRun {
   const { witness, seed, subject } = request;
   const model = witness.model ?? "append-list";
@@ -65,7 +65,7 @@ export function runWitness<Rules>(request: WitnessRequest<Rules>): WitnessRun {
     if (!(error instanceof NotSetUp)) throw error;
     isSetUp = false;
   }
-  // Scripts of other models demand themselves what they need.
+  // Scripts for other models make their own liveness checks.
   const stuck = model === "append-list" ? findStuck(stage) : null;
   const findings: Finding[] = [];
   const [violation] = stage.invariants.violations();
@@ -89,7 +89,7 @@ export function runWitness<Rules>(request: WitnessRequest<Rules>): WitnessRun {
   return { isSetUp, findings };
 }
 
-/** Heals; what does not come back in time, or null. */
+/** Heals the cluster. Returns what failed to recover in time, or null. */
 function findStuck(stage: Stage): string | null {
   stage.heal();
   const isWritable = (): boolean => {

@@ -17,7 +17,7 @@ import { check, linksBetween, ScriptedCluster } from "../scripted-cluster.ts";
 import type { WorldOptions } from "../world/world.ts";
 import { HeldFrames } from "./held-frames.ts";
 
-/** The schedule could not be set up under this seed: it proves nothing. */
+/** The schedule could not be set up with this seed, so the run proves nothing. */
 export class NotSetUp extends Error {}
 
 export type StageOptions = Omit<WorldOptions<unknown>, "onTrace"> & {
@@ -26,14 +26,14 @@ export type StageOptions = Omit<WorldOptions<unknown>, "onTrace"> & {
   readonly judge: TraceJudge;
 };
 
-/** What the trace says of a node that is up. */
+/** The state of a running node according to its trace. */
 type Seen = { role: string; term: number; lastApplied: number };
 
-/** A simulated cluster as a witness moves it, in the words of `cluster/interfaces/witness.ts`. */
+/** A simulated cluster that a witness controls through the actions in `cluster/interfaces/witness.ts`. */
 export class Stage extends ScriptedCluster {
-  /** Everything that clients saw, in the order of its times. */
+  /** Everything that the clients observed, in time order. */
   readonly ops: Op[] = [];
-  /** Demands that were not met. */
+  /** The `demand` checks that failed. */
   readonly missed: string[] = [];
   readonly hold: HeldFrames["hold"];
   readonly #options: StageOptions;
@@ -53,18 +53,18 @@ export class Stage extends ScriptedCluster {
     this.hold = (fits) => held.hold(fits);
   }
 
-  /** Lets time pass until it holds; whether it did in time. */
+  /** Advances time until the condition holds. Returns whether it held in time. */
   until(holds: () => boolean, withinMs: number): boolean {
     this.world.runUntil(this.world.now() + withinMs * 1e6, holds);
     return holds();
   }
 
-  /** Gives up under this seed unless it holds within some seconds. */
+  /** Abandons this seed unless the condition holds within a few seconds. */
   must(holds: () => boolean, what: string): void {
     if (!this.until(holds, 8000)) throw new NotSetUp(what);
   }
 
-  /** The node that leads in the highest term, of those that are up; waits for one. */
+  /** Waits for a leader, and returns the running leader with the highest term. */
   leader(): NodeName {
     this.must(() => this.leaderNow() !== null, "a leader");
     return this.leaderNow() ?? "";
@@ -79,7 +79,7 @@ export class Stage extends ScriptedCluster {
     return found;
   }
 
-  /** Waits until this node leads. */
+  /** Waits until this node is the leader. */
   leads(node: NodeName): void {
     this.must(() => this.leaderNow() === node, `${node} leads`);
   }
@@ -97,14 +97,14 @@ export class Stage extends ScriptedCluster {
   }
 
   /**
-   * From their next wait on, these nodes draw the shortest election timeout and the others the
-   * longest. None: everybody draws again.
+   * From their next election timer onwards, these nodes get the shortest timeout and the others get the longest. Without
+   * arguments, all timeouts are random again.
    */
   favour(...nodes: readonly NodeName[]): void {
     this.#favoured = nodes;
   }
 
-  /** Null: this node draws as it likes. */
+  /** Returns null if the node's timeout is random. */
   isFavoured(node: NodeName): boolean | null {
     return this.#favoured.length === 0 ? null : this.#favoured.includes(node);
   }
@@ -126,23 +126,23 @@ export class Stage extends ScriptedCluster {
     super.start(...nodes);
   }
 
-  /** Kills nodes for good: `heal` leaves them down, and recovery is demanded of the others. */
+  /** Kills nodes permanently. `heal` leaves them down, and only the other nodes must recover. */
   leaveOut(...nodes: readonly NodeName[]): void {
     this.kill(...nodes);
     for (const node of nodes) this.#leftOut.add(node);
   }
 
-  /** Those that take part to the end. */
+  /** Returns the nodes that were not left out. */
   remaining(): readonly NodeName[] {
     return this.others(...this.#leftOut);
   }
 
-  /** One way: what is sent from here to there is dropped from now on. */
+  /** From now on, drops the messages from `from` to `to`, in this direction only. */
   cut(from: readonly NodeName[], to: readonly NodeName[]): void {
     this.world.control.cut(linksBetween(from, to), check);
   }
 
-  /** One way: what is sent waits, and arrives when the clog is gone. */
+  /** Holds the messages in one direction, and delivers them when the clog is removed. */
   clog(from: readonly NodeName[], to: readonly NodeName[]): void {
     this.shape(from, to, { isClogged: true });
   }
@@ -159,7 +159,7 @@ export class Stage extends ScriptedCluster {
     this.world.control.setDisk(node, shape && { ...plainDisk, ...shape }, check);
   }
 
-  /** How the node's wall clock lies from now on. */
+  /** Skews the node's wall clock from now on. */
   clock(node: NodeName, setting: ClockSetting): void {
     this.world.control.setClock(node, setting, check);
   }
@@ -168,7 +168,7 @@ export class Stage extends ScriptedCluster {
     this.world.control.loseMessages(node, loss, check);
   }
 
-  /** Begins to append an element of its own; the client knows only this node. */
+  /** Starts appending a unique element, with a client that knows only this node. */
   append(node: NodeName, timeoutMs = 1000): Call {
     return this.invoke(node, { f: "append", value: `e${this.#calls + 1}` }, timeoutMs);
   }
@@ -177,7 +177,7 @@ export class Stage extends ScriptedCluster {
     return this.invoke(node, { f: "read", value: null }, timeoutMs);
   }
 
-  /** Begins an operation of a new client. */
+  /** Starts an operation with a new client. */
   invoke(
     node: NodeName,
     { f, value, key }: { f: string; value?: unknown; key?: string },
@@ -186,7 +186,7 @@ export class Stage extends ScriptedCluster {
     return this.client([node], timeoutMs).begin(f, value, key);
   }
 
-  /** A client that stays, and begins with the first of the nodes it knows. */
+  /** Opens a long-lived client, which starts at the first of its nodes. */
   client(nodes: readonly NodeName[], timeoutMs = 1000): StageClient {
     const process = this.#calls++;
     const client = openObserved(this.#options.openClient, this.#options.model, {
@@ -220,7 +220,7 @@ export class Stage extends ScriptedCluster {
     return body;
   }
 
-  /** Sends an administrator's order; `status` is null until it is answered, and 0 when it was lost. */
+  /** Sends an admin command. `status` is null until the response arrives, and 0 if the request was lost. */
   order(node: NodeName, path: string, body: Json, timeoutMs = 2000): { status: number | null } {
     const answer: { status: number | null } = { status: null };
     const request = { method: "POST", path, body } as const;
@@ -230,24 +230,24 @@ export class Stage extends ScriptedCluster {
     return answer;
   }
 
-  /** A bound that the script itself knows: missing it is a finding. */
+  /** Checks a requirement that is specific to the script. A failure is a finding. */
   demand(isMet: boolean, otherwise: string): void {
     if (!isMet) this.missed.push(otherwise);
   }
 
-  /** Waits for the end of calls. */
+  /** Waits for calls to complete. */
   settle(...calls: readonly Call[]): void {
     this.must(() => calls.every((call) => call.completion !== null), "calls end");
   }
 
-  /** Waits for the end of calls, each of which must be `ok`. */
+  /** Waits for calls to complete, and requires each to be `ok`. */
   ok(...calls: readonly Call[]): void {
     this.settle(...calls);
     const other = calls.find(({ completion }) => completion?.type !== "ok");
     if (other !== undefined) throw new NotSetUp(`${other.f} at ${other.node} is ok`);
   }
 
-  /** Takes every fault away and starts every node that was not left out. */
+  /** Heals every fault and starts every node that was not left out. */
   heal(): void {
     this.favour();
     this.join();

@@ -2,7 +2,7 @@ import type { Simulator } from "../../run/run-request.ts";
 import { openThread } from "../worker/open-thread.ts";
 import { capabilities } from "../world/control.ts";
 
-/** Plays a run in virtual time, on a thread of its own: a run holds its thread, deaf to signals. */
+/** Runs a simulation in virtual time. It uses a worker thread, because a run blocks its thread and its signal handlers. */
 export function simDriver(): Simulator {
   return {
     name: "sim",

@@ -39,7 +39,7 @@ const header = {
 
 type Ended = { readonly driven: Driven; readonly lines: readonly string[] };
 
-/** Told to end early once it has asked so often, or once it has said something. */
+/** Runs a simulation that `when` interrupts, based on the number of polls and the latest progress line. */
 function play(
   t: Test,
   { of = plan, when }: { of?: SimPlan; when: (asked: number, line: string) => boolean },
@@ -60,7 +60,7 @@ const verdictsOf = ({ checks = [] }: Driven): Record<string, string> =>
   Object.fromEntries(checks.map(({ checker, verdict }) => [checker, verdict]));
 const never = (): boolean => false;
 
-t.test("a violation is told while the run is played", async (t) => {
+t.test("a violation is reported during the run", async (t) => {
   const broken = createPlan({ workload, bug: "M28" }, registries);
   const told: string[] = [];
   const seeds = [6, 7, 8, 9];
@@ -86,7 +86,7 @@ t.test("a violation is told while the run is played", async (t) => {
   t.ok(found.length > 0 && found.length < seeds.length, "both runs with and without one");
 });
 
-t.test("a run is played twice, written and checked", async (t) => {
+t.test("a run is simulated twice, written and checked", async (t) => {
   const { driven, lines } = play(t, { when: never });
   t.ok(lines.includes("playing it again"));
   t.match(verdictsOf(driven), { linearizable: "valid", liveness: "valid" });
@@ -97,7 +97,7 @@ t.test("a run is played twice, written and checked", async (t) => {
   t.same(written, driven.load.ops.map(formatOp));
 });
 
-t.test("a run that is interrupted ends early, in order, and leaves what came so far", async (t) => {
+t.test("an interrupted run ends gracefully and keeps its results so far", async (t) => {
   const whole = play(t, { when: never });
   const { driven, lines } = play(t, { when: (asked) => asked > 1500 });
 
@@ -116,12 +116,12 @@ t.test("a run that is interrupted ends early, in order, and leaves what came so 
   t.match(verdictsOf(driven), { linearizable: "valid", liveness: "unknown" });
 });
 
-t.test("a demand for liveness that is cut short finds nothing", async (t) => {
+t.test("an interrupted liveness check reports no violation", async (t) => {
   const { driven } = play(t, { when: (_, line) => line.startsWith("waiting until the healed") });
   t.match(verdictsOf(driven), { linearizable: "valid", liveness: "unknown" });
 });
 
-t.test("a repetition that is interrupted leaves the run whole", async (t) => {
+t.test("interrupting the repetition leaves the original run complete", async (t) => {
   const whole = play(t, { when: never });
   const { driven } = play(t, { when: (_, line) => line === "playing it again" });
   t.same(driven.load.ops, whole.driven.load.ops);

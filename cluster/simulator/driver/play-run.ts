@@ -13,31 +13,31 @@ import { type Simulated, simulate } from "../simulate.ts";
 import { stoppedError } from "../worker/stopping.ts";
 import { RunFiles } from "./run-files.ts";
 
-/** Where one run goes, and who watches it. */
+/** The output location of one run, and its listeners. */
 export type RunOrder = {
   readonly seed: number;
   readonly runDir: string;
   readonly header: HistoryHeader;
-  /** Once it says so the run ends early, in order. */
+  /** Once this returns true, the run ends early and gracefully. */
   readonly isInterrupted: () => boolean;
   readonly onProgress: (line: string) => void;
-  /** What the clients' answers show already while it is played. */
+  /** Receives the anomalies that the clients' responses reveal during the run. */
   readonly onAnomaly?: (anomaly: Anomaly) => void;
 };
 
 /** A longer history takes too long to check and report after an interrupt, which has to stop the process within 2 s. */
 const interruptedLinesMax = 10_000;
 
-/** Plays, writes and checks one run. Throws a `DivergenceError` when its repetition is another run. */
+/** Simulates, writes and checks one run. Throws a `DivergenceError` if a repetition of the run differs. */
 export function playRun(plan: SimPlan, order: RunOrder): Driven {
   const { seed, isInterrupted } = order;
   const comparison = new Comparison(seed);
   const simulated = playAndWrite(plan, order, comparison.next());
-  // A run that cannot be repeated exactly is worth nothing.
+  // Verify determinism, because a run that cannot be reproduced exactly is useless.
   if (!isInterrupted()) {
     order.onProgress("playing it again");
     const again = repeat(plan, seed, comparison, isInterrupted);
-    // Of two that were not played to their ends nothing follows.
+    // Comparing runs proves nothing unless both ran to the end.
     if (!isInterrupted()) again.assertSame();
   }
   if (isInterrupted() && simulated.load.ops.length > interruptedLinesMax) {
@@ -50,7 +50,7 @@ export function playRun(plan: SimPlan, order: RunOrder): Driven {
   };
 }
 
-/** How long it took in its own time, and what it was. */
+/** Returns the run's duration in virtual time, and its provenance. */
 export function figuresOf({
   stats,
 }: Simulated): Required<Pick<Driven, "durationMs" | "provenance">> {
@@ -90,8 +90,8 @@ function playAndWrite(plan: SimPlan, order: RunOrder, compared: ComparedRun): Si
 }
 
 /**
- * Judges a simulated run while it is played. Nothing is told from the moment on from which nothing is
- * promised any more: more was taken from the nodes' disks than Raft can bear.
+ * Checks a simulated run while it is in progress. It stops reporting when safety is no longer guaranteed, because the nodes'
+ * disks lost more data than Raft tolerates.
  */
 function watchRun(
   workload: Workload,

@@ -5,7 +5,7 @@ import { drawSimulation, type SimPlan } from "../sim-plan.ts";
 import { simulate } from "../simulate.ts";
 import { figuresOf } from "./play-run.ts";
 
-/** Plays and judges one run, once, and writes nothing: its seed plays it again for whoever wants to see it. */
+/** Simulates and checks one run once, without writing any files. Its seed reproduces the run when needed. */
 export function playUnwritten(plan: SimPlan, seed: number): UnwrittenRun {
   const simulated = simulate(drawSimulation(plan, seed, { onProgress: null }));
   const judged = judgeSimulated(plan.workload, simulated, checkSimulated(plan, simulated));

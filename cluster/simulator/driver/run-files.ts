@@ -13,7 +13,7 @@ function openFile(path: string): OpenFile {
   return { path, buffer: Buffer.alloc(bufferBytes), used: 0, lines: 0 };
 }
 
-/** Puts the earlier lines in front of the file again, one buffer at a time. */
+/** Joins the earlier, rotated lines and the current file, copying one buffer at a time. */
 function joinRotated({ path, buffer }: OpenFile): void {
   const descriptor = openSync(path, "r");
   try {
@@ -40,7 +40,7 @@ export class RunFiles implements Required<NodeOutput> {
   readonly #rotated = new Set<OpenFile>();
   #failure: Error | null = null;
 
-  /** Of each node's messages, the last `messagesMin` to twice as many are kept, as on a real node. */
+  /** Keeps between `messagesMin` and twice that many of each node's latest messages, as on a real node. */
   constructor(runDir: string, messagesMin = 100_000) {
     this.#runDir = runDir;
     this.#messagesMin = messagesMin;

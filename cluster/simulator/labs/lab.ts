@@ -11,7 +11,7 @@ export type LabOptions = {
   readonly nodeCount: number;
   readonly seed: number;
   readonly isUnreliable?: boolean;
-  /** Absent: no snapshots. */
+  /** If omitted, there are no snapshots. */
   readonly snapshotEntriesMax?: number;
   readonly program: NodeProgram<unknown>;
 };
@@ -19,13 +19,13 @@ export type LabOptions = {
 /** More entries than any scenario has. */
 const never = 1_000_000_000;
 
-/** What a scenario expected and did not get. */
+/** An expectation of a scenario was not met. */
 export class ScenarioFailure extends Error {}
 
-/** A network that loses nothing; clients are a few milliseconds away. */
+/** A network without loss. Clients are a few milliseconds away. */
 const reliable: BackgroundFaults = { ...calm, clients: { delayMinUs: 1000, delayMaxUs: 3000 } };
 
-/** As labrpc's network: in one case of ten a message is lost, the others take up to 26 ms. */
+/** Like labrpc's network: 10% of the messages are lost, and the rest take up to 26 ms. */
 const unreliable: BackgroundFaults = {
   ...calm,
   network: { ...calm.network, delayMinUs: 200, delayMaxUs: 26_000, lossPermille: 100 },
@@ -33,16 +33,16 @@ const unreliable: BackgroundFaults = {
 };
 
 /**
- * The tester of the 6.5840 labs over a simulated cluster. A scenario is a plain sequence of calls:
- * virtual time passes in `run`, `until` and `start` only. Raft's invariants are checked on every step.
+ * The tester for the 6.5840 labs on a simulated cluster. A scenario is a plain sequence of calls. Virtual time advances only
+ * in `run`, `until` and `start`. Raft's invariants are checked at every step.
  */
 export class Lab extends ScriptedCluster {
   readonly rng: Rng;
-  /** Frames between nodes, their bytes on the wire, and parts of snapshots among them. */
+  /** Counts the frames between nodes, their bytes on the wire, and the snapshot chunks among them. */
   readonly sent = { frames: 0, bytes: 0, snapshots: 0 };
-  /** Bytes are counted only on request: to encode every frame takes longer than to send it. */
+  /** Bytes are counted only on request, because encoding a frame takes longer than sending it. */
   countsBytes = false;
-  /** As labrpc's long reordering: two of three replies come 0.2 s to 2.2 s late. */
+  /** Like labrpc's long reordering: two out of three replies are delayed by 0.2 s to 2.2 s. */
   isReordering = false;
   readonly #cut = new Set<NodeName>();
 
@@ -71,7 +71,7 @@ export class Lab extends ScriptedCluster {
     if (exit !== undefined) this.fail(`${exit.node} ended itself: ${exit.reason}`);
   }
 
-  /** Lets time pass until the condition holds, looking every 10 ms; false after `withinMs`. */
+  /** Advances time until the condition holds, checking every 10 ms. Returns false after `withinMs`. */
   until(condition: () => boolean, withinMs: number): boolean {
     const endNs = this.world.now() + withinMs * 1e6;
     while (!condition()) {
@@ -92,7 +92,7 @@ export class Lab extends ScriptedCluster {
     this.split(this.others(...this.#cut));
   }
 
-  /** Two sides that do not hear each other; replaces every other cut. */
+  /** Partitions the cluster into two sides, replacing all other cuts. */
   partition(side: readonly NodeName[]): void {
     this.#cut.clear();
     this.split(side, this.others(...side));
@@ -108,17 +108,17 @@ export class Lab extends ScriptedCluster {
     this.run(10);
   }
 
-  /** Up and not cut off. */
+  /** Whether the node is running and not cut off. */
   isConnected(node: NodeName): boolean {
     return this.isUp(node) && !this.#cut.has(node);
   }
 
-  /** A node that is none of these. */
+  /** Returns a node other than these. */
   other(...nodes: readonly NodeName[]): NodeName {
     return this.others(...nodes)[0] as NodeName;
   }
 
-  /** Fails when the Raft state that a restart of a node would read, its log above all, is longer. */
+  /** Fails if the Raft state that any node would read at a restart, mainly its log, exceeds `bytesMax`. */
   checkLogs(bytesMax: number): void {
     for (const node of this.nodes) {
       const bytes = JSON.stringify(recoverWal(this.#stored(node, "wal"))).length;
@@ -128,7 +128,7 @@ export class Lab extends ScriptedCluster {
     }
   }
 
-  /** Fails when a node's snapshot is longer; with 0, when there is one. */
+  /** Fails if any node's snapshot exceeds `bytesMax`. With 0, fails if there is any snapshot. */
   checkSnapshots(bytesMax: number): void {
     for (const node of this.nodes) {
       const [snapshot] = this.#stored(node, "snapshot");

@@ -13,7 +13,7 @@ function runScenarios(...args: string[]): Promise<{ code: unknown; stderr: strin
   });
 }
 
-t.test("scenarios that would play nothing are bad input, not a pass", async (t) => {
+t.test("arguments that would run no scenario are bad input, not a pass", async (t) => {
   const cases = [
     { args: ["--seeds", "many"], says: /--seeds takes a whole number .* got many/ },
     { args: ["--only", "9Z"], says: /--only takes a part of a name, got 9Z/ },

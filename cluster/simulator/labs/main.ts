@@ -4,13 +4,13 @@ import { runScenario, scenarios } from "./scenarios.ts";
 
 // npm run scenarios -- --seeds 100 --only 3B
 //
-// Exit code: 0 when all pass, 1 when one fails, 64 for arguments that cannot be used.
+// Exits with code 0 if all scenarios pass, 1 if any fails, and 64 for invalid arguments.
 
 const seedsMax = 1_000_000;
 
 type Flags = { readonly chosen: readonly Scenario[]; readonly seeds: number };
 
-/** Throws where nothing would be played: that would pass. */
+/** Throws if the flags would run nothing, which would otherwise count as a pass. */
 function parseFlags(): Flags {
   const { values } = parseArgs({
     options: { seeds: { type: "string", default: "100" }, only: { type: "string", default: "" } },
@@ -26,7 +26,7 @@ function parseFlags(): Flags {
   return { chosen, seeds };
 }
 
-/** Whether all pass. */
+/** Returns whether all scenarios pass. */
 function play({ chosen, seeds }: Flags): boolean {
   let failed = 0;
   for (const scenario of chosen) {

@@ -1,11 +1,11 @@
-/** One test of the 6.5840 labs, rebuilt: throws a `ScenarioFailure` that says what was expected. */
+/** A port of one test from the 6.5840 labs. On failure, it throws a `ScenarioFailure` that says what was expected. */
 export type Scenario = {
-  /** Lab and name of the original, e.g. `3B Backup`. */
+  /** The lab and name of the original test, such as `3B Backup`. */
   readonly name: string;
   run(seed: number): void;
 };
 
-/** A scenario that is played on a lab of its own. */
+/** Builds a scenario that runs on its own lab. */
 export function scenario<Lab>(
   name: string,
   open: (seed: number) => Lab,

@@ -1,7 +1,7 @@
 import t from "tap";
 import { runScenario, scenarios } from "./scenarios.ts";
 
-// Each over four seeds here; `npm run scenarios` runs each over a hundred, or as many as it is told.
+// Each scenario runs with four seeds here. `npm run scenarios` uses a hundred by default.
 
 const seeds = 4;
 

@@ -20,7 +20,7 @@ export const scenarios: readonly Scenario[] = [
   ...kvSnapshots,
 ];
 
-/** Runs one over seeds `1..count`; what failed, one line each. */
+/** Runs a scenario with seeds `1..count`. Returns one line for each failure. */
 export function runScenario({ name, run }: Scenario, count: number): string[] {
   const failures: string[] = [];
   for (let seed = 1; seed <= count; seed++) {

@@ -6,8 +6,8 @@ import { loadRegistries } from "../../registry/registry.ts";
 import { createPlan } from "../sim-plan.ts";
 import { runSeed } from "./run-seed.ts";
 
-// Whole runs of shipped workloads, shortened: bugs of clients, locks and the single server are planted
-// where they belong, and are caught by schedules that know nothing of them.
+// Tests shortened runs of the shipped workloads. Bugs in clients, locks and the single server must be planted in the right
+// component, and be detected by generic schedules.
 
 const durationMs = 15_000;
 const seedsMax = 12;

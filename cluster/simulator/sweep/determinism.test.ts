@@ -6,7 +6,7 @@ import t from "tap";
 const script = fileURLToPath(new URL("./testing/hash-seeds.ts", import.meta.url));
 const seeds = 50;
 
-/** A line for each seed, from a process of its own. */
+/** Returns one line for each seed, computed in a separate process. */
 async function hashesOf(environment: Readonly<Record<string, string>>): Promise<string[]> {
   const args = ["--import=tsx", "--conditions=porcupine-source", script, "1", String(seeds)];
   const child = spawn(process.execPath, args, {
@@ -22,7 +22,7 @@ async function hashesOf(environment: Readonly<Record<string, string>>): Promise<
 }
 
 t.test("a seed gives the same history and traces in every process", async (t) => {
-  // Neither where nor in which language a process runs may show.
+  // The time zone and locale of a process must not affect the result.
   const [one, other] = await Promise.all([
     hashesOf({ TZ: "UTC", LANG: "C" }),
     hashesOf({ TZ: "Asia/Kathmandu", LANG: "tr_TR.UTF-8" }),

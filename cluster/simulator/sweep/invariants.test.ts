@@ -13,8 +13,8 @@ import { createPlan, drawSimulation } from "../sim-plan.ts";
 import { simulate } from "../simulate.ts";
 import { memoryOutput } from "../testing/memory-output.ts";
 
-// Whole runs of the default workload, shortened, with all its faults: Raft's promises hold in each, and
-// a broken rule shows as the promise that it breaks.
+// Tests shortened runs of the default workload with all its faults. Raft's invariants must hold in each run, and a broken rule
+// must be reported as the invariant that it violates.
 
 const cleanRuns = 8;
 const brokenRunsMax = 150;
@@ -37,12 +37,12 @@ async function player(
     simulate(drawSimulation({ ...plan, program }, seed, how)).invariants.violations();
 }
 
-t.test("the correct build breaks no promise", async (t) => {
+t.test("the correct build violates no invariant", async (t) => {
   const play = await player(null);
   for (let seed = 0; seed < cleanRuns; seed++) t.same(play(seed), [], `seed ${seed}`);
 });
 
-t.test("the traces of a run, read again as files, say the same", async (t) => {
+t.test("checking a run's traces from files gives the same result", async (t) => {
   const plan = createPlan({ workload, bug: null }, registries);
   const output = memoryOutput();
   const how = { output, onProgress: () => undefined };
@@ -55,7 +55,7 @@ t.test("the traces of a run, read again as files, say the same", async (t) => {
   t.match(result, { verdict: "valid", stats: { records: invariants.observedCount() } });
 });
 
-t.test("M28 breaks none inside: only clients see a stale read", async (t) => {
+t.test("M28 violates no invariant, and only clients see its stale read", async (t) => {
   const play = await player("M28");
   for (let seed = 0; seed < cleanRuns; seed++) t.same(play(seed), [], `seed ${seed}`);
 });
@@ -83,6 +83,6 @@ for (const [name, broken, as] of shown) {
   });
 }
 
-t.test("M20: a leader executes what is not committed", async (t) => {
+t.test("M20: a leader applies uncommitted entries", async (t) => {
   t.match((await player("M20"))(0)[0], { invariant: "apply-order" });
 });

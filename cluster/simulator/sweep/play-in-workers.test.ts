@@ -3,7 +3,7 @@ import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { playInWorkers } from "./play-in-workers.ts";
 
-/** Hours of virtual time: it does not end within this test. */
+/** The workload lasts for hours of virtual time, so it does not finish during this test. */
 const text = `name: long
 subject: raft-kv
 duration: 10h

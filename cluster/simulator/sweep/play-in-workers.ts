@@ -6,18 +6,18 @@ import type { Repeats, SeedResult } from "./run-seed.ts";
 
 export type SweepSpec = SimTask & { readonly repeats: Repeats };
 
-/** Plays seeds on several worker threads, each with its own copy of everything. */
+/** Runs seeds on several worker threads, which share no state. */
 export async function playInWorkers(options: {
   readonly spec: SweepSpec;
   readonly jobs: number;
-  /** Of each thread: 1 where the next seed depends on what the one before it showed. */
+  /** The number of seeds queued per thread. Use 1 if the next seed depends on the result of the previous seed. */
   readonly seedsAtATime?: number;
-  /** The next seed; `undefined` when there is none left. */
+  /** Returns the next seed, or `undefined` if there is none left. */
   readonly next: () => number | undefined;
   readonly onResult: (result: SeedResult) => void;
-  /** Once aborted, runs are given up in their middle. */
+  /** Aborting this signal abandons the runs in progress. */
   readonly hard?: AbortSignal;
-  /** The same about a second later, so that short runs can finish. */
+  /** Like `hard`, but about a second later, so that short runs can finish. */
   readonly soft?: AbortSignal;
 }): Promise<void> {
   const { spec, jobs, seedsAtATime = 2, next, onResult } = options;

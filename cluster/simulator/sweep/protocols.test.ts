@@ -38,14 +38,14 @@ const sentences: Record<string, Record<string, RegExp>> = {
 };
 
 for (const [name, bugs] of Object.entries(sentences)) {
-  t.test(`${name} is valid, and tells what its bugs break`, async (t) => {
+  t.test(`${name} is valid, and reports what its bugs break`, async (t) => {
     const { verdict, sentence } = play(name, null);
     t.equal(verdict, "valid", sentence);
     for (const [bug, told] of Object.entries(bugs)) t.match(play(name, bug).sentence, told, bug);
   });
 }
 
-t.test("what two-phase commit cannot do is refused before anything boots", async (t) => {
+t.test("rejects what two-phase commit does not support before anything boots", async (t) => {
   const mistakes = [
     ["1..4", "1..17", /length: expected 1 to 16 keys/],
     ["clients: 8", "options: { shardsOfB: 2 }", /shardsOfB: .*10 leave keys without a site/],

@@ -4,7 +4,7 @@ import { firstDifference, run, type Setup, schedules } from "./testing/replay.ts
 t.setTimeout(900_000);
 
 const seeds = 10;
-/** Workloads with a schedule or a subject of their own. */
+/** Workloads that have their own schedule or subject. */
 const workloads = [
   ...["quickstart", "sim-members", "sim-gfs", "sim-lease-lock"],
   ...["sim-primary-backup", "sim-two-phase-commit", "sim-znodes", "kvsrv-unreliable"],

@@ -2,7 +2,7 @@ import t from "tap";
 import type { FaultRecord } from "../../../nemesis/verdict/fault-records.ts";
 import { firstDifference, type Run, run, schedules } from "./testing/replay.ts";
 
-// A run's schedule.yaml takes the place of the schedule that produced it.
+// Tests that a run's schedule.yaml can replace the schedule that produced it.
 
 const duration = "10s";
 
@@ -51,13 +51,13 @@ t.test("another seed gets the same faults at the same times", async (t) => {
   const times = timesOf(other);
   t.ok(times.length > 3);
   for (const [at, ms] of timesOf(one).entries()) {
-    // A probe that has begun is waited for.
+    // The replay waits for a probe that has already started.
     const lateMs = (times[at] ?? 0) - ms;
     t.ok(lateMs >= 0 && lateMs < 50, `fault ${at} is ${lateMs} ms late`);
   }
 });
 
-t.test("a script that took no effect proves nothing, like a schedule that is drawn", async (t) => {
+t.test("a script without effect proves nothing, just like a random schedule", async (t) => {
   const inject = (at: string, fault: string): string =>
     `{ at: ${at}, action: inject, id: ${fault}, fault: ${fault}, instance: { targets: [n1] } }`;
   const steps = [inject("1s", "partition"), inject("2s", "pause"), inject("99s", "kill")];

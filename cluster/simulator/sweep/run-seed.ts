@@ -6,36 +6,36 @@ import { Comparison, repeat } from "../compare-runs.ts";
 import { drawSimulation, type SimPlan } from "../sim-plan.ts";
 import { type Simulated, type SimulatedStats, simulate } from "../simulate.ts";
 
-/** What a sweep keeps of one run: plain JSON. */
+/** The result that a sweep keeps for one run, as plain JSON. */
 export type SeedOutcome = {
   readonly seed: number;
   readonly verdict: Verdict;
   readonly sentence: string;
-  /** The checkers that said `invalid`, in order. */
+  /** The checkers that reported `invalid`, in order. */
   readonly caughtBy: readonly string[];
-  /** Why it proved nothing, one sentence each; empty when it did. */
+  /** The reasons why the run proved nothing, one sentence each. Empty if it is not vacuous. */
   readonly vacuous: readonly string[];
   readonly stats: SimulatedStats;
-  /** Operations whose answers were checked. */
+  /** The number of operations whose outcomes were checked. */
   readonly opsChecked: number;
-  /** By kind of fault: how many instances were injected, and how many took an effect that was seen. */
+  /** For each kind of fault, how many instances were injected and how many had an observed effect. */
   readonly faults: Readonly<Record<string, FaultCount>>;
-  /** Wall-clock milliseconds: of the simulation with its invariants, and of set-up and checks. */
+  /** Wall-clock milliseconds for the simulation with its invariant checks, and for the setup and history checks. */
   readonly simulationMs: number;
   readonly checkMs: number;
 };
 
-/** A run that an error of ours ended, or that was not what its repetition was. */
+/** A run that ended with an internal error, or that differed from its repetition. */
 export type SeedError = { readonly seed: number; readonly error: string };
 
 export type SeedResult = SeedOutcome | SeedError;
 
 export type FaultCount = { readonly injected: number; readonly effective: number };
 
-/** Which runs are played twice more and compared. */
+/** Which runs are repeated twice and compared. */
 export type Repeats = "none" | "failures" | "all";
 
-/** Plays and judges one seed; an error of ours ends its seed only. */
+/** Runs and checks one seed. An internal error fails only that seed. */
 export function playSeed(plan: SimPlan, seed: number, repeats: Repeats): SeedResult {
   try {
     return runSeed(plan, seed, repeats);
@@ -46,7 +46,7 @@ export function playSeed(plan: SimPlan, seed: number, repeats: Repeats): SeedRes
   }
 }
 
-/** Plays and judges one seed. Throws a `DivergenceError` when its repetitions are not the same. */
+/** Runs and checks one seed. Throws a `DivergenceError` if its repetitions differ. */
 export function runSeed(plan: SimPlan, seed: number, repeats: Repeats): SeedOutcome {
   const startMs = performance.now();
   const simulation = drawSimulation(plan, seed, { onProgress: null });
@@ -74,7 +74,7 @@ export function runSeed(plan: SimPlan, seed: number, repeats: Repeats): SeedOutc
   };
 }
 
-/** The run that was judged and two that keep traces, as the command does that repeats it. */
+/** Compares the checked run with two repetitions that keep traces, as the command that reproduces the run does. */
 function verify(plan: SimPlan, seed: number, judged: Simulated): void {
   const comparison = new Comparison(seed);
   const first = comparison.next();

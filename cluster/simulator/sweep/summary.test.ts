@@ -18,7 +18,7 @@ function outcomeOf(seed: number, more: Partial<SeedOutcome>): SeedOutcome {
   };
 }
 
-t.test("vacuous runs are told by reason, the commonest first, with their seeds", async (t) => {
+t.test("vacuous runs are grouped by reason, most common first, with their seeds", async (t) => {
   const proof = (seed: number, ...vacuous: string[]) =>
     outcomeOf(seed, { verdict: "vacuous", vacuous });
   const outcomes = [
@@ -26,7 +26,7 @@ t.test("vacuous runs are told by reason, the commonest first, with their seeds",
     outcomeOf(1, {}),
     proof(9, "disk-12 was injected without effect: n4 answered", "no read succeeded"),
     proof(8, "only 87 mutations were acknowledged, 100 are asked for"),
-    // What was found wrong is told as a failure.
+    // An invalid run is reported as a failure, not as vacuous.
     outcomeOf(2, { verdict: "invalid", vacuous: ["no read succeeded"] }),
   ];
 
@@ -40,7 +40,7 @@ t.test("vacuous runs are told by reason, the commonest first, with their seeds",
   ]);
 });
 
-t.test("a fault without effect counts once, whatever it was skipped for", async (t) => {
+t.test("a fault without effect counts once, whatever the reason for skipping it", async (t) => {
   const reasons = [
     "no clog took an effect that was seen (skipped: no leader known)",
     "no clog took an effect that was seen",

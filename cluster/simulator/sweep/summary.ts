@@ -20,11 +20,11 @@ export type SweepVacuity = {
 export type SweepSummary = {
   readonly runs: number;
   readonly virtualSeconds: number;
-  /** Of the simulations with their invariants, all jobs together. */
+  /** The time for the simulations with their invariant checks, summed over all jobs. */
   readonly wallSeconds: number;
-  /** Virtual seconds a wall second of one core. */
+  /** Virtual seconds per wall-clock second on one core. */
   readonly speedup: number;
-  /** Set-up and history checks, all jobs together. */
+  /** The time for setup and history checks, summed over all jobs. */
   readonly checkSeconds: number;
   readonly events: number;
   readonly okOps: number;
@@ -34,9 +34,9 @@ export type SweepSummary = {
   readonly jobs: number;
   readonly verdicts: Readonly<Record<Verdict | "error", number>>;
   readonly failures: readonly SweepFailure[];
-  /** The commonest reason first. */
+  /** The most common reason is first. */
   readonly vacuous: readonly SweepVacuity[];
-  /** Only where it was: not all seeds that were asked for were played. */
+  /** Present only if the sweep was interrupted before it had run all requested seeds. */
   readonly interrupted?: true;
 };
 
@@ -112,7 +112,7 @@ function sumVacuous(outcomes: readonly SeedOutcome[]): SweepVacuity[] {
   return sums.sort((one, other) => other.runs - one.runs);
 }
 
-/** What reasons of several runs have in common: not the numbers, nor the evidence after them. */
+/** Strips the numbers and the trailing evidence from a reason, so that the reasons of several runs can be grouped. */
 function withoutParticulars(reason: string): string {
   return reason.replace(/(: | \().*$/s, "").replace(/\d+(\.\d+)?/g, "N");
 }

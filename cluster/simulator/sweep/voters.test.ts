@@ -5,7 +5,7 @@ import { checkSimulated } from "../check-simulated.ts";
 import { createPlan, drawSimulation } from "../sim-plan.ts";
 import { simulate } from "../simulate.ts";
 
-// Three voters among five nodes: the other two wait to be made members, and nothing is asked of them.
+// Three of the five nodes are voters. The other two wait to become members, and nothing is required of them.
 
 const text = `name: voters
 subject: raft-kv
@@ -31,7 +31,7 @@ const workload = loadWorkload({ file: "voters.yaml", text, registries });
 const plan = createPlan({ workload, bug: null }, registries);
 
 for (const seed of [1, 2, 3, 4]) {
-  t.test(`seed ${seed}: majorities are of voters`, async (t) => {
+  t.test(`seed ${seed}: majorities count only voters`, async (t) => {
     const how = { onProgress: () => undefined };
     const simulated = simulate(drawSimulation(plan, seed, how));
     const { ops, records } = simulated.load;

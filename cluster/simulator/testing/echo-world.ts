@@ -6,7 +6,7 @@ import { createWorld, type World } from "../world/world.ts";
 
 export const nodes: readonly NodeName[] = ["n1", "n2", "n3"];
 
-/** Three nodes of the echo program, and short ways to talk to them. */
+/** Three nodes of the echo program, with helpers for talking to them. */
 export type EchoWorld = {
   readonly world: World;
   readonly control: Control;
@@ -15,11 +15,11 @@ export type EchoWorld = {
   runMs(ms: number): void;
   /** Performs a call of `Control` and runs until it is done. */
   perform(act: (done: Done) => void): void;
-  /** Sends a request and runs until its outcome is there. */
+  /** Sends a request and runs until it has an outcome. */
   ask(node: NodeName, request: Request, timeoutMs?: number): Outcome;
   body(node: NodeName, path: string): Json;
   send(link: Link, text: string): void;
-  /** Texts that the far end heard over this link since it started. */
+  /** Returns the strings that the receiving node got over this link since it started. */
   heard(link: Link): readonly string[];
 };
 

@@ -23,7 +23,7 @@ const background: BackgroundFaults = {
   clock: { driftPpmMax: 500 },
 };
 
-/** Logs are cut and snapshots sent, a part at a time, within a few seconds. */
+/** With these options, logs are compacted and snapshots are sent in chunks within a few seconds. */
 const options = { snapshotEntriesMax: 40, snapshotChunkChars: 400 };
 
 export type RaftKvRun = {
@@ -33,7 +33,7 @@ export type RaftKvRun = {
   readonly okCount: number;
 };
 
-/** Five raft-kv nodes under load and a new fault every second, for so many virtual seconds. */
+/** Runs five raft-kv nodes under load for `seconds` of virtual time, with a new fault every second. */
 export function runRaftKv(seed: number, codecs: boolean, seconds: number): RaftKvRun {
   const lines: string[] = [];
   let okCount = 0;
@@ -65,7 +65,7 @@ export function runRaftKv(seed: number, codecs: boolean, seconds: number): RaftK
       client.invoke({ f: "append", key: "k", value: `${thread}/${count++}` }, (completion) => {
         lines.push(`${world.now()} client ${thread} ${JSON.stringify(completion)}`);
         if (completion.type === "ok") okCount += 1;
-        // A client that did not learn the outcome must not go on in its session.
+        // A client whose outcome is unknown must not continue its session.
         if (completion.type !== "info") world.after(50e6, next);
       });
     next();
@@ -81,7 +81,7 @@ export function runRaftKv(seed: number, codecs: boolean, seconds: number): RaftK
 
 const ignore: Done = () => undefined;
 
-/** One fault, healed 800 ms later. */
+/** Injects one fault, and heals it 800 ms later. */
 function injectOne({ control, after }: World, node: NodeName, peer: NodeName, kind: number): void {
   const links: Link[] = node === peer ? [] : [{ from: node, to: peer }];
   const heal = (undo: () => void): void => {

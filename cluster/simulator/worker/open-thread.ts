@@ -10,7 +10,7 @@ import type { FromWorker, RunAnswer, TaskOrder } from "./orders.ts";
 import { isLong, startWorker } from "./start-worker.ts";
 import { stopOnSignals, stoppedError, threadError } from "./stopping.ts";
 
-/** A thread that stays: the code that it has loaded and compiled serves all runs of a campaign. */
+/** Opens a long-lived thread, so that all runs of a campaign reuse the code that it has loaded and compiled. */
 export function openThread(hard: AbortSignal): SimulatorThread {
   let worker: Worker | null = null;
   const end = async (): Promise<void> => {
@@ -18,7 +18,7 @@ export function openThread(hard: AbortSignal): SimulatorThread {
     worker = null;
     await ending?.terminate();
   };
-  /** Gives an order, and hears what is told until it is done. */
+  /** Sends a task to the worker, and passes its messages to `onTold` until the task is done. */
   async function ask(
     order: TaskOrder,
     soft: AbortSignal | undefined,
@@ -29,7 +29,7 @@ export function openThread(hard: AbortSignal): SimulatorThread {
     if (isAlone) await end();
     const stop = new AbortController();
     const cancelStop = stopOnSignals({ soft, hard }, () => stop.abort());
-    // Each order names its own task.
+    // The initial task is empty, because each `TaskOrder` has its own task.
     worker ??= startWorker({ workloads: [], bug: null }, isAlone);
     worker.postMessage(order);
     try {

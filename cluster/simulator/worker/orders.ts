@@ -4,19 +4,19 @@ import type { RunOrder } from "../driver/play-run.ts";
 import type { SimTask } from "../sim-plan.ts";
 import type { Repeats, SeedResult } from "../sweep/run-seed.ts";
 
-/** One seed of a sweep, whose thread knows what is played. */
+/** One seed of a sweep, for a thread that already has the task. */
 export type SeedOrder = { readonly seed: number; readonly repeats: Repeats };
 
-/** A run that names what is played: one that writes nothing, or one whose files are kept. */
+/** A run that includes its task. It either writes nothing or keeps its files. */
 export type TaskOrder = { readonly seed: number; readonly task: SimTask } & (
   | object
   | (Pick<RunOrder, "runDir" | "header"> & {
-      /** One 32-bit number that both sides see: not 0 once the run is to end early. */
+      /** A 32-bit flag that both threads share. A nonzero value asks the run to end early. */
       readonly interrupted: SharedArrayBuffer;
     })
 );
 
-/** What came of a `TaskOrder`. */
+/** The result of a `TaskOrder`. */
 export type RunAnswer = { readonly unwritten: UnwrittenRun } | { readonly driven: Driven };
 
 export type FromWorker =

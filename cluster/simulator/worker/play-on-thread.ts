@@ -5,14 +5,14 @@ import { startWorker } from "./start-worker.ts";
 import { threadError } from "./stopping.ts";
 
 /**
- * Plays seeds on a thread of its own, since a run holds its thread, deaf to signals. Resolves when `next`
- * has given null and all is played, or `hard` was aborted, which gives up what is being played. Rejects with
- * what the thread throws.
+ * Runs seeds on a worker thread, because a run blocks its thread and its signal handlers. Resolves when `next` has returned
+ * null and all runs are done, or when `hard` is aborted, which abandons the current run. Rejects with any error that the
+ * thread throws.
  */
 export async function playOnThread(options: {
   readonly task: SimTask;
   readonly next: () => SeedOrder | null;
-  /** How many orders the thread has at a time: with two it need not wait for its next one. */
+  /** How many seeds the thread has at a time. With two, it never waits for the next seed. */
   readonly ordersMax: number;
   readonly onResult: (result: SeedResult) => void;
   readonly hard: AbortSignal | undefined;

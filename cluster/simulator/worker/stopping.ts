@@ -28,7 +28,7 @@ export function stopOnSignals(
   };
 }
 
-/** The error that ended a thread, with the class that it lost on the way to this thread. */
+/** Restores the class of the error that ended a thread, which was lost on the way to this thread. */
 export function threadError(error: unknown): unknown {
   if (!(error instanceof Error) || !("code" in error)) return error;
   if (error.code === "ERR_WORKER_OUT_OF_MEMORY") {

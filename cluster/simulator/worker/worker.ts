@@ -6,7 +6,7 @@ import { createPlans, type SimTask } from "../sim-plan.ts";
 import { playSeed } from "../sweep/run-seed.ts";
 import type { FromWorker, SeedOrder, TaskOrder } from "./orders.ts";
 
-/** Entry of a thread of the simulator: plays what it is told, one after another, until it is told `null`. */
+/** The entry point of a simulator thread. It runs the tasks that it receives in order, until it receives `null`. */
 
 const registries = await loadRegistries();
 const planOf = createPlans(workerData as SimTask, registries);

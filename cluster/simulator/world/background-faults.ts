@@ -1,21 +1,21 @@
 /**
- * What a simulated world does all the time, without any fault: plain JSON, drawn once for each run.
- * Bounds are included, chances in thousandths.
+ * The background faults of a simulated world, which apply even without a nemesis. They are plain JSON, chosen once per run.
+ * Bounds are inclusive, and probabilities are in thousandths.
  */
 export type BackgroundFaults = {
   /** Frames between nodes. */
   readonly network: {
     readonly delayMinUs: number;
     readonly delayMaxUs: number;
-    /** So many frames take up to `slowMaxUs` longer: others overtake them. */
+    /** This share of the frames takes up to `slowMaxUs` longer, so other frames overtake them. */
     readonly slowPermille: number;
     readonly slowMaxUs: number;
     readonly lossPermille: number;
     readonly duplicatePermille: number;
   };
-  /** Requests of clients and the answers to them. */
+  /** Client requests and their responses. */
   readonly clients: { readonly delayMinUs: number; readonly delayMaxUs: number };
-  /** From asking to durable. */
+  /** The time from a request until the data is durable. */
   readonly disk: {
     readonly delayMinUs: number;
     readonly delayMaxUs: number;

@@ -15,7 +15,7 @@ import type { PendingRequest } from "./pending-requests.ts";
 import { between, isDrawn, type Source } from "./random-draws.ts";
 import type { Incarnation, SimNode } from "./sim-node.ts";
 
-/** How clients reach the nodes: no cut or link fault stands between them, only lost messages do. */
+/** Connects the clients to the nodes. Cuts and link faults do not affect clients. Only message loss does. */
 export class SimClients implements Requester {
   readonly engine: Engine;
   readonly codecs: boolean;
@@ -48,7 +48,7 @@ export class SimClients implements Requester {
   ): void {
     const node = this.#nodes.get(to);
     if (node === undefined) throw new RangeError(`no node ${to} among ${[...this.#nodes.keys()]}`);
-    // Both are drawn for every request, so that one fate does not move the next request's draws.
+    // Make both random choices for every request, so that one request's fate does not shift the next one's numbers.
     const isRequestLost = isDrawn(this.#rng, node.loss.requestsPermille);
     const isReplyLost = isDrawn(this.#rng, node.loss.repliesPermille);
     const copy = this.codecs ? passRequest(request) : request;
@@ -57,7 +57,7 @@ export class SimClients implements Requester {
     exchange.begin(node, copy, { deadlineNs, isRequestLost, isReplyLost }, done);
   }
 
-  /** Nobody has hold of this one any more. */
+  /** Returns an exchange to the pool once nothing refers to it. */
   recycle(exchange: Exchange): void {
     this.#spare.push(exchange);
   }
@@ -74,9 +74,9 @@ type Phase = "to-node" | "deadline" | "to-client";
 const timedOut: Outcome = { kind: "lost", error: "timeout" };
 
 /**
- * One request, from sending to its outcome. As an event it is, by its phase, its own arrival at the
- * node, its time-out while no answer is on its way, and its arrival at the client. Used again after
- * that: there are as many as there are requests under way, and their node answers once at most.
+ * One request, from sending until its outcome. Depending on its phase, it is also the event for its arrival at the node, its
+ * timeout while no response is in flight, or its arrival at the client. Exchanges are pooled, so there are only as many as
+ * there are requests in flight. This relies on a node responding at most once.
  */
 class Exchange implements SimEvent, PendingRequest {
   earlier: PendingRequest | null = null;
@@ -87,17 +87,17 @@ class Exchange implements SimEvent, PendingRequest {
   #phase: Phase = "to-node";
   #request: Request | null = null;
   #node: SimNode | null = null;
-  /** The incarnation that the connection leads to; null while nobody has listened. */
+  /** The incarnation that the connection leads to, or null if none has listened yet. */
   #incarnation: Incarnation | null = null;
   #deadlineNs = 0;
   #isReplyLost = false;
   #done: ((outcome: Outcome) => void) | null = null;
   #outcome: Outcome = timedOut;
-  /** Whether its node has answered. */
+  /** Whether the node has responded. */
   #isAnswered = false;
   /** Whether the client has its outcome. */
   #isEnded = false;
-  /** The time-out, where the exchange may itself be due as something else before. */
+  /** A separate timer for the timeout, used when the exchange itself may be due as another event first. */
   #timeout: Timer | null = null;
 
   constructor(clients: SimClients) {
@@ -134,12 +134,12 @@ class Exchange implements SimEvent, PendingRequest {
     else this.#finish(this.#outcome);
   }
 
-  /** The node that was to answer is gone: its kernel resets the connection. */
+  /** Called when the node dies before it responds. Its kernel resets the connection. */
   onDeath(): void {
     if (!this.#isEnded) this.#return({ kind: "lost", error: "ECONNRESET" });
   }
 
-  /** To the node, where it arrives even if its client has given up by then. */
+  /** Sends the request to the node. It arrives even if the client has timed out by then. */
   #leave(): void {
     const { queue } = this.#clients.engine;
     const delayNs = this.#clients.delayNs();
@@ -185,7 +185,7 @@ class Exchange implements SimEvent, PendingRequest {
     });
   }
 
-  /** The outcome is on its way to the client, unless the deadline comes first. */
+  /** Sends the outcome to the client, unless the deadline comes first. */
   #return(outcome: Outcome): void {
     const { queue } = this.#clients.engine;
     const delayNs = this.#clients.delayNs();
@@ -199,7 +199,7 @@ class Exchange implements SimEvent, PendingRequest {
     queue.add(delayNs, this);
   }
 
-  /** Nothing else is due for it before. */
+  /** Schedules the exchange as its own timeout, when nothing else is due for it earlier. */
   #awaitDeadline(): void {
     if (this.#timeout !== null || this.#isEnded) return;
     const { queue } = this.#clients.engine;
@@ -207,7 +207,7 @@ class Exchange implements SimEvent, PendingRequest {
     queue.add(this.#deadlineNs - queue.nowNs, this);
   }
 
-  /** Has it end at its deadline, whatever comes later. */
+  /** Sets a separate timer that ends the exchange at its deadline, whatever arrives later. */
   #limit(): void {
     if (this.#timeout !== null || this.#isEnded) return;
     const { engine } = this.#clients;
@@ -220,13 +220,13 @@ class Exchange implements SimEvent, PendingRequest {
     this.#isEnded = true;
     const done = this.#done as (outcome: Outcome) => void;
     if (this.#timeout !== null) this.#timeout.cancel();
-    // Of one that was limited an arrival may still be due.
+    // An exchange with a separate timer is not recycled, because its arrival may still be scheduled.
     else if (this.#isAnswered) this.#clients.recycle(this);
     done(outcome);
   }
 }
 
-/** As it would come out of a message: method and path are text as they are. */
+/** Simulates serializing a request. The method and path are already strings. */
 function passRequest(request: Request): Request {
   const { method, path, body } = request;
   return body === undefined ? request : { method, path, body: passJson(body) };

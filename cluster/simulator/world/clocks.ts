@@ -5,8 +5,8 @@ import type { Incarnation } from "./sim-node.ts";
 import { wallMsAt } from "./sim-node.ts";
 
 /**
- * A call that is due: of an incarnation's code (its start, a timer, its disk), or of nobody's. One class
- * for all: the event queue meets few kinds of events, and the engine calls each of them directly.
+ * A scheduled callback. It belongs either to an incarnation (its start, a timer or its disk) or to no node. One class covers
+ * all of them, so that the event queue sees few event types and the JavaScript engine calls each directly.
  */
 export class Call implements SimEvent, Timer {
   readonly #engine: Engine;
@@ -19,7 +19,7 @@ export class Call implements SimEvent, Timer {
     this.#run = run;
   }
 
-  /** An incarnation's code runs never after its end, and only while it is not paused. */
+  /** An incarnation's code never runs after it has ended or while it is paused. */
   fire(): void {
     const incarnation = this.#incarnation;
     if (incarnation === null) {
@@ -42,7 +42,7 @@ export class Call implements SimEvent, Timer {
   }
 }
 
-/** The clock of one incarnation: it may drift, and its timers with it. */
+/** The clock of one incarnation. It may drift, and so may its timers. */
 export function nodeClock(engine: Engine, incarnation: Incarnation): Clock {
   const { node } = incarnation;
   const { queue } = engine;

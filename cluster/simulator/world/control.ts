@@ -13,10 +13,10 @@ import type { Engine } from "./engine.ts";
 import type { SimLink, SimNetwork } from "./network.ts";
 import type { SimNode } from "./sim-node.ts";
 
-/** A simulation can do everything. */
+/** A simulation has every capability. */
 export const capabilities: ReadonlySet<Capability> = new Set(allCapabilities);
 
-/** What the nemesis can do to a simulated cluster. It is done at once; `done` is called after the caller's turn. */
+/** The nemesis's controls for a simulated cluster. Each takes effect instantly, and calls `done` in a later event. */
 export function createControl({
   engine,
   nodes,
@@ -28,7 +28,7 @@ export function createControl({
   readonly network: SimNetwork;
   readonly start: (node: SimNode) => void;
 }): Control {
-  /** What one event told, all of it is called back in one event. */
+  /** The callbacks of all actions in one event are called together in one later event. */
   let told: (() => void)[] = [];
   const callBack = (): void => {
     const runs = told;
@@ -39,7 +39,7 @@ export function createControl({
     if (told.length === 0) addCall(engine, 0, callBack);
     told.push(run);
   };
-  /** Does it to one node. */
+  /** Performs an action on one node. */
   const toNode = (name: NodeName, done: Done, act: (node: SimNode) => void): void => {
     const node = nodes.get(name);
     if (node === undefined) throw new RangeError(`no node ${name} among ${[...nodes.keys()]}`);
@@ -55,7 +55,7 @@ export function createControl({
     nodes: [...nodes.keys()],
     capabilities,
     kill: (name, done) => toNode(name, done, (node) => node.kill()),
-    // Programs of ours do nothing about a SIGTERM.
+    // The built-in programs do not handle SIGTERM.
     terminate: (name, done) => toNode(name, done, (node) => node.kill()),
     start: (name, done) => toNode(name, done, start),
     pause: (name, done) =>
@@ -111,7 +111,7 @@ export function createControl({
   };
 }
 
-/** Silence tells of a cut only where the far end could have answered. */
+/** Silence indicates a cut only if the receiving node could have responded. */
 function probe({ to, isCut, shape }: SimLink): LinkState {
   if (to.incarnation === null || to.incarnation.isPaused) return "unknown";
   return isCut || shape?.isClogged === true ? "cut" : "open";

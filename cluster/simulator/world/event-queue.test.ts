@@ -27,7 +27,7 @@ t.test("events fire by their time, then in the order they were added", async (t)
 });
 
 t.test(
-  "events soon and late, some added by others and some called off, fire in one order",
+  "near and distant events fire in order, even if events add or cancel other events",
   async (t) => {
     const queue = new EventQueue();
     const rng = createRng(2);
@@ -37,7 +37,7 @@ t.test(
     const add = (): void => {
       if (order === 3000) return;
       const mine = order++;
-      // Whole milliseconds: many are due at one time, from far away and from close by.
+      // Whole milliseconds cause many ties between events that were added long before and just before.
       const delayNs = rng.int(0, 20) * 1e6;
       const at = queue.nowNs + delayNs;
       const one = event(() => {
@@ -57,7 +57,7 @@ t.test(
   },
 );
 
-t.test("a run ends where it is told to, and goes on from there", async (t) => {
+t.test("a run stops at the requested point, and continues from there", async (t) => {
   const queue = new EventQueue();
   const fired: number[] = [];
   for (const at of [10, 20, 30, 40])
@@ -73,7 +73,7 @@ t.test("a run ends where it is told to, and goes on from there", async (t) => {
   t.same([fired, queue.nowNs], [[10, 20, 30, 40], 100]);
 });
 
-t.test("an event that fired may be added again, and calling it off is nothing", async (t) => {
+t.test("an event that has fired may be added again, and cancelling it does nothing", async (t) => {
   const queue = new EventQueue();
   let count = 0;
   const one = event(() => {

@@ -1,14 +1,14 @@
-/** Something that happens at a moment: a timer, a frame that arrives, a write that is done. */
+/** Something that happens at a point in time, such as a timer, the arrival of a frame or the end of a write. */
 export type SimEvent = { fire(): void };
 
 /** Virtual time in whole nanoseconds, from 0. Events fire by their time, then in the order they were added. */
 export class EventQueue {
   nowNs = 0;
-  /** How many have fired. */
+  /** The number of events that have fired. */
   fired = 0;
   /**
-   * What waits, and when it is due: the next one stands last. Some forty wait at a time, and among so few
-   * a sorted list is faster than a heap.
+   * The pending events and their times, with the next event last. About forty are pending at a time, and for so few a sorted
+   * list is faster than a heap.
    */
   readonly #events: SimEvent[] = [];
   readonly #times: number[] = [];
@@ -30,7 +30,7 @@ export class EventQueue {
     times[place] = time;
   }
 
-  /** Calls an event off; nothing happens when it is over. */
+  /** Cancels an event. Does nothing if the event has already fired. */
   cancel(event: SimEvent): void {
     const place = this.#events.lastIndexOf(event);
     if (place === -1) return;
@@ -38,7 +38,7 @@ export class EventQueue {
     this.#times.splice(place, 1);
   }
 
-  /** Fires everything due up to this moment; ends early, after an event, once `stop` says so. */
+  /** Fires all events that are due up to this time. Returns early if `stop` returns true after an event. */
   runUntil(untilNs: number, stop?: () => boolean): void {
     const events = this.#events;
     const times = this.#times;
@@ -55,7 +55,7 @@ export class EventQueue {
     else this.nowNs = Math.max(this.nowNs, untilNs);
   }
 
-  /** Has `runUntil` end early, after the event that fires now, or the next one at once. */
+  /** Makes `runUntil` return after the current event. Outside of a run, the next `runUntil` returns immediately. */
   halt(): void {
     this.#isHalted = true;
   }

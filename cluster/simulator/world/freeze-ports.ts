@@ -1,6 +1,6 @@
 import type { Disk, Json, Network } from "../../interfaces/node-env.ts";
 
-/** So that whoever changes what was handed over is told so, by an error where it happens. */
+/** Freezes a value deeply, so that code that modifies it after handing it over throws at that point. */
 export function freeze<Value extends Json | undefined>(value: Value): Value {
   if (typeof value !== "object" || value === null || Object.isFrozen(value)) return value;
   Object.freeze(value);

@@ -1,4 +1,4 @@
 import type { Counters } from "../../interfaces/control.ts";
 
-/** A node's counters, for those who count. */
+/** A writable view of a node's counters. */
 export type MutableCounters = { -readonly [Name in keyof Counters]: number };

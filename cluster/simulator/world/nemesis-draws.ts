@@ -9,7 +9,7 @@ type Span = { from: number; to: number };
 export type RecordedSource = Source & {
   /** The positions as ranges, such as `12-19 40-41`. */
   positions(): string;
-  /** Whether another reader had drawn in the nanosecond in which this one was opened. */
+  /** Whether another reader had used the stream in the same nanosecond in which this reader was opened. */
   readonly isQueued: boolean;
 };
 

@@ -30,17 +30,20 @@ t.test("a calm network delivers each frame once", async (t) => {
   counted(t, one, "framesRisked", 0);
 });
 
-t.test("what is sent over a cut link is lost, even if the link is joined at once", async (t) => {
-  const one = createEchoWorld();
-  one.perform((done) => one.control.cut([link], done));
-  sendAll(one);
-  one.perform((done) => one.control.join([link], done));
-  one.send(link, "later");
-  one.runMs(100);
-  t.same(one.heard(link), ["later"]);
-});
+t.test(
+  "a frame sent over a cut link is lost, even if the link is restored immediately",
+  async (t) => {
+    const one = createEchoWorld();
+    one.perform((done) => one.control.cut([link], done));
+    sendAll(one);
+    one.perform((done) => one.control.join([link], done));
+    one.send(link, "later");
+    one.runMs(100);
+    t.same(one.heard(link), ["later"]);
+  },
+);
 
-t.test("a lossy link loses some, in one direction, until it is healed", async (t) => {
+t.test("a lossy link loses some frames in one direction until it is healed", async (t) => {
   const one = createEchoWorld();
   shape(one, { lossPermille: 500 });
   sendAll(one);
@@ -58,7 +61,7 @@ t.test("a lossy link loses some, in one direction, until it is healed", async (t
   t.equal(one.heard(link).length, heard.length + texts.length);
 });
 
-t.test("a link that doubles delivers twice", async (t) => {
+t.test("a duplicating link delivers frames twice", async (t) => {
   const one = createEchoWorld();
   shape(one, { duplicatePermille: 1000 });
   sendAll(one);
@@ -67,23 +70,26 @@ t.test("a link that doubles delivers twice", async (t) => {
   counted(t, one, "framesDuplicated", texts.length);
 });
 
-t.test("a slow link delays by what it was told, and a wide range reorders", async (t) => {
-  const one = createEchoWorld();
-  shape(one, { delayMinMs: 200, delayMaxMs: 200 });
-  one.send(link, "late");
-  one.runMs(150);
-  t.same(one.heard(link), []);
-  one.runMs(100);
-  t.same(one.heard(link), ["late"]);
-  counted(t, one, "framesDelayed", 1);
+t.test(
+  "a slow link adds the configured delay, and a wide delay range reorders frames",
+  async (t) => {
+    const one = createEchoWorld();
+    shape(one, { delayMinMs: 200, delayMaxMs: 200 });
+    one.send(link, "late");
+    one.runMs(150);
+    t.same(one.heard(link), []);
+    one.runMs(100);
+    t.same(one.heard(link), ["late"]);
+    counted(t, one, "framesDelayed", 1);
 
-  shape(one, { delayMinMs: 0, delayMaxMs: 500 });
-  sendAll(one);
-  one.runMs(600);
-  const heard = one.heard(link).slice(1);
-  t.same(sorted(heard), sorted(texts));
-  t.not(heard.join(), texts.join());
-});
+    shape(one, { delayMinMs: 0, delayMaxMs: 500 });
+    sendAll(one);
+    one.runMs(600);
+    const heard = one.heard(link).slice(1);
+    t.same(sorted(heard), sorted(texts));
+    t.not(heard.join(), texts.join());
+  },
+);
 
 t.test("a clogged link keeps frames until it is unclogged", async (t) => {
   const one = createEchoWorld();
@@ -104,29 +110,35 @@ t.test("a clogged link keeps frames until it is unclogged", async (t) => {
   t.same(sorted(one.heard(link)), sorted(texts));
 });
 
-t.test("a slow link that keeps order delivers in the order of sending, heal or not", async (t) => {
-  const one = createEchoWorld();
-  shape(one, { delayMinMs: 50, delayMaxMs: 500, isOrdered: true });
-  sendAll(one);
-  one.runMs(600);
-  t.same(one.heard(link), texts);
-});
+t.test(
+  "an ordered slow link delivers frames in the order of sending, even across a heal",
+  async (t) => {
+    const one = createEchoWorld();
+    shape(one, { delayMinMs: 50, delayMaxMs: 500, isOrdered: true });
+    sendAll(one);
+    one.runMs(600);
+    t.same(one.heard(link), texts);
+  },
+);
 
-t.test("what a clogged link held drains as far apart as it was sent, in proportion", async (t) => {
-  const one = createEchoWorld();
-  shape(one, { isClogged: true, drainMs: 200 });
-  one.send(link, "first");
-  one.runMs(1000);
-  one.send(link, "later");
-  one.runMs(100);
-  shape(one, null);
-  one.runMs(150);
-  t.same(one.heard(link), ["first"]);
-  one.runMs(100);
-  t.same(one.heard(link), ["first", "later"]);
-});
+t.test(
+  "a clogged link drains its frames at intervals proportional to those of their sending",
+  async (t) => {
+    const one = createEchoWorld();
+    shape(one, { isClogged: true, drainMs: 200 });
+    one.send(link, "first");
+    one.runMs(1000);
+    one.send(link, "later");
+    one.runMs(100);
+    shape(one, null);
+    one.runMs(150);
+    t.same(one.heard(link), ["first"]);
+    one.runMs(100);
+    t.same(one.heard(link), ["first", "later"]);
+  },
+);
 
-t.test("a reset loses what is on its way, held frames too, and nothing later", async (t) => {
+t.test("a reset loses frames in flight and held frames, but no later frames", async (t) => {
   const one = createEchoWorld();
   shape(one, { delayMinMs: 200, delayMaxMs: 200 });
   one.send(link, "on its way");
@@ -144,7 +156,7 @@ t.test("a reset loses what is on its way, held frames too, and nothing later", a
 });
 
 t.test(
-  "a hostile network loses, doubles and reorders, and counts none of it as a fault",
+  "a hostile network loses, duplicates and reorders frames without counting that as a fault",
   async (t) => {
     const one = createEchoWorld({
       background: {

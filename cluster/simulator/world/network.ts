@@ -8,21 +8,21 @@ import type { SimEvent } from "./event-queue.ts";
 import { below, between, isDrawn } from "./random-draws.ts";
 import type { Incarnation, SimNode } from "./sim-node.ts";
 
-/** Frames in one direction. */
+/** A one-way link for frames. */
 export type SimLink = {
   readonly from: SimNode;
   readonly to: SimNode;
   isCut: boolean;
   shape: LinkShape | null;
-  /** Counts resets: frames of an earlier connection never arrive. */
+  /** Increases with each reset. Frames from an earlier connection never arrive. */
   connection: number;
-  /** Frames that a clog keeps, oldest first. */
+  /** The frames that a clog holds, oldest first. */
   readonly held: Frame[];
-  /** When the last frame arrives that a shape delayed and kept in order, nanoseconds of the simulation. */
+  /** The arrival time of the last frame that an ordered shape delayed, in simulated nanoseconds. */
   orderedUntilNs: number;
 };
 
-/** A message as bytes, and what they say, once they were read: the same bytes say the same to all. */
+/** An encoded message, with its decoded value cached for all receivers. */
 type Encoded = { readonly sent: Json; readonly bytes: Buffer; received: Json | undefined };
 
 /** The network between nodes. */
@@ -32,10 +32,10 @@ export class SimNetwork {
   readonly #background: BackgroundFaults["network"];
   readonly #codecs: boolean;
   readonly #links = new Map<NodeName, readonly SimLink[]>();
-  /** Frames that arrived, to be used again. */
+  /** A pool of delivered frames for reuse. */
   readonly #spare: Frame[] = [];
   readonly #reader = createFrameReader();
-  /** What was sent last: a leader sends one message to several followers. */
+  /** Caches the last encoded message, because a leader sends the same message to several followers. */
   #encoded: Encoded | null = null;
 
   constructor(
@@ -66,7 +66,7 @@ export class SimNetwork {
     return link;
   }
 
-  /** The port of one incarnation. */
+  /** Opens the port for one incarnation. */
   open(incarnation: Incarnation): Network {
     const { node } = incarnation;
     const links = this.#links.get(node.name) as readonly SimLink[];
@@ -84,7 +84,7 @@ export class SimNetwork {
     };
   }
 
-  /** Null heals; frames that were held arrive now. */
+  /** Sets the shape of a link, or heals it with null. Held frames are released unless the link is still clogged. */
   shape(link: SimLink, shape: LinkShape | null): void {
     const drainNs = (link.shape?.drainMs ?? 0) * 1e6;
     link.shape = shape;
@@ -115,7 +115,7 @@ export class SimNetwork {
     if (isDrawn(this.#rng, duplicatePermille)) this.#dispatch(link, content);
   }
 
-  /** What the shape of a link does to a frame, but for delays. */
+  /** Applies a link's loss and duplication, but not its delay, to a frame. Returns whether the frame is lost. */
   #losesShaped(link: SimLink, shape: LinkShape, content: Json | Encoded): boolean {
     const { counters } = link.from;
     if (shape.lossPermille > 0 || shape.duplicatePermille > 0) counters.framesRisked += 1;
@@ -177,12 +177,12 @@ export class SimNetwork {
   }
 }
 
-/** A frame on its way. */
+/** A frame in flight. */
 class Frame implements SimEvent {
   link: SimLink | null = null;
   content: Json | Encoded = null;
   connection = 0;
-  /** When a clog began to keep it. */
+  /** When a clog started holding the frame. */
   heldNs = 0;
   readonly #engine: Engine;
   readonly #network: SimNetwork;
@@ -218,7 +218,7 @@ class Frame implements SimEvent {
   }
 }
 
-/** There are few, so that looking at each is faster than a map. */
+/** There are so few links that a linear search is faster than a map. */
 function linkTo(links: readonly SimLink[], to: NodeName): SimLink | null {
   for (const link of links) if (link.to.name === to) return link;
   return null;

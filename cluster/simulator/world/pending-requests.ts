@@ -1,18 +1,18 @@
-/** A request that a node has not answered yet. */
+/** A request that a node has not responded to yet. */
 export type PendingRequest = {
-  /** Neighbours in its list, of which it is in one at most: the list's own marks. */
+  /** The request's neighbours, which the list maintains. A request is in at most one list. */
   earlier: PendingRequest | null;
   later: PendingRequest | null;
   isPending: boolean;
   onDeath(): void;
 };
 
-/** Requests that arrived and are not answered, oldest first: linked, since each comes and goes at once. */
+/** The requests that await a response, oldest first. A linked list makes adding and removing them cheap. */
 export class PendingRequests {
   #first: PendingRequest | null = null;
   #last: PendingRequest | null = null;
 
-  /** Nothing happens when it is there. */
+  /** Does nothing if the request is already in the list. */
   add(request: PendingRequest): void {
     if (request.isPending) return;
     request.isPending = true;
@@ -22,7 +22,7 @@ export class PendingRequests {
     this.#last = request;
   }
 
-  /** False when it was not there. */
+  /** Returns false if the request was not in the list. */
   delete(request: PendingRequest): boolean {
     if (!request.isPending) return false;
     const { earlier, later } = request;
@@ -36,7 +36,7 @@ export class PendingRequests {
     return true;
   }
 
-  /** Tells each of the node's end, and forgets them. */
+  /** Notifies each request that the node has died, and empties the list. */
   end(): void {
     for (let request = this.#first; request !== null; request = this.#first) {
       this.delete(request);

@@ -1,6 +1,6 @@
 /**
- * Distributions for the hot path. Only sums and products of integers in doubles, which every
- * machine rounds alike; the bias of less than one in a million matters to nobody here.
+ * Random distributions for the hot path. They use only sums and products of integers in doubles, which every machine rounds
+ * the same way. The bias of less than one in a million is irrelevant here.
  */
 import type { Rng } from "../../interfaces/rng.ts";
 
@@ -12,12 +12,12 @@ export function below(rng: Source, span: number): number {
   return Math.floor((rng.uint32() * span) / 0x1_0000_0000);
 }
 
-/** An integer in `min..max`, bounds included. */
+/** An integer in `min..max`, inclusive. */
 export function between(rng: Source, min: number, max: number): number {
   return min + below(rng, max - min + 1);
 }
 
-/** True in so many of a thousand cases. */
+/** Returns true with a probability of `permille` thousandths. */
 export function isDrawn(rng: Source, permille: number): boolean {
   return permille > 0 && below(rng, 1000) < permille;
 }

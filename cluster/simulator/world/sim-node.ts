@@ -5,12 +5,12 @@ import type { EventQueue, SimEvent } from "./event-queue.ts";
 import type { MutableCounters } from "./mutable-counters.ts";
 import { PendingRequests } from "./pending-requests.ts";
 
-/** Thrown where a node's code must not go on: it was killed in the middle of a call. */
+/** Thrown to stop a node's code when the node is killed in the middle of a call. */
 export const ended: unique symbol = Symbol("the incarnation has ended");
 
 export const noLoss: MessageLoss = { requestsPermille: 0, repliesPermille: 0 };
 
-/** The wall clock's lie, as it was set. */
+/** The skew that was set on the wall clock. */
 type Lie = { readonly setAtNs: number; readonly startMs: number; readonly rate: number };
 
 /** The true wall clock. */
@@ -18,10 +18,10 @@ export function wallMsAt(nowNs: number): number {
   return 1_700_000_000_000 + Math.floor(nowNs / 1e6);
 }
 
-/** What a node needs of its disk. */
+/** The interface that a node needs from its disk. */
 type NodeDisk = {
   readonly contents: FaultyDisk;
-  /** The port of one incarnation. */
+  /** Opens the port for one incarnation. */
   open(incarnation: Incarnation): Disk;
   onKill(): void;
 };
@@ -35,9 +35,9 @@ export class Incarnation {
   isPaused = false;
   onFrame: ((from: NodeName, frame: Json) => void) | null = null;
   onRequest: ((request: Request, respond: (response: Response) => void) => void) | null = null;
-  /** What came due while it was paused, in order. */
+  /** The events that became due while it was paused, in order. */
   readonly deferred: SimEvent[] = [];
-  /** Requests that arrived and are not answered. */
+  /** The requests that have arrived and await a response. */
   readonly unanswered: PendingRequests = new PendingRequests();
 
   constructor(node: SimNode, inc: number) {
@@ -45,7 +45,7 @@ export class Incarnation {
     this.inc = inc;
   }
 
-  /** Everything that came due meanwhile happens now, in its order. */
+  /** Schedules all deferred events to fire now, in their original order. */
   resume(queue: EventQueue): void {
     this.isPaused = false;
     for (const event of this.deferred) queue.add(0, event);
@@ -53,7 +53,7 @@ export class Incarnation {
   }
 }
 
-/** What of a node outlives its incarnations. */
+/** The state of a node that outlives its incarnations. */
 export class SimNode {
   readonly name: NodeName;
   readonly disk: NodeDisk;
@@ -95,7 +95,7 @@ export class SimNode {
     incarnation.deferred.length = 0;
   }
 
-  /** Ends the incarnation here if this is the point it was told to crash at. */
+  /** Ends the incarnation if this is the crash point that is armed. */
   comeTo(point: string): void {
     if (this.armed !== point) return;
     this.armed = null;

@@ -1,7 +1,7 @@
 /**
- * How fast a world runs by itself, without faults, nemesis and checks: five nodes with a heartbeat
- * every 50 ms, ten clients that offer 50 operations a second together. Once with raft-kv, once with
- * a program that does nothing: what is left is the world's own.
+ * Measures the speed of a world alone, without faults, nemesis or checks. Five nodes have a heartbeat every 50 ms, and ten
+ * clients offer 50 operations per second in total. It runs once with raft-kv, and once with a program that does nothing, which
+ * shows the world's own overhead.
  */
 import { withDefaults } from "../../../workloads/yaml/schema.ts";
 import type { NodeProgram } from "../../interfaces/program.ts";
@@ -20,7 +20,7 @@ const warmUpSeconds = 100;
 
 const common = { nodes, options: withDefaults({}, subject.options), seed: 1, background: calm };
 
-/** The same ports, used as often: n1 sends heartbeats and is asked, everyone writes what it is told. */
+/** Uses the same ports just as often: n1 sends heartbeats and serves requests, and every node writes what it receives. */
 const idle: NodeProgram<null> = {
   rules: null,
   start: (env, config) => {
@@ -40,7 +40,7 @@ const idle: NodeProgram<null> = {
 
 const slices = 400;
 
-/** The best of many slices: the others tell of what else the machine did meanwhile. */
+/** Reports the fastest of many slices, because the slower slices reflect other load on the machine. */
 function measure(name: string, world: World, virtualSeconds: number): void {
   world.runUntil(warmUpSeconds * 1e9);
   const startEvents = world.events();
@@ -65,7 +65,7 @@ function create<Rules>(options: Pick<WorldOptions<Rules>, "program" | "rules" | 
   return createWorld({ ...common, ...options, onTrace: () => undefined });
 }
 
-/** Every arrival takes an idle client; one that finds none is dropped. */
+/** Every arrival uses an idle client, and is dropped if there is none. */
 function load(world: World, open: (thread: number) => Pick<Client, "invoke">): World {
   const rng = createRng("bench");
   const free = Array.from({ length: clientCount }, (_, thread) => open(thread));

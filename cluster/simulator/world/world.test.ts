@@ -7,7 +7,7 @@ import { createWorld, type World } from "./world.ts";
 const link = { from: "n1", to: "n2" };
 const back = { from: "n2", to: "n1" };
 
-t.test("a killed node refuses, and starts again on the disk it left", async (t) => {
+t.test("a killed node refuses connections, and restarts with its old disk", async (t) => {
   const { world, control, perform, ask, body } = createEchoWorld();
   ask("n1", { method: "POST", path: "/append", body: "kept" });
   perform((done) => control.kill("n1", done));
@@ -21,7 +21,7 @@ t.test("a killed node refuses, and starts again on the disk it left", async (t) 
   t.same(world.unexpectedExits(), [], "what was asked for is not unexpected");
 });
 
-t.test("a request in the hands of a node that is killed is lost", async (t) => {
+t.test("a pending request is lost when its node is killed", async (t) => {
   const { world, control, perform, runMs } = createEchoWorld();
   const outcomes: unknown[] = [];
   const slow = { method: "GET", path: "/slow" } as const;
@@ -57,7 +57,7 @@ t.test("a paused node can be killed and started", async (t) => {
   t.match(ask("n2", echo), { kind: "response" });
 });
 
-t.test("a cut stops one direction, over a restart too", async (t) => {
+t.test("a cut blocks one direction, and survives a restart", async (t) => {
   const { control, perform, send, heard, world } = createEchoWorld();
   const probe = (): unknown => {
     let states: unknown = null;
@@ -86,7 +86,7 @@ t.test("a cut stops one direction, over a restart too", async (t) => {
   t.same(world.unexpectedExits(), []);
 });
 
-t.test("fatal and a thrown error are exits that nobody asked for, told once", async (t) => {
+t.test("fatal and a thrown error are unexpected exits, each reported once", async (t) => {
   const { world, ask, perform, control } = createEchoWorld();
   const askedNs = world.now();
   ask("n3", { method: "POST", path: "/fatal", body: "no reason" });
@@ -98,12 +98,12 @@ t.test("fatal and a thrown error are exits that nobody asked for, told once", as
   t.match(ask("n3", echo), { kind: "not-sent" });
   perform((done) => control.start("n3", done));
   t.match(ask("n3", echo), { kind: "response" });
-  // The echo program takes the body apart without a look.
+  // The echo program destructures the body without validating it.
   ask("n3", { method: "POST", path: "/send" });
   t.match(world.unexpectedExits(), [{ node: "n3", reason: /TypeError/, isFatal: false }]);
 });
 
-t.test("an error of a client ends the run, not a node", async (t) => {
+t.test("an error in a client ends the run, not a node", async (t) => {
   const { world, runMs } = createEchoWorld();
   world.after(1, () => {
     throw new Error("ours");
@@ -113,7 +113,7 @@ t.test("an error of a client ends the run, not a node", async (t) => {
 });
 
 t.test(
-  "a node's wall clock is as wrong as it was set, over a restart too; the clients' is right",
+  "a node's clock skew survives a restart, and does not affect the clients' clock",
   async (t) => {
     const { world, control, perform, body, runMs } = createEchoWorld();
     const ahead = (): number =>
@@ -129,7 +129,7 @@ t.test(
   },
 );
 
-t.test("lost requests do nothing, lost replies hide what was done", async (t) => {
+t.test("lost requests have no effect, and lost replies hide an effect", async (t) => {
   const { control, perform, ask, body } = createEchoWorld();
   const lose = (requestsPermille: number, repliesPermille: number): void =>
     perform((done) => control.loseMessages("n1", { requestsPermille, repliesPermille }, done));
@@ -142,7 +142,7 @@ t.test("lost requests do nothing, lost replies hide what was done", async (t) =>
   t.equal(body("n1", "/file"), "b");
 });
 
-/** A program that does what it is told. */
+/** Creates a world with a program that the test supplies. */
 function createProgramWorld(
   start: NodeProgram<null>["start"],
   driftPpmMax = 0,
@@ -190,7 +190,7 @@ t.test(
   },
 );
 
-t.test("a clock that drifts takes its timers with it", async (t) => {
+t.test("timers drift with their clock", async (t) => {
   const { world, traced } = createProgramWorld((env) => {
     const startNs = env.clock.now();
     env.clock.setTimer(1000, () => {
@@ -204,7 +204,7 @@ t.test("a clock that drifts takes its timers with it", async (t) => {
   for (const time of times) t.ok(time !== 1000 && Math.abs(time - 1000) <= 1, `${time}`);
 });
 
-t.test("an error of whoever reads the traces ends the run, not a node", async (t) => {
+t.test("an error in a trace observer ends the run, not a node", async (t) => {
   const world = createWorld({
     program: { rules: null, start: (env) => env.trace({ kind: "start" }) },
     rules: null,
@@ -221,7 +221,7 @@ t.test("an error of whoever reads the traces ends the run, not a node", async (t
   t.same(world.unexpectedExits(), []);
 });
 
-t.test("a node that changes a frozen frame or record ends by an error", async (t) => {
+t.test("a node that modifies a frozen frame or record exits with an error", async (t) => {
   const programs: Readonly<Record<string, NodeProgram<null>["start"]>> = {
     "a frame": (env) => {
       const frame = { entries: [1] };

@@ -29,48 +29,48 @@ import { ended, type Incarnation, SimNode } from "./sim-node.ts";
 
 export type WorldOptions<Rules> = {
   readonly program: NodeProgram<Rules>;
-  /** The program's own, or with a bug planted. */
+  /** The program's own rules, or the rules with a planted bug. */
   readonly rules: Rules;
   readonly nodes: readonly NodeName[];
   readonly options: NodeOptions;
   readonly seed: number | string;
   readonly background: BackgroundFaults;
-  /** Frames, records and bodies go through their real encodings, and are harmed as bytes. */
+  /** Whether frames, records and bodies go through their real encodings, and are damaged at the byte level. */
   readonly codecs: boolean;
-  /** Frames and records are frozen: whoever changes one is told so, by an error where it happens. */
+  /** Whether frames and records are frozen, so that code that modifies one throws at that point. */
   readonly freezes?: boolean;
-  /** The record itself, not a copy: not to be changed. */
+  /** Receives the record itself rather than a copy, and must not modify it. */
   readonly onTrace?: (node: NodeName, inc: number, record: TraceRecord) => void;
   readonly onLog?: (node: NodeName, line: string) => void;
 };
 
-/** A cluster in virtual time, from its boot on. Same options, same world. */
+/** A cluster in virtual time, starting at its boot. The same options give the same world. */
 export type World = {
   /** Whole virtual nanoseconds since boot. */
   now(): number;
   after(delayNs: number, run: () => void): Timer;
   /**
-   * Runs what is due up to this moment; ends early, after an event, once `stop` says so. What a
-   * client, the nemesis or an observer throws comes out here.
+   * Runs the events that are due up to this time. Returns early if `stop` returns true after an event. Errors from a client,
+   * the nemesis or an observer propagate from this method.
    */
   runUntil(ns: number, stop?: () => boolean): void;
-  /** Has `runUntil` end early, after the event that fires now: costs nothing where `stop` is asked after each. */
+  /** Makes `runUntil` return after the current event. Unlike `stop`, it has no cost per event. */
   halt(): void;
-  /** How many events have fired. */
+  /** Returns the number of events that have fired. */
   events(): number;
   readonly control: Control;
   readonly clientEnv: ClientEnv;
-  /** For the nemesis: its requests are drawn apart, so that one look more changes nothing for clients. */
+  /** For the nemesis. Its requests use separate random numbers, so an extra probe changes nothing for the clients. */
   readonly nemesisEnv: ClientEnv;
   /** The same for one fault. It records the random numbers that it uses, and uses `draws` again in a replay. */
   openFaultEnv(draws: string | undefined): ClientEnv & Recorded;
-  /** What the world has done to this node so far. */
+  /** Counts what the world has done to this node so far. */
   counters(node: NodeName): Counters;
-  /** What the node's wall clock says: under a clock fault a lie. */
+  /** The time on the node's wall clock, which is skewed under a clock fault. */
   wallMs(node: NodeName): number;
-  /** What reads of the node's files would give. */
+  /** Returns what reading each of the node's files would return. */
   files(node: NodeName): ReadonlyMap<string, FileContent>;
-  /** Those since the last call. */
+  /** Returns the unexpected exits since the last call. */
   unexpectedExits(): readonly Exit[];
 };
 
@@ -220,7 +220,7 @@ class SimWorld<Rules> implements World {
       randomSeed: () => seeds.uint32(),
       trace: (record) => {
         if (onTrace === undefined) return;
-        // What an observer throws is no error of the node.
+        // An error that an observer throws is not the node's error.
         engine.running = null;
         onTrace(node.name, inc, record);
         engine.running = incarnation;
@@ -228,7 +228,7 @@ class SimWorld<Rules> implements World {
       reach: (step) => node.comeTo(step),
       log: (line) => onLog?.(node.name, line),
       fatal: (message) => {
-        // A node that refuses to go on with a disk that lied to it does what it should.
+        // A node that exits because its disk is faulty behaves correctly.
         if (!node.disk.contents.isHarmed()) this.#exit(incarnation, message, true);
         node.kill();
         throw ended;
@@ -236,7 +236,7 @@ class SimWorld<Rules> implements World {
     };
   }
 
-  /** What a node's code threw ends its incarnation; everything else is a bug of ours. */
+  /** An error from a node's code ends its incarnation. Any other error is an internal error. */
   #onThrown(error: unknown): void {
     const incarnation = this.#engine.running;
     this.#engine.running = null;

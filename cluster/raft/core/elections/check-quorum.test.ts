@@ -6,13 +6,13 @@ import { raftOptionsDefault } from "../raft-options.ts";
 import type { RaftRules } from "../raft-state.ts";
 import { raftRules } from "../safety-rules.ts";
 
-// A leader without a majority gives up (thesis §6.2), and nobody else takes its majority away.
+// A leader without a majority steps down (thesis §6.2), and no other node can disrupt a leader that has one.
 
 const { electionTimeoutMaxMs } = raftOptionsDefault;
 const seeds = Array.from({ length: 20 }, (_, seed) => seed);
 
 t.test(
-  "thesis §6.2 a leader that hears no majority for an election timeout steps down",
+  "thesis §6.2 a leader steps down after an election timeout without contact with a majority",
   async (t) => {
     const leader = createNode();
     elect(leader);
@@ -29,7 +29,7 @@ t.test(
   },
 );
 
-t.test("thesis §6.2 any two of four followers are enough to stay", async (t) => {
+t.test("thesis §6.2 a leader stays if any two of four followers respond", async (t) => {
   const leader = createNode();
   elect(leader);
   for (let beat = 0; beat < 100; beat++) {
@@ -42,7 +42,7 @@ t.test("thesis §6.2 any two of four followers are enough to stay", async (t) =>
 });
 
 t.test(
-  "thesis §4.2.3 who hears a leader neither votes nor takes over a candidate's term",
+  "thesis §4.2.3 a node with a live leader neither votes nor adopts a candidate's term",
   async (t) => {
     const follower = createNode();
     const heartbeat = { prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0, round: 0 };
@@ -67,7 +67,7 @@ t.test(
   },
 );
 
-/** Elections in a minute in which n3 alone hears both sides. */
+/** Counts the elections during a minute in which only n3 reaches both sides of a partition. */
 function electionsUnderBridge(seed: number, rules: RaftRules = raftRules): number {
   const cluster = createCluster(fiveNodes, seed, rules);
   cluster.untilLeader();
@@ -81,7 +81,7 @@ function electionsUnderBridge(seed: number, rules: RaftRules = raftRules): numbe
   return cluster.elections() - before;
 }
 
-t.test("a bridge partition of five has one stable leader", async (t) => {
+t.test("five nodes in a bridge partition have one stable leader", async (t) => {
   for (const seed of seeds) t.equal(electionsUnderBridge(seed), 0, `seed ${seed}`);
 
   const hasLeader: RaftRules["hasLeader"] = () => false;
@@ -90,7 +90,7 @@ t.test("a bridge partition of five has one stable leader", async (t) => {
   t.ok(disrupted >= 5, `${disrupted} elections if nobody stands by the leader`);
 });
 
-t.test("a node that was isolated disrupts nobody when it is back", async (t) => {
+t.test("an isolated node does not disrupt the cluster when it rejoins", async (t) => {
   for (const seed of seeds) {
     const cluster = createCluster(fiveNodes, seed);
     const { id, currentTerm } = cluster.untilLeader();
@@ -108,7 +108,7 @@ t.test("a node that was isolated disrupts nobody when it is back", async (t) => 
   }
 });
 
-t.test("a leader that nobody can answer makes way for one whom they can", async (t) => {
+t.test("a leader that receives no responses is replaced by a reachable node", async (t) => {
   for (const seed of seeds) {
     const cluster = createCluster(fiveNodes, seed);
     const { id, currentTerm } = cluster.untilLeader();
@@ -121,7 +121,7 @@ t.test("a leader that nobody can answer makes way for one whom they can", async 
   }
 });
 
-t.test("a node of a newer term without a majority makes the leader catch up with it", async (t) => {
+t.test("a single node with a newer term makes the leader catch up with that term", async (t) => {
   for (const seed of seeds) {
     const cluster = createCluster(fiveNodes, seed);
     const leader = cluster.untilLeader();

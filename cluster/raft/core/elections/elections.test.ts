@@ -14,7 +14,7 @@ import {
 import type { AppendEntries, RequestVote } from "../messages.ts";
 import { raftOptionsDefault } from "../raft-options.ts";
 
-// Each title is the promise of the paper that the test pins down.
+// Each title states the rule from the paper that the test verifies.
 
 const request: RequestVote = {
   type: "requestVote",
@@ -50,7 +50,7 @@ t.test("§5.2 a server votes for at most one candidate in a given term", async (
   t.match(messagesIn(again), [{ granted: true }], "a duplicate gets the same answer");
 });
 
-t.test("fig. 2 vote and term are on disk before the reply leaves", async (t) => {
+t.test("fig. 2 the vote and term are on disk before the reply is sent", async (t) => {
   const voter = createVoter();
 
   const effects = receive(voter, "n2", { ...request, term: 6 });
@@ -61,7 +61,7 @@ t.test("fig. 2 vote and term are on disk before the reply leaves", async (t) => 
   ]);
 });
 
-t.test("§5.2 a refusal too waits until the term that it speaks of is on disk", async (t) => {
+t.test("§5.2 a rejection also waits until its term is on disk", async (t) => {
   const voter = createVoter();
 
   const effects = receive(voter, "n2", { ...request, term: 6, lastLogTerm: 0 });
@@ -83,7 +83,7 @@ t.test("§5.4.1 a vote needs a log at least as up to date as the voter's", async
   }
 });
 
-t.test("§5.1 a request of an earlier term is refused, with the newer term", async (t) => {
+t.test("§5.1 a request from an earlier term is rejected with the newer term", async (t) => {
   const vote = receive(createVoter(), "n2", { ...request, term: 3 });
   const append = receive(createVoter(), "n2", { ...heartbeat, term: 3 });
 
@@ -91,7 +91,7 @@ t.test("§5.1 a request of an earlier term is refused, with the newer term", asy
   t.match(messagesIn(append), [{ result: { success: false }, term: 4, requestTerm: 3 }]);
 });
 
-t.test("§5.1 a newer term in any message makes a follower of a leader", async (t) => {
+t.test("§5.1 a newer term in any message turns a leader into a follower", async (t) => {
   const messages = [heartbeat, { type: "requestVoteReply", term: 4, granted: false } as const];
   for (const message of messages) {
     const leader = createNode();
@@ -104,7 +104,7 @@ t.test("§5.1 a newer term in any message makes a follower of a leader", async (
   }
 });
 
-t.test("§5.2 an election begins when no leader is heard within the timeout", async (t) => {
+t.test("§5.2 an election starts after a timeout without contact from a leader", async (t) => {
   const node = createVoter();
 
   const effects = timeOut(node);
@@ -115,7 +115,7 @@ t.test("§5.2 an election begins when no leader is heard within the timeout", as
   t.match(messagesIn(effects), [sent, sent, sent, sent]);
 });
 
-t.test("§5.2 hearing the leader, or granting a vote, puts the election off", async (t) => {
+t.test("§5.2 a message from the leader or a granted vote postpones the election", async (t) => {
   for (const message of [heartbeat, request]) {
     const node = createVoter();
     const atMs = node.electionDeadlineMs - 1;
@@ -139,24 +139,27 @@ t.test("§5.2 election timeouts are spread over their range", async (t) => {
   t.ok(new Set(deadlines).size > 90);
 });
 
-t.test("§5.2 a majority of votes makes a leader, which tells everyone at once", async (t) => {
-  const node = createVoter();
-  timeOut(node);
-  persistAll(node);
-  const vote = { type: "requestVoteReply", term: 5, granted: true } as const;
+t.test(
+  "§5.2 a majority of votes elects a leader, which immediately notifies every node",
+  async (t) => {
+    const node = createVoter();
+    timeOut(node);
+    persistAll(node);
+    const vote = { type: "requestVoteReply", term: 5, granted: true } as const;
 
-  receive(node, "n2", vote);
-  receive(node, "n2", vote);
-  t.equal(node.role, "candidate", "a duplicated vote counts once");
-  const effects = receive(node, "n3", vote);
+    receive(node, "n2", vote);
+    receive(node, "n2", vote);
+    t.equal(node.role, "candidate", "a duplicated vote counts once");
+    const effects = receive(node, "n3", vote);
 
-  t.equal(node.role, "leader");
-  t.equal(node.votedFor, "n1", "the vote stands: a late rival of this term gets none");
-  const beats = messagesIn(effects).filter(
-    (one) => one.type === "appendEntries" && one.entries.length === 0,
-  );
-  t.equal(beats.length, 4);
-});
+    t.equal(node.role, "leader");
+    t.equal(node.votedFor, "n1", "the vote stands: a late rival of this term gets none");
+    const beats = messagesIn(effects).filter(
+      (one) => one.type === "appendEntries" && one.entries.length === 0,
+    );
+    t.equal(beats.length, 4);
+  },
+);
 
 t.test("§5.2 a candidate's own vote counts once it is on disk", async (t) => {
   const node = createVoter();
@@ -171,7 +174,7 @@ t.test("§5.2 a candidate's own vote counts once it is on disk", async (t) => {
   t.equal(node.role, "leader");
 });
 
-t.test("§5.2 votes of an earlier term, or refused ones, do not count", async (t) => {
+t.test("§5.2 denied votes and votes from an earlier term do not count", async (t) => {
   const node = createVoter();
   timeOut(node);
   persistAll(node);
@@ -186,7 +189,7 @@ t.test("§5.2 votes of an earlier term, or refused ones, do not count", async (t
   t.equal(node.role, "candidate");
 });
 
-t.test("§5.2 a candidate that hears the leader of its own term follows it", async (t) => {
+t.test("§5.2 a candidate follows a leader of its own term", async (t) => {
   const node = createVoter();
   timeOut(node);
 
@@ -196,7 +199,7 @@ t.test("§5.2 a candidate that hears the leader of its own term follows it", asy
   t.equal(node.votedFor, "n1", "its vote in the term stands");
 });
 
-t.test("§5.2 leaders and candidates answer rivals of their own term: no", async (t) => {
+t.test("§5.2 leaders and candidates deny their vote to rivals in the same term", async (t) => {
   const leader = createNode();
   elect(leader);
 
@@ -205,7 +208,7 @@ t.test("§5.2 leaders and candidates answer rivals of their own term: no", async
   t.match(messagesIn(effects), [{ type: "requestVoteReply", granted: false }]);
 });
 
-t.test("§5.2 a vote of an earlier term does not bind", async (t) => {
+t.test("§5.2 a vote in an earlier term does not prevent a new vote", async (t) => {
   const voter = createVoter();
   receive(voter, "n2", request);
 
@@ -214,22 +217,25 @@ t.test("§5.2 a vote of an earlier term does not bind", async (t) => {
   t.match(messagesIn(effects), [{ granted: true, term: 5 }]);
 });
 
-t.test("§5.2 an earlier write on disk is not the candidate's own vote", async (t) => {
-  const node = createVoter();
-  const entries = [{ term: 4, command: "x" }];
-  receive(node, "n2", { ...heartbeat, prevLogIndex: 3, prevLogTerm: 2, entries });
-  timeOut(node);
-  const vote = { type: "requestVoteReply", term: 5, granted: true } as const;
-  for (const from of ["n2", "n3"]) receive(node, from, vote);
+t.test(
+  "§5.2 an earlier write reaching the disk does not make the candidate's own vote count",
+  async (t) => {
+    const node = createVoter();
+    const entries = [{ term: 4, command: "x" }];
+    receive(node, "n2", { ...heartbeat, prevLogIndex: 3, prevLogTerm: 2, entries });
+    timeOut(node);
+    const vote = { type: "requestVoteReply", term: 5, granted: true } as const;
+    for (const from of ["n2", "n3"]) receive(node, from, vote);
 
-  stepNow(node, { kind: "persisted", sequence: 1 });
-  t.equal(node.role, "candidate");
-  stepNow(node, { kind: "persisted", sequence: 2 });
+    stepNow(node, { kind: "persisted", sequence: 1 });
+    t.equal(node.role, "candidate");
+    stepNow(node, { kind: "persisted", sequence: 2 });
 
-  t.equal(node.role, "leader");
-});
+    t.equal(node.role, "leader");
+  },
+);
 
-t.test("§5.2 a deposed leader waits a whole timeout before it runs again", async (t) => {
+t.test("§5.2 a deposed leader waits a whole timeout before it starts an election", async (t) => {
   const leader = createNode();
   elect(leader);
   leader.nowMs += 3 * raftOptionsDefault.electionTimeoutMaxMs;
@@ -242,7 +248,7 @@ t.test("§5.2 a deposed leader waits a whole timeout before it runs again", asyn
 
 const preVote = { ...request, type: "preVote" as const, term: 5 };
 
-t.test("thesis §9.6 a node asks before it raises its term", async (t) => {
+t.test("thesis §9.6 a node requests pre-votes before it increases its term", async (t) => {
   const node = createVoter();
 
   const effects = expire(node);
@@ -256,22 +262,25 @@ t.test("thesis §9.6 a node asks before it raises its term", async (t) => {
   );
 });
 
-t.test("thesis §9.6 it runs when a majority would vote for it, and not before", async (t) => {
-  const node = createVoter();
-  expire(node);
-  const granted = { type: "preVoteReply", term: 5, granted: true } as const;
+t.test(
+  "thesis §9.6 a node starts an election only when a majority would vote for it",
+  async (t) => {
+    const node = createVoter();
+    expire(node);
+    const granted = { type: "preVoteReply", term: 5, granted: true } as const;
 
-  receive(node, "n2", granted);
-  receive(node, "n2", granted);
-  receive(node, "n3", { ...granted, granted: false, term: 4 });
-  receive(node, "n4", { ...granted, term: 4 });
-  t.equal(node.role, "follower", "twice the same, refused, and of an earlier round");
-  receive(node, "n5", granted);
+    receive(node, "n2", granted);
+    receive(node, "n2", granted);
+    receive(node, "n3", { ...granted, granted: false, term: 4 });
+    receive(node, "n4", { ...granted, term: 4 });
+    t.equal(node.role, "follower", "twice the same, refused, and of an earlier round");
+    receive(node, "n5", granted);
 
-  t.match({ role: node.role, term: node.currentTerm }, { role: "candidate", term: 5 });
-});
+    t.match({ role: node.role, term: node.currentTerm }, { role: "candidate", term: 5 });
+  },
+);
 
-t.test("thesis §9.6 who hears a leader encourages nobody, and keeps its own term", async (t) => {
+t.test("thesis §9.6 a node with a live leader grants no pre-vote and keeps its term", async (t) => {
   const node = createVoter();
   receive(node, "n3", heartbeat);
 
@@ -284,7 +293,7 @@ t.test("thesis §9.6 who hears a leader encourages nobody, and keeps its own ter
   t.match({ term: node.currentTerm, votedFor: node.votedFor }, { term: 4, votedFor: null });
 });
 
-t.test("thesis §9.6 a leader encourages nobody", async (t) => {
+t.test("thesis §9.6 a leader grants no pre-vote", async (t) => {
   const leader = createNode();
   elect(leader);
   leader.nowMs += 10 * raftOptionsDefault.electionTimeoutMaxMs;
@@ -303,7 +312,7 @@ t.test("thesis §9.6 a pre-vote needs an up-to-date log and a newer term", async
   t.match(messagesIn(sameTerm), [{ granted: false, term: 4 }]);
 });
 
-t.test("thesis §9.6 a refusal tells who is behind the newer term", async (t) => {
+t.test("thesis §9.6 a rejected pre-vote gives a lagging node the newer term", async (t) => {
   const node = createVoter();
   expire(node);
 
@@ -312,7 +321,7 @@ t.test("thesis §9.6 a refusal tells who is behind the newer term", async (t) =>
   t.match({ role: node.role, term: node.currentTerm }, { role: "follower", term: 7 });
 });
 
-t.test("thesis §9.6 hearing a leader ends the asking", async (t) => {
+t.test("thesis §9.6 a message from a leader ends the pre-vote", async (t) => {
   const node = createVoter();
   expire(node);
   receive(node, "n3", heartbeat);

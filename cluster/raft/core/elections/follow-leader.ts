@@ -2,15 +2,13 @@ import type { NodeName } from "../../../interfaces/node-env.ts";
 import type { Term } from "../persistent-state.ts";
 import type { Raft } from "../raft-state.ts";
 
-/**
- * Begins to wait for a leader (§5.2). Whoever waits again has stopped to ask for pre-votes.
- */
+/** Restarts the election timer (§5.2), which also ends any pre-vote in progress. */
 export function resetElectionDeadline(raft: Raft): void {
   if (raft.preVotes.size > 0) raft.preVotes.clear();
   raft.electionDeadlineMs = raft.nowMs + raft.rules.electionTimeoutUs(raft) / 1000;
 }
 
-/** Follows in a newer term: whoever leads it is not known yet (fig. 2, rules for all servers). */
+/** Becomes a follower in a newer term, whose leader is not known yet (fig. 2, rules for all servers). */
 export function adoptTerm(raft: Raft, term: Term): void {
   raft.currentTerm = term;
   raft.round = 0;
@@ -19,7 +17,7 @@ export function adoptTerm(raft: Raft, term: Term): void {
   becomeFollower(raft);
 }
 
-/** Stops to lead or to run. Calls that wait are refused: what was appended may yet be committed. */
+/** Steps down as leader or candidate. Pending calls are rejected, although appended entries may still commit. */
 export function becomeFollower(raft: Raft): void {
   const wasLeader = raft.role === "leader";
   raft.role = "follower";
@@ -38,11 +36,11 @@ export function becomeFollower(raft: Raft): void {
   raft.proposals = [];
   raft.reads = [];
   raft.earlyReads = [];
-  // A leader's own deadline is long past: without this it would run again at once.
+  // A leader's election deadline is long past, so without a reset it would start an election immediately.
   resetElectionDeadline(raft);
 }
 
-/** Follows the leader of the own term, whose latest round this is. */
+/** Follows the leader of the current term. `round` is the leader's latest heartbeat round. */
 export function hearLeader(raft: Raft, leader: NodeName, round: number): void {
   if (raft.role !== "follower") becomeFollower(raft);
   raft.leader = leader;

@@ -24,7 +24,7 @@ import { raftRules } from "../safety-rules.ts";
 
 const { electionTimeoutMinMs, electionTimeoutMaxMs } = raftOptionsDefault;
 
-/** A leader of term 2 whose no-op everyone has. */
+/** Creates a leader of term 2 whose no-op is on every node. */
 function createLeader(): Raft {
   const leader = createNode();
   elect(leader);
@@ -37,7 +37,7 @@ function transfer(raft: Raft, to: string, ticket = 9): readonly Todo[] {
   return stepNow(raft, { kind: "transfer", ticket, to });
 }
 
-/** The orders to run that are sent, by target. */
+/** Returns the targets of the TimeoutNow messages that are sent. */
 function orders(effects: readonly Todo[]): readonly string[] {
   return effects.flatMap((effect) =>
     effect.kind === "send" && effect.message.type === "timeoutNow" ? [effect.to] : [],
@@ -61,14 +61,14 @@ const request: RequestVote = {
   consentRound: 5,
 };
 
-/** Hears the leader n2 in round 5 of term 4. */
+/** Creates a follower of n2 in round 5 of term 4. */
 function createFollower(rules: RaftRules = raftRules): Raft {
   const follower = createNode({ hardState: { currentTerm: 4, votedFor: null }, rules });
   receive(follower, "n2", heartbeat);
   return follower;
 }
 
-t.test("§3.10 the target is told to run once it has the whole log", async (t) => {
+t.test("§3.10 the target receives TimeoutNow once it has the whole log", async (t) => {
   const leader = createLeader();
   propose(leader, 1);
 
@@ -79,7 +79,7 @@ t.test("§3.10 the target is told to run once it has the whole log", async (t) =
   t.same(orders(expire(leader)), ["n4"], "and again with the next heartbeat");
 });
 
-t.test("§3.10 a leader that hands over takes no proposals", async (t) => {
+t.test("§3.10 a leader rejects proposals during a transfer", async (t) => {
   const leader = createLeader();
   transfer(leader, "n4");
 
@@ -89,7 +89,7 @@ t.test("§3.10 a leader that hands over takes no proposals", async (t) => {
   t.equal(leader.log.lastIndex, 1);
 });
 
-t.test("§3.10 the call ends when leadership is gone", async (t) => {
+t.test("§3.10 the call completes when the node is no longer the leader", async (t) => {
   const leader = createLeader();
   transfer(leader, "n4");
   const vote = { ...request, term: 3, lastLogTerm: 2, consentRound: leader.round };
@@ -103,30 +103,33 @@ t.test("§3.10 the call ends when leadership is gone", async (t) => {
   t.match(leader, { role: "follower", votedFor: "n4", currentTerm: 3, transfer: null });
 });
 
-t.test("§3.10 it gives up after an election timeout, and leads on in a later round", async (t) => {
-  const leader = createLeader();
-  transfer(leader, "n4");
-  const sinceMs = leader.nowMs;
-  const { round } = leader;
-  const effects: Todo[] = [];
-  while (leader.transfer !== null) {
-    t.equal(leader.round, round, "no round begins meanwhile");
-    effects.push(...expire(leader));
-  }
+t.test(
+  "§3.10 the leader aborts a transfer after an election timeout, and continues in a later round",
+  async (t) => {
+    const leader = createLeader();
+    transfer(leader, "n4");
+    const sinceMs = leader.nowMs;
+    const { round } = leader;
+    const effects: Todo[] = [];
+    while (leader.transfer !== null) {
+      t.equal(leader.round, round, "no round begins meanwhile");
+      effects.push(...expire(leader));
+    }
 
-  t.ok(leader.nowMs - sinceMs >= electionTimeoutMinMs);
-  t.match(
-    effects.find(({ kind }) => kind === "refuse"),
-    { ticket: 9, refusal: "aborted" },
-  );
-  t.equal(leader.round, round + 1);
-  propose(leader, 1);
-  t.equal(leader.log.lastIndex, 2, "it takes proposals again");
-  receive(leader, "n4", { ...request, term: 3, lastLogTerm: 2, consentRound: round });
-  t.match(leader, { role: "leader", currentTerm: 2 }, "the target comes too late");
-});
+    t.ok(leader.nowMs - sinceMs >= electionTimeoutMinMs);
+    t.match(
+      effects.find(({ kind }) => kind === "refuse"),
+      { ticket: 9, refusal: "aborted" },
+    );
+    t.equal(leader.round, round + 1);
+    propose(leader, 1);
+    t.equal(leader.log.lastIndex, 2, "it takes proposals again");
+    receive(leader, "n4", { ...request, term: 3, lastLogTerm: 2, consentRound: round });
+    t.match(leader, { role: "leader", currentTerm: 2 }, "the target comes too late");
+  },
+);
 
-t.test("a read that comes during a transfer waits for its end", async (t) => {
+t.test("a read that arrives during a transfer waits until the transfer ends", async (t) => {
   const leader = createLeader();
   transfer(leader, "n4");
   read(leader, 7);
@@ -136,7 +139,7 @@ t.test("a read that comes during a transfer waits for its end", async (t) => {
   t.match(agree(leader, "n3", 1), [{ kind: "serveRead", ticket: 7 }]);
 });
 
-t.test("what cannot be done is refused", async (t) => {
+t.test("an impossible transfer is rejected", async (t) => {
   const leader = createLeader();
   t.match(transfer(leader, "n9"), [{ refusal: "invalid" }]);
   t.match(transfer(leader, "n1"), [{ refusal: "invalid" }]);
@@ -145,19 +148,16 @@ t.test("what cannot be done is refused", async (t) => {
   t.match(transfer(createNode(), "n2"), [{ refusal: "not-leader" }]);
 });
 
-t.test(
-  "§3.10 who is told to run asks nobody first, and says that the leader consents",
-  async (t) => {
-    const follower = createFollower();
+t.test("§3.10 the target skips the pre-vote, and states that the leader consents", async (t) => {
+  const follower = createFollower();
 
-    const effects = receive(follower, "n2", { type: "timeoutNow", term: 4, round: 5 });
+  const effects = receive(follower, "n2", { type: "timeoutNow", term: 4, round: 5 });
 
-    t.match(follower, { role: "candidate", currentTerm: 5 });
-    t.match(messagesIn(effects)[0], { type: "requestVote", term: 5, consentRound: 5 });
-  },
-);
+  t.match(follower, { role: "candidate", currentTerm: 5 });
+  t.match(messagesIn(effects)[0], { type: "requestVote", term: 5, consentRound: 5 });
+});
 
-t.test("§3.10 an order that was given up, or of an earlier term, is not obeyed", async (t) => {
+t.test("§3.10 a TimeoutNow from an aborted transfer or an earlier term is ignored", async (t) => {
   for (const order of [
     { term: 4, round: 4 },
     { term: 3, round: 9 },
@@ -172,18 +172,21 @@ t.test("§3.10 an order that was given up, or of an earlier term, is not obeyed"
   }
 });
 
-t.test("§3.10 who hears the leader votes for whom it chose, while it does", async (t) => {
-  const cases = [
-    { name: "chosen", consentRound: 5, votedFor: "n3" },
-    { name: "given up since", consentRound: 4, votedFor: null },
-    { name: "not chosen", consentRound: null, votedFor: null },
-  ];
-  for (const { name, consentRound, votedFor } of cases) {
-    const follower = createFollower();
-    receive(follower, "n3", { ...request, consentRound });
-    t.equal(follower.votedFor, votedFor, name);
-  }
-});
+t.test(
+  "§3.10 a node with a live leader votes for the target while the transfer lasts",
+  async (t) => {
+    const cases = [
+      { name: "chosen", consentRound: 5, votedFor: "n3" },
+      { name: "given up since", consentRound: 4, votedFor: null },
+      { name: "not chosen", consentRound: null, votedFor: null },
+    ];
+    for (const { name, consentRound, votedFor } of cases) {
+      const follower = createFollower();
+      receive(follower, "n3", { ...request, consentRound });
+      t.equal(follower.votedFor, votedFor, name);
+    }
+  },
+);
 
 t.test("a transfer in a quiet cluster takes milliseconds and loses nothing", async (t) => {
   for (let seed = 0; seed < 30; seed++) {

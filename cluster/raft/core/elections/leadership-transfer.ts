@@ -1,7 +1,7 @@
 /**
- * Leadership transfer (thesis §3.10): the leader stops to take proposals, brings the target up to
- * date and tells it to run at once. It gives up after an election timeout and begins a new round of
- * heartbeats; who has heard that round obeys neither the order nor a candidate that follows it.
+ * Leadership transfer (thesis §3.10). The leader stops accepting proposals, brings the target up to date and sends it
+ * TimeoutNow. After an election timeout, the leader aborts the transfer by starting a new heartbeat round. A node that has
+ * seen that round ignores both the TimeoutNow and a candidate that acts on it.
  */
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import type { Refusal, Ticket } from "../inputs-and-effects.ts";
@@ -26,7 +26,7 @@ function refusalOf(raft: Raft, to: NodeName): Refusal | null {
   return raft.progress.get(to)?.isVoter === true ? null : "invalid";
 }
 
-/** Tells the target as soon as it has the whole log, and again with every heartbeat. */
+/** Sends TimeoutNow as soon as the target has the whole log, and again with every heartbeat. */
 export function advanceTransfer(raft: Raft): void {
   const { transfer } = raft;
   if (transfer === null || transfer.isTold) return;
@@ -36,7 +36,7 @@ export function advanceTransfer(raft: Raft): void {
   raft.outbox.add(transfer.to, { type: "timeoutNow", term: raft.currentTerm, round: raft.round });
 }
 
-/** A heartbeat is due: gives the transfer up when its time is over, else repeats its order. */
+/** Called when a heartbeat is due. Aborts the transfer if it has timed out, and otherwise resends TimeoutNow. */
 export function beginRoundInTransfer(raft: Raft): void {
   const { transfer } = raft;
   if (transfer !== null && raft.nowMs >= transfer.deadlineMs) {

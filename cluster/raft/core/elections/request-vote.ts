@@ -3,7 +3,7 @@ import type { PreVote, RequestVote } from "../messages.ts";
 import type { Raft } from "../raft-state.ts";
 import { resetElectionDeadline } from "./follow-leader.ts";
 
-/** Votes at most once a term, first come first served (§5.2). Leaders and candidates answer too. */
+/** Votes at most once per term, first come, first served (§5.2). Leaders and candidates also respond. */
 export function onRequestVote(raft: Raft, from: NodeName, request: RequestVote): void {
   const { rules } = raft;
   const isFree = request.term === raft.currentTerm && rules.isVoteFree(raft, from);
@@ -15,7 +15,7 @@ export function onRequestVote(raft: Raft, from: NodeName, request: RequestVote):
   raft.outbox.add(from, { type: "requestVoteReply", term: raft.currentTerm, granted });
 }
 
-/** Changes nothing here: a pre-vote may be granted to any number of candidates. */
+/** Changes no state, because a node may grant pre-votes to any number of candidates. */
 export function onPreVote(raft: Raft, from: NodeName, request: PreVote): void {
   const { rules } = raft;
   const isWanted = request.term > raft.currentTerm && !rules.hasLeader(raft);

@@ -6,7 +6,7 @@ import { voidLease } from "../reads/leader-lease.ts";
 import { appendEntry, broadcastHeartbeat } from "../replication/replicate-log.ts";
 import { resetElectionDeadline } from "./follow-leader.ts";
 
-/** No leader was heard for an election timeout. */
+/** Called after an election timeout without contact from a leader. */
 export function onElectionTimeout(raft: Raft): void {
   if (!raft.rules.mayRun(raft)) {
     raft.leader = null;
@@ -18,7 +18,7 @@ export function onElectionTimeout(raft: Raft): void {
   else startElection(raft, consentRound);
 }
 
-/** The leader hands over to us (thesis §3.10), unless it has given that up since. */
+/** The leader transfers leadership to this node (thesis §3.10), unless it has aborted the transfer since. */
 export function onTimeoutNow(raft: Raft, order: TimeoutNow): void {
   const mayRun = raft.role === "follower" && raft.rules.mayRun(raft);
   const isAsked = mayRun && raft.rules.isHandingOver(raft, order);
@@ -26,8 +26,8 @@ export function onTimeoutNow(raft: Raft, order: TimeoutNow): void {
 }
 
 /**
- * Asks the others whether they would vote for us before the term is raised (§9.6 of Ongaro's
- * thesis): a node that was cut off cannot win, and would only depose the leader they follow.
+ * Asks the other nodes whether they would vote for this node, before it increases its term (§9.6 of Ongaro's thesis). A node
+ * that was cut off cannot win, and would only depose their leader.
  */
 function startPreVote(raft: Raft): void {
   raft.leader = null;
@@ -46,12 +46,12 @@ export function onPreVoteReply(raft: Raft, from: NodeName, reply: PreVoteReply):
 
 function countPreVote(raft: Raft, from: NodeName): void {
   raft.preVotes.add(from);
-  // Our own counts only as a voter's, though it is there in any case: it says that we ask.
+  // The set always includes this node, to mark a pre-vote in progress. Its own pre-vote counts only if it is a voter.
   const count = raft.preVotes.size - (raft.isVoter ? 0 : 1);
   if (count >= raft.quorum) startElection(raft, null);
 }
 
-/** Runs for leader in a new term (§5.2). Our own vote counts once it is on disk. */
+/** Starts an election in a new term (§5.2). The node's own vote counts once it is on disk. */
 function startElection(raft: Raft, consentRound: number | null): void {
   raft.role = "candidate";
   raft.currentTerm += 1;
@@ -78,7 +78,7 @@ export function countVote(raft: Raft, from: NodeName): void {
   if (raft.votes.size >= raft.quorum) becomeLeader(raft);
 }
 
-/** Leads: tells everyone at once, and appends a no-op, beneath which older entries commit (§8). */
+/** Notifies every node immediately, and appends a no-op whose commit also commits older entries (§8). */
 function becomeLeader(raft: Raft): void {
   raft.role = "leader";
   raft.leader = raft.id;

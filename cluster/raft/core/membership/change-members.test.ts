@@ -23,7 +23,7 @@ import { raftRules } from "../safety-rules.ts";
 
 const learning: Members = { voters: ["n1", "n2", "n3"], learners: ["n4"] };
 
-/** The leader n1 of n1, n2 and n3, which has committed its no-op; n4 and n5 wait. */
+/** Creates the leader n1 of n1, n2 and n3, with its no-op committed. n4 and n5 are not members yet. */
 function createLeader(rules: RaftRules = raftRules): Raft {
   const leader = createNode({ voters: ["n1", "n2", "n3"], rules });
   elect(leader);
@@ -45,7 +45,7 @@ function sentTo(effects: readonly Todo[]): readonly string[] {
   return effects.flatMap((effect) => (effect.kind === "send" ? [effect.to] : []));
 }
 
-/** A leader that has the learner n4, committed. */
+/** Creates a leader that has committed the addition of n4 as a learner. */
 function createTeacher(rules: RaftRules = raftRules): Raft {
   const leader = createLeader(rules);
   change(leader, "add", "n4");
@@ -53,7 +53,7 @@ function createTeacher(rules: RaftRules = raftRules): Raft {
   return leader;
 }
 
-t.test("§4.1 a change is in force as soon as it is appended", async (t) => {
+t.test("§4.1 a change takes effect as soon as it is appended", async (t) => {
   const leader = createLeader();
 
   const effects = change(leader, "add", "n4");
@@ -63,7 +63,7 @@ t.test("§4.1 a change is in force as soon as it is appended", async (t) => {
   t.notOk(leader.commitIndex >= 2);
 });
 
-t.test("§4.2.1 a learner counts in no majority", async (t) => {
+t.test("§4.2.1 a learner does not count towards a majority", async (t) => {
   const leader = createTeacher();
   propose(leader, 1);
   persistAll(leader);
@@ -98,7 +98,7 @@ t.test("§4.2.1 a learner is promoted once it has caught up", async (t) => {
   t.equal(leader.commitIndex, 3);
 });
 
-t.test("§4.1 one change at a time", async (t) => {
+t.test("§4.1 only one change is in progress at a time", async (t) => {
   const leader = createLeader();
   change(leader, "add", "n4");
   t.same(refusals(change(leader, "add", "n5")), ["busy"]);
@@ -107,22 +107,25 @@ t.test("§4.1 one change at a time", async (t) => {
   t.same(refusals(change(leader, "add", "n5")), []);
 });
 
-t.test("no change of the members before an entry of the own term is committed", async (t) => {
-  const rules: Partial<RaftRules> = {
-    mayChangeMembers: ({ configuration, commitIndex }) => configuration.index <= commitIndex,
-  };
-  for (const [name, table, refused] of [
-    ["correct", raftRules, ["busy"]],
-    ["M44", { ...raftRules, ...rules }, []],
-  ] as const) {
-    const leader = createNode({ voters: ["n1", "n2", "n3"], rules: table });
-    elect(leader);
-    persistAll(leader);
-    t.same(refusals(change(leader, "add", "n4")), refused, name);
-  }
-});
+t.test(
+  "a leader makes no membership change before it commits an entry of its own term",
+  async (t) => {
+    const rules: Partial<RaftRules> = {
+      mayChangeMembers: ({ configuration, commitIndex }) => configuration.index <= commitIndex,
+    };
+    for (const [name, table, refused] of [
+      ["correct", raftRules, ["busy"]],
+      ["M44", { ...raftRules, ...rules }, []],
+    ] as const) {
+      const leader = createNode({ voters: ["n1", "n2", "n3"], rules: table });
+      elect(leader);
+      persistAll(leader);
+      t.same(refusals(change(leader, "add", "n4")), refused, name);
+    }
+  },
+);
 
-t.test("what makes no sense is refused", async (t) => {
+t.test("an invalid change is rejected", async (t) => {
   const leader = createTeacher();
   const cases = [
     ["add", "n1"],
@@ -144,7 +147,7 @@ t.test("what makes no sense is refused", async (t) => {
   t.same(refusals(change(createNode(), "add", "n4")), ["not-leader"]);
 });
 
-t.test("§4.1 the caller hears of it when it is committed", async (t) => {
+t.test("§4.1 the call completes when the change is committed", async (t) => {
   const leader = createLeader();
   const early = change(leader, "add", "n4");
   t.notOk(early.some(({ kind }) => kind === "apply"));
@@ -154,35 +157,41 @@ t.test("§4.1 the caller hears of it when it is committed", async (t) => {
   t.match(effects, [{ kind: "apply", executions: [{ index: 2, ticket: 9 }] }]);
 });
 
-t.test("§4.2.2 a removed leader leads until that is committed, not counting itself", async (t) => {
-  const leader = createLeader();
-  change(leader, "remove", "n1");
-  t.match(leader, { role: "leader", quorum: 2 });
-  agree(leader, "n2", 2);
-  t.equal(leader.commitIndex, 1, "one of two");
+t.test(
+  "§4.2.2 a removed leader continues until the change is committed, without counting itself",
+  async (t) => {
+    const leader = createLeader();
+    change(leader, "remove", "n1");
+    t.match(leader, { role: "leader", quorum: 2 });
+    agree(leader, "n2", 2);
+    t.equal(leader.commitIndex, 1, "one of two");
 
-  agree(leader, "n3", 2);
-  t.match(leader, { role: "leader", commitIndex: 2 });
-  const effects = expire(leader);
+    agree(leader, "n3", 2);
+    t.match(leader, { role: "leader", commitIndex: 2 });
+    const effects = expire(leader);
 
-  t.equal(leader.role, "follower");
-  const last = messagesIn(effects).at(-1);
-  t.match(last, { type: "timeoutNow" }, "another may run at once");
-  for (let time = 0; time < 5; time++) t.same(expire(leader), [], "it never runs again");
-});
+    t.equal(leader.role, "follower");
+    const last = messagesIn(effects).at(-1);
+    t.match(last, { type: "timeoutNow" }, "another may run at once");
+    for (let time = 0; time < 5; time++) t.same(expire(leader), [], "it never runs again");
+  },
+);
 
-t.test("§4.2.2 a server that is being removed still runs, not counting itself", async (t) => {
-  const members = { voters: ["n2", "n3"], learners: [] };
-  const entries: readonly Entry[] = [{ term: 1, command: null, members }];
-  const node = createNode({ voters: ["n1", "n2", "n3"], entries });
+t.test(
+  "§4.2.2 a server that is being removed still starts elections, without counting itself",
+  async (t) => {
+    const members = { voters: ["n2", "n3"], learners: [] };
+    const entries: readonly Entry[] = [{ term: 1, command: null, members }];
+    const node = createNode({ voters: ["n1", "n2", "n3"], entries });
 
-  t.same(sentTo(expire(node)), ["n2", "n3"]);
-  const granted = { type: "preVoteReply", term: 2, granted: true } as const;
-  receive(node, "n2", granted);
-  t.equal(node.role, "follower", "one of two");
-  receive(node, "n3", granted);
-  t.equal(node.role, "candidate");
-});
+    t.same(sentTo(expire(node)), ["n2", "n3"]);
+    const granted = { type: "preVoteReply", term: 2, granted: true } as const;
+    receive(node, "n2", granted);
+    t.equal(node.role, "follower", "one of two");
+    receive(node, "n3", granted);
+    t.equal(node.role, "candidate");
+  },
+);
 
 const append: AppendEntries = {
   type: "appendEntries",
@@ -194,7 +203,7 @@ const append: AppendEntries = {
   round: 0,
 };
 
-/** A follower whose log has an entry, then one that names `learning`. */
+/** Creates a follower whose log has one entry, followed by a change to the `learning` configuration. */
 function createFollower(start: Partial<RaftStart> = {}): Raft {
   const follower = createNode({ voters: ["n1", "n2", "n3"], ...start });
   const entries = [
@@ -205,7 +214,7 @@ function createFollower(start: Partial<RaftStart> = {}): Raft {
   return follower;
 }
 
-t.test("§4.1 a change that is truncated is out of force", async (t) => {
+t.test("§4.1 a truncated change is reverted", async (t) => {
   const follower = createFollower();
   t.same(follower.configuration, { index: 2, members: learning });
 
@@ -216,13 +225,13 @@ t.test("§4.1 a change that is truncated is out of force", async (t) => {
   t.same(follower.configuration.members.learners, []);
 });
 
-t.test("a node that starts goes by the latest change in its log", async (t) => {
+t.test("a starting node uses the latest configuration in its log", async (t) => {
   const entries = [{ term: 1, command: null, members: learning }];
 
   t.same(createNode({ entries }).configuration, { index: 1, members: learning });
 });
 
-t.test("a snapshot holds the members at its last entry", async (t) => {
+t.test("a snapshot contains the configuration at its last entry", async (t) => {
   const options = { ...raftOptionsDefault, snapshotEntriesMax: 1 };
   const follower = createFollower({ options });
   const effects = receive(follower, "n2", {
@@ -261,7 +270,7 @@ t.test("a snapshot holds the members at its last entry", async (t) => {
   t.same(restarted.configuration, { index: 2, members: learning });
 });
 
-t.test("who is not a voter waits, and never runs", async (t) => {
+t.test("a non-voter never starts an election", async (t) => {
   const waiting = createNode({ id: "n5", voters: ["n1", "n2", "n3"] });
   const voters = ["n1", "n2", "n3"];
   const learner = createNode({
@@ -277,7 +286,7 @@ t.test("who is not a voter waits, and never runs", async (t) => {
   }
 });
 
-t.test("leadership is handed to voters only", async (t) => {
+t.test("leadership is transferred only to voters", async (t) => {
   const leader = createTeacher();
   const effects = stepNow(leader, { kind: "transfer", ticket: 3, to: "n4" });
 

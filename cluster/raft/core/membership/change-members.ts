@@ -1,10 +1,10 @@
 /**
- * Membership (thesis, chapter 4): single-server changes, each an entry of the log that is in force as
- * soon as a node has it, committed or not, and out of force when it is truncated. A server is added as
- * learner, which follows and counts for nothing, and promoted to voter once it has caught up.
+ * Single-server membership changes (thesis, chapter 4). Each change is a log entry. It takes effect as soon as a node has it,
+ * committed or not, and is reverted if it is truncated. A server joins as a learner, which replicates the log but does not
+ * count towards a majority. It is promoted to voter once it has caught up.
  *
- * One change at a time, and none before the leader has committed an entry of its own term: else two
- * changes of different terms could have majorities that do not meet (Ongaro, raft-dev, 2015).
+ * The leader makes one change at a time, and none before it has committed an entry of its own term. Otherwise, two changes
+ * from different terms could have disjoint majorities (Ongaro, raft-dev, 2015).
  */
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import { becomeFollower } from "../elections/follow-leader.ts";
@@ -46,8 +46,8 @@ function changedMembers(raft: Raft, { change, node }: MemberChange): Members | R
 }
 
 /**
- * A leader whose latest configuration is committed lets go of those who are not in it, itself
- * included, in the step after. They are told of the commit: who knows that it was removed does not run.
+ * In the step after its latest configuration commits, the leader drops all non-members, including itself. It first notifies
+ * them of the commit, because a node that knows that it was removed starts no elections.
  */
 export function settleMembers(raft: Raft): void {
   if (raft.isSettled || raft.role !== "leader") return;
@@ -65,7 +65,7 @@ export function settleMembers(raft: Raft): void {
   becomeFollower(raft);
 }
 
-/** Nobody need wait for an election timeout: the best of the others may run at once. */
+/** Asks the most up-to-date voter to start an election immediately, so that no node waits for an election timeout. */
 function handOver(raft: Raft): void {
   let best: NodeName | null = null;
   let bestIndex = 0;

@@ -1,17 +1,17 @@
-/** Which members a node goes by: those of the latest entry that names any (thesis §4.1). */
+/** Tracks a node's configuration, which comes from the latest entry that has one (thesis §4.1). */
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import type { Configuration, Entry, Index } from "../persistent-state.ts";
 import type { Progress, Raft } from "../raft-state.ts";
 import { Inflight } from "../replication/inflight.ts";
 
-/** Entries were added, the first of them at `first`. */
+/** Called after entries were appended, starting at index `first`. */
 export function onAppended(raft: Raft, first: Index, entries: readonly Entry[]): void {
   const before = raft.configurations.length;
   collect(raft.configurations, first, entries);
   if (raft.configurations.length > before) useLatest(raft);
 }
 
-/** The entries from `from` on were removed. */
+/** Called after the entries from `from` onwards were removed. */
 export function onTruncated(raft: Raft, from: Index): void {
   if (raft.configuration.index < from) return;
   while (raft.configurations.length > 1 && (raft.configurations.at(-1)?.index ?? 0) >= from) {
@@ -20,7 +20,7 @@ export function onTruncated(raft: Raft, from: Index): void {
   useLatest(raft);
 }
 
-/** The log begins anew after `base`, with these entries. */
+/** Called when the log restarts after `base` with these entries. */
 export function restartConfigurations(
   raft: Raft,
   base: Configuration,
@@ -31,7 +31,7 @@ export function restartConfigurations(
   useLatest(raft);
 }
 
-/** The configuration in force at an index: that of the last entry up to there that names one. */
+/** Returns the configuration in effect at an index, which is that of the last configuration entry up to the index. */
 export function configurationAt(raft: Raft, index: Index): Configuration {
   const { configurations } = raft;
   let at = configurations.length - 1;
@@ -39,7 +39,7 @@ export function configurationAt(raft: Raft, index: Index): Configuration {
   return configurations[at] ?? raft.configuration;
 }
 
-/** What is older than the configuration at this index is not needed any more. */
+/** Discards the configurations that are older than the one in effect at this index. */
 export function forgetConfigurations(raft: Raft, index: Index): void {
   const base = configurationAt(raft, index);
   raft.configurations.splice(0, raft.configurations.indexOf(base));
@@ -62,8 +62,8 @@ function useLatest(raft: Raft): void {
 }
 
 /**
- * A leader follows the progress of all members; of removed ones too, until that is committed.
- * `earlier` is what it knew when it led before.
+ * A leader tracks the progress of all members, and of removed members until their removal is committed. `earlier` is the
+ * progress from its previous term as leader.
  */
 export function trackMembers(raft: Raft, earlier: ReadonlyMap<NodeName, Progress>): void {
   raft.isSettled = raft.configuration.index <= raft.commitIndex;
@@ -78,7 +78,7 @@ export function trackMembers(raft: Raft, earlier: ReadonlyMap<NodeName, Progress
   }
 }
 
-/** What a leader assumes of a follower that it has not heard. */
+/** A leader's initial assumptions about a follower that has not responded yet. */
 function newProgress(raft: Raft, peer: NodeName, before: Progress | undefined): Progress {
   return {
     peer,

@@ -9,7 +9,7 @@ import { raftOptionsDefault } from "../raft-options.ts";
 import type { RaftRules } from "../raft-state.ts";
 import { raftRules } from "../safety-rules.ts";
 
-// Servers come and go under loss, partitions, crashes, snapshots and transfers.
+// Adds and removes servers under message loss, partitions, crashes, snapshots and transfers.
 
 type Run = {
   readonly violation: string | null;
@@ -67,7 +67,7 @@ function runChanges(seed: number, rules: RaftRules = raftRules): Run {
   return { violation, acknowledged: acknowledged.length, changes };
 }
 
-/** All members have executed the same, and whoever is none a beginning of it; nothing is lost. */
+/** Checks that all members applied the same commands, that non-members applied a prefix, and that nothing was lost. */
 function findLoss(cluster: RaftCluster, acknowledged: readonly string[]): string | null {
   const leader = cluster.leader();
   if (leader === null) return "nobody leads";
@@ -85,7 +85,7 @@ function findLoss(cluster: RaftCluster, acknowledged: readonly string[]): string
   return lost === undefined ? null : `${lost} was acknowledged, and executed not exactly once`;
 }
 
-t.test("changes of the members lose nothing and end with a cluster that works", async (t) => {
+t.test("membership changes lose nothing and leave a working cluster", async (t) => {
   let [acknowledged, changes] = [0, 0];
   for (let seed = 0; seed < 30; seed++) {
     const run = runChanges(seed);
@@ -97,7 +97,7 @@ t.test("changes of the members lose nothing and end with a cluster that works", 
   t.ok(changes > 30 * 3, `${changes} changes`);
 });
 
-t.test("these runs would show a broken rule", async (t) => {
+t.test("these runs detect a broken rule", async (t) => {
   const broken: Readonly<Record<string, Partial<RaftRules>>> = {
     "M47: learners count": {
       isCounted: ({ voters, learners }, node) => voters.includes(node) || learners.includes(node),
@@ -113,35 +113,38 @@ t.test("these runs would show a broken rule", async (t) => {
   }
 });
 
-t.test("a removed node disrupts nobody, whether it knows of its removal or not", async (t) => {
-  for (let seed = 0; seed < 20; seed++) {
-    const cluster = createCluster(fiveNodes, seed);
-    const { world } = cluster;
-    const leader = cluster.untilLeader();
-    world.run(300);
-    const removed = fiveNodes.find((name) => name !== leader.id) ?? "n1";
-    const isCutOff = seed % 2 === 0;
-    if (isCutOff) world.network.isolated = [removed];
-    const ends: unknown[] = [];
-    cluster.node(leader.id).changeMembers({ change: "remove", node: removed }, (end) => {
-      ends.push(end);
-    });
-    world.run(300);
-    t.same(ends, [null], `seed ${seed}: removed`);
+t.test(
+  "a removed node does not disrupt the cluster, whether or not it knows of its removal",
+  async (t) => {
+    for (let seed = 0; seed < 20; seed++) {
+      const cluster = createCluster(fiveNodes, seed);
+      const { world } = cluster;
+      const leader = cluster.untilLeader();
+      world.run(300);
+      const removed = fiveNodes.find((name) => name !== leader.id) ?? "n1";
+      const isCutOff = seed % 2 === 0;
+      if (isCutOff) world.network.isolated = [removed];
+      const ends: unknown[] = [];
+      cluster.node(leader.id).changeMembers({ change: "remove", node: removed }, (end) => {
+        ends.push(end);
+      });
+      world.run(300);
+      t.same(ends, [null], `seed ${seed}: removed`);
 
-    world.kill(removed);
-    world.start(removed);
-    world.run(3000);
-    world.network.isolated = [];
-    world.run(30_000);
+      world.kill(removed);
+      world.start(removed);
+      world.run(3000);
+      world.network.isolated = [];
+      world.run(30_000);
 
-    t.equal(cluster.elections(), 1, "the leader of the start still leads");
-    t.equal(leader.role, "leader");
-    t.equal(leader.quorum, 3);
-  }
-});
+      t.equal(cluster.elections(), 1, "the leader of the start still leads");
+      t.equal(leader.role, "leader");
+      t.equal(leader.quorum, 3);
+    }
+  },
+);
 
-t.test("a leader that is removed hands over within milliseconds", async (t) => {
+t.test("a removed leader hands over leadership within milliseconds", async (t) => {
   for (let seed = 0; seed < 20; seed++) {
     const cluster = createCluster(fiveNodes, seed);
     const { world } = cluster;

@@ -25,7 +25,7 @@ const options = { ...raftOptionsDefault, leaseReads: true };
 const { electionTimeoutMinMs, clockDriftPermille } = options;
 const leaseMs = (electionTimeoutMinMs * (1000 - clockDriftPermille)) / 1000;
 
-/** A leader that has committed its no-op and just sent a round, which nobody has answered. */
+/** Creates a leader that has committed its no-op and just sent a round, with no responses yet. */
 function createLeader(rules: RaftRules = raftRules): Raft {
   const leader = createNode({ options, rules });
   elect(leader);
@@ -39,31 +39,37 @@ function isServed(effects: readonly Todo[]): boolean {
   return effects.some(({ kind }) => kind === "serveRead");
 }
 
-t.test("§6.4.1 a majority that answers a round grants a lease from when it was sent", async (t) => {
-  const leader = createLeader();
-  const sentMs = leader.nowMs;
-  leader.nowMs = sentMs + 100;
-  agree(leader, "n2", 1);
-  t.notOk(isServed(read(leader, 1)), "two of five");
-  agree(leader, "n3", 1);
+t.test(
+  "§6.4.1 responses from a majority grant a lease that starts when the round was sent",
+  async (t) => {
+    const leader = createLeader();
+    const sentMs = leader.nowMs;
+    leader.nowMs = sentMs + 100;
+    agree(leader, "n2", 1);
+    t.notOk(isServed(read(leader, 1)), "two of five");
+    agree(leader, "n3", 1);
 
-  leader.nowMs = sentMs + leaseMs - 1;
-  t.ok(isServed(read(leader, 2)));
-  leader.nowMs = sentMs + leaseMs + 1;
-  t.notOk(isServed(read(leader, 3)), "over, though the answers came later");
-});
+    leader.nowMs = sentMs + leaseMs - 1;
+    t.ok(isServed(read(leader, 2)));
+    leader.nowMs = sentMs + leaseMs + 1;
+    t.notOk(isServed(read(leader, 3)), "over, though the answers came later");
+  },
+);
 
-t.test("§6.4.1 a lease from when the answers came outlives the promises", async (t) => {
-  const leader = createLeader({ ...raftRules, leaseStartMs: (raft) => raft.nowMs });
-  const sentMs = leader.nowMs;
-  leader.nowMs = sentMs + 100;
-  for (const from of ["n2", "n3"]) agree(leader, from, 1);
-  leader.nowMs = sentMs + electionTimeoutMinMs;
+t.test(
+  "§6.4.1 a lease that starts when the responses arrive outlasts the followers' promises",
+  async (t) => {
+    const leader = createLeader({ ...raftRules, leaseStartMs: (raft) => raft.nowMs });
+    const sentMs = leader.nowMs;
+    leader.nowMs = sentMs + 100;
+    for (const from of ["n2", "n3"]) agree(leader, from, 1);
+    leader.nowMs = sentMs + electionTimeoutMinMs;
 
-  t.ok(isServed(read(leader, 3)));
-});
+    t.ok(isServed(read(leader, 3)));
+  },
+);
 
-t.test("§6.4.1 without the option every read has its round", async (t) => {
+t.test("§6.4.1 without leaseReads, every read needs a round", async (t) => {
   const leader = createNode();
   elect(leader);
   persistAll(leader);
@@ -74,29 +80,32 @@ t.test("§6.4.1 without the option every read has its round", async (t) => {
   t.notOk(isServed(read(leader, 1)));
 });
 
-t.test("answers to an earlier round do not renew the lease", async (t) => {
+t.test("responses to an earlier round do not renew the lease", async (t) => {
   const leader = createLeader();
   for (const from of ["n2", "n3", "n4", "n5"]) agree(leader, from, 1, leader.round - 1);
 
   t.notOk(isServed(read(leader, 1)));
 });
 
-t.test("a transfer voids the lease, until a round after its end is answered", async (t) => {
-  const leader = createLeader();
-  for (const from of ["n2", "n3"]) agree(leader, from, 1);
-  t.ok(isServed(read(leader, 1)));
+t.test(
+  "a transfer cancels the lease until a round after the transfer is acknowledged",
+  async (t) => {
+    const leader = createLeader();
+    for (const from of ["n2", "n3"]) agree(leader, from, 1);
+    t.ok(isServed(read(leader, 1)));
 
-  const { round } = leader;
-  stepNow(leader, { kind: "transfer", ticket: 9, to: "n2" });
-  t.notOk(isServed(read(leader, 2)));
-  while (leader.transfer !== null) expire(leader);
-  for (const from of ["n2", "n3", "n4"]) agree(leader, from, 1, round);
-  t.notOk(isServed(read(leader, 3)), "sent before it was given up");
-  for (const from of ["n2", "n3"]) agree(leader, from, 1);
-  t.ok(isServed(read(leader, 4)));
-});
+    const { round } = leader;
+    stepNow(leader, { kind: "transfer", ticket: 9, to: "n2" });
+    t.notOk(isServed(read(leader, 2)));
+    while (leader.transfer !== null) expire(leader);
+    for (const from of ["n2", "n3", "n4"]) agree(leader, from, 1, round);
+    t.notOk(isServed(read(leader, 3)), "sent before it was given up");
+    for (const from of ["n2", "n3"]) agree(leader, from, 1);
+    t.ok(isServed(read(leader, 4)));
+  },
+);
 
-t.test("a node that has just started keeps the promises it may have made", async (t) => {
+t.test("a node that has just started honours any lease that it may have granted", async (t) => {
   const request: RequestVote = {
     type: "requestVote",
     term: 2,
@@ -164,7 +173,7 @@ function countReads(seed: number, rules: RaftRules) {
   return { stale, served };
 }
 
-t.test("§6.4.1 no read by lease is stale, and the runs would show one", async (t) => {
+t.test("§6.4.1 no lease read is stale, and these runs would detect a stale read", async (t) => {
   let count = 0;
   for (let seed = 0; seed < 25; seed++) {
     const { stale, served } = countReads(seed, raftRules);

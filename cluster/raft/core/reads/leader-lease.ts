@@ -1,9 +1,9 @@
 /**
- * The leader's lease (thesis §6.4.1). Who hears a leader votes for nobody else within the shortest
- * election timeout; so, once a majority has answered a round, nobody else leads for as long from when
- * the round was sent, less what clocks may drift apart. Only monotonic clocks are asked.
+ * The leader's lease (thesis §6.4.1). After a message from the leader, a node votes for no other node for the minimum election
+ * timeout. Once a majority has responded to a round, no other node can therefore be leader for that long after the round was
+ * sent, minus the clock drift. Only monotonic clocks are used.
  *
- * A transfer voids it: voters set their promise aside for the target.
+ * A transfer cancels the lease, because voters make an exception for its target.
  */
 import { ackedRoundOf, reachedByQuorum } from "../quorum.ts";
 import type { Raft } from "../raft-state.ts";
@@ -13,14 +13,14 @@ export function voidLease(raft: Raft): void {
   raft.leaseStartMs = Number.NEGATIVE_INFINITY;
 }
 
-/** A new round is about to be sent. One at a time is measured: answers to later ones count for it. */
+/** Called before a new round is sent. One round is timed at a time, and responses to later rounds count for it. */
 export function measureLease(raft: Raft): void {
   if (!raft.options.leaseReads || raft.leaseRound !== null) return;
   raft.leaseRound = raft.round;
   raft.leaseRoundSentMs = raft.nowMs;
 }
 
-/** A follower has answered. */
+/** Called when a follower has responded. */
 export function renewLease(raft: Raft): void {
   if (raft.leaseRound === null) return;
   const answered = reachedByQuorum(raft, raft.round, ackedRoundOf);

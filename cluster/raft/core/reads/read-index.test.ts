@@ -26,18 +26,21 @@ function served(effects: readonly Todo[]): readonly Ticket[] {
   return effects.flatMap((effect) => (effect.kind === "serveRead" ? [effect.ticket] : []));
 }
 
-t.test("§8 a read waits until a majority has confirmed the leader after it came", async (t) => {
-  const leader = createLeader();
+t.test(
+  "§8 a read waits until a majority has confirmed the leader after the read arrived",
+  async (t) => {
+    const leader = createLeader();
 
-  const arrival = read(leader, 7);
-  t.equal(arrival.filter((effect) => effect.kind === "send").length, 4, "a round begins at once");
-  t.same(served(arrival), []);
-  t.same(served(agree(leader, "n2", 1)), [], "two of five");
+    const arrival = read(leader, 7);
+    t.equal(arrival.filter((effect) => effect.kind === "send").length, 4, "a round begins at once");
+    t.same(served(arrival), []);
+    t.same(served(agree(leader, "n2", 1)), [], "two of five");
 
-  t.same(served(agree(leader, "n3", 1)), [7]);
-});
+    t.same(served(agree(leader, "n3", 1)), [7]);
+  },
+);
 
-t.test("§8 answers to an earlier round do not confirm a read", async (t) => {
+t.test("§8 responses to an earlier round do not confirm a read", async (t) => {
   const leader = createLeader();
   const earlier = leader.round;
   read(leader, 7);
@@ -63,7 +66,7 @@ t.test("§8 one round serves all the reads that waited for it", async (t) => {
   t.same(served(second), [2, 3]);
 });
 
-t.test("§8 no read before an entry of the leader's own term is committed", async (t) => {
+t.test("§8 a leader serves no read before it commits an entry of its own term", async (t) => {
   const leader = createNode();
   elect(leader);
   persistAll(leader);
@@ -88,43 +91,43 @@ t.test("a round whose messages were lost is repeated by the heartbeat", async (t
   t.match(beat, [{ kind: "send", message: { round: leader.round, entries: [] } }, {}, {}, {}]);
 });
 
-t.test("a refusal of the log, too, confirms that the follower is still in the term", async (t) => {
-  const leader = createLeader();
-  read(leader, 7);
-  agree(leader, "n2", 1);
-  const { currentTerm: term, round } = leader;
-
-  const effects = receive(leader, "n3", {
-    type: "appendEntriesReply",
-    term,
-    requestTerm: term,
-    round,
-    prevLogIndex: 1,
-    result: { success: false, conflictTerm: null, conflictIndex: 1 },
-  });
-
-  t.same(served(effects), [7]);
-});
-
 t.test(
-  "a leader that hears nobody answers no read, and refuses them when it gives up",
+  "a rejected AppendEntries also confirms that the follower is still in the term",
   async (t) => {
     const leader = createLeader();
     read(leader, 7);
-    read(leader, 8);
-    const effects: Todo[] = [];
-    while (leader.role === "leader") effects.push(...timeOut(leader));
+    agree(leader, "n2", 1);
+    const { currentTerm: term, round } = leader;
 
-    t.same(served(effects), []);
-    const refusals = effects.filter((effect) => effect.kind === "refuse");
-    t.match(refusals, [
-      { ticket: 7, refusal: "not-leader" },
-      { ticket: 8, refusal: "not-leader" },
-    ]);
+    const effects = receive(leader, "n3", {
+      type: "appendEntriesReply",
+      term,
+      requestTerm: term,
+      round,
+      prevLogIndex: 1,
+      result: { success: false, conflictTerm: null, conflictIndex: 1 },
+    });
+
+    t.same(served(effects), [7]);
   },
 );
 
-t.test("a follower refuses a read", async (t) => {
+t.test("an isolated leader serves no reads, and rejects them when it steps down", async (t) => {
+  const leader = createLeader();
+  read(leader, 7);
+  read(leader, 8);
+  const effects: Todo[] = [];
+  while (leader.role === "leader") effects.push(...timeOut(leader));
+
+  t.same(served(effects), []);
+  const refusals = effects.filter((effect) => effect.kind === "refuse");
+  t.match(refusals, [
+    { ticket: 7, refusal: "not-leader" },
+    { ticket: 8, refusal: "not-leader" },
+  ]);
+});
+
+t.test("a follower rejects a read", async (t) => {
   const effects = read(createNode(), 7);
 
   t.same(effects, [{ kind: "refuse", ticket: 7, refusal: "not-leader" }]);

@@ -1,8 +1,7 @@
 /**
- * Linearizable reads without a log entry (§8; §6.4 of Ongaro's thesis, ReadIndex): a read notes the
- * commit index, waits for a majority to confirm the leader in a round of heartbeats that began
- * later, and then sees the state machine at that index or beyond. One round serves all the reads
- * that came before it. While a lease holds (option `leaseReads`) a read needs no round.
+ * Linearizable reads without a log entry (§8; ReadIndex in §6.4 of Ongaro's thesis). A read records the commit index, and
+ * waits until a majority confirms the leader in a heartbeat round that started later. It then sees the state machine at that
+ * index or beyond. One round serves all earlier reads. Under a lease (option `leaseReads`), a read needs no round.
  */
 import type { Ticket } from "../inputs-and-effects.ts";
 import type { Raft } from "../raft-state.ts";
@@ -24,7 +23,7 @@ export function onRead(raft: Raft, ticket: Ticket): void {
   }
 }
 
-/** Serves what is confirmed, and begins a round for the rest if none is on its way. */
+/** Serves the confirmed reads, and starts a round for the rest if no round is in flight. */
 export function advanceReads(raft: Raft): void {
   if (raft.earlyReads.length > 0 && raft.rules.readIndex(raft) !== null) {
     const tickets = raft.earlyReads;
@@ -39,7 +38,7 @@ export function advanceReads(raft: Raft): void {
   serveReads(raft);
 }
 
-/** A round of heartbeats. It is no new one during a transfer. */
+/** Sends a round of heartbeats. During a transfer, the round number does not increase. */
 export function beginRound(raft: Raft): void {
   if (raft.transfer === null) {
     raft.round += 1;
@@ -48,7 +47,7 @@ export function beginRound(raft: Raft): void {
   broadcastHeartbeat(raft);
 }
 
-/** Neither rounds nor indexes decrease along the reads: who waits, waits before all that follow. */
+/** Rounds and indexes never decrease along the queue, so if one read must wait, all later reads must wait too. */
 function serveReads(raft: Raft): void {
   const { reads, rules } = raft;
   for (let read = reads[0]; read !== undefined; read = reads[0]) {

@@ -44,7 +44,7 @@ function appendsTo(effects: readonly Todo[], to: string): readonly AppendEntries
   });
 }
 
-/** What the follower answered. */
+/** Returns the result in the follower's reply. */
 function resultOf(effects: readonly Todo[]): AppendEntriesReply["result"] | undefined {
   const reply = messagesIn(effects).at(-1);
   return reply?.type === "appendEntriesReply" ? reply.result : undefined;
@@ -68,7 +68,7 @@ function refuse(
 
 const entry = (term: number, command = "x"): Entry => ({ term, command });
 
-t.test("§5.3 a follower refuses entries that do not continue its log", async (t) => {
+t.test("§5.3 a follower rejects entries that do not continue its log", async (t) => {
   const cases = [
     { name: "no entry there", at: 5, term: 2, conflictTerm: null, conflictIndex: 4 },
     { name: "another term there", at: 3, term: 3, conflictTerm: 2, conflictIndex: 2 },
@@ -103,7 +103,7 @@ t.test("§5.3 a conflicting entry and all that follow it are replaced", async (t
   ]);
 });
 
-t.test("§5.3 a late, short request does not cut off what a later one added", async (t) => {
+t.test("§5.3 a late, short request does not truncate what a later request added", async (t) => {
   const follower = createFollower(1, 4, 4, 4);
   const asked = { ...request, prevLogIndex: 1, prevLogTerm: 1, entries: [entry(4, "c2")] };
 
@@ -114,7 +114,7 @@ t.test("§5.3 a late, short request does not cut off what a later one added", as
   t.notOk(effects.some((effect) => effect.kind === "persist"));
 });
 
-t.test("fig. 2 a follower's answer waits for entries that are not on disk yet", async (t) => {
+t.test("fig. 2 a follower's reply waits until the entries are on disk", async (t) => {
   const follower = createFollower(1);
   const asked = { ...request, prevLogIndex: 1, prevLogTerm: 1, entries: [entry(4)] };
   receive(follower, "n2", asked);
@@ -138,7 +138,7 @@ t.test("fig. 2 a follower commits no further than the request verified", async (
   t.equal(follower.commitIndex, 2, "never backwards");
 });
 
-t.test("§5.3 entries are executed in order, each once, when committed", async (t) => {
+t.test("§5.3 committed entries are applied once each, in order", async (t) => {
   const follower = createFollower(1, 2, 2);
   const asked = { ...request, prevLogIndex: 3, prevLogTerm: 2 };
 
@@ -160,7 +160,7 @@ t.test("§8 a new leader begins its term with a no-op", async (t) => {
   t.match(appendsTo(effects, "n4"), [{ entries: [] }, { entries: [{ command: null }] }]);
 });
 
-t.test("§10.2.1 (thesis) entries leave before the leader's own disk has them", async (t) => {
+t.test("§10.2.1 (thesis) entries are sent before they are on the leader's disk", async (t) => {
   const leader = createNode();
   elect(leader);
 
@@ -171,7 +171,7 @@ t.test("§10.2.1 (thesis) entries leave before the leader's own disk has them", 
   t.match(sends[0], { after: 0, message: { entries: [{ command: "p7" }] } });
 });
 
-t.test("§5.3 an entry is committed by a majority, and its caller answered then", async (t) => {
+t.test("§5.3 a majority commits an entry, and its caller then gets a response", async (t) => {
   const leader = createNode();
   elect(leader);
   propose(leader, 7);
@@ -208,7 +208,7 @@ t.test("§5.3 a majority of followers commits without the leader's disk", async 
   t.equal(leader.commitIndex, 1);
 });
 
-t.test("§5.4.2 an entry of an earlier term is not committed by counting copies", async (t) => {
+t.test("§5.4.2 an entry of an earlier term is not committed by counting replicas", async (t) => {
   const leader = createNode({
     hardState: { currentTerm: 2, votedFor: null },
     entries: entriesOf(1, 2),
@@ -224,7 +224,7 @@ t.test("§5.4.2 an entry of an earlier term is not committed by counting copies"
   t.equal(leader.commitIndex, 3, "figure 8 (e): beneath one of the own term");
 });
 
-t.test("§5.3 answers move matchIndex forward only, and speak of their own request", async (t) => {
+t.test("§5.3 replies refer to their own request, and only move matchIndex forward", async (t) => {
   const leader = createNode();
   elect(leader);
   persistAll(leader);
@@ -237,7 +237,7 @@ t.test("§5.3 answers move matchIndex forward only, and speak of their own reque
   t.equal(leader.progress.get("n2")?.matchIndex, 3);
 });
 
-t.test("§5.1 an answer to a request of an earlier term is no answer", async (t) => {
+t.test("§5.1 a reply to a request from an earlier term is ignored", async (t) => {
   const leader = createNode();
   elect(leader);
   const { nextIndex } = leader.progress.get("n2") ?? {};
@@ -264,7 +264,7 @@ t.test("§5.3 nextIndex backs up a whole term at a time", async (t) => {
   }
 });
 
-t.test("§5.3 only the first refusal of several on their way backs up", async (t) => {
+t.test("§5.3 only the first of several rejections in flight backs up nextIndex", async (t) => {
   const leader = createNode({ entries: entriesOf(1, 1, 1, 1) });
   elect(leader);
   refuse(leader, 5, { conflictTerm: null, conflictIndex: 3 });
@@ -274,7 +274,7 @@ t.test("§5.3 only the first refusal of several on their way backs up", async (t
   t.same(appendsTo(effects, "n2"), []);
 });
 
-t.test("§5.3 batches are bounded, and several are on their way at once", async (t) => {
+t.test("§5.3 batches are bounded, and several can be in flight", async (t) => {
   const options = { ...raftOptionsDefault, batchEntriesMax: 2, inflightMax: 3 };
   const leader = createNode({ options });
   elect(leader);
@@ -291,7 +291,7 @@ t.test("§5.3 batches are bounded, and several are on their way at once", async 
   t.ok(more.every((one) => one.entries.length === 2));
 });
 
-t.test("§5.3 a batch holds at most so many characters, but always one entry", async (t) => {
+t.test("§5.3 a batch has a character limit, but always contains at least one entry", async (t) => {
   const options = { ...raftOptionsDefault, batchCharsMax: 10, inflightMax: 1 };
   const leader = createNode({ options });
   elect(leader);
@@ -307,7 +307,7 @@ t.test("§5.3 a batch holds at most so many characters, but always one entry", a
   );
 });
 
-t.test("§5.3 a heartbeat finds a batch that was lost", async (t) => {
+t.test("§5.3 a heartbeat detects a lost batch", async (t) => {
   const leader = createNode();
   elect(leader);
   propose(leader, 1);
@@ -319,7 +319,7 @@ t.test("§5.3 a heartbeat finds a batch that was lost", async (t) => {
   t.match(appendsTo(effects, "n2"), [{ prevLogIndex: 0, entries: [{ command: null }, {}] }]);
 });
 
-t.test("a leader that is deposed refuses the calls that wait", async (t) => {
+t.test("a deposed leader rejects its pending calls", async (t) => {
   const leader = createNode();
   elect(leader);
   propose(leader, 7);
@@ -332,7 +332,7 @@ t.test("a leader that is deposed refuses the calls that wait", async (t) => {
 });
 
 t.test(
-  "§5.3 a probe does not move nextIndex: the heartbeat asks about the same place",
+  "§5.3 a probe does not move nextIndex, so the heartbeat checks the same index",
   async (t) => {
     const leader = createNode({ entries: entriesOf(1, 1, 1, 1) });
     elect(leader);
@@ -342,7 +342,7 @@ t.test(
   },
 );
 
-t.test("a write under way does not vouch for what replaced it in the log", async (t) => {
+t.test("a write in flight does not make the entries that replaced it durable", async (t) => {
   const node = createNode({ entries: entriesOf(1, 1, 1) });
   const entries = [entry(2)];
   receive(node, "n5", { ...request, term: 2, prevLogIndex: 1, prevLogTerm: 1, entries });

@@ -32,7 +32,7 @@ export function onAppendEntries(raft: Raft, from: NodeName, whole: AppendEntries
   reply(raft, from, request, { success: true, matchIndex });
 }
 
-/** Our snapshot holds the beginning of this request, and it is committed: what remains follows it. */
+/** Trims the start of a request that is already committed and in this node's snapshot. The rest follows the snapshot. */
 function afterSnapshot(log: RaftLog, request: AppendEntries): AppendEntries {
   const { snapshotIndex: prevLogIndex, snapshotTerm: prevLogTerm } = log;
   if (request.prevLogIndex >= prevLogIndex) return request;
@@ -66,7 +66,7 @@ function reply(
   });
 }
 
-/** What the leader needs to skip a whole term at once (§5.3, end). */
+/** Returns the hint that lets the leader skip a whole term at once (end of §5.3). */
 function conflictAt(raft: Raft, prevLogIndex: Index): AppendEntriesReply["result"] {
   const conflictTerm = raft.log.termAt(prevLogIndex);
   const conflictIndex =

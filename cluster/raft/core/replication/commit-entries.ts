@@ -2,12 +2,12 @@ import type { Execution, Ticket } from "../inputs-and-effects.ts";
 import type { Index } from "../persistent-state.ts";
 import type { Raft } from "../raft-state.ts";
 
-/** Of a leader: commits what a majority has (§5.3, §5.4.2). Followers learn it by AppendEntries. */
+/** On a leader, commits the entries that a majority has (§5.3, §5.4.2). Followers learn of it through AppendEntries. */
 export function advanceCommitIndex(raft: Raft): void {
   raft.commitIndex = raft.rules.leaderCommit(raft);
 }
 
-/** Hands out the entries that may be executed, in order, each once. */
+/** Emits the entries that may be applied, once each and in order. */
 export function applyEntries(raft: Raft): void {
   const last = raft.rules.executable(raft);
   if (raft.lastApplied >= last) return;
@@ -22,9 +22,9 @@ function takeExecution(raft: Raft): Execution {
   return { index, entry: raft.log.entryAt(index), ticket: takeProposal(raft, index) };
 }
 
-/** The call that waits for an entry, or null. */
+/** Removes and returns the call that waits for an entry, or returns null. */
 function takeProposal({ proposals }: Raft, index: Index): Ticket {
-  // Entries are executed in order: what is looked for stands first, if it is there.
+  // Entries are applied in order, so a matching proposal is first in the list.
   if (proposals[0]?.index === index) return proposals.shift()?.ticket ?? null;
   const at = proposals.findIndex((proposal) => proposal.index === index);
   return at < 0 ? null : (proposals.splice(at, 1)[0]?.ticket ?? null);

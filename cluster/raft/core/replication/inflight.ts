@@ -1,9 +1,9 @@
 import type { Index } from "../persistent-state.ts";
 
-/** The last index of each batch on its way to a follower, in the order they were sent. */
+/** The last index of each batch in flight to a follower, in the order of sending. */
 export class Inflight {
   count = 0;
-  /** Only the first `count` are on their way: the list is used again. */
+  /** The list is reused, so only the first `count` items are in flight. */
   readonly #lasts: Index[] = [];
 
   add(last: Index): void {
@@ -14,7 +14,7 @@ export class Inflight {
     this.count = 0;
   }
 
-  /** The follower holds everything up to there. Mostly that is all of it, or nothing is on its way. */
+  /** The follower has everything up to `index`. Usually that covers all batches, or none are in flight. */
   forgetUpTo(index: Index): void {
     const { count } = this;
     let kept = 0;

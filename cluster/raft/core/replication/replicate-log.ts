@@ -7,7 +7,7 @@ import { renewLease } from "../reads/leader-lease.ts";
 import { isFurther, sendSnapshot } from "../snapshots/send-snapshot.ts";
 import { advanceCommitIndex } from "./commit-entries.ts";
 
-/** Adds an entry of the own term and hands it to every follower that has room (§5.3). */
+/** Appends an entry of the current term, and sends it to every follower that is below its in-flight limit (§5.3). */
 export function appendEntry(raft: Raft, command: Json, members?: Members): Index {
   const { currentTerm: term } = raft;
   const entry: Entry = members === undefined ? { term, command } : { term, command, members };
@@ -19,8 +19,8 @@ export function appendEntry(raft: Raft, command: Json, members?: Members): Index
 }
 
 /**
- * Sends what the follower lacks, several batches ahead of its answers. `latest` was made in this step
- * for another one: messages never change, so who is equally far gets the same. Returns what it sent last.
+ * Sends the entries that a follower lacks, pipelining several batches, and returns the last message. `latest` was built in
+ * this step for another follower. Messages are immutable, so followers at the same index share one.
  */
 function sendEntries(
   raft: Raft,
@@ -42,14 +42,14 @@ function sendEntries(
     raft.outbox.add(progress.peer, message);
     const last = progress.nextIndex + message.entries.length - 1;
     progress.inflight.add(last);
-    // A probe may be refused, so it does not move `nextIndex`.
+    // A probe may be rejected, so it does not move `nextIndex`.
     if (progress.isProbing) break;
     progress.nextIndex = last + 1;
   }
   return message;
 }
 
-/** Whether entries are gone from the log that the follower may lack. */
+/** Whether the follower may need entries that were compacted away. */
 function needsSnapshot({ log }: Raft, { nextIndex }: Progress): boolean {
   return nextIndex <= log.snapshotIndex;
 }
@@ -70,9 +70,8 @@ function appendEntries(raft: Raft, progress: Progress, entries: readonly Entry[]
 }
 
 /**
- * Sends an empty AppendEntries to everyone. It asks about the entry before `nextIndex`, so that its
- * refusal discovers a batch that was lost, and its acceptance one whose answer was. Who gets a snapshot
- * is sent the part again that is on its way.
+ * Sends an empty AppendEntries to every follower. It refers to the entry before `nextIndex`, so a rejection reveals a lost
+ * batch and a success makes up for a lost reply. A follower that is receiving a snapshot gets the current chunk again instead.
  */
 export function broadcastHeartbeat(raft: Raft): void {
   raft.heartbeatDeadlineMs = raft.nowMs + raft.options.heartbeatMs;
@@ -82,7 +81,7 @@ export function broadcastHeartbeat(raft: Raft): void {
       sendSnapshot(raft, progress);
       continue;
     }
-    // Messages never change, so followers that are equally far get the same one.
+    // Messages are immutable, so followers at the same index share one.
     if (latest?.prevLogIndex !== progress.nextIndex - 1) latest = appendEntries(raft, progress, []);
     raft.outbox.add(progress.peer, latest);
   }
@@ -109,20 +108,20 @@ export function onInstallSnapshotReply(
   if (reply.isHeld) {
     progress.sending = null;
     onAgreement(raft, progress, { matchIndex: reply.lastIncludedIndex });
-    // Another snapshot waits for the next heartbeat: doubled answers must not multiply them.
+    // Another snapshot waits for the next heartbeat, so that duplicate replies do not start duplicate transfers.
     if (!needsSnapshot(raft, progress)) sendEntries(raft, progress);
   } else if (isFurther(progress, reply)) {
     sendSnapshot(raft, progress);
   }
 }
 
-/** There are few, so that looking at each is faster than a map. */
+/** There are so few followers that a linear search is faster than a map. */
 function followerNamed({ followers }: Raft, peer: NodeName): Progress | null {
   for (const progress of followers) if (progress.peer === peer) return progress;
   return null;
 }
 
-/** A follower still followed us after that round began; null when the answer is none to what we do now. */
+/** Records that a follower still accepted this leader after the reply's round started. Null for an outdated reply. */
 function hearFollower(
   raft: Raft,
   from: NodeName,
@@ -143,14 +142,13 @@ function onAgreement(raft: Raft, progress: Progress, result: { matchIndex: Index
   progress.nextIndex = Math.max(progress.nextIndex, progress.matchIndex + 1);
   progress.inflight.forgetUpTo(progress.matchIndex);
   progress.isProbing = false;
-  // Most answer heartbeats, and say nothing new.
+  // Most replies are to heartbeats, and change nothing.
   if (progress.matchIndex !== before) advanceCommitIndex(raft);
 }
 
 /**
- * Backs `nextIndex` up, unless the refusal answers a request that was overtaken since. What a
- * follower has agreed to it cannot refuse: were that answered at once, a follower that lost its log
- * would be asked for ever, as fast as the network goes.
+ * Backs up `nextIndex`, unless a later request has superseded the rejected one. A rejection of entries that the follower
+ * already acknowledged is also ignored. Otherwise, a follower that lost its log would be probed forever at network speed.
  */
 function onConflict(
   raft: Raft,

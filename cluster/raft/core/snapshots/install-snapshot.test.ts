@@ -42,7 +42,7 @@ const append: AppendEntries = {
   round: 0,
 };
 
-/** The parts of the snapshot as its leader sends them. */
+/** Returns a chunk of the snapshot, as the leader sends it. */
 function partAt(offset: number): InstallSnapshot {
   const end = offset + options.snapshotChunkChars;
   return { ...part, offset, data: snapshot.data.slice(offset, end), done: end >= 10 };
@@ -83,22 +83,19 @@ function answer(raft: Raft, fields: Partial<InstallSnapshotReply>) {
 const parts = (effects: ReturnType<typeof refuse>) =>
   messagesIn(effects).filter(({ type }) => type === "installSnapshot");
 
-t.test(
-  "§7 a snapshot is due when more than snapshotEntriesMax entries were executed",
-  async (t) => {
-    const node = createNode({ entries: entriesOf(1, 1, 1, 1, 1), options });
-    const heartbeat = { ...append, term: 1, prevLogIndex: 5, prevLogTerm: 1 };
+t.test("§7 a snapshot is due when more than snapshotEntriesMax entries were applied", async (t) => {
+  const node = createNode({ entries: entriesOf(1, 1, 1, 1, 1), options });
+  const heartbeat = { ...append, term: 1, prevLogIndex: 5, prevLogTerm: 1 };
 
-    const early = receive(node, "n2", { ...heartbeat, leaderCommit: 3 });
-    const due = receive(node, "n2", { ...heartbeat, leaderCommit: 4 });
+  const early = receive(node, "n2", { ...heartbeat, leaderCommit: 3 });
+  const due = receive(node, "n2", { ...heartbeat, leaderCommit: 4 });
 
-    const wanted = { kind: "takeSnapshot", lastIncludedIndex: 4, lastIncludedTerm: 1 };
-    t.notOk(early.some(({ kind }) => kind === "takeSnapshot"));
-    t.match(due, [{ kind: "apply" }, wanted], "after what it covers was executed");
-  },
-);
+  const wanted = { kind: "takeSnapshot", lastIncludedIndex: 4, lastIncludedTerm: 1 };
+  t.notOk(early.some(({ kind }) => kind === "takeSnapshot"));
+  t.match(due, [{ kind: "apply" }, wanted], "after what it covers was executed");
+});
 
-t.test("§7 a snapshot takes the place of the log up to its last entry", async (t) => {
+t.test("§7 a snapshot replaces the log up to its last entry", async (t) => {
   const node = createNode({ entries: entriesOf(1, 1, 1, 1, 1), options });
   receive(node, "n2", { ...append, term: 1, prevLogIndex: 5, prevLogTerm: 1, leaderCommit: 4 });
   const own = { lastIncludedIndex: 4, lastIncludedTerm: 1, members, data: "four" };
@@ -128,7 +125,7 @@ t.test("fig. 13 the term of a snapshot is that of its last entry", async (t) => 
   );
 });
 
-t.test("fig. 13 who needs what is gone from the log gets the snapshot in parts", async (t) => {
+t.test("fig. 13 a follower that needs compacted entries gets the snapshot in chunks", async (t) => {
   const leader = createLeader();
 
   t.match(parts(refuse(leader)), [{ offset: 0, data: "0123", done: false }]);
@@ -143,7 +140,7 @@ t.test("fig. 13 who needs what is gone from the log gets the snapshot in parts",
   t.match(after, [{ type: "appendEntries", prevLogIndex: 6, prevLogTerm: 2, entries: [{}] }]);
 });
 
-t.test("fig. 13 a heartbeat sends a part again whose answer did not come", async (t) => {
+t.test("fig. 13 a heartbeat resends an unacknowledged chunk", async (t) => {
   const leader = createLeader();
   refuse(leader);
   answer(leader, { offset: 4 });
@@ -156,7 +153,7 @@ t.test("fig. 13 a heartbeat sends a part again whose answer did not come", async
   t.match(fromStart, [{ offset: 0 }], "and what a follower lost when it restarted");
 });
 
-t.test("a snapshot on its way is finished when a newer one is there", async (t) => {
+t.test("a snapshot transfer finishes even if a newer snapshot exists", async (t) => {
   const leader = createLeader();
   refuse(leader);
   for (let ticket = 1; ticket <= 4; ticket++) propose(leader, ticket);
@@ -171,7 +168,7 @@ t.test("a snapshot on its way is finished when a newer one is there", async (t) 
 });
 
 t.test(
-  "fig. 13 a follower installs what it has whole, and answers when it is on disk",
+  "fig. 13 a follower installs a complete snapshot, and replies when it is on disk",
   async (t) => {
     const node = createNode({ hardState, entries: entriesOf(1), options });
 
@@ -191,7 +188,7 @@ t.test(
   },
 );
 
-t.test("parts of an older snapshot or leader do not mix with those of a newer one", async (t) => {
+t.test("chunks from an older snapshot or leader do not mix with newer chunks", async (t) => {
   const node = createNode({ hardState, options });
   receive(node, "n2", partAt(0));
 
@@ -205,7 +202,7 @@ t.test("parts of an older snapshot or leader do not mix with those of a newer on
   t.match(messagesIn(other), [{ offset: 0 }], "another leader's text begins anew");
 });
 
-t.test("fig. 13 a snapshot never takes state back", async (t) => {
+t.test("fig. 13 a snapshot never moves the state backwards", async (t) => {
   const node = createNode({ hardState, entries: entriesOf(1, 1, 1, 2, 2, 2, 2, 2), options });
   receive(node, "n2", { ...append, prevLogIndex: 8, prevLogTerm: 2, leaderCommit: 7 });
 
@@ -216,7 +213,7 @@ t.test("fig. 13 a snapshot never takes state back", async (t) => {
   t.match(node, { commitIndex: 7, lastApplied: 7 });
 });
 
-t.test("fig. 13 a suffix that continues the snapshot stays, any other goes", async (t) => {
+t.test("fig. 13 a log suffix is kept only if it continues the snapshot", async (t) => {
   const cases = [
     { name: "continues it", terms: [1, 1, 1, 2, 2, 2, 3], lastIndex: 7 },
     { name: "conflicts with it", terms: [1, 1, 1, 1, 1, 1, 1], lastIndex: 6 },
@@ -233,7 +230,7 @@ t.test("fig. 13 a suffix that continues the snapshot stays, any other goes", asy
   }
 });
 
-t.test("entries that the snapshot holds are passed over", async (t) => {
+t.test("entries that the snapshot covers are skipped", async (t) => {
   const create = () => createNode({ hardState, snapshot, entries: entriesOf(3), options });
   const cases = [
     { prevLogIndex: 4, terms: [2, 2, 3, 3], matchIndex: 8, lastIndex: 8 },
@@ -252,7 +249,7 @@ t.test("entries that the snapshot holds are passed over", async (t) => {
   }
 });
 
-t.test("§5.1 a part of a deposed leader is refused, with the newer term", async (t) => {
+t.test("§5.1 a chunk from a deposed leader is rejected with the newer term", async (t) => {
   const node = createNode({ hardState, options });
 
   const effects = receive(node, "n2", { ...part, term: 3 });
@@ -261,7 +258,7 @@ t.test("§5.1 a part of a deposed leader is refused, with the newer term", async
   t.equal(node.leader, null);
 });
 
-t.test("a node starts behind its snapshot", async (t) => {
+t.test("a node starts with its snapshot committed and applied", async (t) => {
   const node = createNode({ hardState, snapshot, entries: entriesOf(3), options });
 
   t.match(node, { commitIndex: 6, lastApplied: 6, durable: { lastIndex: 7 } });

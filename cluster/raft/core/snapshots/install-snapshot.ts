@@ -1,10 +1,9 @@
 /**
- * Log compaction (§7, figure 13): a node replaces the executed part of its log by its state machine's
- * text, and a leader sends that text, a part at a time, to a follower that needs what is gone.
+ * Log compaction (§7, figure 13). A node replaces the applied part of its log with its serialized state machine. A leader
+ * sends that snapshot in chunks to a follower that needs compacted entries.
  *
- * Each part waits for the answer to the one before; a heartbeat sends it again. Answers say how far
- * the follower is, so that parts may be lost, doubled and reordered, and a new leader or a restarted
- * follower begins anew.
+ * Each chunk waits for the reply to the previous chunk, and a heartbeat resends it. Replies contain the follower's offset, so
+ * chunks may be lost, duplicated or reordered. A new leader or a restarted follower starts over.
  */
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import { hearLeader } from "../elections/follow-leader.ts";
@@ -22,7 +21,7 @@ export function onInstallSnapshot(raft: Raft, from: NodeName, request: InstallSn
   receivePart(raft, from, request);
 }
 
-/** A part from the leader that we follow. */
+/** Handles a chunk from the current leader. */
 export function receivePart(raft: Raft, from: NodeName, request: InstallSnapshot): void {
   if (!raft.rules.isSnapshotNeeded(raft, request)) {
     if ((raft.incoming?.lastIncludedIndex ?? 0) <= raft.commitIndex) raft.incoming = null;
@@ -38,7 +37,7 @@ export function receivePart(raft: Raft, from: NodeName, request: InstallSnapshot
   answerPart(raft, from, request, { offset: incoming.text.length, isHeld });
 }
 
-/** What has come of this snapshot so far; null for a late part of an older one. */
+/** Returns what has arrived of this snapshot so far, or null for a late chunk of an older snapshot. */
 function incomingFor(
   raft: Raft,
   from: NodeName,
@@ -53,14 +52,14 @@ function incomingFor(
   return raft.incoming;
 }
 
-/** The snapshot takes the place of the log and of the state machine, up to its last entry. */
+/** Replaces the state machine, and the log up to the snapshot's last entry. */
 function installSnapshot(raft: Raft, request: InstallSnapshot, data: string): void {
   const { lastIncludedIndex, lastIncludedTerm, members } = request;
   const snapshot: Snapshot = { lastIncludedIndex, lastIncludedTerm, members, data };
   if (raft.rules.keepsSuffix(raft.log, snapshot)) {
     raft.log.compactTo(lastIncludedIndex, lastIncludedTerm);
   } else {
-    // Of the log that goes, the disk holds nothing for sure but what was committed.
+    // Of the discarded log, only the committed entries still count as durable.
     for (const one of [raft.durable, ...raft.persisting]) {
       one.lastIndex = Math.min(one.lastIndex, raft.commitIndex);
     }

@@ -1,7 +1,7 @@
 import type { InstallSnapshotReply } from "../messages.ts";
 import type { Progress, Raft } from "../raft-state.ts";
 
-/** Sends the next part of what a follower lacks, the same again if its answer did not come. */
+/** Sends the next chunk that a follower lacks, or the same chunk again if it was not acknowledged. */
 export function sendSnapshot(raft: Raft, progress: Progress): void {
   if (raft.snapshot === null) throw new Error("a log without its beginning has a snapshot");
   if (progress.sending === null) {
@@ -25,8 +25,8 @@ export function sendSnapshot(raft: Raft, progress: Progress): void {
 }
 
 /**
- * A follower says how far it is; true when it is further than we knew. Only then is the next part
- * sent at once: were every answer followed by a part, a doubled answer would double the sending.
+ * Returns true if a follower's reply shows new progress. Only then is the next chunk sent immediately. If every reply
+ * triggered a chunk, a duplicate reply would double the traffic.
  */
 export function isFurther(progress: Progress, reply: InstallSnapshotReply): boolean {
   const { sending } = progress;

@@ -3,14 +3,14 @@ import { createCluster, type RaftCluster } from "../../testing/cluster.ts";
 import { findViolation } from "../../testing/invariants.ts";
 import { raftOptionsDefault } from "../raft-options.ts";
 
-// Whole clusters whose logs are compacted all the time, under faults. Everything follows from the seed.
+// Tests whole clusters with frequent compactions, under faults. The seed determines the whole run.
 
 const names = ["n1", "n2", "n3"];
 const snapshotEntriesMax = 10;
 const options = { ...raftOptionsDefault, snapshotEntriesMax, snapshotChunkChars: 100 };
 const seeds = [1, 2, 3, 4, 5, 6];
 
-/** Proposes at whoever thinks that it leads, and counts the entries in the longest log. */
+/** Proposes at every node that believes that it is the leader, and returns the length of the longest log. */
 function load(cluster: RaftCluster, rounds: number): number {
   let longest = 0;
   for (let round = 0; round < rounds; round++) {
@@ -50,7 +50,7 @@ function converge(t: Test, cluster: RaftCluster): void {
 }
 
 t.test(
-  "§7 a log stays short, with a follower away and with a leader that cannot commit",
+  "§7 the log stays short when a follower is absent or the leader cannot commit",
   async (t) => {
     for (const seed of seeds) {
       const cluster = createCluster(names, seed, undefined, options);
@@ -70,24 +70,27 @@ t.test(
   },
 );
 
-t.test("fig. 13 a follower catches up by parts that are lost, doubled and overtaken", async (t) => {
-  for (const seed of seeds) {
-    const cluster = createCluster(names, seed, undefined, options);
-    cluster.world.network.hostility = { lossPermille: 150, duplicatePermille: 150 };
-    const { id: leader } = cluster.untilLeader();
-    const follower = names.find((name) => name !== leader) ?? "";
-    cluster.world.network.isolated = [follower];
-    load(cluster, 100);
-    cluster.world.network.isolated = [];
+t.test(
+  "fig. 13 a follower catches up although chunks are lost, duplicated and reordered",
+  async (t) => {
+    for (const seed of seeds) {
+      const cluster = createCluster(names, seed, undefined, options);
+      cluster.world.network.hostility = { lossPermille: 150, duplicatePermille: 150 };
+      const { id: leader } = cluster.untilLeader();
+      const follower = names.find((name) => name !== leader) ?? "";
+      cluster.world.network.isolated = [follower];
+      load(cluster, 100);
+      cluster.world.network.isolated = [];
 
-    load(cluster, 100);
+      load(cluster, 100);
 
-    t.ok(snapshotsInstalled(cluster, follower) > 0);
-    converge(t, cluster);
-  }
-});
+      t.ok(snapshotsInstalled(cluster, follower) > 0);
+      converge(t, cluster);
+    }
+  },
+);
 
-t.test("§7 what is executed survives crashes at any moment of a compaction", async (t) => {
+t.test("§7 applied entries survive a crash at any point in a compaction", async (t) => {
   for (const seed of seeds) {
     const cluster = createCluster(names, seed, undefined, options);
     cluster.untilLeader();

@@ -2,7 +2,7 @@ import { configurationAt, forgetConfigurations } from "../membership/configurati
 import type { Snapshot } from "../persistent-state.ts";
 import type { Raft } from "../raft-state.ts";
 
-/** Asks for the state machine's text when enough was executed since the last one. */
+/** Requests a snapshot of the state machine when enough entries were applied since the last snapshot. */
 export function takeSnapshotWhenDue(raft: Raft): void {
   if (!raft.rules.isSnapshotDue(raft)) return;
   const { lastApplied: lastIncludedIndex } = raft;
@@ -11,7 +11,7 @@ export function takeSnapshotWhenDue(raft: Raft): void {
   raft.effects.add({ kind: "takeSnapshot", lastIncludedIndex, lastIncludedTerm, members });
 }
 
-/** Our own state machine's text is there. */
+/** Called when the node's own state machine has been serialized. */
 export function onSnapshotTaken(raft: Raft, snapshot: Snapshot): void {
   if (snapshot.lastIncludedIndex <= raft.log.snapshotIndex) return;
   raft.log.compactTo(snapshot.lastIncludedIndex, snapshot.lastIncludedTerm);

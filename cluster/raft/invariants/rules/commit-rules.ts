@@ -25,7 +25,7 @@ export function onCommit(
   if (node.role === "leader") onLeaderCommit(view, node, index);
 }
 
-/** What one node commits, all others commit too. */
+/** Checks that all nodes commit the same entries. */
 function agree(view: ClusterView, node: NodeView, first: Index, last: Index): void {
   const { entries } = view;
   for (let index = Math.max(first, node.log.base + 1); index <= last; index++) {
@@ -77,7 +77,7 @@ function checkMajority(view: ClusterView, node: NodeView, index: Index, entryTer
   view.book.report("commit-majority", [name], { term, index }, sentence);
 }
 
-/** A leader may learn late that an entry was committed: leaders of later terms have it all the same. */
+/** Checks that leaders of later terms have the entry, even if this leader learned of the commit after their election. */
 function checkLaterLeaders(
   view: ClusterView,
   { name, term }: NodeView,
@@ -95,11 +95,11 @@ function checkLaterLeaders(
   }
 }
 
-/** Entries that a node executed: `index` is the last one. */
+/** Entries that a node applied. `index` is the index of the last entry. */
 export type ApplyRecord = {
   readonly index: Index;
   readonly hashes: readonly number[];
-  /** A digest of each reply: nodes in the same state give the same. */
+  /** A digest of each reply. Nodes in the same state have the same digests. */
   readonly replies: readonly number[];
 };
 

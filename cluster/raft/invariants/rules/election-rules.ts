@@ -10,7 +10,7 @@ export type RoleRecord = {
   readonly leader: NodeName | null;
 };
 
-/** A node's own term, as most records show it. */
+/** Handles a node's current term, which most records contain. */
 export function onTerm(view: ClusterView, node: NodeView, { term }: { readonly term: Term }): void {
   if (term === node.term) return;
   if (term < node.term) {
@@ -28,7 +28,7 @@ export function onRole(view: ClusterView, node: NodeView, record: RoleRecord): v
   else if (leader !== null) checkLeader(view, node, leader);
 }
 
-/** Whom a node follows is the leader of the term, if that one is known. */
+/** Checks that a node follows the elected leader of the term, if that leader is known. */
 function checkLeader(view: ClusterView, node: NodeView, leader: NodeName): void {
   const known = view.elections.leaderOf(node.term);
   if (known === null || view.nameOf(known) === leader) return;
@@ -53,7 +53,7 @@ function onElected(view: ClusterView, node: NodeView): void {
   view.forget();
 }
 
-/** A vote counts once it is on disk: else a crash lets it be cast twice. */
+/** A vote counts only once it is on disk. Otherwise, a crash would let the node vote twice. */
 function checkMajority(view: ClusterView, node: NodeView): void {
   if (view.isPartial) return;
   const { name, term, voters } = node;
@@ -78,7 +78,7 @@ function checkCompleteness(view: ClusterView, node: NodeView): void {
   view.book.report("leader-completeness", [name], { term, index }, sentence);
 }
 
-/** A vote, on disk or not. */
+/** Handles a vote, whether or not it is on disk. */
 export function onVote(view: ClusterView, node: NodeView, vote: Vote): void {
   onTerm(view, node, vote);
   const { term, votedFor } = vote;
@@ -89,7 +89,7 @@ export function onVote(view: ClusterView, node: NodeView, vote: Vote): void {
   node.unsavedVotes.push(vote);
 }
 
-/** A vote that is on disk: no later incarnation may cast another. */
+/** Handles a vote that is on disk. No later incarnation may cast a different vote in that term. */
 export function onDurableVote(
   view: ClusterView,
   node: NodeView,
@@ -103,7 +103,7 @@ export function onDurableVote(
   reportSecondVote(view, node, term, votedFor, view.nameOf(before));
 }
 
-/** The disk holds no vote any more in the term in which it held one: another may follow. */
+/** Reports a durable vote that was removed within its term, which would allow a second vote. */
 export function reportVoteTakenBack(
   view: ClusterView,
   { name, durableTerm: term, isForgiven }: NodeView,

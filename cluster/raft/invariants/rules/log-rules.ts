@@ -3,7 +3,7 @@ import type { ClusterView } from "../cluster-view.ts";
 import type { NodeView } from "../node-view.ts";
 import { unknownTerm } from "../term-log.ts";
 
-/** Entries of one term that a node added to its log: `index` is the last one. */
+/** Entries of one term that a node appended to its log. `index` is the index of the last entry. */
 export type AppendRecord = {
   readonly term: Term;
   readonly index: Index;
@@ -26,7 +26,7 @@ export function onAppend(view: ClusterView, node: NodeView, record: AppendRecord
   }
 }
 
-/** An append that does not continue the log: it overwrites, or lines are missing. */
+/** Handles an append that does not continue the log. Either it overwrites entries, or trace lines are missing. */
 function onGap(view: ClusterView, node: NodeView, first: Index): void {
   const { name, log } = node;
   if (first <= log.last) {
@@ -46,7 +46,7 @@ function reportForeign(view: ClusterView, node: NodeView, index: Index, term: Te
   view.book.report("leader-creates", [name], { term, index }, sentence);
 }
 
-/** Only the leader of its term makes an entry; everyone else copies it. */
+/** Only the leader of a term creates entries of that term. All other nodes copy them. */
 function checkCreator(view: ClusterView, node: NodeView, index: Index, term: Term): void {
   const isCreator = node.role === "leader" && node.term === term;
   if (isCreator || view.isPartial) return;

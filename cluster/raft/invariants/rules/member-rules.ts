@@ -4,25 +4,25 @@ import type { ClusterView } from "../cluster-view.ts";
 import type { NodeView } from "../node-view.ts";
 import { unknownTerm } from "../term-log.ts";
 
-/** The members of the cluster, as a node's log has them now, and the entry that names them. */
+/** The current members according to a node's log, and the index of the entry that lists them. */
 export type ConfigRecord = {
   readonly term: Term;
   readonly index: Index;
   readonly voters: readonly NodeName[];
 };
 
-/** What it decides from here on needs a majority of these. */
+/** From now on, the node's decisions need a majority of these voters. */
 export function onConfig(view: ClusterView, node: NodeView, record: ConfigRecord): void {
   const { term, index, voters } = record;
-  // Traced before the entry is: one that its log does not have yet is of its own making. One of a later
-  // term came from the next leader, in the step that deposes this one.
+  // A configuration is traced before its entry, so a leader whose log lacks the entry created it. The exception is an entry of
+  // a later term, which came from the next leader in the step that deposes this leader.
   const isItsOwn = node.role === "leader" && term === node.term && index > node.log.last;
   if (isItsOwn) checkChange(view, node, index);
   node.voters = view.named(voters);
   node.configIndex = index;
 }
 
-/** Else two changes could have majorities that do not meet. */
+/** Without these conditions, two changes could have disjoint majorities. */
 function checkChange(view: ClusterView, node: NodeView, index: Index): void {
   if (node.isPartial) return;
   const { name, term, commitIndex, configIndex, log } = node;

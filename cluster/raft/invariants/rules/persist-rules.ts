@@ -4,7 +4,7 @@ import type { ClusterView } from "../cluster-view.ts";
 import type { NodeView } from "../node-view.ts";
 import { onDurableVote, reportVoteTakenBack } from "./election-rules.ts";
 
-/** Everything of a node that is on its disk. */
+/** Everything that is on a node's disk. */
 type PersistedRecord = {
   readonly durableTerm: Term;
   readonly votedFor: NodeName | null;
@@ -13,7 +13,7 @@ type PersistedRecord = {
 
 export function onPersisted(view: ClusterView, node: NodeView, record: PersistedRecord): void {
   const { durableTerm, votedFor, index } = record;
-  // A disk keeps the order: a vote of an earlier term was written before, or together with this.
+  // The disk preserves order, so a vote of an earlier term was written before or with this record.
   const { unsavedVotes: unsaved } = node;
   for (let vote = unsaved[0]; vote !== undefined && vote.term <= durableTerm; vote = unsaved[0]) {
     // This write began before the vote was cast. A later write holds the vote.

@@ -3,16 +3,16 @@ import type { ClusterView } from "../cluster-view.ts";
 import type { NodeView } from "../node-view.ts";
 import { unknownTerm } from "../term-log.ts";
 
-/** The state machine after the entry `index`, in place of the log: a node's own, or its leader's. */
+/** The state after entry `index`, which replaces the log up to there. It is the node's own snapshot or its leader's. */
 export type SnapshotRecord = {
   readonly index: Index;
   readonly lastIncludedTerm: Term;
-  /** Where the log ends that stays beside it. */
+  /** The last index of the log that remains after the snapshot. */
   readonly lastLogIndex: Index;
   readonly hash: number;
 };
 
-/** Of so many it is known which one a node has found on its disk. */
+/** How many recent snapshots are remembered, to recognize the snapshot that a node finds on its disk. */
 const snapshotsMax = 4;
 
 export function onSnapshot(view: ClusterView, node: NodeView, record: SnapshotRecord): void {
@@ -43,7 +43,7 @@ export function onSnapshot(view: ClusterView, node: NodeView, record: SnapshotRe
   node.lastApplied = Math.max(node.lastApplied, index);
 }
 
-/** The log goes on after a snapshot of its own history; one of another history is gone. */
+/** Keeps a log that continues the snapshot, and discards a log that conflicts with it. */
 function cutLog(view: ClusterView, node: NodeView, record: SnapshotRecord): void {
   const { index, lastIncludedTerm: term, lastLogIndex } = record;
   const { log, name } = node;
@@ -57,7 +57,7 @@ function cutLog(view: ClusterView, node: NodeView, record: SnapshotRecord): void
     const sentence = `${name} kept its log from index ${index + 1} on beside a snapshot of index ${index} of term ${term}, which that log does not continue.`;
     view.book.report("log-matching", [name], { term, index }, sentence);
   }
-  // Until the snapshot is on disk, only what was committed before is sure to be there.
+  // Until the snapshot is on disk, only previously committed entries are certain to be there.
   node.durableIndex = Math.min(node.durableIndex, node.commitIndex);
   node.durableLastTerm = log.termAt(node.durableIndex);
   log.reset(index, term);

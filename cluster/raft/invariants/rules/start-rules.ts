@@ -9,12 +9,12 @@ import { onDurableVote } from "./election-rules.ts";
 export type StartRecord = {
   readonly term: Term;
   readonly votedFor: NodeName | null;
-  /** The last entry of its snapshot; 0 without one. */
+  /** The last index in its snapshot, or 0 if it has none. */
   readonly snapshotIndex: Index;
   readonly snapshotTerm: Term;
   readonly lastLogIndex: Index;
   readonly lastLogTerm: Term;
-  /** Of the state in that snapshot. */
+  /** The hash of the state in that snapshot. */
   readonly hash?: number;
 };
 
@@ -70,7 +70,7 @@ function checkDisk(view: ClusterView, node: NodeView, record: StartRecord): void
   }
 }
 
-/** The state that a snapshot holds is the one after the entry that it names. */
+/** Checks that a snapshot contains the state after the entry that it names. */
 function checkState(
   view: ClusterView,
   { name, snapshots }: NodeView,
@@ -89,7 +89,7 @@ function stateAfter(held: Index | undefined, index: Index): string {
   return `the state after index ${held}${held < index ? `: ${lost} missing in it` : ""}`;
 }
 
-/** The log on the disk, found again from its end: two logs that end alike are alike. */
+/** Reconstructs the log on disk from its last entry. Two logs with the same last entry are equal. */
 function restoreLog(view: ClusterView, { log }: NodeView, last: Index, lastTerm: Term): void {
   if (last >= log.base && log.termAt(last) === lastTerm) {
     log.cutAfter(last);

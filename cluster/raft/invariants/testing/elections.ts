@@ -1,7 +1,7 @@
 import type { Story } from "../../testing/story.ts";
 import { type Case, settled } from "./case.ts";
 
-/** n2 votes for n1, and then an earlier write becomes durable, which holds term 1 without the vote. */
+/** n2 votes for n1. Then an earlier write, which has term 1 but not the vote, becomes durable. */
 function votedDuringWrite(story: Story): Story {
   return story
     .role("n1", "candidate", 1)
@@ -73,7 +73,7 @@ export const elections: readonly Case[] = [
         .vote("n2", "n3")
         .persisted("n2"),
     says: /^n2 voted for n3 in term 1, in which it had voted for n1\.$/,
-    // The first vote was never on disk, so nobody was told of it.
+    // The first vote was never on disk, so it was never sent.
     near: (story) =>
       story
         .role("n2", "follower", 1)

@@ -1,7 +1,7 @@
 import { hashAt, type Story } from "../../testing/story.ts";
 import { type Case, settled, three } from "./case.ts";
 
-/** As `settled`, with index 1 executed everywhere. */
+/** Like `settled`, with index 1 applied on every node. */
 function executed(story: Story): Story {
   settled(story).commit("n2", 1).commit("n3", 1);
   for (const node of three) story.apply(node, 1, hashAt(1, 1));
@@ -32,7 +32,7 @@ export const snapshots: readonly Case[] = [
     name: "a snapshot that holds the state of an earlier one",
     broken: (story) => snapshotTwice(story).start("n2", { hash: 77 }),
     says: /^n2 started from a snapshot of index 2 that held the state after index 1: entry 2 was missing in it\.$/,
-    // The later one did not reach the disk.
+    // The later snapshot did not reach the disk.
     near: (story) => snapshotTwice(story).start("n2", { snapshotIndex: 1, hash: 77 }),
   },
   {
@@ -72,7 +72,7 @@ export const snapshots: readonly Case[] = [
         .apply("n1", 2, hashAt(2, 1))
         .snapshot("n1", 1, 1, 77),
     says: /^n1 went back to a snapshot of index 1 after it had executed index 2\.$/,
-    // A restart begins at the snapshot and executes the rest again.
+    // A restarted node starts from the snapshot and applies the rest again.
     near: (story) =>
       executed(story)
         .snapshot("n2", 1, 1, 77)

@@ -32,7 +32,7 @@ export const starts: readonly Case[] = [
     name: "a log that nobody wrote",
     broken: (story) => settled(story).start("n2", { last: 2, lastTerm: 1 }),
     says: /^n2 started with a log that ends with index 2 of term 1, which nobody had written\.$/,
-    // The cut was not yet on disk: what it removed is back.
+    // The truncation was not on disk yet, so the removed entries are back.
     near: (story) =>
       settled(story)
         .append("n1", 1)

@@ -5,10 +5,10 @@ import type { Witness } from "../../../interfaces/witness.ts";
 import { runWitness, type WitnessRequest, type WitnessRun } from "../run-witness.ts";
 
 const seedsMax = 8;
-/** Bugs without a witness at most, each argued to be equivalent. */
+/** The maximum number of bugs without a witness. Each needs an argument for why it is equivalent. */
 const equivalentMax = 4;
 
-/** Each witness shows its bug, and nothing in the correct build, under one of a few seeds. */
+/** Tests that, with one of a few seeds, each witness exposes its bug and finds nothing in the correct build. */
 export function testWitnesses<Rules>({
   subject,
   program,
@@ -36,7 +36,7 @@ export function testWitnesses<Rules>({
         chooseElectionTimeouts,
       });
 
-    t.test(`${id}: its witness shows it, and the correct build survives it`, async (t) => {
+    t.test(`${id}: its witness exposes it, and passes on the correct build`, async (t) => {
       let isPlayed = false;
       let isShown = false;
       for (let seed = 1; seed <= seedsMax; seed++) {

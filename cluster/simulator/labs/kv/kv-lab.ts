@@ -3,15 +3,15 @@ import type { ClientEnv, NodeName, Outcome } from "../../../interfaces/node-env.
 import type { Client, Completion, Invocation, Subject } from "../../../interfaces/subject.ts";
 import { Lab, type LabOptions } from "../lab.ts";
 
-/** As the lab's clerks wait for ever, these wait longer than any scenario lasts. */
+/** The lab's clerks wait forever, so these clerks wait longer than any scenario lasts. */
 const timeoutMsDefault = 600_000;
-/** labrpc tells its caller at once that a message is lost: no bound of a scenario is for waiting. */
+/** labrpc reports a lost message to its caller promptly, so the scenarios' time limits do not allow for timeouts. */
 const tellMs = 13;
 
 export type KvLabOptions = LabOptions & { readonly subject: Subject };
 
 export type LabClientOptions = {
-  /** Whom it can reach; everyone unless told. */
+  /** The nodes that the client can reach. The default is all nodes. */
   readonly reachable?: (node: NodeName) => boolean;
   readonly model?: string;
   readonly timeoutMs?: number;
@@ -19,15 +19,15 @@ export type LabClientOptions = {
 
 export type Found = { readonly value: string | null; readonly version: number };
 
-/** One client: a call at a time, each written down. */
+/** A client that makes one call at a time, and records each call. */
 export type LabClient = {
   readonly name: string;
   call(operation: Invocation, done: (completion: Completion) => void): void;
 };
 
-/** The tester of labs 2 and 4: clients of a key-value store, and what they saw. */
+/** The tester for labs 2 and 4: clients of a key-value store, and their histories. */
 export class KvLab extends Lab {
-  /** By the model that its clients speak. */
+  /** Keyed by the clients' model. */
   readonly #histories = new Map<string, Op[]>();
   readonly #subject: Subject;
   readonly #isUnreliable: boolean;
@@ -98,7 +98,7 @@ export class KvLab extends Lab {
     };
   }
 
-  /** Calls and lets time pass until the answer is there; fails after `withinMs`. */
+  /** Makes a call and advances time until it completes. Fails after `withinMs`. */
   await(client: LabClient, operation: Invocation, withinMs = 30_000): Completion {
     let completion: Completion | null = null;
     client.call(operation, (result) => {
@@ -116,20 +116,20 @@ export class KvLab extends Lab {
     return value as Found;
   }
 
-  /** `ok`, or the error. */
+  /** Returns `ok` or the error. */
   put(client: LabClient, key: string, value: string, version: number, withinMs?: number): string {
     const operation = { f: "put", key, value: { value, version } };
     const { type, error } = this.await(client, operation, withinMs);
     return type === "ok" ? "ok" : String(error);
   }
 
-  /** Puts where nobody else does: what may have been stored was. */
+  /** Puts to a key that no other client writes, so a put that may have succeeded did succeed. */
   store(client: LabClient, key: string, value: string, version: number): void {
     const result = this.put(client, key, value, version);
     if (result !== "ok" && result !== "ErrMaybe") this.fail(`put ${key} ${value} ended ${result}`);
   }
 
-  /** Gets a key and fails unless it has this value in this version. */
+  /** Gets a key, and fails unless it has this value and version. */
   expect(client: LabClient, key: string, value: string, version: number): void {
     const found = this.get(client, key);
     if (found.value !== value || found.version !== version) {
@@ -137,7 +137,7 @@ export class KvLab extends Lab {
     }
   }
 
-  /** Fails unless all is linearizable: an answer that is not found in time is a failure too. */
+  /** Fails unless all histories are linearizable. A check that finds no verdict in time also fails. */
   checkHistory(): void {
     const budget = { stepsMax: 1e8, configurationsMax: 1e6, shouldStop: () => false };
     for (const [model, ops] of this.#histories) {
@@ -148,7 +148,7 @@ export class KvLab extends Lab {
     }
   }
 
-  /** As labrpc: one of ten requests is lost, and of the others' replies one of ten. */
+  /** Like labrpc, drops 10% of the requests, and 10% of the replies to the rest. */
   #drawFate(): "good" | "request-lost" | "reply-lost" {
     if (!this.#isUnreliable) return "good";
     if (this.rng.chance(1, 10)) return "request-lost";

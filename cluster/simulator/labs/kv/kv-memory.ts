@@ -8,7 +8,7 @@ import { KvLab } from "./kv-lab.ts";
 const clientCount = 100_000;
 const bytesPerClientMax = 200;
 
-/** Of lab 2: the server remembers keys, not clients. What is measured is the whole simulation. */
+/** From lab 2: the server stores state per key, not per client. The test measures the memory of the whole simulation. */
 export const memory: Scenario = {
   name: "2 MemPutManyClientsReliable",
   run: (seed) => {
@@ -23,7 +23,7 @@ export const memory: Scenario = {
   },
 };
 
-/** Each put by a client of its own. Their history is not kept, for it would be what grows. */
+/** Each put uses a new client. No history is kept, because the history itself would grow. */
 function putInTurn(lab: KvLab, first: number, count: number): void {
   const end = first + count;
   let version = first;

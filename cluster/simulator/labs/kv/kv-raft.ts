@@ -13,11 +13,11 @@ export type Mix = {
   readonly crashes?: boolean;
   readonly partitions?: boolean;
   readonly hasRandomKeys?: boolean;
-  /** Absent: no snapshots. */
+  /** If omitted, there are no snapshots. */
   readonly snapshotEntriesMax?: number;
 };
 
-/** Twice the lab's limit, for which a snapshot after every 20 entries stands. */
+/** Twice the lab's limit on the log size. Here, a snapshot after every 20 entries represents that limit. */
 export const logBytesMax = 2000;
 
 const persist = { servers: 5, crashes: true };
@@ -62,7 +62,7 @@ export function openKv({ servers, ...mix }: Omit<Mix, "clients">, seed: number):
   return new KvLab({ subject, program, nodeCount: servers, seed, ...mix });
 }
 
-/** Three times: clients put and look for a second, with partitions; then perhaps all crash. */
+/** Runs three rounds. In each, clients put and get for a second under partitions, and then all nodes may crash. */
 function runMixed(lab: KvLab, mix: Mix): void {
   const keys =
     mix.hasRandomKeys === true ? Array.from({ length: 100 }, (_, at) => `k${at}`) : ["k"];
@@ -82,7 +82,7 @@ function runMixed(lab: KvLab, mix: Mix): void {
         lab.run(1000);
       }
     } while (lab.world.now() < endNs);
-    // An election may be under way when the last partition ends.
+    // An election may be in progress when the last partition ends.
     lab.heal();
     if (mix.partitions === true) lab.run(1000);
     stopLoops(lab, loops);
@@ -91,7 +91,7 @@ function runMixed(lab: KvLab, mix: Mix): void {
       lab.run(1000);
       lab.start(...lab.nodes);
     }
-    // Nobody is at work when all crash.
+    // No client is active when all nodes crash.
     const isCalm = mix.isUnreliable !== true && mix.partitions !== true;
     checkCounts(lab, loops, keys, isCalm);
     if (mix.snapshotEntriesMax === undefined) lab.checkSnapshots(0);
@@ -100,7 +100,7 @@ function runMixed(lab: KvLab, mix: Mix): void {
   lab.checkHistory();
 }
 
-/** A thousand puts one after another, at most 33.3 ms each. */
+/** Runs a thousand sequential puts, allowing 33.3 ms per put. */
 export function runSpeed(lab: KvLab): void {
   const client = lab.openClient();
   lab.get(client, "k");
@@ -124,7 +124,7 @@ export function runSpeed(lab: KvLab): void {
   lab.checkHistory();
 }
 
-/** The leader in a minority answers nothing; the majority goes on; after heal all is answered. */
+/** A leader in a minority completes no calls, and the majority continues. After healing, all calls complete. */
 function onePartition(seed: number): void {
   const lab = openKv({ servers: 5, isUnreliable: true }, seed);
   const client = lab.openClient();
@@ -142,12 +142,12 @@ function onePartition(seed: number): void {
   const [putter, getter] = [openIn("minority"), openIn("minority")];
   const put = (version: number): void => {
     putter.call({ f: "put", key: "1", value: { value: "15", version } }, ({ type }) => {
-      // The majority puts there meanwhile; this client goes on until its value is stored.
+      // The majority also writes this key meanwhile, so this client retries until its value is stored.
       if (type === "ok") ended.push("put");
       else put(version + 1);
     });
   };
-  // At once, while the leader in the minority still believes that it leads.
+  // Put immediately, while the leader in the minority still believes that it is the leader.
   put(1);
   getter.call({ f: "get", key: "1" }, () => ended.push("get"));
 
@@ -167,7 +167,7 @@ function onePartition(seed: number): void {
   lab.checkHistory();
 }
 
-/** The node that says it leads, in the newest term; asks again while answers are lost. */
+/** Returns the node that reports being the leader of the newest term. Retries if responses are lost. */
 function leaderOf(lab: KvLab): NodeName {
   const leading = new Map<number, NodeName>();
   for (let tries = 0; tries < 10 && leading.size === 0; tries++) {

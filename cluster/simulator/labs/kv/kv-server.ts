@@ -45,7 +45,7 @@ export const kvServer: readonly Scenario[] = [
         const value = `${round}`;
         let result = lab.put(client, "k", value, round);
         if (result !== "ok" && result !== "ErrMaybe") lab.fail(`put ${round} ended ${result}`);
-        // What may have been stored was, for nobody else puts here: put again, it is refused.
+        // No other client writes this key, so a put with ErrMaybe did succeed, and repeating it must be rejected.
         for (let again = 0; result === "ErrMaybe" && again < 20; again++) {
           maybes += 1;
           result = lab.put(client, "k", "again", round);
@@ -72,10 +72,7 @@ function open(seed: number, isUnreliable: boolean): KvLab {
   return new KvLab({ subject, program, nodeCount: 1, seed, isUnreliable });
 }
 
-/**
- * Clients take a lock, write their name where nobody's may stand, wipe it out after 10 ms and give
- * the lock back, for 2 s.
- */
+/** For 2 s, clients take a lock, write their name to a key that must be empty, clear it after 10 ms and release the lock. */
 function runLocks(seed: number, clients: number, isUnreliable: boolean): void {
   const lab = open(seed, isUnreliable);
   let taken = 0;
@@ -113,7 +110,7 @@ function runLocks(seed: number, clients: number, isUnreliable: boolean): void {
         cycle();
       });
     };
-    // The first client makes the key.
+    // The first client creates the key.
     client.call({ f: "put", key: "l0", value: { value: "", version: 0 } }, cycle);
   };
   for (let count = 0; count < clients; count++) live();

@@ -4,7 +4,7 @@ import { logBytesMax, mixed, openKv, runSpeed } from "./kv-raft.ts";
 const snapshotEntriesMax = 20;
 const base = { servers: 5, snapshotEntriesMax };
 
-/** Lab 4C: the store of 4B with logs that are cut by snapshots. */
+/** Lab 4C: the store of 4B, with logs that are compacted by snapshots. */
 export const kvSnapshots: readonly Scenario[] = [
   { name: "4C SnapshotRPC", run: laggard },
   scenario(
@@ -53,7 +53,7 @@ export const kvSnapshots: readonly Scenario[] = [
   }),
 ];
 
-/** One server misses fifty puts; then another goes, so that the first is needed for a majority. */
+/** One server misses fifty puts. Then another server leaves, so that the first is needed for a majority. */
 function laggard(seed: number): void {
   const lab = openKv({ servers: 3, snapshotEntriesMax }, seed);
   const client = lab.openClient();

@@ -1,11 +1,11 @@
 import type { KvLab, LabClient } from "./kv-lab.ts";
 
-/** What a client's puts came to. */
+/** The outcomes of a client's puts. */
 export type PutCounts = { ok: number; maybe: number };
 
 /**
- * A client that puts onto the version it has seen last, until it is told to stop: after each put it
- * looks, and what it was told was stored must be there if nobody came in between.
+ * A client that repeatedly puts at the last version that it saw, until it is stopped. It reads after each put. An acknowledged
+ * value must be there unless another client wrote in between.
  */
 export class PutLoop {
   readonly counts: PutCounts = { ok: 0, maybe: 0 };
@@ -66,7 +66,7 @@ export class PutLoop {
   }
 }
 
-/** Lets the loops work for so long, then waits until each has its last answer. */
+/** Runs the loops for `ms`, and then waits until each has its last response. */
 export function runLoops(lab: KvLab, loops: readonly PutLoop[], ms: number): void {
   for (const loop of loops) loop.start();
   lab.run(ms);
@@ -80,7 +80,7 @@ export function stopLoops(lab: KvLab, loops: readonly PutLoop[]): void {
   }
 }
 
-/** As many versions as puts that were told to be stored; and at most those that may have been. */
+/** Checks that the version is at least the number of acknowledged puts, and at most that plus the uncertain puts. */
 export function checkCounts(
   lab: KvLab,
   loops: readonly PutLoop[],

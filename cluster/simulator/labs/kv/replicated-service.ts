@@ -4,7 +4,7 @@ import { type Scenario, scenario } from "../scenario.ts";
 import { logBytesMax } from "./kv-raft.ts";
 import { shutdowns } from "./shutdowns.ts";
 
-/** Lab 4A: a counter on a replicated log. Its value is the number of increments executed. */
+/** Lab 4A: a counter on a replicated log. Its value is the number of applied increments. */
 export const replicatedService: readonly Scenario[] = [
   {
     name: "4A Basic",
@@ -76,7 +76,7 @@ function openCounter(seed: number): LogLab {
   return new LogLab({ nodeCount: 3, seed });
 }
 
-/** One after another: each is told the next value, and every node reaches it. */
+/** Increments sequentially. Each call must return the next value, and every node must reach that value. */
 function increment(lab: LogLab, times: number, before = 0): void {
   for (let value = before + 1; value <= before + times; value++) {
     const reply = lab.execute(lab.fresh("inc"));

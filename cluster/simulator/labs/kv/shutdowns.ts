@@ -5,9 +5,8 @@ import type { KvLab } from "./kv-lab.ts";
 import { openKv } from "./kv-raft.ts";
 
 /**
- * Of lab 4A: every server stops while calls are under way. A node here is a process of its own, and
- * one that is gone answers nobody: the calls that must return are those of clients. The counter is the
- * version of a key.
+ * From lab 4A: every server stops while calls are in flight. Here, a node is a separate process that cannot respond once it is
+ * gone, so it is the clients' calls that must return. The counter is the version of a key.
  */
 export const shutdowns: readonly Scenario[] = [
   scenario(
@@ -43,8 +42,8 @@ export const shutdowns: readonly Scenario[] = [
 ];
 
 /**
- * A hundred calls that change nothing, and soon no server: each is over within 11 s. The original waits
- * 20 ms, when here all are answered.
+ * Starts a hundred calls that change nothing, and soon stops all servers. Each call must end within 11 s. The original test
+ * waits 20 ms before it stops the servers, but here all calls would have completed by then.
  */
 function stopDuringCalls(lab: KvLab): void {
   let open = 100;
@@ -59,7 +58,7 @@ function stopDuringCalls(lab: KvLab): void {
   if (!lab.until(() => open === 0, 11_000)) lab.fail(`${open} calls did not return within 11 s`);
 }
 
-/** Every node has executed as much as the others. */
+/** Checks that all nodes have applied the same number of entries. */
 function expectAll(lab: KvLab): void {
   const applied = new Map<NodeName, number>();
   const agree = (): boolean => {

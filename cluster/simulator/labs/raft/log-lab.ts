@@ -4,13 +4,13 @@ import { Lab, type LabOptions } from "../lab.ts";
 import { type Scenario, scenario } from "../scenario.ts";
 import { type LogNode, replicatedLog } from "./replicated-log.ts";
 
-/** A command on its way; `refused` says nothing about whether it will be executed. */
+/** A submitted command. `refused` does not say whether the command will be applied. */
 export type Submitted = { outcome: "applied" | "refused" | null; reply: number | null };
 
-/** Looks after a command: the reply once it was executed, null until then. */
+/** Polls a command. Returns its reply once it was applied, and null until then. */
 export type Pursuit = () => number | null;
 
-/** The tester of lab 3 on a simulated cluster: what it does with Raft itself. */
+/** The tester for lab 3 on a simulated cluster, which calls Raft directly. */
 export class LogLab extends Lab {
   readonly #nodes: Map<NodeName, LogNode>;
   #asked = 0;
@@ -32,8 +32,8 @@ export class LogLab extends Lab {
   }
 
   /**
-   * Hands a command to one node: its index among the commands in that node's log, from 1, or null
-   * when the node does not take it.
+   * Proposes a command at one node. Returns its position among the commands in that node's log, counting from 1, or null if
+   * the node rejects it.
    */
   propose(node: NodeName, command: string): number | null {
     const state = this.raft(node);
@@ -49,7 +49,7 @@ export class LogLab extends Lab {
     return count;
   }
 
-  /** Hands a command to one node and waits for nothing: `outcome` is filled in when it ends. */
+  /** Proposes a command at one node without waiting. `outcome` is set when the command completes. */
   submit(node: NodeName, command: string): Submitted {
     const submitted: Submitted = { outcome: null, reply: null };
     const log = this.isUp(node) ? this.#nodes.get(node) : undefined;
@@ -61,7 +61,7 @@ export class LogLab extends Lab {
     return submitted;
   }
 
-  /** At each look, hands a refused command to whoever leads then; fails after 10 s. */
+  /** At each poll, resubmits a rejected command to the current leader. Fails after 10 s. */
   pursue(command: string): Pursuit {
     const endNs = this.world.now() + 10e9;
     let submitted: Submitted = { outcome: "refused", reply: null };
@@ -76,7 +76,7 @@ export class LogLab extends Lab {
     };
   }
 
-  /** Gets a command executed within 10 s, and returns the reply. */
+  /** Gets a command applied within 10 s, and returns the reply. */
   execute(command: string): number {
     const look = this.pursue(command);
     for (;;) {
@@ -86,17 +86,17 @@ export class LogLab extends Lab {
     }
   }
 
-  /** The state of a node that is up and has read its disk. */
+  /** Returns the state of a node if it is running and has read its disk. */
   raft(node: NodeName): Raft | null {
     return this.isUp(node) ? (this.#nodes.get(node)?.raft.state() ?? null) : null;
   }
 
-  /** A command that no other call gave. */
+  /** Returns a unique command. */
   fresh(text = "c"): string {
     return `${text}${++this.#asked}`;
   }
 
-  /** How many nodes that are up have executed it. */
+  /** Returns the number of running nodes that have applied the command. */
   appliedCount(command: string): number {
     return this.nodes.filter((node) => this.applied(node).includes(command)).length;
   }
@@ -105,14 +105,14 @@ export class LogLab extends Lab {
     return this.isUp(node) ? (this.#nodes.get(node)?.applied ?? []) : [];
   }
 
-  /** Whoever leads now; waits for 5 s. */
+  /** Returns the current leader, waiting up to 5 s for one. */
   checkedLeader(): NodeName {
     if (!this.until(() => this.#findLeader() !== undefined, 5000))
       this.fail("no leader within 5 s");
     return this.#findLeader() as NodeName;
   }
 
-  /** Polls for 5 s: exactly one leader in the newest term among the connected nodes. */
+  /** Polls for up to 5 s until the connected nodes have exactly one leader in the newest term. */
   checkOneLeader(): NodeName {
     for (let poll = 0; poll < 10; poll++) {
       this.run(this.rng.int(450, 550));
@@ -140,7 +140,7 @@ export class LogLab extends Lab {
     }
   }
 
-  /** The one term that all connected nodes are in. */
+  /** Checks that all connected nodes are in the same term, and returns it. */
   checkTerms(): number {
     const terms = new Set(
       this.nodes.flatMap((node) => {
@@ -154,8 +154,8 @@ export class LogLab extends Lab {
   }
 
   /**
-   * Gets a command executed by at least `expected` nodes within 10 s, handing it to whoever leads;
-   * once only without `retry`. Returns its index among the commands.
+   * Gets a command applied by at least `expected` nodes within 10 s. It is submitted to the current leader, and only once
+   * unless `retry` is set. Returns its position among the commands.
    */
   one(
     expected: number,
@@ -188,7 +188,7 @@ export class LogLab extends Lab {
   }
 }
 
-/** A scenario of lab 3 on a cluster of its own. */
+/** Builds a scenario of lab 3 that runs on its own cluster. */
 export function logScenario(
   name: string,
   options: Omit<LabOptions, "program" | "seed">,

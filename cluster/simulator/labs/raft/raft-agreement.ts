@@ -75,7 +75,7 @@ export const agreement: readonly Scenario[] = [
     lab.run(2000);
     if (lab.appliedCount(command) > 0) lab.fail(`${command} was executed without a majority`);
     lab.connect(...cut);
-    // Those that were cut off may have chosen a leader among them, who knows nothing of it.
+    // The nodes that were cut off may have elected a leader that does not have the command.
     expectIndex(lab, lab.propose(lab.checkOneLeader(), lab.fresh()), 2, 3);
     lab.one(5, { retry: true });
   }),
@@ -119,7 +119,7 @@ export const agreement: readonly Scenario[] = [
     for (let count = 0; count < 50; count++) lab.one(3, { retry: count === 0 });
 
     const second = lab.checkOneLeader();
-    // One follower stays with this leader and takes what is never committed.
+    // One follower stays with this leader and receives entries that are never committed.
     const spare = majority.find((node) => node !== second) as NodeName;
     lab.disconnect(spare);
     flood(second);
@@ -132,11 +132,11 @@ export const agreement: readonly Scenario[] = [
   }),
   logScenario("3B Count", { nodeCount: 3 }, (lab) => {
     const leader = lab.checkOneLeader();
-    // A call of labrpc is a request and its reply: two frames here.
+    // A labrpc call is a request and its reply, which are two frames here.
     const election = lab.sent.frames / 2;
     if (election < 1 || election > 30) lab.fail(`${election} calls for the first election`);
     const before = lab.sent.frames;
-    // As the original: one, then eleven more, and ten of them are what is counted.
+    // As in the original test, there is one command and then eleven more, and the limit refers to ten of them.
     const commands = Array.from({ length: 12 }, () => lab.fresh());
     commands.forEach((command, at) => {
       expectIndex(lab, lab.propose(leader, command), at + 1);

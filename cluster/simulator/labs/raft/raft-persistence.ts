@@ -2,7 +2,7 @@ import type { NodeName } from "../../../interfaces/node-env.ts";
 import type { Scenario } from "../scenario.ts";
 import { LogLab, logScenario, type Pursuit } from "./log-lab.ts";
 
-/** Lab 3C. A crash loses what is not durable yet, which the lab's never does. */
+/** Lab 3C. Unlike in the original lab, a crash loses data that is not durable yet. */
 export const persistence: readonly Scenario[] = [
   logScenario("3C Persist1", { nodeCount: 3 }, (lab) => {
     lab.one(3, { retry: true });
@@ -76,7 +76,7 @@ export const persistence: readonly Scenario[] = [
     for (let round = 1; round < 50; round++) {
       const commands = [0, 1, 2, 3, 4].map(() => lab.pursue(lab.fresh()));
       pursuits = [...pursuits, ...commands];
-      // The next round waits for the last one only: the others go on beside it.
+      // The next round waits only for the last command. The others continue concurrently.
       while (pursuits.includes(commands[4] as Pursuit)) look();
     }
     while (pursuits.length > 0) look();
@@ -105,7 +105,7 @@ export const persistence: readonly Scenario[] = [
   })),
 ];
 
-/** Three clients hand in commands all the time while nodes are cut off, crash and come back. */
+/** Three clients submit commands continuously while nodes are cut off, crash and return. */
 function churn(lab: LogLab): void {
   const acknowledged: string[] = [];
   let isOver = false;

@@ -62,7 +62,7 @@ function open(seed: number, isUnreliable: boolean): LogLab {
   return new LogLab({ nodeCount: 3, seed, isUnreliable, snapshotEntriesMax });
 }
 
-/** Each round one node misses more than a snapshot's worth, and then must catch up. */
+/** In each round, one node misses more than a snapshot's worth of entries, and must then catch up. */
 function install(name: string, { isUnreliable, crashes }: Way): Scenario {
   return {
     name,
@@ -89,7 +89,7 @@ function install(name: string, { isUnreliable, crashes }: Way): Scenario {
   };
 }
 
-/** Five to fourteen commands at once. */
+/** Submits five to fourteen commands at once. */
 function flood(lab: LogLab, leader: NodeName): void {
   const count = lab.rng.int(5, 14);
   for (let each = 0; each < count; each++) lab.propose(leader, lab.fresh());

@@ -5,13 +5,12 @@ import { raftRules } from "../../../raft/core/safety-rules.ts";
 import { type RaftNode, startRaftNode } from "../../../raft/raft-node.ts";
 import { raftOptionsOf } from "../../../subjects/raft-kv/options.ts";
 
-/** A node of the lab: its Raft, and the commands it has executed, in order. */
+/** A node in the lab: its Raft instance, and the commands that it has applied, in order. */
 export type LogNode = { readonly raft: RaftNode<number>; readonly applied: readonly string[] };
 
 /**
- * The service of lab 3: a log of commands and nothing else. The reply to a command is how many were
- * executed with it. `onStart` gets each incarnation; `onApply` each command with its place among all
- * commands, from 0.
+ * The service of lab 3, which is only a log of commands. The reply to a command is the number of commands applied so far,
+ * including it. `onStart` receives each incarnation. `onApply` receives each command with its zero-based position.
  */
 export function replicatedLog(
   onStart: (node: NodeName, state: LogNode) => void,

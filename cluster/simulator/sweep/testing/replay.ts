@@ -59,7 +59,7 @@ export function run({ seed, workload: name = "sim-default", schedule, duration }
   };
 }
 
-/** The first operation of a client that differs between two runs; null if there is none. */
+/** Returns the first client operation that differs between two runs, or null. */
 export function firstDifference(one: Simulated, other: Simulated): [unknown, unknown] | null {
   const [ops, others] = [clientLines(one), clientLines(other)];
   const longer = ops.length < others.length ? others : ops;
@@ -67,7 +67,7 @@ export function firstDifference(one: Simulated, other: Simulated): [unknown, unk
   return at === -1 ? null : [ops[at], others[at]];
 }
 
-/** Without `index`, which also counts the lines of skipped faults. */
+/** Omits `index`, which also counts the lines of skipped faults. */
 function clientLines({ load }: Simulated): string[] {
   const lineOf = ({ index: _, ...op }: Op): string => JSON.stringify(op);
   return load.ops.filter(({ process }) => process !== "nemesis").map(lineOf);

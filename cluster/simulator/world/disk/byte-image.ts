@@ -4,7 +4,7 @@ import { decodeRecords, encodeRecord } from "../../../node-runtime/disk/record-c
 import { below } from "../random-draws.ts";
 import type { FileImage } from "./file-image.ts";
 
-/** Keeps the bytes that the real disk would keep, one frame a record; `rng` draws which are harmed. */
+/** Stores the same bytes as the real disk, with one frame per record. `rng` chooses which bytes are damaged. */
 export function createByteImage(rng: Rng): FileImage {
   return new ByteImage(rng);
 }
@@ -42,12 +42,12 @@ class ByteImage implements FileImage {
   rot(at: number): void {
     const frame = this.#frames[at];
     if (frame === undefined) return;
-    // Not the end mark, the only byte whose change harms nothing.
+    // Exclude the end mark, which is the only byte that can change without harm.
     const byte = below(this.#rng, frame.length - 1);
     frame[byte] = (frame[byte] ?? 0) ^ (1 << below(this.#rng, 8));
   }
 
-  /** What is longer than the frame it hits goes on into the next ones, or beyond the end. */
+  /** A record that is longer than the frame that it hits spills into the next frames, or past the end. */
   overwrite(at: number, record: Json): void {
     const written = encodeRecord(record);
     let done = 0;

@@ -19,7 +19,7 @@ function fileOf({ world }: EchoWorld): FileContent {
   return world.files("n1").get("file") ?? { kind: "absent" };
 }
 
-/** Writes a record that is durable, then sends three that are not, and runs until they are asked for. */
+/** Writes one durable record, sends three more, and runs until their writes are requested but not yet durable. */
 function writeUnsynced(one: EchoWorld): void {
   one.ask("n1", append("synced"));
   setDisk(one, { slowMs: 60_000 });
@@ -44,7 +44,7 @@ for (const codecs of both) {
     },
   );
 
-  /** What may be left of [synced, a] where `a` was not synced. */
+  /** The possible remains of [synced, a] if `a` was not synced. */
   const left: Readonly<Record<Unsynced, (content: FileContent) => boolean>> = {
     all: (content) => content.kind === "records" && content.records.length === 2,
     none: (content) => content.kind === "records" && content.records.length === 1,
@@ -70,7 +70,7 @@ for (const codecs of both) {
     });
   }
 
-  t.test(`${name}: what a restarted node has read stays, whatever power is lost`, async (t) => {
+  t.test(`${name}: data that a restarted node has read survives a power loss`, async (t) => {
     const one = createEchoWorld({ codecs });
     writeUnsynced(one);
     one.perform((done) => one.control.kill("n1", done));
@@ -80,7 +80,7 @@ for (const codecs of both) {
     t.same(fileOf(one), { kind: "records", records: ["synced", "a"], tornBytes: 0 });
   });
 
-  t.test(`${name}: rot of any record is corruption, of the last one too`, async (t) => {
+  t.test(`${name}: bit rot in any record, even the last, is corruption`, async (t) => {
     const kinds = new Set<string>();
     for (let seed = 1; seed <= 40; seed++) {
       const one = createEchoWorld({ codecs, seed });
@@ -114,7 +114,7 @@ for (const codecs of both) {
     t.ok(kinds.has("corrupt") || codecs, [...kinds].join());
   });
 
-  t.test(`${name}: a lost write is told to be durable`, async (t) => {
+  t.test(`${name}: a lost write is reported as durable`, async (t) => {
     const one = createEchoWorld({ codecs });
     one.ask("n1", append("a"));
     setDisk(one, { lostWritePermille: 1000 });
@@ -125,7 +125,7 @@ for (const codecs of both) {
     t.equal(one.world.counters("n1").writesLost, 1);
   });
 
-  t.test(`${name}: a full disk refuses, and may keep a part`, async (t) => {
+  t.test(`${name}: a full disk rejects a write, and may keep part of it`, async (t) => {
     const torn = new Set<boolean>();
     for (let seed = 1; seed <= 20; seed++) {
       const one = createEchoWorld({ codecs, seed });
@@ -141,7 +141,7 @@ for (const codecs of both) {
   });
 }
 
-t.test("read and write errors are told and counted, and end with the fault", async (t) => {
+t.test("read and write errors are reported and counted, and end with the fault", async (t) => {
   const one = createEchoWorld();
   one.ask("n1", append("a"));
   setDisk(one, { readErrorPermille: 1000, writeErrorPermille: 1000 });
@@ -164,7 +164,7 @@ t.test("a slow disk is slow to sync, not to read", async (t) => {
   t.equal(one.world.counters("n1").writesSlowed, 1);
 });
 
-t.test("a node that gives up over a faulty disk is no unexpected exit", async (t) => {
+t.test("an exit because of a faulty disk is not unexpected", async (t) => {
   const one = createEchoWorld();
   setDisk(one, { isFull: true });
   one.ask("n1", { method: "POST", path: "/fatal", body: "full" });
@@ -207,7 +207,7 @@ t.test(
   },
 );
 
-t.test("a wiped disk is empty; a node that runs keeps its own", async (t) => {
+t.test("a wiped disk is empty, but a running node keeps its disk", async (t) => {
   const one = createEchoWorld();
   one.ask("n1", append("a"));
   one.perform((done) => one.control.wipe("n1", done));
@@ -228,7 +228,7 @@ const points: Readonly<Partial<Record<CrashPoint, { path: string; records: reado
   };
 
 for (const [point, { path, records }] of Object.entries(points)) {
-  t.test(`a crash ${point} happens there, once`, async (t) => {
+  t.test(`a crash armed for ${point} happens there, once`, async (t) => {
     const one = createEchoWorld();
     one.ask("n1", append("old"));
     one.perform((done) => one.control.crashAt("n1", point as CrashPoint, done));
@@ -254,7 +254,7 @@ t.test("a crash point that is disarmed does nothing", async (t) => {
   t.match(one.ask("n1", append("a")), { kind: "response", body: null });
 });
 
-/** What a node leaves that replaces `old` by `new` and dies as told, over many seeds. */
+/** Returns what is on disk, across many seeds, when a node replaces `old` with `new` and is killed by `kill`. */
 function leftOfReplacement(kill: (world: World) => void): readonly string[] {
   const left = new Set<string>();
   for (let seed = 1; seed <= 20; seed++) {
@@ -284,7 +284,7 @@ function leftOfReplacement(kill: (world: World) => void): readonly string[] {
   return [...left].sort();
 }
 
-t.test("a kill before, after or within a replacement leaves a whole file", async (t) => {
+t.test("a kill before, during or after a replacement leaves a complete file", async (t) => {
   const crashAt = (point: CrashPoint): readonly string[] =>
     leftOfReplacement(({ control }) => control.crashAt("n1", point, () => undefined));
   const killAt = (ms: number): readonly string[] =>

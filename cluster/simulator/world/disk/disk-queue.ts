@@ -20,7 +20,7 @@ type Append = {
   readonly file: string;
   readonly record: Json;
   readonly done: OnDurable;
-  /** The one that is written together with it, if any. */
+  /** The next append that is written together with this append, if any. */
   behind: Append | null;
 };
 type Replace = {
@@ -32,8 +32,8 @@ type Replace = {
 type Task = Read | Append | Replace;
 
 /**
- * One node's disk: one task at a time, in order; appends that wait together are written and synced
- * together, as on the real disk.
+ * One node's disk, which runs one task at a time, in order. As on the real disk, appends that are queued together are written
+ * and synced together.
  */
 export class DiskQueue {
   readonly contents: FaultyDisk;
@@ -42,11 +42,11 @@ export class DiskQueue {
   readonly #counters: MutableCounters;
   readonly #background: BackgroundFaults["disk"];
   #queue: Task[] = [];
-  /** The one on its way: of appends that are written together, the first. */
+  /** The task in flight. For a group of appends, this is the first append. */
   #task: Task | null = null;
-  /** What came of writing those appends. */
+  /** The result of writing that group of appends. */
   #error: Error | null = null;
-  /** When the task is done: one event for all tasks of an incarnation. */
+  /** The event for the end of a task. All tasks of an incarnation reuse it. */
   #end: Call | null = null;
 
   constructor(
@@ -63,7 +63,7 @@ export class DiskQueue {
     this.#background = background;
   }
 
-  /** The port of one incarnation. */
+  /** Opens the port for one incarnation. */
   open(incarnation: Incarnation): Disk {
     const { node } = incarnation;
     this.#end = new Call(this.#engine, incarnation, () => this.#onEnd(incarnation));
@@ -85,7 +85,7 @@ export class DiskQueue {
     };
   }
 
-  /** What was written stays; what waited in the process is gone; a rename has happened or not. */
+  /** Written data survives, and data queued in the process is lost. A rename in flight may or may not have happened. */
   onKill(): void {
     const task = this.#task;
     if (task?.kind === "replace" && isDrawn(this.#rng, 500)) {
@@ -107,7 +107,7 @@ export class DiskQueue {
     this.#engine.queue.add(this.#delayNs(task), this.#end as Call);
   }
 
-  /** Writes this append and those that wait behind it to the same file. */
+  /** Writes this append together with the appends to the same file that are queued directly behind it. */
   #writeGroup(first: Append): void {
     const queue = this.#queue;
     this.#error = this.contents.append(first.file, first.record);

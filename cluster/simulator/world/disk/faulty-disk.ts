@@ -7,23 +7,23 @@ import type { FileImage } from "./file-image.ts";
 
 type SimFile = {
   readonly image: FileImage;
-  /** The first so many records are durable; the others are in the page cache only. */
+  /** The number of durable records. The records after them are only in the page cache. */
   synced: number;
 };
 
-/** What lies on one node's disk, and what its shape does to it. Knows no time. */
+/** The contents of one node's disk, and the faults that its `shape` causes. It does not model time. */
 export class FaultyDisk {
   shape: DiskShape | null = null;
   readonly #rng: Rng;
   readonly #counters: MutableCounters;
   readonly #createImage: () => FileImage;
   readonly #files = new Map<string, SimFile>();
-  /** The one that was asked for last: nearly always the write-ahead log. */
+  /** Caches the most recently used file, which is nearly always the write-ahead log. */
   #latestName = "";
   #latest: SimFile | null = null;
-  /** Something was lost, overwritten or rotten since the disk was empty. */
+  /** Whether any data was lost, overwritten or corrupted since the disk was empty. */
   #isDamaged = false;
-  /** The living incarnation was told of an error, or is going to be. */
+  /** Whether the current incarnation has received an error, or is about to. */
   #hasFailed = false;
 
   constructor(rng: Rng, counters: MutableCounters, createImage: () => FileImage) {
@@ -32,12 +32,12 @@ export class FaultyDisk {
     this.#createImage = createImage;
   }
 
-  /** Names of the files, and what a read of them would give. */
+  /** Returns the files by name, with the content that a read would return. */
   files(): ReadonlyMap<string, FileContent> {
     return new Map([...this.#files].map(([name, { image }]) => [name, image.content()]));
   }
 
-  /** Whether an incarnation has reason to give up over its disk. */
+  /** Whether the disk gives an incarnation a valid reason to exit. */
   isHarmed(): boolean {
     return this.shape !== null || this.#isDamaged || this.#hasFailed;
   }
@@ -46,7 +46,7 @@ export class FaultyDisk {
     this.#hasFailed = false;
   }
 
-  /** Into the page cache. What a failed write leaves is unknown to its caller, and drawn here. */
+  /** Writes to the page cache. The caller cannot know what a failed write leaves behind, so that is chosen at random. */
   append(name: string, record: Json): Error | null {
     const { image } = this.#fileOf(name);
     const fate = this.#fateOfWrite();
@@ -63,7 +63,7 @@ export class FaultyDisk {
       case "lost":
         return null;
       case "misdirected":
-        // The first record of a file has none to hit, and is lost.
+        // In an empty file, there is no record to overwrite, so the write is lost.
         if (image.count > 0) image.overwrite(below(this.#rng, image.count), record);
         return null;
       case "good":
@@ -72,13 +72,13 @@ export class FaultyDisk {
     }
   }
 
-  /** All that was written to this file is durable. */
+  /** Makes everything that was written to this file durable. */
   sync(name: string): void {
     const file = this.#known(name);
     if (file !== null) file.synced = file.image.count;
   }
 
-  /** Whole and durable, or not at all. */
+  /** Replaces a file completely and durably, or not at all. */
   replace(name: string, records: readonly Json[]): Error | null {
     switch (this.#fateOfWrite()) {
       case "full":
@@ -107,12 +107,12 @@ export class FaultyDisk {
     const file = this.#files.get(name);
     if (file === undefined) return { kind: "absent" };
     if (shape !== null) this.#rot(file.image, shape.rotPermille);
-    // What a node has read it builds on, so the port promises that it is durable.
+    // A node relies on what it has read, so the port guarantees that this data is durable.
     file.synced = file.image.count;
     return file.image.content();
   }
 
-  /** What no sync has confirmed, file by file: kept, forgotten, or kept up to somewhere. */
+  /** Keeps all, none or a prefix of each file's unsynced records. */
   losePower(survives: Unsynced): void {
     this.#counters.powerLosses += 1;
     if (survives === "all") return;
@@ -153,7 +153,7 @@ export class FaultyDisk {
     return this.#latest;
   }
 
-  /** What the disk does to the next write; counted. */
+  /** Decides what the disk does with the next write, and counts it. */
   #fateOfWrite(): "good" | "full" | "error" | "lost" | "misdirected" {
     const { shape } = this;
     if (shape === null) return "good";

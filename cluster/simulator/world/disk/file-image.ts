@@ -1,18 +1,18 @@
 import type { FileContent, Json } from "../../../interfaces/node-env.ts";
 
-/** What lies on a simulated disk under one name, and the harm that can be done to it. */
+/** The contents of one file on a simulated disk, and the ways to damage them. */
 export type FileImage = {
-  /** Records, damaged ones included. */
+  /** The number of records, including damaged records. */
   readonly count: number;
   append(record: Json): void;
   replace(records: readonly Json[]): void;
-  /** Forgets all records after the first `count`. */
+  /** Discards all records after the first `count`. */
   keep(count: number): void;
   /** Cuts the last record short. */
   tear(): void;
-  /** Changes the record at this place. */
+  /** Corrupts the record at this position. */
   rot(at: number): void;
-  /** Writes a record where another one lies. */
+  /** Writes a record over the record at this position. */
   overwrite(at: number, record: Json): void;
   content(): FileContent;
 };

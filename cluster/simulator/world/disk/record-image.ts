@@ -1,14 +1,14 @@
 import type { FileContent, Json } from "../../../interfaces/node-env.ts";
 import type { FileImage } from "./file-image.ts";
 
-/** Keeps the records as they are: reading reports what the real codec would report of their bytes. */
+/** Stores records without encoding them. A read reports what the real codec would report for their bytes. */
 export function createRecordImage(): FileImage {
   return new RecordImage();
 }
 
 class RecordImage implements FileImage {
   readonly #records: Json[] = [];
-  /** What became of the records that are no longer readable, by their places. */
+  /** The kind of damage to each unreadable record, by position. */
   readonly #damaged = new Map<number, "torn" | "rotten">();
 
   get count(): number {
@@ -38,7 +38,7 @@ class RecordImage implements FileImage {
     if (!this.#damaged.has(at)) this.#damaged.set(at, "rotten");
   }
 
-  /** At the end it replaces the last record; before, frames of another length leave rubble. */
+  /** Overwriting the last record replaces it. Anywhere else, a frame of a different length corrupts the file. */
   overwrite(at: number, record: Json): void {
     if (at === this.#records.length - 1) this.#records[at] = record;
     else this.rot(at);
@@ -56,7 +56,7 @@ class RecordImage implements FileImage {
     if (this.#damaged.get(records.length - 1) !== "torn") {
       return { kind: "corrupt", reason: `the last record, ${first}, is whole but damaged` };
     }
-    // The real codec tells how many bytes; here it is known only that there are some.
+    // The real codec reports the number of torn bytes. Here, it is only known that there are some.
     return { kind: "records", records: records.slice(0, first), tornBytes: records.length - first };
   }
 }
