@@ -1,6 +1,6 @@
 import type { Workload } from "./workload.ts";
 
-/** A number among the options of a check; `otherwise` where the workload does not say. */
+/** Returns a numeric option of a check, or `otherwise` if the workload does not set it. */
 export function checkOption(
   { check }: Pick<Workload, "check">,
   checker: string,

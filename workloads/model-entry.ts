@@ -1,33 +1,33 @@
 import type { CheckSpec, OperationSpec, Workload } from "./workload.ts";
 
-/** What a store may promise of what its clients see, the strongest first. */
+/** The consistency levels that a system can guarantee, strongest first. */
 export type Promised = "linearizable" | "session" | "eventual";
 
 /** One operation of a model. */
 export type ModelOperation = {
-  /** What it is given besides its key, in words; empty: nothing. */
+  /** Describes the operation's arguments other than its key. Empty if there are none. */
   readonly given: string;
-  /** The value of an `ok`, in words; empty: none. */
+  /** Describes the value of an `ok`. Empty if there is none. */
   readonly answers: string;
-  /** Errors of a `fail` that tell what the store holds, and what each of them says. */
+  /** The `fail` errors that reveal the system's state, each with its meaning. */
   readonly refusals: Readonly<Record<string, string>>;
 };
 
-/** What a store is taken for: which operations clients do, and how their answers are judged. */
+/** A data model: the operations that clients run, and the checks that apply to the responses. */
 export type ModelEntry = {
-  /** A few words for `whitewater list models`; absent: those of the checker's model of this name. */
+  /** A short description for `whitewater list models`. Default: that of the checker's model with the same name. */
   readonly summary?: string;
-  /** When a store is one of these. */
+  /** Describes the systems that this model suits. */
   readonly chooseWhen: string;
   readonly operations: Readonly<Record<string, ModelOperation>>;
-  /** The operation that tells what a key holds, which may be a transaction of one read; absent: there is none. */
+  /** The operation that reads a key, which may be a transaction with one read. Absent if there is none. */
   readonly read?: string;
-  /** What `read` answers of a key that was never written. */
+  /** The result of `read` for a key that was never written. */
   readonly absent?: unknown;
-  /** Where nothing can be read: what empties a key, one element at a time, until it is refused as `empty`. */
+  /** For a model without reads: the operation that removes one element at a time, until it fails with `empty`. */
   readonly drain?: string;
-  /** What clients do where no workload says it. */
+  /** The default load, used when no workload defines one. */
   readonly load: Pick<Workload, "keys"> & { readonly operations: readonly OperationSpec[] };
-  /** The checks that hold a store to each promise, or why none can. */
+  /** The checks for each consistency level, or the reason why the level cannot be checked. */
   readonly promises: Readonly<Record<Promised, readonly CheckSpec[] | string>>;
 };

@@ -19,10 +19,10 @@ export type ModelName =
   | TransactionModelName
   | ServiceModelName;
 
-/** From when on a store must have caught up that may be behind: after the last write, be it healed. */
+/** How long after the last write or heal a system that allows stale reads must have caught up. */
 const settledMs = 1000;
 const converges: CheckSpec = { checker: "staleness", options: { versionsMax: 0, settledMs } };
-/** Reads may be behind, but what a write replaces it must have replaced. */
+/** Reads may be stale, but a conditional write must replace the version that it names. */
 const conditions: CheckSpec = { checker: "conditional-writes", options: {} };
 const sessions: CheckSpec = { checker: "session-guarantees", options: {} };
 const keptAtEnd: CheckSpec = { checker: "set", options: { settledMs } };
@@ -32,14 +32,14 @@ function linearizable(model: ModelName): readonly CheckSpec[] {
   return [{ checker: "linearizable", options: { model } }];
 }
 
-/** Short lives keep what a key holds small, and its order quick to find. */
+/** Frequent rotation keeps each key's value small, and its linearization quick to find. */
 function keys(count: number, rotateAfterOps: number): Workload["keys"] {
   return { count, choose: "uniform", rotateAfterOps };
 }
 
 const noKey = { ErrNoKey: "there is no such key" };
 
-/** Every model that clients speak, by its name, those first that fit most stores. */
+/** Every model that clients support, by name. The most widely applicable models come first. */
 export const models: Readonly<Record<ModelName, ModelEntry>> = {
   "versioned-kv": {
     chooseWhen:
@@ -272,12 +272,12 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
   ...serviceModels,
 };
 
-/** The checks of a workload that holds a store of this model to a promise; a text says why there are none. */
+/** The checks for a model at a consistency level, or a string that explains why there are none. */
 export function checksFor(model: ModelName, promise: Promised): readonly CheckSpec[] | string {
   return models[model].promises[promise];
 }
 
-/** Whether a model has a checker for itself, and no specification that `linearizable` could take. */
+/** Whether a model has a dedicated checker, and no specification that `linearizable` could use. */
 export function hasOwnChecker(model: string): boolean {
   return model in transactionModels || model in serviceModels;
 }

@@ -15,7 +15,8 @@ import {
 } from "./models.ts";
 import { createMemoryStore, type Freshness } from "./testing/memory-store.ts";
 
-// Each model of single operations is played against a store in memory that keeps exactly one promise, and judged by the checks of each.
+// Runs each single-operation model against an in-memory store that provides exactly one consistency level, and applies the
+// checks of every level.
 
 const budget = {
   stepsMax: 20_000_000,
@@ -34,7 +35,7 @@ const freshnessOf: Readonly<Record<Promised, Freshness>> = {
 type Play = {
   readonly model: ModelName;
   readonly freshness: Freshness;
-  /** Changes of each key that are lost in the middle of the load and after it, acknowledged ones too. */
+  /** How many changes to each key are lost during and after the load, including acknowledged changes. */
   readonly forgets?: number;
 };
 
@@ -79,13 +80,16 @@ function judge(model: ModelName, promise: Promised, ops: readonly Op[]): string[
   });
 }
 
-t.test("a store that promises less is not linearizable where anything can be read", async (t) => {
-  for (const [model, { read }] of Object.entries<ModelEntry>(models)) {
-    if (read === undefined || hasOwnChecker(model)) continue;
-    const ops = play({ model: model as ModelName, freshness: "session" });
-    t.match(judge(model as ModelName, "linearizable", ops).join(), / invalid/, model);
-  }
-});
+t.test(
+  "a store with a weaker guarantee is not linearizable in any model that has reads",
+  async (t) => {
+    for (const [model, { read }] of Object.entries<ModelEntry>(models)) {
+      if (read === undefined || hasOwnChecker(model)) continue;
+      const ops = play({ model: model as ModelName, freshness: "session" });
+      t.match(judge(model as ModelName, "linearizable", ops).join(), / invalid/, model);
+    }
+  },
+);
 
 for (const model of Object.keys(models).filter((name) => !hasOwnChecker(name)) as ModelName[]) {
   t.test(

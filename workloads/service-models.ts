@@ -9,7 +9,7 @@ const create = { given: "`{value}`", answers: "", refusals: { exists: "there is 
 const plain = { given: "", answers: "", refusals: {} };
 const everywhere = "what is acknowledged is on every replica that a read tells of";
 
-/** Services that are not linearizable, and promise something exact of their own. */
+/** Services that are not linearizable, but have precise guarantees of a different kind. */
 export const serviceModels: Readonly<Record<ServiceModelName, ModelEntry>> = {
   znodes: {
     summary: "sessions, watches and ephemerals over one order of writes",

@@ -1,9 +1,9 @@
 import type { OperationSpec } from "./workload.ts";
 
-/** Keys that a transaction draws at most. */
+/** The maximum number of keys in a transaction. */
 export const lengthMax = 100;
 
-/** How many keys a transaction draws, both ends included. */
+/** The inclusive range of the number of keys in a transaction. */
 export function lengthOf({
   length = "1..4",
 }: Pick<OperationSpec, "length">): readonly [least: number, most: number] {

@@ -14,7 +14,7 @@ function transactionOf(write: string): ModelEntry["operations"] {
   return { txn: { given, answers: "the same list, with what was read", refusals: {} } };
 }
 
-/** Models whose operations are transactions. Few keys with short lives make them meet. */
+/** Models whose operations are transactions. A few short-lived keys make the transactions conflict. */
 export const transactionModels: Readonly<Record<TransactionModelName, ModelEntry>> = {
   "list-append": {
     summary: "transactions that read lists and append to them",

@@ -1,7 +1,7 @@
 import { type ModelEntry, models } from "./models.ts";
 import type { Workload } from "./workload.ts";
 
-/** The model that the clients speak: the workload's own, else that of its first check that has one. */
+/** The clients' model: the workload's `model`, or that of its first check that has one. */
 export function modelOf({ model, check }: Pick<Workload, "model" | "check">): string {
   if (model !== undefined) return model;
   for (const { options } of check) {
@@ -10,7 +10,7 @@ export function modelOf({ model, check }: Pick<Workload, "model" | "check">): st
   throw new RangeError("a loaded workload has a model, or a check with one");
 }
 
-/** What tells at the end of a run what each key holds: a read, or what empties it; absent where nothing can. */
+/** The operation that reveals each key's final contents, by reading or draining it. Undefined if there is none. */
 export function finalFunctionOf(model: string): string | undefined {
   const entry = entries[model];
   return entry?.read ?? entry?.drain;

@@ -11,25 +11,25 @@ export type OperationSpec = {
   readonly weight: number;
   /** `unique`: a value written once in the run. */
   readonly value?: "unique";
-  /** For conditional puts: the version the client, or any client, saw last, or one around it. */
+  /** For conditional puts: the version that this client, or any client, saw last, or a version near it. */
   readonly version?: "last-seen" | "latest" | "random";
-  /** Of a transaction: how many keys it draws, a number or a range such as `1..4`; */
+  /** For a transaction: the number of keys, as a number or a range such as `1..4`. */
   readonly length?: number | string;
-  /** among how many, in place of `keys.count`; */
+  /** For a transaction: how many keys to choose from. Overrides `keys.count`. */
   readonly keys?: number;
-  /** and what it does with them. */
+  /** For a transaction: what it does with its keys. */
   readonly shape?: "mixed" | "read" | "write" | "read-then-write";
 };
 
 export type CheckSpec = { readonly checker: string; readonly options: CheckOptions };
 
-/** A workload file, parsed, validated, defaults filled in. */
+/** A parsed and validated workload file, with defaults filled in. */
 export type Workload = {
   readonly name: string;
   readonly summary: string;
   readonly subject: string;
   readonly nodes: number;
-  /** The subject's, defaults filled in. */
+  /** The subject's options, with defaults filled in. */
   readonly options: NodeOptions;
   readonly clients: number;
   readonly clientsMax: number;
@@ -38,17 +38,17 @@ export type Workload = {
   readonly durationMs: number;
   /** The file sets no `duration`, and the load ends when its sequential schedule has run once, or at the `end` of its script. */
   readonly endsWithSchedule?: true;
-  /** Operations a second in the open loop; absent = closed loop. */
+  /** Operations per second in an open loop. If absent, the clients run in a closed loop. */
   readonly ratePerSecond?: number;
   readonly timeoutMs: number;
   readonly keys: {
     readonly count: number;
     readonly choose: KeyChoice;
-    /** A slot gets a fresh key after so many operations; absent = never. */
+    /** A slot gets a new key after this many operations. If absent, keys never rotate. */
     readonly rotateAfterOps?: number;
   };
   readonly operations: readonly OperationSpec[];
-  /** What the clients speak; absent: the model of the first check that has one. */
+  /** The clients' model. Default: the model of the first check that has one. */
   readonly model?: string;
   readonly nemesis: NemesisSpec;
   readonly after: {
@@ -62,7 +62,7 @@ export type Workload = {
 /** The most operations in one run of a built-in store. The history is in memory, at about 1 kB per operation. */
 export const operationsMax = 2_000_000;
 
-/** When the load ends at the latest. */
+/** The latest time at which the load ends. */
 export function loadLimitMs(workload: Pick<Workload, "durationMs" | "endsWithSchedule">): number {
   return workload.endsWithSchedule === true ? Number.POSITIVE_INFINITY : workload.durationMs;
 }

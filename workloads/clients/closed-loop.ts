@@ -2,27 +2,27 @@ import type { Clock } from "../../cluster/interfaces/node-env.ts";
 import type { Completion, Invocation } from "../../cluster/interfaces/subject.ts";
 import type { Worker, Workers } from "./workers.ts";
 
-/** A stretch of operations that ends by itself. */
+/** A period of client operations that finishes on its own unless it is stopped. */
 export type Phase = {
-  /** Begins no new operation; those in flight end. Idempotent. */
+  /** Starts no new operation, and lets those in flight finish. Idempotent. */
   stop(): void;
 };
 
 export type ClosedLoopOptions = {
   readonly workers: Workers;
-  /** The threads that take part: each begins an operation when its last one has ended. */
+  /** The participating threads. Each starts an operation when its previous one has finished. */
   readonly threads: readonly Worker[];
   readonly clock: Clock;
-  /** The next operation of a thread; `undefined` when there is none left for it. */
+  /** Returns a thread's next operation, or `undefined` if there is none left for it. */
   readonly draw: (worker: Worker) => Invocation | undefined;
   readonly onAnswer: (invocation: Invocation, completion: Completion) => void;
   /** Called once, when nothing is in flight any more. */
   readonly onEnd: () => void;
 };
 
-/** Answers at once that a thread takes in a row, before other timers get their turn. */
+/** How many synchronous responses a thread handles in a row before it yields to other timers. */
 const answersPerTurn = 64;
-/** Before a thread goes on after a failure: a dead node would be asked thousands of times a second. */
+/** The delay after a failure. Without it, a dead node would get thousands of requests per second. */
 const pauseMs = 10;
 
 export function runClosedLoop(options: ClosedLoopOptions): Phase {
@@ -30,7 +30,7 @@ export function runClosedLoop(options: ClosedLoopOptions): Phase {
   let isStopped = false;
   let active = threads.length;
 
-  /** A client may answer before `perform` returns: then this loops where it would recurse. */
+  /** A client may respond before `perform` returns, so this loops instead of recursing. */
   function loop(worker: Worker): void {
     for (let answers = 0; answers < answersPerTurn; answers++) {
       const invocation = isStopped ? undefined : draw(worker);
@@ -43,7 +43,7 @@ export function runClosedLoop(options: ClosedLoopOptions): Phase {
     clock.setTimer(0, () => loop(worker));
   }
 
-  /** Whether the loop goes on by itself; else it does so when the answer comes. */
+  /** Returns true if the response was synchronous. Otherwise the callback resumes the loop. */
   function answersAtOnce(worker: Worker, invocation: Invocation): boolean {
     let hasAnswered = false;
     let isWaiting = false;
@@ -62,7 +62,7 @@ export function runClosedLoop(options: ClosedLoopOptions): Phase {
     if (active === 0) onEnd();
   }
 
-  // Not at once: whoever is called from the first operations may want to stop this phase.
+  // Start asynchronously, because a callback of the first operations may want to stop this phase.
   for (const worker of threads) clock.setTimer(0, () => loop(worker));
   return {
     stop: () => {
@@ -71,7 +71,7 @@ export function runClosedLoop(options: ClosedLoopOptions): Phase {
   };
 }
 
-/** Whether the store answered, be it with a refusal of its own. */
+/** Whether the system served the request, even if it rejected the operation. */
 function isServed({ type, error }: Completion): boolean {
   return type === "ok" || error === "ErrVersion" || error === "ErrNoKey";
 }

@@ -3,7 +3,7 @@ import type { Invocation } from "../../cluster/interfaces/subject.ts";
 import { type ClosedLoopOptions, type Phase, runClosedLoop } from "./closed-loop.ts";
 
 export type FinalReadsOutcome = {
-  /** How many reads there were to do, and how many of them never succeeded. */
+  /** The number of final reads, and how many of them never succeeded. */
   readonly total: number;
   readonly failed: number;
 };

@@ -57,7 +57,7 @@ function create({ model, seed, keys }: Setting): Generator {
   return createGenerator({ keys, operations }, model, createRng(seed));
 }
 
-/** Three threads in turn; what becomes of each operation is drawn, as in a bad network. */
+/** Runs three threads in rotation. Each operation's outcome is random, as on an unreliable network. */
 function play(setting: Setting, count: number): { steps: Step[]; generator: Generator } {
   const generator = create(setting);
   const rng = createRng(`${setting.seed}/answers`);
@@ -80,7 +80,7 @@ function answer(type: Completion["type"], { f }: Invocation): Completion {
   return type === "ok" && f === "get" ? { type, value: { value: "x", version: 7 } } : { type };
 }
 
-t.test("the same seed and answers give the same operations", async (t) => {
+t.test("the same seed and responses give the same operations", async (t) => {
   fc.assert(
     fc.property(setting, (setting) => {
       t.same(play(setting, 60), play(setting, 60));
@@ -111,7 +111,7 @@ t.test("no value is ever written twice", async () => {
   );
 });
 
-t.test("a key serves as many draws as rotateAfterOps says, then never again", async () => {
+t.test("a key is used for rotateAfterOps operations, then never again", async () => {
   fc.assert(
     fc.property(setting, (setting) => {
       const { model, keys } = setting;
@@ -170,7 +170,7 @@ t.test("a lock that is lost is not released again", async (t) => {
 });
 
 t.test(
-  "a holder writes with its token, then releases; one that was fenced does neither",
+  "a holder writes with its token and then releases, but a fenced holder does neither",
   async (t) => {
     const keys = { count: 1, choose: "uniform" } as const;
     const operations = [{ f: "acquire", weight: 1 }];
@@ -227,7 +227,7 @@ t.test("latest puts take the version that any thread saw last", async (t) => {
   t.match(generator.next(other).value, { version: 1 });
 });
 
-t.test("random versions lie within two of the one seen and are never negative", async (t) => {
+t.test("random versions are within two of the last one seen and are never negative", async (t) => {
   const operations: OperationSpec[] = [{ f: "put", weight: 1, version: "random" }];
   const keys = { count: 1, choose: "uniform" } as const;
   const generator = createGenerator({ keys, operations }, "versioned-kv", createRng(4));
@@ -261,7 +261,7 @@ t.test("compare-and-set starts from the value the thread saw last", async (t) =>
 });
 
 t.test(
-  "operations come in proportion to their weights, zipf keys in proportion to 1/rank",
+  "operations are chosen in proportion to their weights, and zipf keys in proportion to 1/rank",
   async (t) => {
     const operations: OperationSpec[] = [
       { f: "get", weight: 3 },
@@ -301,7 +301,7 @@ t.test(
   },
 );
 
-t.test("sequential keys come in turn", async (t) => {
+t.test("sequential keys are used in rotation", async (t) => {
   const keys = { count: 3, choose: "sequential" } as const;
   const { steps } = play({ model: "register", seed: 1, keys }, 6);
 
@@ -311,7 +311,7 @@ t.test("sequential keys come in turn", async (t) => {
   );
 });
 
-t.test("final reads name each touched key once, and none for a lock", async (t) => {
+t.test("final reads cover each used key once, and a lock has none", async (t) => {
   fc.assert(
     fc.property(setting, (setting) => {
       const { steps, generator } = play(setting, 120);
@@ -323,7 +323,7 @@ t.test("final reads name each touched key once, and none for a lock", async (t) 
   );
 });
 
-t.test("a counter is read, and added small whole numbers to", async (t) => {
+t.test("counter operations are reads and additions of small integers", async (t) => {
   const keys = { count: 1, choose: "uniform" } as const;
   const { steps } = play({ model: "counter", seed: 1, keys }, 200);
   const amounts = steps.flatMap(({ invocation: { f, value } }) => (f === "add" ? [value] : []));
@@ -332,7 +332,7 @@ t.test("a counter is read, and added small whole numbers to", async (t) => {
   t.ok(steps.every(({ invocation: { f, value } }) => f === "add" || value === undefined));
 });
 
-t.test("a queue is asked for elements at the end, of which a dequeue names none", async (t) => {
+t.test("a queue is drained at the end, and a dequeue names no element", async (t) => {
   const keys = { count: 1, choose: "uniform" } as const;
   const { steps, generator } = play({ model: "queue", seed: 1, keys }, 50);
   const dequeues = steps.filter(({ invocation: { f } }) => f === "dequeue");
@@ -341,7 +341,7 @@ t.test("a queue is asked for elements at the end, of which a dequeue names none"
   t.same(generator.finalReads(), [{ f: "dequeue", key: "k0" }]);
 });
 
-t.test("final reads are at most 1000, of the keys touched last", async (t) => {
+t.test("final reads cover at most the 1000 most recently used keys", async (t) => {
   const keys = { count: 1, choose: "uniform", rotateAfterOps: 1 } as const;
   const { generator } = play({ model: "register", seed: 1, keys }, 2500);
   const reads = generator.finalReads();

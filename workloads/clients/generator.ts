@@ -22,20 +22,20 @@ import { createKeyChooser, createWeightedChooser } from "./key-chooser.ts";
  * same operations.
  */
 export type Generator = {
-  /** The next operation of a process, which has none in flight. */
+  /** Returns the next operation for a process that has none in flight. */
   next(caller: Caller): Invocation;
-  /** What became of the operation that `next` gave this caller. */
+  /** Records the outcome of the operation that `next` gave this caller. */
   observe(caller: Caller, invocation: Invocation, completion: Completion): void;
   /** Replaces the keys that a retired process may hold for ever, so that later operations can succeed. */
   replaceBlocked(): void;
   /**
-   * What tells at the end what a key holds, once for each that was touched, the last 1000 at most: a read, or a
-   * dequeue, to be repeated until the queue is empty. None where nothing can be read.
+   * One operation per used key (at most the last 1000) that reveals the key's final contents: a read, or a dequeue to repeat
+   * until the queue is empty. Empty if the model has nothing to read.
    */
   finalReads(): Invocation[];
 };
 
-/** Final reads at most, so that they end in seconds. */
+/** Limits the final reads, so that they finish within seconds. */
 const finalReadsMax = 1000;
 
 const modelGenerators: Readonly<Record<ModelName, (draws: Draws) => ModelGenerator>> = {
@@ -57,7 +57,7 @@ const modelGenerators: Readonly<Record<ModelName, (draws: Draws) => ModelGenerat
   predicate: createUniqueValues,
 };
 
-/** A place that holds one key at a time: `k3`, then `k3-1`, `k3-2`, ... as it is rotated. */
+/** A slot holds one key at a time, and rotation replaces it: `k3`, then `k3-1`, `k3-2` and so on. */
 type Slot = { generation: number; operations: number; key: string };
 
 export function createGenerator(

@@ -8,8 +8,8 @@ import { createGenerator } from "./generator.ts";
 import { createInterpreter } from "./interpreter.ts";
 import { createRecorder } from "./recorder.ts";
 
-// Operations a second of generator, interpreter and journal against clients that answer at once.
-// Run: npx tsx --conditions=porcupine-source workloads/clients/interpreter.bench.ts. Bound: 20,000 ops/s.
+// Measures the throughput of the generator, interpreter and journal, with clients that respond immediately.
+// Run: npx tsx --conditions=porcupine-source workloads/clients/interpreter.bench.ts. Minimum: 20,000 ops/s.
 
 const durationMs = 3000;
 const folder = mkdtempSync(join(tmpdir(), "whitewater-bench-"));

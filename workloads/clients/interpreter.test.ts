@@ -8,7 +8,7 @@ import type { JournalLine } from "./recorder.ts";
 
 type Call = { readonly process: number; readonly invocation: Invocation; readonly atMs: number };
 
-/** How a client of the test answers: `null` = never. */
+/** How a test client responds. `null` means never. */
 type Answer = (call: Call) => { readonly afterMs: number; readonly completion: Completion } | null;
 
 type Opened = { readonly process: number; readonly thread: number; readonly timeoutMs: number };
@@ -120,37 +120,40 @@ t.test(
   },
 );
 
-t.test("after info the process is retired and its thread goes on as another one", async (t) => {
-  let count = 0;
-  const info: Completion = { type: "info", error: "reset" };
-  const { clock, interpreter, lines, opened, closed } = rig(
-    () => ({ afterMs: 50, completion: count++ % 3 === 2 ? info : ok }),
-    { clients: 1 },
-  );
-  interpreter.start(() => undefined);
-  clock.run(2000);
-  const retired = lines.filter(({ type }) => type === "info");
+t.test(
+  "after info, the process is retired and its thread continues as a new process",
+  async (t) => {
+    let count = 0;
+    const info: Completion = { type: "info", error: "reset" };
+    const { clock, interpreter, lines, opened, closed } = rig(
+      () => ({ afterMs: 50, completion: count++ % 3 === 2 ? info : ok }),
+      { clients: 1 },
+    );
+    interpreter.start(() => undefined);
+    clock.run(2000);
+    const retired = lines.filter(({ type }) => type === "info");
 
-  t.ok(retired.length > 2);
-  t.same(
-    opened.map(({ thread }) => thread).every((thread) => thread === 0),
-    true,
-  );
-  t.same(
-    opened.map(({ process }) => process),
-    opened.map((_, at) => at),
-  );
-  t.same(
-    closed,
-    retired.map(({ process }) => process),
-  );
-  for (const { process } of retired) {
-    t.equal(lines.findLast((line) => line.process === process)?.type, "info");
-  }
-});
+    t.ok(retired.length > 2);
+    t.same(
+      opened.map(({ thread }) => thread).every((thread) => thread === 0),
+      true,
+    );
+    t.same(
+      opened.map(({ process }) => process),
+      opened.map((_, at) => at),
+    );
+    t.same(
+      closed,
+      retired.map(({ process }) => process),
+    );
+    for (const { process } of retired) {
+      t.equal(lines.findLast((line) => line.process === process)?.type, "info");
+    }
+  },
+);
 
 t.test(
-  "a client that never answers gives info with timeout, a second after its own bound",
+  "a client that never responds gives info with timeout, a second after its own timeout",
   async (t) => {
     const { clock, interpreter, lines } = rig(() => null, { clients: 1, durationMs: 100 });
     let hasEnded = false;
@@ -166,26 +169,29 @@ t.test(
   },
 );
 
-t.test("open loop: operations begin at the rate, however slow the answers", async (t) => {
-  const { clock, interpreter, lines } = rig(() => ({ afterMs: 150, completion: ok }), {
-    ratePerSecond: 20,
-  });
-  interpreter.start(() => undefined);
-  clock.run(2000);
-  const intended = lines.flatMap((line) =>
-    line.type === "invoke" ? [Number(line["intended"])] : [],
-  );
+t.test(
+  "open loop: operations start at the configured rate, however slow the responses are",
+  async (t) => {
+    const { clock, interpreter, lines } = rig(() => ({ afterMs: 150, completion: ok }), {
+      ratePerSecond: 20,
+    });
+    interpreter.start(() => undefined);
+    clock.run(2000);
+    const intended = lines.flatMap((line) =>
+      line.type === "invoke" ? [Number(line["intended"])] : [],
+    );
 
-  t.equal(intended.length, 20);
-  t.ok(
-    intended.every((ns, at) => ns >= at * 50e6 && ns < (at + 1) * 50e6),
-    "one in each interval of 50 ms",
-  );
-  t.equal(new Set(intended.map((ns) => ns % 50e6)).size > 10, true, "at seeded moments of it");
-});
+    t.equal(intended.length, 20);
+    t.ok(
+      intended.every((ns, at) => ns >= at * 50e6 && ns < (at + 1) * 50e6),
+      "one in each interval of 50 ms",
+    );
+    t.equal(new Set(intended.map((ns) => ns % 50e6)).size > 10, true, "at seeded moments of it");
+  },
+);
 
 t.test(
-  "open loop: busy threads make new ones, and arrivals beyond clientsMax are counted",
+  "open loop: threads are added when all are busy, and arrivals beyond clientsMax are counted",
   async (t) => {
     const { clock, interpreter, opened, lines } = rig(() => ({ afterMs: 5000, completion: ok }), {
       ratePerSecond: 20,
@@ -206,7 +212,7 @@ t.test(
   },
 );
 
-t.test("stop begins nothing more and waits for what is in flight", async (t) => {
+t.test("stop starts no more operations and waits for those in flight", async (t) => {
   for (const rate of [{}, { ratePerSecond: 50 }]) {
     const { clock, interpreter, lines } = rig(() => ({ afterMs: 100, completion: ok }), rate);
     let ended = 0;
@@ -225,24 +231,27 @@ t.test("stop begins nothing more and waits for what is in flight", async (t) => 
   }
 });
 
-t.test("stop from inside an operation, as a failing journal does, ends once", async (t) => {
-  for (const rate of [{}, { ratePerSecond: 50 }]) {
-    const { clock, interpreter, calls } = rig(() => {
-      if (calls.length === 3) interpreter.stop();
-      return { afterMs: 0, completion: ok };
-    }, rate);
-    let ended = 0;
-    interpreter.start(() => {
-      ended += 1;
-    });
-    clock.run(3000);
+t.test(
+  "stop from inside an operation, as a failing journal calls it, ends the load once",
+  async (t) => {
+    for (const rate of [{}, { ratePerSecond: 50 }]) {
+      const { clock, interpreter, calls } = rig(() => {
+        if (calls.length === 3) interpreter.stop();
+        return { afterMs: 0, completion: ok };
+      }, rate);
+      let ended = 0;
+      interpreter.start(() => {
+        ended += 1;
+      });
+      clock.run(3000);
 
-    t.equal(ended, 1);
-    t.equal(calls.length, 3);
-  }
-});
+      t.equal(ended, 1);
+      t.equal(calls.length, 3);
+    }
+  },
+);
 
-t.test("a client that answers at once neither recurses nor starves the clock", async (t) => {
+t.test("a client that responds synchronously neither recurses nor starves the clock", async (t) => {
   const { clock, interpreter, calls } = rig(() => ({ afterMs: 0, completion: ok }));
   let turns = 0;
   interpreter.start(() => undefined);
@@ -255,18 +264,21 @@ t.test("a client that answers at once neither recurses nor starves the clock", a
   t.ok(turns > 0 && turns < 1000);
 });
 
-t.test("a node that refuses at once is not asked thousands of times a second", async (t) => {
-  const { clock, interpreter, calls } = rig(
-    () => ({ afterMs: 0, completion: { type: "fail", error: "refused" } }),
-    { clients: 1 },
-  );
-  interpreter.start(() => undefined);
-  clock.run(2000);
+t.test(
+  "a node that refuses immediately does not get thousands of requests per second",
+  async (t) => {
+    const { clock, interpreter, calls } = rig(
+      () => ({ afterMs: 0, completion: { type: "fail", error: "refused" } }),
+      { clients: 1 },
+    );
+    interpreter.start(() => undefined);
+    clock.run(2000);
 
-  t.ok(calls.length <= 101, `${calls.length} calls in a second`);
-});
+    t.ok(calls.length <= 101, `${calls.length} calls in a second`);
+  },
+);
 
-t.test("the same seed and answers give the same history", async (t) => {
+t.test("the same seed and responses give the same history", async (t) => {
   const run = (): JournalLine[] => {
     let count = 0;
     const { clock, interpreter, lines } = rig(
@@ -281,70 +293,79 @@ t.test("the same seed and answers give the same history", async (t) => {
   t.same(run(), run());
 });
 
-t.test("runs on until one mutation is acknowledged, and says so once", async (t) => {
-  let calls = 0;
-  const { clock, interpreter, lines } = rig(({ invocation }) => {
-    calls += 1;
-    const isRefused = calls < 20 || invocation.f === "read";
-    return { afterMs: 5, completion: isRefused ? { type: "fail", error: "not-leader" } : ok };
-  });
-  const seen: string[] = [];
+t.test(
+  "the load continues until one mutation is acknowledged, and reports that once",
+  async (t) => {
+    let calls = 0;
+    const { clock, interpreter, lines } = rig(({ invocation }) => {
+      calls += 1;
+      const isRefused = calls < 20 || invocation.f === "read";
+      return { afterMs: 5, completion: isRefused ? { type: "fail", error: "not-leader" } : ok };
+    });
+    const seen: string[] = [];
 
-  interpreter.runUntilWritten(
-    () => seen.push("written"),
-    () => seen.push("end"),
-  );
-  clock.run(2000);
+    interpreter.runUntilWritten(
+      () => seen.push("written"),
+      () => seen.push("end"),
+    );
+    clock.run(2000);
 
-  t.same(seen, ["written", "end"]);
-  const written = lines.findIndex(({ type, f }) => type === "ok" && f === "write");
-  t.ok(written >= 20, "refusals and reads are no writes");
-  t.notOk(
-    lines.slice(written).some(({ type }) => type === "invoke"),
-    "nothing is begun after it",
-  );
-});
+    t.same(seen, ["written", "end"]);
+    const written = lines.findIndex(({ type, f }) => type === "ok" && f === "write");
+    t.ok(written >= 20, "refusals and reads are no writes");
+    t.notOk(
+      lines.slice(written).some(({ type }) => type === "invoke"),
+      "nothing is begun after it",
+    );
+  },
+);
 
-t.test("clients of a hurried load have time to show that the cluster serves", async (t) => {
-  const { clock, interpreter, opened } = rig(() => ({ afterMs: 30, completion: ok }), {
-    timeoutMs: 50,
-  });
-  interpreter.start(() => undefined);
-  clock.run(1500);
-  const before = opened.length;
-  interpreter.runUntilWritten(
-    () => undefined,
-    () => undefined,
-  );
-  clock.run(1000);
+t.test(
+  "clients with a short timeout get enough time to show that the cluster serves requests",
+  async (t) => {
+    const { clock, interpreter, opened } = rig(() => ({ afterMs: 30, completion: ok }), {
+      timeoutMs: 50,
+    });
+    interpreter.start(() => undefined);
+    clock.run(1500);
+    const before = opened.length;
+    interpreter.runUntilWritten(
+      () => undefined,
+      () => undefined,
+    );
+    clock.run(1000);
 
-  t.ok(opened.slice(0, before).every(({ timeoutMs }) => timeoutMs === 50));
-  t.ok(opened.length > before, "none goes on with what it had");
-  t.ok(opened.slice(before).every(({ timeoutMs }) => timeoutMs === 500));
-  t.equal(new Set(opened.map(({ process }) => process)).size, opened.length);
-});
+    t.ok(opened.slice(0, before).every(({ timeoutMs }) => timeoutMs === 50));
+    t.ok(opened.length > before, "none goes on with what it had");
+    t.ok(opened.slice(before).every(({ timeoutMs }) => timeoutMs === 500));
+    t.equal(new Set(opened.map(({ process }) => process)).size, opened.length);
+  },
+);
 
-t.test("a lock that a client may have taken for ever keeps no other from writing", async (t) => {
-  const holders = new Map<string, number>();
-  const { clock, interpreter } = rig(
-    ({ process, invocation: { key = "" } }) => {
-      const isTaken = holders.has(key);
-      if (!isTaken) holders.set(key, process);
-      // Whoever is first with one of the first locks never hears that it has it.
-      const unheard = { type: "info", error: "timeout" } as const;
-      const taken = holders.size > 3 ? ok : unheard;
-      return { afterMs: 10, completion: isTaken ? { type: "fail", error: "held" } : taken };
-    },
-    {},
-    "mutex",
-  );
-  let isWritten = false;
-  interpreter.runUntilWritten(
-    () => {
-      isWritten = true;
-    },
-    () => undefined,
-  );
-  clock.run(5000);
-  t.ok(isWritten);
-});
+t.test(
+  "a lock that a client may hold forever does not stop other clients from writing",
+  async (t) => {
+    const holders = new Map<string, number>();
+    const { clock, interpreter } = rig(
+      ({ process, invocation: { key = "" } }) => {
+        const isTaken = holders.has(key);
+        if (!isTaken) holders.set(key, process);
+        // The first client to acquire each of the initial locks never gets the response.
+        const unheard = { type: "info", error: "timeout" } as const;
+        const taken = holders.size > 3 ? ok : unheard;
+        return { afterMs: 10, completion: isTaken ? { type: "fail", error: "held" } : taken };
+      },
+      {},
+      "mutex",
+    );
+    let isWritten = false;
+    interpreter.runUntilWritten(
+      () => {
+        isWritten = true;
+      },
+      () => undefined,
+    );
+    clock.run(5000);
+    t.ok(isWritten);
+  },
+);

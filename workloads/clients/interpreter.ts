@@ -10,19 +10,19 @@ export type OperationCounts = {
   readonly ok: number;
   readonly fail: number;
   readonly info: number;
-  /** Arrivals of the open loop that found all `clientsMax` threads busy: never invoked. */
+  /** Open-loop arrivals that were never invoked, because all `clientsMax` threads were busy. */
   readonly droppedArrivals: number;
 };
 
-/** Drives the clients: they invoke what the generator says, and both ends are journaled. */
+/** Drives the clients. They run the generator's operations, and each invocation and completion is journaled. */
 export type Interpreter = {
-  /** Runs the load. `onEnd` once, after the duration or `stop`, when nothing is in flight any more. */
+  /** Runs the load. Calls `onEnd` once, after the duration or `stop`, when no operation is in flight. */
   start(onEnd: () => void): void;
-  /** Ends the load or the final reads early: begins no new operation, those in flight end. */
+  /** Ends the load or the final reads early. Starts no new operation, and lets those in flight finish. */
   stop(): void;
   /**
-   * After the load: operations as before, until a mutation is acknowledged or `stop`. `onWritten` at
-   * most once; `onEnd` once, when nothing is in flight any more.
+   * After the load: runs the same operations until a mutation is acknowledged or `stop` is called. Calls `onWritten` at most
+   * once, and `onEnd` once when no operation is in flight.
    */
   runUntilWritten(onWritten: () => void, onEnd: () => void): void;
   /**
@@ -36,7 +36,7 @@ export type Interpreter = {
   /** After the load: reads every key, or dequeues until it is empty. Gives up after `withinMs` without a success. */
   runFinalReads(withinMs: number, onEnd: (outcome: FinalReadsOutcome) => void): void;
   counts(): OperationCounts;
-  /** Closes all clients; the last call. */
+  /** Closes all clients. Must be the last call. */
   close(): void;
 };
 
@@ -50,7 +50,7 @@ export type InterpreterOptions = Omit<WorkersOptions, "timeoutMs"> & {
 
 /** A response this recent shows that the system still serves requests. */
 const recentNs = 1e9;
-/** A healthy cluster may answer later than the clients of a hurried load would wait. */
+/** A healthy cluster may respond more slowly than a workload with a short timeout allows. */
 const patienceMs = 500;
 
 export function createInterpreter(options: InterpreterOptions): Interpreter {
@@ -70,7 +70,7 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
   let phase: Phase | null = null;
   let droppedArrivals = 0;
 
-  /** Each thread does what is drawn for it, until there is nothing left. */
+  /** Each thread runs the operations that are chosen for it, until none is left. */
   function loop(
     onEnd: () => void,
     draw: ClosedLoopOptions["draw"],
@@ -90,7 +90,7 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
     const draw = (worker: Worker) => (isDone ? undefined : generator.next(worker));
     loop(onEnd, draw, (invocation, completion) => {
       if (isDone) return;
-      // It may have taken a lock that nobody gives back.
+      // The operation may have acquired a lock that will never be released.
       if (completion.type === "info") generator.replaceBlocked();
       isDone = isEnough(invocation, completion);
     });

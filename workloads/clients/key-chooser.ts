@@ -3,8 +3,8 @@ import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { KeyChoice } from "../workload.ts";
 
 /**
- * Draws which of `count` keys an operation is for, as a number from 0. Integer arithmetic only, so that
- * a seed gives the same keys on every machine.
+ * Chooses which of `count` keys an operation uses, as a zero-based index. Uses only integer arithmetic, so that a seed gives
+ * the same keys on every machine.
  */
 export function createKeyChooser(choice: KeyChoice, count: number, rng: Rng): () => number {
   assert(count >= 1, "a workload has at least one key");
@@ -23,12 +23,12 @@ export function createKeyChooser(choice: KeyChoice, count: number, rng: Rng): ()
   }
 }
 
-/** Zipf's law: key `i` is drawn in proportion to 1 / (i + 1). */
+/** Zipf's law: key `i` is chosen in proportion to 1 / (i + 1). */
 function zipfWeights(count: number): number[] {
   return Array.from({ length: count }, (_, key) => Math.floor(1_000_000_000 / (key + 1)));
 }
 
-/** Draws a place in the list in proportion to its weight, a positive integer. */
+/** Chooses an index in proportion to its weight, which is a positive integer. */
 export function createWeightedChooser(weights: readonly number[], rng: Rng): () => number {
   let total = 0;
   const cumulative = weights.map((weight) => {

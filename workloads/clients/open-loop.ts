@@ -11,20 +11,20 @@ export type OpenLoopOptions = {
   readonly clock: Clock;
   readonly ratePerSecond: number;
   readonly durationMs: number;
-  /** Draws the jitter of arrivals. */
+  /** The random source for the jitter of arrivals. */
   readonly rng: Rng;
-  /** An arrival that found all `clientsMax` threads busy. */
+  /** Called when an arrival finds all `clientsMax` threads busy. */
   readonly onDropped: () => void;
   /** Called once, when the duration has passed and nothing is in flight any more. */
   readonly onEnd: () => void;
 };
 
 /**
- * Begins operations at a fixed rate, whatever the answers: one at a random moment of each interval.
+ * Starts operations at a fixed rate, regardless of responses: one at a random time in each interval.
  *
- * The client that has been idle longest takes an arrival. When all are busy, a thread beyond them
- * does, and a new one starts if need be: what threads have seen stays fresh. An arrival that the
- * machine is late for begins at once, and its line says when it was intended.
+ * The regular client that has been idle longest takes an arrival, so that what the threads have seen stays fresh. If all are
+ * busy, an extra thread takes it, and a new one starts if necessary. An arrival that the machine is late for starts
+ * immediately, and its history line records the intended time.
  */
 export function runOpenLoop(options: OpenLoopOptions): Phase {
   const { workers, generator, clock, onEnd } = options;
@@ -40,7 +40,7 @@ export function runOpenLoop(options: OpenLoopOptions): Phase {
   let timer: Timer | null = null;
   let hasEnded = false;
 
-  /** One in each interval, on the clock; null when there are no more. */
+  /** Returns the clock time of the next interval's arrival, or null if there are no more. */
   function drawArrival(): number | null {
     if (arrivals >= arrivalsMax) return null;
     const offsetNs = arrivals * intervalNs + options.rng.int(0, intervalNs - 1);

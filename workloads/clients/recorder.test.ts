@@ -49,7 +49,7 @@ t.test("lines get dense indexes and whole nanoseconds since the run's origin", a
   t.equal(recorder.count(), 2);
 });
 
-t.test("after a failure nothing more is written, and it is told once", async (t) => {
+t.test("after a failure nothing more is written, and the failure is reported once", async (t) => {
   const ops: Op[] = [];
   const failures: Error[] = [];
   const recorder = createRecorder({
@@ -85,7 +85,7 @@ t.test("the file has its header first, and each line as soon as it is recorded",
   journal.close();
 });
 
-t.test("a history is never written over another one", async (t) => {
+t.test("a history never overwrites another history", async (t) => {
   const file = join(t.testdir({ "history.jsonl": "precious" }), "history.jsonl");
 
   t.throws(() => openJournalFile(file, header), { name: "ClusterError", code: "E_DISK" });
@@ -93,11 +93,11 @@ t.test("a history is never written over another one", async (t) => {
 });
 
 t.test(
-  "a disk that is full in the middle of a line leaves whole lines and a clear error",
+  "a disk that fills up in the middle of a line leaves whole lines and a clear error",
   async (t) => {
     const file = join(t.testdir(), "history.jsonl");
     const writer = fileURLToPath(new URL("../testing/write-until-full.ts", import.meta.url));
-    // The kernel takes a part of the line that crosses this limit, as a full disk does.
+    // The kernel writes only part of the line that crosses this limit, as it does on a full disk.
     const { stdout, stderr } = spawnSync(
       "sh",
       [

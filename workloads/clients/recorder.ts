@@ -3,11 +3,11 @@ import type { Clock } from "../../cluster/interfaces/node-env.ts";
 import type { Completion, WireCopy } from "../../cluster/interfaces/subject.ts";
 
 /**
- * A line of the history. All have the same fields in the same order, which makes everyone who reads
- * a million of them faster; those without a value are not written to a file.
+ * A line of the history. All lines have the same fields in the same order, which speeds up code that reads millions of them.
+ * Fields without a value are not written to the file.
  */
 export type JournalLine = {
-  /** Its place and time in the history: -1 until the recorder has given it both. */
+  /** The line's position and time in the history. Both are -1 until the recorder sets them. */
   index: number;
   time: number;
   readonly process: Op["process"];
@@ -23,7 +23,7 @@ export type JournalLine = {
   readonly events: readonly unknown[] | undefined;
 };
 
-/** `told`: an answer, or what else has a value. */
+/** The fifth argument is a completion, or any other object with a value. */
 export function newLine(
   process: Op["process"],
   type: OpType,
@@ -35,19 +35,19 @@ export function newLine(
   return { index: -1, time: -1, process, type, f, key, value, error, node, intended, wire, events };
 }
 
-/** A line of those who are no client: the nemesis, and who watches over a run. */
+/** Creates a line that does not come from a client, but from the nemesis or a monitor of the run. */
 export function nemesisLine(f: string, value: unknown): JournalLine {
   return newLine("nemesis", "info", f, undefined, { value });
 }
 
 /**
- * Where lines go: a file, or the memory of a simulation. When `append` of a file returns, the line
- * has left this process (`write(2)`).
+ * The destination of lines: a file, or memory in a simulation. For a file, the line has left this process (`write(2)`) when
+ * `append` returns.
  */
 export type Journal = { append(op: Op): void };
 
 export type Recorder = {
-  /** Writes the line, which is the recorder's from now on, with the next index and the time. */
+  /** Writes the line with the next index and the current time. The recorder takes ownership of the object. */
   record(line: JournalLine): void;
   /** Lines written so far. */
   count(): number;
@@ -63,10 +63,10 @@ export type RecorderOptions = {
 };
 
 /**
- * The one writer of a history: clients and nemesis share its order.
+ * The only writer of a history, so that the clients and the nemesis share one order.
  *
- * After a failure it writes nothing more: what is on disk stays a prefix of what happened, and a
- * prefix of a history is judged as soundly as the whole.
+ * After a failure it writes nothing more. The file therefore stays a prefix of what happened, and checking a prefix is as
+ * sound as checking the whole history.
  */
 export function createRecorder(options: RecorderOptions): Recorder {
   const { clock, originNs, journal, onFailure } = options;

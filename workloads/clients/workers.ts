@@ -3,30 +3,30 @@ import type { Client, Completion, Invocation } from "../../cluster/interfaces/su
 import type { Generator } from "./generator.ts";
 import { type JournalLine, newLine } from "./recorder.ts";
 
-/** A thread and the process that it runs; after an `info` the thread goes on under another one. */
+/** A thread and its current process. After an `info`, the thread continues as a new process. */
 export type Worker = {
   readonly thread: number;
   process: number;
   client: Client | null;
   /** Ends the operation in flight; null when there is none. */
   finish: ((completion: Completion) => void) | null;
-  /** When that operation is given up, on the clock. */
+  /** The clock time at which that operation is abandoned. */
   dueNs: number;
 };
 
-/** Told what became of an operation, and whose it was. */
+/** Receives an operation's worker, invocation and outcome. */
 export type OnDone = (worker: Worker, invocation: Invocation, completion: Completion) => void;
 
 export type Workers = {
-  /** By thread. */
+  /** Indexed by thread. */
   readonly list: readonly Worker[];
   add(): Worker;
   /**
-   * Journals, invokes, journals. `onDone` exactly once, possibly before this returns.
-   * `intendedNs`: when an open loop wanted it to start, on the clock.
+   * Journals the invocation, runs it and journals the completion. Calls `onDone` exactly once, possibly before returning.
+   * `intendedNs` is the clock time at which an open loop wanted the operation to start.
    */
   perform(worker: Worker, invocation: Invocation, onDone: OnDone, intendedNs?: number): void;
-  /** From now on an operation has at least so long. Nothing may be in flight. */
+  /** Raises the timeout of later operations to at least `ms`. No operation may be in flight. */
   waitAtLeast(ms: number): void;
   counts(): { readonly ok: number; readonly fail: number; readonly info: number };
   close(): void;
@@ -43,8 +43,8 @@ export type WorkersOptions = {
 };
 
 /**
- * A client bounds its operations itself; this is for one that never answers. It is given up between
- * one and two of these after its time-out.
+ * Clients enforce their own timeouts. This guard handles a client that never responds: its operation is abandoned one to two
+ * guard intervals after the timeout.
  */
 const guardMs = 1000;
 
@@ -54,10 +54,10 @@ export function createWorkers(options: WorkersOptions): Workers {
   const counts = { ok: 0, fail: 0, info: 0 };
   let { timeoutMs } = options;
   let processCount = 0;
-  /** One for all operations: hardly any client needs it. */
+  /** All operations share one timer, because hardly any client needs it. */
   let guard: Timer | null = null;
 
-  /** The process never acts again: its thread goes on under another one. */
+  /** The process never runs another operation. Its thread continues as a new process. */
   function retire(worker: Worker): void {
     worker.client?.close();
     worker.client = null;
@@ -117,7 +117,7 @@ export function createWorkers(options: WorkersOptions): Workers {
     waitAtLeast: (ms) => {
       if (ms <= timeoutMs) return;
       timeoutMs = ms;
-      // A client keeps the time-out that it was opened with.
+      // A client keeps the timeout that it was opened with.
       for (const worker of list) retire(worker);
     },
     counts: () => ({ ...counts }),

@@ -26,7 +26,7 @@ const perClientMin = 50;
 const realClusterMin = 2000;
 /** The most that one client of the simulator completes per second. */
 const perSimulatedClient = 500;
-/** Of one entry of a schedule. All of them are planned before the run starts. */
+/** The limit for one entry of a schedule. All instances are planned before the run starts. */
 const instancesMax = 100_000;
 /** A fault starts when the previous one has ended, so a short `every` is harmless up to this length of the fault. */
 const creditedLengthMs = 500;
@@ -35,7 +35,7 @@ const durationHoursMax = 1_000_000_000;
 
 const count = (value: number): string => value.toLocaleString("en-US");
 
-/** Takes the file's value as it came. `isSimulated`: the workload is known to run in the simulator. */
+/** Takes the file's unvalidated value. `isSimulated`: the workload is known to run in the simulator. */
 export function* checkLoadLimits(
   written: unknown,
   { subjects, systemFiles }: Registries,
@@ -78,7 +78,7 @@ export function* checkLoadLimits(
   yield unexpected(["duration"], `at most ${longest} ${cause} (${limit})`, duration);
 }
 
-/** Takes the value of a nemesis as it came. */
+/** Takes the unvalidated value of `nemesis`. */
 export function* checkScheduleLimits(
   written: Mapping,
   durationMs: number = defaultDurationMs,
@@ -127,7 +127,7 @@ function matches(value: unknown, pattern: string): value is string {
   return typeof value === "string" && new RegExp(pattern).test(value);
 }
 
-/** In the largest unit that suits it, rounded down. */
+/** Formats a duration in the largest suitable unit, rounded down. */
 function spoken(ms: number): string {
   if (ms > 0 && ms % 3_600_000 === 0) return `${ms / 3_600_000}h`;
   return ms >= 600_000 ? `${Math.floor(ms / 60_000)}m` : formatDuration(ms);

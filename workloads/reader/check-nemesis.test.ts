@@ -1,7 +1,7 @@
 import t from "tap";
 import { checkNemesis } from "./check-nemesis.ts";
 
-t.test("an order is one of those that the system file has", async (t) => {
+t.test("an admin command must be defined in the system file", async (t) => {
   const messages = (order: unknown): string[] => {
     const faults = [{ fault: "order", order, for: "3s" }];
     const context = { nodes: ["n1"], faults: new Map(), durationMs: undefined };
@@ -13,7 +13,7 @@ t.test("an order is one of those that the system file has", async (t) => {
   t.match(messages("promot"), [/expected one of promote, remove, got "promot"; did you mean/]);
 });
 
-t.test("the sides of a partition are a shape or groups of nodes that there are", async (t) => {
+t.test("a partition needs a shape, or groups of existing nodes", async (t) => {
   const messages = (given: object): string[] => {
     const faults = [{ fault: "partition", for: "3s", ...given }];
     const context = { nodes: ["n1", "n2", "n3"], faults: new Map(), durationMs: undefined };

@@ -12,7 +12,7 @@ import { checkSteps } from "./check-steps.ts";
 import { durationIn, type NemesisContext } from "./nemesis-context.ts";
 import { lastingKey } from "./nemesis-schema.ts";
 
-/** What a schema cannot say of a nemesis; takes its value as it came, as `checkWorkload` does. */
+/** Checks the nemesis rules that a schema cannot express. Takes the unvalidated value, as `checkWorkload` does. */
 export function* checkNemesis(written: unknown, context: NemesisContext): Generator<Finding> {
   if (!isMapping(written)) return;
   const { faults, script, quiet } = written;
@@ -84,7 +84,7 @@ function* checkSequential(written: Mapping): Generator<Finding> {
   }
 }
 
-/** `others`: whom it may name beside nodes and selectors. */
+/** `others`: the names that the fault may use in addition to nodes and selectors. */
 function* checkFault(
   fault: Mapping,
   path: Path,
@@ -125,7 +125,10 @@ function* checkFault(
   for (const key of nodeParameters) yield* checkNodes(fault[key], [...path, key], nodes, known);
 }
 
-/** A selector, a node's name, a list to draw from, or a fixed set of names inside one. Names of orders and steps are checked likewise. */
+/**
+ * Checks a selector, a node's name, a list to choose from, or a fixed set of names inside such a list. Also checks the names
+ * of admin commands and protocol steps.
+ */
 function* checkNodes(
   value: unknown,
   path: Path,

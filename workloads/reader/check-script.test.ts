@@ -10,7 +10,7 @@ operations: [{ f: get }]
 check: [{ checker: linearizable, model: versioned-kv }]
 `;
 
-/** Steps of a script, and what is said of them. */
+/** Invalid script steps, and their expected error messages. */
 const scriptMistakes: readonly { steps: string; says: string }[] = [
   {
     steps: "{ at: 2s, action: inject, id: a }",
@@ -49,7 +49,7 @@ function kill(id: string, targets: string): string {
   return `{ at: 2s, action: inject, id: ${id}, fault: kill, instance: { targets: ${targets} } }`;
 }
 
-t.test("a script is held to what holds for faults that are drawn", async (t) => {
+t.test("a script is validated by the same rules as random faults", async (t) => {
   for (const { steps, says } of scriptMistakes) {
     const text = `${small}nemesis: { script: [${steps}] }\n`;
     const message = new RegExp(`^w.yaml:6:.*${says}`);

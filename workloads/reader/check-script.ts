@@ -5,12 +5,12 @@ import { isMapping, type Mapping } from "../yaml/yaml-source.ts";
 import type { NemesisContext } from "./nemesis-context.ts";
 import { scriptSchema } from "./script-schema.ts";
 
-/** What a script must fit into. */
+/** The cluster and run that a script is validated against. */
 export type ScriptContext = NemesisContext & { readonly nodes: readonly string[] };
 
 /**
- * What holds for a script as for faults that are drawn: they are of this cluster and of this run, and say of
- * themselves only what they can be. Takes the steps as they came.
+ * Applies the rules for random faults to a script: each fault must fit this cluster and this run, and may declare only what is
+ * possible for its type. Takes the unvalidated steps.
  */
 export function* checkScript(
   script: readonly unknown[],
@@ -29,7 +29,7 @@ export function* checkScript(
   yield unexpected(["script", script.indexOf(first), "at"], expected, first["at"]);
 }
 
-/** Every fault has an id of its own, by which it is healed after it has begun. */
+/** Every fault needs a unique id, which a later step uses to heal it. */
 function* checkIds(script: readonly unknown[]): Generator<Finding> {
   const begun = new Map<string, Mapping>();
   const entries = [...script.entries()].flatMap(([at, step]) =>
@@ -50,7 +50,7 @@ function* checkIds(script: readonly unknown[]): Generator<Finding> {
   }
 }
 
-/** Milliseconds since the run began; NaN where it is no moment. */
+/** The step's time in milliseconds since the start of the run, or NaN if it is not a valid time. */
 function momentOf({ at }: Mapping): number {
   return typeof at === "string" ? parseExactMs(at) : Number.NaN;
 }

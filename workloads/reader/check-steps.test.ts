@@ -1,7 +1,7 @@
 import t from "tap";
 import { checkSteps } from "./check-steps.ts";
 
-t.test("a script names only roles that are taken, and heals only what has begun", async (t) => {
+t.test("a script may name only assigned roles, and heal only faults that have begun", async (t) => {
   const problems = checkSteps([
     { fault: "clog", from: "old-leader", id: "answers" },
     { heal: "answer" },
@@ -19,6 +19,6 @@ t.test("a script names only roles that are taken, and heals only what has begun"
   );
 });
 
-t.test("without an id a fault is called by its kind", async (t) => {
+t.test("a fault without an id is named after its type", async (t) => {
   t.same([...checkSteps([{ fault: "pause", nodes: "leader" }, { heal: "pause" }])], []);
 });

@@ -1,10 +1,10 @@
 import { didYouMean, type Finding, unexpected } from "../yaml/finding.ts";
 import type { Mapping } from "../yaml/yaml-source.ts";
 
-/** Only who has seen a change of leaders can tell an old one from a new one. */
+/** These roles exist only after a leader change. */
 const lateRoles: readonly string[] = ["old-leader", "new-leader"];
 
-/** What a schema cannot say of a script that goes step by step: takes the steps as they came. */
+/** Checks the rules for a step-by-step script that a schema cannot express. Takes the unvalidated steps. */
 export function* checkSteps(steps: readonly Mapping[]): Generator<Finding> {
   const begun = new Set<string>();
   let hasNewLeader = false;

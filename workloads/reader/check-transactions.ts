@@ -3,7 +3,7 @@ import { type Finding, unexpected } from "../yaml/finding.ts";
 import { listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
 import type { Registries } from "./registries.ts";
 
-/** What only a transaction may say, and whether the checks can judge what the clients do. */
+/** Checks the keys that only transactions may use, and that the checks support the clients' operations. */
 export function* checkTransactions(
   { operations, check, model }: Mapping,
   { checkers }: Registries,

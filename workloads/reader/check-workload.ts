@@ -10,10 +10,10 @@ import { nodesMax, type RegisteredSubject, type Registries } from "./registries.
 import { loadKeys, writtenOption } from "./workload-schema.ts";
 
 /**
- * What a schema cannot say of a workload: keys that must fit each other.
+ * Checks the workload rules that a schema cannot express: keys that must be consistent with each other.
  *
- * Takes the file's value as it came, well-formed or not, so that all mistakes are told at once; what
- * has another shape than the schema's is passed over here.
+ * Takes the file's value whether or not it is well-formed, so that all mistakes are reported at once. Values that do not match
+ * the schema are skipped here.
  */
 export function* checkWorkload(written: unknown, registries: Registries): Generator<Finding> {
   const {
@@ -40,7 +40,7 @@ export function* checkWorkload(written: unknown, registries: Registries): Genera
   }
 }
 
-/** No more can be sent than the clients are asked for. */
+/** A check cannot require a higher rate than the clients send. */
 function* checkRate({ rate, check }: Mapping): Generator<Finding> {
   const isRate = (value: unknown): value is string =>
     typeof value === "string" && new RegExp(ratePattern).test(value);
@@ -52,7 +52,7 @@ function* checkRate({ rate, check }: Mapping): Generator<Finding> {
   }
 }
 
-/** What the clients speak, subject and operations must know: `model`, else that of the first check with one. */
+/** The subject and the operations must match the clients' model: `model`, or that of the first check that has one. */
 function* checkModel(
   written: Mapping,
   subject: RegisteredSubject | undefined,
@@ -88,7 +88,7 @@ function* checkModel(
   }
 }
 
-/** It judges nothing but its bounds, and none has a default. */
+/** The `service` checker checks only its limits, and none of them has a default. */
 function* checkService({ check }: Mapping, { checkers }: Registries): Generator<Finding> {
   const bounds = Object.keys(checkers.get("service")?.options ?? {}).map(writtenOption);
   for (const [at, written] of listIn(check).map(mappingIn).entries()) {
@@ -106,7 +106,7 @@ function* checkSubject(
   const isWellFormed = Object.entries(options).every(
     ([name, value]) => typeof value === typeof schemas[name]?.default,
   );
-  // The schema tells about the others.
+  // The schema reports malformed options.
   const problem = isWellFormed ? findOptionProblem(options) : null;
   if (problem !== null) {
     yield unexpected(["options", problem.option], problem.expected, options[problem.option]);

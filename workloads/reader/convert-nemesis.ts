@@ -158,7 +158,7 @@ const numberForms: readonly ((value: number) => Json)[] = [
   (permille) => `${permille / 10}%`,
 ];
 
-/** A number does not say its unit any more: the one that the fault's schema accepts. */
+/** A parsed number has lost its unit, so use the unit that the fault's schema accepts. */
 function formatParameter(value: Json, schema: object): Json {
   const isAccepted = new Ajv({ strict: false, meta: false, validateSchema: false }).compile(schema);
   const forms = numberForms.map((form) => withUnits(value, form));

@@ -95,7 +95,10 @@ function defaultDurationMs({ script = [], endMs }: NemesisSpec): number {
   return script.reduce((ms, { atMs }) => Math.max(ms, Math.ceil(atMs) + 2000), 60_000);
 }
 
-/** A check as a checker is told it: durations in milliseconds. `durationMs` is NaN where the length of the load varies. */
+/**
+ * Converts a check to the form that checkers take, with durations in milliseconds. `durationMs` is NaN if the length of the
+ * load varies.
+ */
 export function parseCheck(
   { checker, ...written }: WrittenCheck,
   { known, durationMs }: { readonly known: object; readonly durationMs: number },
@@ -107,12 +110,12 @@ export function parseCheck(
       : [name, value];
   });
   const options: CheckSpec["options"] = Object.fromEntries(entries);
-  // A rate is one of the load: what is read after it does not count.
+  // The rate applies to the load only, so the reads after it do not count.
   const isOfRate = "rateAtLeastPerSecond" in options && !Number.isNaN(durationMs);
   return { checker, options: isOfRate ? { overMs: durationMs, ...options } : options };
 }
 
-/** `workload.yaml` of a run: every default written out. Loads to the same `Workload` again. */
+/** Formats a run's `workload.yaml`, with every default written out. It loads as the same `Workload`. */
 export function formatWorkload(workload: Workload, registries: Pick<Registries, "faults">): string {
   const {
     durationMs,
@@ -135,7 +138,7 @@ export function formatWorkload(workload: Workload, registries: Pick<Registries, 
   });
 }
 
-/** A check as a workload file writes it. */
+/** Formats a check as it appears in a workload file. */
 export function formatCheck({ checker, options }: CheckSpec): object {
   const written = Object.entries(options).map(([name, value]) => {
     if (name.endsWith("Ms")) return [writtenOption(name), formatDuration(Number(value))];

@@ -17,7 +17,7 @@ export type RawCampaign = {
   readonly maxVacuous?: string;
   readonly duration?: string;
   readonly budget?: string;
-  /** Entries of the lists above. */
+  /** The keys are entries of the lists above. */
   readonly expect?: Readonly<Record<string, "invalid">>;
   readonly ping?: string;
   readonly notify?: { readonly slack?: string; readonly json?: string };
@@ -27,40 +27,40 @@ export type RawCampaign = {
 /** One run of the matrix. */
 export type CampaignRun = Variant & {
   readonly workload: Workload;
-  /** The workload as the campaign writes it, for two files may hold workloads of one name; of a system file its name. */
+  /** The workload as the campaign names it, since two files may use one workload name. For a system file, its name. */
   readonly name: string;
-  /** The workload as the campaign writes it, always. */
+  /** The workload as the campaign names it, even for a system file. */
   readonly entry?: string;
-  /** The same for `whitewater run`: the path of its file, or the name of one that comes with Whitewater. */
+  /** The argument for `whitewater run`: the path of the workload's file, or the name of a built-in workload. */
   readonly source: string;
-  /** Id of a planted bug in capital letters; null is the correct build. */
+  /** The id of a planted bug in upper case, or null for the correct build. */
   readonly bug: string | null;
-  /** Of a system, in the place of what its file says; absent: that. */
+  /** Overrides the image in the system file. */
   readonly image?: CampaignImage;
   readonly seed: number;
 };
 
 export type CampaignImage = {
-  /** In reports. */
+  /** The name shown in reports. */
   readonly name: string;
-  /** As `whitewater run --image` takes it. */
+  /** The value for `whitewater run --image`. */
   readonly source: string;
 };
 
-/** A schedule as the campaign writes it (`own`: the workload's), and what is put in the place of a workload's keys. */
+/** A schedule as the campaign names it (`own` is the workload's schedule), and the overrides of the workload's keys. */
 export type Variant = {
   readonly schedule: string;
-  /** A system as the campaign writes it; absent: the subject is none of `systems`. */
+  /** The system as the campaign names it. Absent if the subject is not one of `systems`. */
   readonly system?: string | undefined;
   readonly overrides: Omit<Overrides, "nodes">;
 };
 
-/** Runs at most: more is a mistake in `seeds`. */
+/** The maximum number of runs. More than this indicates a mistake in `seeds`. */
 export const runsMax = 100_000;
 
 /**
- * The single runs of a matrix, in the order to run them: all combinations with the first seed, then with the
- * next one. Null where there are none or too many.
+ * Lists the runs of a matrix in execution order: all combinations with the first seed, then all with the next seed. Returns
+ * null if there are none or too many.
  */
 export function expandMatrix(
   { seeds }: RawCampaign,
@@ -72,7 +72,7 @@ export function expandMatrix(
   return drawn.flatMap((seed) => combinations.map((combination) => ({ ...combination, seed })));
 }
 
-/** Each subject and system under each schedule; the maps have the paths of what lies beside the campaign. */
+/** Combines each subject and system with each schedule. The maps hold the paths of files next to the campaign. */
 export function variantsOf(
   { subjects = [], systems = [], schedules = ["own"], duration }: RawCampaign,
   files: {
@@ -94,7 +94,7 @@ export function variantsOf(
   );
 }
 
-/** Empty when the range falls or is far too long to be meant. A `count` gives 1..count. */
+/** Returns no seeds if the range is reversed or implausibly long. A `count` gives 1..count. */
 export function seedsOf(seeds: RawCampaign["seeds"]): readonly number[] {
   if (typeof seeds !== "string") return "count" in seeds ? seedsOf(`1..${seeds.count}`) : seeds;
   const [from = 0, to = 0] = seeds.split("..").map(Number);

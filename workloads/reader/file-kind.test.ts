@@ -18,7 +18,7 @@ const schemas: Readonly<Record<FileKind, Schema>> = {
 const keysOf = (kind: FileKind): string[] => Object.keys(schemas[kind]["properties"] as object);
 const kinds = Object.keys(schemas) as FileKind[];
 
-t.test("a key that only one kind of file has tells the kind", async (t) => {
+t.test("a key that only one kind of file has identifies the kind", async (t) => {
   for (const kind of kinds) {
     const others = kinds.filter((other) => other !== kind).flatMap(keysOf);
     for (const key of keysOf(kind)) {
@@ -29,7 +29,7 @@ t.test("a key that only one kind of file has tells the kind", async (t) => {
   }
 });
 
-t.test("a file that is none of them is told what each needs", async (t) => {
+t.test("the error for a file of no known kind lists what each kind needs", async (t) => {
   const source = parseYamlSource("other.yaml", "servers: {}\nvolumes: {}\n");
   t.throws(() => fileKindOf(source), {
     name: "WorkloadError",
@@ -37,7 +37,7 @@ t.test("a file that is none of them is told what each needs", async (t) => {
   });
 });
 
-t.test("a Compose file is told as one, whatever else it has", async (t) => {
+t.test("a Compose file is recognized, whatever other keys it has", async (t) => {
   const source = parseYamlSource("compose.yaml", "version: '3'\nservices: { db: { image: x } }\n");
   const message = /this is a Compose file: write a system file/;
   t.throws(() => fileKindOf(source), { message });

@@ -2,7 +2,7 @@ import type { Finding } from "../yaml/finding.ts";
 import { WorkloadError } from "../yaml/workload-error.ts";
 import { isMapping, mappingIn, type YamlSource } from "../yaml/yaml-source.ts";
 
-/** What a YAML file of a user may be. */
+/** The kinds of YAML file that a user can write. */
 export type FileKind = "workload" | "campaign" | "schedule" | "system";
 
 /** `keys` are those that no other kind has. */
@@ -37,7 +37,10 @@ function isCompose(value: unknown): boolean {
   return isMapping(mappingIn(value)["services"]);
 }
 
-/** What a file is by its keys. Throws a `WorkloadError` that says what it has and what each kind needs, where they do not tell. */
+/**
+ * Identifies a file's kind by its keys. If that fails, throws a `WorkloadError` that lists the file's keys and what each kind
+ * needs.
+ */
 export function fileKindOf({ value, locate }: YamlSource): FileKind {
   if (isCompose(value)) throw new WorkloadError([locate({ path: [], message: aboutCompose })]);
   const kind = kindByKeys(value);
@@ -48,7 +51,7 @@ export function fileKindOf({ value, locate }: YamlSource): FileKind {
   throw new WorkloadError([locate({ path: [], message })]);
 }
 
-/** Of a file that is certainly of another kind than `expected`: what it is, and the command that takes it. */
+/** If a file is certainly not of the `expected` kind, reports its real kind and the command that takes it. */
 export function findOtherKind(value: unknown, expected: FileKind): Finding[] {
   if (isCompose(value)) return [{ path: [], message: aboutCompose }];
   const kind = kindByKeys(value);
@@ -60,7 +63,7 @@ export function findOtherKind(value: unknown, expected: FileKind): Finding[] {
 
 /** The kind that has most of the file's keys. */
 function kindByKeys(value: unknown): FileKind | undefined {
-  // Addresses of nodes that run already; workloads have a number there.
+  // A list holds the addresses of running nodes. In a workload, `nodes` is a number.
   if (Array.isArray(mappingIn(value)["nodes"])) return "system";
   let found: FileKind | undefined;
   for (const name of names) {

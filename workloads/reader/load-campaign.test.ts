@@ -62,7 +62,7 @@ t.test("each combination runs on the correct build and with each planted bug", a
   t.throws(() => load("{ name: c, workloads: [one], bugs: [all], seeds: [1] }"), /M28/);
 });
 
-t.test("a canary is parted from what is tested, and has five seeds", async (t) => {
+t.test("a canary is separated from the tested runs, and has five seeds", async (t) => {
   const text = (expect: string): string =>
     `{ name: c, workloads: [one, two], bugs: [none, m28], seeds: 8..9, expect: ${expect} }`;
 
@@ -103,7 +103,7 @@ t.test("subjects and duration replace the workloads' own", async (t) => {
   );
 });
 
-t.test("files beside a campaign go before those that come with Whitewater", async (t) => {
+t.test("files next to a campaign take precedence over built-in files", async (t) => {
   const storm = (every: string): string =>
     `faults: [{ fault: kill, nodes: leader, every: ${every}, restartAfter: 1s }]\n`;
   const folder = t.testdir({

@@ -23,26 +23,26 @@ import { type Canary, takeCanaries } from "./take-canaries.ts";
 /** What a campaign file may refer to. */
 export type CampaignContext = {
   readonly registries: Registries;
-  /** YAML texts of the folder `workloads`, by name without `.yaml`. */
+  /** The YAML text of each file in the `workloads` folder, by name without `.yaml`. */
   readonly workloads: ReadonlyMap<string, string>;
-  /** Of workloads and schedules that lie beside the campaign, where, by what it calls them. */
+  /** The paths of the workload and schedule files next to the campaign, by the name that the campaign uses. */
   readonly workloadFiles?: ReadonlyMap<string, string>;
-  /** `registries.schedules` has the texts, by path. */
+  /** `registries.schedules` has their contents, by path. */
   readonly scheduleFiles?: ReadonlyMap<string, string>;
-  /** Of each system, by what the campaign calls it: its file, and the text of the workload that suits it. */
+  /** Each system's file and the text of its default workload, by the name that the campaign uses. */
   readonly systems?: ReadonlyMap<string, { readonly file: string; readonly text: string }>;
-  /** Told of what a workload says and hardly means, once of each. */
+  /** Called once for each workload setting that is valid but probably unintended. */
   readonly onWarning?: OnWarning;
 };
 
 export type Campaign = {
   readonly name: string;
   readonly summary: string;
-  /** No run begins after so many milliseconds; absent = no bound. */
+  /** No run starts after this many milliseconds. If absent, there is no limit. */
   readonly budgetMs?: number;
-  /** Absent: nothing of earlier nights is removed. */
+  /** If absent, nothing from earlier campaigns is deleted. */
   readonly keep?: Keep;
-  /** In the order to run them: all combinations with the first seed, then with the next one. */
+  /** In execution order: all combinations with the first seed, then all with the next seed. */
   readonly runs: readonly CampaignRun[];
   /**
    * N of `seeds: { count: N }`. The runs then have the placeholders 1..N until the campaign starts. Canaries keep
@@ -50,23 +50,23 @@ export type Campaign = {
    */
   readonly freshSeeds?: number;
   readonly maxVacuousPercent?: number;
-  /** Beside the runs: what has to be found. */
+  /** The bugs that the campaign must detect. Their runs are not in `runs`. */
   readonly canaries: readonly Canary[];
-  /** URLs that are told of its end, as they are written: `${secret.NAME}` is not filled in. */
+  /** The URLs to notify when the campaign ends, as written: `${secret.NAME}` is not substituted yet. */
   readonly addresses: Addresses;
 };
 
 export type Addresses = Pick<RawCampaign, "ping"> & NonNullable<RawCampaign["notify"]>;
 
 /**
- * Reads a campaign file and every workload in it, strictly; nothing is booted for a bad matrix.
- * Throws a `WorkloadError` that holds every problem of all these files.
+ * Loads and strictly validates a campaign file and all its workloads, so that nothing boots for an invalid matrix. Throws a
+ * `WorkloadError` with every problem in these files.
  */
 export function loadCampaign(
   options: {
     readonly file: string;
     readonly text: string;
-    /** In the place of its keys; a problem there names the flag. */
+    /** Values from flags that replace the file's keys. An error in an override names the flag. */
     readonly overrides?: Partial<Pick<RawCampaign, "seeds">>;
   } & CampaignContext,
 ): Campaign {
@@ -133,12 +133,12 @@ function unknownFiles(
   ];
 }
 
-/** The workload, by this name, that suits each system. */
+/** The name that refers to each system's default workload. */
 const suitingWorkload = "default";
 
 /**
- * What a workload is on one subject; null where a subject has none that suits it. `isWritten`: by the user, who can
- * act on a warning.
+ * Resolves a workload entry for one subject. Returns null if the subject has no default workload. `isWritten` means that the
+ * user wrote the workload, and so can act on a warning.
  */
 function playedOn(
   entry: string,
@@ -161,7 +161,7 @@ function playedOn(
   };
 }
 
-/** A workload in all its variants; one that suits a system also under the schedules that do, unless some are named. */
+/** Yields all variants of a workload. A default workload also gets the system's schedules, unless the campaign lists some. */
 function* variantsPlayed(entry: string, raw: RawCampaign, context: CampaignContext) {
   const { registries, scheduleFiles = new Map(), systems = new Map() } = context;
   for (const variant of variantsOf(raw, { schedules: scheduleFiles, systems })) {
@@ -177,7 +177,7 @@ function* variantsPlayed(entry: string, raw: RawCampaign, context: CampaignConte
   }
 }
 
-/** Paths count from the campaign's folder there, and from the user's in a command. */
+/** Paths in a campaign are relative to its folder, but paths in a command are relative to the working directory. */
 function imagesOf(
   { images }: RawCampaign,
   { file }: { readonly file: string },
@@ -197,7 +197,7 @@ function loadCombinations(
   source: YamlSource,
 ): Omit<CampaignRun, "seed">[] {
   const { registries, onWarning = () => undefined } = context;
-  // By text: a mistake in a workload shows under every schedule.
+  // Deduplicate by text, because a mistake in a workload appears under every schedule.
   const problems = new Map<string, Problem>();
   const bugs = (raw.bugs ?? ["none"]).map((id) => (id === "none" ? null : id.toUpperCase()));
   const images = imagesOf(raw, context);

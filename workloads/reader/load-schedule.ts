@@ -13,7 +13,7 @@ import { warnNemesis } from "./warn-nemesis.ts";
 
 export type NamedText = { readonly file: string; readonly text: string };
 
-/** The file of a schedule with what its schema finds; whether it fits a workload is not known here. */
+/** Reads a schedule file and validates it against its schema. Does not check that it fits a workload. */
 export function readSchedule({ file, text }: NamedText, registries: Registries): YamlSource {
   const source = parseYamlSource(file, text);
   if (source.problems.length > 0) return source;
@@ -23,7 +23,7 @@ export function readSchedule({ file, text }: NamedText, registries: Registries):
   return withCrashesWrittenOut({ ...source, problems: problems.map(source.locate) });
 }
 
-/** A schedule by itself, for whichever cluster. Throws a `WorkloadError` that holds every problem of the file. */
+/** Loads a schedule independently of any cluster. Throws a `WorkloadError` with every problem in the file. */
 export function loadSchedule(
   named: NamedText,
   registries: Registries,

@@ -100,7 +100,7 @@ nemesis:
   },
 );
 
-t.test("a rate that is asked for is one of the load, as long as that lasts", async (t) => {
+t.test("a required rate is measured over the duration of the load", async (t) => {
   const rated = small.replace(
     "versioned-kv }",
     "versioned-kv }, { checker: stats, rateAtLeast: 90/s }",
@@ -114,7 +114,7 @@ t.test("a rate that is asked for is one of the load, as long as that lasts", asy
   );
 });
 
-t.test("clients speak the workload's model, else that of the first check with one", async (t) => {
+t.test("clients use the workload's model, or that of the first check that has one", async (t) => {
   const lists = small.replace(
     /operations(.*\n)*/,
     "operations: [{ f: append }]\ncheck: [{ checker: set }]\n",
@@ -126,7 +126,7 @@ t.test("clients speak the workload's model, else that of the first check with on
   t.match(problemsOf(lists).join(), /expected a check with a model/);
 });
 
-t.test("options are the subject's: given ones, and its defaults", async (t) => {
+t.test("options combine the given values with the subject's defaults", async (t) => {
   const workload = load(`${small}options: { heartbeatMs: 50 }\n`);
 
   t.same(workload.options, { ...optionsDefault, heartbeatMs: 50 });
@@ -359,7 +359,7 @@ for (const { nemesis, says } of nemesisMistakes) {
   });
 }
 
-t.test("all mistakes of a file are told at once, in the order of its lines", async (t) => {
+t.test("all mistakes in a file are reported at once, in line order", async (t) => {
   const text = small.replace("raft-kv", "raft").replace("10s", "10x").replace("f: get", "f: gat");
 
   t.same(
@@ -380,7 +380,7 @@ t.test("a flag replaces a key, and a mistake in it names the flag", async (t) =>
   t.match(problemsOf(small, { nemesis: "partition" })[0], /^--nemesis: .*did you mean partitions/);
 });
 
-t.test("a mistake in a named schedule is told at its place in the schedule's file", async (t) => {
+t.test("a mistake in a named schedule is reported in the schedule's own file", async (t) => {
   const schedules = new Map([["bad", "faults:\n  - { fault: pause, fro: 3s }\n"]]);
   const text = `${small}nemesis: bad\n`;
 
@@ -390,7 +390,7 @@ t.test("a mistake in a named schedule is told at its place in the schedule's fil
   });
 });
 
-t.test("a script in place of faults survives the written form", async (t) => {
+t.test("a script in place of faults survives formatting and reloading", async (t) => {
   const instance = { targets: ["n1"], detail: { shape: "halves" }, effect: { down: ["n1"] } };
   const workload = load(`${small}nemesis:
   script:
@@ -409,7 +409,7 @@ t.test("a script in place of faults survives the written form", async (t) => {
   t.same(load(formatWorkload(workload, registries)), workload);
 });
 
-t.test("an empty file, a list and a lone text are refused", async (t) => {
+t.test("an empty file, a list and a bare string are rejected", async (t) => {
   for (const text of ["", "- a\n", "hello\n"]) {
     t.match(problemsOf(text)[0], /w.yaml:1:1: expected a workload: a mapping with/);
   }

@@ -19,28 +19,28 @@ import { workloadSchema } from "./workload-schema.ts";
 
 /** Flags of `whitewater run` that replace a key of the file, as they were typed. */
 export type Overrides = {
-  /** Its name, or the path of a system file. */
+  /** The subject's name, or the path of a system file. */
   readonly subject?: string | undefined;
   readonly nodes?: number;
-  /** Name of a schedule of the registries: one of `nemesis/schedules`, or the path of a file. */
+  /** A schedule in the registries: a name from `nemesis/schedules`, or the path of a file. */
   readonly nemesis?: string | undefined;
   /** With its unit: `60s`. */
   readonly duration?: string | undefined;
 };
 
 export type LoadOptions = {
-  /** As it is named in errors. */
+  /** The file name to show in errors. */
   readonly file: string;
   readonly text: string;
   readonly registries: Registries;
   readonly overrides?: Overrides;
   /** Whether the workload will run in the simulator, which serves any rate and so reaches the size limit sooner. */
   readonly isSimulated?: boolean;
-  /** Told of what is accepted and yet hardly meant, once the file is. */
+  /** Called for settings that are valid but probably unintended, once the file has passed validation. */
   readonly onWarning?: OnWarning;
 };
 
-/** Reads a workload file, strictly. Throws a `WorkloadError` that holds every problem of the file. */
+/** Loads and strictly validates a workload file. Throws a `WorkloadError` with every problem in the file. */
 export function loadWorkload(options: LoadOptions): Workload {
   const { file, text, registries, overrides = {}, isSimulated = false, onWarning } = options;
   const written = parseYamlSource(file, text);
@@ -66,14 +66,14 @@ export function loadWorkload(options: LoadOptions): Workload {
   return parseWorkload(source.value as WrittenWorkload, spec, registries);
 }
 
-/** The subject that a workload names by a system file, whose path counts from the workload's. */
+/** The subject of the system file that a workload names. The path is relative to the workload's file. */
 function systemOf(value: unknown, file: string, { systemFiles }: Registries): string | undefined {
   const { system } = mappingIn(value);
   const path = typeof system === "string" ? resolve(dirname(file), system) : "";
   return systemFiles?.get(path);
 }
 
-/** What `nemesis` says: a part of this file, or the file of the schedule that it names. */
+/** The source of `nemesis`: a part of this file, or the schedule file that it names. */
 function nemesisOf({ value, locate }: YamlSource, registries: Registries): YamlSource {
   const { nemesis } = mappingIn(value);
   const text = typeof nemesis === "string" ? registries.schedules.get(nemesis) : undefined;
@@ -92,7 +92,7 @@ function nemesisOf({ value, locate }: YamlSource, registries: Registries): YamlS
   return readSchedule({ file, text }, registries);
 }
 
-/** The file with the flags in place of its keys; a problem there names the flag. */
+/** Applies the flags over the file's keys. An error in an override names the flag. */
 export function withOverrides(
   source: YamlSource,
   overrides: Readonly<Record<string, unknown>>,

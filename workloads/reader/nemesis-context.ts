@@ -3,19 +3,19 @@ import { durationPattern, parseDurationMs } from "../yaml/units.ts";
 import { mappingIn } from "../yaml/yaml-source.ts";
 import { nodesMax, type Registries } from "./registries.ts";
 
-/** What a nemesis must fit into; undefined is what the workload gets wrong. */
+/** The facts that a nemesis is validated against. A field is undefined if the workload's value for it is invalid. */
 export type NemesisContext = {
   readonly faults: ReadonlyMap<string, Fault>;
-  /** Their names. */
+  /** The names of the nodes. */
   readonly nodes: readonly string[] | undefined;
   readonly durationMs: number | undefined;
-  /** Names of the orders that its system file has; absent where there is none. */
+  /** The names of the admin commands in the system file. Absent if there is no system file. */
   readonly orders?: readonly string[];
-  /** At which its nodes can crash; absent where it names none. */
+  /** The protocol steps at which the subject's nodes can crash. Absent if the subject names none. */
   readonly steps?: readonly string[];
 };
 
-/** Of a workload's value as it came, well-formed or not. */
+/** Takes a workload's unvalidated value, which may be malformed. */
 export function nemesisContext(written: unknown, { subjects, faults }: Registries): NemesisContext {
   const {
     subject,
@@ -37,7 +37,7 @@ function nodeNames(count: number): string[] {
   return Array.from({ length: Math.min(count, nodesMax) }, (_, at) => `n${at + 1}`);
 }
 
-/** Milliseconds, where it is a duration. */
+/** Returns milliseconds if the value is a duration. */
 export function durationIn(value: unknown): number | undefined {
   const isDuration = typeof value === "string" && new RegExp(durationPattern).test(value);
   return isDuration ? parseDurationMs(value) : undefined;

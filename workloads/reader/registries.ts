@@ -16,7 +16,7 @@ export type RegisteredSubject = Pick<
 > &
   Partial<Pick<Shipped, "schedules" | "writtenOrders" | "timeouts">>;
 
-/** What there is, by name: everything a workload file may refer to. */
+/** Everything that a workload file can refer to, by name. */
 export type Registries = {
   readonly subjects: ReadonlyMap<string, RegisteredSubject>;
   readonly faults: ReadonlyMap<string, Fault>;
@@ -27,7 +27,7 @@ export type Registries = {
   readonly models: ReadonlyMap<string, Pick<Model, "name" | "functions">>;
   /** YAML text of the named schedules in `nemesis/schedules`. */
   readonly schedules: ReadonlyMap<string, string>;
-  /** Subjects that a system file describes, by its absolute path: a workload names the file. */
+  /** The subjects that system files describe, keyed by absolute path, because a workload names the file. */
   readonly systemFiles?: ReadonlyMap<string, string>;
 };
 

@@ -3,8 +3,8 @@ import type { Fault } from "../../nemesis/fault.ts";
 import { mapping, oneOf, type Schema } from "../yaml/schema.ts";
 
 /**
- * What the steps of a script may say of each kind of fault, in a cluster of these nodes: of a `nemesis:`
- * mapping, beside `nemesisSchema`, which does not know the nodes.
+ * The schema of script steps for each fault type, in a cluster of these nodes. It applies to a `nemesis:` mapping in addition
+ * to `nemesisSchema`, which does not know the nodes.
  */
 export function scriptSchema(faults: Iterable<Fault>, nodes: readonly string[]): Schema {
   const effect = effectSchema(nodes);

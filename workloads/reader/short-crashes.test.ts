@@ -12,7 +12,7 @@ const load = (nemesis: string) =>
 const short = "crash: { node: coordinator, at: after-decision }";
 const long = "fault: crash, nodes: coordinator, step: after-decision";
 
-t.test("a crash is written with its node and its step alone", async (t) => {
+t.test("a crash can be written with only its node and step", async (t) => {
   t.same(load(`faults: [{ ${short} }]`), load(`faults: [{ ${long}, for: 3s }]`));
   for (const around of [
     "faults: [{ _, every: 9s, for: 1s }]",
@@ -22,7 +22,7 @@ t.test("a crash is written with its node and its step alone", async (t) => {
   }
 });
 
-t.test("a mistake in it is told where it stands", async (t) => {
+t.test("a mistake in a short crash is reported at its position", async (t) => {
   for (const [crash, message] of [
     ["{ at: after-decison }", /^w\.yaml:6:27: .*did you mean after-decision\?$/],
     ["{ at: after-vote, nodes: n1 }", /^w\.yaml:6:39: unknown key nodes.*did you mean node\?$/],

@@ -1,7 +1,7 @@
 import type { Path } from "../yaml/finding.ts";
 import { isMapping, listIn, mappingIn, type YamlSource } from "../yaml/yaml-source.ts";
 
-/** What the keys of the fault are called in the short form. */
+/** The names of the fault's keys in the short form. */
 const shortPaths: Readonly<Record<string, Path>> = {
   fault: ["crash"],
   nodes: ["crash", "node"],
@@ -11,7 +11,7 @@ const shortPaths: Readonly<Record<string, Path>> = {
 /** Long enough for another node to take over. */
 export const shortCrashLasts = "3s";
 
-/** A schedule with each `crash: { node, at }` written out as the fault `crash`; mistakes are told where they stand. */
+/** Expands each `crash: { node, at }` to the full `crash` fault. Errors still point to the original position. */
 export function withCrashesWrittenOut(source: YamlSource): YamlSource {
   const { value } = source;
   if (!isMapping(value)) return source;

@@ -2,22 +2,22 @@ import { type Finding, unexpected } from "../yaml/finding.ts";
 import { type CampaignRun, type RawCampaign, seedsOf } from "./expand-matrix.ts";
 import { imageName } from "./image.ts";
 
-/** What has to be found, or the tester is blind: an entry of the campaign that `expect` names as invalid. */
+/** A campaign entry that `expect` marks as invalid. The campaign must detect it, to show that it can find bugs. */
 export type Canary = {
-  /** As `expect` calls it. */
+  /** The entry's key in `expect`. */
   readonly name: string;
-  /** What may be run for it, in this order: all its combinations with the first seed, then with the next one. */
+  /** The candidate runs, in order: all its combinations with the first seed, then all with the next seed. */
   readonly runs: readonly CampaignRun[];
 };
 
 type Combination = Omit<CampaignRun, "seed">;
 
-/** A canary is run so often at most. */
+/** The maximum number of attempts for a canary. */
 export const triesMax = 5;
 
 /**
- * Parts the canaries of a matrix from what is tested. A combination that two of them share is in neither:
- * what is found there does not say which of the two was caught.
+ * Separates the canaries of a matrix from the tested combinations. A combination that two canaries share belongs to neither,
+ * because a failure there would not show which canary was detected.
  */
 export function takeCanaries(
   raw: RawCampaign,
@@ -63,7 +63,7 @@ function notThere(name: string, raw: RawCampaign): Finding {
   return unexpected(["expect", name], expected, name, known);
 }
 
-/** The campaign's, and where these are too few those that follow the last one. */
+/** The campaign's seeds. If there are too few, the numbers after the last seed are added. */
 function seedsForTries({ seeds }: RawCampaign): number[] {
   const own = seedsOf(seeds).slice(0, triesMax);
   const last = own.at(-1) ?? 0;

@@ -18,7 +18,7 @@ function kill(id: string): string {
 }
 
 t.test(
-  "what is accepted and hardly meant is told, with its place and what comes of it",
+  "a valid but probably unintended setting gets a warning with its position and consequence",
   async (t) => {
     const cases = [
       {
@@ -60,7 +60,7 @@ t.test(
   },
 );
 
-t.test("what comes with Whitewater has nothing to warn of", async (t) => {
+t.test("the built-in files produce no warnings", async (t) => {
   const warnings: string[] = [];
   const onWarning = (warning: string): unknown => warnings.push(warning);
   for (const [name, text] of readWorkloads(fileURLToPath(new URL("..", import.meta.url)))) {

@@ -6,8 +6,8 @@ import { lastingKey } from "./nemesis-schema.ts";
 import { warnScript } from "./warn-script.ts";
 
 /**
- * What a nemesis may say, and hardly means: each with what comes of it. It is played all the same, since
- * schedules that were accepted once stay so.
+ * Warns about nemesis settings that are valid but probably unintended, and names the consequence of each. They are not errors,
+ * because a schedule that was once accepted must keep working.
  */
 export function* warnNemesis(nemesis: NemesisSpec, context: NemesisContext): Generator<Finding> {
   const { faults, script, quiet, overlap } = nemesis;
@@ -30,7 +30,7 @@ export function* warnNemesis(nemesis: NemesisSpec, context: NemesisContext): Gen
 const neverWhole =
   "each begins as soon as the one before it is healed, the cluster is never whole, and how it recovers is not seen";
 
-/** Of the time, at least: one that comes once takes none of what follows. */
+/** The minimum fraction of the time that the entry is active. A fault that runs only once counts as 0. */
 function busyShare({ everyMs, forMs }: FaultSpec): number {
   return everyMs === undefined ? 0 : forMs.from / everyMs.to;
 }

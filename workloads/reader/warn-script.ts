@@ -5,10 +5,10 @@ import { didYouMean, type Finding, type Path } from "../yaml/finding.ts";
 import { formatDuration } from "../yaml/units.ts";
 import type { NemesisContext } from "./nemesis-context.ts";
 
-/** Faults that are proven by counters, which do not tell two instances apart. */
+/** Faults that are verified by counters, which cannot distinguish two instances. */
 const counted: ReadonlySet<string> = new Set(["slow-links", "lossy-links", "reset"]);
 
-/** What a script that `checkScript` accepts can hardly mean: faults that do nothing, or are not played. */
+/** Warns about steps that `checkScript` accepts but are probably unintended: faults that do nothing or never run. */
 export function* warnScript(
   script: readonly ScriptStep[],
   { faults, nodes = [], durationMs = Number.POSITIVE_INFINITY }: NemesisContext,

@@ -3,11 +3,11 @@ import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Client, Completion, Invocation } from "../../cluster/interfaces/subject.ts";
 import type { ModelName } from "../models.ts";
 
-/** What the newest reads are allowed to see. `session`: never less than the same client saw or did. */
+/** How fresh reads must be. `session`: never older than what the same client saw or wrote. */
 export type Freshness = "newest" | "session" | "any";
 
 type Answer = Pick<Completion, "type" | "value" | "error">;
-/** What an operation leaves behind, and what it is answered. States are never changed. */
+/** The state after an operation, and its response. States are immutable. */
 type Step = readonly [state: unknown, answer: Answer];
 type Rule = (state: never, value: never, process: number) => Step;
 
@@ -24,7 +24,7 @@ type Fenced = {
   readonly token: number;
 };
 
-/** Of each model: what a key holds at first, and its operations; a function that is not here reads. */
+/** For each model, a key's initial state and the mutating operations. Any other operation is a read. */
 const rules: Readonly<
   Record<string, { readonly absent: unknown; readonly [f: string]: unknown | Rule }>
 > = {
@@ -78,13 +78,13 @@ const rules: Readonly<
 
 export type MemoryStore = {
   openClient(process: number): Client;
-  /** Every read sees the newest from now on. */
+  /** From now on, every read sees the newest state. */
   catchUp(): void;
-  /** Each key goes back to what it held before its last acknowledged changes, so many of them. */
+  /** Reverts this many of each key's latest acknowledged changes. */
   forget(changes: number): void;
 };
 
-/** A store of one model in memory, for tests of what clients do: each operation at one moment, answered later. */
+/** An in-memory store of one model, for client tests. It applies each operation atomically and responds later. */
 export function createMemoryStore(options: {
   readonly model: ModelName;
   readonly freshness: Freshness;
@@ -94,9 +94,9 @@ export function createMemoryStore(options: {
   const { model, clock, rng } = options;
   const { absent, ...operations } = rules[model] ?? { absent: null };
   let { freshness } = options;
-  /** What each key held, the newest last. */
+  /** The states of each key, newest last. */
   const states = new Map<string, unknown[]>();
-  /** Of a key and a process: the oldest state that it may still see. */
+  /** For each key and process, the oldest state that the process may still see. */
   const seen = new Map<string, number>();
 
   function apply({ f, key = "", value }: Invocation, process: number): Answer {
@@ -106,7 +106,7 @@ export function createMemoryStore(options: {
     const session = `${key} ${process}`;
     const rule = operations[f] as Rule | undefined;
     if (rule === undefined) {
-      // What was forgotten nobody sees again, whatever was promised.
+      // A forgotten state is never visible again, whatever the consistency level.
       const own = Math.min(newest, seen.get(session) ?? 0);
       const oldest = Math.max(newest - 5, freshness === "session" ? own : 0);
       const at = freshness === "newest" ? newest : rng.int(oldest, newest);

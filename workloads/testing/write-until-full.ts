@@ -1,7 +1,7 @@
 import { openJournalFile } from "../../cluster/run/journal-file.ts";
 import { createRecorder, newLine } from "../clients/recorder.ts";
 
-// Records lines into the file of its argument until that fails, then prints the error.
+// Records lines to the file given as its argument until a write fails, then prints the error.
 
 const file = process.argv[2] ?? "";
 const header = { whitewater: 1, run: "r1", seed: 7, subject: "s", model: "register" } as const;

@@ -1,17 +1,17 @@
 import { nearestName } from "./nearest-name.ts";
 
-/** Where in a document: keys and list positions from the root. */
+/** A position in a document: the keys and list indexes from the root. */
 export type Path = readonly (string | number)[];
 
 /** A mistake in a value, before its place in the file is looked up. */
 export type Finding = {
   readonly path: Path;
   readonly message: string;
-  /** The key itself is wrong, not what it has. */
+  /** Set if the key itself is wrong, rather than its value. */
   readonly at?: "key";
 };
 
-/** A value of another kind than expected; a misspelt one of `names` is told with the nearest. */
+/** Reports an unexpected value. If it looks like a misspelling of one of `names`, suggests the nearest. */
 export function unexpected(
   path: Path,
   expected: string,

@@ -6,7 +6,7 @@ const problemsOf = (text: string): string[] =>
     ({ line, column, message }) => `${line}:${column} ${message}`,
   );
 
-t.test("a no-break space is named where it stands, and nothing else", async (t) => {
+t.test("a no-break space is the only error, and is reported at its position", async (t) => {
   const told = "expected a space, got a no-break space (U+00A0): type it again";
   t.same(problemsOf("name:\u00a0 orders\nsummary: three\nsubject: x\n"), [`1:6 ${told}`]);
   t.same(problemsOf("a: 1\nkeys: { count:\u00a02 }\n"), [`2:15 ${told}`]);
@@ -19,7 +19,7 @@ t.test("a no-break space is named where it stands, and nothing else", async (t) 
   );
 });
 
-t.test("a file that was copied with its Markdown fences says so", async (t) => {
+t.test("a file that was copied with its Markdown fences gets a specific error", async (t) => {
   t.same(problemsOf("```yaml\nname: x\nkeys: { count: 2 }\n```\n"), [
     "1:1 expected YAML, got a fence of Markdown: take out the lines that begin with ```",
   ]);
@@ -33,7 +33,7 @@ t.test("a carriage return alone ends a line", async (t) => {
   ]);
 });
 
-t.test("tabs are told once", async (t) => {
+t.test("tabs are reported once", async (t) => {
   t.same(problemsOf("name: x\noperations:\n\t- f: get\n\t- f: put\nkeys:\n\tcount: 2\n"), [
     "3:1 expected spaces before the text, got a tab here and in 2 more lines",
   ]);

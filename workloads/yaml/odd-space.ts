@@ -3,8 +3,9 @@ import { type Document, isScalar, visit } from "yaml";
 const noBreakSpace = "\u00a0";
 
 /**
- * White space that looks right and breaks a file, where it stands first: a tab that indents a line, or a no-break space
- * in the place of a space, which becomes a part of a key; and the fences of what was copied out of Markdown. Every other error of the file may come from it. Null for none.
+ * Finds the first text that looks harmless but breaks a file: a tab that indents a line, a no-break space (which becomes part
+ * of a key), or a code fence copied from Markdown. It may be the cause of every other error in the file. Returns null if there
+ * is none.
  */
 export function oddSpace(
   document: Document,

@@ -1,8 +1,8 @@
 import type { Schema } from "./schema.ts";
 
 /**
- * The schema without the insides of what the value does not have: they decide nothing, and compiling them takes most of
- * the time of a check. Names and titles stay, as messages tell them.
+ * Prunes the parts of a schema that the value does not use. They cannot affect the result, and compiling them takes most of
+ * the validation time. Names and titles are kept, because error messages use them.
  */
 export function onlyWhatOccurs(schema: Schema, value: unknown): Schema {
   const words = new Set<unknown>();
@@ -10,7 +10,7 @@ export function onlyWhatOccurs(schema: Schema, value: unknown): Schema {
   return prune(schema, words) as Schema;
 }
 
-/** All keys and texts of a value. */
+/** Collects all keys and scalar values. */
 function collectWords(value: unknown, words: Set<unknown>): void {
   if (typeof value !== "object" || value === null) {
     words.add(value);
@@ -48,7 +48,7 @@ function pruneProperties(
   );
 }
 
-/** A branch that no value chooses keeps the name by which it is chosen. */
+/** An unused branch keeps only the tag that selects it. */
 function pruneBranch(branch: Schema, tag: string, words: ReadonlySet<unknown>): unknown {
   const { [tag]: chosen } = branch["properties"] as Readonly<Record<string, Schema>>;
   const isChosen = words.has(chosen?.["const"]);

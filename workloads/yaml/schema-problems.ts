@@ -4,14 +4,14 @@ import { didYouMean, expectedGot, type Finding, unexpected } from "./finding.ts"
 import { onlyWhatOccurs } from "./only-what-occurs.ts";
 import type { Schema } from "./schema.ts";
 
-/** Every way in which a value misses its schema, in people's words. */
+/** Lists every schema violation of a value as a readable message. */
 export function findSchemaProblems(value: unknown, schema: Schema): Finding[] {
   const ajv = new Ajv({
     allErrors: true,
     verbose: true,
     discriminator: true,
     strict: false,
-    // The schemas are ours and tested: checking and tuning them takes longer than their one use.
+    // Our schemas are tested. Validating and optimizing them would take longer than their single use.
     meta: false,
     validateSchema: false,
     code: { optimize: false },
@@ -23,14 +23,14 @@ export function findSchemaProblems(value: unknown, schema: Schema): Finding[] {
     .map((error) => describeError(error, parsePointer(error.instancePath)));
 }
 
-/** `required` tells the same. */
+/** The `required` error already reports this. */
 function isMissingTag(keyword: string, { tagValue }: ErrorObject["params"]): boolean {
   return keyword === "discriminator" && tagValue === undefined;
 }
 
 /**
- * One error for a value that fits no branch of a choice. A branch that looked inside the value, such
- * as at the entries of a list, had the right shape: then its errors there say more.
+ * Keeps one error for a value that matches no branch of a choice. If a branch has errors inside the value, such as in the
+ * entries of a list, the value had that branch's shape, and those errors are more useful.
  */
 function withoutBranches(errors: readonly ErrorObject[]): ErrorObject[] {
   const choices = errors.filter(({ keyword }) => keyword === "anyOf" || keyword === "oneOf");
@@ -108,7 +108,7 @@ function formatPath([first, ...rest]: Path): string {
   return first + rest.map((step) => (typeof step === "number" ? `[${step}]` : `.${step}`)).join("");
 }
 
-/** Steps of a JSON pointer; a step into a list is a number. */
+/** Splits a JSON pointer into a path. List indexes become numbers. */
 function parsePointer(pointer: string): Path {
   const steps = pointer.split("/").slice(1);
   return steps.map((step) =>

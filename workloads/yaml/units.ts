@@ -2,9 +2,9 @@ import type { Json } from "../../cluster/interfaces/node-env.ts";
 import type { Range } from "../../nemesis/plan/nemesis-spec.ts";
 
 /**
- * Texts with a unit, as YAML files write them: `500ms`, `2s..8s`, `400/s`, `10%`, `0.5..2`.
+ * Parses values with units, as written in YAML files: `500ms`, `2s..8s`, `400/s`, `10%`, `0.5..2`.
  *
- * Durations become milliseconds, rates operations a second, percentages thousandths (`permille`).
+ * Durations become milliseconds, rates become operations per second, and percentages become thousandths (`permille`).
  */
 const number = "[0-9]+(\\.[0-9]+)?";
 const duration = `${number}(ms|s|m|h)`;
@@ -20,13 +20,13 @@ export function parseDurationMs(text: string): number {
   return parseScalar(text)?.value ?? Number.NaN;
 }
 
-/** The same, with every digit: moments of a script are told to the nanosecond. */
+/** Like `parseDurationMs`, but without rounding, because script times have nanosecond precision. */
 export function parseExactMs(text: string): number {
   const [, digits, unit] = scalarPattern.exec(text) ?? [];
   return Number(digits) * msPerUnit[unit as keyof typeof msPerUnit];
 }
 
-/** `text` matches `durationRangePattern`; a single duration is a range of one. */
+/** `text` matches `durationRangePattern`. A single duration gives a range with equal ends. */
 export function parseDurationRange(text: string): Range {
   const [from = "", to = from] = text.split("..");
   return { from: parseDurationMs(from), to: parseDurationMs(to) };
@@ -38,8 +38,8 @@ export function parseRate(text: string): number {
 }
 
 /**
- * A parameter of a fault as its code gets it: texts with a unit become numbers, `a..b` becomes a
- * `Range`, lists and mappings are converted inside; everything else stays as it is.
+ * Converts a fault parameter for the fault's code. Strings with a unit become numbers, `a..b` becomes a `Range`, and lists and
+ * mappings are converted recursively. Other values are unchanged.
  */
 export function parseParameter(value: Json): Json {
   if (typeof value === "string") return parseQuantity(value) ?? value;

@@ -1,18 +1,18 @@
 /** One mistake in a file, or in a flag that replaces a part of it. */
 export type Problem = {
-  /** The file as it was named, or the flag: `--nodes`. */
+  /** The file name as given, or a flag such as `--nodes`. */
   readonly file: string;
-  /** From 1; 0 for a flag. */
+  /** Starts at 1. It is 0 for a flag. */
   readonly line: number;
   readonly column: number;
-  /** What was expected, what came, and the nearest name where there is one. */
+  /** States the expected value, the actual value and, if there is one, the nearest valid name. */
   readonly message: string;
 };
 
 /**
- * A workload, schedule or campaign file that cannot be used: bad input, exit code 64.
+ * An invalid workload, schedule or campaign file. This is bad input, with exit code 64.
  *
- * Holds every problem of the file, in the order of its lines; nothing was booted.
+ * It holds every problem in the file, in line order. Nothing has been booted when it is thrown.
  */
 export class WorkloadError extends Error {
   override readonly name = "WorkloadError";
@@ -29,7 +29,7 @@ function formatProblem({ file, line, column, message }: Problem): string {
   return line === 0 ? `${file}: ${message}` : `${file}:${line}:${column}: ${message}`;
 }
 
-/** In the order of files and their lines. */
+/** Throws the problems, if any, ordered by file and line. */
 export function throwIfAny(problems: readonly Problem[]): void {
   if (problems.length === 0) return;
   const byPlace = [...problems].sort(
@@ -38,7 +38,7 @@ export function throwIfAny(problems: readonly Problem[]): void {
   throw new WorkloadError(byPlace);
 }
 
-/** Takes one line about what a file says, and hardly means. */
+/** Receives a one-line warning about a setting that is valid but probably unintended. */
 export type OnWarning = (warning: string) => void;
 
 export function tellWarnings(warnings: readonly Problem[], onWarning?: OnWarning): void {

@@ -20,17 +20,17 @@ export type YamlSource = {
   readonly value: unknown;
   /** Syntax errors and duplicate keys; the value is usable only when there are none. */
   readonly problems: readonly Problem[];
-  /** With the place of the value, or of its key; of the nearest parent that exists. */
+  /** Adds the position of the value or its key. If the path does not exist, uses the nearest existing parent. */
   locate(finding: Finding): Problem;
 };
 
-/** `merge`: `<<` lays a mapping under another one. */
+/** `merge` enables the `<<` key, which merges one mapping into another as defaults. */
 export function parseYamlSource(
   file: string,
   written: string,
   { merge = false }: { readonly merge?: boolean } = {},
 ): YamlSource {
-  // A carriage return alone ends a line, says YAML; the parser does not know that.
+  // In YAML, a lone carriage return ends a line, but the parser does not implement that.
   const text = written.replace(/\r(?!\n)/g, "\n");
   const deep = findDeepText(text);
   const lines = new LineCounter();
@@ -106,12 +106,12 @@ function rangeStart(node: unknown): number {
   return isNode(node) ? (node.range?.[0] ?? 0) : 0;
 }
 
-/** `key:` with nothing after it: its place is the end of the line, its key tells more. */
+/** For `key:` with no value, the value's position is the end of the line, so the key's position is more useful. */
 function isEmptyScalar(node: unknown): boolean {
   return isScalar(node) && node.value === null && (node.source ?? "") === "";
 }
 
-/** Our own words where the parser's speak of its API. */
+/** Replaces the parser's messages that refer to its API. */
 function messageOf(code: ErrorCode, text: string, offset: number): string | null {
   if (code === "MULTIPLE_DOCS") return "expected one document in the file, got another after ---";
   return code === "DUPLICATE_KEY" ? duplicateKeyMessage(text, offset) : null;
@@ -128,12 +128,12 @@ export function isMapping(value: unknown): value is Mapping {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** The value where it is a mapping, else an empty one. */
+/** Returns the value if it is a mapping, and an empty mapping otherwise. */
 export function mappingIn(value: unknown): Mapping {
   return isMapping(value) ? value : {};
 }
 
-/** The value where it is a list, else an empty one. */
+/** Returns the value if it is a list, and an empty list otherwise. */
 export function listIn(value: unknown): readonly unknown[] {
   return Array.isArray(value) ? value : [];
 }

@@ -1,10 +1,10 @@
 import { accounts } from "../../../cluster/interfaces/bank.ts";
 import type { Draws, ModelGenerator } from "./model-generator.ts";
 
-/** Large enough that two halves of transfers seldom make up for each other. */
+/** Large enough that two half-applied transfers rarely cancel out. */
 const amountMax = 100;
 
-/** `transfer` between two accounts of a bank, and `read` of all. */
+/** Generates a `transfer` between two accounts of a bank, or a `read` of all accounts. */
 export function createBank({ rng }: Draws): ModelGenerator {
   return {
     build({ f }, key) {

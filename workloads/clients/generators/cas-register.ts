@@ -1,7 +1,7 @@
 import { LastSeen } from "./last-seen.ts";
 import type { Draws, ModelGenerator } from "./model-generator.ts";
 
-/** `read`, `write`, and `cas` from the value the thread saw last (`null` before) to a unique one. */
+/** Generates `read`, `write`, and `cas` from the value that the thread saw last (initially `null`) to a unique value. */
 export function createCasRegister({ uniqueValue }: Draws): ModelGenerator {
   const values = new LastSeen<unknown>();
   return {

@@ -1,6 +1,6 @@
 import type { Draws, ModelGenerator } from "./model-generator.ts";
 
-/** Small, so that sums stay exact, and not all equal, so that a sum tells more of what is missing. */
+/** Amounts are small so that sums stay exact, and vary so that a sum reveals more about which adds are missing. */
 const amountMax = 5;
 
 /** `add` of 1 to 5, and `read`. */

@@ -2,15 +2,15 @@ import type { Draws, ModelGenerator } from "./model-generator.ts";
 
 type Held = { readonly key: string; readonly token: number; writesLeft: number };
 
-/** Writes of a holder before it gives the lock back. */
+/** The most writes that a holder makes before it releases the lock. */
 const writesMax = 3;
 
 /**
- * `acquire`, after an `ok` some `write`s with its token, then the `release`, by the same process;
- * `read` where it is drawn.
+ * A process runs `acquire` and, after an `ok`, some `write`s with its token and then `release`. A `read` runs when it is
+ * chosen.
  *
- * Between two of these the process waits for its turn, longer than a lease at times: that is how a
- * late writer comes about. A process that was fenced has lost its lock, and asks for one again.
+ * The process waits for its turn between these operations, sometimes for longer than the lease. That produces late writers. A
+ * fenced process has lost its lock, and tries to acquire one again.
  */
 export function createFencedLock({ rng, uniqueValue }: Draws): ModelGenerator {
   const held = new Map<number, Held>();

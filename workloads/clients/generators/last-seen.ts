@@ -1,6 +1,6 @@
 type Seen<Value> = { latest: Value; readonly byThread: (Value | undefined)[] };
 
-/** What each thread saw last of each key; bounded by keys in use times threads. */
+/** The last value that each thread saw for each key. Its size is at most the keys in use times the threads. */
 export class LastSeen<Value> {
   readonly #byKey = new Map<string, Seen<Value>>();
 
@@ -8,7 +8,7 @@ export class LastSeen<Value> {
     return this.#byKey.get(key)?.byThread[thread];
   }
 
-  /** What any thread saw last. */
+  /** The last value that any thread saw. */
   latest(key: string): Value | undefined {
     return this.#byKey.get(key)?.latest;
   }

@@ -4,26 +4,26 @@ import type { OperationSpec } from "../../workload.ts";
 
 export type Caller = { readonly process: number; readonly thread: number };
 
-/** What the generator of a model may use besides its own memory. */
+/** The random sources that a model's generator can use. */
 export type Draws = {
   readonly rng: Rng;
-  /** A text that is written once in the run. */
+  /** Returns a string that is unique within the run. */
   readonly uniqueValue: () => string;
-  /** One more key for an operation that has several. */
+  /** Chooses another key for an operation that has several. */
   readonly drawKey: (operation: OperationSpec) => string;
 };
 
-/** Gives an operation and a key that were drawn their arguments, from what the clients have seen. */
+/** Adds arguments to a randomly chosen operation and key, based on what the clients have seen. */
 export type ModelGenerator = {
-  /** An operation that the process owes before anything is drawn for it: the release of its lock. */
+  /** An operation that the process must run before any random one, such as the release of its lock. */
   owed?(caller: Caller): Invocation | undefined;
   build(operation: OperationSpec, key: string, caller: Caller): Invocation;
-  /** What became of an invocation of this caller. */
+  /** Records the outcome of this caller's invocation. */
   observe(caller: Caller, invocation: Invocation, completion: Completion): void;
-  /** What tells at the end what a key holds, where that is not one operation on this key. */
+  /** The operations that reveal a key's final contents, if a single operation on the key does not. */
   finalReads?(key: string): Invocation[];
-  /** Whether a retired process may keep a key from all others for ever. */
+  /** Whether a retired process may block a key for all other processes permanently. */
   readonly blocksKeys?: true;
-  /** The key was rotated out: nobody draws it any more. */
+  /** Called when the key is rotated out and will not be chosen again. */
   forgetKey?(key: string): void;
 };

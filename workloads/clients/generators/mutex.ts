@@ -1,10 +1,10 @@
 import type { ModelGenerator } from "./model-generator.ts";
 
 /**
- * `acquire`, and after an `ok` the `release` of the same key by the same process.
+ * A process runs `acquire` and, after an `ok`, `release` on the same key.
  *
- * A process that is retired takes its lock with it: nobody else may release it. Keys of a workload
- * on locks should therefore rotate.
+ * A retired process keeps its lock, because no other process may release it. Lock workloads should therefore rotate their
+ * keys.
  */
 export function createMutex(): ModelGenerator {
   const held = new Map<number, string>();

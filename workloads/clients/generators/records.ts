@@ -1,12 +1,12 @@
 import type { Draws, ModelGenerator } from "./model-generator.ts";
 
-/** Writes crowd around a power of two, where a store may have a boundary. */
+/** Write offsets cluster around a power of two, where a system may have a block boundary. */
 const writtenAround = 256;
 const letters = [..."abcdefghijklmnopqrstuwxyz"];
 
 /**
- * `records`. A key stands for three files: one that is appended to, one that is written at offsets (`KEY-blocks`), and one
- * that is created and deleted (`KEY-name`). Records differ in length, and show where they begin and end.
+ * The `records` model. A key maps to three files: one for appends, one for writes at offsets (`KEY-blocks`), and one that is
+ * created and deleted (`KEY-name`). Records vary in length and mark their start and end.
  */
 export function createRecords({ rng, uniqueValue }: Draws): ModelGenerator {
   const record = (): string => `<${uniqueValue()}${rng.pick(letters).repeat(rng.int(2, 12))}>`;

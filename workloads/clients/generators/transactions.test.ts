@@ -15,7 +15,7 @@ function draw(model: string, operation: Partial<OperationSpec>) {
 }
 
 t.test(
-  "transactions have the lengths and keys that are asked for, and write each value once",
+  "transactions have the configured lengths and keys, and write each value once",
   async (t) => {
     const { transactions, finalReads } = draw("list-append", { length: "2..3", keys: 5 });
     t.same(new Set(transactions.map(({ length }) => length)), new Set([2, 3]));
@@ -27,7 +27,7 @@ t.test(
   },
 );
 
-t.test("each shape has its steps", async (t) => {
+t.test("each shape generates the expected steps", async (t) => {
   const shapes = { read: ["r", "rr"], write: ["w", "ww"], "read-then-write": ["rw", "rrw"] };
   for (const [shape, expected] of Object.entries(shapes)) {
     const { transactions } = draw("rw-register", { length: 2, shape: shape as "read" });

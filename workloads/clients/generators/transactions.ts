@@ -3,7 +3,10 @@ import { lengthOf } from "../../transaction-length.ts";
 import type { OperationSpec } from "../../workload.ts";
 import type { Draws, ModelGenerator } from "./model-generator.ts";
 
-/** `list-append` and `rw-register`, by what they call a write: transactions over several keys, each value written once. */
+/**
+ * Generates multi-key transactions that write each value once, for `list-append` and `rw-register`. The two models differ in
+ * the name of their write operation.
+ */
 export function createTransactions(
   writes: "append" | "w",
   { rng, uniqueValue, drawKey }: Draws,
@@ -13,7 +16,7 @@ export function createTransactions(
   const write = (key: string): MicroOperation => [writes, key, uniqueValue()];
 
   function stepsOn(keys: readonly string[], { shape = "mixed" }: OperationSpec): MicroOperation[] {
-    // A key that comes twice shows whether a transaction agrees with itself.
+    // A key that appears twice tests whether a transaction is internally consistent.
     if (shape === "mixed") return keys.map((key) => (rng.chance(1, 2) ? read(key) : write(key)));
     const distinct = [...new Set(keys)];
     if (shape === "write") return distinct.map(write);

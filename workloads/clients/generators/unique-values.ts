@@ -1,7 +1,7 @@
 import { onlyLooks } from "porcupine-ts";
 import type { Draws, ModelGenerator } from "./model-generator.ts";
 
-/** `register`, `kv`, `append-list`, `set`, `queue`, `predicate`: whatever writes, writes a value never written before. */
+/** For `register`, `kv`, `append-list`, `set`, `queue` and `predicate`: every write uses a new value. */
 export function createUniqueValues({ uniqueValue }: Draws): ModelGenerator {
   return {
     build: ({ f }, key) => (asksOnly(f) ? { f, key } : { f, key, value: uniqueValue() }),

@@ -5,15 +5,15 @@ import type { Draws, ModelGenerator } from "./model-generator.ts";
 const driftMax = 2;
 
 /**
- * `get`, and `put` of a unique value if the version is the one the thread (or any thread) saw last, or
- * one near it.
+ * Generates `get`, and `put` of a unique value that is conditional on the version that the thread (or any thread) saw last, or
+ * a version near it.
  *
- * A thread whose put was refused reads that key next, to learn the version: on a key that others
- * write it would be refused for ever.
+ * After a rejected put, the thread reads that key to learn its version. Otherwise its puts to a key that other threads write
+ * would be rejected forever.
  */
 export function createVersionedKv({ rng, uniqueValue }: Draws): ModelGenerator {
   const versions = new LastSeen<number>();
-  /** By thread: the key of a put that was refused. */
+  /** For each thread, the key of its rejected put. */
   const outdated: (string | undefined)[] = [];
   return {
     owed: ({ thread }) => {

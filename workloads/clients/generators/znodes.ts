@@ -4,13 +4,13 @@ import type { Draws, ModelGenerator } from "./model-generator.ts";
 const lockEnd = "-lock";
 
 /**
- * `znodes`. An ephemeral znode is a lock on its key: who gets it writes the key, then deletes the lock, or, one time in
- * eight, keeps it for as long as the session lasts. A quarter of the reads look at the lock.
+ * The `znodes` model. An ephemeral znode is a lock on its key. Its holder writes the key and then deletes the lock or, one
+ * time in eight, keeps it until the session ends. A quarter of the reads read the lock.
  */
 export function createZnodes({ rng, uniqueValue }: Draws): ModelGenerator {
-  /** The latest that any client saw, by key. */
+  /** The latest version that any client saw, by key. */
   const versions = new Map<string, number>();
-  /** What the holders of locks do next, by process. */
+  /** The next operations of each lock holder, by process. */
   const owed = new Map<number, Invocation[]>();
   const condition = (key: string) =>
     rng.chance(2, 3) ? { ifVersion: versions.get(key) ?? 0 } : {};

@@ -1,18 +1,18 @@
-# MariaDB with Galera: three servers, each of which takes writes, and client.py, which does the operations.
+# MariaDB with Galera on three servers, all of which accept writes. client.py runs the operations.
 #
 #   npx whitewater run system.yaml
 #
-# A write reads the version that it replaces in the same transaction, with a lock: `python3 client.py unlocked` leaves that out.
+# A write first reads and locks the version that it replaces. `python3 client.py unlocked` omits the lock.
 system: mariadb
 summary: MariaDB with Galera, whose clients lock what they change
 
-# Debian's packages on a minimal system.
+# Debian's packages on a minimal base image.
 image: { packages: [mariadb-server, galera-4, rsync] }
 user: mysql
 nodes: 3
 port: 3306
 
-# A block is a script for sh, run at every start. At its first start the first node begins the cluster.
+# A multi-line command is an sh script that runs at every start. The first node's first start bootstraps the cluster.
 command: |
   D=/var/lib/mysql/own; NEW=
   if ! test -d $D/mysql; then
@@ -24,7 +24,7 @@ command: |
     --wsrep-on=ON --wsrep-provider=/usr/lib/galera/libgalera_smm.so --wsrep-sst-method=rsync \
     --wsrep-node-address=${node} --wsrep-cluster-address=gcomm://${nodes.join(",")}
 
-# Repeated in n1 until it ends with 0: once all nodes are there, they get a user and a table.
+# Retried on n1 until it exits with code 0. Once all nodes have joined, it creates a user and a table.
 setup: |
   mariadb -uroot -S/tmp/own.sock -Ne "SHOW STATUS LIKE 'wsrep_cluster_size'" | grep -qw ${nodes.length} &&
   mariadb -uroot -S/tmp/own.sock -e "CREATE USER IF NOT EXISTS own@'%'; GRANT ALL ON own.* TO own@'%';
@@ -35,12 +35,12 @@ version: mariadbd --version
 # After all nodes were killed, an operator has to bootstrap the cluster again.
 restartAll: false
 
-# What clients are promised: a write names the version that it replaces, and no two replace the same. Reads may be behind.
+# The data model: a write names the version that it replaces, and no two writes replace the same one. Reads may be stale.
 model: versioned-kv
 promise: eventual
 operations: [get, put]
 
-# Who does them: a program beside this file. It runs in a container that has its library, so nothing is to be installed.
+# The client program is next to this file. It runs in a container that has its library, so you install nothing.
 client:
   command: python3 client.py
   image: { packages: [python3, python3-pymysql] }

@@ -1,5 +1,5 @@
-# The key-value store on Raft of the labs of MIT 6.5840 in 2025 and 2026, as its student wrote it: each server is a process with a disk.
-# `npx whitewater lab FOLDER` does all of it. For faults and campaigns of your own build the lab beside this file:
+# A student's Raft key-value store from the 2025 and 2026 labs of MIT 6.5840. Each server is a process with a disk.
+# `npx whitewater lab FOLDER` builds and tests it. For custom faults and campaigns, build the lab next to this file:
 #   npx whitewater lab FOLDER --build .
 #   npx whitewater run system.yaml
 system: kvraft1
@@ -8,12 +8,12 @@ image: { build: ./image }
 nodes: 3
 port: 7000
 command: serve ${index} ${nodes.map((n) => n + ":7000")} /data
-# Without Docker.
+# The command for runs without Docker.
 local: ./lab serve ${index} ${addresses} "${folder}"
 env:
-  # From how many bytes on a server makes a snapshot; -1: never.
+  # The size of the Raft state, in bytes, at which a server takes a snapshot. -1 disables snapshots.
   MAXRAFTSTATE: -1
 model: versioned-kv
 operations: [get, put]
-# The lab's own clerks, one for each client. What they print is in logs/ of the run.
+# The lab's clerks, one per client. Their output is in the run's logs/ folder.
 client: { command: ./lab clerks, shared: true }

@@ -3,7 +3,7 @@ system: rabbitmq
 image: { packages: [rabbitmq-server] }
 user: rabbitmq
 port: 5672
-env: { RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none +stbt u" } # Spares the CPU.
+env: { RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none +stbt u" } # Reduces CPU use.
 command: |
   cat > /etc/rabbitmq/rabbitmq.conf <<'END'
   loopback_users = none

@@ -1,4 +1,4 @@
-# The load of 618.yaml, but with reads that lock (SELECT ... FOR UPDATE).
+# The load of 618.yaml, but with locking reads (SELECT ... FOR UPDATE).
 name: mariadb-618-control
 summary: Galera refuses all but one of the transactions that lock the same version of a row on different nodes
 system: ../system.yaml

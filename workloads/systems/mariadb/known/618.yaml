@@ -1,7 +1,7 @@
 # Transactions on different nodes lose updates: https://github.com/mariadb-corporation/galera/issues/618
 #
-# Each client has a node of its own. It reads a row, and then replaces it in the same transaction, at REPEATABLE READ. Of
-# two that read the same version the first to commit wins, said the manual of Galera; both do.
+# Each client uses a different node. It reads a row and then updates it in the same transaction, at REPEATABLE READ. Galera's
+# manual said that only the first of two transactions that read the same version commits, but both commit.
 name: mariadb-618
 summary: Galera commits transactions that replace the same version of a row on different nodes
 system: ../unlocked.yaml

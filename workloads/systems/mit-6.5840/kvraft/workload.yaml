@@ -2,7 +2,7 @@ name: kvraft
 summary: clerks work while leaders are cut off and servers are killed
 system: ./system.yaml
 clients: 12
-# Longer than a leader is cut off: then its clerks tell what became of what they asked it for.
+# Longer than a leader stays isolated, so that its clerks report the outcome of the requests that they sent to it.
 timeout: 6s
 keys: { count: 12, rotateAfterOps: 100 }
 operations: [{ f: get, weight: 2 }, { f: put, weight: 1 }, { f: append, weight: 1 }]

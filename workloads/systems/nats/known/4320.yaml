@@ -1,7 +1,7 @@
 # Two writes replace the same version: https://github.com/nats-io/nats-server/issues/4320
 #
-# The leader looks whether a write names the last version before it replicates it, and not again when it is applied. Of
-# writes that arrive together each finds what it expects. Mended in 2.9.21.
+# The leader checks that a write names the latest version before it replicates the write, but not when it applies the write.
+# Writes that arrive together therefore all pass the check. Fixed in 2.9.21.
 name: nats-4320
 summary: the key-value store of NATS accepts several writes that replace the same version
 system: ./nats-2.9.10.yaml

@@ -1,7 +1,7 @@
-# Nobody is sure to read what he wrote: https://github.com/nats-io/nats-server/issues/6557
+# Clients may not read their own writes: https://github.com/nats-io/nats-server/issues/6557
 #
-# Any server answers a read of the key-value store from what it has, also one that is cut off from the others. Reads that
-# are behind by some milliseconds are usual without any fault, so only those count that are behind by more than a second.
+# Any server serves key-value reads from its local state, even when it is isolated. Reads that lag by a few milliseconds are
+# normal without any fault, so the check counts only reads that are more than a second stale.
 name: nats-6557
 summary: a server of NATS that is cut off answers reads from the past
 system: ./nats-2.9.10-direct.yaml

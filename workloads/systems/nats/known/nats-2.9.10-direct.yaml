@@ -1,4 +1,4 @@
-# Any server answers a read, as is usual for the key-value store of NATS.
+# Any server can serve a read, which is the default for the NATS key-value store.
 extends: ./nats-2.9.10.yaml
 summary: NATS 2.9.10, read through any server
 promise: eventual
