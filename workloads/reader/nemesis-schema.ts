@@ -45,7 +45,7 @@ export function nemesisSchema({ faults }: Pick<Registries, "faults">): Schema {
     ),
     atlas: key(
       oneOf(["within", "beyond"]),
-      "The fault limits. `within` injects only faults that a correct Raft cluster must tolerate. `beyond` allows more, such as data loss on a majority. Only safety is then checked, as far as it is still defined. Default: `within`.",
+      "The fault limits. `within` injects only faults that a correct Raft cluster must tolerate. `beyond` allows more, such as data loss on a majority. Only safety is then checked, as far as it is still defined. Default: `within`, but a script or a sequential schedule is limited only if you set `within` explicitly.",
     ),
     faults: {
       title: "a list of faults",
