@@ -29,29 +29,26 @@ t.test("lines are written within 200 ms without a flush", async (t) => {
   t.same(linesOf(files.file), ["one"]);
 });
 
-t.test(
-  "keeps the latest lines in order and in bounded space, however many are added",
-  async (t) => {
-    const files = filesIn(t.testdir());
-    const bytesMax = 100_000;
-    const ring = openLineFile({ ...files, bytesMax });
-    const count = 60_000;
-    for (let number = 0; number < count; number++) ring.add(`line ${number}`);
-    ring.flush();
+t.test("keeps the latest lines, in order and in bounded space", async (t) => {
+  const files = filesIn(t.testdir());
+  const bytesMax = 100_000;
+  const ring = openLineFile({ ...files, bytesMax });
+  const count = 60_000;
+  for (let number = 0; number < count; number++) ring.add(`line ${number}`);
+  ring.flush();
 
-    const kept = [...linesOf(files.older), ...linesOf(files.file)];
-    const first = count - kept.length;
-    t.equal(kept[0], `line ${first}`);
-    t.equal(kept.at(-1), `line ${count - 1}`);
-    t.ok(kept.every((line, at) => line === `line ${first + at}`));
-    const sizes = [files.older, files.file].map((each) => statSync(each).size);
-    t.ok(
-      sizes.every((size) => size < bytesMax + 70_000),
-      `${sizes}`,
-    );
-    t.ok((sizes[0] ?? 0) >= bytesMax, "one whole file is always behind the one that is written");
-  },
-);
+  const kept = [...linesOf(files.older), ...linesOf(files.file)];
+  const first = count - kept.length;
+  t.equal(kept[0], `line ${first}`);
+  t.equal(kept.at(-1), `line ${count - 1}`);
+  t.ok(kept.every((line, at) => line === `line ${first + at}`));
+  const sizes = [files.older, files.file].map((each) => statSync(each).size);
+  t.ok(
+    sizes.every((size) => size < bytesMax + 70_000),
+    `${sizes}`,
+  );
+  t.ok((sizes[0] ?? 0) >= bytesMax, "one whole file is always behind the one that is written");
+});
 
 t.test("messages that cannot be written are dropped without an error", async (t) => {
   const files = filesIn(join(t.testdir(), "no such folder"));

@@ -23,21 +23,18 @@ function open(t: Test, folder: string, traceFile: string = join(folder, "n1.json
   return { ...trace, errors, lines: () => read().map((line) => JSON.parse(line)) };
 }
 
-t.test(
-  "a line has the time, node, incarnation and line number in addition to the record's fields",
-  async (t) => {
-    const { trace, flush, lines } = open(t, t.testdir());
+t.test("a line adds the time, node, incarnation and line number to the record", async (t) => {
+  const { trace, flush, lines } = open(t, t.testdir());
 
-    trace({ kind: "vote", term: 3 });
-    trace({ kind: "commit", index: 7 });
-    flush();
+  trace({ kind: "vote", term: 3 });
+  trace({ kind: "commit", index: 7 });
+  flush();
 
-    t.match(lines(), [
-      { mono: Number, wall: Number, node: "n1", inc: 1, seq: 0, kind: "vote", term: 3 },
-      { node: "n1", inc: 1, seq: 1, kind: "commit", index: 7 },
-    ]);
-  },
-);
+  t.match(lines(), [
+    { mono: Number, wall: Number, node: "n1", inc: 1, seq: 0, kind: "vote", term: 3 },
+    { node: "n1", inc: 1, seq: 1, kind: "commit", index: 7 },
+  ]);
+});
 
 t.test("everything recorded is in the file when flush returns", async (t) => {
   const { trace, flush, lines } = open(t, t.testdir());

@@ -36,26 +36,20 @@ t.test("a disk that is declared as replaced causes no violation", async (t) => {
   t.same(wiped.invariants.violations(), []);
 });
 
-t.test(
-  "a leader that is deposed by a snapshot is not blamed for the snapshot's membership change",
-  async (t) => {
-    const story = settled(new Story(three)).elect("n2", 2, ["n1"]);
-    story.say("n2", { kind: "config", term: 3, index: 9, voters: three, learners: [] });
-    story.role("n2", "follower", 3, "n3");
-    t.same(story.invariants.violations(), []);
-  },
-);
+t.test("a leader deposed by a snapshot is not blamed for its membership change", async (t) => {
+  const story = settled(new Story(three)).elect("n2", 2, ["n1"]);
+  story.say("n2", { kind: "config", term: 3, index: 9, voters: three, learners: [] });
+  story.role("n2", "follower", 3, "n3");
+  t.same(story.invariants.violations(), []);
+});
 
-t.test(
-  "a vote also counts if it reaches the disk together with a vote of a later term",
-  async (t) => {
-    const story = new Story(three);
-    story.role("n1", "candidate", 1).vote("n1", "n1").persisted("n1");
-    story.role("n2", "follower", 1).vote("n2", "n1").role("n2", "follower", 2).vote("n2", "n3");
-    story.persisted("n2").role("n1", "leader", 1, "n1");
-    t.same(story.invariants.violations(), []);
-  },
-);
+t.test("a vote also counts if it reaches the disk with a vote of a later term", async (t) => {
+  const story = new Story(three);
+  story.role("n1", "candidate", 1).vote("n1", "n1").persisted("n1");
+  story.role("n2", "follower", 1).vote("n2", "n1").role("n2", "follower", 2).vote("n2", "n3");
+  story.persisted("n2").role("n1", "leader", 1, "n1");
+  t.same(story.invariants.violations(), []);
+});
 
 t.test("one-vote: a vote is not taken back within its term", async (t) => {
   const story = new Story(three);

@@ -44,42 +44,36 @@ t.test("a torn tail is truncated before the node continues", async (t) => {
   t.match(repaired.recovered, [{ entries: entriesOf(1, 1), tornBytes: 0 }]);
 });
 
-t.test(
-  "corruption in the middle of the log is fatal, with a message that gives the position",
-  async (t) => {
-    const file = Uint8Array.of(...wholeFrame, ...wholeFrame);
-    file[15] = 0;
+t.test("corruption in the middle of the log is fatal, and its position is reported", async (t) => {
+  const file = Uint8Array.of(...wholeFrame, ...wholeFrame);
+  file[15] = 0;
 
-    const { recovered, world } = recoverFrom(file);
+  const { recovered, world } = recoverFrom(file);
 
-    t.same(recovered, []);
-    t.match(world.fatals.get("n1"), /write-ahead log is corrupt.*byte 0 is damaged/);
-  },
-);
+  t.same(recovered, []);
+  t.match(world.fatals.get("n1"), /write-ahead log is corrupt.*byte 0 is damaged/);
+});
 
 const members = { voters: ["n1"], learners: [] };
 const snapshot = { lastIncludedIndex: 2, lastIncludedTerm: 1, members, data: "two" };
 const snapshotBytes = encodeRecord(snapshot);
 
-t.test(
-  "with a snapshot and an uncompacted log, keeps the entries after the snapshot",
-  async (t) => {
-    const cases = [
-      { log: entriesOf(1, 1, 1), left: [{ command: "c3" }], why: "the log goes on after it" },
-      { log: entriesOf(1), left: [], why: "the log does not reach it" },
-      { log: entriesOf(1, 2, 2), left: [], why: "the log is of another history" },
-    ];
-    for (const { log, left, why } of cases) {
-      const wal = encodeRecord(walRecord([{ ...persist(1), entries: log }]));
+t.test("recovery keeps the entries of an uncompacted log that follow the snapshot", async (t) => {
+  const cases = [
+    { log: entriesOf(1, 1, 1), left: [{ command: "c3" }], why: "the log goes on after it" },
+    { log: entriesOf(1), left: [], why: "the log does not reach it" },
+    { log: entriesOf(1, 2, 2), left: [], why: "the log is of another history" },
+  ];
+  for (const { log, left, why } of cases) {
+    const wal = encodeRecord(walRecord([{ ...persist(1), entries: log }]));
 
-      const { recovered, world } = recoverFrom(wal, snapshotBytes);
+    const { recovered, world } = recoverFrom(wal, snapshotBytes);
 
-      t.match(recovered, [{ snapshot, entries: left }], why);
-      const again = recoverFrom(world.files.get("n1/wal") ?? wal, snapshotBytes);
-      t.same(again.recovered, recovered, "and so it stands on the disk");
-    }
-  },
-);
+    t.match(recovered, [{ snapshot, entries: left }], why);
+    const again = recoverFrom(world.files.get("n1/wal") ?? wal, snapshotBytes);
+    t.same(again.recovered, recovered, "and so it stands on the disk");
+  }
+});
 
 t.test("a compacted log without its snapshot is fatal", async (t) => {
   const compaction = { snapshot, hardState: { currentTerm: 1, votedFor: null }, entries: [] };

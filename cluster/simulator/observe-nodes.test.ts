@@ -36,28 +36,25 @@ t.test("a trace line has its node's wall clock time, even if the clock is skewed
   t.same(wallOf("n1"), [0, 1000, -87_500, -85_500], "90 s behind from 1.5 s on, twice as fast");
 });
 
-t.test(
-  "a node's life lasts from a start to the last line before the next start, also in a sweep",
-  async (t) => {
-    const nodes = ["n1", "n2"];
-    const observer = observeNodes(nodes, undefined);
-    const { onTrace } = observer;
-    const shape = { options: {}, seed: 1, background: calm, codecs: false };
-    const world = createWorld({ program, rules: null, nodes, ...shape, onTrace });
-    observer.begin(world);
-    world.runUntil(2.5e9);
-    world.control.kill("n1", () => undefined);
-    world.runUntil(4e9);
-    world.control.start("n1", () => undefined);
-    world.runUntil(5.5e9);
+t.test("a life lasts from a start to the last line before the next, in sweeps too", async (t) => {
+  const nodes = ["n1", "n2"];
+  const observer = observeNodes(nodes, undefined);
+  const { onTrace } = observer;
+  const shape = { options: {}, seed: 1, background: calm, codecs: false };
+  const world = createWorld({ program, rules: null, nodes, ...shape, onTrace });
+  observer.begin(world);
+  world.runUntil(2.5e9);
+  world.control.kill("n1", () => undefined);
+  world.runUntil(4e9);
+  world.control.start("n1", () => undefined);
+  world.runUntil(5.5e9);
 
-    t.same(observer.lives["n1"], [
-      { from: 0, to: 2e9 },
-      { from: 4e9, to: 5e9 },
-    ]);
-    t.same(observer.lives["n2"], [{ from: 0, to: 5e9 }]);
-  },
-);
+  t.same(observer.lives["n1"], [
+    { from: 0, to: 2e9 },
+    { from: 4e9, to: 5e9 },
+  ]);
+  t.same(observer.lives["n2"], [{ from: 0, to: 5e9 }]);
+});
 
 t.test(
   "messages are recorded at both ends, on the world's clock, if traces are kept",

@@ -154,19 +154,16 @@ t.test("an append whose session expired is retried only if no attempt is in doub
   t.same(complete(append, expired, "timeout"), { type: "info", error: "timeout" });
 });
 
-t.test(
-  "reports ErrMaybe only when a retry receives ErrVersion with a higher version",
-  async (t) => {
-    const refused = (version: number | null) =>
-      complete(put, { kind: "refused", error: "ErrVersion", version }, "timeout");
+t.test("ErrMaybe requires a retry that gets ErrVersion with a higher version", async (t) => {
+  const refused = (version: number | null) =>
+    complete(put, { kind: "refused", error: "ErrVersion", version }, "timeout");
 
-    t.same(refused(4), { type: "info", error: "ErrMaybe" });
-    t.same(refused(2), { type: "info", error: "timeout" }, "an earlier copy may still match");
-    t.same(refused(3), { type: "info", error: "timeout" }, "a contradiction proves nothing");
-    t.same(refused(null), { type: "info", error: "timeout" }, "not told: not proved");
-    t.same(complete(put, { kind: "refused", error: "ErrNoKey", version: null }, "reset"), {
-      type: "info",
-      error: "reset",
-    });
-  },
-);
+  t.same(refused(4), { type: "info", error: "ErrMaybe" });
+  t.same(refused(2), { type: "info", error: "timeout" }, "an earlier copy may still match");
+  t.same(refused(3), { type: "info", error: "timeout" }, "a contradiction proves nothing");
+  t.same(refused(null), { type: "info", error: "timeout" }, "not told: not proved");
+  t.same(complete(put, { kind: "refused", error: "ErrNoKey", version: null }, "reset"), {
+    type: "info",
+    error: "reset",
+  });
+});

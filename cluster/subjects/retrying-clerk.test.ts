@@ -95,44 +95,41 @@ t.test("the outcome of a put follows from all of its attempts", async (t) => {
   }
 });
 
-t.test(
-  "fail requires proof for every attempt, in every sequence of up to three outcomes",
-  async (t) => {
-    const names = Object.keys(copies) as Copy[];
-    const final = new Set<Copy>(["ok", "higher", "lower", "untold", "noKey", "bad"]);
-    const harmless = new Set<Copy>(["redirect", "leaderless", "notSent"]);
-    let count = 0;
-    for (const first of names) {
-      for (const second of names) {
-        for (const third of names) {
-          const script = [first, second, third];
-          const results = runPut(script);
-          // If no outcome in the script ends the operation, the next attempt is lost like any other.
-          const ended = script.findIndex((name) => final.has(name));
-          const last = ended === -1 ? "lost" : (script[ended] as Copy);
-          const before = ended === -1 ? script : script.slice(0, ended);
-          const isProved = before.every((name) => harmless.has(name));
-          const expected =
-            last === "ok"
-              ? "ok"
-              : isProved && last !== "lost"
-                ? "fail"
-                : last === "higher"
-                  ? "ErrMaybe"
-                  : "info";
-          const [result] = results;
-          const actual =
-            result?.type === "info" && result.error === "ErrMaybe" ? "ErrMaybe" : result?.type;
-          if (results.length !== 1 || actual !== expected) {
-            t.fail(`${script}: expected ${expected}, got ${results.map(describe)}`);
-          }
-          count += 1;
+t.test("fail requires proof for every attempt, for any sequence of up to three", async (t) => {
+  const names = Object.keys(copies) as Copy[];
+  const final = new Set<Copy>(["ok", "higher", "lower", "untold", "noKey", "bad"]);
+  const harmless = new Set<Copy>(["redirect", "leaderless", "notSent"]);
+  let count = 0;
+  for (const first of names) {
+    for (const second of names) {
+      for (const third of names) {
+        const script = [first, second, third];
+        const results = runPut(script);
+        // If no outcome in the script ends the operation, the next attempt is lost like any other.
+        const ended = script.findIndex((name) => final.has(name));
+        const last = ended === -1 ? "lost" : (script[ended] as Copy);
+        const before = ended === -1 ? script : script.slice(0, ended);
+        const isProved = before.every((name) => harmless.has(name));
+        const expected =
+          last === "ok"
+            ? "ok"
+            : isProved && last !== "lost"
+              ? "fail"
+              : last === "higher"
+                ? "ErrMaybe"
+                : "info";
+        const [result] = results;
+        const actual =
+          result?.type === "info" && result.error === "ErrMaybe" ? "ErrMaybe" : result?.type;
+        if (results.length !== 1 || actual !== expected) {
+          t.fail(`${script}: expected ${expected}, got ${results.map(describe)}`);
         }
+        count += 1;
       }
     }
-    t.equal(count, 13 ** 3);
-  },
-);
+  }
+  t.equal(count, 13 ** 3);
+});
 
 t.test("an operation that no node accepted in time is fail, with the reason", async (t) => {
   const refusals = (outcome: Outcome) => new Array<Outcome>(500).fill(outcome);

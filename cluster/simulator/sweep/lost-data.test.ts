@@ -28,28 +28,25 @@ function play(seed: number, of: SimPlan = plan) {
   return { simulated, checks, judged: judgeSimulated(of.workload, simulated, checks) };
 }
 
-t.test(
-  "a run checks only the responses from before a node lost data, and reports that limit",
-  async (t) => {
-    const seed = 4;
-    const { simulated, checks, judged } = play(seed);
-    const { verdict, sentence, operations } = judged;
+t.test("a run checks only responses from before a data loss, and reports that", async (t) => {
+  const seed = 4;
+  const { simulated, checks, judged } = play(seed);
+  const { verdict, sentence, operations } = judged;
 
-    t.equal(verdict, "valid");
-    const [, until = ""] = sentence.match(/^Only answers before (\d+\.\d\d) s were judged/) ?? [];
-    const wiped = simulated.load.records.filter(({ effect }) => (effect.forgets ?? []).length > 0);
-    const firstNs = Math.min(...wiped.map(({ injectedAt }) => injectedAt ?? Infinity));
-    t.equal(until, (firstNs / 1e9).toFixed(2));
-    t.match(
-      checks.find(({ checker }) => checker === "raft-invariants")?.summary,
-      `before ${(firstNs / 1e9).toFixed(3)} s`,
-    );
+  t.equal(verdict, "valid");
+  const [, until = ""] = sentence.match(/^Only answers before (\d+\.\d\d) s were judged/) ?? [];
+  const wiped = simulated.load.records.filter(({ effect }) => (effect.forgets ?? []).length > 0);
+  const firstNs = Math.min(...wiped.map(({ injectedAt }) => injectedAt ?? Infinity));
+  t.equal(until, (firstNs / 1e9).toFixed(2));
+  t.match(
+    checks.find(({ checker }) => checker === "raft-invariants")?.summary,
+    `before ${(firstNs / 1e9).toFixed(3)} s`,
+  );
 
-    const { opsChecked } = runSeed(plan, seed, "none");
-    const all = operations.ok + operations.fail + operations.info;
-    t.ok(opsChecked > 0 && opsChecked < all, `${opsChecked} of ${all}`);
-  },
-);
+  const { opsChecked } = runSeed(plan, seed, "none");
+  const all = operations.ok + operations.fail + operations.info;
+  t.ok(opsChecked > 0 && opsChecked < all, `${opsChecked} of ${all}`);
+});
 
 t.test("a run that had proved nothing before a node lost data is vacuous", async (t) => {
   const { verdict, vacuous } = play(12).judged;
@@ -58,24 +55,21 @@ t.test("a run that had proved nothing before a node lost data is vacuous", async
   t.match(vacuous.join("\n"), /^only \d+ mutations were acknowledged, 100 are asked for/m);
 });
 
-t.test(
-  "a cluster that lost a majority need not be available, but must still be safe",
-  async (t) => {
-    const safetyOnly = await planOf("safety-only");
-    let lostCount = 0;
-    for (let seed = 1; seed <= 10; seed++) {
-      const { simulated, checks, judged } = play(seed, safetyOnly);
-      const { records, ops } = simulated.load;
-      const injected = records.filter(({ injectedAt }) => injectedAt !== null);
-      const lost = new Set(injected.flatMap(({ effect }) => effect.retired ?? []));
-      if (lost.size < 3) continue;
-      lostCount += 1;
+t.test("a cluster that lost a majority may be unavailable, but must stay safe", async (t) => {
+  const safetyOnly = await planOf("safety-only");
+  let lostCount = 0;
+  for (let seed = 1; seed <= 10; seed++) {
+    const { simulated, checks, judged } = play(seed, safetyOnly);
+    const { records, ops } = simulated.load;
+    const injected = records.filter(({ injectedAt }) => injectedAt !== null);
+    const lost = new Set(injected.flatMap(({ effect }) => effect.retired ?? []));
+    if (lost.size < 3) continue;
+    lostCount += 1;
 
-      const asked = checks.map(({ checker }) => checker);
-      t.same(asked, ["linearizable", "answers", "stats", "raft-invariants"], `seed ${seed}`);
-      t.equal(judgedOps(safetyOnly.workload, simulated).length, ops.length, "to the end");
-      t.not(judged.verdict, "invalid");
-    }
-    t.ok(lostCount > 2, `a majority was lost in ${lostCount} of 10 runs`);
-  },
-);
+    const asked = checks.map(({ checker }) => checker);
+    t.same(asked, ["linearizable", "answers", "stats", "raft-invariants"], `seed ${seed}`);
+    t.equal(judgedOps(safetyOnly.workload, simulated).length, ops.length, "to the end");
+    t.not(judged.verdict, "invalid");
+  }
+  t.ok(lostCount > 2, `a majority was lost in ${lostCount} of 10 runs`);
+});

@@ -30,18 +30,15 @@ t.test("a calm network delivers each frame once", async (t) => {
   counted(t, one, "framesRisked", 0);
 });
 
-t.test(
-  "a frame sent over a cut link is lost, even if the link is restored immediately",
-  async (t) => {
-    const one = createEchoWorld();
-    one.perform((done) => one.control.cut([link], done));
-    sendAll(one);
-    one.perform((done) => one.control.join([link], done));
-    one.send(link, "later");
-    one.runMs(100);
-    t.same(one.heard(link), ["later"]);
-  },
-);
+t.test("a frame sent over a cut link is lost, even if the link heals immediately", async (t) => {
+  const one = createEchoWorld();
+  one.perform((done) => one.control.cut([link], done));
+  sendAll(one);
+  one.perform((done) => one.control.join([link], done));
+  one.send(link, "later");
+  one.runMs(100);
+  t.same(one.heard(link), ["later"]);
+});
 
 t.test("a lossy link loses some frames in one direction until it is healed", async (t) => {
   const one = createEchoWorld();
@@ -70,26 +67,23 @@ t.test("a duplicating link delivers frames twice", async (t) => {
   counted(t, one, "framesDuplicated", texts.length);
 });
 
-t.test(
-  "a slow link adds the configured delay, and a wide delay range reorders frames",
-  async (t) => {
-    const one = createEchoWorld();
-    shape(one, { delayMinMs: 200, delayMaxMs: 200 });
-    one.send(link, "late");
-    one.runMs(150);
-    t.same(one.heard(link), []);
-    one.runMs(100);
-    t.same(one.heard(link), ["late"]);
-    counted(t, one, "framesDelayed", 1);
+t.test("a slow link adds the configured delay, and a wide range reorders frames", async (t) => {
+  const one = createEchoWorld();
+  shape(one, { delayMinMs: 200, delayMaxMs: 200 });
+  one.send(link, "late");
+  one.runMs(150);
+  t.same(one.heard(link), []);
+  one.runMs(100);
+  t.same(one.heard(link), ["late"]);
+  counted(t, one, "framesDelayed", 1);
 
-    shape(one, { delayMinMs: 0, delayMaxMs: 500 });
-    sendAll(one);
-    one.runMs(600);
-    const heard = one.heard(link).slice(1);
-    t.same(sorted(heard), sorted(texts));
-    t.not(heard.join(), texts.join());
-  },
-);
+  shape(one, { delayMinMs: 0, delayMaxMs: 500 });
+  sendAll(one);
+  one.runMs(600);
+  const heard = one.heard(link).slice(1);
+  t.same(sorted(heard), sorted(texts));
+  t.not(heard.join(), texts.join());
+});
 
 t.test("a clogged link keeps frames until it is unclogged", async (t) => {
   const one = createEchoWorld();
@@ -110,33 +104,27 @@ t.test("a clogged link keeps frames until it is unclogged", async (t) => {
   t.same(sorted(one.heard(link)), sorted(texts));
 });
 
-t.test(
-  "an ordered slow link delivers frames in the order of sending, even across a heal",
-  async (t) => {
-    const one = createEchoWorld();
-    shape(one, { delayMinMs: 50, delayMaxMs: 500, isOrdered: true });
-    sendAll(one);
-    one.runMs(600);
-    t.same(one.heard(link), texts);
-  },
-);
+t.test("an ordered slow link delivers frames in order, even across a heal", async (t) => {
+  const one = createEchoWorld();
+  shape(one, { delayMinMs: 50, delayMaxMs: 500, isOrdered: true });
+  sendAll(one);
+  one.runMs(600);
+  t.same(one.heard(link), texts);
+});
 
-t.test(
-  "a clogged link drains its frames at intervals proportional to those of their sending",
-  async (t) => {
-    const one = createEchoWorld();
-    shape(one, { isClogged: true, drainMs: 200 });
-    one.send(link, "first");
-    one.runMs(1000);
-    one.send(link, "later");
-    one.runMs(100);
-    shape(one, null);
-    one.runMs(150);
-    t.same(one.heard(link), ["first"]);
-    one.runMs(100);
-    t.same(one.heard(link), ["first", "later"]);
-  },
-);
+t.test("a clogged link drains its frames with their relative spacing preserved", async (t) => {
+  const one = createEchoWorld();
+  shape(one, { isClogged: true, drainMs: 200 });
+  one.send(link, "first");
+  one.runMs(1000);
+  one.send(link, "later");
+  one.runMs(100);
+  shape(one, null);
+  one.runMs(150);
+  t.same(one.heard(link), ["first"]);
+  one.runMs(100);
+  t.same(one.heard(link), ["first", "later"]);
+});
 
 t.test("a reset loses frames in flight and held frames, but no later frames", async (t) => {
   const one = createEchoWorld();

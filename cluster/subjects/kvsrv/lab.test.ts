@@ -139,58 +139,49 @@ function runConcurrentPuts({ clock, env }: World) {
   return { ended, errors: [...errors].sort(), finalVersion, ops: journal.ops };
 }
 
-t.test(
-  "TestPutConcurrentReliable: the version equals the number of acknowledged puts",
-  async (t) => {
-    for (let seed = 1; seed <= 3; seed++) {
-      const { ended, errors, finalVersion, ops } = runConcurrentPuts(createWorld(seed, true));
-      t.equal(finalVersion, ended.ok);
-      t.same(errors, ["ErrVersion"]);
-      t.ok(ended.ok >= 100 && ended.info === 0, `${ended.ok} puts taken, ${ended.fail} refused`);
-      t.equal(judge(ops), "valid");
-    }
-  },
-);
+t.test("TestPutConcurrentReliable: the version counts the acknowledged puts", async (t) => {
+  for (let seed = 1; seed <= 3; seed++) {
+    const { ended, errors, finalVersion, ops } = runConcurrentPuts(createWorld(seed, true));
+    t.equal(finalVersion, ended.ok);
+    t.same(errors, ["ErrVersion"]);
+    t.ok(ended.ok >= 100 && ended.info === 0, `${ended.ok} puts taken, ${ended.fail} refused`);
+    t.equal(judge(ops), "valid");
+  }
+});
 
-t.test(
-  "concurrent puts on an unreliable network: acknowledged <= version <= acknowledged + ErrMaybe",
-  async (t) => {
-    for (let seed = 1; seed <= 5; seed++) {
-      const { ended, errors, finalVersion, ops } = runConcurrentPuts(createWorld(seed, false));
-      t.ok(ended.ok <= finalVersion && finalVersion <= ended.ok + ended.info, `seed ${seed}`);
-      t.same(errors, ["ErrMaybe", "ErrVersion"], "nothing else, when all is answered in the end");
-      t.equal(judge(ops), "valid");
-    }
-  },
-);
+t.test("unreliable concurrent puts: ok <= version <= ok + ErrMaybe", async (t) => {
+  for (let seed = 1; seed <= 5; seed++) {
+    const { ended, errors, finalVersion, ops } = runConcurrentPuts(createWorld(seed, false));
+    t.ok(ended.ok <= finalVersion && finalVersion <= ended.ok + ended.info, `seed ${seed}`);
+    t.same(errors, ["ErrMaybe", "ErrVersion"], "nothing else, when all is answered in the end");
+    t.equal(judge(ops), "valid");
+  }
+});
 
-t.test(
-  "TestUnreliableNet: with a single client, ErrMaybe means that the put succeeded",
-  async (t) => {
-    for (let seed = 1; seed <= 5; seed++) {
-      const { clock, env } = createWorld(seed, false);
-      const clerk = openLabClerk(env, 0);
-      const ends: string[] = [];
-      const seen: { readonly value: string | null; readonly version: number }[] = [];
-      const round = (version: number): void => {
-        if (version === 100) return;
-        const mine = { value: `${version}`, version };
-        clerk.put("k", mine, timeoutMs, (result) => {
-          ends.push(result.type === "ok" ? "ok" : result.error);
-          clerk.get("k", timeoutMs, (found) => {
-            if (found.type === "ok") seen.push({ value: found.value, version: found.version });
-            round(version + 1);
-          });
+t.test("TestUnreliableNet: for a single client, ErrMaybe means success", async (t) => {
+  for (let seed = 1; seed <= 5; seed++) {
+    const { clock, env } = createWorld(seed, false);
+    const clerk = openLabClerk(env, 0);
+    const ends: string[] = [];
+    const seen: { readonly value: string | null; readonly version: number }[] = [];
+    const round = (version: number): void => {
+      if (version === 100) return;
+      const mine = { value: `${version}`, version };
+      clerk.put("k", mine, timeoutMs, (result) => {
+        ends.push(result.type === "ok" ? "ok" : result.error);
+        clerk.get("k", timeoutMs, (found) => {
+          if (found.type === "ok") seen.push({ value: found.value, version: found.version });
+          round(version + 1);
         });
-      };
-      round(0);
-      clock.run();
+      });
+    };
+    round(0);
+    clock.run();
 
-      t.same(
-        seen,
-        Array.from({ length: 100 }, (_, at) => ({ value: `${at}`, version: at + 1 })),
-      );
-      t.same([...new Set(ends)].sort(), ["ErrMaybe", "ok"], `seed ${seed}: at least one ErrMaybe`);
-    }
-  },
-);
+    t.same(
+      seen,
+      Array.from({ length: 100 }, (_, at) => ({ value: `${at}`, version: at + 1 })),
+    );
+    t.same([...new Set(ends)].sort(), ["ErrMaybe", "ok"], `seed ${seed}: at least one ErrMaybe`);
+  }
+});

@@ -48,24 +48,21 @@ t.test("the API responds with the documented status and body", async (t) => {
   t.same(call("GET", "/kv/a"), { status: 200, body: { value: "xz", version: 2 } });
 });
 
-t.test(
-  "an append in an expired session is rejected with the epoch for a new session",
-  async (t) => {
-    const call = createServer(null, 1);
-    const body = { text: "z", client: "c1", sequence: 1 };
-    call("POST", "/kv/a/append", body);
-    call("POST", "/kv/a/append", { ...body, client: "c2" });
+t.test("an append in an expired session is rejected with the epoch for a new one", async (t) => {
+  const call = createServer(null, 1);
+  const body = { text: "z", client: "c1", sequence: 1 };
+  call("POST", "/kv/a/append", body);
+  call("POST", "/kv/a/append", { ...body, client: "c2" });
 
-    t.same(call("POST", "/kv/a/append", body), {
-      status: 409,
-      body: { error: "ErrSession", epoch: 3 },
-    });
-    t.same(call("POST", "/kv/a/append", { ...body, epoch: 3 }), {
-      status: 200,
-      body: { version: 3 },
-    });
-  },
-);
+  t.same(call("POST", "/kv/a/append", body), {
+    status: 409,
+    body: { error: "ErrSession", epoch: 3 },
+  });
+  t.same(call("POST", "/kv/a/append", { ...body, epoch: 3 }), {
+    status: 200,
+    body: { version: 3 },
+  });
+});
 
 t.test("a key is percent-encoded in the path", async (t) => {
   const call = createServer();

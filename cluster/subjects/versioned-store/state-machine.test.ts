@@ -12,34 +12,31 @@ const put = (value: string, version: number, key = "k") =>
 const append = (text: string, sequence: number, client = "c1", key = "k") =>
   ({ f: "append", key, text, client, sequence }) as const;
 
-t.test(
-  "a put succeeds if it names the key's version, and increases the version by one",
-  async (t) => {
-    const cases = [
-      { name: "absent, 0: created at version 1", before: 0, version: 0, ok: 1 },
-      { name: "absent, above 0", before: 0, version: 1, error: "ErrNoKey" },
-      { name: "present, equal", before: 2, version: 2, ok: 3 },
-      { name: "present, lower", before: 2, version: 1, error: "ErrVersion" },
-      { name: "present, higher", before: 2, version: 3, error: "ErrVersion" },
-      { name: "present, 0", before: 2, version: 0, error: "ErrVersion" },
-    ] as const;
-    for (const one of cases) {
-      const machine = createMachine();
-      for (let version = 0; version < one.before; version++) machine.run(put("old", version));
+t.test("a put that names the key's version succeeds and increments the version", async (t) => {
+  const cases = [
+    { name: "absent, 0: created at version 1", before: 0, version: 0, ok: 1 },
+    { name: "absent, above 0", before: 0, version: 1, error: "ErrNoKey" },
+    { name: "present, equal", before: 2, version: 2, ok: 3 },
+    { name: "present, lower", before: 2, version: 1, error: "ErrVersion" },
+    { name: "present, higher", before: 2, version: 3, error: "ErrVersion" },
+    { name: "present, 0", before: 2, version: 0, error: "ErrVersion" },
+  ] as const;
+  for (const one of cases) {
+    const machine = createMachine();
+    for (let version = 0; version < one.before; version++) machine.run(put("old", version));
 
-      const reply = machine.run(put("new", one.version));
+    const reply = machine.run(put("new", one.version));
 
-      if ("ok" in one) {
-        t.same(reply, { kind: "ok", version: one.ok }, one.name);
-        t.same(machine.get("k"), { value: "new", version: one.ok });
-      } else {
-        const seen = one.before > 0 ? { version: one.before } : {};
-        t.same(reply, { kind: "refused", error: one.error, ...seen }, one.name);
-        t.equal(machine.get("k")?.version ?? 0, one.before, "nothing changed");
-      }
+    if ("ok" in one) {
+      t.same(reply, { kind: "ok", version: one.ok }, one.name);
+      t.same(machine.get("k"), { value: "new", version: one.ok });
+    } else {
+      const seen = one.before > 0 ? { version: one.before } : {};
+      t.same(reply, { kind: "refused", error: one.error, ...seen }, one.name);
+      t.equal(machine.get("k")?.version ?? 0, one.before, "nothing changed");
     }
-  },
-);
+  }
+});
 
 t.test("an append adds at the end, raises the version, and creates an absent key", async (t) => {
   const machine = createMachine();

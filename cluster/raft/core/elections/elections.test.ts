@@ -139,27 +139,24 @@ t.test("§5.2 election timeouts are spread over their range", async (t) => {
   t.ok(new Set(deadlines).size > 90);
 });
 
-t.test(
-  "§5.2 a majority of votes elects a leader, which immediately notifies every node",
-  async (t) => {
-    const node = createVoter();
-    timeOut(node);
-    persistAll(node);
-    const vote = { type: "requestVoteReply", term: 5, granted: true } as const;
+t.test("§5.2 a majority elects a leader, which immediately notifies every node", async (t) => {
+  const node = createVoter();
+  timeOut(node);
+  persistAll(node);
+  const vote = { type: "requestVoteReply", term: 5, granted: true } as const;
 
-    receive(node, "n2", vote);
-    receive(node, "n2", vote);
-    t.equal(node.role, "candidate", "a duplicated vote counts once");
-    const effects = receive(node, "n3", vote);
+  receive(node, "n2", vote);
+  receive(node, "n2", vote);
+  t.equal(node.role, "candidate", "a duplicated vote counts once");
+  const effects = receive(node, "n3", vote);
 
-    t.equal(node.role, "leader");
-    t.equal(node.votedFor, "n1", "the vote stands: a late rival of this term gets none");
-    const beats = messagesIn(effects).filter(
-      (one) => one.type === "appendEntries" && one.entries.length === 0,
-    );
-    t.equal(beats.length, 4);
-  },
-);
+  t.equal(node.role, "leader");
+  t.equal(node.votedFor, "n1", "the vote stands: a late rival of this term gets none");
+  const beats = messagesIn(effects).filter(
+    (one) => one.type === "appendEntries" && one.entries.length === 0,
+  );
+  t.equal(beats.length, 4);
+});
 
 t.test("§5.2 a candidate's own vote counts once it is on disk", async (t) => {
   const node = createVoter();
@@ -217,23 +214,20 @@ t.test("§5.2 a vote in an earlier term does not prevent a new vote", async (t) 
   t.match(messagesIn(effects), [{ granted: true, term: 5 }]);
 });
 
-t.test(
-  "§5.2 an earlier write reaching the disk does not make the candidate's own vote count",
-  async (t) => {
-    const node = createVoter();
-    const entries = [{ term: 4, command: "x" }];
-    receive(node, "n2", { ...heartbeat, prevLogIndex: 3, prevLogTerm: 2, entries });
-    timeOut(node);
-    const vote = { type: "requestVoteReply", term: 5, granted: true } as const;
-    for (const from of ["n2", "n3"]) receive(node, from, vote);
+t.test("§5.2 an earlier write does not make the candidate's own vote durable", async (t) => {
+  const node = createVoter();
+  const entries = [{ term: 4, command: "x" }];
+  receive(node, "n2", { ...heartbeat, prevLogIndex: 3, prevLogTerm: 2, entries });
+  timeOut(node);
+  const vote = { type: "requestVoteReply", term: 5, granted: true } as const;
+  for (const from of ["n2", "n3"]) receive(node, from, vote);
 
-    stepNow(node, { kind: "persisted", sequence: 1 });
-    t.equal(node.role, "candidate");
-    stepNow(node, { kind: "persisted", sequence: 2 });
+  stepNow(node, { kind: "persisted", sequence: 1 });
+  t.equal(node.role, "candidate");
+  stepNow(node, { kind: "persisted", sequence: 2 });
 
-    t.equal(node.role, "leader");
-  },
-);
+  t.equal(node.role, "leader");
+});
 
 t.test("§5.2 a deposed leader waits a whole timeout before it starts an election", async (t) => {
   const leader = createNode();
@@ -262,23 +256,20 @@ t.test("thesis §9.6 a node requests pre-votes before it increases its term", as
   );
 });
 
-t.test(
-  "thesis §9.6 a node starts an election only when a majority would vote for it",
-  async (t) => {
-    const node = createVoter();
-    expire(node);
-    const granted = { type: "preVoteReply", term: 5, granted: true } as const;
+t.test("thesis §9.6 a node campaigns only when a majority would vote for it", async (t) => {
+  const node = createVoter();
+  expire(node);
+  const granted = { type: "preVoteReply", term: 5, granted: true } as const;
 
-    receive(node, "n2", granted);
-    receive(node, "n2", granted);
-    receive(node, "n3", { ...granted, granted: false, term: 4 });
-    receive(node, "n4", { ...granted, term: 4 });
-    t.equal(node.role, "follower", "twice the same, refused, and of an earlier round");
-    receive(node, "n5", granted);
+  receive(node, "n2", granted);
+  receive(node, "n2", granted);
+  receive(node, "n3", { ...granted, granted: false, term: 4 });
+  receive(node, "n4", { ...granted, term: 4 });
+  t.equal(node.role, "follower", "twice the same, refused, and of an earlier round");
+  receive(node, "n5", granted);
 
-    t.match({ role: node.role, term: node.currentTerm }, { role: "candidate", term: 5 });
-  },
-);
+  t.match({ role: node.role, term: node.currentTerm }, { role: "candidate", term: 5 });
+});
 
 t.test("thesis §9.6 a node with a live leader grants no pre-vote and keeps its term", async (t) => {
   const node = createVoter();

@@ -172,21 +172,18 @@ t.test("§3.10 a TimeoutNow from an aborted transfer or an earlier term is ignor
   }
 });
 
-t.test(
-  "§3.10 a node with a live leader votes for the target while the transfer lasts",
-  async (t) => {
-    const cases = [
-      { name: "chosen", consentRound: 5, votedFor: "n3" },
-      { name: "given up since", consentRound: 4, votedFor: null },
-      { name: "not chosen", consentRound: null, votedFor: null },
-    ];
-    for (const { name, consentRound, votedFor } of cases) {
-      const follower = createFollower();
-      receive(follower, "n3", { ...request, consentRound });
-      t.equal(follower.votedFor, votedFor, name);
-    }
-  },
-);
+t.test("§3.10 a node with a live leader votes for the target during the transfer", async (t) => {
+  const cases = [
+    { name: "chosen", consentRound: 5, votedFor: "n3" },
+    { name: "given up since", consentRound: 4, votedFor: null },
+    { name: "not chosen", consentRound: null, votedFor: null },
+  ];
+  for (const { name, consentRound, votedFor } of cases) {
+    const follower = createFollower();
+    receive(follower, "n3", { ...request, consentRound });
+    t.equal(follower.votedFor, votedFor, name);
+  }
+});
 
 t.test("a transfer in a quiet cluster takes milliseconds and loses nothing", async (t) => {
   for (let seed = 0; seed < 30; seed++) {

@@ -107,23 +107,20 @@ t.test("§4.1 only one change is in progress at a time", async (t) => {
   t.same(refusals(change(leader, "add", "n5")), []);
 });
 
-t.test(
-  "a leader makes no membership change before it commits an entry of its own term",
-  async (t) => {
-    const rules: Partial<RaftRules> = {
-      mayChangeMembers: ({ configuration, commitIndex }) => configuration.index <= commitIndex,
-    };
-    for (const [name, table, refused] of [
-      ["correct", raftRules, ["busy"]],
-      ["M44", { ...raftRules, ...rules }, []],
-    ] as const) {
-      const leader = createNode({ voters: ["n1", "n2", "n3"], rules: table });
-      elect(leader);
-      persistAll(leader);
-      t.same(refusals(change(leader, "add", "n4")), refused, name);
-    }
-  },
-);
+t.test("a leader changes no members before it commits an entry of its own term", async (t) => {
+  const rules: Partial<RaftRules> = {
+    mayChangeMembers: ({ configuration, commitIndex }) => configuration.index <= commitIndex,
+  };
+  for (const [name, table, refused] of [
+    ["correct", raftRules, ["busy"]],
+    ["M44", { ...raftRules, ...rules }, []],
+  ] as const) {
+    const leader = createNode({ voters: ["n1", "n2", "n3"], rules: table });
+    elect(leader);
+    persistAll(leader);
+    t.same(refusals(change(leader, "add", "n4")), refused, name);
+  }
+});
 
 t.test("an invalid change is rejected", async (t) => {
   const leader = createTeacher();
@@ -157,41 +154,35 @@ t.test("§4.1 the call completes when the change is committed", async (t) => {
   t.match(effects, [{ kind: "apply", executions: [{ index: 2, ticket: 9 }] }]);
 });
 
-t.test(
-  "§4.2.2 a removed leader continues until the change is committed, without counting itself",
-  async (t) => {
-    const leader = createLeader();
-    change(leader, "remove", "n1");
-    t.match(leader, { role: "leader", quorum: 2 });
-    agree(leader, "n2", 2);
-    t.equal(leader.commitIndex, 1, "one of two");
+t.test("§4.2.2 a removed leader leads until the commit, without counting itself", async (t) => {
+  const leader = createLeader();
+  change(leader, "remove", "n1");
+  t.match(leader, { role: "leader", quorum: 2 });
+  agree(leader, "n2", 2);
+  t.equal(leader.commitIndex, 1, "one of two");
 
-    agree(leader, "n3", 2);
-    t.match(leader, { role: "leader", commitIndex: 2 });
-    const effects = expire(leader);
+  agree(leader, "n3", 2);
+  t.match(leader, { role: "leader", commitIndex: 2 });
+  const effects = expire(leader);
 
-    t.equal(leader.role, "follower");
-    const last = messagesIn(effects).at(-1);
-    t.match(last, { type: "timeoutNow" }, "another may run at once");
-    for (let time = 0; time < 5; time++) t.same(expire(leader), [], "it never runs again");
-  },
-);
+  t.equal(leader.role, "follower");
+  const last = messagesIn(effects).at(-1);
+  t.match(last, { type: "timeoutNow" }, "another may run at once");
+  for (let time = 0; time < 5; time++) t.same(expire(leader), [], "it never runs again");
+});
 
-t.test(
-  "§4.2.2 a server that is being removed still starts elections, without counting itself",
-  async (t) => {
-    const members = { voters: ["n2", "n3"], learners: [] };
-    const entries: readonly Entry[] = [{ term: 1, command: null, members }];
-    const node = createNode({ voters: ["n1", "n2", "n3"], entries });
+t.test("§4.2.2 a server being removed still campaigns, without counting itself", async (t) => {
+  const members = { voters: ["n2", "n3"], learners: [] };
+  const entries: readonly Entry[] = [{ term: 1, command: null, members }];
+  const node = createNode({ voters: ["n1", "n2", "n3"], entries });
 
-    t.same(sentTo(expire(node)), ["n2", "n3"]);
-    const granted = { type: "preVoteReply", term: 2, granted: true } as const;
-    receive(node, "n2", granted);
-    t.equal(node.role, "follower", "one of two");
-    receive(node, "n3", granted);
-    t.equal(node.role, "candidate");
-  },
-);
+  t.same(sentTo(expire(node)), ["n2", "n3"]);
+  const granted = { type: "preVoteReply", term: 2, granted: true } as const;
+  receive(node, "n2", granted);
+  t.equal(node.role, "follower", "one of two");
+  receive(node, "n3", granted);
+  t.equal(node.role, "candidate");
+});
 
 const append: AppendEntries = {
   type: "appendEntries",

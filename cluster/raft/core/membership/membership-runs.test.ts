@@ -113,36 +113,33 @@ t.test("these runs detect a broken rule", async (t) => {
   }
 });
 
-t.test(
-  "a removed node does not disrupt the cluster, whether or not it knows of its removal",
-  async (t) => {
-    for (let seed = 0; seed < 20; seed++) {
-      const cluster = createCluster(fiveNodes, seed);
-      const { world } = cluster;
-      const leader = cluster.untilLeader();
-      world.run(300);
-      const removed = fiveNodes.find((name) => name !== leader.id) ?? "n1";
-      const isCutOff = seed % 2 === 0;
-      if (isCutOff) world.network.isolated = [removed];
-      const ends: unknown[] = [];
-      cluster.node(leader.id).changeMembers({ change: "remove", node: removed }, (end) => {
-        ends.push(end);
-      });
-      world.run(300);
-      t.same(ends, [null], `seed ${seed}: removed`);
+t.test("a removed node causes no disruption, even if unaware of its removal", async (t) => {
+  for (let seed = 0; seed < 20; seed++) {
+    const cluster = createCluster(fiveNodes, seed);
+    const { world } = cluster;
+    const leader = cluster.untilLeader();
+    world.run(300);
+    const removed = fiveNodes.find((name) => name !== leader.id) ?? "n1";
+    const isCutOff = seed % 2 === 0;
+    if (isCutOff) world.network.isolated = [removed];
+    const ends: unknown[] = [];
+    cluster.node(leader.id).changeMembers({ change: "remove", node: removed }, (end) => {
+      ends.push(end);
+    });
+    world.run(300);
+    t.same(ends, [null], `seed ${seed}: removed`);
 
-      world.kill(removed);
-      world.start(removed);
-      world.run(3000);
-      world.network.isolated = [];
-      world.run(30_000);
+    world.kill(removed);
+    world.start(removed);
+    world.run(3000);
+    world.network.isolated = [];
+    world.run(30_000);
 
-      t.equal(cluster.elections(), 1, "the leader of the start still leads");
-      t.equal(leader.role, "leader");
-      t.equal(leader.quorum, 3);
-    }
-  },
-);
+    t.equal(cluster.elections(), 1, "the leader of the start still leads");
+    t.equal(leader.role, "leader");
+    t.equal(leader.quorum, 3);
+  }
+});
 
 t.test("a removed leader hands over leadership within milliseconds", async (t) => {
   for (let seed = 0; seed < 20; seed++) {

@@ -39,35 +39,29 @@ function isServed(effects: readonly Todo[]): boolean {
   return effects.some(({ kind }) => kind === "serveRead");
 }
 
-t.test(
-  "§6.4.1 responses from a majority grant a lease that starts when the round was sent",
-  async (t) => {
-    const leader = createLeader();
-    const sentMs = leader.nowMs;
-    leader.nowMs = sentMs + 100;
-    agree(leader, "n2", 1);
-    t.notOk(isServed(read(leader, 1)), "two of five");
-    agree(leader, "n3", 1);
+t.test("§6.4.1 a majority grants a lease that starts when the round was sent", async (t) => {
+  const leader = createLeader();
+  const sentMs = leader.nowMs;
+  leader.nowMs = sentMs + 100;
+  agree(leader, "n2", 1);
+  t.notOk(isServed(read(leader, 1)), "two of five");
+  agree(leader, "n3", 1);
 
-    leader.nowMs = sentMs + leaseMs - 1;
-    t.ok(isServed(read(leader, 2)));
-    leader.nowMs = sentMs + leaseMs + 1;
-    t.notOk(isServed(read(leader, 3)), "over, though the answers came later");
-  },
-);
+  leader.nowMs = sentMs + leaseMs - 1;
+  t.ok(isServed(read(leader, 2)));
+  leader.nowMs = sentMs + leaseMs + 1;
+  t.notOk(isServed(read(leader, 3)), "over, though the answers came later");
+});
 
-t.test(
-  "§6.4.1 a lease that starts when the responses arrive outlasts the followers' promises",
-  async (t) => {
-    const leader = createLeader({ ...raftRules, leaseStartMs: (raft) => raft.nowMs });
-    const sentMs = leader.nowMs;
-    leader.nowMs = sentMs + 100;
-    for (const from of ["n2", "n3"]) agree(leader, from, 1);
-    leader.nowMs = sentMs + electionTimeoutMinMs;
+t.test("§6.4.1 a lease timed from the responses outlasts the followers' promises", async (t) => {
+  const leader = createLeader({ ...raftRules, leaseStartMs: (raft) => raft.nowMs });
+  const sentMs = leader.nowMs;
+  leader.nowMs = sentMs + 100;
+  for (const from of ["n2", "n3"]) agree(leader, from, 1);
+  leader.nowMs = sentMs + electionTimeoutMinMs;
 
-    t.ok(isServed(read(leader, 3)));
-  },
-);
+  t.ok(isServed(read(leader, 3)));
+});
 
 t.test("§6.4.1 without leaseReads, every read needs a round", async (t) => {
   const leader = createNode();
@@ -87,23 +81,20 @@ t.test("responses to an earlier round do not renew the lease", async (t) => {
   t.notOk(isServed(read(leader, 1)));
 });
 
-t.test(
-  "a transfer cancels the lease until a round after the transfer is acknowledged",
-  async (t) => {
-    const leader = createLeader();
-    for (const from of ["n2", "n3"]) agree(leader, from, 1);
-    t.ok(isServed(read(leader, 1)));
+t.test("a transfer cancels the lease until a later round is acknowledged", async (t) => {
+  const leader = createLeader();
+  for (const from of ["n2", "n3"]) agree(leader, from, 1);
+  t.ok(isServed(read(leader, 1)));
 
-    const { round } = leader;
-    stepNow(leader, { kind: "transfer", ticket: 9, to: "n2" });
-    t.notOk(isServed(read(leader, 2)));
-    while (leader.transfer !== null) expire(leader);
-    for (const from of ["n2", "n3", "n4"]) agree(leader, from, 1, round);
-    t.notOk(isServed(read(leader, 3)), "sent before it was given up");
-    for (const from of ["n2", "n3"]) agree(leader, from, 1);
-    t.ok(isServed(read(leader, 4)));
-  },
-);
+  const { round } = leader;
+  stepNow(leader, { kind: "transfer", ticket: 9, to: "n2" });
+  t.notOk(isServed(read(leader, 2)));
+  while (leader.transfer !== null) expire(leader);
+  for (const from of ["n2", "n3", "n4"]) agree(leader, from, 1, round);
+  t.notOk(isServed(read(leader, 3)), "sent before it was given up");
+  for (const from of ["n2", "n3"]) agree(leader, from, 1);
+  t.ok(isServed(read(leader, 4)));
+});
 
 t.test("a node that has just started honours any lease that it may have granted", async (t) => {
   const request: RequestVote = {

@@ -26,19 +26,16 @@ function served(effects: readonly Todo[]): readonly Ticket[] {
   return effects.flatMap((effect) => (effect.kind === "serveRead" ? [effect.ticket] : []));
 }
 
-t.test(
-  "§8 a read waits until a majority has confirmed the leader after the read arrived",
-  async (t) => {
-    const leader = createLeader();
+t.test("§8 a read waits until a majority confirms the leader in a later round", async (t) => {
+  const leader = createLeader();
 
-    const arrival = read(leader, 7);
-    t.equal(arrival.filter((effect) => effect.kind === "send").length, 4, "a round begins at once");
-    t.same(served(arrival), []);
-    t.same(served(agree(leader, "n2", 1)), [], "two of five");
+  const arrival = read(leader, 7);
+  t.equal(arrival.filter((effect) => effect.kind === "send").length, 4, "a round begins at once");
+  t.same(served(arrival), []);
+  t.same(served(agree(leader, "n2", 1)), [], "two of five");
 
-    t.same(served(agree(leader, "n3", 1)), [7]);
-  },
-);
+  t.same(served(agree(leader, "n3", 1)), [7]);
+});
 
 t.test("§8 responses to an earlier round do not confirm a read", async (t) => {
   const leader = createLeader();
@@ -91,26 +88,23 @@ t.test("a round whose messages were lost is repeated by the heartbeat", async (t
   t.match(beat, [{ kind: "send", message: { round: leader.round, entries: [] } }, {}, {}, {}]);
 });
 
-t.test(
-  "a rejected AppendEntries also confirms that the follower is still in the term",
-  async (t) => {
-    const leader = createLeader();
-    read(leader, 7);
-    agree(leader, "n2", 1);
-    const { currentTerm: term, round } = leader;
+t.test("a rejected AppendEntries also confirms that the follower is in the term", async (t) => {
+  const leader = createLeader();
+  read(leader, 7);
+  agree(leader, "n2", 1);
+  const { currentTerm: term, round } = leader;
 
-    const effects = receive(leader, "n3", {
-      type: "appendEntriesReply",
-      term,
-      requestTerm: term,
-      round,
-      prevLogIndex: 1,
-      result: { success: false, conflictTerm: null, conflictIndex: 1 },
-    });
+  const effects = receive(leader, "n3", {
+    type: "appendEntriesReply",
+    term,
+    requestTerm: term,
+    round,
+    prevLogIndex: 1,
+    result: { success: false, conflictTerm: null, conflictIndex: 1 },
+  });
 
-    t.same(served(effects), [7]);
-  },
-);
+  t.same(served(effects), [7]);
+});
 
 t.test("an isolated leader serves no reads, and rejects them when it steps down", async (t) => {
   const leader = createLeader();

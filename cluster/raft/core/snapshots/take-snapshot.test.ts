@@ -70,25 +70,22 @@ t.test(
   },
 );
 
-t.test(
-  "fig. 13 a follower catches up although chunks are lost, duplicated and reordered",
-  async (t) => {
-    for (const seed of seeds) {
-      const cluster = createCluster(names, seed, undefined, options);
-      cluster.world.network.hostility = { lossPermille: 150, duplicatePermille: 150 };
-      const { id: leader } = cluster.untilLeader();
-      const follower = names.find((name) => name !== leader) ?? "";
-      cluster.world.network.isolated = [follower];
-      load(cluster, 100);
-      cluster.world.network.isolated = [];
+t.test("fig. 13 a follower catches up despite lost, duplicate and reordered chunks", async (t) => {
+  for (const seed of seeds) {
+    const cluster = createCluster(names, seed, undefined, options);
+    cluster.world.network.hostility = { lossPermille: 150, duplicatePermille: 150 };
+    const { id: leader } = cluster.untilLeader();
+    const follower = names.find((name) => name !== leader) ?? "";
+    cluster.world.network.isolated = [follower];
+    load(cluster, 100);
+    cluster.world.network.isolated = [];
 
-      load(cluster, 100);
+    load(cluster, 100);
 
-      t.ok(snapshotsInstalled(cluster, follower) > 0);
-      converge(t, cluster);
-    }
-  },
-);
+    t.ok(snapshotsInstalled(cluster, follower) > 0);
+    converge(t, cluster);
+  }
+});
 
 t.test("§7 applied entries survive a crash at any point in a compaction", async (t) => {
   for (const seed of seeds) {
