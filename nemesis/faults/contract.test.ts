@@ -6,11 +6,11 @@ import { createFakeCluster, type FakeCluster, fiveNodes } from "../testing/fake-
 import { healthyView } from "../testing/healthy-view.ts";
 import { loadFaults } from "../testing/load-faults.ts";
 
-// What every file of this folder promises, whatever it does (nemesis/README.md).
+// The contract that every fault in this folder must satisfy (nemesis/README.md).
 
-/** Where every fault has an instance. */
+/** A view in which every fault can create an instance. */
 const view: ClusterView = { ...healthyView, atlas: "beyond" };
-/** Parameters with which a fault without defaults does something. */
+/** Parameters that give an effect to the faults that have no defaults. */
 const parameters: Observation = {
   order: "promote",
   step: "after-decision",
@@ -36,7 +36,7 @@ function resolve(fault: Fault, seed: number): Instance {
   return instance;
 }
 
-/** Runs one call with a `done` of any shape to its end, and gives what `done` was called with. */
+/** Runs a call to completion, and returns the arguments that its `done` callback received. */
 function finish<T extends readonly unknown[]>(
   cluster: FakeCluster,
   call: (done: (...results: T) => void) => void,
@@ -110,7 +110,7 @@ for (const [file, fault] of await loadFaults()) {
       return callCount % 2 === 1 ? new Error("the driver failed") : null;
     };
     const failed = inject(cluster, instance);
-    // An order is the cluster's to refuse: the looks say so, and the driver has not failed.
+    // The cluster may reject an admin command. The probes report that, and it is not a driver failure.
     if (fault.needs === "orders") t.equal(failed, null);
     else t.match(failed, { message: "the driver failed" });
     cluster.failing = () => null;

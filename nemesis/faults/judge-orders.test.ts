@@ -3,9 +3,9 @@ import { judgeAll, no, nothingMet, stuck, yes } from "../testing/judge-all.ts";
 import { fault as membership } from "./membership.ts";
 import { fault as transfer } from "./transfer.ts";
 
-// What counts as evidence of faults that are orders to the cluster.
+// Tests the evidence for faults that send admin commands to the cluster.
 
-/** Who leads in which term, who votes by its word, and what became of orders. */
+/** An observation with the leader, its term, the voters that it reports and the responses to admin commands. */
 const led = (
   leader: string,
   term: number,

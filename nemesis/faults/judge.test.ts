@@ -13,7 +13,7 @@ import { fault as powerLoss } from "./power-loss.ts";
 import { fault as slowLinks } from "./slow-links.ts";
 import { fault as wipe } from "./wipe.ts";
 
-// What counts as evidence, fault by fault; of orders see judge-orders.test.ts.
+// Tests the evidence for each fault. judge-orders.test.ts covers admin commands.
 
 const up = { n1: "answers" };
 const gone = { n1: "refused" };
@@ -31,7 +31,7 @@ const skew = (offsetMs: number, rate = 1): Effect => ({
   skewed: [{ node: "n1", setting: { offsetMs, rate } }],
 });
 
-/** `meeting`: still met within the look. */
+/** `meeting` is the traffic that reached the fault during the probe. */
 const met = (count: number, hit: number, meeting = 0): Observation => ({
   n1: { met: count, hit, meeting },
 });

@@ -4,7 +4,7 @@ import { createFakeCluster } from "../testing/fake-cluster.ts";
 import { healthyView } from "../testing/healthy-view.ts";
 import { fault } from "./kill.ts";
 
-t.test("a node is told to end only where the schedule says so", async (t) => {
+t.test("a node gets SIGTERM only if the schedule asks for it", async (t) => {
   const callsOf = (parameters: { readonly signal?: string }): readonly string[] => {
     const cluster = createFakeCluster(1);
     const instance = fault.resolve(healthyView, { nodes: "n2", ...parameters }, createRng(1));

@@ -10,29 +10,26 @@ function resolve(leader: string | null, seed: number) {
   return fault.resolve({ ...healthyView, leader }, parameters, createRng(seed));
 }
 
-t.test(
-  "a leader in the minority keeps followers, always others, and hears no majority",
-  async (t) => {
-    const seen = new Set<string>();
-    for (let seed = 0; seed < 40; seed++) {
-      const instance = resolve("n3", seed);
-      if (typeof instance === "string") throw new Error(instance);
-      const { targets, effect } = instance;
-      const others = fiveNodes.filter((node) => !targets.includes(node));
+t.test("a leader in the minority keeps varying followers, and reaches no majority", async (t) => {
+  const seen = new Set<string>();
+  for (let seed = 0; seed < 40; seed++) {
+    const instance = resolve("n3", seed);
+    if (typeof instance === "string") throw new Error(instance);
+    const { targets, effect } = instance;
+    const others = fiveNodes.filter((node) => !targets.includes(node));
 
-      t.equal(targets.length, 2);
-      t.ok(targets.includes("n3"));
-      const keys = new Set((effect.cut ?? []).map(linkKey));
-      t.equal(keys.size, 12);
-      const pairs = targets.flatMap((from) => others.map((to) => ({ from, to })));
-      t.ok(pairs.every(({ from, to }) => keys.has(`${from}>${to}`) && keys.has(`${to}>${from}`)));
-      for (const node of targets) seen.add(node);
-    }
-    t.same([...seen].sort(), fiveNodes);
-  },
-);
+    t.equal(targets.length, 2);
+    t.ok(targets.includes("n3"));
+    const keys = new Set((effect.cut ?? []).map(linkKey));
+    t.equal(keys.size, 12);
+    const pairs = targets.flatMap((from) => others.map((to) => ({ from, to })));
+    t.ok(pairs.every(({ from, to }) => keys.has(`${from}>${to}`) && keys.has(`${to}>${from}`)));
+    for (const node of targets) seen.add(node);
+  }
+  t.same([...seen].sort(), fiveNodes);
+});
 
-t.test("a leader that is deafened is heard for a moment, and then no more", async (t) => {
+t.test("a deafened leader can send for a moment, and is then isolated", async (t) => {
   const cluster = createFakeCluster();
   const view = { ...healthyView, leader: "n3" };
   const instance = fault.resolve(view, { shape: "deafen-leader" }, createRng(1));
@@ -53,19 +50,22 @@ t.test("without a leader there is nothing to cut", async (t) => {
   t.equal(resolve(null, 1), "no leader known");
 });
 
-t.test("groups by name are the sides, every time; who is in none hears all", async (t) => {
-  const cutBy = (groups: string[][]) => {
-    const instance = fault.resolve(healthyView, { groups }, createRng(1));
-    return typeof instance === "string" ? instance : (instance.effect.cut ?? []).map(linkKey);
-  };
-  t.same(cutBy([["n1"], ["n2", "n3"]]), ["n1>n2", "n1>n3", "n2>n1", "n3>n1"]);
-  t.same(
-    cutBy([
-      ["n1", "n3"],
-      ["n2", "n3"],
-    ]),
-    ["n1>n2", "n2>n1"],
-    "who is in both hears both",
-  );
-  t.match(cutBy([["n1"], ["n1"]]), /cuts nothing/);
-});
+t.test(
+  "named groups are the sides every time, and a node in no group reaches all nodes",
+  async (t) => {
+    const cutBy = (groups: string[][]) => {
+      const instance = fault.resolve(healthyView, { groups }, createRng(1));
+      return typeof instance === "string" ? instance : (instance.effect.cut ?? []).map(linkKey);
+    };
+    t.same(cutBy([["n1"], ["n2", "n3"]]), ["n1>n2", "n1>n3", "n2>n1", "n3>n1"]);
+    t.same(
+      cutBy([
+        ["n1", "n3"],
+        ["n2", "n3"],
+      ]),
+      ["n1>n2", "n2>n1"],
+      "who is in both hears both",
+    );
+    t.match(cutBy([["n1"], ["n1"]]), /cuts nothing/);
+  },
+);

@@ -4,18 +4,18 @@ import type { Effect } from "../../effect.ts";
 import type { AtlasMode } from "../../fault.ts";
 import type { Counted } from "../../probes/counter-probe.ts";
 
-/** What can be wrong with a disk, one kind at a time. */
+/** One kind of disk fault. */
 export type DiskKind = {
-  /** `chance`: in thousandths; `slowMs`: for the kind that is slow. */
+  /** `chancePermille` is in thousandths. Only the `slow` kind uses `slowMs`. */
   readonly shape: (chancePermille: number, slowMs: number) => Partial<DiskShape>;
   readonly counted: Counted;
   /** Absent when every operation is hit, whatever the chance. */
   readonly hasChance?: true;
-  /** Reads happen at start only: the node is killed and started on the bad disk. */
+  /** Nodes read their disk only at startup, so the node is killed and restarted on the faulty disk. */
   readonly restarts?: true;
   /**
-   * What becomes of the node. `lives`. `ends`: it stops itself, and nothing is lost. `corrupt`: it
-   * sees that data is gone and stays away. `deceived`: data is gone and it cannot know.
+   * What happens to the node. `lives`: it keeps running. `ends`: it exits and loses no data. `corrupt`: it detects data loss
+   * and stays down. `deceived`: it loses data and cannot detect that.
    */
   readonly node: "lives" | "ends" | "corrupt" | "deceived";
 };
@@ -70,10 +70,7 @@ export function diskKind(name: unknown): DiskKind {
   return diskKinds[diskKindNames.find((kind) => kind === name) ?? "slow"] as DiskKind;
 }
 
-/**
- * Within what Raft survives, a node that was deceived never starts again: to the others it is one
- * that crashed for good.
- */
+/** With `atlas: within`, a `deceived` node never restarts. To the other nodes, it has crashed permanently. */
 export function diskEffect(
   { node }: DiskKind,
   targets: readonly NodeName[],

@@ -17,14 +17,14 @@ function linksOf(parameters: Observation): readonly string[] {
   return cut.map(linkKey);
 }
 
-t.test("links are named by where they begin, where they end, or both", async (t) => {
+t.test("links are selected by their source, their destination, or both", async (t) => {
   t.same(linksOf({ from: "leader" }), ["n1>n2", "n1>n3"]);
   t.same(linksOf({ to: "leader" }), ["n2>n1", "n3>n1"]);
   t.same(linksOf({ from: "n3", to: "n1" }), ["n3>n1"]);
   t.same(linksOf({ from: ["n3"], to: [["n1", "n2"]] }), ["n3>n1", "n3>n2"]);
 });
 
-t.test("latency and jitter delay in order, delayUpTo does not", async (t) => {
+t.test("latency and jitter preserve the order of frames, but delayUpTo does not", async (t) => {
   const detailOf = (parameters: Observation): object => {
     const instance = slowLinks.resolve(view, { nodes: "n1", ...parameters }, createRng(1));
     return typeof instance === "string" ? { instance } : instance.detail;

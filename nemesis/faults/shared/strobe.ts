@@ -1,10 +1,10 @@
 import type { Clock, Timer } from "../../../cluster/interfaces/node-env.ts";
 import type { Instance } from "../../fault.ts";
 
-/** Things that a fault does again and again while an instance of it is active. */
+/** The timers of actions that a fault repeats while an instance is active. */
 const timers = new WeakMap<Instance, Timer>();
 
-/** Calls after every `everyMs`, with the number of the call (from 1), until `stopStrobe`. */
+/** Runs the callback every `everyMs` with the call's number (starting at 1), until `stopStrobe`. */
 export function startStrobe(
   clock: Clock,
   instance: Instance,
