@@ -18,12 +18,12 @@ operations: [{ f: put, value: unique, version: last-seen }]
 check: [{ checker: linearizable, model: versioned-kv }]
 `;
 
-// Builds once where sources are newer, so that what runs side by side does not.
+// Build once if sources are newer, so that the parallel cases do not.
 await runCli("--help");
 
 const header = '{"whitewater":1,"run":"r","seed":1,"subject":"raft-kv","model":"versioned-kv"}\n';
 
-t.test("bad input is refused with 64 and says what was expected", async (t) => {
+t.test("bad input is rejected with 64, and the error says what was expected", async (t) => {
   const folder = t.testdir({
     "tiny.yaml": workload,
     "typo.yaml": workload.replace("clients:", "cleints:"),
@@ -116,7 +116,7 @@ t.test("bad input is refused with 64 and says what was expected", async (t) => {
       says: /--jobs takes 1 with local processes, got 2/,
     },
   ];
-  // Two at a time: each is a process of its own.
+  // Two at a time, because each case is a separate process.
   const queue = [...cases];
   const worker = async (): Promise<void> => {
     for (let next = queue.shift(); next !== undefined; next = queue.shift()) {

@@ -28,7 +28,7 @@ export async function main(args: readonly string[]): Promise<void> {
     const [name = "", ...usage] = call.split(" ");
     const command = program.command(name).description(description);
     command.usage(["[options]", ...usage].join(" "));
-    // The code of all of them takes ten times as long to load as Node does to start.
+    // Load only the named command. Loading all of them takes ten times as long as starting Node.
     if (args.includes(name)) (await load())(command);
     command.addHelpText("after", manualHelp(manual));
   }
@@ -37,7 +37,7 @@ export async function main(args: readonly string[]): Promise<void> {
   process.once("exit", (code) => {
     if (isOutputLost) process.exitCode = worstExitCode([code, exitCodes.environment]);
   });
-  // `whitewater ... | head`: a reader that has enough is no anomaly.
+  // With `whitewater ... | head`, a closed pipe must not look like an anomaly.
   for (const stream of [process.stdout, process.stderr]) {
     stream.on("error", (error: NodeJS.ErrnoException) => {
       if (error.code === "ENOSPC" || error.code === "EDQUOT") isOutputLost = true;

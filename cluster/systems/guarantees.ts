@@ -52,7 +52,7 @@ export function parseGuarantees(
     },
     survives: written.survives ?? null,
     hasFailover: written.failover ?? true,
-    // A full stop of a cluster that other people use must be asked for.
+    // Stopping all nodes of a cluster that other people use requires an explicit opt-in.
     allowsRestartAll: written.restartAll ?? runningPlaces(written) === null,
   };
 }

@@ -113,7 +113,7 @@ const probe = mapping("a mapping with command, http or log", {
 /** Not `anyOf`, which would hide the mistake inside a mapping. */
 const ready: Schema = { if: { const: false }, else: probe };
 
-/** One, or a list of which the first that can be had is taken. */
+/** One image, or a list from which the first available image is used. */
 const images: Schema = {
   title: "the name of an image, { build: folder }, { packages: [...] }, or a list of these",
   anyOf: [...imageForms, { type: "array", minItems: 1, items: imageSchema }],
@@ -146,7 +146,7 @@ const nodes: Schema = {
   anyOf: [integer(1, nodesMax), { type: "array", minItems: 1, maxItems: nodesMax, items: text }],
 };
 
-/** By names that a schedule can tell from selectors and durations. */
+/** Script names must be distinguishable from selectors and durations in a schedule. */
 const scripts = (title: string): Schema => ({
   title,
   type: "object",
@@ -250,7 +250,7 @@ const clientKeys: KeySchemas = {
   ),
 };
 
-/** What a file has to say: `running` names nodes that are there, `part` extends another file. */
+/** The required keys by kind of file: `running` describes an existing cluster, and `part` extends another file. */
 const requiredKeys = {
   whole: ["system", "image", "port", "model", "operations"],
   compose: ["system", "nodes", "port", "model", "operations"],
@@ -330,7 +330,7 @@ export function systemSchema(
   };
 }
 
-/** One model; a database that has transactions may speak several of theirs. */
+/** One model, or several transaction models for a database that supports them. */
 function modelSchema(models: Iterable<string>): Schema {
   return {
     if: { type: "array" },

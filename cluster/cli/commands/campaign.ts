@@ -62,11 +62,11 @@ type Asked = Pick<CampaignMeans, "budgetMs"> & {
   readonly campaign: FolderCampaign;
   readonly registries: WithSystems;
   readonly addresses: ReturnType<typeof fillAddresses>;
-  /** Null: this machine plays the runs. */
+  /** Null: this machine executes the runs. */
   readonly queue: CampaignQueue | null;
 };
 
-/** Runs that lie in a queue at a time, by default: so many folders may have to wait there. */
+/** The default limit of queued runs. This many run folders may have to wait in Redis. */
 const queuedDefault = 200;
 
 export function declareCampaign(command: Command): void {
@@ -148,7 +148,7 @@ async function campaignCommand(name: string, flags: CampaignFlags): Promise<numb
   const budgetMs = budgetOf(flags.budget) ?? campaign.budgetMs ?? Number.POSITIVE_INFINITY;
   const addresses = fillAddresses(campaign.addresses, process.env, output.warn);
   const asked = { campaign, registries, budgetMs, addresses };
-  // What is told beforehand is told of this machine.
+  // A dry run is always planned for this machine.
   if (flags.queue === undefined || flags.dryRun === true) {
     return playCampaign(output, flags, { ...asked, queue: null });
   }
@@ -178,7 +178,7 @@ async function playCampaign(
   }
   rejectUnplayable(planCampaign(campaign, means));
   const known = await readNotes(flags);
-  // There is nothing yet that an interruption would leave behind.
+  // Nothing exists yet that an interruption would leave behind.
   const { signal } = new AbortController();
   await getImages(campaign, means, { signal, onProgress: output.progress });
   const opened = await openFolder(flags, campaign, { ...means, onNote: output.note });
@@ -229,7 +229,7 @@ async function playCampaign(
   }
 }
 
-/** Nothing is written for a matrix of which this driver can play nothing. */
+/** Rejects a matrix in which the driver supports no run, before anything is written. */
 function rejectUnplayable({ played, cells }: CampaignPlan): void {
   const reason = cells.find(({ skipped }) => skipped !== undefined)?.skipped;
   if (played === 0 && reason !== undefined) {
@@ -237,7 +237,7 @@ function rejectUnplayable({ played, cells }: CampaignPlan): void {
   }
 }
 
-/** As a campaign file has them; what is neither is refused with the place of the flag. */
+/** Converts the flag to a form that campaign files accept. Invalid values are rejected later, naming the flag. */
 function seedsOf(text: string): string | number[] {
   return /^\d+(,\d+)*$/.test(text) ? text.split(",").map(Number) : text;
 }
@@ -305,7 +305,7 @@ function problemsOf(folder: string, { result, errors }: CampaignEnd): string[] {
   return [...messages, ...(lacksAnyReport(folder, result) ? [reportsMissing] : [])];
 }
 
-/** What went wrong after an interruption is taken for its consequence. */
+/** Errors after an interruption are treated as its consequence. */
 function exitCodeOf({ result, ends, errors }: CampaignEnd, isInterrupted: boolean): number {
   const thrown = [...errors, ...ends.flatMap((end) => ("error" in end ? [end.error] : []))];
   return campaignExitCode(

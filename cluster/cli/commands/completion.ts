@@ -3,7 +3,10 @@ import { findByName } from "../../run/find-by-name.ts";
 import { driverNames } from "../choose-driver.ts";
 import { lists } from "./list.ts";
 
-/** What each shell needs before the script: zsh has a reader of bash's completions. `free` tells that npx has none yet. */
+/**
+ * The setup that each shell needs before the script; zsh can load bash completions. `free` tests that npx has no completion
+ * yet.
+ */
 const shells = new Map([
   ["bash", { setUp: "", free: "! complete -p npx &>/dev/null" }],
   [
@@ -19,7 +22,7 @@ const shells = new Map([
 
 type Entry = { readonly call: string; load(): Promise<(command: Command) => void> };
 
-/** Of all these commands. */
+/** Declares the completion command for these commands. */
 export function declareCompletion(commands: readonly Entry[]): (command: Command) => void {
   return (command) =>
     command
@@ -70,7 +73,7 @@ if ${free}; then complete -o default -o filenames -F _whitewater npx; fi
 `;
 }
 
-/** What may follow in a command: first the values of its options, then options, then arguments. */
+/** The completions within a command: option values first, then options, then arguments. */
 async function casesOf(command: Command): Promise<string> {
   const name = command.name();
   const lines: string[] = [];
@@ -99,7 +102,7 @@ async function casesOf(command: Command): Promise<string> {
   return lines.join("");
 }
 
-/** Names of a list that some word here is about: `--bug <id>`, `--nemesis <schedule>`, `workload`. */
+/** The names from the list that a placeholder refers to: `--bug <id>`, `--nemesis <schedule>`, `workload`. */
 async function namesOf(text: string): Promise<readonly string[]> {
   for (const word of text.match(/\w+/g) ?? []) {
     const plural = word.endsWith("s") ? word : `${word}s`;

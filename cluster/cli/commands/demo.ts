@@ -20,7 +20,7 @@ type DemoFlags = { readonly open?: boolean; readonly json?: boolean };
 
 const workloadName = "quickstart";
 const flags = { bug: "M28" };
-/** One of many whose page tells the story of the bug well: a leader that was cut off answers with what is outdated. */
+/** One of many seeds whose report shows the bug clearly: a partitioned leader serves a stale read. */
 const seed = 56;
 
 export function declareDemo(command: Command): void {

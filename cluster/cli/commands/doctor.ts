@@ -12,21 +12,21 @@ import { exitCodes } from "../terminal/exit-code.ts";
 import { watchInterrupts } from "../terminal/interrupt.ts";
 import { createOutput, type Output } from "../terminal/output.ts";
 
-/** One line of the answer. */
+/** One line of the output. */
 type Finding = {
   readonly name: string;
   readonly works: boolean;
   readonly found: string;
-  /** What to do about it; null: nothing. */
+  /** Null if no action is needed. */
   readonly advice: string | null;
 };
 
 const gib = 2 ** 30;
-/** What five nodes with their clients take, and what images and the folders of some runs do. */
+/** The memory for five nodes and their clients, and the disk space for images and several runs. */
 const memoryMin = gib;
 const diskMin = 2 * gib;
 
-/** What each fault is called, and what it needs where it does not work. */
+/** Each fault's display name, and advice for when it does not work. */
 const faults: Readonly<Partial<Record<Capability, readonly [name: string, advice: string]>>> = {
   kill: ["kill", "see whether the engine may end containers: docker kill"],
   pause: ["pause", "the engine needs the freezer of cgroups: docker pause"],

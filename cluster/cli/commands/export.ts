@@ -59,7 +59,7 @@ async function exportCommand(input: string, flags: ExportFlags): Promise<void> {
     return;
   }
   const stream = createWriteStream(out, { flags: "wx" });
-  // Before anything is read: nobody would hear of an error meanwhile, and what is open is ours to remove.
+  // Open the output first. An error during reading would go unhandled, and only a file opened here may be removed.
   await ofNamed(input, out, () => once(stream, "open"));
   try {
     const count = await ofNamed(input, out, () => write(input, stream, flags));
@@ -71,7 +71,7 @@ async function exportCommand(input: string, flags: ExportFlags): Promise<void> {
   }
 }
 
-/** Returns how many operations (of a history: lines) were written. */
+/** Returns the number of operations written (for a history, the number of lines). */
 async function write(input: string, stream: Writable, flags: ExportFlags): Promise<number> {
   const isFolder = (await stat(input)).isDirectory();
   if (flags.format === "edn") {

@@ -38,7 +38,7 @@ const templates: ReadonlyMap<string, Template> = new Map<string, Template>([
   ...unattendedTemplates,
 ]);
 
-/** What a system file may begin with. */
+/** The templates for system files. */
 const systems: ReadonlyMap<string, Template> = new Map([
   ["etcd", systemTemplate("etcd", [])],
   ["http", systemTemplate("http", [])],
@@ -62,7 +62,7 @@ const systems: ReadonlyMap<string, Template> = new Map([
   ],
 ]);
 
-/** `install` gets what the client program needs. */
+/** `install` installs the client program's dependencies. */
 function systemTemplate(name: string, beside: readonly string[], ...install: string[]): Template {
   const folder = `workloads/systems/${name}`;
   return {

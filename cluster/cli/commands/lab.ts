@@ -112,7 +112,7 @@ async function labCommand(path: string, flags: LabFlags): Promise<number> {
     output.say(`  ${typedCommand("run", relative(".", join(into, "workload.yaml")))}`);
     return exitCodes.valid;
   }
-  // Runs lie where the user stands, which may be the student's folder.
+  // Runs are stored in the current directory, which may be the student's folder.
   const isInside = !/^\.\.([\\/]|$)/.test(relative(course.folder, process.cwd()));
   const runs = isInside ? join(cache, "runs") : runsFolder();
   const out = flags.out ?? (await createRunDir({ run: `lab-${timestamp(new Date())}`, runs }));
@@ -142,7 +142,7 @@ async function labCommand(path: string, flags: LabFlags): Promise<number> {
   return worstExitCode([code, exitCodes.badInput]);
 }
 
-/** It builds the lab again: who has mended something plays the same faults on what is there now. */
+/** The reproduce command rebuilds the lab, so a student who fixed something runs the same faults on the new code. */
 function repeatOf(path: string, lab: Lab, flags: LabFlags, { driver, seed }: RunRequest): string {
   const words = ["lab", path, "--lab", lab.name, "--driver", driver.name];
   if (flags.snapshots !== undefined) words.push(flags.snapshots ? "--snapshots" : "--no-snapshots");
@@ -154,7 +154,7 @@ function repeatOf(path: string, lab: Lab, flags: LabFlags, { driver, seed }: Run
   return typedCommand(...words, "--seed", String(seed));
 }
 
-/** There is no history, hence no page. */
+/** There is no history, so there is no report. */
 function tellCrash({ node, reason, lastLines }: ProcessExit, output: Output): number {
   const sentence = `${node} ended by itself in its first operations, without any fault: ${reason}.`;
   output.verdict("invalid", sentence);
@@ -163,7 +163,7 @@ function tellCrash({ node, reason, lastLines }: ProcessExit, output: Output): nu
   return exitCodes.invalid;
 }
 
-/** A lab that does something, where it is built, and the names of those before it that do not. */
+/** A working lab, its build folder, and the names of the earlier labs that do not work yet. */
 type Built = {
   readonly lab: Lab;
   readonly into: string;
@@ -172,7 +172,7 @@ type Built = {
   readonly changed: readonly string[];
 };
 
-/** The first lab that does something, or crashes at it. Throws an `InputError` that says what is missing in each. */
+/** The first lab that works or crashes. Throws an `InputError` that says what is missing in each. */
 async function buildFirstDone(
   course: Course,
   cache: string,

@@ -10,11 +10,11 @@ import { createOutput } from "../terminal/output.ts";
 type Entry = {
   readonly name: string;
   readonly summary: string;
-  /** Lines below it. */
+  /** Lines to print below the entry. */
   readonly details?: readonly string[];
 };
 
-/** Each loads only what it tells of: a list is read while somebody types. */
+/** Each list loads only its own items, because shell completion reads lists while the user types. */
 export const lists: ReadonlyMap<string, () => Promise<Entry[]>> = new Map([
   ["subjects", async () => summaries(await loadSubjects())],
   ["workloads", () => yamlSummaries("workloads")],
@@ -64,7 +64,7 @@ function summaries(items: readonly Entry[]): Entry[] {
   return items.map(({ name, summary }) => ({ name, summary }));
 }
 
-/** Which operations each has, and when to choose it. */
+/** Lists each model's operations, and when to choose it. */
 async function listModels(): Promise<Entry[]> {
   const known = (await import("porcupine-ts")).models;
   const { models } = await import("../../../workloads/models.ts");
@@ -107,7 +107,7 @@ async function yamlSummaries(folder: string): Promise<Entry[]> {
 async function summaryOf(text: string): Promise<string> {
   const [, line] = /^summary:\s*(.*)$/m.exec(text) ?? [];
   if (line === undefined) return /^# ?(.*)$/m.exec(text)?.[1] ?? "";
-  // The parser takes longer to load than all files to be read, and a plain line needs none.
+  // Loading the parser takes longer than reading all files, and a plain line does not need it.
   const isPlain = /^\w[^#:]*$/.test(line);
   return isPlain ? line.trimEnd() : String((await import("yaml")).parse(text).summary);
 }

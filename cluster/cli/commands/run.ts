@@ -28,12 +28,12 @@ type SpokenFlags = RunFlags & {
   readonly trust?: boolean;
 };
 
-/** What followed `--keep` may have been meant for the argument. */
+/** The value after `--keep` may have been meant as the argument. */
 type TypedFlags = Omit<SpokenFlags, "keep"> & { readonly keep?: true | string };
 
 export function declareRun(command: Command): void {
   command
-    // In brackets because `--keep WORKLOAD` gives the option what was meant for the argument.
+    // Optional, because `--keep WORKLOAD` passes the intended argument to the option.
     .argument(
       "[workload]",
       "a workload file, a system file, a built-in workload, or the folder of a run to reproduce",
@@ -99,7 +99,7 @@ Example:
     });
 }
 
-/** `amend`: what another command knows of the run beside its flags. */
+/** `amend` lets another command adjust the run beyond its flags. */
 export async function runCommand(
   name: string,
   flags: SpokenFlags,
@@ -130,12 +130,12 @@ export async function runCommand(
     announceRun(output, request, result, outcome);
     const logs = findSavedLogs(request.runDir);
     if (logs !== null) output.say(logsLine(logs));
-    // A checker that was given up still works in its thread: nobody waits for it.
+    // An abandoned checker is still running in its thread, so exit without waiting for it.
     if (interrupt.hard.aborted) process.exit(runExitCode(result));
     return runExitCode(result);
   } catch (error) {
     if (!interrupt.soft.aborted) throw error;
-    // Where both hold, 130 goes before what went wrong on the way out.
+    // Exit code 130 takes precedence over errors during shutdown.
     output.warn(formatError(error));
     return exitCodes.interrupted;
   } finally {

@@ -105,7 +105,7 @@ async function scorecardCommand(flags: ScorecardFlags): Promise<number> {
 
 function parseBudget(text: string): number {
   const seconds = parseTime("--budget", text, "60s") / 1000;
-  // Without any run there is no false alarm either.
+  // Zero runs would trivially have no false alarm.
   if (seconds <= 0) throw new InputError(`--budget takes a time above zero, got ${text}`);
   return seconds;
 }

@@ -42,7 +42,7 @@ export function declareServe(command: Command): void {
     });
 }
 
-/** Serves until a signal ends it: 130 after Ctrl-C, as of every command; 0 after SIGTERM. */
+/** Serves until a signal arrives. Exits with 130 after Ctrl-C, like every command, and with 0 after SIGTERM. */
 async function serveCommand(flags: ServeFlags): Promise<number> {
   const output = createOutput({ json: flags.json === true, ...process });
   const port = parseInteger("--port", flags.port, 0, 65_535);
@@ -74,7 +74,7 @@ async function serveCommand(flags: ServeFlags): Promise<number> {
 function storeFolder(flag: string | undefined): string {
   const folder = resolve(flag ?? runsFolder());
   const found = flag === "" ? undefined : statSync(folder, { throwIfNoEntry: false });
-  // The default appears with the first run; until then the page says how to make one.
+  // The first run creates the default folder. Until then, the page explains how to start a run.
   if (found?.isDirectory() === true || (flag === undefined && found === undefined)) return folder;
   const got = found === undefined ? "nothing there" : "a file";
   throw new InputError(`--store takes a folder of runs and campaigns, got ${flag} (${got})`);

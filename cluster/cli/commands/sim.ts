@@ -32,18 +32,22 @@ const seedsShownMax = 10;
 
 export function declareSim(command: Command): void {
   command
-    .argument("[workload]", "a workload file, or the name of one in workloads/", "sim-default")
-    .option("--seeds <A..B>", "seeds to play, both ends included", "1..100")
-    .option("--jobs <count>", "worker threads (default: one a core)")
-    .option("--bug <id>", "start the subject with one rule broken (whitewater list bugs)")
-    .option("--verify", "play each seed twice more and compare; failures always are")
+    .argument("[workload]", "a workload file or a built-in workload", "sim-default")
+    .option("--seeds <A..B>", "the range of seeds to run, including both ends", "1..100")
+    .option("--jobs <count>", "the number of parallel worker threads (default: one per core)")
+    .option("--bug <id>", "enable a planted bug; see `whitewater list bugs`")
+    .option(
+      "--verify",
+      "verify determinism by running each seed twice more; failed seeds are always verified",
+    )
     .option(...quietFlag)
-    .option("--json", "one JSON value on stdout")
+    .option("--json", "print the result as JSON")
     .addHelpText(
       "after",
       `
-Exit code: by the worst failure (1 invalid, 2 unknown, 70 an error of ours or two runs of one seed
-that differ), 3 when more than ${vacuousPercentMax} % of the runs proved nothing, else 0.
+The worst failure determines the exit code: 1 for invalid, 2 for unknown, and 70 for an internal
+error or a seed that is not deterministic. Without a failure, the exit code is 3 if more than ${vacuousPercentMax}%
+of the runs are vacuous, and 0 otherwise.
 
 Example:
   whitewater sim --seeds 1..1000 --jobs 2`,

@@ -81,7 +81,7 @@ async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<nu
     return exitCodes.interrupted;
   } finally {
     interrupt.dispose();
-    // Only an empty folder is removed: no node was started, or the cluster is not ours.
+    // Only an empty folder is removed, which means that no node was started or the cluster already existed.
     if (out === undefined) await rmdir(runDir).catch(() => undefined);
   }
 }

@@ -17,16 +17,24 @@ import { withSystem } from "../with-system.ts";
 /** A file's short description, and its value with defaults applied. */
 type Content = { readonly told: string; readonly value: unknown };
 
-const jsonHelp = "one JSON value on stdout: the file with its defaults; of several a list";
+const jsonHelp = "print the file as JSON with its defaults filled in, or a list for several files";
 
 export function declareValidate(command: Command): void {
   command
     .argument(
       "<files...>",
-      "workloads, campaigns, schedules, systems: files, or names of shipped ones",
+      "workload, campaign, schedule or system files, or the names of built-in ones",
     )
     .option("--json", jsonHelp)
-    .addHelpText("after", "\nExample:\n  whitewater validate kv-contended my-campaign.yaml")
+    .addHelpText(
+      "after",
+      `
+Reports every error with its line and column. Also warns about settings that are valid but
+probably unintended.
+
+Example:
+  whitewater validate kv-contended my-campaign.yaml`,
+    )
     .action(async (names: readonly string[], flags: { readonly json?: boolean }) => {
       process.exitCode = await validateCommand(names, flags.json === true);
     });

@@ -72,7 +72,7 @@ async function workerCommand(flags: WorkerFlags): Promise<number> {
   const output = createOutput({ json, quiet, ...process });
   const driver = await chooseDriver(flags.driver, {}, output.note);
   const jobs = jobsOf(flags.jobs, driver);
-  // Less would take the breath of a busy machine for its end.
+  // With a lower limit, a brief stall on a busy machine would look like a dead worker.
   const goneAfterMs = Math.max(1000, parseTime("--gone-after", flags.goneAfter, "30s"));
   const registries = await loadRegistries();
   const redis = await openRedis(flags.queue, output.warn);
@@ -107,7 +107,7 @@ async function workerCommand(flags: WorkerFlags): Promise<number> {
   }
 }
 
-/** A campaign that waits there would wait for ever. */
+/** A campaign of another version would wait forever. */
 async function rejectOtherVersions({ client, address }: Redis): Promise<void> {
   const peers = await findPeers(client);
   const versions = otherVersions(peers?.campaigns ?? []);

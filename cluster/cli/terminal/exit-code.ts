@@ -15,12 +15,12 @@ export const exitCodes = {
 /** An anomaly that was found is never hidden by what went wrong afterwards. */
 export const exitCodePrecedence: readonly number[] = [1, 130, 70, 69, 64, 2, 3, 0];
 
-/** The code to exit with where several hold: 1 > 130 > 70 > 69 > 64 > 2 > 3 > 0. */
+/** The exit code to use if several apply: 1 > 130 > 70 > 69 > 64 > 2 > 3 > 0. */
 export function worstExitCode(codes: readonly number[]): number {
   return exitCodePrecedence.find((code) => codes.includes(code)) ?? exitCodes.vacuous;
 }
 
-/** The codes that a finished run deserves. */
+/** The exit code of a finished run. */
 export function runExitCode(run: {
   readonly verdict: Verdict;
   readonly interrupted: boolean;

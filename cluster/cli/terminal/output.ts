@@ -3,19 +3,19 @@ import { styleText } from "node:util";
 import type { Verdict } from "porcupine-ts";
 import { hideSecrets } from "../../interfaces/secrets.ts";
 
-/** Where a command speaks: results on stdout, everything else on stderr. */
+/** A command's output: results on stdout, and everything else on stderr. */
 export type Output = {
-  /** What goes on right now: one rewritten line on a terminal, plain lines otherwise. */
+  /** Shows progress: one rewritten line on a terminal, and plain lines otherwise. */
   progress(line: string): void;
   /** A line for debugging, on stderr. Absent without `--verbose`, so that nothing is collected for it. */
   readonly detail?: (line: string) => void;
-  /** A line that stays, on stderr. */
+  /** A permanent line on stderr. */
   note(line: string): void;
-  /** The same, of what went wrong or was interrupted: said with `--quiet` too. */
+  /** Like `note`, for errors and interruptions. Also printed with `--quiet`. */
   warn(line: string): void;
-  /** The answer for people, on stdout: the one line that `--quiet` leaves; silent with `--json`. */
+  /** The verdict line on stdout, which is all that `--quiet` leaves. Silent with `--json`. */
   verdict(verdict: Verdict, sentence: string): void;
-  /** What there is to say beside it, on stdout; silent with `--json`. */
+  /** Further result lines on stdout. Silent with `--json`. */
   say(line: string): void;
   /** The result for machines: exactly one JSON value on stdout, only with `--json`. */
   json(value: unknown): void;
@@ -27,14 +27,14 @@ const colours = { valid: "green", invalid: "red", unknown: "yellow", vacuous: "y
 const clearLine = "\r\u001b[K";
 
 /**
- * Control characters and those that turn the direction of text, written out: what came from a history
- * never speaks to the terminal. Secrets are hidden. Line ends stay, unless GitHub would take what follows for a command.
+ * Escapes control and bidirectional characters, so that text from a history cannot control the terminal. Hides secrets. Keeps
+ * line breaks, unless GitHub would read the next line as a command.
  */
 export function visible(text: string): string {
   return hideSecrets(text).replace(commandLine, lineEnd).replace(hidden, writtenOut);
 }
 
-/** A path as seen from here, on one line whatever its name is. */
+/** A path relative to the working directory, on one line whatever characters it contains. */
 export function visiblePath(path: string): string {
   return visible(relative(".", path)).replaceAll("\n", lineEnd);
 }
@@ -51,7 +51,7 @@ const hidden = /(?!\n)[\p{Cc}\u200e\u200f\u202a-\u202e\u2066-\u2069]/gu;
 export function createOutput(options: {
   readonly json: boolean;
   readonly quiet?: boolean;
-  /** Every progress line stays, with the time since the start. */
+  /** Keeps every progress line, with the time since the start. */
   readonly verbose?: boolean;
   readonly stdout: Stream;
   readonly stderr: Stream;
@@ -115,7 +115,7 @@ export function createOutput(options: {
   };
 }
 
-/** Of a command that ends with a verdict. */
+/** For a command that ends with a verdict. */
 export const quietFlag = [
   "-q, --quiet",
   "print only the verdict line, and errors on stderr",

@@ -34,7 +34,7 @@ const assumptionHelp = Object.entries(keyAssumptions)
   .map(([name, { summary }]) => `  ${name.padEnd(18)} ${summary}`)
   .join("\n");
 
-/** Three names a line. */
+/** Three names per line. */
 function wrapped(names: readonly string[]): string {
   const lines = names.flatMap((_, at) => (at % 3 === 0 ? [names.slice(at, at + 3)] : []));
   return lines.map((line) => `  ${line.join(", ")}`).join(",\n");
@@ -193,7 +193,7 @@ async function follow(names: readonly string[], flags: CheckFlags): Promise<numb
   });
 }
 
-/** JSON, or else the text itself: `42`, `[1,2]`, `abc`. */
+/** Parses the flag as JSON, or otherwise takes it as a string: `42`, `[1,2]`, `abc`. */
 function initialOf({ initial = "null" }: CheckFlags): unknown {
   try {
     return JSON.parse(initial);
@@ -202,12 +202,12 @@ function initialOf({ initial = "null" }: CheckFlags): unknown {
   }
 }
 
-/** Of a flag that may be given several times. */
+/** Collects the values of a repeatable flag. */
 function listed(value: string, before: readonly string[] = []): readonly string[] {
   return [...before, value];
 }
 
-/** What functions of the file are taken for; null: they are left out. */
+/** Maps the file's function names to the model's. Functions that map to null are ignored. */
 function functionsOf({ map = [], ignore = [] }: CheckFlags): Map<string, string | null> {
   const functions = new Map<string, string | null>(ignore.map((f) => [f, null]));
   for (const pair of map) {
