@@ -4,7 +4,8 @@ import { majoritySize } from "../targets/majority-size.ts";
 import type { FaultRecord } from "./fault-records.ts";
 
 /**
- * Pure functions that decide whether Raft must survive the combined faults of a run. nemesis/README.md explains the limits.
+ * Pure functions that decide whether Raft must survive the combined faults of a run. See "Fault limits" in
+ * nemesis/docs/schedules.md.
  *
  * Stopped nodes, cut links and clock skew have no limit, because they affect only liveness, and only while they last. Data
  * loss is limited: a node that has lost durable state (an acknowledged entry or a vote) must never rejoin, and at most a
