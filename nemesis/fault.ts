@@ -4,14 +4,14 @@ import type { Rng } from "../cluster/interfaces/rng.ts";
 import type { Membership, Order, StatusProbe } from "../cluster/interfaces/subject.ts";
 import type { Effect } from "./effect.ts";
 
-/** What the nemesis knows of the cluster when it chooses targets. */
+/** The nemesis's view of the cluster when it chooses targets. */
 export type ClusterView = {
   readonly nodes: readonly NodeName[];
-  /** The leader of the highest term among the nodes that answer, or null. */
+  /** The leader with the highest term among the nodes that respond, or null. */
   readonly leader: NodeName | null;
-  /** Who votes, by that leader's word; null when it does not say. */
+  /** The voters according to that leader, or null if it does not report them. */
   readonly voters: readonly NodeName[] | null;
-  /** Who votes when all is well: of these are `minority` and `majority`. All nodes when absent. */
+  /** The voters of the healthy cluster, from which `minority` and `majority` are chosen. Default: all nodes. */
   readonly electorate?: readonly NodeName[];
   readonly down: ReadonlySet<NodeName>;
   readonly paused: ReadonlySet<NodeName>;
@@ -20,7 +20,7 @@ export type ClusterView = {
   readonly slow: readonly Link[];
   readonly lossy: readonly Link[];
   readonly reset: readonly Link[];
-  /** Nodes whose disk does something wrong. */
+  /** Nodes with an active disk fault. */
   readonly disks: ReadonlySet<NodeName>;
   readonly retired: ReadonlySet<NodeName>;
   readonly away: ReadonlySet<NodeName>;
@@ -28,123 +28,123 @@ export type ClusterView = {
 };
 
 /**
- * `within`: faults stay within what Raft must survive. `beyond`: they do not, and only what is still
- * defined is expected of the cluster (`atlas.ts`).
+ * `within`: faults stay within what Raft must survive. `beyond`: faults may exceed those limits, and the cluster is checked
+ * only for the guarantees that still apply (`verdict/survivable.ts`).
  */
 export type AtlasMode = "within" | "beyond";
 
-/** One resolved instance of a fault: everything drawn, nothing left to chance. Plain JSON. */
+/** One injection of a fault, with all random choices already made. Plain JSON. */
 export type Instance = {
   readonly targets: readonly NodeName[];
-  /** What the fault needs for inject, heal and probe; shown in report and `schedule.yaml`. */
+  /** The data that `inject`, `heal` and `probe` need. It appears in the report and in `schedule.yaml`. */
   readonly detail: { readonly [name: string]: Json };
   readonly effect: Effect;
 };
 
-/** Who leads, and what the members are by its word: null where it does not say. */
+/** The leader, its term and the membership that it reports (null if it reports none). */
 export type Lead = {
   readonly leader: NodeName;
   readonly term: number;
   readonly members: Membership | null;
 };
 
-/** What became of an order, the last time it was given. */
+/** The latest response to an admin command. */
 export type Answered = { readonly by: NodeName; readonly term: number; readonly answer: string };
 
-/** The administrator of the cluster, on behalf of one instance of a fault. */
+/** Sends admin commands to the cluster on behalf of one fault instance. */
 export type Admin = {
-  /** Asks all nodes. Who leads an earlier term than a leader that was given an order is not believed. */
+  /** Finds the leader by asking all nodes. Ignores a leader whose term is lower than that of an earlier command. */
   look(done: (lead: Lead | null) => void): void;
   order(lead: Lead, order: Order, done: (isDone: boolean) => void): void;
-  /** By the order's words: `remove n3`. */
+  /** The responses so far, keyed by the command's text, such as `remove n3`. */
   orders(): Readonly<Record<string, Answered>>;
-  /** Runs an order of the system file in a node; an error when it did not end with 0. */
+  /** Runs an admin command from the system file on a node. Fails if its exit code is not 0. */
   run(node: NodeName, order: string, done: Done): void;
-  /** The nodes in which `run` has ended with 0. */
+  /** The nodes on which `run` succeeded. */
   carriedOut(): readonly NodeName[];
 };
 
 export type FaultContext = {
   readonly control: Control;
   readonly clock: Clock;
-  /** Asks a node for its status; at most 500 ms. */
+  /** Requests a node's status. Takes at most 500 ms. */
   readonly status: (node: NodeName, done: (probe: StatusProbe) => void) => void;
-  /** Orders of this instance. */
+  /** Sends and records the admin commands of this instance. */
   readonly admin: Admin;
 };
 
-/** One look at the targets, plain JSON; what it holds is the fault's own affair. */
+/** The result of one probe of the targets, as plain JSON. Each fault defines its own contents. */
 export type Observation = { readonly [name: string]: Json };
 
-/** The last look of each kind; empty where none saw anything. */
+/** The latest observation before, during and after the fault. Empty if no probe of that phase succeeded. */
 export type Looks = {
   readonly before: Observation;
   readonly during: Observation;
   readonly after: Observation;
 };
 
-/** What the three looks of one instance amount to. */
+/** The conclusion from the three observations of one instance. */
 export type Judgement = {
   /**
-   * The effect was seen while the fault was active, and not before. Null when there was nothing for
-   * it to act on (a crash point that was never reached, a shape that no frame met).
+   * Whether the effect was observed while the fault was active, and not before. Null if the fault had nothing to act on, such
+   * as a crash point that was never reached or a shaped link that carried no frame.
    */
   readonly effective: boolean | null;
-  /** Present if the fault met none of the system's traffic: what was missing, in a few words. */
+  /** Set if the fault saw none of the system's traffic. Briefly describes what was missing. */
   readonly missed?: string;
-  /** Nothing of it was left after heal. */
+  /** Whether the effect was gone after the heal. */
   readonly healed: boolean;
-  /** One sentence for the report: what was seen before, during and after. Asked for at the end only. */
+  /** One sentence for the report on what the probes saw before, during and after. Called only at the end. */
   readonly evidence: () => string;
 };
 
 export type Fault = {
-  /** Kebab-case; equals the file's name. */
+  /** In kebab case, and the same as the file's name. */
   readonly name: string;
-  /** A few words for `whitewater list faults`. */
+  /** A short description for `whitewater list faults`. */
   readonly summary: string;
   /** Entries of a schedule's `faults` list in YAML, for `whitewater list faults NAME` and the manual. */
   readonly examples?: readonly string[];
-  /** What the driver must be able to do; `orders`: what the subject must take; `written-orders`: what its system file must have. */
+  /** A driver capability, `orders` (the subject accepts admin commands) or `written-orders` (its system file defines them). */
   readonly needs: Capability | "orders" | "written-orders";
-  /** Over as soon as it is done: there is nothing that heal takes away. */
+  /** Set if the fault is over once it is injected, so that `heal` has nothing to undo. */
   readonly isMomentary?: true;
-  /** JSON Schema of its own parameters by name, beside `fault every for` which all have. */
+  /** The JSON Schema of each parameter, in addition to `fault`, `every` and `for`, which all faults have. */
   readonly parameters: Readonly<Record<string, object>>;
-  /** Names of parameters that must be given. */
+  /** The names of the required parameters. */
   readonly required: readonly string[];
   /**
-   * JSON Schema of each part that the `detail` of an instance may have, by name, in a cluster of these
-   * nodes: what a script is held to. Absent: a script may say anything.
+   * The JSON Schema of each allowed field of an instance's `detail`, for a cluster of these nodes. Scripts are validated
+   * against it. If the method is absent, any `detail` is accepted.
    */
   detail?(nodes: readonly NodeName[]): Readonly<Record<string, object>>;
   /**
-   * What an instance of a script does to the cluster, as far as its targets and its detail tell: there a
-   * script need not say it, and cannot say it wrong. Or in a few words why it does nothing. Absent: the
-   * effect is what the script says. Pure.
+   * Derives the effect of a scripted instance from its targets and detail, so a script need not state the effect and cannot
+   * misstate it. Returns a short reason if the instance would do nothing. If the method is absent, the effect in the script is
+   * used. Must be pure.
    */
   effectOf?(instance: Instance, view: Pick<ClusterView, "nodes" | "atlas">): Effect | string;
   /**
-   * Draws one instance. All randomness comes from `rng`. Returns the reason, in a few words, when
-   * there is nothing to do it to (`no leader known`, `already down`).
+   * Creates one instance, taking all randomness from `rng`. Returns a short reason if there is no target, such as `no leader
+   * known` or `already down`.
    */
   resolve(view: ClusterView, parameters: Observation, rng: Rng): Instance | string;
-  /** The instance without what this driver cannot do, or why nothing of it is left. Absent: as it is. Pure. */
+  /** Optionally removes what the driver does not support. Returns a reason if nothing is left. Must be pure. */
   fit?(instance: Instance, capabilities: ReadonlySet<Capability>): Instance | string;
   inject(context: FaultContext, instance: Instance, done: Done): void;
-  /** Undoes `inject`, a failed one included. Idempotent. Names only its own targets. */
+  /** Undoes `inject`, even a failed one. Must be idempotent and touch only its own targets. */
   heal(context: FaultContext, instance: Instance, done: Done): void;
-  /** One look by another way than the injection's. Called before, during and after. */
+  /** Observes the targets by a route independent of the injection. Called before, during and after the fault. */
   probe(
     context: FaultContext,
     instance: Instance,
     done: (error: Error | null, observation: Observation) => void,
   ): void;
   /**
-   * Whether a look before shows nothing of the effect; pure. Where absent, `judge` says it: what is
-   * healed is clean. For faults whose heal does not bring back what was.
+   * Whether the baseline observation is free of the effect. Defaults to the `healed` result of `judge`, so only a fault whose
+   * heal does not restore the original state needs it. Must be pure.
    */
   isClean?(look: Observation): boolean;
-  /** Pure. */
+  /** Decides whether the fault took effect and was healed. Must be pure. */
   judge(instance: Instance, looks: Looks): Judgement;
 };

@@ -13,11 +13,11 @@ import {
 import { drawNodes, nodesSchema, whyAsleep } from "../targets/select-nodes.ts";
 import { startStrobe, stopStrobe } from "./shared/strobe.ts";
 
-/** Between the two reads that give the rate. */
+/** The time between the two clock reads that measure the rate. */
 const readsApartMs = 500;
-/** What a true clock may be off for other reasons: rounding, a slow machine. */
+/** How far a correct clock may be off for other reasons, such as rounding or a slow machine. */
 const toleranceMs = 50;
-/** What a lying clock may be off from what was asked for: drivers set it by way of files. */
+/** How far a skewed clock may be from the requested setting, because drivers set it through files. */
 const inexactMs = 500;
 
 const settingSchema = {
@@ -28,10 +28,11 @@ const settingSchema = {
 };
 
 /**
- * Makes the wall clock of its targets lie: an offset, and from then on a rate; with `strobe`, it
- * jumps there and back at this interval. Every target draws its own. Monotonic time is never touched, so timeouts of a correct subject stay what they are.
+ * Skews the wall clock of its targets by an offset, and then runs it at a different rate. With `strobe`, the clock jumps back
+ * and forth at that interval. Each target gets its own random values. Monotonic time never changes, so the timeouts of a
+ * correct subject are unaffected.
  *
- * Only one clock fault at a time holds a node.
+ * A node has at most one clock fault at a time.
  */
 export const fault: Fault = {
   name: "clock",
@@ -131,7 +132,7 @@ export const fault: Fault = {
       const after = readingOf(looks.after[node]);
       const areRead = before !== null && during !== null;
       const hasSkew = areRead && isSkewed(setting, before, during);
-      // One that jumps there and back is true half of the time.
+      // A strobing clock shows the true time half of the time.
       const isBetweenJumps = areRead && isStrobing && !hasSkew && isBack(before, during);
       return {
         isRead: areRead && !isBetweenJumps,
@@ -139,13 +140,13 @@ export const fault: Fault = {
         isHealed:
           after !== null &&
           (isBack(before ?? truth, after) ||
-            // The nodes' machine may have another wall clock than ours: that it moved back tells then.
+            // The nodes' host may have a different wall clock from ours. Without a baseline, check that the clock moved back.
             (before === null && during !== null && isSkewed(undoing(setting), during, after))),
         text: () => `${node} ${show(before)} before, ${show(during)} during, ${show(after)} after`,
       };
     });
     return {
-      // A node that another fault stopped shows nothing, neither for nor against.
+      // A node that another fault stopped is no evidence either way.
       effective: verdicts.some(({ isRead }) => isRead)
         ? verdicts.every(({ isRead, isSkewed }) => isSkewed || !isRead)
         : null,
@@ -163,18 +164,18 @@ function setTrue(control: FaultContext["control"], skewed: Skewed, done: Done): 
   forEach(skewed, ({ node }, next) => control.setClock(node, trueClock, next), done);
 }
 
-/** One that fails is made up for by the next; the looks decide. */
+/** The next jump makes up for a failed one, and the probes decide the result. */
 function ignore(): void {}
 
-/** What a node's wall clock showed, against ours. A type of plain JSON. */
+/** A node's wall clock compared with ours, as plain JSON. */
 type Reading = {
   /** Our monotonic clock at the first read, milliseconds. */
   readonly atMs: number;
-  /** Node's minus ours at the first read. */
+  /** The node's clock minus ours at the first read. */
   readonly skewMs: number;
-  /** Half a round trip and rounding: how far `skewMs` may be off. */
+  /** The error bound of `skewMs`: half a round trip plus rounding. */
   readonly boundMs: number;
-  /** Its milliseconds per millisecond of ours. */
+  /** The node's milliseconds per local millisecond. */
   readonly rate: number;
   readonly rateBound: number;
 };
@@ -203,7 +204,7 @@ function readOnce(context: FaultContext, node: NodeName, done: (read: Read | nul
     );
 }
 
-/** Null when the node did not answer both times. */
+/** The result is null unless the node responded to both reads. */
 function readTwice(
   context: FaultContext,
   node: NodeName,
@@ -233,21 +234,21 @@ function readingOf(value: Json | undefined): Reading | null {
   return (value ?? null) as Reading | null;
 }
 
-/** Stands in for a look before that saw nothing: the node's clock and ours agreed. */
+/** The baseline to assume if the first probe saw nothing: the node's clock agreed with ours. */
 const truth = { skewMs: 0, boundMs: 0 };
 
 function isVisible({ offsetMs, rate }: ClockSetting): boolean {
   return Math.abs(offsetMs) >= 2 * toleranceMs || Math.abs(rate - 1) >= 0.05;
 }
 
-/** What the setting's end does to a clock. */
+/** The change that a clock undergoes when the setting is removed. */
 function undoing({ offsetMs, rate }: ClockSetting): ClockSetting {
   return { offsetMs: -offsetMs, rate: 2 - rate };
 }
 
 /**
- * The skew moved to where offset and rate can have brought it between the two looks, and it is
- * certain that it moved, or that the clock runs at another rate.
+ * Whether the skew changed between the two probes as offset and rate predict, and either the change or the different rate is
+ * beyond the measurement error.
  */
 function isSkewed({ offsetMs, rate }: ClockSetting, before: Reading, during: Reading): boolean {
   const movedMs = during.skewMs - before.skewMs;

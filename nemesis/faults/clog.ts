@@ -4,9 +4,9 @@ import { amountSchema, drawNumber, durationSchema } from "../targets/draw-number
 import { linkFault } from "./shared/link-fault.ts";
 
 /**
- * Holds back every frame on the links of its targets and lets all of them arrive at heal: a
- * partition as long as it lasts, then requests and votes from the past. They come in a burst, or, with
- * `drain`, within this time, in order and as far apart as they were sent, in proportion.
+ * Holds back every frame on its targets' links, and delivers them all at the heal. It acts as a partition while it lasts,
+ * followed by outdated requests and votes. The frames arrive in a burst or, with `drain`, spread over that time, in order and
+ * with their original spacing scaled to fit.
  */
 export const fault: Fault = linkFault({
   name: "clog",
@@ -21,7 +21,7 @@ export const fault: Fault = linkFault({
     },
   },
   detail: { drainMs: amountSchema },
-  // One that is not asked for is not drawn: schedules with a seed stay what they were.
+  // Use no random numbers unless `drain` is set, so that existing seeds give the same schedules.
   draw: ({ drain }, rng) => (drain === undefined ? {} : { drainMs: drawNumber(drain, rng, 0) }),
   ...provenByProbes,
 });

@@ -13,8 +13,8 @@ const points = [
 ] as const satisfies readonly CrashPoint[];
 
 /**
- * Kills its targets when they next come to a certain point (between the write and the answer, before
- * a snapshot is replaced), and starts them again at heal. Who never comes there is left alone.
+ * Kills its targets when they next reach a given point, such as between a write and its response or before a snapshot is
+ * replaced. Restarts them at the heal. A node that never reaches the point keeps running.
  */
 export const fault: Fault = stopFault({
   name: "crash-point",

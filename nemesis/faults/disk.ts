@@ -18,12 +18,11 @@ import { drawNodes, nodesSchema } from "../targets/select-nodes.ts";
 import { diskEffect, diskKind, diskKindNames } from "./shared/disk-kinds.ts";
 
 /**
- * Breaks the disks of its targets in one way. Kinds that show at a start only kill their targets
- * first and start them on the bad disk.
+ * Injects one kind of disk fault on its targets. For kinds that show only at startup, it kills the targets first and restarts
+ * them on the faulty disk.
  *
- * A node whose data is gone never comes back in the run, unless the atlas allows `beyond`: after
- * rot it ends itself; one whose writes were lost or misdirected is killed at heal, before it could
- * start without them.
+ * A node that lost data never rejoins in that run, unless `atlas` is `beyond`. After bit rot, the node exits on its own. A
+ * node whose writes were lost or misdirected is killed at the heal, so that it cannot start without them.
  */
 export const fault: Fault = {
   name: "disk",
@@ -74,7 +73,7 @@ export const fault: Fault = {
   }),
 
   effectOf({ targets, detail, effect }, { atlas }) {
-    // A schedule of a run does not tell its atlas, but what became of the node.
+    // A run's schedule does not record `atlas`, but its effect shows what happened to the node.
     const isBeyond = effect.forgets !== undefined || (atlas === "beyond" && !effect.retired);
     return diskEffect(diskKind(detail["kind"]), targets, isBeyond ? "beyond" : "within");
   },
@@ -104,7 +103,7 @@ export const fault: Fault = {
 
   probe: probeStops((detail) => diskKind(detail["kind"]).counted),
 
-  // A node that must stay away after the heal answers before the injection.
+  // A node that must stay down after the heal still responds before the injection.
   isClean: ({ answers, counts }) =>
     isQuiet((counts ?? {}) as Observation) && allAre((answers ?? {}) as Observation, "answers"),
 
@@ -125,7 +124,7 @@ function chanceOf(detail: Observation): number {
   return Number(detail["chancePermille"] ?? 1000);
 }
 
-/** It does not know that data is gone, so it is the heal that keeps it away. */
+/** The node cannot detect that it lost data, so the heal must keep it down. */
 function isKeptAway(detail: Observation, effect: Effect): boolean {
   return diskKind(detail["kind"]).node === "deceived" && effect.retired !== undefined;
 }
@@ -133,7 +132,7 @@ function isKeptAway(detail: Observation, effect: Effect): boolean {
 function isWhereItBelongs(detail: Observation, effect: Effect, after: Observation): boolean {
   if (isKeptAway(detail, effect))
     return Object.values(after).every((answer) => answer !== "answers");
-  // One that found its data gone may stay away, or may have found that nothing is missing.
+  // The node may stay down because it detected data loss, or may have found that nothing is missing.
   const mayStayAway = effect.retired !== undefined || effect.forgets !== undefined;
   return mayStayAway || allAre(after, "answers");
 }

@@ -2,11 +2,11 @@ import type { Fault } from "../fault.ts";
 import { stopFault } from "./shared/stop-fault.ts";
 
 /**
- * Kills its targets (SIGKILL) and starts them again on the disk they left; with `signal: SIGTERM` they may end in
- * order first, as in an upgrade.
+ * Kills its targets with SIGKILL and restarts them on the same disk. With `signal: SIGTERM`, they can shut down gracefully
+ * first, as in an upgrade.
  *
- * Tests what a node promised before it was durable: votes, acknowledged writes, a torn log tail.
- * A paused node is not a target: it could not tell that it was killed until it thaws.
+ * This tests whether a node acknowledges state before it is durable: votes, writes, a torn log tail. A paused node is never a
+ * target, because it could not notice the kill until it resumes.
  */
 export const fault: Fault = stopFault({
   name: "kill",

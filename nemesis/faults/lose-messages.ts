@@ -5,18 +5,18 @@ import { judgeClientTraffic, probeClientTraffic } from "../probes/client-traffic
 import { drawNumber, permilleSchema, shareSchema } from "../targets/draw-numbers.ts";
 import { drawNodes, nodesSchema } from "../targets/select-nodes.ts";
 
-/** Requests for status per target and look: with 10 % lost, 9 looks in 10 see at least one. */
+/** Status requests per target in one probe. With 10% loss, about 9 probes in 10 see at least one loss. */
 const burst = 20;
-/** Enough to see it: every look is traffic too. */
+/** Probing two targets is enough, and every probe adds traffic. */
 const askedMax = 2;
-/** So many losses must be expected of a look before it means something that there was none: one look in 20,000. */
+/** Zero losses count as "no effect" only if this many were expected. That happens by chance in one probe in 20,000. */
 const lossesExpectedMin = 10;
 
 /**
- * Loses a share of the requests of clients, and of the replies to them, as labrpc does.
+ * Drops a fraction of the clients' requests and of the replies to them, as labrpc does.
  *
- * A lost reply is harder on a store than a lost request: the operation took effect, and the client
- * that sends it again must not make it happen twice. Messages between nodes are not touched.
+ * A lost reply is harder on a system than a lost request: the operation took effect, and the client's retry must not apply it
+ * twice. Messages between nodes are unaffected.
  */
 export const fault: Fault = {
   name: "lose-messages",
@@ -92,7 +92,7 @@ export const fault: Fault = {
     const during = countLost(looks.during, isHeavy);
     const after = countLost(looks.after);
     const isSeen = before.asked > 0 && during.lost > 0 && shareOf(during) >= 2 * shareOf(before);
-    // Whatever else loses messages hides it.
+    // Any other source of message loss hides this fault.
     const isTelling = before.lost === 0 && during.asked * permille >= lossesExpectedMin * 1000;
     return {
       effective: isSeen || (isTelling ? false : null),
@@ -106,7 +106,7 @@ export const fault: Fault = {
 
 type Lost = { readonly lost: number; readonly asked: number };
 
-/** One that answers nothing shows no loss: it is down, unless nearly all is to be lost. */
+/** A node that never responds is treated as down and left out, unless the fault drops nearly all messages. */
 function countLost(look: Observation, isHeavy = false): Lost {
   const counts = Object.values(look).map(Number);
   const shown = counts.filter((unanswered) => isHeavy || unanswered < burst);

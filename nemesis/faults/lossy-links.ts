@@ -3,7 +3,7 @@ import { provenByCounters } from "../probes/counter-probe.ts";
 import { drawNumber, permilleSchema, shareSchema } from "../targets/draw-numbers.ts";
 import { linkFault } from "./shared/link-fault.ts";
 
-/** Loses a share of the frames on the links of its targets, and sends another share twice. */
+/** Drops a fraction of the frames on its targets' links, and duplicates another fraction. */
 export const fault: Fault = linkFault({
   name: "lossy-links",
   summary: "Cause packet loss and duplication between nodes",

@@ -9,11 +9,11 @@ import { drawNodes, nodesSchema, whyNoVoter } from "../targets/select-nodes.ts";
 const standings = ["removed", "learner"] as const satisfies readonly Standing[];
 
 /**
- * Removes voters, one after another, as an administrator does (thesis, chapter 4); at heal they are
- * added as learners, catch up and are promoted. `as: learner` adds them at once, and leaves them so.
- * No fewer voters are ever left than a majority of all nodes.
+ * Removes voters one at a time, as an administrator would (Raft thesis, chapter 4). At the heal, they are added as learners,
+ * catch up and are promoted. `as: learner` adds them back immediately and keeps them as learners. The remaining voters are
+ * always a majority of all nodes.
  *
- * The nodes run on. A removed one may not know that it is, and one that knows may be killed.
+ * The nodes keep running. A removed node may not know that it was removed, and one that knows may be killed.
  */
 export const fault: Fault = {
   name: "membership",
@@ -44,7 +44,7 @@ export const fault: Fault = {
 
   effectOf: ({ targets }) => ({ away: targets }),
 
-  /** What cannot be brought about is no failure: the looks say that it was not. */
+  /** A change that cannot be made is not an injection failure. The probes report that it did not happen. */
   inject(context, instance, done) {
     const { targets } = instance;
     forEach(
@@ -71,7 +71,7 @@ export const fault: Fault = {
   },
 };
 
-/** How many more may go: those that are gone for good are no use to the ones that are left. */
+/** How many more voters can be removed. Nodes that are permanently gone do not count as remaining voters. */
 function spareCount({ nodes, electorate = nodes, voters, retired, away }: ClusterView): number {
   const useful = (voters ?? electorate).filter((node) => !retired.has(node) && !away.has(node));
   return useful.length - majoritySize(electorate.length);
@@ -81,21 +81,21 @@ function wantedOf({ detail }: Instance): Standing {
   return standings.find((word) => word === detail["as"]) ?? "removed";
 }
 
-/** By the word of a leader whose members are committed. */
+/** Trusts only a leader whose membership is committed. */
 function areAll({ targets }: Instance, look: Observation, standing: Standing): boolean {
   const lead = leadIn(look);
   const isSettled = lead?.members?.isSettled === true;
   return isSettled && targets.every((node) => standingOf(lead, node) === standing);
 }
 
-/** Seen to be so, and not before; false where the cluster says that it did it, and it is not so. */
+/** True if the change was observed and is new. False if the cluster confirmed a change that did not happen. */
 function isChanged(instance: Instance, before: Observation, during: Observation): boolean | null {
   const isPromised = wasPromised(instance, during);
   if (!areAll(instance, during, wantedOf(instance))) return isPromised ? false : null;
   return isPromised || areAll(instance, before, "voter") ? true : null;
 }
 
-/** Every order was carried out, so the cluster says, and by now it is committed. */
+/** Whether the cluster confirmed every command, and its membership is now committed. */
 function wasPromised(instance: Instance, during: Observation): boolean {
   const order = wantedOf(instance) === "learner" ? "add" : "remove";
   const isOrdered = instance.targets.every((node) => doneIn(during, { order, node }) !== null);

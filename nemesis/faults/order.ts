@@ -6,8 +6,8 @@ import { drawNodes, nodesSchema } from "../targets/select-nodes.ts";
 const nameSchema = { title: "the name of an order", type: "string", minLength: 1 };
 
 /**
- * Gives its targets an order that the system file writes down: a command that runs where the node does, such as the
- * promotion of a replica. What it changed stays; another order may undo it.
+ * Runs an admin command from the system file on its targets, such as the promotion of a replica. The heal does not undo the
+ * change, but another command can.
  */
 export const fault: Fault = {
   name: "order",

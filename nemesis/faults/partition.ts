@@ -14,7 +14,7 @@ import {
 } from "../targets/partition-shapes.ts";
 import { unlessCut } from "./shared/link-fault.ts";
 
-/** Sides by name, instead of a shape. */
+/** Explicit sides of the partition, instead of a shape. */
 const groupsSchema = {
   title: "a list of groups of nodes, such as [[n1, n2], [n3, n4, n5]]",
   description: "The sides of the partition by node name, such as `[[n1, n2], [n3, n4, n5]]`.",
@@ -40,14 +40,13 @@ const shapes = [
 ];
 
 /**
- * Silently drops what nodes send each other, along one of several shapes of links.
+ * Silently drops messages between nodes, on links that form one of several shapes. Clients still reach every node.
  *
- * Clients still reach every node. `isolate` and `one-way` choose their victim at random; `one-way`
- * also whether the victim can still hear or still send. With `leader-in-minority` the leader keeps
- * some followers: what it appends is on more nodes than one when the others overwrite it. `deafen-leader` first
- * lets the leader be heard for a moment while it hears nothing, and then isolates it: the others have what it sent
- * last, and it never learns that.
- * `groups` names the sides instead, always the same.
+ * - `isolate` and `one-way` choose their victim at random. `one-way` also chooses whether it can still receive or still send.
+ * - `leader-in-minority` leaves the leader some followers, so its entries are on several nodes when they are overwritten.
+ * - `deafen-leader` lets the leader send but not receive for a moment, and then isolates it. The others have its last
+ *   messages, but it never learns that.
+ * - `groups` names fixed sides instead of a shape.
  */
 export const fault: Fault = {
   name: "partition",
@@ -64,7 +63,7 @@ export const fault: Fault = {
     },
     groups: groupsSchema,
   },
-  // One of the two: `checkNemesis` says so.
+  // Either `shape` or `groups` is required, which `checkNemesis` enforces.
   required: [],
 
   resolve(view, parameters, rng) {
@@ -115,7 +114,7 @@ export const fault: Fault = {
 
 type Drawn = { readonly targets: readonly NodeName[]; readonly links: readonly Link[] };
 
-/** `targets`: who is cut off, or all nodes where the shape has no victim. */
+/** `targets` are the nodes that are cut off, or all nodes if the shape has no victim. */
 function drawShape(shape: string, { nodes, leader }: ClusterView, rng: Rng): Drawn | string {
   const shuffled = rng.shuffle(nodes);
   const random = rng.pick(nodes);

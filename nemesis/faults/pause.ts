@@ -3,10 +3,10 @@ import { allAre } from "../probes/status-probe.ts";
 import { stopFault } from "./shared/stop-fault.ts";
 
 /**
- * Freezes the processes of its targets and thaws them later.
+ * Pauses the processes of its targets and resumes them later.
  *
- * A frozen node keeps its sockets open while time passes, so peers see silence, not a reset. On
- * thaw it acts on a stale term and an expired lease: a deposed leader must not serve reads.
+ * A paused node keeps its sockets open while time passes, so peers see silence, not a reset. When it resumes, it acts on a
+ * stale term and an expired lease. A deposed leader must not serve reads.
  */
 export const fault: Fault = stopFault({
   name: "pause",
@@ -16,6 +16,6 @@ export const fault: Fault = stopFault({
   effect: (paused) => ({ paused }),
   stop: (control, node, done) => control.pause(node, done),
   start: (control, node, done) => control.resume(node, done),
-  // Silent, not refused: a process that is gone was not paused.
+  // The node must be silent. If it refuses connections, its process is gone rather than paused.
   isStopped: ({ before, during }) => allAre(before, "answers") && allAre(during, "silent"),
 });

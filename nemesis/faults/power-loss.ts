@@ -5,8 +5,8 @@ import { stopFault } from "./shared/stop-fault.ts";
 const survivals = ["all", "none", "prefix", "torn"] as const satisfies readonly Unsynced[];
 
 /**
- * Takes the power of its targets away and starts them again later: what no fsync has confirmed is
- * gone, in part or torn. It may hit all nodes at once, since nobody may rely on such writes.
+ * Cuts the power of its targets and restarts them later. Writes that no fsync has confirmed are lost, partly lost or torn. The
+ * fault may hit all nodes at once, because no node may rely on such writes.
  */
 export const fault: Fault = stopFault({
   name: "power-loss",

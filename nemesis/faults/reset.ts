@@ -4,11 +4,11 @@ import { amountSchema } from "../targets/draw-numbers.ts";
 import { linkFault } from "./shared/link-fault.ts";
 import { startStrobe, stopStrobe } from "./shared/strobe.ts";
 
-/** Shorter than a look at counters, so that one sees whether it goes on. */
+/** Shorter than a counter probe, so that the probe can see whether the resets continue. */
 const everyMinMs = 20;
 const everyMaxMs = 90;
 
-/** Breaks the connections of its targets again and again: frames on their way are lost. */
+/** Resets its targets' connections repeatedly. Frames in flight are lost. */
 export const fault: Fault = {
   ...linkFault({
     name: "reset",
@@ -27,7 +27,7 @@ export const fault: Fault = {
   inject({ control, clock }, instance, done) {
     const links = instance.effect.reset ?? [];
     const everyMs = Number(instance.detail["everyMs"] ?? everyMaxMs);
-    // One that fails is made up for by the next; the looks decide.
+    // The next reset makes up for a failed one, and the probes decide the result.
     startStrobe(clock, instance, everyMs, () => control.resetLinks(links, () => undefined));
     control.resetLinks(links, done);
   },

@@ -4,11 +4,10 @@ import { amountSchema, drawNumber, durationSchema } from "../targets/draw-number
 import { linkFault } from "./shared/link-fault.ts";
 
 /**
- * Delays every frame on the links of its targets.
+ * Delays every frame on its targets' links.
  *
- * By a time of its own, so that frames overtake each other: late requests, replies of an older term, answers
- * to what was asked twice. Or, with `latency` and `jitter`, in the order in which they were sent, as between
- * two data centres.
+ * Each frame gets its own delay, so frames overtake each other. That produces late requests, replies from an older term and
+ * responses to duplicate requests. With `latency` and `jitter`, frames stay in order, as between two data centres.
  */
 export const fault: Fault = linkFault({
   name: "slow-links",

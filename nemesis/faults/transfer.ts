@@ -5,8 +5,8 @@ import { describeOrders, doneIn, leadIn, probeOrders } from "../probes/order-pro
 import { drawNodes, nodesSchema, whyNoVoter } from "../targets/select-nodes.ts";
 
 /**
- * Orders the leader to hand over to another node (thesis 3.10), as an administrator does before
- * stopping a machine. A leader that is cut off, or whose target is, gives up: then nothing took effect.
+ * Asks the leader to transfer leadership to another node (Raft thesis 3.10), as an administrator does before stopping a
+ * machine. If the leader or its target is cut off, the leader gives up and the fault has no effect.
  */
 export const fault: Fault = {
   name: "transfer",
@@ -61,7 +61,7 @@ export const fault: Fault = {
   },
 };
 
-/** Null when a third node was elected meanwhile, or nobody is seen to lead. */
+/** Returns null if a third node was elected meanwhile, or if no leader was observed. */
 function isFollowed(term: number, lead: Lead | null, { targets }: Instance): boolean | null {
   if (lead === null) return null;
   if (lead.term <= term) return false;

@@ -3,8 +3,8 @@ import type { Fault } from "../fault.ts";
 import { stopFault } from "./shared/stop-fault.ts";
 
 /**
- * Kills its targets, empties their disks and starts them again under the same name. They have
- * forgotten votes and entries that others count on: Raft does not survive it.
+ * Kills its targets, erases their disks and restarts them under the same name. They lose votes and entries that other nodes
+ * rely on, which Raft does not survive.
  */
 export const fault: Fault = stopFault({
   name: "wipe",

@@ -34,11 +34,11 @@ export function drawSelector(value: Json | undefined, fallback: Selector, rng: R
 }
 
 /**
- * The nodes that a selector means, in the cluster's order, or in a few words why there are none.
+ * Returns the nodes that a selector chooses, in cluster order, or a short reason why there are none.
  *
- * `excluded` says in a few words why a node cannot be a target (`already down`), null when it can.
- * `minority` and `majority` count all voters but draw from those that are left; so does `all`, of all
- * nodes. A selector of one certain node (leader, a name) does not switch to another one.
+ * `excluded` returns why a node cannot be a target (`already down`), or null if it can. The sizes of `minority` and `majority`
+ * are based on all voters, and that of `all` on all nodes, but excluded nodes are never chosen. A selector for a specific node
+ * (`leader` or a name) never falls back to another node.
  */
 export function selectNodes(
   selector: Selector,
@@ -89,7 +89,7 @@ function whyNone(nodes: readonly NodeName[], excluded: (node: NodeName) => strin
   return nodes.map((node) => `${node} ${excluded(node) ?? ""}`.trim()).join(", ");
 }
 
-/** For faults that need a process at work: why a node cannot be a target. */
+/** Explains why a node cannot be the target of a fault that needs a running process. */
 export function whyAsleep(view: ClusterView): (node: NodeName) => string | null {
   return (node) => {
     if (view.retired.has(node)) return "retired";
@@ -98,10 +98,10 @@ export function whyAsleep(view: ClusterView): (node: NodeName) => string | null 
   };
 }
 
-/** For orders about voters: why a node cannot be the one. */
+/** Explains why a node cannot be the target of an admin command that needs a voter. */
 export function whyNoVoter(view: ClusterView): (node: NodeName) => string | null {
   const whyNot = whyAsleep(view);
-  // Where nobody leads who could tell, those who vote when all is well: heal makes voters of the others too.
+  // If no leader reports the voters, use those of the healthy cluster: the heal would make any other node a voter too.
   const voters = view.voters ?? view.electorate ?? view.nodes;
   return (node) => {
     if (view.away.has(node)) return "already away";
@@ -111,8 +111,8 @@ export function whyNoVoter(view: ClusterView): (node: NodeName) => string | null
 }
 
 /**
- * Draws nodes from a parameter, of those that `excluded` leaves: by default one that is awake. In a few
- * words why there are none.
+ * Chooses nodes for a parameter among those that `excluded` allows. The default is one running node. Returns a short reason if
+ * there are none.
  */
 export function drawNodes(
   value: Json | undefined,

@@ -57,14 +57,14 @@ const maxVacuous: Schema = {
   pattern: "^(100|[0-9]{1,2}(\\.[0-9]+)?) ?%$",
 };
 
-/** JSON Schema (draft 7) of a campaign file. Which workloads and schedules there are is not in it. */
+/** The JSON Schema (draft 7) of a campaign file. It does not restrict the names of workloads and schedules. */
 export function campaignSchema({ subjects, schedules }: Registries): Schema {
   const bug = {
     title: "none, or the id of a planted bug such as M28",
     type: "string",
     pattern: "^(none|[A-Za-z]+[0-9]+)$",
   };
-  // Which files lie beside the campaign is not known here; 'examples' are what editors offer.
+  // The files next to the campaign are unknown here. Editors offer the 'examples' as completions.
   const workload = { title: "the name of a workload, or the path of its file", type: "string" };
   const schedule = {
     title: "own, the name of a schedule, or the path of its file",

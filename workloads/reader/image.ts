@@ -2,7 +2,7 @@ import { resolve } from "node:path";
 import type { ImageSource } from "../../cluster/interfaces/container.ts";
 import { key, mapping, type Schema } from "../yaml/schema.ts";
 
-/** An image as people write it: its name, a folder with a Dockerfile, or packages of Debian. */
+/** An image as the user writes it: a name, a folder with a Dockerfile, or Debian packages. */
 export type WrittenImage =
   | string
   | { readonly build: string }
@@ -41,13 +41,13 @@ export const imageSchema: Schema = {
   anyOf: imageForms,
 };
 
-/** `store:2.4`, `build ./store`, `packages etcd-server etcd-client`: no two images have one name. */
+/** A name that is unique to the image, such as `store:2.4`, `build ./store` or `packages etcd-server etcd-client`. */
 export function imageName(image: WrittenImage): string {
   if (typeof image === "string") return image;
   return "build" in image ? `build ${image.build}` : `packages ${image.packages.join(" ")}`;
 }
 
-/** `folder`: of the file that names it. */
+/** `folder` is the folder of the file that names the image. */
 export function imageSource(image: WrittenImage, folder: string): ImageSource {
   if (typeof image === "string") return { name: image };
   return "build" in image ? { build: resolve(folder, image.build) } : image;

@@ -1,12 +1,12 @@
 import { key, mapping, type Schema } from "../yaml/schema.ts";
 
-/** What stays of the folders of runs, night after night. Those of failures that nobody has noted always do. */
+/** Which run folders are kept across campaigns. Failures without a note are always kept. */
 export type Keep = {
-  /** Whether those of noted ones do, too; else they go like other runs. */
+  /** Whether failures that a note marks as known are kept too. Otherwise they expire like other runs. */
   readonly isNotedKept: boolean;
-  /** Nights, this one included, whose other runs keep their folders. */
+  /** The number of campaigns, including this one, whose other runs keep their folders. */
   readonly nights: number;
-  /** Of all nights together; beyond it the oldest of the others go first. */
+  /** The size limit for all campaigns together. Beyond it, the oldest of the other runs are deleted first. */
   readonly bytes: number;
 };
 

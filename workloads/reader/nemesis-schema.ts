@@ -19,7 +19,7 @@ const every = key(
   "The interval from the start of one injection to the start of the next. Not allowed with `sequential`. Default: the fault is injected once.",
 );
 
-/** A `nemesis:` mapping, and with a name and a summary a file of `nemesis/schedules`. */
+/** The schema of a `nemesis:` mapping. A file in `nemesis/schedules` also has a name and a summary. */
 export function nemesisSchema({ faults }: Pick<Registries, "faults">): Schema {
   return mapping("a mapping with faults or a script", {
     name: key(kebabCase, "The name of the schedule, if it is in a separate file."),
@@ -170,7 +170,7 @@ function stepSchema(faults: readonly Fault[]): Schema {
   );
 }
 
-/** `crash: { node: coordinator, at: after-decision }` with these keys beside it, or else any other entry. */
+/** Accepts the short form `crash: { node: coordinator, at: after-decision }` with these extra keys, or any other entry. */
 function orShortCrash(fault: Fault | undefined, beside: KeySchemas, other: Schema): Schema {
   if (fault === undefined) return other;
   const { nodes: node = {}, step: at = {} } = fault.parameters as KeySchemas;

@@ -32,7 +32,7 @@ t.test(`the published schemas are what the loader uses (else: ${command})`, asyn
 });
 
 t.test(
-  "every shipped workload loads, has its file's name, and survives its written form",
+  "every shipped workload loads, has its file's name, and survives formatting and reloading",
   async (t) => {
     for (const [name, text] of workloads) {
       const workload = loadWorkload({ file: `${name}.yaml`, text, registries });

@@ -181,7 +181,7 @@ export function workloadSchema(registries: Registries): Schema {
   };
 }
 
-/** Which options there are depends on the subject. */
+/** The available options depend on the subject. */
 function subjectOptions({ name, options }: RegisteredSubject): Schema {
   const none = { title: `no option: ${name} has none`, maxProperties: 0 };
   const known = { additionalProperties: false, properties: options };

@@ -1,12 +1,12 @@
 import { durationPattern, durationRangePattern, ratePattern } from "./units.ts";
 
 /**
- * A JSON Schema, draft 7. `title` says what is expected, in the words of an error message;
- * `description` is for editors; `default` counts where a key is missing.
+ * A JSON Schema, draft 7. `title` states the expected value as an error message words it. `description` is for editors.
+ * `default` applies when a key is missing.
  */
 export type Schema = { readonly [keyword: string]: unknown };
 
-/** Of the keys of a mapping. */
+/** The schema of each key of a mapping. */
 export type KeySchemas = Readonly<Record<string, Schema>>;
 
 /**
@@ -19,7 +19,7 @@ export function key(schema: Schema, description: string, byDefault?: unknown): S
   return { ...schema, description: description + ending, default: byDefault };
 }
 
-/** These keys and no others. */
+/** A mapping that allows only these keys. */
 export function mapping(title: string, properties: KeySchemas, ...required: string[]): Schema {
   const needs = required.length > 0 ? { required } : {};
   return { title, type: "object", additionalProperties: false, ...needs, properties };
@@ -54,7 +54,7 @@ export function oneOf(names: Iterable<string>): Schema {
   return known.length > 0 ? { enum: known } : { title: "no name: there is none yet", not: {} };
 }
 
-/** The defaults of keys, and over them what was given. */
+/** Merges the given values over the keys' defaults. */
 export function withDefaults<Values extends object = Record<string, number | boolean>>(
   given: Partial<Values> | undefined,
   keys: Readonly<Record<string, { readonly default?: unknown }>>,

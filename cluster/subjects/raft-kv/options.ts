@@ -4,7 +4,7 @@ import type { RaftOptions } from "../../raft/core/raft-options.ts";
 import { raftOptionsDefault } from "../../raft/core/raft-options.ts";
 import { sessionsMaxDefault } from "../versioned-store/state-machine.ts";
 
-/** What `options` of a workload may hold: names and defaults are the core's. */
+/** The keys allowed in a workload's `options`. Their names and defaults come from the Raft core. */
 export const optionSchemas: Readonly<Record<string, OptionSchema>> = {
   electionTimeoutMinMs: milliseconds("electionTimeoutMinMs", "The shortest election timeout."),
   electionTimeoutMaxMs: milliseconds("electionTimeoutMaxMs", "The longest election timeout."),
@@ -76,10 +76,10 @@ function milliseconds(
   };
 }
 
-/** What does not fit together in whole and well-formed options, or null. */
+/** Returns a conflict between options that are complete and individually valid, or null. */
 export function findOptionProblem(options: NodeOptions): OptionProblem | null {
   const { electionTimeoutMinMs, electionTimeoutMaxMs, heartbeatMs } = raftOptionsOf(options);
-  // Nodes that always stand for election together split the votes for ever (§5.2).
+  // Nodes that always start elections at the same time split the vote forever (§5.2).
   if (electionTimeoutMaxMs <= electionTimeoutMinMs) {
     const expected = `more than electionTimeoutMinMs (${electionTimeoutMinMs})`;
     return { option: "electionTimeoutMaxMs", expected };
@@ -91,7 +91,7 @@ export function findOptionProblem(options: NodeOptions): OptionProblem | null {
   return null;
 }
 
-/** The core's options: those that are given, and its defaults. */
+/** Returns the Raft core's options, with defaults for any that are not given. */
 export function raftOptionsOf(options: NodeOptions): RaftOptions {
   return { ...raftOptionsDefault, ...options };
 }

@@ -3,7 +3,7 @@ import type { OptionProblem, OptionSchema } from "../../interfaces/subject.ts";
 import { hashText } from "../../raft/hash.ts";
 import { type Site, sites } from "./messages.ts";
 
-/** A key belongs to one of these by its hash, and each of them to a site. */
+/** A key's hash determines its shard, and each shard belongs to a site. */
 const shardCount = 12;
 
 const optionOf = (site: Site): string => `shardsOf${site}`;
@@ -22,7 +22,7 @@ function shardsOf(options: NodeOptions): Site[] {
   return sites.flatMap((site) => new Array<Site>(Number(options[optionOf(site)])).fill(site));
 }
 
-/** Null when each key has exactly one site. */
+/** Returns null if each key belongs to exactly one site. */
 export function findMapProblem(options: NodeOptions): OptionProblem | null {
   const names = sites.map(optionOf);
   const count = names.reduce((sum, name) => sum + Number(options[name]), 0);
@@ -35,7 +35,7 @@ export function findMapProblem(options: NodeOptions): OptionProblem | null {
   };
 }
 
-/** Which site keeps a key. */
+/** Returns a function that maps a key to its site. */
 export function createSiteMap(options: NodeOptions): (key: string) => Site {
   const shards = shardsOf(options);
   return (key) => shards[(hashText(key, 0) >>> 0) % shardCount] as Site;

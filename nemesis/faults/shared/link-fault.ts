@@ -12,14 +12,14 @@ import {
 
 const directions = ["both", "from", "to"] as const;
 
-/** What one fault that shapes the links of its targets has of its own. */
+/** The parts that differ between the faults that shape their targets' links. */
 export type LinkFault = Pick<Fault, "name" | "summary" | "examples" | "probe" | "judge" | "fit"> & {
-  /** What the links bear. Those that are `cut` are clogged. */
+  /** The mark of the affected links in the effect. For `cut`, the links are clogged. */
   readonly mark: "cut" | "slow" | "lossy" | "reset";
   readonly parameters?: Fault["parameters"];
-  /** Schemas of what `draw` gives. */
+  /** The schemas of the fields that `draw` returns. */
   readonly detail?: Readonly<Record<string, object>>;
-  /** Fields of a `LinkShape`, into the instance's detail; in a few words why there are none. */
+  /** Returns the `LinkShape` fields for the instance's detail, or a short reason why there are none. */
   draw?(parameters: Observation, rng: Rng): Observation | string;
 };
 
@@ -45,7 +45,7 @@ export function linkFault({ mark, parameters, detail, draw, ...given }: LinkFaul
     required: [],
 
     resolve(view, written, rng) {
-      // The counters of a node do not tell two instances apart.
+      // A node's counters cannot distinguish two instances.
       if (mark !== "cut" && view[mark].length > 0) return `links already ${mark}`;
       const ends = drawEnds(view, written, rng);
       if (typeof ends === "string") return ends;
@@ -85,22 +85,22 @@ export function linkFault({ mark, parameters, detail, draw, ...given }: LinkFaul
   };
 }
 
-/** The instance, unless others have cut all that it would cut. */
+/** Returns the instance, unless other faults have already cut all of its links. */
 export function unlessCut(instance: Instance, { cut }: ClusterView): Instance | string {
   const alreadyCut = new Set(cut.map(linkKey));
   const { cut: links = [] } = instance.effect;
   return links.every((link) => alreadyCut.has(linkKey(link))) ? "links already cut" : instance;
 }
 
-/** Whose links, and which of them. */
+/** The target nodes, and which of their links are affected. */
 type Ends = {
   readonly targets: readonly NodeName[];
   readonly direction: (typeof directions)[number];
-  /** Who is at their other end; anybody when absent. */
+  /** The nodes at the other end of the links. Default: all nodes. */
   readonly others?: readonly NodeName[];
 };
 
-/** By `from` and `to` where one of them is written, else by `nodes` and `direction`. */
+/** Uses `from` and `to` if either is set, and `nodes` and `direction` otherwise. */
 function drawEnds(view: ClusterView, written: Observation, rng: Rng): Ends | string {
   const select = (name: string, fallback: Selector): readonly NodeName[] | string =>
     selectNodes(drawSelector(written[name], fallback, rng), view, rng, () => null);
@@ -120,7 +120,7 @@ function drawEnds(view: ClusterView, written: Observation, rng: Rng): Ends | str
   return typeof others === "string" ? others : { targets, direction, others };
 }
 
-/** In the order of the nodes. */
+/** Returns the links in node order. */
 function linksOf(nodes: readonly NodeName[], { targets, direction, others = nodes }: Ends): Link[] {
   const isMeant = ({ from, to }: Link): boolean =>
     (direction !== "to" && targets.includes(from) && others.includes(to)) ||

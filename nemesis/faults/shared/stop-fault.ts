@@ -9,23 +9,23 @@ import { partOf, probeStops } from "../../probes/stop-probe.ts";
 import { drawWord, wordsSchema } from "../../targets/draw-words.ts";
 import { drawNodes, nodesSchema } from "../../targets/select-nodes.ts";
 
-/** What one fault that stops the processes of its targets, and starts them at heal, has of its own. */
+/** The parts that differ between the faults that stop their targets' processes and start them at the heal. */
 export type StopFault = Pick<Fault, "name" | "summary" | "examples" | "needs"> & {
-  /** Parameters that say how: a word of each is drawn for an instance, into its detail. */
+  /** Parameters with a fixed set of values. Each instance gets one random value of each in its detail. */
   readonly words?: Readonly<
     Record<string, { readonly values: readonly string[]; readonly description: string }>
   >;
-  /** Words that are not written are left out of the detail, not drawn. */
+  /** If set, a parameter that the schedule omits is left out of the detail instead of chosen at random. */
   readonly drawsOnlyWritten?: boolean;
-  /** What is done to the targets; `down` when absent. */
+  /** The effect on the targets. Default: `down`. */
   readonly effect?: (targets: readonly NodeName[]) => Effect;
   stop(control: Control, node: NodeName, done: Done, detail: Observation): void;
   start?(control: Control, node: NodeName, done: Done): void;
-  /** Tells it from any other stop. */
+  /** The driver counter that distinguishes this fault from any other stop. */
   readonly counter?: Counter;
-  /** By the answers, and by the counter: null when it did not move, true without one. */
+  /** Decides from the responses and the counter. `isCounted` is null if the counter did not move, and true if there is none. */
   isStopped?(answers: Looks, isCounted: boolean | null): boolean | null;
-  /** The evidence, made of what was answered and how often it was counted. */
+  /** Builds the evidence from the responses and the counter's hits. */
   tell?(answers: string, hits: string, detail: Observation, isStopped: boolean): string;
 };
 
