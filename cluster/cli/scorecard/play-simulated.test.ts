@@ -82,7 +82,7 @@ t.test("a run in progress can be aborted", async (t) => {
   const hard = new AbortController();
   // Hours of virtual time: it does not end within this test.
   const play = playSimulated(
-    { workloads: [workload("20h")], bug: null },
+    { workloads: [workload("10h")], bug: null },
     seeds,
     limits({ soft: soft.signal, hard: hard.signal }),
   );
