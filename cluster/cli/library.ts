@@ -50,7 +50,7 @@ export type RunOptions = {
  * Runs a workload or a system file once, and writes its report. `workload` is the argument of `whitewater run`.
  *
  * An anomaly is a result (`verdict`), not an error. Rejects if the run is not possible, with a message that gives the problem
- * and a remedy. The error's name is `InputError` for bad input, and `ClusterError` for a problem with the machine.
+ * and a remedy. The error's name is `InputError` or `WorkloadError` for bad input, and `ClusterError` for a problem with the machine.
  */
 export async function run(workload: string, options: RunOptions = {}): Promise<RunOutcome> {
   const { nodes, seed, signal, trust, onProgress = () => undefined, ...named } = options;

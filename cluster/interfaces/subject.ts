@@ -6,39 +6,39 @@ import type { ReadyProbe } from "./ready.ts";
 import type { Timeouts } from "./timeouts.ts";
 import type { CheckTraces } from "./trace-check.ts";
 
-/** An operation as the interpreter asks for it. */
+/** An operation that the interpreter invokes. */
 export type Invocation = {
   readonly f: string;
   readonly key?: string;
   readonly value?: unknown;
 };
 
-/** How it ended (`checker/history/history.ts` says what the types promise). */
+/** The result of an operation. `checker/history/history.ts` defines what each type guarantees. */
 export type Completion = {
   readonly type: "ok" | "fail" | "info";
   readonly value?: unknown;
   readonly error?: string;
-  /** The node that answered, or was asked last. */
+  /** The node that responded, or the last node that was tried. */
   readonly node?: NodeName;
-  /** Each copy of a request that was sent more than once; of a lock, every request that told something. */
+  /** Each attempt of a request that was sent more than once. For a lock, every request that revealed something. */
   readonly wire?: readonly WireCopy[];
-  /** What the client has heard unasked since the completion before, in order. */
+  /** The events pushed to the client since its previous completion, in order. */
   readonly events?: readonly unknown[];
 };
 
-/** One copy of a request as the wire saw it: answered, lost or never sent. */
+/** One attempt of a request, which got a response, was lost or was never sent. */
 export type WireCopy = {
   readonly to: NodeName;
-  /** Nanoseconds after the operation was invoked: when it was sent, and when its outcome was there. */
+  /** When the attempt was sent and when its outcome was known, in nanoseconds after the invocation. */
   readonly sent: number;
   readonly back: number;
-  /** What was sent, where an operation is several requests: those of locks are. */
+  /** The request that was sent, if an operation consists of several requests, as lock operations do. */
   readonly request?: Request;
 } & (
   | {
       readonly status: number;
       readonly error?: string;
-      /** Of a look: what it saw. */
+      /** For a read, the value that it returned. */
       readonly value?: string;
       readonly version?: number;
     }
@@ -47,33 +47,33 @@ export type WireCopy = {
 );
 
 /**
- * Where a client sends its operations; all follow redirects, nodes never forward. `follow` begins at
- * the client's own node and goes on where a redirect led, until a copy stays without an answer.
+ * Where a client sends its operations. Every route follows redirects, and nodes never forward. `follow` starts at the client's
+ * own node and stays with the target of a redirect until an attempt gets no response.
  */
 export type Route = "pinned" | "follow" | "leader" | "random";
 
 export type ClientContext = {
   readonly env: ClientEnv;
   readonly nodes: readonly NodeName[];
-  /** The logical client; a new one after every `info`. Unique within the run. */
+  /** The logical client, unique within the run. A new process starts after every `info`. */
   readonly process: number;
-  /** The worker it runs on: pins it to `nodes[thread % nodes.length]`. */
+  /** The worker that runs the client. It pins the client to `nodes[thread % nodes.length]`. */
   readonly thread: number;
   readonly route: Route;
-  /** Seeds what the client draws (random route, back-off, lock ids). */
+  /** Seeds the client's random choices (random route, backoff, lock ids). */
   readonly seed: string;
-  /** Bound of a whole operation, resends included. */
+  /** The timeout of a whole operation, including retries. */
   readonly timeoutMs: number;
 };
 
-/** One logical client. `invoke` is called for one operation at a time; `done` exactly once each. */
+/** One logical client. `invoke` runs one operation at a time and calls `done` exactly once for each. */
 export type Client = {
   invoke(operation: Invocation, done: (completion: Completion) => void): void;
-  /** Drops what is in flight; no `done` fires afterwards. */
+  /** Abandons any operation in flight. No `done` fires afterwards. */
   close(): void;
 };
 
-/** What a node says of itself; what it does not tell is absent. */
+/** The status that a node reports. Fields that it does not report are absent. */
 export type NodeStatus = {
   readonly role?: "leader" | "follower" | "candidate" | "single";
   readonly term?: number;
@@ -82,7 +82,7 @@ export type NodeStatus = {
   readonly lastApplied?: number;
   /** The wall clock as the node reads it. */
   readonly wallMs?: number;
-  /** Of a subject whose members change. */
+  /** Present if the subject supports membership changes. */
   readonly members?: Membership;
 };
 
@@ -90,35 +90,35 @@ export type NodeStatus = {
 export type Membership = {
   readonly voters: readonly NodeName[];
   readonly learners: readonly NodeName[];
-  /** It leads, these are committed, and nothing of an earlier term can replace them any more. */
+  /** The node is the leader, this membership is committed, and no entry of an earlier term can replace it. */
   readonly isSettled: boolean;
 };
 
-/** What an administrator may ask of the leader: to hand over to a node, or to change the members by one. */
+/** An admin command for the leader: transfer leadership to a node, or change the membership by one node. */
 export type Order = {
   readonly order: "transfer" | "add" | "promote" | "remove";
   readonly node: NodeName;
 };
 
-/** What became of an order. `unknown`: no answer decides it, and it may still be carried out. */
+/** The outcome of an admin command. `unknown` means that no response settled it, and it may still be executed. */
 export type OrderAnswer =
   | { readonly kind: "done" }
   | { readonly kind: "refused"; readonly reason: string }
   | { readonly kind: "unknown"; readonly reason: string };
 
-/** How a node answered a status request. `error`: what stood in the way, where that says more. */
+/** The result of a status request. `error` gives the cause of a failure if it adds information. */
 export type StatusProbe =
   | { readonly kind: "answers"; readonly status: NodeStatus }
-  /** Nobody listens there. */
+  /** Nothing is listening at the address. */
   | {
       readonly kind: "refused";
       readonly error?: string;
-      /** It will be so however long one waits. */
+      /** Waiting longer will not help. */
       readonly isFinal?: boolean;
-      /** What of a system file has to do with it. */
+      /** The location of the related setting in the system file. */
       readonly place?: string;
     }
-  /** Connected or on the way, but no answer in time; or one, `unread`, of which nothing can be made. */
+  /** Connected or connecting, but no response arrived in time, or the response (`unread`) could not be parsed. */
   | {
       readonly kind: "silent";
       readonly error?: string;
@@ -126,26 +126,26 @@ export type StatusProbe =
       readonly place?: string;
     };
 
-/** A planted bug: what `Bug` says of it, and where it is. */
+/** A planted bug: its description from `Bug`, and its location. */
 export type BugInfo = {
   readonly id: string;
   readonly family: BugFamily;
   readonly breaks: string;
   readonly clientMaySee: string;
   readonly shownBy: string;
-  /** Why blind schedules are not expected to find it, or null. */
+  /** Why generic schedules are not expected to find the bug, or null. */
   readonly guided: string | null;
-  /** Why no schedule can show it, or null: an equivalent counts for nothing. */
+  /** Why no schedule can expose the bug, or null. Equivalent bugs are not counted. */
   readonly equivalent: string | null;
   /** Absolute path of the module that exports it under its id. */
   readonly file: string;
-  /** What is wrong in the nodes' program; null when the bug is in the client. */
+  /** The bug in the nodes' program, or null if the bug is in the client. */
   readonly bug: Bug<unknown> | null;
   /** The subject's client with the bug in it; null when the bug is in the nodes' program. */
   readonly openClient: OpenClient | null;
 };
 
-/** JSON Schema of one option; `default` holds where a workload says nothing. */
+/** The JSON Schema of one option. `default` applies if the workload omits the option. */
 export type OptionSchema = {
   readonly type: "integer" | "boolean";
   readonly default: number | boolean;
@@ -159,78 +159,78 @@ export type OptionProblem = { readonly option: string; readonly expected: string
 /** Opens a client for operations of `model`. */
 export type OpenClient = (model: string, context: ClientContext) => Client;
 
-/** Runs on nodes: a program of ours, which the simulator can play too, or containers that know nothing of us. */
+/** A built-in node program, which the simulator can also run. */
 export type OwnProgram = {
   readonly program: NodeProgram<unknown>;
-  /** Absolute path of the module that exports it as `program`: what is packed for a node. */
+  /** Absolute path of the module that exports it as `program`. This module is bundled for the nodes. */
   readonly programFile: string;
 };
 
 /** A system under test: what runs on a node, and how a client talks to it. */
 export type Subject = OwnSubject | (SubjectFacts & Shipped);
 
-/** A store as its makers ship it. */
+/** An unmodified third-party system. */
 export type Shipped = ForeignSoftware & {
-  /** Names of the orders that the system file writes down, for the fault `order`. */
+  /** The names of the system file's admin commands, for the `order` fault. */
   readonly writtenOrders: readonly string[];
-  /** Faults that it does not promise to survive: they are left out, unless a workload asks for them. */
+  /** Faults that the system does not claim to survive. They are skipped unless a workload requests them. */
   readonly unpromisedFaults: readonly string[];
-  /** A campaign plays the workload that suits it under these, too, unless it names schedules. */
+  /** Additional schedules for the matching workload in a campaign that does not list schedules. */
   readonly schedules: readonly string[];
   readonly timeouts: Timeouts;
   /** Whether the default schedule may kill all nodes at once. */
   readonly allowsRestartAll: boolean;
   readonly ready?: ReadyProbe;
-  /** The system file, with what it extends: kept with each run. */
+  /** The text of the system file, including the files that it extends. It is saved with each run. */
   readonly systemText: string;
-  /** Where a workload finds it: the copy beside a run's files, or, where it needs other files, the original. */
+  /** The path that a workload uses: the copy in the run's folder, or the original if it needs other files. */
   readonly systemPath: string;
-  /** What `--image` has put in the place of the file's. */
+  /** The image from `--image`, which overrides the system file's image. */
   readonly otherImage?: string;
-  /** Where it needs other files, writes them into the folder of a run. Rejects with what writing throws. */
+  /** Copies any other files that the system needs into a run's folder. Rejects if a write fails. */
   readonly keepFiles: (runDir: string, otherImage: string | undefined) => Promise<void>;
 };
 
-/** Whether it is a store that a system file describes. */
+/** Whether a system file describes the subject. */
 export function isShipped(subject: Subject): subject is SubjectFacts & Shipped {
   return "systemText" in subject;
 }
 
-/** A subject that comes with Whitewater, or was written for it. */
+/** A subject that is built in or was written for Whitewater. */
 export type OwnSubject = SubjectFacts & OwnProgram;
 
-/** What is the same for every subject, whatever its nodes run. */
+/** The fields that all subjects share, whatever their nodes run. */
 export type SubjectFacts = {
   /** Kebab-case; equals the folder's name. */
   readonly name: string;
   readonly summary: string;
-  /** How many nodes it may have. */
+  /** The supported cluster sizes. */
   readonly nodeCounts: readonly number[];
   readonly nodesDefault: number;
-  /** Operations its client knows, by model: `{ "versioned-kv": ["get", "put"] }`. */
+  /** The operations that the client supports, by model: `{ "versioned-kv": ["get", "put"] }`. */
   readonly models: Readonly<Record<string, readonly string[]>>;
-  /** Whether the program reads the wall clock for anything it decides: said in the report; null: not known. */
+  /** Whether any decision of the program depends on the wall clock, or null if unknown. Shown in the report. */
   readonly readsWallClock: boolean | null;
-  /** Holds the traces that its nodes write to Raft; null where there is nothing to judge. */
+  /** Checks the nodes' traces against the Raft invariants. Null if there is nothing to check. */
   readonly checkTraces: CheckTraces | null;
   readonly protocol?: Protocol;
-  /** Keys of one transaction at most; absent: it states no limit. */
+  /** The maximum number of keys in a transaction. Absent if the subject states no limit. */
   readonly transactionKeysMax?: number;
   readonly bugs: readonly BugInfo[];
-  /** What a workload's `options` may hold, by name. */
+  /** The options that a workload's `options` may set, by name. */
   readonly options: Readonly<Record<string, OptionSchema>>;
-  /** What the schemas cannot say: options that do not fit each other. */
+  /** Finds conflicts between options, which the schemas cannot express. */
   findOptionProblem(options: NodeOptions): OptionProblem | null;
   readonly openClient: OpenClient;
-  /** Starts what so many clients need, before the load: a program may take its time. Resolves when they can be asked. */
+  /** Prepares `count` clients before the load, since client programs can start slowly. Resolves when they are ready. */
   readonly startClients?: (
     env: ClientEnv,
     nodes: readonly NodeName[],
     count: number,
   ) => Promise<void>;
-  /** Ends what clients and `status` keep between operations, once a run needs neither any more. */
+  /** Releases the resources that clients and `status` keep between operations, once the run no longer needs them. */
   readonly endClients?: (env: ClientEnv) => void;
-  /** Asks one node; `done` exactly once, within `timeoutMs`. */
+  /** Requests one node's status. Calls `done` exactly once, within `timeoutMs`. */
   status(
     env: ClientEnv,
     node: NodeName,
@@ -238,15 +238,15 @@ export type SubjectFacts = {
     done: (probe: StatusProbe) => void,
   ): void;
   /**
-   * Done before the load: whether each operation means what the model says. Rejects when it does not, which tells of
-   * the subject's description. Absent: there is no description that could be wrong.
+   * Checks before the load that each operation behaves as the model specifies. A rejection points to a mistake in the
+   * subject's description. Absent if the subject has no such description.
    */
   readonly checkFirst?: (
     env: ClientEnv,
     nodes: readonly NodeName[],
     signal: AbortSignal,
   ) => Promise<void>;
-  /** Gives one node an order; null where nobody takes any. `done` as of `status`. */
+  /** Sends an admin command to a node, or is null if the subject has none. Calls `done` as `status` does. */
   readonly order: GiveOrder | null;
 };
 

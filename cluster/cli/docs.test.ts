@@ -1,0 +1,124 @@
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { Command } from "commander";
+import t from "tap";
+import { projectRoot } from "../interfaces/project.ts";
+import { startCli } from "../testing/cli.ts";
+import { commands } from "./command-table.ts";
+
+const generated = /^(node_modules|dist|runs|\..*)$/;
+
+function* pagesIn(folder: string): Generator<string> {
+  for (const entry of readdirSync(join(projectRoot, folder), { withFileTypes: true })) {
+    const path = join(folder, entry.name);
+    if (entry.isDirectory() && !generated.test(entry.name)) yield* pagesIn(path);
+    else if (entry.name.endsWith(".md")) yield path;
+  }
+}
+
+const parts = ["cluster", "workloads", "nemesis", "checker", "reports", ".github"];
+const pages = ["README.md", ...parts.flatMap((part) => [...pagesIn(part)])];
+const fence = /^( *)```(\w*)(?: title="([^"]+)")?\n(.*?)^\1```$/gms;
+const read = (page: string): string => readFileSync(join(projectRoot, page), "utf8");
+const proseOf = (page: string): string => read(page).replace(fence, "");
+
+function blocksOf(page: string) {
+  return [...read(page).matchAll(fence)].map(([, indent = "", language, title, text = ""]) => {
+    return { language, title, text: text.replace(new RegExp(`^${indent}`, "gm"), "") };
+  });
+}
+
+/** The relative links of a page, as paths from the project's root. */
+function linksOf(page: string) {
+  const links = proseOf(page)
+    .replace(/`[^`\n]*`/g, "")
+    .matchAll(/\]\((?!https?:)([^)#\s]*)(?:#([^)\s]*))?\)/g);
+  return [...links].map(([, path = "", anchor]) => {
+    return { target: path === "" ? page : join(dirname(page), path), anchor };
+  });
+}
+
+/** As GitHub derives them from the headings. */
+function anchorsOf(page: string): string[] {
+  return [...proseOf(page).matchAll(/^#+ (.*)$/gm)].map(([, heading = ""]) =>
+    heading
+      .toLowerCase()
+      .replace(/[^\p{L}\p{N} _-]/gu, "")
+      .replaceAll(" ", "-"),
+  );
+}
+
+t.test("every link leads to a file and a heading that exist", async (t) => {
+  const broken = pages.flatMap((page) =>
+    linksOf(page)
+      .filter(({ target, anchor }) => {
+        if (!existsSync(join(projectRoot, target))) return true;
+        return anchor !== undefined && !anchorsOf(target).includes(anchor);
+      })
+      .map(({ target, anchor = "" }) => `${page}: ${target}#${anchor}`),
+  );
+  t.same(broken, []);
+});
+
+t.test("the README is short and links to every page of the manual", async (t) => {
+  const linked = linksOf("README.md").map(({ target }) => target);
+  t.same(
+    pages.filter((page) => page.includes("/docs/") && !linked.includes(page)),
+    [],
+  );
+  t.ok(read("README.md").trimEnd().split("\n").length <= 120);
+});
+
+t.test("the commands in the examples use only flags that exist", async (t) => {
+  const flags = new Map<string, (string | undefined)[]>();
+  for (const { call, load } of commands) {
+    const command = new Command();
+    (await load())(command);
+    const known = command.options.flatMap(({ short, long }) => [short, long]);
+    flags.set(call.split(" ")[0] ?? "", [...known, "--help"]);
+  }
+  const examples = pages.flatMap((page) =>
+    blocksOf(page)
+      .filter(({ language }) => language === "sh")
+      .flatMap(({ text }) => [
+        ...text
+          .replaceAll("\\\n", " ")
+          .matchAll(/(?:npx |bin\/)whitewater ([a-z]+)([^#|;&>)\n]*)/g),
+      ])
+      .map(([, name = "", rest = ""]) => ({
+        page,
+        name,
+        used: rest.match(/(?<= )--?[a-z][\w-]*/g) ?? [],
+      })),
+  );
+  t.ok(examples.length > 20);
+  t.same(
+    examples.filter(
+      ({ name, used }) => !flags.has(name) || used.some((flag) => !flags.get(name)?.includes(flag)),
+    ),
+    [],
+  );
+});
+
+t.test("every example with a file name is valid", async (t) => {
+  const folder = t.testdir();
+  const files = pages.flatMap((page) =>
+    blocksOf(page).flatMap(({ title, text }) => {
+      if (title === undefined) return [];
+      const file = join(page, title);
+      mkdirSync(join(folder, dirname(file)), { recursive: true });
+      writeFileSync(join(folder, file), text);
+      // Compose files, findings files and workflows are not for `validate`.
+      return /\.yaml$/.test(title) && !/compose|findings/.test(title) ? [file] : [];
+    }),
+  );
+  t.ok(files.length > 0);
+
+  const { stdout } = await startCli(["validate", ...files, "--json"], folder).ended;
+
+  const results: { problem?: string }[] = [JSON.parse(stdout)].flat();
+  t.same(
+    results.flatMap(({ problem }) => problem ?? []),
+    [],
+  );
+});
