@@ -1,5 +1,5 @@
 export type { HistoryErrorCode, HistoryErrorDetails } from "./base/errors.ts";
-export { HistoryError } from "./base/errors.ts";
+export { HistoryError, messageOf } from "./base/errors.ts";
 export { decodeText } from "./base/to-utf8.ts";
 export { stallsIn } from "./checkers/evidence/excuses.ts";
 export { type UnservedTimes, unservedTimes } from "./checkers/evidence/unserved-times.ts";

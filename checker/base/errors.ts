@@ -20,3 +20,8 @@ export class HistoryError extends Error {
     this.details = details;
   }
 }
+
+/** The message of a caught value, which does not have to be an `Error`. */
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
