@@ -2,6 +2,7 @@ import { relative } from "node:path";
 import { styleText } from "node:util";
 import type { Verdict } from "porcupine-ts";
 import { hideSecrets } from "../../interfaces/secrets.ts";
+import { alignRows, marks, type Row, wrap } from "./layout.ts";
 
 /** A command's output: results on stdout, and everything else on stderr. */
 export type Output = {
@@ -17,6 +18,10 @@ export type Output = {
   verdict(verdict: Verdict, sentence: string): void;
   /** Further result lines on stdout. Silent with `--json`. */
   say(line: string): void;
+  /** Like `say`, for prose: wrapped to the terminal, with `prefix` before the first line and as much indentation after it. */
+  paragraph(text: string, prefix?: string): void;
+  /** Like `say`, for a labelled block: aligned, wrapped to the terminal, and with coloured marks. */
+  rows(rows: readonly Row[]): void;
   /** The result for machines: exactly one JSON value on stdout, only with `--json`. */
   json(value: unknown): void;
 };
@@ -48,6 +53,11 @@ const lineEnd = writtenOut("\n");
 const commandLine = /\n(?=\s*(?:::|##\[))/g;
 const hidden = /(?!\n)[\p{Cc}\u200e\u200f\u202a-\u202e\u2066-\u2069]/gu;
 
+function paint(stream: Stream, verdict: Verdict, text: string): string {
+  const isPlain = stream.isTTY !== true || process.env["NO_COLOR"] !== undefined;
+  return isPlain ? text : styleText(["bold", colours[verdict]], text);
+}
+
 export function createOutput(options: {
   readonly json: boolean;
   readonly quiet?: boolean;
@@ -59,6 +69,8 @@ export function createOutput(options: {
   const { quiet = false, verbose = false, stdout, stderr } = options;
   const startMs = performance.now();
   let isLineOpen = false;
+  // A pipe is not wrapped, so that grep finds whole phrases.
+  const width = (): number => (stdout.isTTY && stdout.columns) || Number.POSITIVE_INFINITY;
 
   function closeLine(): void {
     if (isLineOpen) stderr.write(clearLine);
@@ -79,9 +91,9 @@ export function createOutput(options: {
     if (!options.json) stdout.write(`${line}\n`);
   }
 
-  function paint(verdict: Verdict): string {
-    const isPlain = stdout.isTTY !== true || process.env["NO_COLOR"] !== undefined;
-    return isPlain ? verdict : styleText(["bold", colours[verdict]], verdict);
+  function say(lines: readonly string[], style = (text: string) => text): void {
+    // Wrapping can move a workflow command to the start of a line, so escape the lines as a whole.
+    if (!quiet) print(style(visible(lines.join("\n"))));
   }
 
   return {
@@ -102,10 +114,20 @@ export function createOutput(options: {
     warn,
     verdict: (verdict, sentence) => {
       const [first = ""] = sentence.split("\n", 1);
-      print(`${paint(verdict)}: ${visible(quiet ? first : sentence)}`);
+      print(`${paint(stdout, verdict, verdict)}: ${visible(quiet ? first : sentence)}`);
     },
-    say: (line) => {
-      if (!quiet) print(visible(line));
+    say: (line) => say([line]),
+    paragraph: (text, prefix = "") => say(wrap(prefix, visible(text), width())),
+    rows: (rows) => {
+      const safe = rows.map((row) => ({
+        ...row,
+        label: visible(row.label),
+        text: visible(row.text),
+      }));
+      for (const [index, lines] of alignRows(safe, width()).entries()) {
+        const mark = rows[index]?.mark;
+        say(lines, mark && ((text) => text.replace(marks[mark], paint(stdout, mark, marks[mark]))));
+      }
     },
     json: (value) => {
       closeLine();
