@@ -1,4 +1,5 @@
 import type { Anomaly } from "porcupine-ts";
+import { formatKey } from "../wording/describe.ts";
 
 /** The common name for a type of anomaly. */
 export type AnomalyClass =
@@ -33,39 +34,38 @@ export type AnomalyClass =
   | "gave-up"
   | "unordered";
 
-/** Name and meaning of each class, in plain words. */
+/** The display name and the definition of each class. Finding names in baselines do not depend on them. */
 export const classes: Readonly<
   Record<AnomalyClass, { readonly title: string; readonly meaning: string }>
 > = {
   "stale-read": {
     title: "Stale read",
-    meaning: "An answer came from a state that had been replaced before the question was asked.",
+    meaning: "The read returned a value that had been overwritten before the read started.",
   },
   "non-monotonic-read": {
     title: "Non-monotonic read",
-    meaning: "A client went back in time: it saw something older than what it had seen before.",
+    meaning: "A client read an older value after it had read a newer value.",
   },
   "lost-write": {
     title: "Lost write",
-    meaning: "A write was acknowledged, and what came later does not know of it.",
+    meaning: "An acknowledged write is missing from later operations.",
   },
   "stale-write": {
     title: "Stale write",
     meaning:
-      "A write was accepted although the key no longer had the version that it names: it took the place of what its client had not seen.",
+      "A conditional write succeeded on an outdated version, and overwrote a value that its client had not seen.",
   },
   "duplicate-version": {
-    title: "One version replaced twice",
-    meaning:
-      "Two writes of one key were accepted in place of the same version: the one took the place of the other unseen.",
+    title: "Duplicate version",
+    meaning: "Two conditional writes succeeded on the same version of a key.",
   },
   duplicate: {
-    title: "Duplicate",
+    title: "Duplicate write",
     meaning: "One operation took effect more than once.",
   },
   phantom: {
     title: "Phantom read",
-    meaning: "A read returned something that no write had made by then.",
+    meaning: "A read returned a value that no client had written by then.",
   },
   "torn-read": {
     title: "Torn read",
@@ -79,91 +79,94 @@ export const classes: Readonly<
   "split-brain": {
     title: "Split brain",
     meaning:
-      "Two nodes acknowledged or showed different values of the same version or place: only one can be true.",
+      "Two nodes acknowledged or returned different values for the same version or position.",
   },
   "broken-lock": {
-    title: "Broken lock",
+    title: "Lock violation",
     meaning:
-      "What clients were told of a lock cannot all be true, or one wrote although the lock had passed on.",
+      "The responses disagree on which client held a lock, or a client wrote after it had lost the lock.",
   },
   "wrong-error": {
-    title: "Wrong error",
-    meaning:
-      "A client was told of an outcome of its operation that the answers it had got did not bear out.",
+    title: "Misreported outcome",
+    meaning: "A client reported an outcome that the responses to its request do not support.",
   },
   "wrong-count": {
     title: "Wrong count",
-    meaning: "A counter was read as something that no choice among the adds around it comes to.",
+    meaning: "A read returned a counter value that no combination of the adds can produce.",
   },
   "wrong-total": {
     title: "Wrong total",
-    meaning: "Money appeared or vanished: half of a transfer was seen, or was lost.",
+    meaning: "The balances do not add up, because half of a transfer was visible or was lost.",
   },
   "lost-update": {
     title: "Lost update",
-    meaning: "Two transactions read the same value, and both replaced it.",
+    meaning: "Two transactions read the same value, and both overwrote it.",
   },
   "read-skew": {
     title: "Read skew",
-    meaning: "A transaction comes after another one by one key, and before it by another.",
+    meaning:
+      "A transaction is ordered after another transaction on one key, and before it on another key.",
   },
   "write-skew": {
     title: "Write skew",
-    meaning: "Transactions each changed what another had checked, and none saw the other's change.",
+    meaning:
+      "Each transaction changed data that another had read, and none saw the other's change.",
   },
   "long-fork": {
     title: "Long fork",
-    meaning: "Transactions saw the writes of others in opposite orders.",
+    meaning: "Transactions saw the writes of other transactions in opposite orders.",
   },
   "dirty-write": {
     title: "Dirty write",
-    meaning: "The writes of transactions have one order on one key, and the opposite on another.",
+    meaning: "Transactions wrote one key in one order, and another key in the opposite order.",
   },
   "circular-flow": {
     title: "Circular information flow",
-    meaning: "Transactions each built on what another of them wrote.",
+    meaning: "Transactions depend on each other's writes in a cycle.",
   },
   "unrepeatable-read": {
-    title: "Unrepeatable read",
-    meaning: "A transaction read something else than it had read or written itself.",
+    title: "Non-repeatable read",
+    meaning: "A transaction read a value that differs from its own earlier read or write.",
   },
   "broken-watch": {
-    title: "Broken watch",
-    meaning: "The event of a watch came after its session had seen the change, or more than once.",
+    title: "Watch violation",
+    meaning:
+      "A watch event arrived after its session had seen the change, or arrived more than once.",
   },
   "wrong-ephemeral": {
-    title: "Ephemeral apart from its session",
+    title: "Ephemeral znode violation",
     meaning:
-      "An ephemeral znode was gone while its session lived, or stayed long after that had ended.",
+      "An ephemeral znode disappeared while its session was alive, or remained long after the session ended.",
   },
   "reused-name": {
-    title: "Sequential name out of order",
-    meaning: "A sequential znode got a number that is not above all earlier ones.",
+    title: "Out-of-order sequential znode",
+    meaning: "A sequential znode got a number that is not higher than all earlier numbers.",
   },
   "torn-record": {
     title: "Torn record",
-    meaning: "A replica holds a piece of a record, and not the rest.",
+    meaning: "A replica contains only part of a record.",
   },
   "corrupt-data": {
     title: "Corrupt data",
-    meaning: "A read returned bytes that nobody wrote there.",
+    meaning: "A read returned bytes that no client had written at that position.",
   },
   stuck: {
-    title: "Stuck",
+    title: "Liveness failure",
     meaning:
-      "A majority was up and connected, and the cluster did not recover in time, or deposed a leader that it heard.",
+      "A majority was up and connected, but the cluster did not recover in time or deposed a working leader.",
   },
   "broken-invariant": {
-    title: "Invariant broken inside the nodes",
-    meaning: "The traces of the nodes show that they broke a promise of their protocol.",
+    title: "Invariant violation",
+    meaning: "The nodes' traces show that they violated an invariant of their protocol.",
   },
   "gave-up": {
-    title: "A node gave up",
-    meaning: "A node ended by itself, without a fault that asked for it.",
+    title: "Node crash",
+    meaning: "A node exited unexpectedly. No fault had stopped it.",
   },
   unordered: {
-    title: "No order exists",
-    meaning: "Each answer is possible by itself; no order explains all of them together.",
+    title: "Consistency violation",
+    meaning:
+      "Each response is possible alone, but no order of the operations explains all of them.",
   },
 };
 
@@ -183,4 +186,15 @@ export function classOfKind(kind: Anomaly["kind"]): AnomalyClass {
 
 export function isAnomalyClass(name: unknown): name is AnomalyClass {
   return typeof name === "string" && Object.hasOwn(classes, name);
+}
+
+/** `Stale read on k2`: the headline of an anomaly in the summary, the report and the terminal. */
+export function headlineOf(title: string, key: string | null): string {
+  return key === null ? title : `${title} on ${formatKey(key)}`;
+}
+
+/** Starts a run's summary with the name of its anomaly, which the summaries of earlier versions lack. */
+export function withAnomalyName(name: AnomalyClass | null, summary: string): string {
+  if (name === null || summary.startsWith(classes[name].title)) return summary;
+  return `${classes[name].title}: ${summary}`;
 }

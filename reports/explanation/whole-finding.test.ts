@@ -78,5 +78,5 @@ t.test("many other anomalies do not hide a crash", async (t) => {
   t.match(header, "<b>n3 crashed at 13.00 s:</b> &lt;panic 0&gt;");
   t.match(header, "<b>n1 crashed at 15.00 s:</b> &lt;panic 2&gt;");
   t.equal(view.focuses[1]?.class, "gave-up");
-  t.match(formatRunMarkdown(files.result, view), "A node gave up");
+  t.match(formatRunMarkdown(files.result, view), "Node crash");
 });
