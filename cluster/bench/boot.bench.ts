@@ -19,4 +19,4 @@ for (let round = 0; round < rounds; round++) {
   downMs.push(performance.now() - downStartMs);
 }
 console.log(`boot to first acknowledged write, five nodes: median ${median(upMs).toFixed(0)} ms`);
-console.log(`taken down: median ${median(downMs).toFixed(0)} ms (${rounds} rounds)`);
+console.log(`teardown: median ${median(downMs).toFixed(0)} ms (${rounds} rounds)`);

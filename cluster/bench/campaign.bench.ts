@@ -65,7 +65,7 @@ async function compareSpeed(): Promise<void> {
     median(took.map((one) => one.campaign)),
   ];
   console.log(
-    `one more run: ${sweep.toFixed(0)} ms in a sweep, ${campaign.toFixed(0)} ms in a campaign`,
+    `each additional run: ${sweep.toFixed(0)} ms in a sweep, ${campaign.toFixed(0)} ms in a campaign`,
   );
 }
 
@@ -117,11 +117,11 @@ async function openStore(store: string, last: string): Promise<void> {
     const first = await timed(() => read(path));
     const again: number[] = [];
     for (let round = 0; round < 7; round++) again.push(await timed(() => read(path)));
-    const name = path === "" ? "home" : "morning page";
+    const name = path === "" ? "home page" : "campaign report";
     console.log(`  ${name}: ${first.toFixed(0)} ms, then ${median(again).toFixed(0)} ms`);
   }
   const memory = /VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1];
-  console.log(`  memory of the server: ${Math.round(Number(memory) / 1024)} MB`);
+  console.log(`  server memory: ${Math.round(Number(memory) / 1024)} MB`);
   server.kill();
   await once(server, "exit");
 }
@@ -130,9 +130,9 @@ try {
   await compareSpeed();
   const runs = await playNight();
   for (const count of [30, 365]) {
-    const store = join(folder, `${count} nights`);
+    const store = join(folder, `${count} campaigns`);
     const last = await writeNights(store, count, runs);
-    console.log(`${count} nights of ${runs.length} runs:`);
+    console.log(`${count} campaigns of ${runs.length} runs:`);
     await openStore(store, last);
   }
 } finally {

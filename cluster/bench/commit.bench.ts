@@ -50,7 +50,7 @@ async function compare(puts: Store, commits: Store): Promise<void> {
       ratios.push((await countWrites(puts, clients)) / (await countWrites(commits, clients)));
     }
     console.log(
-      `${clients} at a time: a transaction over two sites costs ${median(ratios).toFixed(1)} puts (median of ${rounds})`,
+      `concurrency ${clients}: a transaction across two sites costs as much as ${median(ratios).toFixed(1)} puts (median of ${rounds})`,
     );
   }
 }

@@ -53,7 +53,7 @@ for (const { bugs, workloads } of entrants) {
     // If the first campaign missed the bug, all its findings really are new.
     const [falselyNew, falselyGone] = [first === 0 ? 0 : stateIs("new"), stateIs("gone")];
     console.log(
-      `${id}: ${first} and ${second} of ${runsANight} runs found it; ${falselyNew} falsely new, ${falselyGone} falsely gone`,
+      `${id}: detected in ${first} and ${second} of ${runsANight} runs; ${falselyNew} wrongly reported as new, ${falselyGone} as gone`,
     );
     for (const { name, runs, state } of findings) {
       console.log(`  ${runs} runs: ${name} (${state})`);
@@ -67,7 +67,7 @@ for (const { bugs, workloads } of entrants) {
 }
 const shared = [...bugsOf].filter(([, bugs]) => bugs.length > 2);
 console.log(
-  `\n${(sums.names / sums.caught).toFixed(2)} findings a bug that was caught (${sums.caught}); falsely new ${sums.falselyNew}, falsely gone ${sums.falselyGone}`,
+  `\n${(sums.names / sums.caught).toFixed(2)} findings per detected bug (${sums.caught} bugs); ${sums.falselyNew} wrongly reported as new, ${sums.falselyGone} as gone`,
 );
 console.log(`findings shared by more than two bugs: ${shared.length}`);
 for (const [name, bugs] of shared) console.log(`  ${name}: ${bugs.join(", ")}`);

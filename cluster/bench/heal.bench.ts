@@ -24,7 +24,7 @@ try {
   await bench.cluster.down();
 }
 console.log(
-  `healed after ${cutMs / 1000} s: new entry applied on the cut node in ${median(healMs).toFixed(0)} ms ` +
+  `healed after ${cutMs / 1000} s: the isolated node applied a new entry in ${median(healMs).toFixed(0)} ms ` +
     `(median of ${rounds}; ${healMs.map((ms) => ms.toFixed(0)).join(", ")})`,
 );
 

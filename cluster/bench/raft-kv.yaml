@@ -1,4 +1,4 @@
-# raft-kv, as the benchmark of throughput asks it. It boots from its program, not from this file.
+# The requests that the throughput benchmark sends to raft-kv. The nodes start from the built-in program, not from this file.
 system: raft-kv
 image: none
 port: 1

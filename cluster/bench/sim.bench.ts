@@ -22,12 +22,12 @@ const sweep = await measure(workload, runs);
 const { summary } = sweep;
 const { virtualSeconds, wallSeconds, checkSeconds, verdicts } = summary;
 const perCpu = virtualSeconds / (sweep.cpuSeconds * (wallSeconds / (wallSeconds + checkSeconds)));
-print("virtual seconds a wall second", summary.speedup, "at least 1000");
-print("  the same by processor time", Math.round(perCpu));
-print("complete runs a minute", Math.round((runs * 60) / sweep.wallSeconds), "at least 1000");
-print("ok operations a virtual second", perSecond(summary.okOps), "at least 40");
-print("events a virtual second", perSecond(summary.events), "at least 700");
-print("elections a run", (summary.elections / runs).toFixed(1), "at least 2");
+print("virtual seconds per real second", summary.speedup, "at least 1000");
+print("  per CPU second", Math.round(perCpu));
+print("complete runs per minute", Math.round((runs * 60) / sweep.wallSeconds), "at least 1000");
+print("ok operations per virtual second", perSecond(summary.okOps), "at least 40");
+print("events per virtual second", perSecond(summary.events), "at least 700");
+print("elections per run", (summary.elections / runs).toFixed(1), "at least 2");
 for (const [kind, { runs: hit }] of Object.entries(summary.faults)) {
   print(`runs with ${kind}`, percent(hit), "at least 90 %");
 }
@@ -37,7 +37,7 @@ print("failures", summary.failures.length, "none");
 const { ratePerSecond: _, ...closed } = workload;
 const full = await measure(closed, Math.ceil(runs / 10));
 const checkedASecond = Math.round(full.summary.opsChecked / full.wallSeconds);
-print("full load: checked operations a second", checkedASecond, "at least 20000");
+print("full load: checked operations per second", checkedASecond, "at least 20000");
 
 await measureMemory();
 

@@ -9,14 +9,14 @@ import { startCli } from "../testing/cli.ts";
 const runsMax = 3;
 const folder = await mkdtemp(join(tmpdir(), "whitewater-soak-labs-"));
 
-console.log(`runs go to ${folder}`);
+console.log(`writing runs to ${folder}`);
 for (const bug of Object.keys(plantedBugs)) {
   const verdicts = await playUntilFound(bug, bug);
   tell(`${bug}: ${verdicts.join(", ")}`, verdicts.at(-1) === "invalid");
 }
-const verdicts = await playUntilFound("the lab as it should be");
+const verdicts = await playUntilFound("correct solution");
 const isQuiet = verdicts.includes("valid") && !verdicts.includes("invalid");
-tell(`the lab as it should be: ${verdicts.join(", ")}`, isQuiet);
+tell(`correct solution: ${verdicts.join(", ")}`, isQuiet);
 
 async function playUntilFound(name: string, bug?: string): Promise<readonly string[]> {
   const own = join(folder, name.replace(/\W+/g, "-"));
@@ -27,7 +27,8 @@ async function playUntilFound(name: string, bug?: string): Promise<readonly stri
     const out = join(own, `run-${seed}`);
     const args = ["lab", join(own, "src"), "--seed", seed, "--out", out, "--json"];
     const { code, stdout, stderr } = await startCli(args).ended;
-    if (stdout === "") throw new Error(`${name} ended with ${code} and no result:\n${stderr}`);
+    if (stdout === "")
+      throw new Error(`${name} exited with code ${code} and no result:\n${stderr}`);
     const { verdict, sentence } = JSON.parse(stdout);
     console.log(`${name}, seed ${seed}: ${verdict}: ${sentence}`);
     verdicts.push(verdict);

@@ -8,11 +8,11 @@ const isolations = ["strict-serializable", "strong-snapshot-isolation", "read-co
 export function soakTransactions(check: (line: string, isMet: boolean) => void): void {
   for (const kind of ["list-append", "rw-register"] as const) {
     const { histories, tooStrict, tooLenient } = compareWithSearch(kind, { seeds: 100_000 });
-    const found = `${tooStrict.length} levels excluded wrongly in ${histories} histories`;
+    const found = `${tooStrict.length} isolation levels wrongly ruled out in ${histories} histories`;
     check(`${kind}: ${found}, ${tooLenient} too lenient`, tooStrict.length === 0);
     for (const isolation of isolations) {
       const accused = accusedSeeds({ ...shape, kind, isolation }, 10_000).length;
-      check(`${kind}: ${accused} of 10000 that keep ${isolation} accused`, accused === 0);
+      check(`${kind}: ${accused} false positives in 10,000 ${isolation} histories`, accused === 0);
     }
   }
 }

@@ -21,7 +21,7 @@ const bugRuns = 5;
 const folder = await mkdtemp(join(tmpdir(), "whitewater-soak-"));
 
 soakTransactions(check);
-console.log(`runs go to ${folder}`);
+console.log(`writing runs to ${folder}`);
 const correct: Run[] = [];
 for (let seed = 1; seed <= correctRuns; seed++) correct.push(await run(seed));
 const found = new Map<string, number>();
@@ -53,7 +53,7 @@ async function run(seed: number, bug?: string): Promise<Run> {
     ...flags,
     ...(bug === undefined ? [] : ["--bug", bug]),
   ]).ended;
-  if (stdout === "") throw new Error(`${name} ended with ${code} and no result:\n${stderr}`);
+  if (stdout === "") throw new Error(`${name} exited with code ${code} and no result:\n${stderr}`);
   const result: Run = JSON.parse(stdout);
   console.log(`${name}: ${result.verdict}: ${result.sentence}`);
   return result;

@@ -22,7 +22,7 @@ for (let round = 0; round <= rounds; round++) {
   for (const [name, args] of Object.entries(commands)) {
     const startMs = performance.now();
     const { status } = spawnSync(process.execPath, args, { stdio: "ignore" });
-    if (status !== 0) throw new Error(`${name} ended with ${status}`);
+    if (status !== 0) throw new Error(`${name} exited with code ${status}`);
     // The first round builds what is stale and fills the caches.
     if (round > 0) tookMs.get(name)?.push(performance.now() - startMs);
   }
@@ -31,6 +31,6 @@ const emptyMs = median(tookMs.get("node -e 0") ?? []);
 for (const [name, times] of tookMs) {
   const ms = median(times);
   console.log(
-    `${name}: median ${ms.toFixed(0)} ms, ${(ms / emptyMs).toFixed(1)} times an empty node`,
+    `${name}: median ${ms.toFixed(0)} ms, ${(ms / emptyMs).toFixed(1)} times as long as an empty Node.js program`,
   );
 }

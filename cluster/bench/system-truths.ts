@@ -3,35 +3,31 @@ import { startCli } from "../testing/cli.ts";
 
 /** The known behavior of third-party stores: in each of these runs, the store either meets or violates its guarantee. */
 const truths: readonly (readonly [truth: string, run: readonly string[], begins: string])[] = [
-  ["PostgreSQL keeps what it promised through kill -9", ["postgres/kills.yaml"], "valid"],
+  ["PostgreSQL keeps committed writes after kill -9", ["postgres/kills.yaml"], "valid"],
+  ["promoting an asynchronous replica loses writes", ["postgres/failover.yaml"], "invalid"],
   [
-    "an asynchronous replica that is promoted has lost writes",
-    ["postgres/failover.yaml"],
-    "invalid",
-  ],
-  [
-    "a synchronous one has not",
+    "promoting a synchronous replica loses no writes",
     ["postgres/failover.yaml", "--subject", "workloads/systems/postgres/synchronous.yaml"],
     "valid",
   ],
-  ["at read committed it loses updates", writeSkewAt("read-committed"), "invalid: Lost update"],
+  ["read committed allows lost updates", writeSkewAt("read-committed"), "invalid: Lost update"],
   [
-    "at repeatable read it does not, and has write skew",
+    "repeatable read prevents lost updates but allows write skew",
     writeSkewAt("repeatable-read"),
     "invalid: Write skew",
   ],
-  ["at serializable it has neither", writeSkewAt("system"), "valid"],
-  ["ZooKeeper reads what is fresh after a sync", ["zookeeper/system.yaml"], "valid"],
-  ["without one, no session of it goes back in time", ["zookeeper/session.yaml"], "valid"],
-  ["but what it reads may be stale", ["zookeeper/stale.yaml"], "invalid"],
-  ["its watches and ephemerals keep to the order of writes", ["zookeeper/recipes.yaml"], "valid"],
+  ["serializable prevents both", writeSkewAt("system"), "valid"],
+  ["ZooKeeper reads are fresh after a sync", ["zookeeper/system.yaml"], "valid"],
+  ["without a sync, each session's reads are monotonic", ["zookeeper/session.yaml"], "valid"],
+  ["without a sync, reads can be stale", ["zookeeper/stale.yaml"], "invalid"],
+  ["watches and ephemeral znodes follow the order of writes", ["zookeeper/recipes.yaml"], "valid"],
   [
-    "a list of Redis keeps its records in place",
+    "a Redis list keeps its records at their offsets",
     ["redis/log.yaml", "--nemesis", "none", "--duration", "10s"],
     "valid",
   ],
   [
-    "but not through a failover",
+    "a Redis list loses records in a failover",
     ["redis/log.yaml", "--nemesis", "partitions"],
     "invalid: Lost write",
   ],
@@ -56,7 +52,8 @@ export async function checkSystemTruths(
     const out = ["--driver", "docker", "--json", "--out", join(folder, `truth-${at}`)];
     const run = ["run", `workloads/systems/${file}`, ...flags, ...out];
     const { code, stdout, stderr } = await startCli(run).ended;
-    if (stdout === "") throw new Error(`${truth}: ended with ${code} and no result:\n${stderr}`);
+    if (stdout === "")
+      throw new Error(`${truth}: exited with code ${code} and no result:\n${stderr}`);
     const { verdict, sentence }: Record<string, string> = JSON.parse(stdout);
     check(`${truth}: ${verdict}, ${sentence}`, `${verdict}: ${sentence}`.startsWith(expected));
   }

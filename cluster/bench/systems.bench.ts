@@ -38,7 +38,7 @@ for (const { name, run, end, wanted } of ways) {
   const microseconds = median(measured.map((one) => one.microseconds));
   console.log(
     `${name}: ${perSecond.toFixed(0)} operations/s with ${clients} clients (at least ${wanted}), ` +
-      `${microseconds.toFixed(0)} us of processor time for each on the client side`,
+      `${microseconds.toFixed(0)} us of client CPU time per operation`,
   );
 }
 server.disconnect();

@@ -83,7 +83,7 @@ async function writesPerSecond(store: Store, clients: number, forMs: number): Pr
 async function writeUntil(endMs: number, store: Store, leader: NodeName): Promise<number> {
   const { client } = store.system;
   const put = client.kind === "http" ? client.operations["put"] : undefined;
-  if (put === undefined) throw new Error(`${store.system.name} is not asked over HTTP`);
+  if (put === undefined) throw new Error(`${store.system.name} has no HTTP request for put`);
   let node = leader;
   let acknowledged = 0;
   let key = `bench-${fresh++}`;

@@ -57,7 +57,7 @@ function parseRequest(incoming: IncomingMessage, body: Buffer | null): Request |
     return { method, path, body: JSON.parse(body.toString("utf8")) as Json };
   } catch {
     // This is the client's error, and it needs no further details.
-    return { status: 400, body: { error: "no JSON" } };
+    return { status: 400, body: { error: "invalid JSON" } };
   }
 }
 

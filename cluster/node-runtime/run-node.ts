@@ -28,7 +28,7 @@ import { openNodeTrace } from "./node-trace.ts";
  */
 export function runNode<Rules>(program: NodeProgram<Rules>, rules: Rules): void {
   const launch = JSON.parse(process.env["WHITEWATER_NODE"] ?? "null") as NodeLaunch | null;
-  if (launch === null) fatal("WHITEWATER_NODE must hold what the node is told at start");
+  if (launch === null) fatal("WHITEWATER_NODE must contain the node's launch configuration");
   const { node, nodes, options, client, peer, peers, folder, originNs } = launch;
   const files = nodeFiles(folder);
 

@@ -55,9 +55,7 @@ t.test("one-vote: a vote is not taken back within its term", async (t) => {
   const story = new Story(three);
   story.role("n1", "candidate", 1).vote("n1", "n1").persisted("n1");
   story.say("n1", { kind: "persisted", term: 1, index: 0, durableTerm: 1, votedFor: null });
-  t.match(story.invariants.violations(), [
-    { invariant: "one-vote", sentence: "n1 took back its vote for n1 in term 1." },
-  ]);
+  t.match(story.invariants.violations(), [{ invariant: "one-vote", nodes: ["n1"], term: 1 }]);
 });
 
 t.test("a disk with declared faults may lose any data", async (t) => {

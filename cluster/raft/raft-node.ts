@@ -103,7 +103,7 @@ function start(
   const state =
     snapshot === null || trace !== "hashed" ? {} : { hash: hashSnapshot(snapshot.data) };
   if (trace !== "none") env.trace({ kind: "start", ...found, ...state, tornBytes });
-  env.log(`starts in term ${term} with ${entries.length} entries after index ${snapshotIndex}`);
+  env.log(`starting in term ${term} with ${entries.length} entries after index ${snapshotIndex}`);
   return createRaft({
     id: env.node,
     nodes,

@@ -37,8 +37,9 @@ export function recover(
       const recovered = { hardState, snapshot, entries, tornBytes };
       const isCut = base === (snapshot?.lastIncludedIndex ?? 0);
       if (tornBytes === 0 && isCut) return done(recovered);
-      if (tornBytes > 0) env.log(`cut off ${tornBytes} bytes of a torn write`);
-      if (!isCut) env.log(`cut the log after index ${base}, where its snapshot did not end`);
+      if (tornBytes > 0) env.log(`discarded ${tornBytes} bytes of a torn write`);
+      if (!isCut)
+        env.log(`the log starts after index ${base}, which is not where the snapshot ends`);
       env.disk.replace(walFile, [compactedRecord(recovered)], (failure) => {
         if (failure !== null) env.fatal(`cannot repair the write-ahead log: ${failure.message}`);
         done(recovered);

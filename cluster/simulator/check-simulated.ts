@@ -93,7 +93,8 @@ function checkNow({ checker: name, options }: CheckSpec, ops: readonly Op[]): Ch
 /** The verdict is `unknown` if the checker throws. */
 function checkSafely(name: string, options: CheckSpec["options"], ops: readonly Op[]): CheckResult {
   const checker = checkers[name];
-  if (checker === undefined) throw new RangeError(`a loaded workload has no checker ${name}`);
+  if (checker === undefined)
+    throw new RangeError(`unknown checker ${name} in a validated workload`);
   try {
     return checker.check(ops, options, budget);
   } catch (error) {

@@ -7,6 +7,7 @@ import type { Journal } from "../../workloads/clients/recorder.ts";
 import { operationsMax } from "../../workloads/workload.ts";
 import { InputError } from "../interfaces/errors.ts";
 import type { Exit } from "../interfaces/exits.ts";
+import { formatCount } from "../interfaces/format-count.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
 import type { NodeProgram } from "../interfaces/program.ts";
 import type { ProtocolWatch } from "../interfaces/protocol.ts";
@@ -149,7 +150,7 @@ function bringUp({ subject }: Simulation, world: World): string | null {
     },
   );
   world.runUntil(2 * healthyWithinMs * 1e6, () => outcome !== undefined);
-  assert(outcome !== undefined, "looking for a healthy cluster ends");
+  assert(outcome !== undefined, "the wait for a healthy cluster did not finish");
   return outcome;
 }
 
@@ -201,7 +202,7 @@ function play(simulation: Simulation, world: World, ops: Op[]): Played {
   // A sweep is never interrupted, so it skips the poll after each of its millions of events.
   world.runUntil(endNs, isInterrupted === undefined ? undefined : endIfInterrupted);
   if (actors.failure.error !== null) throw actors.failure.error;
-  assert(isDone, "a simulated run ends");
+  assert(isDone, "the simulated run did not finish");
   actors.interpreter.close();
   const { ok, droppedArrivals } = actors.interpreter.counts();
   const schedule = simulation.output !== undefined ? actors.nemesis.schedule() : "";
@@ -218,8 +219,8 @@ function limitedJournal(simulation: Simulation, ops: Op[]): Journal {
       const isOfLoad = op.type === "invoke" && op.time < simulation.workload.durationMs * 1e6;
       if (isOfLoad && ++count > operationsLimit) {
         throw new InputError(
-          `the simulation reached its limit of ${operationsLimit} operations after ` +
-            `${Math.floor(op.time / 1e9)} simulated seconds; set a shorter duration or a lower rate`,
+          `the simulation reached its limit of ${formatCount(operationsLimit)} operations after ` +
+            `${Math.floor(op.time / 1e9)} simulated seconds. Set a shorter \`duration\` or a lower \`rate\`.`,
         );
       }
       if (keepsHistory) ops.push(op);

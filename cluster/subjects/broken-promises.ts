@@ -49,12 +49,12 @@ export function seenByClient(ops: readonly Op[], call: Op | undefined): StoryEve
   const asked = [f, key, JSON.stringify(value)?.replaceAll('"', "")].filter(Boolean).join(" ");
   const end = ops.find((op) => op.index > index && op.process === process);
   const told = {
-    ok: "is told: done",
-    fail: `is told: not done (${end?.error})`,
-    info: `never learns the outcome (${end?.error})`,
+    ok: "receives: ok",
+    fail: `receives: failed (${end?.error})`,
+    info: `outcome unknown (${end?.error})`,
   };
   return [
-    { who, time, text: `asks (#${index}): ${asked}` },
+    { who, time, text: `sends (#${index}): ${asked}` },
     ...(end === undefined || end.type === "invoke"
       ? []
       : [{ who, time: end.time, text: told[end.type] }]),

@@ -34,7 +34,7 @@ export function openKvClient(
     invoke: ({ f, key, value }, done) => {
       if (key === undefined) throw new RangeError(`${f} needs a key`);
       const invoke = functions[f];
-      if (invoke === undefined) throw new RangeError(`this client has no function ${f}`);
+      if (invoke === undefined) throw new RangeError(`this client does not support ${f}`);
       invoke(key, value, done);
     },
     close: () => clerk.close(),

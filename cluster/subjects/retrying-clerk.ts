@@ -198,6 +198,6 @@ function nextAfter(nodes: readonly NodeName[], last: NodeName, hint: NodeName | 
 
 function homeOf({ nodes, thread }: ClientContext): NodeName {
   const home = nodes[thread % nodes.length];
-  if (home === undefined) throw new RangeError("a clerk needs at least one node to talk to");
+  if (home === undefined) throw new RangeError("a clerk needs at least one node");
   return home;
 }

@@ -1,4 +1,4 @@
-# As etcd is asked: JSON there and back, keys and values in base64.
+# The same requests as for etcd: JSON in both directions, with keys and values in base64.
 system: http
 image: none
 port: 1

@@ -22,7 +22,7 @@ export function pickKnownBugs(
   const stray = wanted.find((prefix) => !bugs.some(fits(prefix)));
   if (stray !== undefined) {
     const names = bugs.map(({ name }) => name).join(", ");
-    throw new Error(`expected known bugs or the beginning of their names (${names}), got ${stray}`);
+    throw new Error(`expected the name of a known bug or a prefix of it (${names}), got ${stray}`);
   }
   return bugs.filter((bug) => wanted.length === 0 || wanted.some((prefix) => fits(prefix)(bug)));
 }

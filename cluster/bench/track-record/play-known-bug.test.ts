@@ -13,7 +13,7 @@ async function play(
     const which = workload === bug.name ? "bug" : "control";
     const code = ends[which][played[which]] ?? ends[which].at(-1) ?? 70;
     played[which] += 1;
-    return { code, line: `ended with ${code}` };
+    return { code, line: `exited with ${code}` };
   });
   return { score, played, code: exitCodeOf([score]), text: formatScores([score]) };
 }
@@ -24,7 +24,7 @@ t.test("a bug runs until it is found, and its control until it is valid", async 
   t.equal(code, 0);
   t.match(
     text,
-    /^log\/known\/7 {3}found in 1 of 2 runs \(95 %: 9 to 91 %\), 1 undecided {3}control/,
+    /^log\/known\/7 {3}found in 1 of 2 runs \(95% CI: 9 to 91%\), 1 undecided {3}control/,
   );
   t.match(text, /control: 1 of 1 valid, 1 undecided$/);
 });
@@ -45,7 +45,7 @@ t.test("a missed bug, a false alarm or a bug that could not run is not a success
   t.match(absent, {
     code: 69,
     played: { bug: 1, control: 0 },
-    text: /not played {3}ended with 69/,
+    text: /not run {3}exited with 69/,
   });
   t.match(await play({ bug: [1, 69], control: [0] }, 2), {
     code: 0,

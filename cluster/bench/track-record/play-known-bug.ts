@@ -60,7 +60,7 @@ export function formatScores(scores: readonly KnownBugScore[]): string {
   const rows = scores.map(({ name, bug, control }) =>
     bug.problem === null
       ? [name, foundInWords(bug), `control: ${quietInWords(control)}`]
-      : [name, "not played", bug.problem],
+      : [name, "not run", bug.problem],
   );
   const widthOf = (column: number): number =>
     Math.max(...rows.map((row) => row[column]?.length ?? 0));
@@ -74,7 +74,7 @@ export function formatScores(scores: readonly KnownBugScore[]): string {
 function foundInWords({ valid, invalid, undecided }: RunCounts): string {
   const decided = valid + invalid;
   const [low, high] = wilsonInterval(invalid, decided).map((share) => Math.round(share * 100));
-  const rate = `${invalid} of ${decided} runs (95 %: ${low} to ${high} %)`;
+  const rate = `${invalid} of ${decided} runs (95% CI: ${low} to ${high}%)`;
   return `${invalid > 0 ? "found" : "not found"} in ${rate}${apart(undecided)}`;
 }
 

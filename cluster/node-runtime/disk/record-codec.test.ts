@@ -62,6 +62,6 @@ t.test("corruption is reported with its position", async (t) => {
   rotten[15] = 0;
   t.match(decodeRecords(rotten), {
     kind: "corrupt",
-    reason: /last frame, at byte 0, is whole but/,
+    reason: /last frame, at byte 0, is complete but/,
   });
 });

@@ -49,12 +49,12 @@ export function decodeRecords(
   }
   const later = nextFrame(bytes, at + 1);
   if (later !== null) {
-    const reason = `the frame at byte ${at} is damaged, and a valid one follows at byte ${later}`;
+    const reason = `the frame at byte ${at} is damaged, and a valid frame follows at byte ${later}`;
     return { kind: "corrupt", reason };
   }
   const tornBytes = bytes.length - at;
   if (tornBytes > headerBytes && bytes[bytes.length - 1] === endMark) {
-    return { kind: "corrupt", reason: `the last frame, at byte ${at}, is whole but damaged` };
+    return { kind: "corrupt", reason: `the last frame, at byte ${at}, is complete but damaged` };
   }
   return { kind: "records", records, tornBytes };
 }

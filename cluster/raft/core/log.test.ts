@@ -41,7 +41,7 @@ t.test("finds the term at an index, and the first and last index of a term", asy
     [1, 2, 3, 5].map((term) => log.lastIndexOfTerm(term)),
     [1, 3, null, null],
   );
-  t.throws(() => log.entryAt(5), { message: /entries 1 to 4, asked for 5/ });
+  t.throws(() => log.entryAt(5), { message: /index 5 .* entries 1 to 4/ });
 });
 
 t.test("a compacted log knows only the last entry before its start", async (t) => {

@@ -50,7 +50,7 @@ export class RaftLog {
     const entry = this.#entries[index - this.#snapshotIndex - 1];
     if (entry === undefined) {
       const held = `${this.#snapshotIndex + 1} to ${this.lastIndex}`;
-      throw new RangeError(`the log holds the entries ${held}, asked for ${index}`);
+      throw new RangeError(`index ${index} is outside the log, which has entries ${held}`);
     }
     return entry;
   }

@@ -58,7 +58,7 @@ export function createCluster(
         if (leader !== null) return leader;
         world.run(10);
       }
-      throw new Error("nobody leads after ten seconds");
+      throw new Error("no leader after ten seconds");
     },
     elections: () =>
       world.trace.filter((one) => one.kind === "role" && one["role"] === "leader").length,

@@ -73,7 +73,8 @@ t.test("a violation names the invariant, the time and the place", async (t) => {
   const result = await check(t, files);
   t.match(result, {
     verdict: "invalid",
-    summary: /^election-safety: n3 became leader of term 1, which n1 leads or has led, at 0\.090 s/,
+    summary:
+      /^election-safety: n3 became leader of term 1, but n1 had already won that term, at 0\.090 s/,
   });
   t.match(result.anomalies[0], { kind: "broken-invariant", time: 90e6, nodes: ["n3", "n1"] });
   t.match(result.anomalies[0]?.detail, { kind: "promise", name: "election-safety" });

@@ -1,5 +1,6 @@
 import type { Anomaly } from "porcupine-ts";
 import type { CheckedResult } from "porcupine-ts/node";
+import { formatCount } from "../../interfaces/format-count.ts";
 import { type Moment, traceChecker } from "../../interfaces/trace-check.ts";
 import { type Invariants, invariants as promises, type Violation } from "../invariants.ts";
 import { violationsNear } from "./violations-near.ts";
@@ -42,15 +43,15 @@ export function invariantsResult(
     return { ...common, verdict: "invalid", summary: summaryOf(invariants, first), anomalies };
   }
   if (problem !== null || invariants.observedCount() === 0) {
-    const summary = `not all of the traces is there (${problem ?? "they are empty"})`;
+    const summary = `the traces are incomplete (${problem ?? "they are empty"})`;
     return { ...common, verdict: "unknown", summary, anomalies: [] };
   }
   const count = invariants.observedCount();
   const where =
     untilNs === null
-      ? `in ${count} trace records`
-      : `before ${(untilNs / 1e9).toFixed(3)} s; what came later was not judged`;
-  const summary = `no promise of Raft is broken ${where}`;
+      ? `in ${formatCount(count)} trace records`
+      : `before ${(untilNs / 1e9).toFixed(3)} s; later records were not checked`;
+  const summary = `no violations ${where}`;
   return { ...common, verdict: "valid", summary, anomalies: [] };
 }
 
@@ -58,7 +59,7 @@ const contextMax = 20;
 
 function summaryOf(invariants: Invariants, { invariant, sentence, timeNs }: Violation): string {
   const count = invariants.violationCount();
-  const more = count === 1 ? "" : ` (the first of ${count} violations)`;
+  const more = count === 1 ? "" : ` (the first of ${formatCount(count)} violations)`;
   const at = (timeNs / 1e9).toFixed(3);
   return `${invariant}: ${sentence.replace(/\.$/, "")}, at ${at} s${more}`;
 }

@@ -104,12 +104,12 @@ function findStuck(stage: Stage): string | null {
     stage.run(500);
     isUp = isWritable();
   }
-  if (!isUp) return "no write was acknowledged after everything was healed";
+  if (!isUp) return "no write was acknowledged after all faults were healed";
   const call = stage.read(stage.leaderNow() ?? "n1");
   stage.until(() => call.completion !== null, 2000);
   const last = Math.max(...stage.remaining().map((node) => stage.lastApplied(node)));
   const behind = (): NodeName | undefined =>
     stage.remaining().find((node) => stage.lastApplied(node) < last);
   if (stage.until(() => behind() === undefined, recoverWithinMs)) return null;
-  return `${behind()} was not caught up after everything was healed`;
+  return `${behind()} did not catch up after all faults were healed`;
 }

@@ -112,7 +112,7 @@ export class Stage extends ScriptedCluster {
   crashAt(node: NodeName, step: string): void {
     const { crashes } = this.world.counters(node);
     this.world.control.crashAt(node, step, check);
-    this.must(() => this.world.counters(node).crashes > crashes, `${node} comes to ${step}`);
+    this.must(() => this.world.counters(node).crashes > crashes, `${node} reaches ${step}`);
     this.kill(node);
   }
 
@@ -216,7 +216,7 @@ export class Stage extends ScriptedCluster {
     this.world.clientEnv.requester.request(node, { method: "GET", path }, 2000, (outcome) => {
       if (outcome.kind === "response") body = outcome.body;
     });
-    this.must(() => body !== null, `${node} answers`);
+    this.must(() => body !== null, `${node} responds`);
     return body;
   }
 
@@ -237,7 +237,7 @@ export class Stage extends ScriptedCluster {
 
   /** Waits for calls to complete. */
   settle(...calls: readonly Call[]): void {
-    this.must(() => calls.every((call) => call.completion !== null), "calls end");
+    this.must(() => calls.every((call) => call.completion !== null), "all calls complete");
   }
 
   /** Waits for calls to complete, and requires each to be `ok`. */

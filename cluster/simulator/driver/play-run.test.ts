@@ -80,7 +80,7 @@ t.test("a violation is reported during the run", async (t) => {
     );
     t.equal(kinds.length > 0, isFound, `seed ${seed}`);
     if (isFound)
-      t.ok(told.indexOf("stale-read", before) < told.indexOf("playing it again", before));
+      t.ok(told.indexOf("stale-read", before) < told.indexOf("verifying determinism", before));
     return isFound;
   });
   t.ok(found.length > 0 && found.length < seeds.length, "both runs with and without one");
@@ -88,7 +88,7 @@ t.test("a violation is reported during the run", async (t) => {
 
 t.test("a run is simulated twice, written and checked", async (t) => {
   const { driven, lines } = play(t, { when: never });
-  t.ok(lines.includes("playing it again"));
+  t.ok(lines.includes("verifying determinism"));
   t.match(verdictsOf(driven), { linearizable: "valid", liveness: "valid" });
   const [first, ...written] = (await readFile(join(t.testdirName, "history.jsonl"), "utf8"))
     .trim()
@@ -112,7 +112,7 @@ t.test("an interrupted run ends gracefully and keeps its results so far", async 
   }
   t.equal(open.size, 0, "what was in flight has ended");
   t.ok(lines.includes("healing"));
-  t.notOk(lines.includes("playing it again"));
+  t.notOk(lines.includes("verifying determinism"));
   t.match(verdictsOf(driven), { linearizable: "valid", liveness: "unknown" });
 });
 
@@ -123,7 +123,7 @@ t.test("an interrupted liveness check reports no violation", async (t) => {
 
 t.test("interrupting the repetition leaves the original run complete", async (t) => {
   const whole = play(t, { when: never });
-  const { driven } = play(t, { when: (_, line) => line === "playing it again" });
+  const { driven } = play(t, { when: (_, line) => line === "verifying determinism" });
   t.same(driven.load.ops, whole.driven.load.ops);
   t.match(verdictsOf(driven), { liveness: "valid" });
 });

@@ -35,7 +35,7 @@ export function playRun(plan: SimPlan, order: RunOrder): Driven {
   const simulated = playAndWrite(plan, order, comparison.next());
   // Verify determinism, because a run that cannot be reproduced exactly is useless.
   if (!isInterrupted()) {
-    order.onProgress("playing it again");
+    order.onProgress("verifying determinism");
     const again = repeat(plan, seed, comparison, isInterrupted);
     // Comparing runs proves nothing unless both ran to the end.
     if (!isInterrupted()) again.assertSame();

@@ -68,7 +68,7 @@ export class Lab extends ScriptedCluster {
     const [violation] = this.invariants.violations();
     if (violation !== undefined) this.fail(`${violation.invariant}: ${violation.sentence}`);
     const [exit] = this.world.unexpectedExits();
-    if (exit !== undefined) this.fail(`${exit.node} ended itself: ${exit.reason}`);
+    if (exit !== undefined) this.fail(`${exit.node} exited unexpectedly: ${exit.reason}`);
   }
 
   /** Advances time until the condition holds, checking every 10 ms. Returns false after `withinMs`. */

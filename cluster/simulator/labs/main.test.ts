@@ -15,8 +15,8 @@ function runScenarios(...args: string[]): Promise<{ code: unknown; stderr: strin
 
 t.test("arguments that would run no scenario are bad input, not a pass", async (t) => {
   const cases = [
-    { args: ["--seeds", "many"], says: /--seeds takes a whole number .* got many/ },
-    { args: ["--only", "9Z"], says: /--only takes a part of a name, got 9Z/ },
+    { args: ["--seeds", "many"], says: /--seeds must be an integer .* got many/ },
+    { args: ["--only", "9Z"], says: /--only must be part of a scenario's name, got 9Z/ },
     { args: ["--sedes", "3"], says: /sedes/ },
   ];
   await Promise.all(

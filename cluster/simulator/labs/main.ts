@@ -17,11 +17,11 @@ function parseFlags(): Flags {
   });
   const seeds = /^\d+$/.test(values.seeds) ? Number(values.seeds) : 0;
   if (seeds < 1 || seeds > seedsMax) {
-    throw new RangeError(`--seeds takes a whole number in 1..${seedsMax}, got ${values.seeds}`);
+    throw new RangeError(`--seeds must be an integer from 1 to ${seedsMax}, got ${values.seeds}`);
   }
   const chosen = scenarios.filter(({ name }) => name.includes(values.only));
   if (chosen.length === 0) {
-    throw new RangeError(`--only takes a part of a name, got ${values.only}`);
+    throw new RangeError(`--only must be part of a scenario's name, got ${values.only}`);
   }
   return { chosen, seeds };
 }

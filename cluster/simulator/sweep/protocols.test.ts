@@ -23,18 +23,18 @@ function play(name: string, bug: string | null) {
 
 const sentences: Record<string, Record<string, RegExp>> = {
   "two-phase-commit": {
-    T1: /site [ABC] decided alone/,
-    T3: /no decision to commit was ever logged/,
+    T1: /site [ABC] unilaterally aborted/,
+    T3: /without a logged commit decision/,
     T11: /was still in doubt/,
   },
   bank: { T4: /^Wrong total at/ },
   "primary-backup": {
-    P1: /answered operation \d+ .* too early: n\d took over in view/,
-    P13: /another state than its primary/,
+    P1: /responded to operation \d+ .* too early: n\d took over in view/,
+    P13: /a different state than its primary/,
   },
-  "state-transfer": { P5: /as primary, though n\d had taken over/ },
+  "state-transfer": { P5: /as primary, although n\d had taken over/ },
   znodes: { Z2: /showed the new state before the event/ },
-  gfs: { G4: /^Torn record at/, G13: /still had 2 sound replicas/ },
+  gfs: { G4: /^Torn record at/, G13: /still had only 2 of 3 intact replicas/ },
 };
 
 for (const [name, bugs] of Object.entries(sentences)) {

@@ -33,8 +33,8 @@ export function threadError(error: unknown): unknown {
   if (!(error instanceof Error) || !("code" in error)) return error;
   if (error.code === "ERR_WORKER_OUT_OF_MEMORY") {
     const message =
-      "the simulator ran out of memory: it keeps the history of a run in memory. Lower duration, rate or " +
-      "clients, or raise Node's heap limit, for example with NODE_OPTIONS=--max-old-space-size=8192";
+      "the simulator ran out of memory. It keeps a run's whole history in memory. Lower `duration`, `rate` or " +
+      "`clients`, or raise Node's heap limit, for example with NODE_OPTIONS=--max-old-space-size=8192";
     return new ClusterError("E_MEMORY", message);
   }
   if (error.name === "InputError") return new InputError(error.message);

@@ -15,7 +15,8 @@ export class EventQueue {
   #isHalted = false;
 
   add(delayNs: number, event: SimEvent): void {
-    if (!(delayNs >= 0)) throw new RangeError(`an event cannot be due in ${delayNs} ns`);
+    if (!(delayNs >= 0))
+      throw new RangeError(`an event's delay must be at least 0, got ${delayNs} ns`);
     const time = this.nowNs + Math.ceil(delayNs);
     const events = this.#events;
     const times = this.#times;

@@ -14,7 +14,8 @@ import { ChunkWatch } from "./watch-chunks.ts";
 /** A file system modelled on the GFS paper. */
 export const subject: OwnSubject = {
   name: "gfs",
-  summary: "files in chunks of three replicas, with a master, leases and record append",
+  summary:
+    "GFS-style file system with a master, three replicas per chunk, leases and record append",
   // Any three nodes are a majority for the master's log, and have at least one replica of every chunk.
   nodeCounts: [5],
   nodesDefault: 5,

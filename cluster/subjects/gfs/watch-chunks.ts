@@ -5,9 +5,9 @@ import { type Breach, healedAt, resultOfWatch } from "../broken-promises.ts";
 import { replicaCount } from "./messages.ts";
 
 const promises = {
-  "one-primary": "a chunk gets a new primary only when the lease of the old one is over",
-  "replicas-restored": "4 s after all is healed, every chunk has three sound replicas",
-  "garbage-collected": "4 s after all is healed, the chunks of deleted files are gone",
+  "one-primary": "a chunk gets a new primary only after the old primary's lease expires",
+  "replicas-restored": "every chunk has three intact replicas 4 s after all faults are healed",
+  "garbage-collected": "the chunks of deleted files are removed 4 s after all faults are healed",
 } as const;
 /** A round is a tick in which the master reaches all chunkservers. Counting rounds, not time, tolerates host stalls. */
 const roundsMax = 20;
@@ -77,12 +77,9 @@ export class ChunkWatch implements ProtocolWatch {
       });
       this.#breaches.push({
         ...{ promise: "one-primary", time, nodes: [node, newest.node] },
-        observed: `${node} acted as primary of chunk ${id} in version ${version}, after ${newest.node} had in version ${newest.version}`,
+        observed: `${node} acted as primary of chunk ${id} at version ${version}, after ${newest.node} had become its primary at version ${newest.version}`,
         story: () =>
-          storyOf(`The primaries of chunk ${id}`, [
-            told(newest),
-            { ...told(acted), mark: "wrong" },
-          ]),
+          storyOf(`Primaries of chunk ${id}`, [told(newest), { ...told(acted), mark: "wrong" }]),
       });
     }
   }
@@ -104,17 +101,17 @@ export class ChunkWatch implements ProtocolWatch {
         ...{ time: last?.time ?? 0, nodes: [...holders.keys()], story: () => tell(id, holders) },
         promise: isKnown ? "replicas-restored" : "garbage-collected",
         observed: isKnown
-          ? `chunk ${id} still had ${sound} sound replicas`
-          : `chunk ${id} of a deleted file was still kept`,
+          ? `chunk ${id} still had only ${sound} of ${replicaCount} intact replicas`
+          : `chunk ${id} of a deleted file was still stored`,
       });
     }
     const restored = isDue
       ? "replicas were restored and garbage was collected"
-      : "the run ended too soon after its faults to judge replicas and garbage";
+      : "the run ended too soon after its faults to check re-replication and garbage collection";
     return resultOfWatch(
       promises,
       breaches,
-      `${this.#primaries.size} chunks had one primary at a time, ${this.#flips} had a bit flipped; ${restored}`,
+      `${this.#primaries.size} chunks each had one primary at a time; bit flips: ${this.#flips}; ${restored}`,
     );
   }
 }
@@ -126,5 +123,5 @@ function tell(id: number, holders: ReadonlyMap<NodeName, Held>) {
         ? { who, time, text: `has version ${version}` }
         : { who, time, text: `has version ${version}, corrupt`, mark: "wrong" },
   );
-  return storyOf(`The replicas of chunk ${id}`, events);
+  return storyOf(`Replicas of chunk ${id}`, events);
 }

@@ -119,6 +119,6 @@ export const witnesses: Readonly<Record<string, Witness>> = {
     flipBit(stage, secondary);
     const append = client.begin("append", "<second>");
     stage.settle(append);
-    stage.demand(append.completion?.type === "ok", "the chunk takes no more records");
+    stage.demand(append.completion?.type === "ok", "the chunk rejects all appends");
   }, "liveness"),
 };

@@ -11,7 +11,7 @@ import { program } from "./program.ts";
 /** A single in-memory, versioned key-value server. It is linearizable as long as it is never killed. */
 export const subject: OwnSubject = {
   name: "kvsrv",
-  summary: "one server, in memory, conditional puts by version",
+  summary: "single in-memory key-value server with versioned conditional puts",
   nodeCounts: [1],
   nodesDefault: 1,
   models: {

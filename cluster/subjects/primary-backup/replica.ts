@@ -236,7 +236,7 @@ export class Replica {
     if (this.#setup.rules.recordsTakeOver()) this.#log.replace(this.#state());
     this.#answers.answered = this.executed;
     this.#env.trace({ kind: "lead", since: view.since, index: this.executed });
-    this.#env.log(`primary since view ${view.number}, after ${this.executed} operations`);
+    this.#env.log(`became primary in view ${view.number}, after ${this.executed} operations`);
   }
 
   /** Invalidates the state, because the new primary may not have the operations that were executed ahead. */
@@ -244,7 +244,9 @@ export class Replica {
     this.#since = -1;
     this.#answers.giveUp(this.#setup.rules.deposed);
     this.#dropFollower();
-    this.#env.log(`no longer primary: view ${this.view?.number} has ${this.view?.primary}`);
+    this.#env.log(
+      `no longer primary: the primary of view ${this.view?.number} is ${this.view?.primary}`,
+    );
   }
 
   #dropFollower(): void {

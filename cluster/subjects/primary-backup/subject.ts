@@ -14,7 +14,7 @@ import { TakeOverWatch } from "./watch-take-overs.ts";
 /** The store of raft-kv, replicated by a primary and its backup. */
 export const subject: OwnSubject = {
   name: "primary-backup",
-  summary: "versioned key-value store of a primary and a hot standby, with an arbiter between them",
+  summary: "versioned key-value store with a primary, a hot standby and an arbiter",
   nodeCounts: [3],
   nodesDefault: 3,
   models: {

@@ -1,14 +1,15 @@
 import { type CheckResult, type Op, type Story, type StoryEvent, storyOf } from "porcupine-ts";
+import { formatCount } from "../../interfaces/format-count.ts";
 import type { NodeName, TraceRecord } from "../../interfaces/node-env.ts";
 import type { ProtocolWatch } from "../../interfaces/protocol.ts";
 import { type Breach, resultOfWatch, seenByClient } from "../broken-promises.ts";
 import type { View } from "./view.ts";
 
 const promises = {
-  "output-rule": "no answer leaves before whoever may take over has what led to it",
+  "output-rule": "a primary responds only after any possible successor has the operation",
   "one-primary":
-    "once another has taken over, a primary answers nothing that this one does not have",
-  "equal-state": "primary and backup are in the same state at the same place of the log",
+    "after a failover, the old primary acknowledges nothing that the new primary lacks",
+  "equal-state": "the primary and the backup have the same state at the same log position",
 } as const;
 
 type Place = { readonly since: number; readonly index: number };
@@ -66,11 +67,11 @@ export class TakeOverWatch implements ProtocolWatch {
     const longest =
       silencesMs.length === 0
         ? ""
-        : `, the longest without an answer for ${Math.max(...silencesMs)} ms`;
+        : `, at most ${formatCount(Math.max(...silencesMs))} ms without a response`;
     return resultOfWatch(
       promises,
       breaches,
-      `nothing was lost in ${this.#views.length} views; take-overs: ${silencesMs.length}${longest}`,
+      `nothing was lost in ${this.#views.length} views; failovers: ${silencesMs.length}${longest}`,
     );
   }
 
@@ -93,24 +94,24 @@ export class TakeOverWatch implements ProtocolWatch {
         {
           who: node,
           time: executedAt(old, index)?.time ?? time,
-          text: `executes ${what}`,
+          text: `applies ${what}`,
           mark: "waits",
         },
         {
           who: node,
           time,
-          text: isLate ? "answers as if it were primary" : "answers too early",
+          text: isLate ? "responds as if it were still primary" : "responds too early",
           mark: "wrong",
         },
-        { who: next.node, time: next.time, text: `is primary ${began}` },
+        { who: next.node, time: next.time, text: `becomes primary ${began}` },
       ]);
     };
     return {
       ...{ time, nodes: [node, next.node], story },
       promise: isLate ? "one-primary" : "output-rule",
       observed: isLate
-        ? `${node} answered ${what} as primary, though ${next.node} had taken over ${began}`
-        : `the primary ${node} answered ${what} too early: ${next.node} took over ${began}`,
+        ? `${node} responded to ${what} as primary, although ${next.node} had taken over ${began}`
+        : `primary ${node} responded to ${what} too early: ${next.node} took over ${began}`,
     };
   }
 
@@ -126,7 +127,7 @@ export class TakeOverWatch implements ProtocolWatch {
     });
     return {
       ...{ promise: "equal-state", time, nodes: [node, primary.node] },
-      observed: `${node} was in another state than its primary ${primary.node} after operation ${index}`,
+      observed: `${node} had a different state than its primary ${primary.node} after operation ${index}`,
       story: () => this.#story([told(primary), { ...told(backup), mark: "wrong" }]),
     };
   }
@@ -141,7 +142,7 @@ export class TakeOverWatch implements ProtocolWatch {
         ...{ who: `arbiter ${node}`, time },
         text: `view ${number}: primary ${primary}, ${backup === null ? "no backup" : `backup ${backup}`}`,
       }));
-    return storyOf("Views, and what their primaries did", [...events, ...views]);
+    return storyOf("Views and their primaries", [...events, ...views]);
   }
 }
 

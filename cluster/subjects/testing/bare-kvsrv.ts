@@ -13,7 +13,7 @@ export function createBareKvsrv(): {
       const responses: Response[] = [];
       server.answer(request, (response) => responses.push(response));
       const [response] = responses;
-      if (response === undefined || responses.length > 1) throw new Error("one answer, at once");
+      if (response === undefined || responses.length > 1) throw new Error("expected one response");
       return response;
     },
     putCount: server.putCount,

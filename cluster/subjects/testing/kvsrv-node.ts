@@ -24,7 +24,7 @@ export function startKvsrv(clock: Clock, rules: KvsrvRules = program.rules): Kvs
     fatal: notUsed,
   };
   program.start(env, { nodes: ["n1"], options: {} }, rules);
-  if (node === null) throw new Error("kvsrv serves from its start");
+  if (node === null) throw new Error("kvsrv did not start serving");
   return node;
 }
 

@@ -15,7 +15,7 @@ import { watchCommits } from "./watch-commits.ts";
 /** Strictly serializable transactions over three sites. */
 export const subject: OwnSubject = {
   name: "two-phase-commit",
-  summary: "transactions over three sites, each a Raft group, by two-phase commit",
+  summary: "two-phase commit across three sites, each a Raft group",
   nodeCounts: [3, 5],
   nodesDefault: 3,
   models: { "list-append": ["txn"], "rw-register": ["txn"], bank: ["transfer", "read"] },

@@ -1,4 +1,5 @@
 import { type Op, type Story, type StoryEvent, storyOf } from "porcupine-ts";
+import { formatCount } from "../../interfaces/format-count.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import type { ProtocolWatch } from "../../interfaces/protocol.ts";
 import { type Breach, healedAt, resultOfWatch, seenByClient } from "../broken-promises.ts";
@@ -6,9 +7,9 @@ import type { Group, TransactionRecord } from "./messages.ts";
 
 const promises = {
   "all-or-nothing":
-    "a transaction takes effect at all of its sites or at none, as its coordinator has decided",
-  "durable-decision": "the decision to commit is durable before any site hears of it",
-  "doubt-ends": "once all is healed, a site that has voted yes learns the outcome within 3 s",
+    "a transaction takes effect at all of its sites or at none, as the coordinator decided",
+  "durable-decision": "the decision to commit is durable before any site receives it",
+  "doubt-ends": "a site that voted yes learns the outcome within 3 s after all faults are healed",
 } as const;
 const doubtMaxNs = 3e9;
 
@@ -28,15 +29,15 @@ const ends: ReadonlySet<Event> = new Set(["refused", "committed", "aborted", "un
 
 const words: Readonly<Record<Event, string>> = {
   begun: "sends PREPARE",
-  decided: "decided: commit, and it is durable",
-  "given-up": "decided: abort",
-  "presumed-abort": "is asked, has no decision, says ABORT",
-  "presumed-commit": "is asked, has no decision, says COMMIT",
-  prepared: "prepared, votes yes: in doubt",
+  decided: "durably decides to commit",
+  "given-up": "decides to abort",
+  "presumed-abort": "has no decision, responds ABORT",
+  "presumed-commit": "has no decision, responds COMMIT",
+  prepared: "votes yes, now in doubt",
   refused: "votes no",
-  committed: "applied",
-  aborted: "aborted",
-  unknown: "is told to commit, and knows nothing of it",
+  committed: "applies",
+  aborted: "aborts",
+  unknown: "receives COMMIT for an unknown transaction",
 };
 
 /** Tracks each transaction across its sites. Within a group, the first replica that traces a step counts. */
@@ -84,7 +85,7 @@ export function watchCommits(): ProtocolWatch {
         });
       }
       const aborted = transactions.size - committed - open;
-      const kept = `${committed} transactions took effect at all of their sites, ${aborted} at none; ${open} were under way at the end`;
+      const kept = `${formatCount(committed)} transactions committed at all of their sites, ${formatCount(aborted)} aborted, and ${open} were still in flight at the end`;
       return resultOfWatch(promises, breaches, kept);
     },
   };
@@ -96,28 +97,28 @@ function findSplit(seen: readonly Seen[]): Wrong | undefined {
   const [applied, dropped] = [find("committed"), find("aborted") ?? find("unknown")];
   if (find("decided") === undefined) {
     if (applied === undefined) return undefined;
-    const others = dropped === undefined ? "" : `, and which site ${dropped.group} aborted`;
-    const observed = `site ${applied.group} applied a transaction of which no decision to commit was ever logged${others}`;
+    const others = dropped === undefined ? "" : `, and site ${dropped.group} aborted it`;
+    const observed = `site ${applied.group} applied a transaction without a logged commit decision${others}`;
     return { promise: "durable-decision", culprit: find("presumed-commit") ?? applied, observed };
   }
   if (dropped === undefined) return undefined;
-  const what = `a transaction that was decided to commit${applied === undefined ? "" : `, and that site ${applied.group} applied`}`;
+  const what = `although the coordinator's decision was to commit${applied === undefined ? "" : ` and site ${applied.group} applied it`}`;
   const site = `site ${dropped.group}`;
   const promise = "all-or-nothing";
   if (dropped.event === "unknown")
-    return { promise, culprit: dropped, observed: `${site} had lost ${what}` };
+    return { promise, culprit: dropped, observed: `${site} had lost a transaction, ${what}` };
   const order = find("presumed-abort");
   return order !== undefined && order.time <= dropped.time
-    ? { promise, culprit: order, observed: `the coordinator told ${site} to abort ${what}` }
+    ? { promise, culprit: order, observed: `${site} received ABORT for a transaction, ${what}` }
     : {
         promise,
         culprit: dropped,
-        observed: `${site} decided alone: after its yes it aborted ${what}`,
+        observed: `${site} unilaterally aborted a transaction after voting yes, ${what}`,
       };
 }
 
 function stillInDoubt(culprit: Seen): Wrong {
-  const observed = `site ${culprit.group} voted yes, and was still in doubt, with its locks, when the run ended`;
+  const observed = `site ${culprit.group} voted yes, and was still in doubt and holding its locks when the run ended`;
   return { promise: "doubt-ends", culprit, observed };
 }
 
@@ -131,5 +132,5 @@ function tell(seen: readonly Seen[], culprit: Seen, ops: readonly Op[]): Story {
     if (one === culprit) return { ...told, mark: "wrong" };
     return event === "prepared" ? { ...told, mark: "waits" } : told;
   });
-  return storyOf("The transaction over its sites", [...seenByClient(ops, call), ...events]);
+  return storyOf("The transaction at each site", [...seenByClient(ops, call), ...events]);
 }

@@ -13,7 +13,8 @@ import { program } from "./program.ts";
 /** A built-in coordination service. Like a third-party service, it is checked only by what its clients observe. */
 export const subject: OwnSubject = {
   name: "znodes",
-  summary: "coordination service on Raft: sessions, watches, ephemerals, reads from any server",
+  summary:
+    "ZooKeeper-style service on Raft with sessions, watches, ephemeral znodes and follower reads",
   nodeCounts: [3, 5, 7],
   nodesDefault: 3,
   models: { znodes: [...localReads, ...logged, "move-session", "drop-session"] },

@@ -3,7 +3,7 @@ import type { Progress, Raft } from "../raft-state.ts";
 
 /** Sends the next chunk that a follower lacks, or the same chunk again if it was not acknowledged. */
 export function sendSnapshot(raft: Raft, progress: Progress): void {
-  if (raft.snapshot === null) throw new Error("a log without its beginning has a snapshot");
+  if (raft.snapshot === null) throw new Error("the log is compacted, but there is no snapshot");
   if (progress.sending === null) {
     progress.sending = { snapshot: raft.snapshot, offset: 0 };
     progress.inflight.clear();

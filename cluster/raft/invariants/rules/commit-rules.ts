@@ -11,7 +11,7 @@ export function onCommit(
 ): void {
   const { name, log, commitIndex: before } = node;
   if (index < before) {
-    const sentence = `${name} took its commit index back from ${before} to ${index}.`;
+    const sentence = `${name} decreased its commit index from ${before} to ${index}.`;
     view.book.report("commit-monotone", [name], { index }, sentence);
     return;
   }
@@ -36,7 +36,7 @@ function agree(view: ClusterView, node: NodeView, first: Index, last: Index): vo
       entries.commit(index, term);
     } else if (known !== term) {
       const { name } = node;
-      const sentence = `${name} committed the entry of term ${term} at index ${index}, where another node had committed that of term ${known}.`;
+      const sentence = `${name} committed an entry of term ${term} at index ${index}, where another node had committed an entry of term ${known}.`;
       view.book.report("state-machine-safety", [name], { term, index }, sentence);
       break;
     }
@@ -44,7 +44,7 @@ function agree(view: ClusterView, node: NodeView, first: Index, last: Index): vo
   const isAhead = last > view.commitIndex;
   if (isAhead && node.role !== "leader" && !view.isPartial) {
     const { name, term } = node;
-    const sentence = `${name} committed up to index ${last} as follower in term ${term}, but no leader had committed beyond index ${view.commitIndex}.`;
+    const sentence = `${name} committed up to index ${last} as a follower in term ${term}, but no leader had committed beyond index ${view.commitIndex}.`;
     view.book.report("commit-majority", [name], { term, index: last }, sentence);
   }
   if (isAhead) view.commitIndex = last;
@@ -55,7 +55,7 @@ function onLeaderCommit(view: ClusterView, node: NodeView, index: Index): void {
   const entryTerm = log.termAt(index);
   if (entryTerm === unknownTerm) return;
   if (entryTerm !== term) {
-    const sentence = `${name} leads term ${term} and committed up to index ${index} of term ${entryTerm}: entries of earlier terms are committed only beneath one of its own.`;
+    const sentence = `${name}, leader of term ${term}, committed up to index ${index}, whose entry is from the earlier term ${entryTerm}.`;
     view.book.report("commit-own-term", [name], { term, index }, sentence);
   }
   checkMajority(view, node, index, entryTerm);
@@ -73,7 +73,7 @@ function checkMajority(view: ClusterView, node: NodeView, index: Index, entryTer
   if (count * 2 > voters.length) return;
   const holders = voters.filter((holder) => !holder.lacksOnDisk(index, entryTerm));
   const only = `only ${holders.map((holder) => holder.name).join(" and ")}`;
-  const sentence = `${name} leads term ${term} and committed index ${index} while of ${voters.length} nodes ${holders.length === 0 ? "none" : only} had it on disk.`;
+  const sentence = `${name}, leader of term ${term}, committed index ${index} while ${holders.length === 0 ? "none" : only} of ${voters.length} voters had it on disk.`;
   view.book.report("commit-majority", [name], { term, index }, sentence);
 }
 
@@ -90,7 +90,7 @@ function checkLaterLeaders(
     const isThere = found === entryTerm || found === unknownTerm;
     if (isThere || (found === null && lastIndex >= index)) continue;
     const leader = view.nameOf(elected.leader);
-    const sentence = `${name} committed index ${index} in term ${term}, but ${leader} was elected in term ${elected.term} without it.`;
+    const sentence = `${name} committed index ${index} in term ${term}, but ${leader} was elected in term ${elected.term} without that entry.`;
     view.book.report("leader-completeness", [leader, name], { term, index }, sentence);
   }
 }
@@ -108,11 +108,11 @@ export function onApply(view: ClusterView, node: NodeView, record: ApplyRecord):
   const first = index - hashes.length + 1;
   const { name } = node;
   if (first !== node.lastApplied + 1 && !node.isPartial) {
-    const sentence = `${name} executed index ${first} after index ${node.lastApplied}.`;
+    const sentence = `${name} applied index ${first} directly after index ${node.lastApplied}.`;
     view.book.report("apply-order", [name], { index: first }, sentence);
   }
   if (index > node.commitIndex && !node.isPartial) {
-    const sentence = `${name} executed up to index ${index}, but the last commit that it recorded was of index ${node.commitIndex}.`;
+    const sentence = `${name} applied entries up to index ${index}, but its commit index was ${node.commitIndex}.`;
     view.book.report("apply-order", [name], { index }, sentence);
   }
   for (let at = 0; at < hashes.length; at++) {
@@ -129,12 +129,12 @@ function reportDifferent(
   applied: Applied,
 ): void {
   const other = view.nameOf(view.entries.applierOf(index));
-  const who = other === name ? `${name}, before it restarted,` : other;
+  const who = other === name ? `${name} before its restart` : other;
   if (applied === "other-entry") {
-    const sentence = `${name} executed another entry at index ${index} than ${who} did.`;
+    const sentence = `${name} applied a different entry at index ${index} than ${who}.`;
     view.book.report("state-machine-safety", [name, other], { index }, sentence);
     return;
   }
-  const sentence = `${name} got another reply than ${who} did when it executed index ${index}: their states differ.`;
+  const sentence = `${name} got a different result from applying index ${index} than ${who}, so their states had diverged.`;
   view.book.report("equal-state", [name, other], { index }, sentence);
 }

@@ -33,7 +33,7 @@ function checkLeader(view: ClusterView, node: NodeView, leader: NodeName): void 
   const known = view.elections.leaderOf(node.term);
   if (known === null || view.nameOf(known) === leader) return;
   const { name, term } = node;
-  const sentence = `${name} follows ${leader} in term ${term}, which ${view.nameOf(known)} leads.`;
+  const sentence = `${name} followed ${leader} in term ${term}, but the leader of that term was ${view.nameOf(known)}.`;
   view.book.report("election-safety", [name, leader, view.nameOf(known)], { term }, sentence);
 }
 
@@ -43,7 +43,7 @@ function onElected(view: ClusterView, node: NodeView): void {
   if (other === node.id) return;
   if (other !== null) {
     const rival = view.nameOf(other);
-    const sentence = `${name} became leader of term ${term}, which ${rival} leads or has led.`;
+    const sentence = `${name} became leader of term ${term}, but ${rival} had already won that term.`;
     view.book.report("election-safety", [name, rival], { term }, sentence);
   }
   checkMajority(view, node);
@@ -63,7 +63,7 @@ function checkMajority(view: ClusterView, node: NodeView): void {
   if (granted.length * 2 > voters.length) return;
   const names = granted.map((voter) => voter.name);
   const from = names.length === 0 ? "nobody" : names.join(" and ");
-  const sentence = `${name} became leader of term ${term} while only ${from} of ${voters.length} nodes had its vote for it on disk.`;
+  const sentence = `${name} became leader of term ${term} while only ${from} of ${voters.length} voters had a vote for it on disk.`;
   view.book.report("election-majority", [name, ...names], { term }, sentence);
 }
 
@@ -73,8 +73,9 @@ function checkCompleteness(view: ClusterView, node: NodeView): void {
   if (committed === null || node.isPartial) return;
   const { index, entryTerm } = committed;
   if (!node.lacks(index, entryTerm)) return;
-  const has = node.log.last < index ? `ends at index ${node.log.last}` : "has another entry there";
-  const sentence = `${name} became leader of term ${term}, but index ${index} was committed in term ${committed.term} and the log of ${name} ${has}.`;
+  const has =
+    node.log.last < index ? `ends at index ${node.log.last}` : "has a different entry there";
+  const sentence = `${name} became leader of term ${term}, but index ${index} was committed in term ${committed.term} and ${name}'s log ${has}.`;
   view.book.report("leader-completeness", [name], { term, index }, sentence);
 }
 
@@ -110,7 +111,7 @@ export function reportVoteTakenBack(
   before: NodeName,
 ): void {
   if (isForgiven) return;
-  const sentence = `${name} took back its vote for ${before} in term ${term}.`;
+  const sentence = `${name} withdrew its vote for ${before} in term ${term}.`;
   view.book.report("one-vote", [name, before], { term }, sentence);
 }
 
@@ -121,6 +122,6 @@ function reportSecondVote(
   votedFor: NodeName,
   before: NodeName,
 ): void {
-  const sentence = `${name} voted for ${votedFor} in term ${term}, in which it had voted for ${before}.`;
+  const sentence = `${name} voted for ${votedFor} in term ${term}, but had already voted for ${before} in that term.`;
   view.book.report("one-vote", [name, votedFor, before], { term }, sentence);
 }

@@ -34,7 +34,7 @@ function onGap(view: ClusterView, node: NodeView, first: Index): void {
     return;
   }
   if (!node.isPartial) {
-    const sentence = `${name} added index ${first} to a log that ends at index ${log.last}.`;
+    const sentence = `${name} appended index ${first} to a log that ends at index ${log.last}.`;
     view.book.report("log-matching", [name], { index: first }, sentence);
   }
   log.reset(first - 1, unknownTerm);
@@ -42,7 +42,7 @@ function onGap(view: ClusterView, node: NodeView, first: Index): void {
 
 function reportForeign(view: ClusterView, node: NodeView, index: Index, term: Term): void {
   const { name } = node;
-  const sentence = `${name} leads term ${node.term} and added index ${index} of term ${term} to its log.`;
+  const sentence = `${name}, leader of term ${node.term}, appended an entry of term ${term} at index ${index}.`;
   view.book.report("leader-creates", [name], { term, index }, sentence);
 }
 
@@ -50,7 +50,7 @@ function reportForeign(view: ClusterView, node: NodeView, index: Index, term: Te
 function checkCreator(view: ClusterView, node: NodeView, index: Index, term: Term): void {
   const isCreator = node.role === "leader" && node.term === term;
   if (isCreator || view.isPartial) return;
-  const sentence = `${node.name} added index ${index} of term ${term}, which no leader of that term had made.`;
+  const sentence = `${node.name} appended index ${index} of term ${term}, which no leader of that term had created.`;
   view.book.report("leader-creates", [node.name], { term, index }, sentence);
 }
 
@@ -65,8 +65,8 @@ function reportMismatch(
   const other = author === null ? "another node" : view.nameOf(author);
   const what =
     match === "other-entry"
-      ? `${name} and ${other} hold different entries at index ${index} of term ${term}`
-      : `${name} and ${other} both hold index ${index} of term ${term}, and differ before it`;
+      ? `${name} and ${other} had different entries at index ${index} of term ${term}`
+      : `${name} and ${other} both had index ${index} of term ${term}, but their logs differed before it`;
   view.book.report("log-matching", [name, other], { term, index }, `${what}.`);
 }
 
@@ -79,12 +79,12 @@ export function onTruncate(
   const { name, log, term } = node;
   if (index > log.last) return;
   if (node.role === "leader") {
-    const sentence = `${name} leads term ${term} and removed its own log from index ${index} on.`;
+    const sentence = `${name}, leader of term ${term}, truncated its own log from index ${index}.`;
     view.book.report("leader-append-only", [name], { term, index }, sentence);
   }
   const committed = view.entries.committedTerm(index);
   if (committed > 0 && log.termAt(index) === committed) {
-    const sentence = `${name} removed index ${index} of term ${committed} from its log, which is committed.`;
+    const sentence = `${name} removed the committed entry at index ${index} of term ${committed} from its log.`;
     view.book.report("committed-kept", [name], { term: committed, index }, sentence);
   }
   log.cutAfter(index - 1);

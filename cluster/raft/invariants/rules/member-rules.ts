@@ -28,10 +28,10 @@ function checkChange(view: ClusterView, node: NodeView, index: Index): void {
   const { name, term, commitIndex, configIndex, log } = node;
   const committedTerm = log.termAt(commitIndex);
   if (configIndex > commitIndex) {
-    const sentence = `${name} leads term ${term} and changed the members with index ${index} while the change before, index ${configIndex}, was not committed.`;
+    const sentence = `${name}, leader of term ${term}, changed the membership at index ${index} before the previous change (index ${configIndex}) was committed.`;
     view.book.report("members-one-by-one", [name], { term, index }, sentence);
   } else if (committedTerm !== term && committedTerm !== unknownTerm) {
-    const sentence = `${name} leads term ${term} and changed the members with index ${index} before it had committed an entry of that term.`;
+    const sentence = `${name}, leader of term ${term}, changed the membership at index ${index} before it had committed an entry of that term.`;
     view.book.report("members-one-by-one", [name], { term, index }, sentence);
   }
 }

@@ -19,22 +19,22 @@ export function onSnapshot(view: ClusterView, node: NodeView, record: SnapshotRe
   const { index, lastIncludedTerm: term, hash } = record;
   const { name } = node;
   if (index < node.lastApplied && !node.isPartial) {
-    const sentence = `${name} went back to a snapshot of index ${index} after it had executed index ${node.lastApplied}.`;
+    const sentence = `${name} went back to a snapshot at index ${index} after it had applied index ${node.lastApplied}.`;
     view.book.report("apply-order", [name], { index }, sentence);
   }
   if (index > view.commitIndex && !view.isPartial) {
-    const sentence = `${name} has a snapshot of index ${index}, but no leader had committed beyond index ${view.commitIndex}.`;
+    const sentence = `${name} had a snapshot at index ${index}, but no leader had committed beyond index ${view.commitIndex}.`;
     view.book.report("commit-majority", [name], { index }, sentence);
   }
   const committed = view.entries.committedTerm(index);
   if (committed > 0 && committed !== term) {
-    const sentence = `The snapshot of ${name} ends with index ${index} of term ${term}, where the entry of term ${committed} is committed.`;
+    const sentence = `${name}'s snapshot ended with index ${index} of term ${term}, but the committed entry at that index is from term ${committed}.`;
     view.book.report("state-machine-safety", [name], { term, index }, sentence);
   }
   const other = view.entries.noteState(index, hash, node.id);
   if (other !== null) {
     const otherName = view.nameOf(other);
-    const sentence = `The snapshots of ${name} and ${otherName} at index ${index} are different.`;
+    const sentence = `${name} and ${otherName} had different snapshots at index ${index}.`;
     view.book.report("equal-state", [name, otherName], { index }, sentence);
   }
   node.snapshots = [{ index, hash }, ...node.snapshots.slice(0, snapshotsMax - 1)];
@@ -54,7 +54,7 @@ function cutLog(view: ClusterView, node: NodeView, record: SnapshotRecord): void
     return;
   }
   if (lastLogIndex > index && !node.isPartial) {
-    const sentence = `${name} kept its log from index ${index + 1} on beside a snapshot of index ${index} of term ${term}, which that log does not continue.`;
+    const sentence = `${name} kept its log from index ${index + 1}, although that log conflicts with its snapshot at index ${index} of term ${term}.`;
     view.book.report("log-matching", [name], { term, index }, sentence);
   }
   // Until the snapshot is on disk, only previously committed entries are certain to be there.

@@ -51,7 +51,7 @@ function checkDisk(view: ClusterView, node: NodeView, record: StartRecord): void
     view.book.report("term-monotone", [name], { term }, sentence);
   }
   if (term === durableTerm && durableVote !== null && votedFor !== durableVote) {
-    say(`${name} forgot over a restart that it had voted for ${durableVote} in term ${term}.`, {
+    say(`${name} restarted and forgot that it had voted for ${durableVote} in term ${term}.`, {
       term,
     });
   }
@@ -62,10 +62,10 @@ function checkDisk(view: ClusterView, node: NodeView, record: StartRecord): void
   }
   const found = view.termInLog({ index: lastLogIndex, term: record.lastLogTerm }, durableIndex);
   if (found === null && !view.isPartial) {
-    const sentence = `${name} started with a log that ends with index ${lastLogIndex} of term ${record.lastLogTerm}, which nobody had written.`;
+    const sentence = `${name} started with a log that ends with index ${lastLogIndex} of term ${record.lastLogTerm}, which no node had written.`;
     say(sentence, { index: lastLogIndex });
   } else if (found !== null && found >= 0 && durableLastTerm >= 0 && found !== durableLastTerm) {
-    const sentence = `${name} started with the entry of term ${found} at index ${durableIndex}, but had that of term ${durableLastTerm} on disk.`;
+    const sentence = `${name} started with an entry of term ${found} at index ${durableIndex}, but had an entry of term ${durableLastTerm} on disk.`;
     say(sentence, { index: durableIndex });
   }
 }
@@ -79,14 +79,14 @@ function checkState(
   const saved = snapshots.find((snapshot) => snapshot.index === index);
   if (hash === undefined || saved === undefined || saved.hash === hash) return;
   const held = snapshots.find((snapshot) => snapshot.hash === hash);
-  const sentence = `${name} started from a snapshot of index ${index} that held ${stateAfter(held?.index, index)}.`;
+  const sentence = `${name} started from a snapshot at index ${index} that contained ${stateAfter(held?.index, index)}.`;
   view.book.report("equal-state", [name], { index }, sentence);
 }
 
 function stateAfter(held: Index | undefined, index: Index): string {
-  if (held === undefined) return "another state than it had saved there";
+  if (held === undefined) return "a different state than it had saved";
   const lost = held + 1 === index ? `entry ${index} was` : `entries ${held + 1} to ${index} were`;
-  return `the state after index ${held}${held < index ? `: ${lost} missing in it` : ""}`;
+  return `the state after index ${held}${held < index ? `, so ${lost} missing` : ""}`;
 }
 
 /** Reconstructs the log on disk from its last entry. Two logs with the same last entry are equal. */

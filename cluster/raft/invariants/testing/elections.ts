@@ -17,14 +17,14 @@ export const elections: readonly Case[] = [
     invariant: "election-safety",
     name: "two leaders of one term, whoever voted for them",
     broken: (story) => story.elect("n1", 1, ["n2"]).role("n3", "leader", 1, "n3"),
-    says: /^n3 became leader of term 1, which n1 leads or has led\.$/,
+    says: /^n3 became leader of term 1, but n1 had already won that term\.$/,
     near: (story) => story.elect("n1", 1, ["n2"]).elect("n3", 2, ["n2"]),
   },
   {
     invariant: "election-safety",
-    name: "a follower follows somebody else than the leader of its term",
+    name: "a follower follows a node other than the leader of its term",
     broken: (story) => settled(story).role("n2", "follower", 1, "n3"),
-    says: /^n2 follows n3 in term 1, which n1 leads\.$/,
+    says: /^n2 followed n3 in term 1, but the leader of that term was n1\.$/,
     near: (story) => settled(story).role("n2", "follower", 1, "n1").role("n3", "follower", 2, "n2"),
   },
   {
@@ -38,14 +38,14 @@ export const elections: readonly Case[] = [
         .role("n2", "follower", 1)
         .vote("n2", "n1")
         .role("n1", "leader", 1, "n1"),
-    says: /^n1 became leader of term 1 while only n1 of 3 nodes had its vote/,
+    says: /^n1 became leader of term 1 while only n1 of 3 voters had a vote/,
     near: (story) => story.elect("n1", 1, ["n2"]),
   },
   {
     invariant: "election-majority",
     name: "a vote that is cast while its term is being written",
     broken: (story) => votedDuringWrite(story).role("n1", "leader", 1, "n1"),
-    says: /^n1 became leader of term 1 while only n1 of 3 nodes had its vote/,
+    says: /^n1 became leader of term 1 while only n1 of 3 voters had a vote/,
     // The next write holds the vote and a later term, so no record shows the vote itself on disk.
     near: (story) =>
       votedDuringWrite(story)
@@ -57,7 +57,7 @@ export const elections: readonly Case[] = [
     invariant: "one-vote",
     name: "two votes of one incarnation",
     broken: (story) => story.role("n2", "follower", 1).vote("n2", "n1").vote("n2", "n3"),
-    says: /^n2 voted for n3 in term 1, in which it had voted for n1\.$/,
+    says: /^n2 voted for n3 in term 1, but had already voted for n1 in that term\.$/,
     near: (story) =>
       story.role("n2", "follower", 1).vote("n2", "n1").role("n2", "follower", 2).vote("n2", "n3"),
   },
@@ -72,7 +72,7 @@ export const elections: readonly Case[] = [
         .start("n2")
         .vote("n2", "n3")
         .persisted("n2"),
-    says: /^n2 voted for n3 in term 1, in which it had voted for n1\.$/,
+    says: /^n2 voted for n3 in term 1, but had already voted for n1 in that term\.$/,
     // The first vote was never on disk, so it was never sent.
     near: (story) =>
       story
@@ -94,7 +94,7 @@ export const elections: readonly Case[] = [
     invariant: "election-majority",
     name: "a majority of the members, not of the nodes",
     broken: (story) => story.config("n1", ["n1", "n2"]).elect("n1", 1, ["n3"]),
-    says: /^n1 became leader of term 1 while only n1 of 2 nodes had its vote for it on disk\.$/,
+    says: /^n1 became leader of term 1 while only n1 of 2 voters had a vote for it on disk\.$/,
     near: (story) => story.config("n1", ["n1"]).elect("n1", 1, []),
   },
 ];

@@ -24,14 +24,14 @@ export const snapshots: readonly Case[] = [
     invariant: "equal-state",
     name: "two states at one index",
     broken: (story) => executed(story).snapshot("n1", 1, 1, 77).snapshot("n2", 1, 1, 78),
-    says: /^The snapshots of n2 and n1 at index 1 are different\.$/,
+    says: /^n2 and n1 had different snapshots at index 1\.$/,
     near: (story) => executed(story).snapshot("n1", 1, 1, 77).snapshot("n2", 1, 1, 77),
   },
   {
     invariant: "equal-state",
     name: "a snapshot that holds the state of an earlier one",
     broken: (story) => snapshotTwice(story).start("n2", { hash: 77 }),
-    says: /^n2 started from a snapshot of index 2 that held the state after index 1: entry 2 was missing in it\.$/,
+    says: /^n2 started from a snapshot at index 2 that contained the state after index 1, so entry 2 was missing\.$/,
     // The later snapshot did not reach the disk.
     near: (story) => snapshotTwice(story).start("n2", { snapshotIndex: 1, hash: 77 }),
   },
@@ -39,21 +39,21 @@ export const snapshots: readonly Case[] = [
     invariant: "equal-state",
     name: "a snapshot that holds a state that the node never saved",
     broken: (story) => snapshotTwice(story).start("n2", { hash: 79 }),
-    says: /^n2 started from a snapshot of index 2 that held another state than it had saved there\.$/,
+    says: /^n2 started from a snapshot at index 2 that contained a different state than it had saved\.$/,
     near: (story) => snapshotTwice(story).start("n2"),
   },
   {
     invariant: "state-machine-safety",
     name: "a snapshot that ends with another entry than the committed one",
     broken: (story) => executed(story).snapshot("n1", 1, 2, 77),
-    says: /^The snapshot of n1 ends with index 1 of term 2, where the entry of term 1 is committed\.$/,
+    says: /^n1's snapshot ended with index 1 of term 2, but the committed entry at that index is from term 1\.$/,
     near: (story) => executed(story).snapshot("n1", 1, 1, 77),
   },
   {
     invariant: "commit-majority",
-    name: "a snapshot of what is not committed",
+    name: "a snapshot of uncommitted entries",
     broken: (story) => executed(story).append("n1", 1).snapshot("n1", 2, 1, 77),
-    says: /^n1 has a snapshot of index 2, but no leader had committed beyond index 1\.$/,
+    says: /^n1 had a snapshot at index 2, but no leader had committed beyond index 1\.$/,
     near: (story) =>
       executed(story)
         .replicate("n1", ["n2"])
@@ -64,14 +64,14 @@ export const snapshots: readonly Case[] = [
   },
   {
     invariant: "apply-order",
-    name: "a snapshot of less than was executed",
+    name: "a snapshot that is older than the applied index",
     broken: (story) =>
       executed(story)
         .replicate("n1", ["n2"])
         .commit("n1", 2)
         .apply("n1", 2, hashAt(2, 1))
         .snapshot("n1", 1, 1, 77),
-    says: /^n1 went back to a snapshot of index 1 after it had executed index 2\.$/,
+    says: /^n1 went back to a snapshot at index 1 after it had applied index 2\.$/,
     // A restarted node starts from the snapshot and applies the rest again.
     near: (story) =>
       executed(story)
@@ -86,7 +86,7 @@ export const snapshots: readonly Case[] = [
   },
   {
     invariant: "log-matching",
-    name: "a log that goes on after a snapshot of another history",
+    name: "a log that is kept after a conflicting snapshot",
     broken: (story) =>
       executed(story)
         .append("n1", 1, 2)
@@ -97,7 +97,7 @@ export const snapshots: readonly Case[] = [
         .commit("n2", 2)
         .role("n3", "follower", 2)
         .snapshot("n3", 2, 2, 77),
-    says: /^n3 kept its log from index 3 on beside a snapshot of index 2 of term 2, which that log/,
+    says: /^n3 kept its log from index 3, although that log conflicts with its snapshot at index 2 of term 2/,
     near: (story) =>
       executed(story)
         .append("n1", 1, 2)

@@ -24,14 +24,14 @@ export const starts: readonly Case[] = [
     invariant: "durability",
     name: "a vote that was on disk and is forgotten",
     broken: (story) => settled(story).start("n2", { votedFor: null }),
-    says: /^n2 forgot over a restart that it had voted for n1 in term 1\.$/,
+    says: /^n2 restarted and forgot that it had voted for n1 in term 1\.$/,
     near: (story) => settled(story).start("n2"),
   },
   {
     invariant: "durability",
-    name: "a log that nobody wrote",
+    name: "a log that no node wrote",
     broken: (story) => settled(story).start("n2", { last: 2, lastTerm: 1 }),
-    says: /^n2 started with a log that ends with index 2 of term 1, which nobody had written\.$/,
+    says: /^n2 started with a log that ends with index 2 of term 1, which no node had written\.$/,
     // The truncation was not on disk yet, so the removed entries are back.
     near: (story) =>
       settled(story)

@@ -36,7 +36,7 @@ export function testWitnesses<Rules>({
         chooseElectionTimeouts,
       });
 
-    t.test(`${id}: its witness exposes it, and passes on the correct build`, async (t) => {
+    t.test(`${id}: its reproduction exposes it, and passes on the correct build`, async (t) => {
       let isPlayed = false;
       let isShown = false;
       for (let seed = 1; seed <= seedsMax; seed++) {
@@ -45,12 +45,12 @@ export function testWitnesses<Rules>({
         isPlayed ||= correct.isSetUp;
         isShown ||= run(true, seed).findings.some(({ kind }) => kind === witness.shows);
       }
-      t.ok(isPlayed, "the correct build plays it to its end");
+      t.ok(isPlayed, "the correct build runs the whole script");
       t.ok(isShown, `shown by ${witness.shows}`);
     });
   }
 
-  t.test("every bug has a witness, or is equivalent", async (t) => {
+  t.test("every bug has a reproduction, or is equivalent to the correct build", async (t) => {
     const without = subject.bugs.filter(({ id }) => !Object.hasOwn(witnesses, id));
     const equivalent = subject.bugs.filter((bug) => bug.equivalent !== null);
     t.same(

@@ -105,14 +105,16 @@ export class KvLab extends Lab {
       completion = result;
     });
     if (!this.until(() => completion !== null, withinMs)) {
-      this.fail(`${client.name} got no answer to ${JSON.stringify(operation)} in ${withinMs} ms`);
+      this.fail(
+        `${client.name} got no response to ${JSON.stringify(operation)} within ${withinMs} ms`,
+      );
     }
     return completion as unknown as Completion;
   }
 
   get(client: LabClient, key: string, withinMs?: number): Found {
     const { type, value, error } = this.await(client, { f: "get", key }, withinMs);
-    if (type !== "ok") this.fail(`get ${key} ended ${type} ${error}, expected ok`);
+    if (type !== "ok") this.fail(`get ${key} returned ${type} ${error}, expected ok`);
     return value as Found;
   }
 
@@ -126,14 +128,15 @@ export class KvLab extends Lab {
   /** Puts to a key that no other client writes, so a put that may have succeeded did succeed. */
   store(client: LabClient, key: string, value: string, version: number): void {
     const result = this.put(client, key, value, version);
-    if (result !== "ok" && result !== "ErrMaybe") this.fail(`put ${key} ${value} ended ${result}`);
+    if (result !== "ok" && result !== "ErrMaybe")
+      this.fail(`put ${key} ${value} returned ${result}`);
   }
 
   /** Gets a key, and fails unless it has this value and version. */
   expect(client: LabClient, key: string, value: string, version: number): void {
     const found = this.get(client, key);
     if (found.value !== value || found.version !== version) {
-      this.fail(`${key} is ${JSON.stringify(found)}, expected ${value} in version ${version}`);
+      this.fail(`${key} is ${JSON.stringify(found)}, expected ${value} at version ${version}`);
     }
   }
 

@@ -18,7 +18,7 @@ export const memory: Scenario = {
     putInTurn(lab, 1, clientCount);
     const perClient = (heapBytes() - before) / clientCount;
     if (perClient > bytesPerClientMax) {
-      lab.fail(`${perClient.toFixed(1)} bytes a client, expected at most ${bytesPerClientMax}`);
+      lab.fail(`${perClient.toFixed(1)} bytes per client, expected at most ${bytesPerClientMax}`);
     }
   },
 };
@@ -39,14 +39,14 @@ function putInTurn(lab: KvLab, first: number, count: number): void {
     });
     const value = { value: `${version}`.padStart(1000, "x"), version };
     client.invoke({ f: "put", key: "k", value }, ({ type, error }) => {
-      if (type !== "ok") lab.fail(`put ${version} ended ${error}`);
+      if (type !== "ok") lab.fail(`put ${version} returned ${error}`);
       client.close();
       version += 1;
       if (version < end) put();
     });
   };
   put();
-  if (!lab.until(() => version === end, count * 10)) lab.fail(`only ${version} puts were answered`);
+  if (!lab.until(() => version === end, count * 10)) lab.fail(`only ${version} puts completed`);
 }
 
 function heapBytes(): number {

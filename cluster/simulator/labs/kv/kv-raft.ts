@@ -110,7 +110,7 @@ export function runSpeed(lab: KvLab): void {
     if (version === 1000) return;
     const value = { value: `${version}`, version };
     client.call({ f: "put", key: "k", value }, ({ type, error }) => {
-      if (type !== "ok") lab.fail(`put ${version} ended ${error}`);
+      if (type !== "ok") lab.fail(`put ${version} returned ${error}`);
       version += 1;
       put();
     });
@@ -118,7 +118,7 @@ export function runSpeed(lab: KvLab): void {
   put();
   if (!lab.until(() => version === 1000, 33_300)) {
     const ms = (lab.world.now() - beganNs) / 1e6 / Math.max(1, version);
-    lab.fail(`${ms.toFixed(1)} ms a put, expected at most 33.3`);
+    lab.fail(`${ms.toFixed(1)} ms per put, expected at most 33.3`);
   }
   lab.expect(client, "k", "999", 1000);
   lab.checkHistory();
@@ -157,13 +157,13 @@ function onePartition(seed: number): void {
   lab.run(1000);
   lab.store(free, "1", "16", 2);
   lab.expect(free, "1", "16", 3);
-  if (ended.length > 0) lab.fail(`the minority answered: ${ended.join(", ")}`);
+  if (ended.length > 0) lab.fail(`the minority responded: ${ended.join(", ")}`);
 
   lab.heal();
   isHealed = true;
-  if (!lab.until(() => ended.length === 2, 3000)) lab.fail("not all is answered 3 s after heal");
+  if (!lab.until(() => ended.length === 2, 3000)) lab.fail("a call is pending 3 s after the heal");
   const found = lab.get(client, "1");
-  if (found.value !== "15") lab.fail(`found ${found.value} after heal, expected 15`);
+  if (found.value !== "15") lab.fail(`read ${found.value} after the heal, expected 15`);
   lab.checkHistory();
 }
 
@@ -179,5 +179,5 @@ function leaderOf(lab: KvLab): NodeName {
     }
     lab.run(500);
   }
-  return leading.get(Math.max(...leading.keys())) ?? lab.fail("nobody says that it leads");
+  return leading.get(Math.max(...leading.keys())) ?? lab.fail("no node is the leader");
 }

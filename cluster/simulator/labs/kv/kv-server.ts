@@ -44,7 +44,7 @@ export const kvServer: readonly Scenario[] = [
       for (let round = 0; round < 100; round++) {
         const value = `${round}`;
         let result = lab.put(client, "k", value, round);
-        if (result !== "ok" && result !== "ErrMaybe") lab.fail(`put ${round} ended ${result}`);
+        if (result !== "ok" && result !== "ErrMaybe") lab.fail(`put ${round} returned ${result}`);
         // No other client writes this key, so a put with ErrMaybe did succeed, and repeating it must be rejected.
         for (let again = 0; result === "ErrMaybe" && again < 20; again++) {
           maybes += 1;
@@ -52,7 +52,7 @@ export const kvServer: readonly Scenario[] = [
           if (result === "ok") lab.fail(`put ${round} was stored twice`);
         }
         if (result !== "ok" && result !== "ErrVersion") {
-          lab.fail(`put ${round} ended ${result} again, expected ErrVersion`);
+          lab.fail(`put ${round} returned ${result} again, expected ErrVersion`);
         }
         lab.expect(client, "k", value, round + 1);
       }
@@ -82,7 +82,7 @@ function runLocks(seed: number, clients: number, isUnreliable: boolean): void {
     const client = lab.openClient();
     const write = (value: string, version: number, done: () => void): void => {
       client.call({ f: "put", key: "l0", value: { value, version } }, ({ type, error }) => {
-        if (type !== "ok" && error !== "ErrMaybe") lab.fail(`the holder's put ended ${error}`);
+        if (type !== "ok" && error !== "ErrMaybe") lab.fail(`the holder's put returned ${error}`);
         done();
       });
     };
@@ -92,12 +92,12 @@ function runLocks(seed: number, clients: number, isUnreliable: boolean): void {
         return;
       }
       locker.call({ f: "acquire", key: "l" }, ({ type, error }) => {
-        if (type !== "ok") lab.fail(`acquire ended ${type} ${error}`);
+        if (type !== "ok") lab.fail(`acquire returned ${type} ${error}`);
         taken += 1;
         client.call({ f: "get", key: "l0" }, (found) => {
-          if (found.type !== "ok") lab.fail(`the holder's get ended ${found.error}`);
+          if (found.type !== "ok") lab.fail(`the holder's get returned ${found.error}`);
           const { value, version } = found.value as Found;
-          if (value !== "") lab.fail(`${client.name} has the lock, and so has ${value}`);
+          if (value !== "") lab.fail(`${client.name} and ${value} both hold the lock`);
           write(client.name, version, () => {
             lab.world.after(10e6, () => write("", version + 1, release));
           });
@@ -106,7 +106,7 @@ function runLocks(seed: number, clients: number, isUnreliable: boolean): void {
     };
     const release = (): void => {
       locker.call({ f: "release", key: "l" }, ({ type, error }) => {
-        if (type !== "ok") lab.fail(`release ended ${type} ${error}`);
+        if (type !== "ok") lab.fail(`release returned ${type} ${error}`);
         cycle();
       });
     };
@@ -114,8 +114,8 @@ function runLocks(seed: number, clients: number, isUnreliable: boolean): void {
     client.call({ f: "put", key: "l0", value: { value: "", version: 0 } }, cycle);
   };
   for (let count = 0; count < clients; count++) live();
-  if (!lab.until(() => idle === clients, 60_000)) lab.fail("a client waits for ever");
+  if (!lab.until(() => idle === clients, 60_000)) lab.fail("a client is still waiting after 60 s");
   const expected = isUnreliable ? 1 : 10;
-  if (taken < expected) lab.fail(`the lock was taken ${taken} times, expected ${expected}`);
+  if (taken < expected) lab.fail(`the lock was acquired ${taken} times, expected ${expected}`);
   lab.checkHistory();
 }

@@ -43,7 +43,7 @@ export class PutLoop {
     const value = `${this.#client.name}-${++this.#count}`;
     this.#client.call({ f: "put", key, value: { value, version } }, ({ type, error }) => {
       const isAllowed = type === "ok" || error === "ErrVersion" || error === "ErrMaybe";
-      if (!isAllowed) this.#lab.fail(`a put ended ${error}, expected an answer of the lab`);
+      if (!isAllowed) this.#lab.fail(`a put returned ${error}, which the lab does not allow`);
       if (type === "ok") this.counts.ok += 1;
       if (error === "ErrMaybe") this.counts.maybe += 1;
       this.#look(key, { value, version, isStored: type === "ok" });
@@ -55,10 +55,12 @@ export class PutLoop {
     mine: { readonly value: string; readonly version: number; readonly isStored: boolean },
   ): void {
     this.#client.call({ f: "get", key }, ({ type, value, error }) => {
-      if (type !== "ok") this.#lab.fail(`a get ended ${error}, expected ok`);
+      if (type !== "ok") this.#lab.fail(`a get returned ${error}, expected ok`);
       const found = value as { value: string | null; version: number };
       if (mine.isStored && found.version === mine.version + 1 && found.value !== mine.value) {
-        this.#lab.fail(`version ${found.version} is ${found.value}, was stored as ${mine.value}`);
+        this.#lab.fail(
+          `version ${found.version} is ${found.value}, but was written as ${mine.value}`,
+        );
       }
       this.#versions.set(key, found.version);
       this.#put();
@@ -76,7 +78,7 @@ export function runLoops(lab: KvLab, loops: readonly PutLoop[], ms: number): voi
 export function stopLoops(lab: KvLab, loops: readonly PutLoop[]): void {
   for (const loop of loops) loop.stop();
   if (!lab.until(() => loops.every(({ isIdle }) => isIdle), 30_000)) {
-    lab.fail("a client got no answer within 30 s");
+    lab.fail("a client got no response within 30 s");
   }
 }
 

@@ -16,7 +16,7 @@ export const replicatedService: readonly Scenario[] = [
     const leader = lab.checkOneLeader();
     const calls = Array.from({ length: 50 }, () => lab.submit(leader, lab.fresh("inc")));
     const isDone = (): boolean => calls.every(({ outcome }) => outcome === "applied");
-    if (!lab.until(isDone, 10_000)) lab.fail("fifty increments at once were not all executed");
+    if (!lab.until(isDone, 10_000)) lab.fail("not all of 50 concurrent increments were applied");
     expectAll(lab, 50);
   }),
   scenario("4A LeaderFailure", openCounter, (lab) => {
@@ -43,14 +43,14 @@ export const replicatedService: readonly Scenario[] = [
     const next = others.find((node) => lab.raft(node)?.role === "leader") as NodeName;
     const inc = lab.submit(next, lab.fresh("inc"));
     lab.run(1000);
-    if (inc.outcome !== "applied") lab.fail("the majority did not execute within 1 s");
-    if (lost.some(({ outcome }) => outcome === "applied")) lab.fail("a minority executed");
+    if (inc.outcome !== "applied") lab.fail("the majority did not apply a command within 1 s");
+    if (lost.some(({ outcome }) => outcome === "applied")) lab.fail("a minority applied a command");
     lab.heal();
     const areRefused = (): boolean => lost.every(({ outcome }) => outcome === "refused");
-    if (!lab.until(areRefused, 1000)) lab.fail("a call of the deposed leader waits for ever");
+    if (!lab.until(areRefused, 1000)) lab.fail("a call to the deposed leader is still pending");
     expectAll(lab, 2);
     if (lab.nodes.some((node) => lab.applied(node).some((one) => one.startsWith("dec")))) {
-      lab.fail("a command of the minority was executed");
+      lab.fail("a command that was sent to the minority was applied");
     }
   }),
   scenario("4A RestartReplay", openCounter, (lab) => {
@@ -80,7 +80,7 @@ function openCounter(seed: number): LogLab {
 function increment(lab: LogLab, times: number, before = 0): void {
   for (let value = before + 1; value <= before + times; value++) {
     const reply = lab.execute(lab.fresh("inc"));
-    if (reply !== value) lab.fail(`an increment was told ${reply}, expected ${value}`);
+    if (reply !== value) lab.fail(`an increment returned ${reply}, expected ${value}`);
     expectAll(lab, value);
   }
 }

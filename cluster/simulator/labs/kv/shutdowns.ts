@@ -24,7 +24,7 @@ export const shutdowns: readonly Scenario[] = [
       const client = lab.openClient();
       const increment = (version: number): void => {
         const result = lab.put(client, "counter", `${version + 1}`, version);
-        if (result !== "ok") lab.fail(`increment ${version + 1} ended ${result}`);
+        if (result !== "ok") lab.fail(`increment ${version + 1} returned ${result}`);
         expectAll(lab);
       };
       for (let version = 0; version < 100; version++) increment(version);
@@ -69,5 +69,6 @@ function expectAll(lab: KvLab): void {
     }
     return applied.size === lab.nodes.length && new Set(applied.values()).size === 1;
   };
-  if (!lab.until(agree, 10_000)) lab.fail(`executed are ${[...applied.values()].join(", ")}`);
+  if (!lab.until(agree, 10_000))
+    lab.fail(`the nodes disagree: ${[...applied.values()].join(", ")}`);
 }

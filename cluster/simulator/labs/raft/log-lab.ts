@@ -23,7 +23,9 @@ export class LogLab extends Lab {
       (name, place, command) => {
         agreed[place] ??= command;
         if (agreed[place] !== command) {
-          this.fail(`${name} executed ${command} at ${place}, another node ${agreed[place]}`);
+          this.fail(
+            `${name} applied ${command} at ${place}, but another node applied ${agreed[place]}`,
+          );
         }
       },
     );
@@ -71,7 +73,7 @@ export class LogLab extends Lab {
         if (leader !== undefined) submitted = this.submit(leader, command);
       }
       if (submitted.outcome === "applied") return submitted.reply;
-      if (this.world.now() >= endNs) this.fail(`${command} was not executed within 10 s`);
+      if (this.world.now() >= endNs) this.fail(`${command} was not applied within 10 s`);
       return null;
     };
   }
@@ -121,7 +123,8 @@ export class LogLab extends Lab {
         const state = this.isConnected(node) ? this.raft(node) : null;
         if (state?.role !== "leader") continue;
         const rival = byTerm.get(state.currentTerm);
-        if (rival !== undefined) this.fail(`${rival} and ${node} lead term ${state.currentTerm}`);
+        if (rival !== undefined)
+          this.fail(`${rival} and ${node} both lead term ${state.currentTerm}`);
         byTerm.set(state.currentTerm, node);
       }
       const newest = Math.max(...byTerm.keys());
@@ -135,7 +138,7 @@ export class LogLab extends Lab {
   checkNoLeader(): void {
     for (const node of this.nodes) {
       if (this.isConnected(node) && this.raft(node)?.role === "leader") {
-        this.fail(`${node} leads without a majority`);
+        this.fail(`${node} is the leader without a majority`);
       }
     }
   }
@@ -179,7 +182,7 @@ export class LogLab extends Lab {
       if (options.retry !== true) break;
     }
     return this.fail(
-      `${command} was executed by ${this.appliedCount(command)} nodes, expected ${expected}`,
+      `${command} was applied by ${this.appliedCount(command)} nodes, expected ${expected}`,
     );
   }
 

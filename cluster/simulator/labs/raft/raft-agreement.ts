@@ -7,7 +7,7 @@ export const agreement: readonly Scenario[] = [
   logScenario("3B BasicAgree", { nodeCount: 3 }, (lab) => {
     for (let index = 1; index <= 3; index++) {
       if (lab.nodes.some((node) => lab.applied(node).length >= index)) {
-        lab.fail(`a command ${index} was executed before it was given`);
+        lab.fail(`command ${index} was applied before it was submitted`);
       }
       expectIndex(lab, lab.one(3), index);
     }
@@ -36,7 +36,7 @@ export const agreement: readonly Scenario[] = [
     const command = lab.fresh();
     expectIndex(lab, lab.propose(last, command), 4);
     lab.run(2000);
-    if (lab.appliedCount(command) > 0) lab.fail(`${command} was executed without a majority`);
+    if (lab.appliedCount(command) > 0) lab.fail(`${command} was applied without a majority`);
   }),
   logScenario("3B LeaderFailure", { nodeCount: 3 }, (lab) => {
     lab.one(3);
@@ -48,7 +48,7 @@ export const agreement: readonly Scenario[] = [
     const command = lab.fresh();
     for (const node of lab.nodes) lab.propose(node, command);
     lab.run(2000);
-    if (lab.appliedCount(command) > 0) lab.fail(`${command} was executed without a majority`);
+    if (lab.appliedCount(command) > 0) lab.fail(`${command} was applied without a majority`);
   }),
   logScenario("3B FailAgree", { nodeCount: 3 }, (lab) => {
     lab.one(3);
@@ -73,7 +73,7 @@ export const agreement: readonly Scenario[] = [
     const command = lab.fresh();
     expectIndex(lab, lab.propose(leader, command), 2);
     lab.run(2000);
-    if (lab.appliedCount(command) > 0) lab.fail(`${command} was executed without a majority`);
+    if (lab.appliedCount(command) > 0) lab.fail(`${command} was applied without a majority`);
     lab.connect(...cut);
     // The nodes that were cut off may have elected a leader that does not have the command.
     expectIndex(lab, lab.propose(lab.checkOneLeader(), lab.fresh()), 2, 3);
@@ -85,10 +85,10 @@ export const agreement: readonly Scenario[] = [
       const commands = [0, 1, 2, 3, 4].map(() => lab.fresh());
       if (commands.some((command) => lab.propose(leader, command) === null)) continue;
       const isDone = (): boolean => commands.every((command) => lab.appliedCount(command) === 3);
-      if (!lab.until(isDone, 2000)) lab.fail("five commands at once were not executed by all");
+      if (!lab.until(isDone, 2000)) lab.fail("not all nodes applied the five concurrent commands");
       return;
     }
-    lab.fail("no leader took five commands at once in five tries");
+    lab.fail("no leader accepted five concurrent commands in five attempts");
   }),
   logScenario("3B Rejoin", { nodeCount: 3 }, (lab) => {
     lab.one(3);
@@ -143,7 +143,7 @@ export const agreement: readonly Scenario[] = [
     });
     const isDone = (): boolean =>
       lab.nodes.every((node) => `${lab.applied(node)}` === `${commands}`);
-    if (!lab.until(isDone, 2000)) lab.fail("not all executed the twelve commands in their order");
+    if (!lab.until(isDone, 2000)) lab.fail("not all nodes applied the twelve commands in order");
     const calls = (lab.sent.frames - before) / 2;
     if (calls > 42) lab.fail(`${calls} calls for ten entries, expected at most 42`);
     const idle = lab.sent.frames;
@@ -155,6 +155,6 @@ export const agreement: readonly Scenario[] = [
 
 function expectIndex(lab: LogLab, got: number | null, ...expected: readonly number[]): void {
   if (got !== null && expected.includes(got)) return;
-  const found = got === null ? "was refused" : `got index ${got}`;
+  const found = got === null ? "was rejected" : `got index ${got}`;
   lab.fail(`a command ${found}, expected index ${expected.join(" or ")}`);
 }

@@ -141,6 +141,6 @@ function churn(lab: LogLab): void {
   for (const node of lab.nodes) {
     const applied = new Set(lab.applied(node));
     const lost = acknowledged.find((command) => !applied.has(command));
-    if (lost !== undefined) lab.fail(`${lost} was executed, and ${node} does not have it`);
+    if (lost !== undefined) lab.fail(`${lost} was applied, but ${node} does not have it`);
   }
 }

@@ -20,7 +20,7 @@ export const snapshots: readonly Scenario[] = [
         lab.one(3);
         lab.checkLogs(logBytesMax);
       }
-      if (lab.sent.snapshots > 0) lab.fail("a snapshot was sent although nobody lagged");
+      if (lab.sent.snapshots > 0) lab.fail("a snapshot was sent although no node was behind");
     },
   ),
   install("3D SnapshotInstall", { isUnreliable: false, crashes: false }),
@@ -38,7 +38,7 @@ export const snapshots: readonly Scenario[] = [
         lab.kill(...lab.nodes);
         lab.start(...lab.nodes);
         const after = lab.one(3, { retry: true });
-        if (after <= before) lab.fail(`index ${after} after ${before}: it went backwards`);
+        if (after <= before) lab.fail(`the index went back from ${before} to ${after}`);
       }
     },
   ),
@@ -53,7 +53,7 @@ export const snapshots: readonly Scenario[] = [
         lab.one(3, { retry: true });
       }
       const [first] = lab.nodes as [NodeName];
-      if (lab.applied(first).length < 16) lab.fail("what the snapshot held was lost");
+      if (lab.applied(first).length < 16) lab.fail("the snapshot's contents were lost");
     },
   ),
 ];

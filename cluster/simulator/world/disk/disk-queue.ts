@@ -123,7 +123,7 @@ export class DiskQueue {
 
   #onEnd(incarnation: Incarnation): void {
     const task = this.#task;
-    if (task === null) throw new Error("a disk that ends a task had begun one");
+    if (task === null) throw new Error("the disk finished a task that it had not started");
     this.#task = null;
     if (task.kind === "append") this.#onSynced(incarnation, task);
     else this.#onDone(incarnation, task);

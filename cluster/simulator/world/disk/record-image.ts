@@ -50,11 +50,11 @@ class RecordImage implements FileImage {
     const first = Math.min(...this.#damaged.keys());
     for (let at = first + 1; at < records.length; at++) {
       if (this.#damaged.has(at)) continue;
-      const reason = `record ${first} is damaged, and a valid one follows at ${at}`;
+      const reason = `record ${first} is damaged, and a valid record follows at ${at}`;
       return { kind: "corrupt", reason };
     }
     if (this.#damaged.get(records.length - 1) !== "torn") {
-      return { kind: "corrupt", reason: `the last record, ${first}, is whole but damaged` };
+      return { kind: "corrupt", reason: `the last record, ${first}, is complete but damaged` };
     }
     // The real codec reports the number of torn bytes. Here, it is only known that there are some.
     return { kind: "records", records: records.slice(0, first), tornBytes: records.length - first };

@@ -3,22 +3,22 @@ import { plantRule } from "../../plant-rule.ts";
 import type { Rules } from "../program.ts";
 
 export const G2: Bug<Rules> = {
-  breaks: "a primary goes on when its lease is over",
-  clientMaySee: "an acknowledged record is missing",
-  shownBy: "cut a primary off, and let a client go on reading from it",
+  breaks: "a primary keeps serving after its lease expires",
+  clientMaySee: "a lost record",
+  shownBy: "isolate a primary while a client keeps reading from it",
   plant: plantRule("files", "holdsLease", () => true),
 };
 
 export const G10: Bug<Rules> = {
-  breaks: "the master names a new primary while the lease of a silent one lasts",
-  clientMaySee: "an acknowledged record is missing",
-  shownBy: "cut a primary off, and let a client go on reading from it",
+  breaks: "the master appoints a new primary before the old lease expires",
+  clientMaySee: "a lost record",
+  shownBy: "isolate a primary while a client keeps reading from it",
   plant: plantRule("files", "isLeaseOver", () => true),
 };
 
 export const G12: Bug<Rules> = {
-  breaks: "a lease is measured by the wall clock",
-  clientMaySee: "an acknowledged record is missing",
-  shownBy: "cut a primary off, and set its clock back",
+  breaks: "leases use the wall clock",
+  clientMaySee: "a lost record",
+  shownBy: "isolate a primary and set its clock back",
   plant: plantRule("files", "leaseClockMs", (clock) => clock.wallMs()),
 };

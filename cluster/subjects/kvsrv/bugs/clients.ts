@@ -5,9 +5,9 @@ import { plantRule } from "../../plant-rule.ts";
 
 /** If a retried put is rejected, the clerk tries again with the version from the rejection. */
 export const K4: ClientBug<ClientRules> = {
-  breaks: "the clerk retries a put with a refreshed version instead of the one it was given",
-  clientMaySee: "an acknowledged put that took effect at another version, or twice",
-  shownBy: "lost replies of puts",
+  breaks: "the clerk retries a put with a refreshed version",
+  clientMaySee: "a put applied twice, or at the wrong version",
+  shownBy: "drop responses to puts",
   plantClient: plantRule("clerk", "complete", (call, effect, doubt) => {
     const isRefused = effect.kind === "refused" && doubt !== null;
     if (call.f === "put" && isRefused && effect.version !== null) {
@@ -19,9 +19,10 @@ export const K4: ClientBug<ClientRules> = {
 
 /** The clerk reports ErrMaybe for every retried put, whatever the response was. */
 export const S1: ClientBug<ClientRules> = {
-  breaks: "the clerk says ErrMaybe after any retry, even when the retry was acknowledged",
-  clientMaySee: "ErrMaybe of a put that was acknowledged, or that may take effect later",
-  shownBy: "lost requests or replies of puts; the `answers` checker compares with the wire",
+  breaks: "the clerk returns ErrMaybe after any retry, even an acknowledged one",
+  clientMaySee: "ErrMaybe for a put that succeeded or is still pending",
+  shownBy:
+    "drop put requests or responses; the `answers` checker compares outcomes with the attempts",
   plantClient: plantRule("clerk", "complete", (call, effect, doubt) => {
     const isAnswered = effect.kind === "done" || effect.kind === "refused";
     if (call.f === "put" && isAnswered && doubt !== null) {

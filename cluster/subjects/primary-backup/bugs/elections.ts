@@ -4,27 +4,27 @@ import type { Rules } from "../program.ts";
 
 /** Two nodes that cannot reach each other both continue alone, without waiting for the arbiter. */
 export const P6: Bug<Rules> = {
-  breaks: "primary and backup go on alone after a time-out, without the arbiter's word",
-  clientMaySee: "two primaries: writes that contradict each other, and are lost",
-  shownBy: "cut primary and backup off from each other",
+  breaks: "after a timeout, primary and backup each continue without asking the arbiter",
+  clientMaySee: "split brain with conflicting and lost writes",
+  shownBy: "partition the primary from the backup",
   plant: plantRule("replica", "waitsForArbiter", () => false),
 };
 
 /** The arbiter skips the test of its test-and-set. */
 export const P7: Bug<Rules> = {
-  breaks: "the arbiter takes every view that it is asked for",
-  clientMaySee: "two primaries: writes that contradict each other, and are lost",
+  breaks: "the arbiter accepts every proposed view",
+  clientMaySee: "split brain with conflicting and lost writes",
   shownBy:
-    "cut primary and backup off from each other while both reach the arbiter, one over a slow link",
-  guided: "a proposal must be on its way to the arbiter while another one is taken",
+    "partition the primary from the backup while both reach the arbiter, one over a slow link",
+  guided: "one proposal must be in flight to the arbiter while it accepts another",
   plant: plantRule("arbiter", "mayFollow", () => true),
 };
 
 /** A node is named backup, and may take over, while the state is still in transit. */
 export const P8: Bug<Rules> = {
-  breaks: "a node that has just joined becomes backup before it has the state",
-  clientMaySee: "everything is gone after a take-over",
-  shownBy: "kill the primary in the moment in which a backup joins",
-  guided: "the primary must end within the milliseconds in which the state is on its way",
+  breaks: "a new node becomes the backup before it has the state",
+  clientMaySee: "an empty store after a failover",
+  shownBy: "kill the primary just as a backup joins",
+  guided: "the primary must crash during the few milliseconds of the state transfer",
   plant: plantRule("replica", "mayBeBackup", () => true),
 };

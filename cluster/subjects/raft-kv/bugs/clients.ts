@@ -6,10 +6,9 @@ import type { Rules } from "../program.ts";
 
 /** The clerk treats a 503 as proof that the request had no effect. */
 export const C1: ClientBug<ClientRules> = {
-  breaks: "the clerk takes 503 outcome-unknown for a refusal that did nothing",
-  clientMaySee: "a put that failed, and whose value is read all the same",
-  shownBy:
-    "a leader that loses its office while clients wait for it, by a cut, a pause or a transfer",
+  breaks: "the clerk treats 503 outcome-unknown as a rejection",
+  clientMaySee: "a failed put whose value is read",
+  shownBy: "depose a leader with a partition, a pause or a transfer while clients wait for it",
   plantClient: plantRule("clerk", "effectOf", (call, outcome) =>
     outcome.kind === "response" && outcome.status === 503
       ? { kind: "nothing", error: "outcome-unknown", leader: null }
@@ -19,17 +18,17 @@ export const C1: ClientBug<ClientRules> = {
 
 /** A session is named after the thread, so a new client restarts at sequence number 1 in an old session. */
 export const C2: ClientBug<ClientRules> = {
-  breaks: "a client that starts anew goes on in its thread's old session, and numbers from 1 again",
-  clientMaySee: "an acknowledged append that never happened: the store answered an older one",
-  shownBy: "appends that time out, so that their clients are replaced",
+  breaks: "a new client reuses its predecessor's session and restarts its sequence numbers",
+  clientMaySee: "a lost append",
+  shownBy: "let appends time out, so that their clients are replaced",
   plantClient: plantRule("clerk", "sessionOf", ({ thread }) => `t${thread}`),
 };
 
 /** A redirect clears the doubt about earlier attempts. */
 export const C3: ClientBug<ClientRules> = {
-  breaks: "the clerk follows a redirect and no longer counts what it sends as a resend",
-  clientMaySee: "a put that failed, and whose value is read all the same",
-  shownBy: "a leader that is cut off after it took a put, and a follower that names its successor",
+  breaks: "after a redirect, the clerk forgets that it is retrying",
+  clientMaySee: "a failed put whose value is read",
+  shownBy: "isolate a leader after it accepts a put, and let a follower redirect to the new leader",
   plantClient: plantRule("clerk", "doubtAfter", (effect, doubt) =>
     effect.kind === "nothing" ? null : clerkRules.doubtAfter(effect, doubt),
   ),
@@ -37,17 +36,17 @@ export const C3: ClientBug<ClientRules> = {
 
 /** A retried append is executed again, because nothing records its first execution. */
 export const M33: Bug<Rules> = {
-  breaks: "no check for duplicates in the state machine",
+  breaks: "the state machine does not deduplicate requests",
   clientMaySee: "a duplicate append",
-  shownBy: "lose replies to clients, or the leader between commit and reply",
+  shownBy: "drop responses to clients, or kill the leader between commit and response",
   plant: plantRule("machine", "earlierReply", () => null),
 };
 
 /** A retried put that is rejected for its version is reported as failed. */
 export const M35: ClientBug<ClientRules> = {
-  breaks: "the clerk says ErrVersion where an earlier copy of the put may have taken effect",
-  clientMaySee: "a put that failed, and whose value is read all the same",
-  shownBy: "lost replies, or a leader that is cut off after it took a put",
+  breaks: "the clerk returns ErrVersion although an earlier attempt may have taken effect",
+  clientMaySee: "a failed put whose value is read",
+  shownBy: "drop responses, or isolate a leader after it accepts a put",
   plantClient: plantRule("clerk", "complete", (call, effect, doubt) =>
     clerkRules.complete(call, effect, effect.kind === "refused" ? null : doubt),
   ),

@@ -10,7 +10,7 @@ function runTogether(stage: Stage): void {
   stage.must(() => stage.role("n2") === "candidate", "n2 runs");
   stage.clog(["n2"], ["n3"]);
   stage.must(() => stage.role("n1") !== "follower", "n1 runs");
-  stage.must(() => stage.term("n1") === stage.term("n2"), "they run in one term");
+  stage.must(() => stage.term("n1") === stage.term("n2"), "n1 and n2 are in the same term");
   stage.leads("n1");
 }
 
@@ -51,7 +51,7 @@ export const M2: Witness = {
     stage.start(...others);
     const successor = (): NodeName | undefined =>
       others.find((node) => stage.role(node) === "leader");
-    stage.must(() => successor() !== undefined, "the others elect");
+    stage.must(() => successor() !== undefined, "the other nodes elect a leader");
     stage.ok(stage.append(successor() ?? old));
   },
 };
@@ -91,7 +91,7 @@ export const M48: Witness = ledByN1({ shows: "liveness", nodes: 5 }, (stage) => 
   const term = stage.term("n1");
   stage.cut(stage.others("n5"), ["n5"]);
   stage.run(5000);
-  stage.demand(stage.term("n1") === term, "the leader that four of five hear is deposed");
+  stage.demand(stage.term("n1") === term, "a leader that reaches four of five nodes was deposed");
 });
 
 /** One node of five is down, and stays down. */

@@ -6,9 +6,9 @@ import type { Rules } from "../program.ts";
 
 /** The node persists its term but not its vote (fig. 2, persistent state). */
 export const M1: Bug<Rules> = {
-  breaks: "a vote is not on disk when the reply leaves, nor later",
-  clientMaySee: "an acknowledged write is lost: two leaders of one term commit different entries",
-  shownBy: "two candidates of one term, and a voter that is killed and back between their requests",
+  breaks: "votes are never persisted",
+  clientMaySee: "a lost write",
+  shownBy: "restart a voter between the requests of two candidates in the same term",
   plant: plantRule("raft", "savedHardState", ({ currentTerm }) => ({
     currentTerm,
     votedFor: null,
@@ -17,10 +17,9 @@ export const M1: Bug<Rules> = {
 
 /** The node persists neither its term nor its vote, so it starts in term 0 regardless of its log. */
 export const M2: Bug<Rules> = {
-  breaks: "the current term is not on disk",
-  clientMaySee:
-    "an acknowledged write is lost: a term is led twice, or a later entry has an earlier term",
-  shownBy: "kill a majority while one node stays cut off, write, then join it again",
+  breaks: "the current term is not persisted",
+  clientMaySee: "a lost write",
+  shownBy: "kill a majority while one node is isolated, write, then reconnect that node",
   plant: plantRule("raft", "savedHardState", () => ({ currentTerm: 0, votedFor: null })),
 };
 
@@ -31,9 +30,9 @@ export const M2: Bug<Rules> = {
  * in its own term, and no rival's log does (§5.4.1). Only the invariant check detects this bug.
  */
 export const M3: Bug<Rules> = {
-  breaks: "a leader votes again in the term that it has won",
-  clientMaySee: "nothing here; elsewhere two leaders of one term, and lost writes",
-  shownBy: "any election that is won",
+  breaks: "a leader votes again in the term that it won",
+  clientMaySee: "nothing here; lost writes in other Raft implementations",
+  shownBy: "any successful election",
   plant: plantRule("raft", "voteUnder", (raft, leader) =>
     leader === raft.id ? null : raft.votedFor,
   ),
@@ -41,26 +40,25 @@ export const M3: Bug<Rules> = {
 
 /** Grants a vote to any candidate, however old its log is (§5.4.1). */
 export const M5: Bug<Rules> = {
-  breaks: "a vote does not ask whether the candidate's log is up to date",
-  clientMaySee: "an acknowledged write is lost",
-  shownBy: "isolate a node, write, and let it run for leader when it is back",
+  breaks: "voters do not check that the candidate's log is up to date",
+  clientMaySee: "a lost write",
+  shownBy: "isolate a node, write, and let the node start an election when it reconnects",
   plant: plantRule("raft", "isUpToDate", () => true),
 };
 
 /** Accepts AppendEntries from a deposed leader. */
 export const M11: Bug<Rules> = {
-  breaks: "an AppendEntries of an earlier term is accepted",
-  clientMaySee: "an acknowledged write is overwritten by one that failed or is unknown",
-  shownBy: "pause or isolate the leader with clients at it, write elsewhere, and bring it back",
+  breaks: "a follower accepts AppendEntries from an earlier term",
+  clientMaySee: "an acknowledged write replaced by a failed or unknown write",
+  shownBy: "pause or isolate a leader that has clients, write to the new leader, then heal",
   plant: plantRule("raft", "isDeposed", () => false),
 };
 
 /** A node without a leader starts an election immediately, and the other nodes let it depose their leader (§9.6). */
 export const M48: Bug<Rules> = {
-  breaks: "no pre-vote, and no loyalty to a leader that is heard",
-  clientMaySee:
-    "few answers while one node is cut off from the others in one direction; with leases a stale read",
-  shownBy: "a node that hears nobody, and whom everybody hears",
+  breaks: "pre-vote and leader stickiness are disabled",
+  clientMaySee: "an outage in a one-way partition, or a stale lease read",
+  shownBy: "let one node send messages but receive none",
   plant: plantRule("raft", "consentRound", (_, order) => order?.round ?? Number.MAX_SAFE_INTEGER),
 };
 
@@ -97,27 +95,27 @@ function sendOneByOne({ network, clock }: NodeEnv): Network {
 
 /** A single thread sends requests to peers and waits for each response, so a dead peer delays the others. */
 export const M50: Bug<Rules> = {
-  breaks: "a request to a peer waits until the one before it is answered or given up",
-  clientMaySee: "no answers for as long as one node is down",
-  shownBy: "kill or cut off one node for longer than the recovery bound",
+  breaks: "each request to a peer blocks until the previous request finishes",
+  clientMaySee: "an outage while one node is down",
+  shownBy: "kill or isolate one node for longer than the recovery limit",
   wrap: (env) => ({ ...env, network: sendOneByOne(env) }),
 };
 
 /** A node obeys a request to take over leadership, however old the request is (§3.10). */
 export const M51: Bug<Rules> = {
-  breaks: "TimeoutNow is honoured after its transfer was given up",
-  clientMaySee: "a needless election; with lease reads a stale read",
-  shownBy: "a transfer whose order is held up until it was given up",
+  breaks: "a node obeys TimeoutNow after the leadership transfer was aborted",
+  clientMaySee: "an unnecessary election, or a stale lease read",
+  shownBy: "delay TimeoutNow until the transfer is aborted",
   guided:
-    "it takes an order that is held up for longer than its transfer lasts, and then a leader with a lease that does not hear that it was deposed",
+    "TimeoutNow must be delayed beyond the end of its transfer, and the lease holder must not learn that it was deposed",
   plant: plantRule("raft", "isHandingOver", () => true),
 };
 
 /** A candidate that receives a message from the leader of its term changes its vote to that leader. */
 export const S4: Bug<Rules> = {
-  breaks: "a vote changes within its term",
-  clientMaySee: "nothing by itself: the vote that moves was cast for a candidate that has given up",
-  shownBy: "two candidates of one term",
+  breaks: "a node changes its vote within a term",
+  clientMaySee: "nothing, because the first candidate has already given up",
+  shownBy: "two candidates in the same term",
   plant: plantRule("raft", "voteUnder", (raft, leader) =>
     raft.votedFor === raft.id ? leader : raft.votedFor,
   ),

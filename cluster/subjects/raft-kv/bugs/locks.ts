@@ -4,9 +4,8 @@ import { plantRule } from "../../plant-rule.ts";
 
 /** The resource does not compare tokens, so any client that believes that it holds the lock can write. */
 export const M37: ClientBug<ClientRules> = {
-  breaks:
-    "a lock with a lease and without fencing: a holder that was slow writes after its successor",
-  clientMaySee: "a write with an older token is taken after one with a newer: its update is lost",
-  shownBy: "a holder that is slow beyond its lease, in itself or by a paused or cut-off leader",
+  breaks: "a leased lock has no fencing, so a slow holder writes after its successor",
+  clientMaySee: "a lost update",
+  shownBy: "delay a holder beyond its lease, directly or by pausing or isolating the leader",
   plantClient: plantRule("resource", "mayWrite", () => true),
 };

@@ -5,7 +5,7 @@ import { ledByN1 } from "./witness-scripts.ts";
 /** Waits until the leader has changed the membership. */
 function changeMembers(stage: Stage, leader: string, change: Json): void {
   const order = stage.order(leader, "/members", change);
-  stage.must(() => order.status === 200, `${leader} obeys ${JSON.stringify(change)}`);
+  stage.must(() => order.status === 200, `${leader} accepts ${JSON.stringify(change)}`);
 }
 
 /**

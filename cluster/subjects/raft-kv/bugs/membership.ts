@@ -7,9 +7,9 @@ import type { Rules } from "../program.ts";
 
 /** A new leader changes the membership immediately (Ongaro, raft-dev, 2015). */
 export const M44: Bug<Rules> = {
-  breaks: "the members change before the leader has committed an entry of its own term",
-  clientMaySee: "an acknowledged write is lost",
-  shownBy: "a change that a leader began and did not finish, and another by its successor",
+  breaks: "a leader changes the membership before it commits an entry of its own term",
+  clientMaySee: "a lost write",
+  shownBy: "interrupt one leader's membership change, and let the next leader make another",
   plant: plantRule(
     "raft",
     "mayChangeMembers",
@@ -49,16 +49,16 @@ function forgetful(disk: Disk, node: NodeName): Disk["read"] {
 /** A removed node forgets its log and its votes, and continues under the same name. */
 export const M46: Bug<Rules> = {
   breaks: "a removed node wipes its disk and votes again under the same name",
-  clientMaySee: "an acknowledged write is lost",
-  shownBy: "two nodes that are removed and restart, and a third that has not heard of it",
+  clientMaySee: "a lost write",
+  shownBy: "remove and restart two nodes while a third node does not know of the removal",
   wrap: (env) => ({ ...env, disk: { ...env.disk, read: forgetful(env.disk, env.node) } }),
 };
 
 /** The leader counts learners as voters when it checks for a majority (thesis §4.2.1). */
 export const M47: Bug<Rules> = {
-  breaks: "what a learner holds counts towards the majority of the voters",
-  clientMaySee: "an acknowledged write is lost",
-  shownBy: "learners beside a leader that is cut off from the other voters",
+  breaks: "learners count towards the commit majority",
+  clientMaySee: "a lost write",
+  shownBy: "partition a leader and its learners from the other voters",
   plant: plantRule(
     "raft",
     "isCounted",

@@ -23,9 +23,9 @@ function emptyFiles(env: NodeEnv, isGivenUp: (content: FileContent) => boolean):
 
 /** A write counts as durable when it is submitted, without waiting for the fsync. */
 export const M21: Bug<Rules> = {
-  breaks: "an append is answered before it is on disk",
-  clientMaySee: "an acknowledged write is lost with the power",
-  shownBy: "power loss of a majority, or of one node while another is away",
+  breaks: "a node acknowledges entries before they are on disk",
+  clientMaySee: "a lost write after a power loss",
+  shownBy: "cut the power of a majority, or of one node while another is unavailable",
   wrap: (env) =>
     withDisk(env, {
       append: (file, record, onDurable) => {
@@ -39,9 +39,9 @@ export const M21: Bug<Rules> = {
 
 /** A failed write counts as successful, as in fsyncgate. */
 export const M22: Bug<Rules> = {
-  breaks: "an error of the disk is ignored",
-  clientMaySee: "an acknowledged write is lost, or a node cannot start again",
-  shownBy: "one write error, then a restart of the node",
+  breaks: "disk errors are ignored",
+  clientMaySee: "a lost write, or a node that cannot restart",
+  shownBy: "fail one disk write, then restart the node",
   wrap: (env) =>
     withDisk(env, {
       append: (file, record, onDurable) => env.disk.append(file, record, () => onDurable(null)),
@@ -50,9 +50,9 @@ export const M22: Bug<Rules> = {
 
 /** A log with a torn last write is dropped entirely, including the term and vote. */
 export const M23: Bug<Rules> = {
-  breaks: "a torn last record costs the whole log",
-  clientMaySee: "an acknowledged write is lost",
-  shownBy: "power loss that tears the last write of a node, with another node away",
+  breaks: "a node discards its whole log if the last record is torn",
+  clientMaySee: "a lost write",
+  shownBy: "tear a node's last write in a power loss while another node is unavailable",
   wrap: (env) => emptyFiles(env, (content) => content.kind === "records" && content.tornBytes > 0),
 };
 
@@ -87,24 +87,24 @@ function splitSnapshot(disk: Disk): Partial<Disk> {
 
 /** The index of a snapshot and its state are in two files, and the index is written first. */
 export const M24: Bug<Rules> = {
-  breaks: "the applied index and the state are not saved together",
-  clientMaySee: "an acknowledged write is lost, or a stale read: a restart skips entries",
-  shownBy: "a crash between the two, and that node as leader",
+  breaks: "the applied index and the state are not saved atomically",
+  clientMaySee: "a lost write or a stale read",
+  shownBy: "crash a node between the two writes, then make it the leader",
   wrap: (env) => withDisk(env, splitSnapshot(env.disk)),
 };
 
 /** A node that cannot read its log discards it, and continues under the same name with an empty disk. */
 export const M25: Bug<Rules> = {
   breaks: "a node with an empty disk keeps its name and its vote",
-  clientMaySee: "an acknowledged write is lost",
-  shownBy: "rot or an error of the disk when a node restarts, and the loss of the leader",
+  clientMaySee: "a lost write",
+  shownBy: "restart a node with bit rot or a disk error, then kill the leader",
   wrap: (env) => emptyFiles(env, ({ kind }) => kind === "error" || kind === "corrupt"),
 };
 
 /** At startup, a node treats its whole log as committed and applies it. */
 export const M26: Bug<Rules> = {
-  breaks: "entries are executed at a restart that were never committed",
-  clientMaySee: "a write that failed or is unknown is read, and then not; nodes differ for ever",
-  shownBy: "kill a leader that has entries nobody else has, and start it again",
+  breaks: "a node applies uncommitted entries when it restarts",
+  clientMaySee: "a failed or unknown write that appears and disappears",
+  shownBy: "kill and restart a leader that has unreplicated entries",
   plant: plantRule("raft", "initialCommit", (log) => log.lastIndex),
 };

@@ -4,27 +4,26 @@ import type { Rules } from "../program.ts";
 
 /** A snapshot contains the store but not the clients' sessions. */
 export const M34: Bug<Rules> = {
-  breaks: "what was executed is forgotten with the log",
+  breaks: "snapshots omit the deduplication table",
   clientMaySee: "a duplicate append",
   shownBy:
-    "lose replies to clients, and restart nodes or make them catch up between an append and its copy",
+    "drop responses to clients, and restore a node from a snapshot between an append and its retry",
   plant: plantRule("machine", "savedSessions", () => []),
 };
 
 /** A node installs a snapshot even if it has already applied later entries. */
 export const M38: Bug<Rules> = {
-  breaks: "an older snapshot takes the place of a newer state",
-  clientMaySee: "an acknowledged write is lost, or a stale read",
-  shownBy: "a snapshot on a slow link to a node that catches up by another way",
+  breaks: "an older snapshot replaces newer state",
+  clientMaySee: "a lost write or a stale read",
+  shownBy: "delay a snapshot while its recipient catches up another way",
   plant: plantRule("raft", "isSnapshotNeeded", () => true),
 };
 
 /** A node keeps the log entries that follow a snapshot, even if its log conflicts with the snapshot. */
 export const M40: Bug<Rules> = {
-  breaks: "a conflicting suffix is kept after a snapshot (fig. 13, 6)",
-  clientMaySee:
-    "nodes that executed different entries at one index: reads differ by node, writes are lost",
-  shownBy: "an old leader with a long tail of its own gets a snapshot when it is back",
+  breaks: "a node keeps a conflicting log suffix after a snapshot (figure 13, step 6)",
+  clientMaySee: "lost writes, and reads that differ by node",
+  shownBy: "send a snapshot to an old leader that has many unreplicated entries",
   plant: plantRule(
     "raft",
     "keepsSuffix",
@@ -34,16 +33,16 @@ export const M40: Bug<Rules> = {
 
 /** The log is compacted before the snapshot that replaces the entries is on disk. */
 export const M42: Bug<Rules> = {
-  breaks: "the log is replaced before the snapshot",
-  clientMaySee: "nothing but a node that cannot start again; with a majority of them, no answers",
-  shownBy: "a crash between the two",
+  breaks: "the log is compacted before the snapshot is saved",
+  clientMaySee: "a node that cannot restart, or an outage if a majority cannot",
+  shownBy: "crash a node between the two writes",
   plant: plantRule("raft", "compactionOrder", () => ["log", "snapshot"]),
 };
 
 /** A node labels a snapshot with its current term instead of the term of the snapshot's last entry. */
 export const S5: Bug<Rules> = {
-  breaks: "a snapshot says that it ends in the node's current term",
-  clientMaySee: "an acknowledged write is lost after a candidate with only a snapshot has won",
-  shownBy: "nodes that catch up and compact their logs after an election",
+  breaks: "a snapshot records the node's current term as its last term",
+  clientMaySee: "a lost write",
+  shownBy: "let nodes catch up and compact their logs after an election",
   plant: plantRule("raft", "lastIncludedTerm", (raft) => raft.currentTerm),
 };

@@ -5,14 +5,14 @@ import { siteRules } from "../rules.ts";
 
 export const T4: Bug<Rules> = {
   breaks: "locks are released at PREPARED",
-  clientMaySee: "half of a transaction",
-  shownBy: "delay the COMMIT of one site, and read both",
+  clientMaySee: "a partially applied transaction",
+  shownBy: "delay one site's COMMIT, and read from both sites",
   plant: plantRule("site", "conflicts", () => false),
 };
 
 export const T7: Bug<Rules> = {
-  breaks: "locks for reading are released at once",
-  clientMaySee: "write skew: two transactions that each missed the other's write",
+  breaks: "read locks are released immediately",
+  clientMaySee: "write skew",
   shownBy: "let two transactions reach two sites in opposite orders",
   plant: plantRule(
     "site",
@@ -22,8 +22,8 @@ export const T7: Bug<Rules> = {
 };
 
 export const T11: Bug<Rules> = {
-  breaks: "a site in doubt never asks for the outcome",
-  clientMaySee: "keys that stay locked for ever",
+  breaks: "an in-doubt site never asks for the outcome",
+  clientMaySee: "keys that stay locked forever",
   shownBy: "kill the coordinator before its decision",
   plant: plantRule("site", "inDoubt", () => "wait"),
 };

@@ -3,22 +3,22 @@ import { plantRule } from "../../plant-rule.ts";
 import type { Rules } from "../program.ts";
 
 export const T5: Bug<Rules> = {
-  breaks: "a site keeps no record of what has ended: a PREPARE that comes again is executed again",
-  clientMaySee: "an element that was appended twice",
+  breaks: "a site forgets finished transactions and executes a duplicate PREPARE again",
+  clientMaySee: "a duplicate append",
   shownBy: "let the first PREPARE arrive after the transaction has committed",
   plant: plantRule("site", "isLate", () => false),
 };
 
 export const T6: Bug<Rules> = {
-  breaks: "transactions in doubt are not in a site's snapshot",
-  clientMaySee: "a transaction that took effect at one site and not at another",
+  breaks: "a site's snapshot omits in-doubt transactions",
+  clientMaySee: "a partially applied transaction",
   shownBy: "restart all nodes between PREPARED and COMMIT, after a snapshot",
   plant: plantRule("site", "saved", () => []),
 };
 
 export const T12: Bug<Rules> = {
-  breaks: "decisions are not in the coordinator's snapshot",
-  clientMaySee: "a transaction that took effect at one site and not at another",
+  breaks: "the coordinator's snapshot omits its decisions",
+  clientMaySee: "a partially applied transaction",
   shownBy: "restart all nodes between PREPARED and COMMIT, after a snapshot",
   plant: plantRule("coordinator", "saved", () => []),
 };
