@@ -108,8 +108,8 @@ t.test("nothing is overwritten if a campaign cannot start or resume", async (t) 
   };
 
   await refused(/must be new or empty/, "--out", "out");
-  await refused(/another matrix/, "--out", "out", "--resume", "--seeds", "1..2");
-  await refused(/a time in which a run can begin/, "--out", "new", "--budget", "0s");
+  await refused(/different matrix/, "--out", "out", "--resume", "--seeds", "1..2");
+  await refused(/--budget must be greater than zero/, "--out", "new", "--budget", "0s");
   t.equal(readFileSync(file, "utf8"), before);
   t.notOk(existsSync(join(folder, "new")));
 
@@ -119,7 +119,7 @@ t.test("nothing is overwritten if a campaign cannot start or resume", async (t) 
   t.equal(readFileSync(file, "utf8"), newer);
   const nights = join(folder, "nights.jsonl");
   writeFileSync(nights, '{ "whitewater": 9 }\n');
-  await refused(/later version/, "--out", "beside");
+  await refused(/newer version/, "--out", "beside");
   t.equal(readFileSync(nights, "utf8"), '{ "whitewater": 9 }\n');
   rmSync(nights);
 

@@ -78,7 +78,7 @@ async function driverOfWorkers(
     const versions = otherVersions(peers?.workers ?? []);
     if (versions !== null) {
       throw queueError(
-        `the workers at ${redis.address.shown} are of Whitewater ${versions}, and this is ${projectVersion}: install the same version here and there`,
+        `the workers at ${redis.address.shown} use Whitewater ${versions}, but this campaign uses ${projectVersion}. Install the same version on all machines`,
       );
     }
     if (driver !== null || peers === null) return driver ?? "docker";

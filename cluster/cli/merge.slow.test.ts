@@ -63,5 +63,5 @@ t.test("a campaign that ran on two machines merges into one, with every run once
 
   const beyond = await play("3/2", "wrong");
   t.equal(beyond.code, 64);
-  t.match(beyond.stderr, /--shard takes PART\/PARTS, 1\/4 to 4\/4 for four machines, got 3\/2/);
+  t.match(beyond.stderr, /--shard must be INDEX\/COUNT.*, got 3\/2/);
 });

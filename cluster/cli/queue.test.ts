@@ -73,7 +73,7 @@ t.test(
     );
     const left = workers.find((worker) => worker !== killed);
     left?.child.kill("SIGTERM");
-    t.equal((await left?.ended)?.code, 0, "a worker that is stopped ends in order");
+    t.equal((await left?.ended)?.code, 0, "a stopped worker shuts down gracefully");
   },
 );
 
@@ -93,6 +93,6 @@ t.test(
     ).ended;
 
     t.equal(code, 69);
-    t.match(stderr, /are of Whitewater 9\.8\.7, and this is \d/);
+    t.match(stderr, /Whitewater 9\.8\.7, but this campaign uses \d/);
   },
 );

@@ -28,9 +28,9 @@ t.test("serve reports why it cannot start, with the matching exit code", async (
   await new Promise((resolve) => taken.once("listening", resolve));
   const { port } = taken.address() as AddressInfo;
   const cases = [
-    { args: ["--port", String(port)], code: 69, says: /something listens there already/ },
-    { args: ["--port", "65536"], code: 64, says: /--port takes a whole number in 0\.\.65535/ },
-    { args: ["--store", "no/such/folder"], code: 64, says: /--store takes a folder/ },
+    { args: ["--port", String(port)], code: 69, says: /the port is in use/ },
+    { args: ["--port", "65536"], code: 64, says: /--port .*65,?535/ },
+    { args: ["--store", "no/such/folder"], code: 64, says: /--store must be a folder/ },
   ];
   for (const { args, code, says } of cases) {
     const end = await runCli("serve", ...args);

@@ -53,6 +53,11 @@ export function subjectName({ subject, bug, image }: Tested): string {
   return image === undefined ? built : `${built} in ${image}`;
 }
 
+/** `own` is how campaign files refer to the workload's `nemesis`. */
+export function scheduleName(schedule: string): string {
+  return schedule === "own" ? "workload default" : schedule;
+}
+
 /** The finding names for a run of this cell (see `nameFinding`). A defect has the same name in all images. */
 export function namesIn({ subject, bug }: Tested, symptoms: readonly Symptom[]): string[] {
   return nameFinding(subjectName({ subject, bug }), symptoms);

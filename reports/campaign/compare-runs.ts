@@ -1,7 +1,7 @@
 import { classes } from "../explanation/anomaly-classes.ts";
 import { formatCount } from "../wording/describe.ts";
 import { type CampaignRun, outcomeOf } from "./campaign.ts";
-import { anomalyClassOf, cellName, findingsIn, subjectName } from "./cells.ts";
+import { anomalyClassOf, cellName, findingsIn, scheduleName, subjectName } from "./cells.ts";
 
 /** Two runs side by side. */
 export type Comparison = { readonly groups: readonly ComparedGroup[] };
@@ -32,14 +32,14 @@ export function compareRuns(left: CampaignRun, right: CampaignRun): Comparison {
   return {
     groups: [
       {
-        title: "What was run",
+        title: "Run",
         rows: [
           row("verdict", outcomeOf),
           row("anomaly", titleOf),
-          row("sentence", ({ sentence, skipped }) => skipped ?? sentence),
+          row("summary", ({ sentence, skipped }) => skipped ?? sentence),
           row("finding", (run) => findingsIn(run)[0]),
           row("workload", ({ workload }) => workload),
-          row("schedule", ({ schedule }) => schedule),
+          row("schedule", ({ schedule }) => scheduleName(schedule)),
           row("subject", (run) => subjectName(cellName(run))),
           row("driver", ({ driver }) => driver),
           row("nodes", ({ digest }) => digest?.nodes.join(" ")),
@@ -47,7 +47,7 @@ export function compareRuns(left: CampaignRun, right: CampaignRun): Comparison {
           row("started", ({ startedAt }) => startedAt),
         ],
       },
-      { title: "Figures", rows: figureRows(row) },
+      { title: "Metrics", rows: figureRows(row) },
       { title: "Faults that took effect", rows: each(effectiveFaults) },
       { title: "Checks", rows: each(checkVerdicts) },
       { title: "Options", rows: each(({ digest }) => digest?.options ?? {}) },
@@ -66,17 +66,17 @@ function figureRows(row: (name: string, pick: Pick2) => ComparedRow): ComparedRo
     row(`latency ${name}, ms`, ({ digest }) => digest?.latencyMs?.[name]);
   return [
     row("operations ok", ({ operations }) => operations.ok),
-    row("operations failed", ({ operations }) => operations.fail),
+    row("operations rejected or failed", ({ operations }) => operations.fail),
     row("operations unknown", ({ operations }) => operations.info),
     row("duration, s", ({ durationMs }) => durationMs / 1000),
     latency("p50"),
     latency("p90"),
     latency("p99"),
     latency("max"),
-    row("longest without service, ms", ({ digest }) => digest?.goneMs),
-    row("ok per second, slowest tenth", ({ digest }) => digest?.okPerSecond?.p10),
+    row("longest outage, ms", ({ digest }) => digest?.goneMs),
+    row("ok per second, p10", ({ digest }) => digest?.okPerSecond?.p10),
     row("ok per second, median", ({ digest }) => digest?.okPerSecond?.p50),
-    row("ok per second, most", ({ digest }) => digest?.okPerSecond?.max),
+    row("ok per second, max", ({ digest }) => digest?.okPerSecond?.max),
   ];
 }
 

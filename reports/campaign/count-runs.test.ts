@@ -24,7 +24,7 @@ t.test("a campaign reports its runs by outcome, and how many did not run", async
   t.equal(countsInWords({ planned, runs: valid }), "12 of 300 runs valid, 288 not run", "killed");
   t.equal(
     countsInWords({ runs: [...valid, ...failed] }),
-    "2 of 14 runs failed by the environment, 12 valid",
+    "2 of 14 runs hit an environment failure, 12 valid",
   );
   t.same(countRuns({ planned, runs: [...valid, ...late] }), {
     ...{ planned: 300, played: 12, notRun: 288 },

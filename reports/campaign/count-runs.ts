@@ -23,7 +23,7 @@ export function countRuns({ planned = [], runs }: Counted): RunCounts {
 
 const words = {
   invalid: "invalid",
-  environment: "failed by the environment",
+  environment: "hit an environment failure",
   unknown: "unknown",
   vacuous: "vacuous",
   valid: "valid",

@@ -1,5 +1,5 @@
 import { type CampaignResult, type CellName, type Outcome, outcomeOf } from "./campaign.ts";
-import { cellName } from "./cells.ts";
+import { cellName, scheduleName } from "./cells.ts";
 import type { NotedFinding } from "./findings/notes.ts";
 
 /** The run to investigate first. */
@@ -39,5 +39,5 @@ export function firstLook(
 }
 
 function titleOf({ workload, schedule }: CellName, seed: number): string {
-  return `${workload}, ${schedule}, seed ${seed}`;
+  return `${workload}, ${scheduleName(schedule)}, seed ${seed}`;
 }

@@ -1,3 +1,4 @@
+import { formatDuration } from "../page/campaigns/format.ts";
 import { formatCount, plural } from "../wording/describe.ts";
 import { type CampaignResult, isCaught } from "./campaign.ts";
 import { countsInWords } from "./count-runs.ts";
@@ -5,7 +6,7 @@ import { countsInWords } from "./count-runs.ts";
 /** `Campaign nightly: 2 of 12 runs invalid, 10 valid.` */
 export function headline(campaign: Pick<CampaignResult, "name" | "planned" | "runs">): string {
   const { name, runs } = campaign;
-  if (runs.length === 0) return `Campaign ${name} has run nothing.`;
+  if (runs.length === 0) return `Campaign ${name} has no finished runs.`;
   return `Campaign ${name}: ${countsInWords(campaign)}.`;
 }
 
@@ -24,14 +25,10 @@ export function facts({
   return [
     ...(canaries.length === 0
       ? []
-      : [`${caught} of ${plural(canaries.length, "canary", "canaries")} caught`]),
+      : [`${caught} of ${plural(canaries.length, "canary", "canaries")} detected`]),
     `${formatCount(operations)} operations`,
-    formatMinutes(durationMs),
+    formatDuration(durationMs),
     ...(drivers.length === 0 ? [] : [`driver ${drivers.join(", ")}`]),
     startedAt.replace("T", " ").replace(/\.\d+Z$/, " UTC"),
   ];
-}
-
-export function formatMinutes(durationMs: number): string {
-  return `${(durationMs / 60_000).toFixed(1)} minutes`;
 }

@@ -41,13 +41,13 @@ t.test(
   async (t) => {
     const [one, two, three] = [night(1), night(2), night(3)];
 
-    t.same(texts(night(4), one, two, three), ["4 green nights in a row."]);
+    t.same(texts(night(4), one, two, three), ["4 campaigns in a row have passed."]);
     t.same(texts(one), []);
     t.same(texts(night(6), one, two, three), [
-      "2 nights are missing: no campaign ran on 2026-12-04, 2026-12-05.",
+      "2 scheduled campaigns are missing: none ran on 2026-12-04, 2026-12-05.",
     ]);
     t.same(texts(night(4), one, night(2, { runs: [] }), night(3, { runs: [] })), [
-      "The 2 nights before this one proved nothing.",
+      "The previous 2 campaigns proved nothing.",
     ]);
   },
 );
@@ -87,7 +87,7 @@ t.test("every output passes a campaign with a few vacuous runs, and lists them",
   }
   t.match(formatJUnit(suite), ' failures="0" errors="0" skipped="2"');
   t.match(JSON.parse(formatCtrf(suite)).results.summary, { passed: 118, failed: 0, other: 2 });
-  t.same(texts(night(2), result), ["2 green nights in a row."]);
+  t.same(texts(night(2), result), ["2 campaigns in a row have passed."]);
 });
 
 t.test("a backtick in a command does not end Slack's code span", async (t) => {

@@ -30,7 +30,9 @@ export function nightNews(
   const news = [...alarms.map((text) => ({ text, isAlarm: true })), ...vacuousInWords(result)];
   if (alarms.length > 0 || campaignVerdict(result) !== "valid") return news;
   const green = 1 + countLatest(earlier, isGreen);
-  return green < 2 ? news : [...news, { text: `${green} green nights in a row.`, isAlarm: false }];
+  return green < 2
+    ? news
+    : [...news, { text: `${green} campaigns in a row have passed.`, isAlarm: false }];
 }
 
 function isGreen({
@@ -62,12 +64,12 @@ function lostNights(
   ];
 }
 
-/** `2 nights are missing: no campaign ran on 2026-12-04, 2026-12-05.` */
+/** `2 scheduled campaigns are missing: none ran on 2026-12-04, 2026-12-05.` */
 export function missingInWords(nights: readonly string[]): string {
   const dates =
     nights.length > datesMax ? `from ${nights[0]} to ${nights.at(-1)}` : `on ${nights.join(", ")}`;
   const verb = nights.length === 1 ? "is" : "are";
-  return `${plural(nights.length, "night")} ${verb} missing: no campaign ran ${dates}.`;
+  return `${plural(nights.length, "scheduled campaign")} ${verb} missing: none ran ${dates}.`;
 }
 
 /** Counts the consecutive matching items at the end. */
@@ -77,5 +79,5 @@ function countLatest<Item>(items: readonly Item[], isSuch: (item: Item) => boole
 }
 
 function idleInWords(nights: number): string {
-  return `The ${nights === 1 ? "night" : `${nights} nights`} before this one proved nothing.`;
+  return `The previous ${nights === 1 ? "campaign" : `${nights} campaigns`} proved nothing.`;
 }

@@ -28,12 +28,12 @@ export const figures: readonly Figure[] = [
   },
   {
     ...{ id: "gone", name: "longest time without service", unit: "ms", isMoreBetter: false },
-    label: "longest time without service",
+    label: "longest outage",
     read: ({ goneMs }) => goneMs,
   },
   {
     ...{ id: "served", name: "operations served", unit: "/s", isMoreBetter: true },
-    label: "throughput in a typical second",
+    label: "median throughput",
     read: ({ okPerSecond }) => okPerSecond?.p50,
   },
 ];

@@ -38,9 +38,9 @@ function changes(result: CampaignResult, earlier: readonly CampaignResult[] = be
 t.test("a slowdown beyond the usual variation is reported at the top of the page", async (t) => {
   t.match(
     changes(night(11, { latency: 2 })),
-    /Slower than in the nights before: raft-kv, p99 latency \(median across runs [12]\.\d times as long\)\./,
+    /Slower than in earlier campaigns: raft-kv, p99 latency \(median across runs [12]\.\d times as long\)\./,
   );
-  t.match(changes(night(11, { gone: 3 })), /: raft-kv, longest time without service \(/);
+  t.match(changes(night(11, { gone: 3 })), /: raft-kv, longest outage \(/);
 });
 
 t.test("the usual variation between campaigns is not reported", async (t) => {

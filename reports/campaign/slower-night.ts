@@ -59,7 +59,7 @@ export function slowdownsInWords(found: readonly Slowdown[]): string[] {
     );
   const more = found.length - shown.length;
   return [
-    `Slower than in the nights before: ${shown.join("; ")}${more > 0 ? `; and ${more} more` : ""}.`,
+    `Slower than in earlier campaigns: ${shown.join("; ")}${more > 0 ? `; and ${more} more` : ""}.`,
   ];
 }
 

@@ -6,6 +6,7 @@ import { firstLook } from "../campaign/first-look.ts";
 import type { Night } from "../campaign/night.ts";
 import { nightNews } from "../campaign/night-news.ts";
 import { classes } from "../explanation/anomaly-classes.ts";
+import { formatDuration } from "../page/campaigns/format.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";
 import {
   type Block,
@@ -34,7 +35,6 @@ export function formatCampaignMarkdown(
 ): string {
   const { cases } = suiteOfCampaign(campaign);
   const verdict = campaignVerdict(campaign);
-  const seconds = Math.round(campaign.durationMs / 1000);
   const findings = campaignFindings(campaign, earlier);
   const first = firstLook(campaign, findings);
   const head: Block[] = [
@@ -42,9 +42,11 @@ export function formatCampaignMarkdown(
     ...nightNews(campaign, earlier).map((one) =>
       paragraph(one.isAlarm ? strong(one.text) : text(one.text)),
     ),
-    paragraph(text(`${countsInWords(campaign) || "Nothing was run"}, in ${seconds} s.`)),
+    paragraph(
+      text(`${countsInWords(campaign) || "No runs"}, in ${formatDuration(campaign.durationMs)}.`),
+    ),
     paragraph(strong(changesInWords(findings, { result: campaign, earlier }))),
-    ...(first === null ? [] : [paragraph(text(`Look first at ${first.run}: ${first.sentence}`))]),
+    ...(first === null ? [] : [paragraph(text(`Start with ${first.run}: ${first.sentence}`))]),
     ...buildsInWords(campaign).map((sentence) => paragraph(text(sentence))),
   ];
   return compose([head, ...worstFirst.flatMap((outcome) => group(outcome, cases))], {
@@ -58,8 +60,8 @@ function group(outcome: Outcome, cases: readonly Case[]): Block[][] {
   const found = cases.filter((one) => one.outcome === outcome);
   const parts: Block[][] = [];
   const isFound = outcome === "invalid";
-  const head = ["workload", "run", ...(isFound ? ["anomaly"] : []), "sentence"].map(text);
-  if (isFound) head.push(text("repeat"));
+  const head = ["workload", "run", ...(isFound ? ["anomaly"] : []), "summary"].map(text);
+  if (isFound) head.push(text("reproduce"));
   for (let at = 0; at < found.length; at += 50) {
     const rows = found.slice(at, at + 50).map((one) => {
       const title = one.anomaly === null ? "–" : classes[one.anomaly].title;

@@ -86,7 +86,7 @@ export function slackMessage(message: CampaignMessage): { readonly text: string 
     ...findings
       .slice(0, findingsMax)
       .flatMap((finding) => [
-        `• ${finding.state === "new" ? "new" : "came back"}: ${escapeSlack(finding.sentence)} (${escapeSlack(finding.run)})`,
+        `• ${finding.state === "new" ? "new" : "regression"}: ${escapeSlack(finding.sentence)} (${escapeSlack(finding.run)})`,
         ...(finding.repeat === null
           ? []
           : [`   \`${escapeSlack(pasteable(finding.repeat, "`"))}\``]),

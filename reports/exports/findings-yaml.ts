@@ -4,9 +4,9 @@ import { campaignFindings } from "../campaign/findings/campaign-findings.ts";
 import { type Finding, rateOf } from "../campaign/findings/findings-over.ts";
 import type { Night } from "../campaign/night.ts";
 
-const head = `# What this campaign has found, by name, for people to add what they know: "known, ticket 123", "mended in v2.3".
-# As whitewater-findings.yaml beside the folder of the campaigns it is read by the next one. With --baseline FILE only
-# what is not in the file makes a campaign fail, and what comes back after it was mended.
+const head = `# The findings of this campaign, by name. Replace the notes with your own, such as "known, ticket 123" or "fixed in v2.3".
+# To show your notes in later campaigns, copy this file to whitewater-findings.yaml next to the folder that holds the campaigns.
+# With --baseline FILE, a campaign fails only for findings that are not in FILE, or whose note starts with "fixed".
 `;
 
 /** The prefix of a generated note. */

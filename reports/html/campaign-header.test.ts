@@ -26,16 +26,13 @@ t.test("a page starts with the campaign's result and what is new or gone", async
   );
   const stale = "raft-kv with M28, contradiction between clients, old answers";
   t.same(lines, [
-    [
-      "Campaign nightly: 20 of 20 runs valid.",
-      "The first night of this campaign: there is nothing to compare it with.",
-    ],
+    ["Campaign nightly: 20 of 20 runs valid.", "There is no earlier campaign to compare with."],
     ["Campaign nightly: 8 of 20 runs invalid, 12 valid.", `New: ${stale} (8 runs).`],
     ["Campaign nightly: 20 of 20 runs valid.", `Gone: ${stale}.`],
   ]);
   t.match(
     headers[1],
-    'Look first at <a href="./runs/kv-own-M28-1/report.html">kv, own, seed 1</a>',
+    'Start with <a href="./runs/kv-own-M28-1/report.html">kv, workload default, seed 1</a>',
   );
-  t.notMatch(headers[2], "Look first");
+  t.notMatch(headers[2], "Start with");
 });

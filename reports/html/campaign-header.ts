@@ -39,5 +39,5 @@ function firstLookHtml(first: FirstLook | null): string {
     runDir === null
       ? name
       : `<a href="${escapeHtml(fileHref("", runDir, "report.html"))}">${name}</a>`;
-  return `<p class="first">Look first at ${page}: ${escapeHtml(sentence)}</p>\n`;
+  return `<p class="first">Start with ${page}: ${escapeHtml(sentence)}</p>\n`;
 }

@@ -25,7 +25,7 @@ export type StoreServer = {
   close(): Promise<void>;
 };
 
-const notThere = "not found: the store has no such file, or it is not given away";
+const notThere = "Not found: the file does not exist under --store, or is not served";
 
 /**
  * Serves the runs and campaigns of a folder over HTTP. It is read-only, except that it writes a missing `report.html`.
@@ -50,7 +50,8 @@ export async function serveStore(options: {
   const server = createServer((request, response) => {
     handle(context, request, response).catch((error: unknown) => {
       options.onError(error);
-      if (!response.headersSent) answerText(response, 500, "this could not be read");
+      if (!response.headersSent)
+        answerText(response, 500, "Internal error: see the server's output");
       else response.destroy();
     });
   });
@@ -91,13 +92,13 @@ async function handle(
   response: ServerResponse,
 ): Promise<void> {
   if (!isAllowedHost(request.headers.host, context.host)) {
-    return answerText(response, 421, "this server does not answer under that name");
+    return answerText(response, 421, "The Host header does not match this server");
   }
   if (isForeign(request.headers)) {
-    return answerText(response, 403, "this server answers its own pages only");
+    return answerText(response, 403, "Cross-site requests are not allowed");
   }
   if (request.method !== "GET" && request.method !== "HEAD") {
-    return answerText(response, 405, "only GET and HEAD: the store is read, never changed");
+    return answerText(response, 405, "This server is read-only: use GET or HEAD");
   }
   const [path = "", search = ""] = splitOnce(request.url ?? "", "?");
   const query = new URLSearchParams(search);
@@ -133,7 +134,7 @@ async function compare(
   );
   const page = left && right ? await renderCompare(left, right) : null;
   if (page === null)
-    return answerText(response, 404, "a and b name two finished runs of the store");
+    return answerText(response, 404, "The parameters a and b must name two finished runs");
   return answerHtml(response, page.html, ownPagePolicy(page.scriptHashes));
 }
 
@@ -142,7 +143,7 @@ async function storeFile(context: Context, response: ServerResponse, path: strin
   const file = names?.at(-1);
   if (names === null || file === undefined) return answerText(response, 404, notThere);
   const type = contentTypeOf(file);
-  if (type === null) return answerText(response, 403, "files of this type are not given away");
+  if (type === null) return answerText(response, 403, "Files of this type are not served");
   const folder = await resolveInStore(context.store, names.slice(0, -1));
   if (folder !== null && file === "index.html") {
     const page = await renderLiveCampaign(folder, names.slice(0, -1));
@@ -186,7 +187,7 @@ async function writeMissingReport({ writing }: Context, folder: string): Promise
 
 async function writePlain(folder: string): Promise<string> {
   if (await isPlainFolder(folder)) return writeReport(folder);
-  throw new Error("a page would show what a link leads to");
+  throw new Error("the run folder contains a symbolic link or a special file");
 }
 
 /** The updates for a campaign's page. `from` is the number of runs that the page already has. */

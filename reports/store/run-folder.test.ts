@@ -101,7 +101,7 @@ t.test("a folder that is not empty is refused", async (t) => {
 
 t.test("a folder without a finished run is reported with the reason", async (t) => {
   const cases = [
-    { name: "cut short", folder: { "history.jsonl": "" }, reason: /run was cut short/ },
+    { name: "cut short", folder: { "history.jsonl": "" }, reason: /run did not finish/ },
     { name: "something else", folder: { "notes.txt": "" }, reason: /no result\.json/ },
     { name: "torn", folder: { "result.json": '{"whitewater":' }, reason: /not JSON/ },
     { name: "foreign", folder: { "result.json": '{"ok":true}' }, reason: /"whitewater": 1/ },

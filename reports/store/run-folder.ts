@@ -32,14 +32,14 @@ export async function createRunDir(options: {
   readonly out?: string;
 }): Promise<string> {
   if (options.out === "") {
-    const message = "--out takes the path of a folder, got an empty text";
+    const message = "--out must be the path of a folder, got an empty string";
     throw new ReportError("E_OUT_NOT_EMPTY", message, { folder: "" });
   }
   const { run, runs = runsFolder(), out } = options;
   const folder = out === undefined ? await claimFolder(resolve(runs, run)) : resolve(out);
   const problem = await makeEmpty(folder);
   if (problem !== null) {
-    const message = `the folder of a run must be new or empty, but ${folder} ${problem}`;
+    const message = `the output folder must be new or empty, but ${folder} ${problem}`;
     throw new ReportError("E_OUT_NOT_EMPTY", message, { folder });
   }
   return folder;
@@ -59,11 +59,11 @@ async function makeEmpty(folder: string): Promise<string | null> {
   try {
     await makeFolders(folder);
     const entries = await readdir(folder);
-    return entries.length === 0 ? null : `holds ${entries.slice(0, 3).join(", ")}`;
+    return entries.length === 0 ? null : `contains ${entries.slice(0, 3).join(", ")}`;
   } catch (error) {
     if (hasCode(error, "EEXIST") || hasCode(error, "ENOTDIR")) return "is a file";
     const reason = error instanceof Error ? error.message : String(error);
-    return `cannot be made: ${reason}`;
+    return `cannot be created: ${reason}`;
   }
 }
 
@@ -150,7 +150,7 @@ export async function readRun(runDir: string, written?: RunResult): Promise<RunF
 async function expectHistory(folder: string, file: string): Promise<void> {
   const found = await stat(file).catch((error: unknown) => {
     if (!hasCode(error, "ENOENT") && !hasCode(error, "ELOOP")) throw error;
-    throw notARun(folder, "it has no history.jsonl: nothing can be drawn without it", error);
+    throw notARun(folder, "it has no history.jsonl, which the report needs", error);
   });
   // Reading a pipe would block.
   if (!found.isFile()) throw notARun(folder, "its history.jsonl is not a file");
@@ -180,7 +180,7 @@ async function whatItIs(folder: string): Promise<string> {
   const entries = await readdir(folder).catch(() => null);
   if (entries === null) return "it does not exist or is not a folder";
   return entries.includes("history.jsonl")
-    ? "it has no result.json: the run was cut short (`whitewater check` still reads its history)"
+    ? "it has no result.json: the run did not finish (`whitewater check` can still check its history)"
     : "it has no result.json";
 }
 

@@ -4,7 +4,7 @@ import { readEarlierNights } from "../../../reports/campaign/files/read-campaign
 import { formatDuration } from "../../../reports/page/campaigns/format.ts";
 import { hasCampaignReports } from "../../../reports/store/campaign-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
-import { plural } from "../../../reports/wording/describe.ts";
+import { formatCount, plural } from "../../../reports/wording/describe.ts";
 import type { Campaign } from "../../../workloads/reader/load-campaign.ts";
 import { triesMax } from "../../../workloads/reader/take-canaries.ts";
 import { machineCapacity } from "../../drivers/machine-capacity.ts";
@@ -233,7 +233,7 @@ async function playCampaign(
 function rejectUnplayable({ played, cells }: CampaignPlan): void {
   const reason = cells.find(({ skipped }) => skipped !== undefined)?.skipped;
   if (played === 0 && reason !== undefined) {
-    throw new InputError(`none of the campaign's runs can be played: ${reason}`);
+    throw new InputError(`the campaign has no run that can start: ${reason}`);
   }
 }
 
@@ -246,7 +246,7 @@ function budgetOf(text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
   const budgetMs = parseTime("--budget", text, "8h");
   if (budgetMs > 0) return budgetMs;
-  throw new InputError(`--budget takes a time in which a run can begin, e.g. 8h, got ${text}`);
+  throw new InputError(`--budget must be greater than zero, such as 8h, got ${text}`);
 }
 
 async function jobsOf(
@@ -264,7 +264,7 @@ async function jobsOf(
   const jobs = parseInteger("--jobs", text, 1, 256);
   if (jobs === 1 || name !== "process") return jobs;
   throw new InputError(
-    `--jobs takes 1 with local processes, got ${text}: a run could take the port of another's node while that is down`,
+    `--jobs must be 1 with the process driver, got ${text}: a run could take the port of another run's stopped node`,
   );
 }
 
@@ -275,18 +275,24 @@ function queuedOf(text: string | undefined): number {
 function announcePlan(output: Output, plan: CampaignPlan, means: CampaignMeans): void {
   const { driver, jobs, budgetMs } = means;
   const { planned, played, estimatedMs, canaries, cells } = plan;
-  const aTime = jobs === 1 ? "one at a time" : `${jobs} at a time`;
-  const time = `about ${formatDuration(estimatedMs)} on ${driver.name}, ${aTime}`;
-  const within = Number.isFinite(budgetMs) ? ` within ${formatDuration(budgetMs)}` : "";
-  output.say(`${played} of ${plural(planned, "run")} would be played${within}: ${time}`);
+  const total = plural(planned, "run");
+  const isAll = played === planned;
+  const count = isAll
+    ? `${planned > 1 ? "All " : ""}${total}`
+    : `${formatCount(played)} of ${total}`;
+  const outlook = Number.isFinite(budgetMs)
+    ? `${planned === 1 ? "fits" : "fit"} the ${formatDuration(budgetMs)} budget`
+    : "can start";
+  const how = `${driver.name} driver, ${plural(jobs, "job")}`;
+  output.say(`${count} ${outlook}. Estimated time: ${formatDuration(estimatedMs)} (${how}).`);
   for (const { workload, schedule, runs, loadMs, skipped, ...tested } of cells) {
-    const name = `${workload}, ${schedule}, ${subjectName(tested)}`;
+    const name = `${workload}  schedule=${schedule}  ${subjectName(tested)}`;
     output.say(`  ${plural(runs, "run")} of ${formatDuration(loadMs)}: ${name}`);
-    if (skipped !== undefined) output.say(`    left out: ${skipped}`);
+    if (skipped !== undefined) output.say(`    skipped: ${skipped}`);
   }
   for (const { name, loadMs, skipped } of canaries) {
     const tries = `at most ${triesMax} runs of ${formatDuration(loadMs)}`;
-    output.say(`  canary ${name}: ${skipped === undefined ? tries : `cannot be run: ${skipped}`}`);
+    output.say(`  canary ${name}: ${skipped === undefined ? tries : `cannot run: ${skipped}`}`);
   }
   output.json({ driver: driver.name, jobs, ...plan });
 }

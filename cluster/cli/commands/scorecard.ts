@@ -61,7 +61,7 @@ async function scorecardCommand(flags: ScorecardFlags): Promise<number> {
   const output = createOutput({ json: flags.json === true, ...process });
   const isSimulated = flags.driver === "sim";
   if (!isSimulated && flags.driver !== "docker" && flags.driver !== "process") {
-    throw new InputError(`--driver takes sim, docker or process, got ${flags.driver}`);
+    throw new InputError(`--driver must be sim, docker or process, got ${flags.driver}`);
   }
   const budgetSeconds = parseBudget(flags.budget);
   const runsMax =
@@ -106,6 +106,6 @@ async function scorecardCommand(flags: ScorecardFlags): Promise<number> {
 function parseBudget(text: string): number {
   const seconds = parseTime("--budget", text, "60s") / 1000;
   // Zero runs would trivially have no false alarm.
-  if (seconds <= 0) throw new InputError(`--budget takes a time above zero, got ${text}`);
+  if (seconds <= 0) throw new InputError(`--budget must be greater than zero, got ${text}`);
   return seconds;
 }

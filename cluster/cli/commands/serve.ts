@@ -58,8 +58,8 @@ async function serveCommand(flags: ServeFlags): Promise<number> {
   });
   if (!isLoopback(flags.host)) {
     output.note(
-      `warning: ${flags.host} can be reached from other machines, and whoever reaches it reads ` +
-        "every history, log and trace of the store; there is no password",
+      `warning: ${flags.host} can be reached from other machines, and the server has no password. ` +
+        "Anyone who can connect can read every history, log and trace under --store.",
     );
   }
   output.say(`serving ${visible(store).replaceAll("\n", "\\u000a")}`);
@@ -76,8 +76,8 @@ function storeFolder(flag: string | undefined): string {
   const found = flag === "" ? undefined : statSync(folder, { throwIfNoEntry: false });
   // The first run creates the default folder. Until then, the page explains how to start a run.
   if (found?.isDirectory() === true || (flag === undefined && found === undefined)) return folder;
-  const got = found === undefined ? "nothing there" : "a file";
-  throw new InputError(`--store takes a folder of runs and campaigns, got ${flag} (${got})`);
+  const got = found === undefined ? "does not exist" : "is a file";
+  throw new InputError(`--store must be a folder of runs and campaigns, but "${flag}" ${got}`);
 }
 
 async function listen(at: {
@@ -92,16 +92,16 @@ async function listen(at: {
     const code = error instanceof Error && "code" in error ? String(error.code) : "";
     const where = `${at.host}:${at.port}`;
     if (code === "ENOTFOUND" || code === "EADDRNOTAVAIL" || code === "EAI_AGAIN") {
-      throw new InputError(`--host takes an address of this machine, got ${at.host}`, {
+      throw new InputError(`--host must be an address of this machine, got ${at.host}`, {
         cause: error,
       });
     }
     const reason =
       code === "EADDRINUSE"
-        ? "something listens there already; take another --port, or 0 for any that is free"
+        ? "the port is in use. Choose another --port, or 0 for any free port"
         : code === "EACCES"
-          ? "this user may not listen there; take a --port above 1023"
+          ? "permission denied. Choose a --port above 1023"
           : String(error);
-    throw new ClusterError("E_PORT_IN_USE", `cannot listen at ${where}: ${reason}`, {});
+    throw new ClusterError("E_PORT_IN_USE", `cannot listen on ${where}: ${reason}`, {});
   }
 }

@@ -27,9 +27,9 @@ type WorkerFlags = {
 };
 
 const words: InterruptWords = {
-  first: "interrupted: playing the runs that have begun to their end (again to give them back)",
-  second: "interrupted again: cleaning up, and giving the runs back",
-  further: "still cleaning up: containers and processes of the runs are being removed",
+  first: "interrupted: finishing the active runs (press Ctrl-C again to requeue them)",
+  second: "interrupted again: cleaning up and requeuing the active runs",
+  further: "still cleaning up: removing the runs' containers and processes",
 };
 
 export function declareWorker(command: Command): void {
@@ -91,13 +91,15 @@ async function workerCommand(flags: WorkerFlags): Promise<number> {
   };
   try {
     await rejectOtherVersions(redis);
-    output.note(`takes runs from ${redis.address.shown} for ${driver.name}, ${jobs} at a time`);
+    output.note(
+      `waiting for runs from ${redis.address.shown} (${driver.name} driver, ${plural(jobs, "job")})`,
+    );
     const played = await takeRuns(redis, {
       ...{ driver: driver.name, jobs, goneAfterMs, meansOf, soft, hard },
       ...{ onProgress: output.progress, onNote: output.note },
       onError: (error) => output.warn(formatError(error)),
     });
-    output.say(`${plural(played, "run")} played`);
+    output.say(`${plural(played, "run")} completed`);
     output.json({ driver: driver.name, played });
     return signal === "SIGTERM" ? 0 : exitCodes.interrupted;
   } finally {
@@ -113,7 +115,7 @@ async function rejectOtherVersions({ client, address }: Redis): Promise<void> {
   const versions = otherVersions(peers?.campaigns ?? []);
   if (versions === null) return;
   throw queueError(
-    `the campaigns at ${address.shown} are of Whitewater ${versions}, and this is ${projectVersion}: install the same version here and there`,
+    `the campaigns at ${address.shown} use Whitewater ${versions}, but this worker uses ${projectVersion}. Install the same version on all machines`,
   );
 }
 
@@ -122,6 +124,6 @@ function jobsOf(text: string | undefined, { name }: { readonly name: string }): 
   const jobs = parseInteger("--jobs", text, 1, 256);
   if (jobs === 1 || name !== "process") return jobs;
   throw new InputError(
-    `--jobs takes 1 with local processes, got ${text}: a run could take the port of another's node while that is down`,
+    `--jobs must be 1 with the process driver, got ${text}: a run could take the port of another run's stopped node`,
   );
 }

@@ -49,7 +49,7 @@ export async function chooseEntrants(
   if (wanted !== null && wanted.size > 0) {
     const known = [...registries.subjects.values()].flatMap(({ bugs }) => bugs.map(({ id }) => id));
     throw new InputError(
-      `--bugs takes ids that some schedule can show (${known.join(", ")}), got ${[...wanted].join(", ")}`,
+      `--bugs must list detectable planted bugs (${known.join(", ")}), got ${[...wanted].join(", ")}`,
     );
   }
   return { entrants, totalBugs: entrants.reduce((sum, { bugs }) => sum + bugs.length, 0) };

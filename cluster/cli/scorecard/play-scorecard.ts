@@ -6,6 +6,7 @@ import {
   renderScorecardPage,
   scorecardMarkdown,
 } from "../../../reports/html/scorecard-page.ts";
+import { formatCount, plural } from "../../../reports/wording/describe.ts";
 import { repeatCommand } from "../../run/repeat-command.ts";
 import { hostProvenance } from "../../run/watch-host.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
@@ -37,7 +38,7 @@ export async function playScorecard(
     },
   };
   const bugs = await measureBugs(options);
-  if (!options.soft.aborted) output.progress("playing the correct build");
+  if (!options.soft.aborted) output.progress("testing the correct build");
   const correct = await measureCorrect(options, bugs);
   const ablation = hasAblation
     ? await measureAblation(options, bugs, (family) => output.note(describeAblation(family)))
@@ -67,12 +68,13 @@ export async function playScorecard(
 function describe({ id, caught, runs, medianSecondsToCatch: seconds, caughtBy }: BugScore): string {
   const by = Object.keys(caughtBy).join(", ");
   const when = seconds === null ? "" : `, ${seconds.toFixed(1)} s to catch, by ${by}`;
-  return `${id} caught in ${caught} of ${runs} runs${when}`;
+  return `${id} caught in ${formatCount(caught)} of ${plural(runs, "run")}${when}`;
 }
 
 function describeAblation({ without, lost, undecided }: Ablation): string {
-  const missed = lost.length === 0 ? "nothing is lost" : `no longer caught: ${lost.join(", ")}`;
-  const rest = undecided.length === 0 ? "" : `; too few runs to tell: ${undecided.join(", ")}`;
+  const missed = lost.length === 0 ? "no bug is missed" : `no longer caught: ${lost.join(", ")}`;
+  const rest =
+    undecided.length === 0 ? "" : `; inconclusive (too few runs): ${undecided.join(", ")}`;
   return `without ${without}: ${missed}${rest}`;
 }
 
@@ -87,13 +89,13 @@ async function announce(output: Output, folder: string, card: Scorecard): Promis
   output.say(`${caughtBugs} of ${totalBugs} planted bugs caught`);
   if (missed.length > 0) output.say(`  not caught: ${missed.join(", ")}`);
   output.say(
-    `  correct build: ${correct.runs} runs, ${correct.falseAlarms} false alarms, ` +
+    `  correct build: ${plural(correct.runs, "run")}, ${plural(correct.falseAlarms, "false alarm")}, ` +
       `${correct.unknown} unknown, ${correct.vacuous} vacuous`,
   );
   const driver = { name: card.driver };
   for (const { seed, workload: source } of correct.alarms) {
     output.say(`  false alarm: ${repeatCommand({ source, flags: {}, driver, seed })}`);
   }
-  output.say(`page  ${visiblePath(page)}`);
+  output.say(`Report  ${visiblePath(page)}`);
   output.json(card);
 }

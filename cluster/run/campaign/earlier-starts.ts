@@ -55,7 +55,7 @@ export async function readStored(
   const now = await readNow(folder);
   if (now !== null) {
     throw new InputError(
-      `${folder} is in use: process ${now.pid} on ${now.host} plays a campaign there`,
+      `${folder} is in use: process ${now.pid} on ${now.host} is running a campaign there`,
     );
   }
   const { result: found, file } = await inspectCampaign(folder);
@@ -92,7 +92,7 @@ export function whyDifferent(
 ): string | null {
   const { shard } = found;
   if (shard !== undefined && shard.index !== campaign.shard?.index) {
-    return `it holds shard ${shard.index}/${shard.count}`;
+    return `it contains shard ${shard.index}/${shard.count}`;
   }
   const runs = found.runs.filter(isPlayed);
   const drivers = new Map(campaign.runs.map((cell) => [runKey(cell), driverOf(cell, means).name]));
@@ -100,7 +100,7 @@ export function whyDifferent(
     found.name === campaign.name &&
     isDeepStrictEqual(found.planned, plannedCells(campaign.runs)) &&
     runs.every((run) => drivers.has(runKey(run)));
-  if (!isSame) return `it holds the campaign ${found.name} with another matrix`;
+  if (!isSame) return `it contains campaign ${found.name}, which has a different matrix`;
   const other = runs.find((run) => run.driver !== drivers.get(runKey(run)));
   return other === undefined ? null : `its runs used --driver ${other.driver}`;
 }

@@ -81,13 +81,13 @@ export async function mergeCampaigns(
 async function readPart(folder: string): Promise<CampaignResult> {
   const now = await readNow(folder);
   if (now !== null) {
-    throw new InputError(`${folder} is not over: process ${now.pid} on ${now.host} plays it`);
+    throw new InputError(
+      `${folder} is still running (process ${now.pid} on ${now.host}): wait until it finishes`,
+    );
   }
   const result = await readCampaign(folder);
   if (result !== null) return result;
-  throw new InputError(
-    `${folder} is no folder of a campaign: there is no campaign.json to be read`,
-  );
+  throw new InputError(`${folder} is not a campaign folder: it has no readable campaign.json`);
 }
 
 function commonName(parts: readonly Part[]): string {
@@ -96,7 +96,7 @@ function commonName(parts: readonly Part[]): string {
   for (const { folder, result } of parts) {
     if (first.result.name !== result.name) {
       throw new InputError(
-        `${folder} is a part of ${result.name}, and ${first.folder} of ${first.result.name}`,
+        `${folder} belongs to campaign ${result.name}, but ${first.folder} belongs to ${first.result.name}`,
       );
     }
   }
@@ -110,7 +110,7 @@ function rejectCommonRuns(parts: readonly Part[]): void {
       const other = seen.get(runKey(run));
       if (other !== undefined) {
         throw new InputError(
-          `${other} and ${folder} both have seed ${run.seed} of ${run.workload}: they are no parts of one campaign (--shard 1/2, --shard 2/2)`,
+          `${other} and ${folder} both contain seed ${run.seed} of ${run.workload}, so they are not shards of one campaign. Split a campaign with --shard 1/2 and --shard 2/2`,
         );
       }
       seen.set(runKey(run), folder);

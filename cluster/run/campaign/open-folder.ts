@@ -66,7 +66,7 @@ export async function openFolder(
   // If two campaigns start at once, only one succeeds in creating this folder.
   await mkdir(join(folder, "runs")).catch((cause: NodeJS.ErrnoException) => {
     if (cause.code !== "EEXIST") throw cause;
-    throw new InputError(`${folder} is in use: another campaign has just begun there`, { cause });
+    throw new InputError(`${folder} is in use: another campaign has just started there`, { cause });
   });
   return { folder, campaign, before: null };
 }

@@ -131,9 +131,8 @@ export function planCell(
     );
   }
   if ("containers" in subject && means.flags.image !== undefined) {
-    const instead = "say in the campaign's file which images it is to run in: images";
     throw new InputError(
-      `--image: ${subject.name} is a system with an image of its own; ${instead}`,
+      `--image does not apply to ${subject.name}, whose system file sets its image. To test other images, list them under \`images\` in the campaign file`,
     );
   }
   const flags = {

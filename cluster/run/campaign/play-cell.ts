@@ -45,7 +45,7 @@ export async function playCell(request: CellRequest, cell: Cell): Promise<Played
   const first = await attempt(request, cell);
   const { environment = "" } = first.run;
   if (outcomeOf(first.run) !== "environment" || request.soft.aborted) return first;
-  request.onNote(`failed by the environment, and played once more: ${environment}`);
+  request.onNote(`retrying after an environment failure: ${environment}`);
   await untilAvailable(request);
   if (request.soft.aborted) return first;
   const { run, end } = await attempt(request, cell);

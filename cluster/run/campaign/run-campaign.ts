@@ -257,7 +257,7 @@ async function makeRoom({
   onError,
 }: CampaignRequest): Promise<void> {
   const count = await removeOldRuns(folder, campaign, notes).catch(onError);
-  if (count) onNote(`removed ${plural(count, "folder")} of runs of earlier nights, as keep says`);
+  if (count) onNote(`deleted ${plural(count, "run folder")} of earlier campaigns (see \`keep\`)`);
 }
 
 /** Labels the output, because parallel runs print at the same time. */

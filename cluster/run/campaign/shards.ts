@@ -16,7 +16,9 @@ export function shardOf(campaign: Campaign, shard: string | undefined): FolderCa
     ? shard.split("/").map(Number)
     : [];
   if (index < 1 || index > count) {
-    throw new InputError(`--shard takes PART/PARTS, 1/4 to 4/4 for four machines, got ${shard}`);
+    throw new InputError(
+      `--shard must be INDEX/COUNT, such as 1/4 for the first of four machines, got ${shard}`,
+    );
   }
   const pairs = [...new Set(campaign.runs.map(pairKey))];
   const own = new Set(pairs.filter((_, at) => at % count === index - 1));

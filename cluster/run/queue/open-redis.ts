@@ -15,7 +15,7 @@ export type Redis = {
   close(): void;
 };
 
-const answersWithinMs = 5000;
+const connectTimeoutMs = 5000;
 const triedEveryMs = 1000;
 const triesMax = 60;
 
@@ -32,7 +32,7 @@ export async function openRedis(url: string, onNote: (line: string) => void): Pr
   const client = new ioredis.Redis({
     ...address.options,
     lazyConnect: true,
-    connectTimeout: answersWithinMs,
+    connectTimeout: connectTimeoutMs,
     // BullMQ wants commands to wait for a Redis that comes back.
     maxRetriesPerRequest: null,
     retryStrategy: (times) => (isOpen && times <= triesMax ? triedEveryMs : null),
@@ -40,14 +40,14 @@ export async function openRedis(url: string, onNote: (line: string) => void): Pr
   await connect(client, address);
   isOpen = true;
   client.on("close", () => {
-    if (isOpen && !isAway) onNote(`${address.shown} does not answer: trying again for a minute`);
+    if (isOpen && !isAway) onNote(`lost the connection to ${address.shown}; retrying for a minute`);
     isAway = true;
   });
   client.on("ready", () => {
-    if (isAway) onNote(`${address.shown} answers again`);
+    if (isAway) onNote(`reconnected to ${address.shown}`);
     isAway = false;
   });
-  const reason = queueError(`${address.shown} has not answered for a minute`);
+  const reason = queueError(`${address.shown} has not responded for a minute`);
   client.on("end", () => isOpen && lost.abort(reason));
   return {
     ...{ address, bullmq, client, lost: lost.signal },
@@ -73,18 +73,18 @@ async function loadPackages() {
       cause instanceof Error && "code" in cause && /NOT_FOUND/.test(`${cause.code}`);
     if (!isMissing) throw cause;
     throw queueError(
-      "--queue takes two packages that are not installed: npm install bullmq ioredis",
+      "--queue needs two packages that are not installed. Run `npm install bullmq ioredis`",
     );
   }
 }
 
 async function connect(client: Client, { shown }: RedisAddress): Promise<void> {
-  let reason = "it does not answer";
+  let reason = "no response";
   client.on("error", (error) => {
     reason = error.message;
   });
   // The listener may not be Redis, and may never respond.
-  const timer = setTimeout(() => client.disconnect(), answersWithinMs);
+  const timer = setTimeout(() => client.disconnect(), connectTimeoutMs);
   try {
     await client.connect();
     await client.ping();
@@ -99,8 +99,9 @@ async function connect(client: Client, { shown }: RedisAddress): Promise<void> {
 
 function whyNot(shown: string, reason: string): string {
   const withPassword = "redis://:PASSWORD@HOST:PORT";
-  if (reason.startsWith("NOAUTH")) return `the Redis at ${shown} wants a password: ${withPassword}`;
-  if (reason.startsWith("WRONGPASS")) return `the Redis at ${shown} refuses this password`;
-  const why = reason.includes("RESP") ? "something else does" : reason;
-  return `no Redis answers at ${shown} (${why}): start one there, or name another address with --queue`;
+  if (reason.startsWith("NOAUTH"))
+    return `Redis at ${shown} requires a password: use ${withPassword}`;
+  if (reason.startsWith("WRONGPASS")) return `Redis at ${shown} rejected the password`;
+  const why = reason.includes("RESP") ? "the server is not Redis" : reason;
+  return `cannot connect to Redis at ${shown} (${why}). Start Redis there, or pass another address to --queue`;
 }

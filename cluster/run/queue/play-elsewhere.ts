@@ -134,7 +134,8 @@ async function takeResult(
   if (run.runDir !== null) await rename(join(arriving, "run"), runDir);
   await rm(arriving, { recursive: true });
   await client.del(key);
-  if (leftAt !== undefined) onNote(`the run's folder is too large to travel: it is at ${leftAt}`);
+  if (leftAt !== undefined)
+    onNote(`the run's folder is too large to transfer, and remains on ${leftAt}`);
   const read = readEnd(end);
   if (read !== null && "error" in read) onError(read.error);
   const own = run.runDir === null ? null : relative(folder, runDir);
@@ -142,6 +143,6 @@ async function takeResult(
 }
 
 function whyFailed(reason: string): string {
-  if (!/stalled/.test(reason)) return `a worker could not play it: ${reason}`;
-  return "each worker that played it has vanished: look whether the run takes all of their memory";
+  if (!/stalled/.test(reason)) return `a worker could not execute the run: ${reason}`;
+  return "every worker that took the run stopped responding. Check whether the run exhausts their memory";
 }

@@ -24,7 +24,7 @@ t.test("an invalid Redis address is rejected without revealing its password", as
   ]) {
     t.throws(
       () => parseRedisAddress(text),
-      { name: "InputError", message: /^(?!.*secret)--queue takes the address of a Redis/s },
+      { name: "InputError", message: /^(?!.*secret)--queue must be a Redis URL/s },
       text,
     );
   }

@@ -16,7 +16,7 @@ export type RedisAddress = {
   };
 };
 
-const example = "redis://127.0.0.1:6379 (with a password redis://:PASSWORD@HOST:PORT)";
+const example = "redis://127.0.0.1:6379 or redis://:PASSWORD@HOST:PORT";
 
 /** Parses `redis://[[USER]:PASSWORD@]HOST[:PORT][/DATABASE]`, or `rediss:` for TLS. Throws an `InputError` otherwise. */
 export function parseRedisAddress(text: string): RedisAddress {
@@ -25,7 +25,7 @@ export function parseRedisAddress(text: string): RedisAddress {
   const isRedis = url?.protocol === "redis:" || url?.protocol === "rediss:";
   if (url === null || !isRedis || url.hostname === "" || database === undefined) {
     const got = text.replace(/^(\w+:\/\/)?.*@/s, "$1***@");
-    throw new InputError(`--queue takes the address of a Redis, e.g. ${example}, got ${got}`);
+    throw new InputError(`--queue must be a Redis URL, such as ${example}, got ${got}`);
   }
   const password = decoded(url.password);
   addSecret(password);

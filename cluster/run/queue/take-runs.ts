@@ -79,7 +79,9 @@ export async function takeRuns(redis: Redis, request: WorkerRequest): Promise<nu
   worker.on("error", ({ message }) => {
     if (client.status !== "ready") return;
     const isTaken = /lock/i.test(message);
-    request.onNote(isTaken ? "another worker plays this run: the queue missed this one" : message);
+    request.onNote(
+      isTaken ? "the queue reassigned a run, because this worker was unresponsive" : message,
+    );
   });
   const ending = AbortSignal.any([soft, stop]);
   if (!ending.aborted) {
@@ -153,7 +155,9 @@ class Player {
     const broken =
       outcomeOf(run) === "environment" && "boot" in driver ? await driver.unavailable() : null;
     if (broken !== null) {
-      this.#end(new ClusterError("E_DOCKER_UNAVAILABLE", `no run can be played here: ${broken}`));
+      this.#end(
+        new ClusterError("E_DOCKER_UNAVAILABLE", `this worker cannot execute runs: ${broken}`),
+      );
       return null;
     }
     this.count++;

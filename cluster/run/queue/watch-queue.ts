@@ -53,7 +53,7 @@ export async function watchQueue(
     const peers = heard.size === 0 ? null : await findPeers(redis.client).catch(() => null);
     if (peers === null) return;
     const why = whyNoWorker(peers, waits);
-    if (why !== missing) waits.onNote(why ?? "a worker takes runs");
+    if (why !== missing) waits.onNote(why ?? "a worker is available");
     missing = why;
   };
   const timer = setInterval(look, findEveryMs);
@@ -131,9 +131,9 @@ export function whyNoWorker(
   const versions = otherVersions(workers);
   const why =
     versions !== null
-      ? `those there are of Whitewater ${versions}, and this is ${projectVersion}; `
+      ? `The connected workers use Whitewater ${versions}, but this campaign uses ${projectVersion}. `
       : drivers !== ""
-        ? `those there play with --driver ${drivers}, and this campaign with ${driver}; `
+        ? `The connected workers use --driver ${drivers}, but this campaign uses ${driver}. `
         : "";
-  return `no worker takes runs: ${why}start one with ${command}`;
+  return `No worker is available. ${why}Start a worker with: ${command}`;
 }

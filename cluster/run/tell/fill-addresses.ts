@@ -23,9 +23,9 @@ export function fillAddresses(
     const text = written.replace(secret, (_, name) => environment[name] ?? "");
     const label = labels[key as keyof Addresses];
     if (missing.length > 0) {
-      onWarning(`${label} is not told: the environment has no ${missing.join(", ")}`);
+      onWarning(`${label} is disabled: set ${missing.join(", ")} in the environment`);
     } else if (!/^https?:/.test(text.trim()) || !URL.canParse(text)) {
-      onWarning(`${label} is not told: expected a URL with http or https, got something else`);
+      onWarning(`${label} is disabled: its URL must start with http:// or https://`);
     } else {
       filled[key as keyof Addresses] = new URL(text);
     }

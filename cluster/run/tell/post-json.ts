@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-const answerWithinMs = 10_000;
+const timeoutMs = 10_000;
 const redirectsMax = 5;
 
 /**
@@ -13,9 +13,9 @@ export async function postJson(
   { signal, waitsMs = [1000, 5000] }: { signal: AbortSignal; waitsMs?: readonly number[] },
 ): Promise<void> {
   for (const waitMs of [...waitsMs, null]) {
-    const { refusal, isFinal } = await post(address, value, signal);
-    if (refusal === null) return;
-    if (isFinal || waitMs === null || signal.aborted) throw new Error(refusal);
+    const { failure, isFinal } = await post(address, value, signal);
+    if (failure === null) return;
+    if (isFinal || waitMs === null || signal.aborted) throw new Error(failure);
     await sleep(waitMs, undefined, { signal }).catch(() => undefined);
   }
 }
@@ -24,20 +24,23 @@ async function post(
   address: URL,
   value: unknown,
   signal: AbortSignal,
-): Promise<{ readonly refusal: string | null; readonly isFinal: boolean }> {
+): Promise<{ readonly failure: string | null; readonly isFinal: boolean }> {
   try {
-    const limit = AbortSignal.any([signal, AbortSignal.timeout(answerWithinMs)]);
+    const limit = AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]);
     const { ok, status } = await send(address, JSON.stringify(value), limit);
     if (status >= 300 && status < 400) {
-      return { refusal: `it redirected with status ${status}: use the final URL`, isFinal: true };
+      return {
+        failure: `the server redirected with status ${status}; use the final URL`,
+        isFinal: true,
+      };
     }
     const isFinal = status < 500 && status !== 429;
-    return { refusal: ok ? null : `it answered with status ${status}`, isFinal };
+    return { failure: ok ? null : `the server responded with status ${status}`, isFinal };
   } catch (error) {
     // Some error messages contain the address.
     const { name, cause } = error as Error;
     const code = (cause as { readonly code?: string } | undefined)?.code ?? name;
-    return { refusal: `no answer (${code})${proxyAdvice(address)}`, isFinal: false };
+    return { failure: `no response (${code})${proxyAdvice(address)}`, isFinal: false };
   }
 }
 

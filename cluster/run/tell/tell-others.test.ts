@@ -86,7 +86,7 @@ t.test("a temporary failure is retried, and a rejection is reported", async (t) 
 
   const refusing = await listen(t, 404);
   const warnings = await tell({ ping: `http://${refusing.host}/secret` });
-  t.match(warnings, [/^ping was not told, it answered with status 404; the verdict stays/]);
+  t.match(warnings, [/^ping failed: .* status 404/]);
   t.equal(refusing.heard.length, 1);
 });
 
@@ -100,9 +100,9 @@ t.test("no warning contains an address", async (t) => {
     ...(await tell({ json: `\${secret.SECRET}` })),
   ];
   t.match(warnings, [
-    /^notify\.json was not told, no answer \(\w+\)/,
-    /^notify\.json is not told: expected a URL/,
-    /^notify\.json is not told: the environment has no SECRET$/,
+    /^notify\.json failed: no response \(\w+\)/,
+    /^notify\.json is disabled: its URL must/,
+    /^notify\.json is disabled: set SECRET in/,
   ]);
   t.notMatch(warnings.join(), "token");
 });
@@ -111,7 +111,7 @@ t.test("a campaign that proved nothing sends no ping", async (t) => {
   const { heard, host } = await listen(t);
   const blind = { ...first, canaries: [{ name: "M28", runs: [] }] };
   for (const result of [{ ...first, runs: [] }, blind]) {
-    t.match(await tell({ ping: `http://${host}/` }, { result }), [/ping was not called/]);
+    t.match(await tell({ ping: `http://${host}/` }, { result }), [/ping was not sent/]);
   }
   t.same(heard, []);
 });

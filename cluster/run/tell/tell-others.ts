@@ -47,7 +47,7 @@ export async function tellOthers(
   };
   const { ping, ...always } = addresses;
   const reason = whyNoPing(result, ranNow);
-  if (ping !== undefined && reason !== null) options.onWarning(`ping was not called: ${reason}`);
+  if (ping !== undefined && reason !== null) options.onWarning(`ping was not sent: ${reason}`);
   const told: FilledAddresses = reason === null ? addresses : always;
   await Promise.all(
     Object.entries(told).map(async ([key, address]) => {
@@ -56,7 +56,7 @@ export async function tellOthers(
         await postJson(address, bodies[name], options);
       } catch (error) {
         const reason = error instanceof Error ? error.message : String(error);
-        options.onWarning(`${labels[name]} was not told, ${reason}; the verdict stays as it is`);
+        options.onWarning(`${labels[name]} failed: ${reason}. This does not affect the verdict`);
       }
     }),
   );
@@ -69,5 +69,5 @@ function whyNoPing(result: CampaignResult, ranNow: readonly CampaignRun[]): stri
   const hasTested = canaries.every(isCaught) && runs.some(hasVerdict) && ranNow.some(hasVerdict);
   return hasTested && campaignVerdict(result) !== "vacuous"
     ? null
-    : "the campaign proved too little";
+    : "the campaign tested too little";
 }

@@ -21,7 +21,7 @@ export function buildsInWords(campaign: Pick<CampaignResult, "planned" | "runs">
   ];
 }
 
-/** `store:2.4 against store:2.3, 20 pairs of runs in 2 cells. Worse: ...`. Every finding is named, significant or not. */
+/** `store:2.4 compared with store:2.3: 20 pairs of runs in 2 cells. Worse: ...`. Every finding is named, significant or not. */
 export function comparisonInWords(comparison: BuildComparison): string {
   const { old, next, pairs, cells, figures, findings } = comparison;
   const listed = (title: string, worth: Worth, end = ""): string[] => {
@@ -39,12 +39,12 @@ export function comparisonInWords(comparison: BuildComparison): string {
     : "";
   const size = figures.some(({ worth }) => worth === "slight") ? " of 1 % or more" : "";
   return [
-    `${next} against ${old}, ${plural(pairs, "pair")} of runs in ${plural(cells, "cell")}.`,
+    `${next} compared with ${old}: ${plural(pairs, "pair")} of runs in ${plural(cells, "cell")}.`,
     ...listed("Worse", "worse"),
     ...listed("Better", "better"),
     ...listed("Violations", "chance", " (the difference in rate is not statistically significant)"),
     pairs < pairsMin
-      ? `Comparing performance takes at least ${pairsMin} pairs.`
+      ? `A performance comparison needs at least ${pairsMin} pairs.`
       : `No ${other}difference${size} in performance is statistically significant.`,
   ].join(" ");
 }

@@ -43,7 +43,7 @@ export async function appendNights(
   if (newer !== undefined) {
     throw new ReportError(
       "E_NEWER_FORMAT",
-      `${file} was written by a later version of Whitewater (format ${newer["whitewater"]}, this one knows ${format}): update Whitewater, or let the campaign write elsewhere with --out`,
+      `${file} was written by a newer version of Whitewater (format ${newer["whitewater"]}; this version supports ${format}). Update Whitewater, or choose another folder with --out`,
       { folder: parent },
     );
   }

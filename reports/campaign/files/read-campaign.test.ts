@@ -60,7 +60,7 @@ t.test("damaged lines are skipped, and a file from a later version is not modifi
 
   appendFileSync(file, `{"whitewater":2}\n`);
   const before = readFileSync(file, "utf8");
-  await t.rejects(rememberNights(tonight), { code: "E_NEWER_FORMAT", message: /later version/ });
+  await t.rejects(rememberNights(tonight), { code: "E_NEWER_FORMAT", message: /newer version/ });
   t.equal(readFileSync(file, "utf8"), before);
   t.equal((await nights()).length, 1);
 });

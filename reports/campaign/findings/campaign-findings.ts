@@ -29,25 +29,25 @@ export function changesInWords(
   const before = earlier.at(-1);
   if (before === undefined) {
     const [found] = listed("Found", named);
-    return found ?? "The first night of this campaign: there is nothing to compare it with.";
+    return found ?? "There is no earlier campaign to compare with.";
   }
   const parts = [
-    ...listed("Came back", inState("back")),
+    ...listed("Regressions", inState("back")),
     ...listed("New", inState("new")),
-    ...listed("In more runs than before", inState("worse")),
+    ...listed("More frequent than before", inState("worse")),
     ...slowdownsInWords(slowdowns([...earlier, nightOf(result, "")])),
     ...listed(
       "Gone",
       named.filter(({ goneSince }) => goneSince === result.startedAt),
     ),
     ...listed(
-      "Not seen, in too few runs to call it gone",
+      "Not seen, but too few runs to rule out",
       inState("missing").filter(({ last }) => last.startedAt === before.startedAt),
     ),
   ];
   if (parts.length > 0) return parts.join(" ");
   const isFound = named.some(({ runsNow }) => runsNow > 0);
-  return isFound ? "Nothing new: what was found is known." : "Nothing new, and nothing is gone.";
+  return isFound ? "No new findings: all were seen before." : "No new findings.";
 }
 
 function listed(title: string, findings: readonly NotedFinding[]): string[] {

@@ -1,8 +1,10 @@
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { type CampaignRun, outcomeOf } from "../../campaign/campaign.ts";
+import { scheduleName } from "../../campaign/cells.ts";
 import { type ComparedRow, compareRuns } from "../../campaign/compare-runs.ts";
 import type { CompareData } from "../../campaign/page-data.ts";
+import { plural } from "../../wording/describe.ts";
 import { fileHref } from "./format.ts";
 import { OutcomeChip } from "./marks.tsx";
 
@@ -52,12 +54,12 @@ function Comparison(props: {
     <>
       <div class="bar">
         <h2 id="comparison-title">
-          Two runs side by side <small>{count} differences</small>
+          Run comparison <small>{plural(count, "difference")}</small>
         </h2>
         <div class="tools">
           <label>
             <input type="checkbox" checked={isShort} onChange={() => setShort(!isShort)} /> only
-            what differs
+            differences
           </label>
           {onClose !== null && (
             <button type="button" onClick={onClose}>
@@ -103,7 +105,7 @@ function Comparison(props: {
 }
 
 function SideTitle({ side: { run, report } }: { side: Side }): VNode {
-  const text = `${run.workload}, ${run.schedule}, seed ${run.seed}`;
+  const text = `${run.workload}, ${scheduleName(run.schedule)}, seed ${run.seed}`;
   return (
     <>
       <OutcomeChip outcome={outcomeOf(run)} />{" "}

@@ -9,10 +9,10 @@ export function titleOfFinding({ name }: Finding): string {
 
 const tags = {
   new: ["tag", "new"],
-  back: ["tag", "came back"],
-  worse: ["tag", "in more runs"],
+  back: ["tag", "regression"],
+  worse: ["tag", "more frequent"],
   known: null,
-  missing: ["tag quiet", "not seen, too few runs to tell"],
+  missing: ["tag quiet", "not seen, too few runs to rule out"],
   gone: ["tag quiet", "gone"],
 } as const;
 

@@ -3,12 +3,13 @@ export function formatDay(iso: string): string {
   return iso.slice(0, 16).replace("T", " ");
 }
 
-/** `340 ms`, `12.3 s`, `4.5 min`, `2.1 h`. */
+/** `340 ms`, `7.8 s`, `44 s`, `4.5 min`, `5 h`. */
 export function formatDuration(ms: number): string {
+  const rounded = (value: number): number => Number(value.toFixed(value < 10 ? 1 : 0));
   if (ms < 1000) return `${Math.round(ms)} ms`;
-  if (ms < 120_000) return `${(ms / 1000).toFixed(1)} s`;
-  if (ms < 7_200_000) return `${(ms / 60_000).toFixed(1)} min`;
-  return `${(ms / 3_600_000).toFixed(1)} h`;
+  if (ms < 120_000) return `${rounded(ms / 1000)} s`;
+  if (ms < 7_200_000) return `${rounded(ms / 60_000)} min`;
+  return `${rounded(ms / 3_600_000)} h`;
 }
 
 /** `12 %`. */

@@ -1,5 +1,5 @@
 import type { VNode } from "preact";
-import { subjectName } from "../../campaign/cells.ts";
+import { scheduleName, subjectName } from "../../campaign/cells.ts";
 import type { Now, RunNow } from "../../campaign/files/now.ts";
 import { plural } from "../../wording/describe.ts";
 import type { Connection } from "./news.ts";
@@ -21,7 +21,7 @@ export function NowPanel({ now, connection }: { now: Now; connection: Connection
       <div class="bar">
         <h2 id="now-title">
           <span class="pulse" aria-hidden="true" /> Running {now.kind === "run" ? "" : now.name}
-          {isBroken ? <b class="tone"> ✕ already broken</b> : ""}
+          {isBroken ? <b class="tone"> ✕ anomaly found</b> : ""}
           <small>
             {" "}
             {now.kind === "run" ? "one run" : `${now.done} of ${plural(now.total, "run")} done`}
@@ -35,7 +35,7 @@ export function NowPanel({ now, connection }: { now: Now; connection: Connection
         </progress>
       )}
       {/* Also rendered between runs, so that nothing below it shifts. */}
-      {now.runs.length === 0 && <p class="now-run">Between two runs.</p>}
+      {now.runs.length === 0 && <p class="now-run">Waiting for the next run.</p>}
       {now.runs.map((run) => (
         <p key={run.startedAt + run.seed} class="now-run">
           <RunLine run={run} />
@@ -48,7 +48,7 @@ export function NowPanel({ now, connection }: { now: Now; connection: Connection
       ))}
       {violations.length > violationsMax && (
         <p class="hint">
-          and {violations.length - violationsMax} more: the page of the run will name them
+          and {violations.length - violationsMax} more, which the run report will list
         </p>
       )}
     </section>
@@ -58,8 +58,8 @@ export function NowPanel({ now, connection }: { now: Now; connection: Connection
 function RunLine({ run }: { run: RunNow }): VNode {
   return (
     <>
-      <b>{run.workload}</b>, {run.schedule}, {subjectName(run)}, seed {run.seed}, {run.driver}:{" "}
-      <span class="progress-line">{run.progress || "starting"}</span>
+      <b>{run.workload}</b>, {scheduleName(run.schedule)}, {subjectName(run)}, seed {run.seed},{" "}
+      {run.driver}: <span class="progress-line">{run.progress || "starting"}</span>
     </>
   );
 }
@@ -68,7 +68,7 @@ export function ConnectionMark({ connection }: { connection: Connection }): VNod
   if (connection === "off") return null;
   return (
     <span class={`connection ${connection}`} role="status">
-      {connection === "live" ? "● live" : "○ connection lost, trying again"}
+      {connection === "live" ? "● live" : "○ connection lost, retrying"}
     </span>
   );
 }

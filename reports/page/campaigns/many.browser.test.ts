@@ -58,15 +58,15 @@ t.test("grid, search, sort and comparison work from disk without requests", { sk
   t.match(await page.textContent("#runs"), "No run matches");
   await page.fill("#runs input[type=search]", "");
   await page.click("#runs button.outcome.invalid");
-  await page.click("#runs button.sort:has-text('Took')");
-  t.match(await rows.first().textContent(), "6.0 s", "the longest first");
-  t.equal(await page.getAttribute("#runs th:has-text('Took')", "aria-sort"), "descending");
-  await page.click("#runs button.sort:has-text('Took')");
-  t.match(await rows.first().textContent(), "1.0 s");
+  await page.click("#runs button.sort:has-text('Duration')");
+  t.match(await rows.first().textContent(), "6 s", "the longest first");
+  t.equal(await page.getAttribute("#runs th:has-text('Duration')", "aria-sort"), "descending");
+  await page.click("#runs button.sort:has-text('Duration')");
+  t.match(await rows.first().textContent(), "1 s");
 
   await rows.nth(0).locator("input").check();
   await rows.nth(2).locator("input").check();
-  t.match(await page.textContent("#comparison"), /Two runs side by side\s*\d+ differences/);
+  t.match(await page.textContent("#comparison"), /Run comparison\s*\d+ differences/);
   const all = await page.locator("#comparison tbody tr").count();
   await page.click("#comparison label");
   t.ok((await page.locator("#comparison tbody tr").count()) < all);
@@ -95,7 +95,7 @@ t.test("a page shows findings, trend, flaky cells and coverage gaps", { skip }, 
     "an earlier night is a click away",
   );
   t.match(await page.textContent("#flaky tbody"), /3 of 8/);
-  t.match(await page.textContent("#coverage h2"), "of 16 combinations never happened");
+  t.match(await page.textContent("#coverage h2"), "of 16 combinations never occurred");
   t.ok((await page.locator("#coverage td.never").count()) >= 10);
   t.same(troubles, []);
   await page.close();
@@ -157,7 +157,7 @@ t.test("a served home page filters, and a running campaign updates", { skip }, a
   await page.selectOption("select[aria-label=bug]", "");
   for (const box of await page.locator("#single-runs input[type=checkbox]").all())
     await box.check();
-  await page.click("text=Compare the two");
+  await page.click("text=Compare selected runs");
   await page.waitForSelector("#comparison");
   t.match(await page.textContent("#comparison"), hostileText);
 
@@ -178,7 +178,7 @@ t.test("a served home page filters, and a running campaign updates", { skip }, a
   for (let op = 0; op < 5; op++)
     going.violation(`violation: stale-read at op ${op} ${hostileText}`);
   await page.waitForSelector(".now.invalid");
-  t.match(await page.textContent(".now"), "already broken", "red before the run has ended");
+  t.match(await page.textContent(".now"), "anomaly found", "red before the run has ended");
   t.equal(await page.locator("#runs tbody tr").count(), 0);
   t.equal(await page.locator(".now .found").count(), 3);
   t.match(await page.textContent(".now"), "and 2 more");
@@ -192,7 +192,7 @@ t.test("a served home page filters, and a running campaign updates", { skip }, a
   // A resumed campaign already has elapsed time.
   const startedAt = new Date(Date.parse(written.updatedAt) - 90 * 60_000).toISOString();
   writeFileSync(join(night, nowFile), JSON.stringify({ ...written, startedAt }));
-  await page.waitForSelector("#head .facts >> text=90.0 minutes");
+  await page.waitForSelector("#head .facts >> text=90 min");
   for (const run of result.runs.slice(0, 3)) {
     appendFileSync(join(night, "progress.jsonl"), `${JSON.stringify(run)}\n`);
   }

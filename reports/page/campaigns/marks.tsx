@@ -56,5 +56,5 @@ export function total(counts: OutcomeCounts): number {
 /** `3 invalid, 17 valid`. */
 export function countsInWords(counts: OutcomeCounts): string {
   const words = present(counts).map((outcome) => `${counts[outcome]} ${outcome}`);
-  return words.length === 0 ? "no run yet" : words.join(", ");
+  return words.length === 0 ? "no runs yet" : words.join(", ");
 }

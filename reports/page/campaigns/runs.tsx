@@ -6,6 +6,7 @@ import {
   cellKey,
   cellName,
   findingsIn,
+  scheduleName,
   subjectName,
 } from "../../campaign/cells.ts";
 import { mayBe } from "../../campaign/findings/name-finding.ts";
@@ -105,7 +106,7 @@ function textOf(run: CampaignRun): string {
   const { workload, schedule, seed, sentence, skipped, environment } = run;
   const shown = run.digest?.symptoms.map((one) => classes[one.class].title) ?? [];
   return [workload, schedule, subjectName(cellName(run)), seed, sentence, skipped, environment]
-    .concat(shown, findingsIn(run))
+    .concat(scheduleName(schedule), shown, findingsIn(run))
     .join(" ")
     .toLowerCase();
 }
@@ -177,9 +178,9 @@ export function OutcomeFilter(props: {
 
 function describeCell(key: string): string {
   try {
-    const [workload, schedule, subject = "", bug = null, image] = JSON.parse(key) as string[];
+    const [workload, schedule = "", subject = "", bug = null, image] = JSON.parse(key) as string[];
     const tested = { subject, bug, ...(image === undefined ? {} : { image }) };
-    return `${workload}, ${schedule}, ${subjectName(tested)}`;
+    return `${workload}, ${scheduleName(schedule)}, ${subjectName(tested)}`;
   } catch {
     // The URL was edited by hand.
     return key;
@@ -226,7 +227,7 @@ function columnsOf(options: {
       id: "schedule",
       title: "Schedule",
       by: ({ run }) => run.schedule,
-      show: ({ run }) => run.schedule,
+      show: ({ run }) => scheduleName(run.schedule),
     },
     {
       id: "seed",
@@ -256,7 +257,7 @@ function columnsOf(options: {
     },
     {
       id: "duration",
-      title: "Took",
+      title: "Duration",
       isNumber: true,
       by: ({ run }) => run.durationMs,
       show: ({ run }) => formatDuration(run.durationMs),
@@ -276,13 +277,13 @@ function WhatHappened({ run }: { run: CampaignRun }): VNode {
         {text}
       </span>
       {failedBefore !== undefined && (
-        <small title={failedBefore}>played again: the environment had failed</small>
+        <small title={failedBefore}>retried after an environment failure</small>
       )}
       {disturbedBefore !== undefined && (
-        <small title={disturbedBefore}>played again alone: others had kept the cores busy</small>
+        <small title={disturbedBefore}>rerun on its own after a CPU shortage</small>
       )}
       {outcomeOf(run) === "invalid" && run.digest !== undefined && (
-        <code class="repeat" title="repeats this run">
+        <code class="repeat" title="reproduces this run">
           {run.digest.repeat}
         </code>
       )}

@@ -1,5 +1,5 @@
 import type { VNode } from "preact";
-import { cellKey, subjectName } from "../../campaign/cells.ts";
+import { cellKey, scheduleName, subjectName } from "../../campaign/cells.ts";
 import { cellsOverNights, type Night } from "../../campaign/night.ts";
 import { formatCount, plural } from "../../wording/describe.ts";
 import { formatDay, formatDuration } from "./format.ts";
@@ -13,12 +13,12 @@ export function TrendSection({ nights }: { nights: readonly Night[] }): VNode {
   return (
     <section id="trend" aria-labelledby="trend-title">
       <h2 id="trend-title">
-        Trend <small>{plural(nights.length, "night")}</small>
+        Trend <small>{plural(nights.length, "campaign")}</small>
       </h2>
       {nights.length < 2 ? (
         <p class="hint">
-          No earlier campaign of this name lies beside this one. Give each night a folder of its own
-          in the same place, and they are shown together.
+          No earlier campaign has this name. To see a trend, write each campaign to a new folder in
+          the same parent folder.
         </p>
       ) : (
         <>
@@ -33,7 +33,7 @@ export function TrendSection({ nights }: { nights: readonly Night[] }): VNode {
 function Bars({ nights }: { nights: readonly Night[] }): VNode {
   const most = Math.max(1, ...nights.map(({ counts }) => total(counts)));
   return (
-    <ol class="nights" aria-label="runs of each night by outcome">
+    <ol class="nights" aria-label="runs of each campaign by outcome">
       {nights.map((night) => (
         <li key={night.startedAt}>
           <a
@@ -77,7 +77,7 @@ function CellHistory({ nights }: { nights: readonly Night[] }): VNode {
   );
   return (
     <details>
-      <summary>Each cell, night by night</summary>
+      <summary>History of each cell</summary>
       <div class="scroll">
         <table class="history">
           <thead>
@@ -96,7 +96,7 @@ function CellHistory({ nights }: { nights: readonly Night[] }): VNode {
             {[...cellsOverNights(nights).values()].map(({ name, key }) => (
               <tr key={key}>
                 <th scope="row">{name.workload}</th>
-                <td>{name.schedule}</td>
+                <td>{scheduleName(name.schedule)}</td>
                 <td>{subjectName(name)}</td>
                 {byNight.map((cells, at) => {
                   const counts = cells.get(key) ?? {};
@@ -120,7 +120,7 @@ function CellHistory({ nights }: { nights: readonly Night[] }): VNode {
         </table>
       </div>
       <p class="hint">
-        Each entry shows the worst outcome: the runs that had it / all runs of the cell.
+        Each entry shows the cell's worst outcome, and how many of its runs had that outcome.
       </p>
     </details>
   );

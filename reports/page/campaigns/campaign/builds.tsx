@@ -20,7 +20,7 @@ export function BuildsSection(props: {
   if (comparisons.length === 0) return null;
   return (
     <section id="builds" aria-labelledby="builds-title">
-      <h2 id="builds-title">Builds side by side</h2>
+      <h2 id="builds-title">Build comparison</h2>
       {comparisons.map((comparison) => (
         <details key={`${comparison.old} ${comparison.next}`} open={comparisons.length === 1}>
           <summary>{comparisonInWords(comparison)}</summary>
@@ -111,7 +111,7 @@ function FindingMark(props: { finding: ComparedFinding; comparison: BuildCompari
   }
   return (
     <>
-      <span class="tone invalid">{where}</span>:{" "}
+      <span class="tone invalid">{where}</span>;{" "}
       <small>the difference in rate is not statistically significant</small>
     </>
   );

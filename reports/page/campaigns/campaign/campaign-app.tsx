@@ -6,11 +6,11 @@ import { cellsOf, gridOf } from "../../../campaign/cells.ts";
 import { coverageGrid } from "../../../campaign/coverage-grid.ts";
 import type { Now } from "../../../campaign/files/now.ts";
 import { campaignFindings } from "../../../campaign/findings/campaign-findings.ts";
-import { formatMinutes } from "../../../campaign/headline.ts";
 import { cellsOverNights, nightOf } from "../../../campaign/night.ts";
 import type { CampaignData, CampaignNews } from "../../../campaign/page-data.ts";
 import { campaignHeader } from "../../../html/campaign-header.ts";
 import { ComparisonSection } from "../comparison.tsx";
+import { formatDuration } from "../format.ts";
 import { useHashState } from "../hash-state.ts";
 import { ConnectionMark, NowPanel } from "../live.tsx";
 import { type Connection, useNews } from "../news.ts";
@@ -45,7 +45,7 @@ export function CampaignApp({ data }: { data: CampaignData }): VNode {
     change({ cell: key ?? "" });
     if (key !== null) document.querySelector("#runs")?.scrollIntoView({ block: "nearest" });
   };
-  const minutes = formatMinutes(durationMs);
+  const elapsed = formatDuration(durationMs);
   useLayoutEffect(() => {
     // The header is in the static markup for the first paint, and updates in the same frame as the runs below it.
     const isAsWritten = runs === data.result.runs && durationMs === data.result.durationMs;
@@ -55,7 +55,7 @@ export function CampaignApp({ data }: { data: CampaignData }): VNode {
     head.innerHTML = campaignHeader(result, data.earlier);
     document.title = `${campaignVerdict(result)}: campaign ${result.name}`;
     // Update only when the text changes, because a link that is replaced during a click does nothing.
-  }, [runs, minutes]);
+  }, [runs, elapsed]);
   const [left, right] = comparedRuns(state).map((at) => runs[at]);
   return (
     <main>

@@ -1,5 +1,5 @@
 import type { VNode } from "preact";
-import { type Cell, subjectName } from "../../../campaign/cells.ts";
+import { type Cell, scheduleName, subjectName } from "../../../campaign/cells.ts";
 import { type Flakiness, flakinessOf } from "../../../campaign/flakiness.ts";
 import type { OverNights } from "../../../campaign/night.ts";
 import { plural } from "../../../wording/describe.ts";
@@ -20,7 +20,7 @@ export function FlakySection(props: {
     <section id="flaky" aria-labelledby="flaky-title">
       <h2 id="flaky-title">Flakiest cells</h2>
       {shown.length === 0 ? (
-        <p class="hint">In each cell all runs came to the same verdict.</p>
+        <p class="hint">In every cell, all runs had the same verdict.</p>
       ) : (
         <>
           <div class="scroll">
@@ -29,8 +29,8 @@ export function FlakySection(props: {
                 <tr>
                   <th>Cell</th>
                   <th class="number">Invalid</th>
-                  <th class="wide-column">Share, with its 95 % interval</th>
-                  <th>Nothing decided</th>
+                  <th class="wide-column">Rate (95 % confidence interval)</th>
+                  <th>Inconclusive</th>
                 </tr>
               </thead>
               <tbody>
@@ -41,8 +41,8 @@ export function FlakySection(props: {
             </table>
           </div>
           <p class="hint">
-            {steady > 0 && `${plural(steady, "cell")} always came to one verdict. `}
-            Over all seeds and nights; runs that decided nothing are no part of the share.
+            {steady > 0 && `${plural(steady, "cell")} always had the same verdict. `}
+            The rate covers all seeds and campaigns, and excludes inconclusive runs.
           </p>
         </>
       )}
@@ -88,12 +88,13 @@ export function SlowSection(props: {
   readonly onChoose: (key: string) => void;
 }): VNode {
   const timed = props.cells.filter(({ medianMs }) => medianMs !== null);
+  const isSimulated = timed.some(({ runs }) => runs[0]?.driver === "sim");
   const shown = timed
     .sort((a, b) => (b.medianMs ?? 0) - (a.medianMs ?? 0) || (b.maxMs ?? 0) - (a.maxMs ?? 0))
     .slice(0, rowsMax);
   return (
     <section id="slow" aria-labelledby="slow-title">
-      <h2 id="slow-title">Slowest cells</h2>
+      <h2 id="slow-title">Slowest cells {isSimulated && <small>in simulated time</small>}</h2>
       <div class="scroll">
         <table>
           <thead>
@@ -129,7 +130,8 @@ function CellLink(props: {
   const { name, key } = props.cell;
   return (
     <button type="button" class="link" onClick={() => props.onChoose(key)}>
-      {name.workload} <small>{name.schedule}</small> <small>{subjectName(name)}</small>
+      {name.workload} <small>{scheduleName(name.schedule)}</small>{" "}
+      <small>{subjectName(name)}</small>
     </button>
   );
 }

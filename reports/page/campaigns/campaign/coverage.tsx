@@ -14,8 +14,8 @@ export function CoverageSection({ grid }: { grid: CoverageGrid }): VNode | null 
         Coverage{" "}
         <small>
           {grid.never === 0
-            ? "every fault met every role in every phase"
-            : `${grid.never} of ${grid.reachable} combinations never happened`}
+            ? "every fault hit every role in every phase"
+            : `${grid.never} of ${grid.reachable} combinations never occurred`}
         </small>
       </h2>
       <div class="scroll">
@@ -64,9 +64,9 @@ export function CoverageSection({ grid }: { grid: CoverageGrid }): VNode | null 
         </table>
       </div>
       <p class="hint">
-        Injections that took effect, by the role of their targets when they began, as the nodes'
-        traces tell. Election: nobody led in the newest term. Other fault: another one was active;
-        both may hold.
+        The table counts faults that took effect, by the role that the target had at injection.
+        Election: the newest term had no leader. Other fault: another fault was active. An injection
+        can count in both.
       </p>
     </section>
   );
@@ -85,13 +85,13 @@ function Covered({ fault, cell }: { fault: string; cell: CoverageCell }): VNode 
   }
   if (!cell.isReachable || cell.role === "no-role") {
     return (
-      <td class="number hint" title={`${where}: cannot happen`}>
+      <td class="number hint" title={`${where}: not applicable`}>
         –
       </td>
     );
   }
   return (
-    <td class="number never" title={`${where}: never happened`}>
+    <td class="number never" title={`${where}: never occurred`}>
       never
     </td>
   );

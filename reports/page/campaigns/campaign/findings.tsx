@@ -69,8 +69,8 @@ export function FindingsSection(props: {
       </div>
       <p class="hint">
         The rate counts only the cells (workload, schedule and build) in which the finding has
-        occurred, over all campaigns since then. It leaves out runs that decided nothing or found
-        something else.
+        occurred, over all campaigns since then. It excludes inconclusive runs and runs with other
+        findings.
       </p>
     </section>
   );

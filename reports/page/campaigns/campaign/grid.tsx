@@ -1,5 +1,5 @@
 import type { VNode } from "preact";
-import { type Grid, type GridCell, subjectName } from "../../../campaign/cells.ts";
+import { type Grid, type GridCell, scheduleName, subjectName } from "../../../campaign/cells.ts";
 import { classes } from "../../../explanation/anomaly-classes.ts";
 import { plural } from "../../../wording/describe.ts";
 import { Counts, countsInWords, present, ShareBar } from "../marks.tsx";
@@ -21,7 +21,7 @@ export function GridSection(props: {
               <th scope="col">Workload</th>
               {grid.schedules.map((schedule) => (
                 <th key={schedule} scope="col">
-                  {schedule}
+                  {scheduleName(schedule)}
                 </th>
               ))}
             </tr>
@@ -60,7 +60,7 @@ function CellButton(props: {
   const { cell, chosen, onChoose } = props;
   const isChosen = cell.key === chosen;
   const worst = present(cell.counts)[0] ?? "pending";
-  const pending = cell.pending > 0 ? `, ${plural(cell.pending, "run")} to come` : "";
+  const pending = cell.pending > 0 ? `, ${plural(cell.pending, "run")} pending` : "";
   return (
     <button
       type="button"
@@ -76,7 +76,7 @@ function CellButton(props: {
           {cell.classes.length > 1 && ` ${count}`}
         </span>
       ))}
-      {cell.pending > 0 && <span class="pending-count">{cell.pending} to come</span>}
+      {cell.pending > 0 && <span class="pending-count">{cell.pending} pending</span>}
       <ShareBar counts={cell.counts} />
     </button>
   );

@@ -56,7 +56,7 @@ const columns: readonly Column<Row>[] = [
   },
   {
     id: "began",
-    title: "Began",
+    title: "Started",
     by: ({ campaign }) => campaign.startedAt,
     show: ({ campaign }) => formatDay(campaign.startedAt),
   },
@@ -87,7 +87,7 @@ const columns: readonly Column<Row>[] = [
   },
   {
     id: "took",
-    title: "Took",
+    title: "Duration",
     isNumber: true,
     by: ({ campaign }) => campaign.durationMs,
     show: ({ campaign, night }) => (
@@ -110,7 +110,7 @@ function Findings({ campaign, night }: Row): VNode {
         <a
           key={finding.name}
           href={`${campaign.href}#${new URLSearchParams({ finding: finding.name })}`}
-          title={`${finding.name}: its runs`}
+          title={`${finding.name}: show its runs`}
         >
           {titleOfFinding(finding)}
           <StateTag finding={finding} />
@@ -141,7 +141,7 @@ function DurationChange({ night }: { night: TrendNight | undefined }): VNode | n
   if (ratio > 0.8 && ratio < 1.25) return null;
   const percent = Math.round((ratio - 1) * 100);
   return (
-    <small title="than the night before">
+    <small title="compared with the previous campaign">
       {" "}
       {percent > 0 ? "+" : "−"}
       {formatCount(Math.abs(percent))} %
@@ -160,17 +160,17 @@ export function TrendList(props: {
   return (
     <section id="trends" aria-labelledby="trends-title">
       <h2 id="trends-title">
-        Night by night <small>{plural(repeated.length, "campaign")}</small>
+        Trends <small>{plural(repeated.length, "recurring campaign")}</small>
       </h2>
       <div class="scroll">
         <table>
           <thead>
             <tr>
-              <th>Campaign</th>
-              <th class="number">Nights</th>
-              <th>Runs by outcome, the latest at the right</th>
-              <th>Last night</th>
-              <th>Since the night before</th>
+              <th>Name</th>
+              <th class="number">Campaigns</th>
+              <th>Runs by outcome (oldest first)</th>
+              <th>Latest</th>
+              <th>Changes</th>
             </tr>
           </thead>
           <tbody>
@@ -209,7 +209,7 @@ function TrendRow(props: {
       </th>
       <td class="number">{formatCount(nights.length)}</td>
       <td>
-        <ol class="night-strip" aria-label={`nights of ${name}`}>
+        <ol class="night-strip" aria-label={`history of ${name}`}>
           {shown.map(({ campaign }) => (
             <NightBar key={campaign.path} campaign={campaign} most={most} />
           ))}
@@ -255,9 +255,9 @@ function changeInWords(night: TrendNight): VNode {
   const [fresh, back, gone] = [count("new"), count("back"), night.gone.length];
   const news = [
     ...(fresh > 0 ? [plural(fresh, "new finding")] : []),
-    ...(back > 0 ? [`${formatCount(back)} came back`] : []),
+    ...(back > 0 ? [plural(back, "regression")] : []),
   ];
-  if (news.length + gone === 0) return <span class="hint">nothing new, nothing gone</span>;
+  if (news.length + gone === 0) return <span class="hint">no changes</span>;
   return (
     <>
       {news.length > 0 && <b class="tone invalid">{news.join(", ")}</b>}

@@ -43,13 +43,13 @@ export function HomeApp({ data }: { data: HomeData }): VNode {
       ))}
       {isEmpty && (
         <p class="hint">
-          Nothing here yet. A run leaves a folder: <code>npx whitewater run quickstart</code>
+          No runs yet. Start one with <code>npx whitewater run quickstart</code>
         </p>
       )}
       {listing.unreadable.length > 0 && (
         <p class="hint">
-          {plural(listing.unreadable.length, "folder")} left out, with a result that is cut, damaged
-          or of another version: {listing.unreadable.slice(0, unreadableMax).join(", ")}
+          {plural(listing.unreadable.length, "folder")} skipped, because the result is truncated,
+          damaged or from another version: {listing.unreadable.slice(0, unreadableMax).join(", ")}
           {listing.unreadable.length > unreadableMax && ", ..."}
         </p>
       )}
@@ -149,7 +149,7 @@ function RunList(props: {
         </h2>
         {a !== undefined && b !== undefined && (
           <a class="button" href={`/compare?${new URLSearchParams({ a, b })}`}>
-            Compare the two
+            Compare selected runs
           </a>
         )}
       </div>
@@ -162,7 +162,7 @@ function RunList(props: {
         classOf={({ path }) => (chosen.includes(path) ? "compared" : "")}
       />
       {runs.length > runsMax && (
-        <p class="hint">The first {runsMax} are shown: search or filter for the others.</p>
+        <p class="hint">Showing the first {runsMax} runs. Search or filter to find the others.</p>
       )}
     </section>
   );
@@ -217,13 +217,13 @@ function runColumns(
     },
     {
       id: "started",
-      title: "Began",
+      title: "Started",
       by: ({ startedAt }) => startedAt,
       show: ({ startedAt }) => formatDay(startedAt),
     },
     {
       id: "duration",
-      title: "Took",
+      title: "Duration",
       isNumber: true,
       by: ({ durationMs }) => durationMs,
       show: ({ durationMs }) => formatDuration(durationMs),
