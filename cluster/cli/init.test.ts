@@ -29,7 +29,7 @@ const cli = (...args: string[]) => startCli(args, folder).ended;
 t.test("init workload writes a file that runs unchanged, and never overwrites one", async (t) => {
   const first = await cli("init", "workload");
   t.equal(first.code, 0, first.stderr);
-  t.match(first.stdout, /wrote workload\.yaml; next:\n {2}.*whitewater.* run workload\.yaml\n$/);
+  t.match(first.stdout, /Wrote workload\.yaml\. Next:\n {2}.*whitewater.* run workload\.yaml\n$/);
 
   const run = await cli("run", "workload.yaml", "--driver", "sim", "--seed", "1", "--json");
   t.match(run, { code: 0 }, run.stderr);
@@ -37,7 +37,7 @@ t.test("init workload writes a file that runs unchanged, and never overwrites on
   t.ok(faults.length > 0 && faults.every(({ effective }: { effective: boolean }) => effective));
 
   writeFileSync(join(folder, "workload.yaml"), "mine");
-  t.match(await cli("init", "workload"), { code: 64, stderr: /workload\.yaml exists/ });
+  t.match(await cli("init", "workload"), { code: 64, stderr: /workload\.yaml already exists/ });
   t.equal(readFileSync(join(folder, "workload.yaml"), "utf8"), "mine");
 
   t.match(await cli("init", "workload", "Two Locks.yaml"), { code: 0 });
@@ -49,7 +49,7 @@ t.test("init system writes a valid file for each store", async (t) => {
   const first = await cli("init", "system");
   t.match(first, {
     code: 0,
-    stdout: /wrote system\.yaml; next:\n.* try .*\n.* run system\.yaml\n$/,
+    stdout: /Wrote system\.yaml\. Next:\n.* try .*\n.* run system\.yaml\n$/,
   });
   t.equal(readSystem(join(folder, "system.yaml"), known).name, "etcd");
   t.match(await cli("init", "system", "own.yaml", "--from", "http"), { code: 0 });
@@ -72,7 +72,7 @@ t.test("init system writes a valid file for each store", async (t) => {
   const names = stores.map((store) => store.replace("mit-", "")).sort();
   t.ok(wrong.stderr.includes(`(${names.join(", ")}), got etc; did you mean etcd?`), wrong.stderr);
   const misplaced = await cli("init", "workload", "x.yaml", "--from", "etcd");
-  t.match(misplaced, { code: 64, stderr: /--from is for init system/ });
+  t.match(misplaced, { code: 64, stderr: /--from applies only to/ });
 });
 
 t.test("init writes a campaign, and the files that run it nightly from this folder", async (t) => {
@@ -105,7 +105,7 @@ t.test("init ci writes a workflow, and reports what GitHub would not find", asyn
 
   for (const [spec, says] of [
     ["file:../w-1.tgz", /cp \.\.\/w-1\.tgz \.[\s\S]* \.\/w-1\.tgz\n$/],
-    ["file:tools/w-1.tgz", /next:\n {2}git add .* tools\/w-1\.tgz\n$/],
+    ["file:tools/w-1.tgz", /Next:\n {2}git add .* tools\/w-1\.tgz\n$/],
     ["git+https://host/w.git", /allow-git=root.* >> \.npmrc.*\n {2}git add .* \.npmrc\n$/],
     ["https://host/w-1.tgz", /allow-remote=root/],
   ] as const) {

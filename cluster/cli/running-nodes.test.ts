@@ -97,7 +97,7 @@ t.test(
     const args = ["run", "staging.yaml", "--nemesis", "promote.yaml", "--duration", "2s", "--json"];
     const { code, stdout, stderr } = await startCli(args, folder).ended;
     t.equal(code, 69, stderr);
-    t.match(stderr, /staging\.yaml:7:13: promote of n1 ended with 1: no standby/);
+    t.match(stderr, /staging\.yaml:7:13: promote on n1 exited with code 1: no standby/);
     t.match(JSON.parse(stdout).verdict, /vacuous|unknown/);
   },
 );
@@ -111,8 +111,8 @@ t.test("settings that do not apply to an existing cluster are rejected", async (
   for (const [file, more, message] of [
     ["staging.yaml", { driver: "docker" }, /staging runs already: leave out --driver/],
     ["staging.yaml", { nodes: 3 }, /expected 1/],
-    ["both.yaml", {}, /both\.yaml:2:\d+: nodes: expected http or https for all/],
-    ["half.yaml", {}, /half\.yaml:\d+:\d+: commands: expected kill and start together/],
+    ["both.yaml", {}, /both\.yaml:2:\d+: nodes: all addresses must use the same scheme/],
+    ["half.yaml", {}, /half\.yaml:\d+:\d+: commands: expected both kill and start/],
   ] as const) {
     await t.rejects(run(join(folder, file), { ...more, out: join(folder, "run") }), { message });
     t.notOk(existsSync(join(folder, "run")), file);

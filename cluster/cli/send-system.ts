@@ -26,7 +26,7 @@ export async function sendSystems(
   const built = cells.find(({ image }) => image?.source.startsWith('{"build"') === true)?.image;
   if (built !== undefined) {
     throw new InputError(
-      `images: ${built.name} is a folder on this machine, and workers have it not; name the image in a registry`,
+      `images: ${built.name} is a local folder, which workers cannot access. Push the image to a registry and use its name`,
     );
   }
   const played = new Set(cells.map(({ workload }) => workload.subject));
@@ -35,7 +35,7 @@ export async function sendSystems(
     if (!played.has(name)) continue;
     const { sources, software } = readSystem(file, models);
     if ("containers" in software && software.containers.surroundings !== undefined) {
-      const message = `${file} cannot go to the workers: what its Compose file means depends on your environment and on what git has here; play the campaign without --queue, or write \`image\` and \`command\` into the system file instead of \`compose\``;
+      const message = `cannot send ${file} to the workers, because its Compose file depends on this machine's environment and Git checkout. Run the campaign without --queue, or replace \`compose\` with \`image\` and \`command\` in the system file`;
       throw new InputError(message);
     }
     const folder = folderOfAll(sources);
@@ -45,7 +45,7 @@ export async function sendSystems(
     const key = await sendFolder(client, { folder, entries, ignore, mebibytesMax: systemMiBMax });
     if (key === null) {
       throw new InputError(
-        `${file} cannot go to the workers: it and the files that it names are more than ${systemMiBMax} MiB, packed; put them into a folder of their own`,
+        `cannot send ${file} to the workers: with the files that it references, it exceeds ${systemMiBMax} MiB compressed. Move these files to a separate folder`,
       );
     }
     sent.set(name, { file, path: relative(folder, file), key });
@@ -67,7 +67,7 @@ export function withSentSystem(
   const { subject: name } = cell.workload;
   const subject = registries.subjects.get(name);
   if (subject === undefined || !("systemPath" in subject)) {
-    throw new InputError(`${system.file} does not describe ${name}`);
+    throw new InputError(`${system.file} does not define the system ${name}`);
   }
   const systemPath = subject.systemPath.startsWith(".") ? subject.systemPath : system.file;
   return {

@@ -44,7 +44,7 @@ export function addSystem(
   const { subjects, systemFiles = new Map<string, string>() } = registries;
   for (const [file, name] of systemFiles) {
     if (name !== system.name || file === resolve(path)) continue;
-    const message = `${path} and ${file} are both named ${name}: give one of them another name (system: ...)`;
+    const message = `${path} and ${file} are both named ${name}. Change \`system\` in one of them`;
     throw new InputError(message);
   }
   return {

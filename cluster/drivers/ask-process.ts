@@ -35,7 +35,7 @@ export function createAsker<Command extends { readonly kind: string }>(
       send({ id, command });
       const [{ value, error }] = (await answered.catch((reason: unknown) => {
         if (!signal.aborted) throw reason;
-        throw errorOf(`did not answer "${command.kind}" within ${withinMs} ms`);
+        throw errorOf(`did not respond to "${command.kind}" within ${withinMs} ms`);
       })) as [Answer];
       if (error !== undefined) throw errorOf(`failed: ${error}`);
       return value;

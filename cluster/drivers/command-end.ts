@@ -29,10 +29,10 @@ export function commandError(
   { code, isStopped, said }: CommandEnd,
 ): Error | null {
   if (code === 0) return null;
-  const stopped = `had not ended after ${withinMs / 1000} s and was stopped`;
-  const end = isStopped ? stopped : code === null ? "could not be run" : `ended with ${code}`;
+  const stopped = `did not finish within ${withinMs / 1000} s and was stopped`;
+  const end = isStopped ? stopped : code === null ? "could not be run" : `exited with code ${code}`;
   const told = lastLinesOf(said);
-  return new Error(`${place}: ${name} of ${node} ${end}${told === "" ? "" : `: ${told}`}`);
+  return new Error(`${place}: ${name} on ${node} ${end}${told === "" ? "" : `: ${told}`}`);
 }
 
 /** The end of a command's output, on one line. */

@@ -151,7 +151,7 @@ async function undoBoot(
   );
   const cause = left === null ? error : new AggregateError([error, left], String(error));
   if (!signal.aborted) return left === null ? explain(error) : cause;
-  const message = "interrupted while the cluster booted";
+  const message = "interrupted while the cluster was starting";
   // The signal's own error says nothing more.
   return new ClusterError("E_INTERRUPTED", message, {}, cause === signal.reason ? {} : { cause });
 }
@@ -182,8 +182,8 @@ async function findFailing(beside: ReadonlyMap<string, Beside>): Promise<string[
   const told = [...beside].map(async ([name, { findFailure }]) => {
     // An unresponsive engine is reported elsewhere.
     const failure = await findFailure().catch(() => null);
-    const advice = `see logs/${name}.log; if the nodes do without it, write \`ignore: [${name}]\` in the system file`;
-    return failure === null ? [] : [`${name}, which runs beside the nodes, ${failure}; ${advice}`];
+    const advice = `See logs/${name}.log. If the nodes do not need it, write \`ignore: [${name}]\` in the system file`;
+    return failure === null ? [] : [`the supporting service ${name} ${failure}. ${advice}`];
   });
   return (await Promise.all(told)).flat();
 }
@@ -198,7 +198,7 @@ async function removeAll(cleanUps: Creation["cleanUps"]): Promise<void> {
     }
   }
   if (errors.length === 0) return;
-  throw new AggregateError(errors, `not everything could be removed: ${errors.join("; ")}`);
+  throw new AggregateError(errors, `cleanup failed: ${errors.join("; ")}`);
 }
 
 export function pidsOf(nodes: ReadonlyMap<NodeName, RealNode>): ReadonlyMap<NodeName, number> {

@@ -69,7 +69,11 @@ export function createRealControl({
       const isNone = loss.requestsPermille === 0 && loss.repliesPermille === 0;
       if (proxy !== null) finish(proxy.lose(node, loss), done);
       else if (isNone) process.nextTick(done, null);
-      else process.nextTick(done, new Error("booted without the proxy that loses messages"));
+      else
+        process.nextTick(
+          done,
+          new Error("the cluster was started without the proxy for message loss"),
+        );
     },
     ...(count !== undefined && {
       clientTraffic: (node, done) => void count(node).then((traffic) => done(null, traffic), done),

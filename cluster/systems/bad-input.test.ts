@@ -39,8 +39,8 @@ t.test("a Compose file that needs a missing .env is reported with its line", asy
   const folder = t.testdir({ "system.yaml": composed, "compose.yaml": text });
   const { code, message } = await refusalOf(t, folder);
   t.equal(code, 64);
-  t.match(message, /compose\.yaml:2:\d+: the variable STORE_TAG_OF_NOBODY has no value: .*\.env/);
-  t.match(message, /compose\.yaml:3:\d+: .*\.env cannot be read/);
+  t.match(message, /compose\.yaml:2:\d+: the variable STORE_TAG_OF_NOBODY has no value.*\.env/);
+  t.match(message, /compose\.yaml:3:\d+: .*cannot read .*\.env/);
 });
 
 t.test("a Compose file that mounts a socket such as the engine's is refused", async (t) => {
@@ -69,7 +69,7 @@ networks: { ring: { ipam: { config: [{ subnet: 10.99.0.0/24 }] } } }
   const folder = t.testdir({ "system.yaml": composed, "compose.yaml": text });
   const { code, message } = await refusalOf(t, folder);
   t.equal(code, 64);
-  t.match(message, /compose\.yaml:3:\d+: ipv4_address: db2 has 10\.99\.0\.2, and so has db1/);
+  t.match(message, /compose\.yaml:3:\d+: ipv4_address: db2 and db1 both have 10\.99\.0\.2/);
 });
 
 t.test("an expired certificate is reported, whether it is the client's or a node's", async (t) => {
@@ -98,7 +98,7 @@ ${etagOperations}`,
   write("old.pem");
   const ours = await refusalOf(t, folder);
   t.equal(ours.code, 64);
-  t.match(ours.message, /system\.yaml:3:\d+: tls\.ca: old\.pem ran out on /);
+  t.match(ours.message, /system\.yaml:3:\d+: tls\.ca: old\.pem expired on /);
 
   write("good.pem");
   const theirs = await refusalOf(t, folder);

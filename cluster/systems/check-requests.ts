@@ -13,16 +13,17 @@ export function* checkRequests({
     const path = ["operations", f];
     yield* checkQuestion(request, path);
     if (request.tcp === undefined || request.ok !== undefined) continue;
-    const message = `${f}: a line has no status: expected ok, which tells that it happened, such as ok: "\${body === 'OK'}"`;
+    const message = `${f}: a tcp request needs \`ok\`, because its response has no status code. Example: ok: "\${body === 'OK'}"`;
     yield { path, message, at: "key" };
   }
   if (auth !== undefined && Array.isArray(operations)) {
-    const message = "auth: it goes with requests; a client program logs in by itself";
+    const message =
+      "auth: applies only to requests in `operations`. A client program must log in itself";
     yield { path: ["auth"], message, at: "key" };
   }
   const isLine = asked.some(([, request]) => request.tcp !== undefined);
   if (isLine && tls !== undefined && tls !== false) {
-    const message = "tls: it goes with http; lines over TCP are sent in the clear";
+    const message = "tls: applies only to http requests. Whitewater does not encrypt tcp requests";
     yield { path: ["tls"], message, at: "key" };
   }
   if (leader !== undefined) yield* checkQuestion(leader, ["leader"]);
@@ -36,7 +37,7 @@ function* checkQuestion(
   const { http, tcp } = request;
   if ((http === undefined) === (tcp === undefined)) {
     const got = http === undefined ? "neither" : "both";
-    const message = `${name}: expected http: GET /keys/\${key}, or tcp: GET \${key}, got ${got}`;
+    const message = `${name}: expected either http (such as GET /keys/\${key}) or tcp (such as GET \${key}), got ${got}`;
     yield { path, message, at: "key" };
   }
   if (
@@ -46,12 +47,12 @@ function* checkQuestion(
       .trim()
       .includes("\n")
   ) {
-    const message = `${name}: expected one line, which is answered by one line; a protocol of several takes a client program (npx whitewater init system --from program)`;
+    const message = `${name}: a tcp request and its response must be one line each. For a multi-line protocol, write a client program (npx whitewater init system --from program)`;
     yield { path: [...path, "tcp"], message };
   }
   for (const key of ["headers", "body"] as const) {
     if (tcp === undefined || request[key] === undefined) continue;
-    const message = `${name}: ${key} go with http; all that a line says is in tcp`;
+    const message = `${name}: \`${key}\` applies only to http requests. Put the whole request in \`tcp\``;
     yield { path: [...path, key], message, at: "key" };
   }
 }

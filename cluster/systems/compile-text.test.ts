@@ -27,11 +27,15 @@ t.test("a single expression keeps its type", async (t) => {
 
 t.test("a mistake is reported with its location", async (t) => {
   const mistakes: readonly (readonly [string, number, RegExp])[] = [
-    ["cd ${D}", 5, /^`D` is none of node, nodes, body; a variable of the shell is \$D$/],
-    ["${nodes.map((n) => m)}", 19, /^`m` is none of/],
-    ["${node", 6, /^expected \} after the expression/],
+    [
+      "cd ${D}",
+      5,
+      /^unknown variable `D`; expected one of node, nodes, body\. For a shell variable, write \$D$/,
+    ],
+    ["${nodes.map((n) => m)}", 19, /^unknown variable `m`/],
+    ["${node", 6, /^expected \} to close the expression/],
     ["x ${node +}", 4, /^expected JavaScript between \$\{ and \}/],
-    ["${process.exit()}", 2, /^`process` is none of/],
+    ["${process.exit()}", 2, /^unknown variable `process`/],
   ];
   for (const [text, offset, message] of mistakes) {
     t.throws(() => fill(text), { name: "TextError", offset, message }, text);

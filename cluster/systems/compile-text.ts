@@ -85,12 +85,12 @@ function compileExpression(
   }
   const rest = /^\s*\}/.exec(text.slice(tree.end))?.[0];
   if (rest === undefined) {
-    throw new TextError("expected } after the expression that ${ begins", tree.end);
+    throw new TextError("expected } to close the expression that starts with ${", tree.end);
   }
   for (const { name, offset } of freeNames(tree, new Set([...names, ...always]))) {
     const known = names.join(", ");
     throw new TextError(
-      `\`${name}\` is none of ${known}; a variable of the shell is $${name}`,
+      `unknown variable \`${name}\`; expected one of ${known}. For a shell variable, write $${name}`,
       offset,
     );
   }

@@ -299,12 +299,12 @@ class Converter {
     try {
       const end = findExpiry(pem);
       if (end === null) return pem;
-      this.#tell({ path, message: `${path.join(".")}: ${file} ran out on ${end.toUTCString()}` });
+      this.#tell({ path, message: `${path.join(".")}: ${file} expired on ${end.toUTCString()}` });
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
       this.#tell({
         path,
-        message: `${path.join(".")}: ${file} is no certificate in PEM: ${reason}`,
+        message: `${path.join(".")}: ${file} is not a PEM certificate: ${reason}`,
       });
     }
     return pem;
@@ -316,7 +316,7 @@ class Converter {
       return readFileSync(resolve(this.#folderOf(path), from));
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
-      this.#tell({ path, message: `${path[0]}: ${from} cannot be read: ${reason}` });
+      this.#tell({ path, message: `${path[0]}: cannot read ${from}: ${reason}` });
       return Buffer.alloc(0);
     }
   }
@@ -387,7 +387,10 @@ class Converter {
         return [new RegExp(source)];
       } catch (error) {
         const reason = error instanceof Error ? error.message : String(error);
-        this.#tell({ path: [key, at], message: `${key}: expected a pattern: ${reason}` });
+        this.#tell({
+          path: [key, at],
+          message: `${key}: expected a regular expression: ${reason}`,
+        });
         return [];
       }
     });

@@ -52,7 +52,10 @@ t.test("a pattern that treats a possibly applied write as rejected causes a warn
   for (const key of ["fail", "elsewhere"]) {
     for (const pattern of wrong) {
       const [warning, ...others] = warningsOf(`${key}: ["^400", '${pattern}']`);
-      t.match(warning, new RegExp(`system.yaml:16:\\d+: ${key}: .* fits .* may have happened`));
+      t.match(
+        warning,
+        new RegExp(`system.yaml:16:\\d+: ${key}: .* matches .* may have taken effect`),
+      );
       t.same(others, [], pattern);
     }
   }
@@ -153,12 +156,12 @@ t.test("a mistake is reported with its location, the actual value and a remedy",
     [
       "  put:\n",
       "  putt:\n",
-      /system\.yaml:13:3: operations: versioned-kv has get, put, got putt; did you mean put\?/,
+      /system\.yaml:13:3: operations: the model versioned-kv has get, put, got putt; did you mean put\?/,
     ],
     [
       "--name ${node}",
       "--name ${D}",
-      /system\.yaml:4:10: command: `D` is none of node, .*a variable of the shell is \$D/,
+      /system\.yaml:4:10: command: unknown variable `D`.* write \$D/,
     ],
     [
       "port: 2379",
@@ -172,17 +175,13 @@ t.test("a mistake is reported with its location, the actual value and a remedy",
       /promise: expected linearizable with model mutex \(a lock that .*\), got "session"/,
     ],
     ["http: POST /v3/kv/txn", "http: /v3/kv/txn", /expected a method and a path such as GET/],
-    ["http: POST /v3/kv/txn\n    body:", "tcp: PUT\n    body:", /put: body go with http/],
-    [
-      "http: POST /v3/kv/txn",
-      'tcp: "set k\\r\\nv"',
-      /put: expected one line, .* takes a client program/,
-    ],
-    ["http: POST /v3/kv/txn", "tcp: PUT", /put: a line has no status: expected ok, which tells/],
-    ["http: POST /v3/kv/txn", "ok: 'true'", /put: expected http: GET .*, or tcp: .*, got neither/],
-    ["(3|8)", "(3|8", /fail: expected a pattern/],
+    ["http: POST /v3/kv/txn\n    body:", "tcp: PUT\n    body:", /put: `body` applies only to http/],
+    ["http: POST /v3/kv/txn", 'tcp: "set k\\r\\nv"', /put: .* one line each.* client program/],
+    ["http: POST /v3/kv/txn", "tcp: PUT", /put: a tcp request needs `ok`/],
+    ["http: POST /v3/kv/txn", "ok: 'true'", /put: expected either http .* or tcp .*, got neither/],
+    ["(3|8)", "(3|8", /fail: expected a regular expression/],
     ["port: 2379\n", "", /missing key port/],
-    ["leader:", "files: { /x: ./none }\nleader:", /files: \.\/none cannot be read/],
+    ["leader:", "files: { /x: ./none }\nleader:", /files: cannot read \.\/none/],
   ];
   for (const [from, to, message] of mistakes) {
     t.throws(() => read(t, { "system.yaml": etcd.replace(from, to) }), { message }, to);
@@ -212,14 +211,11 @@ t.test("nodes may be services of a Compose file", async (t) => {
   t.match(read(t, files, "staging.yaml").software, { running: { addresses: { n2: {} } } });
   t.throws(
     () => read(t, files, "both.yaml"),
-    /:5:1: command: expected it in .*compose.*\n.*:6:1: env/,
+    /:5:1: command: cannot be combined .*compose.*\n.*:6:1: env/,
   );
-  t.throws(() => read(t, files, "count.yaml"), /:3:1: nodes: expected which services of/);
-  t.throws(
-    () => read(t, files, "absent.yaml"),
-    /compose\.yaml:1:\d+: .* expected db3, .* got db1, db2/,
-  );
-  t.throws(() => read(t, files, "plain.yaml"), /:3:1: ignore: it is for a Compose file/);
+  t.throws(() => read(t, files, "count.yaml"), /:3:1: nodes: expected the services in/);
+  t.throws(() => read(t, files, "absent.yaml"), /compose\.yaml:1:\d+: .* names db3, .* db1, db2/);
+  t.throws(() => read(t, files, "plain.yaml"), /:3:1: ignore: applies only to a Compose file/);
 });
 
 t.test("a system has up to 15 nodes, and the error names that limit", async (t) => {

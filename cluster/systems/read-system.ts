@@ -139,7 +139,7 @@ export function readExtended(
   if (source.problems.length > 0 || !isMapping(value) || typeof value["extends"] !== "string")
     return source;
   if (depth === 0) {
-    const message = `extends: expected at most ${extendsMax} files that extend one another`;
+    const message = `extends: the chain is circular, or longer than ${extendsMax} files`;
     return { ...source, problems: [source.locate({ path: ["extends"], message })] };
   }
   const { extends: name, ...part } = value;
@@ -161,7 +161,7 @@ function readText(path: string): string {
     return decodeText(readFileSync(path));
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    throw new InputError(`${path} cannot be read: ${reason}`, { cause: error });
+    throw new InputError(`cannot read ${path}: ${reason}`, { cause: error });
   }
 }
 
@@ -190,17 +190,17 @@ function* checkOperations(
   const names = isList ? operations : Object.keys(operations);
   for (const [at, name] of names.entries()) {
     if (functions.includes(name)) continue;
-    const message = `operations: ${model} has ${functions.join(", ")}, got ${name}${didYouMean(name, functions)}`;
+    const message = `operations: the model ${model} has ${functions.join(", ")}, got ${name}${didYouMean(name, functions)}`;
     yield { path: ["operations", isList ? at : name], message, at: "key" };
   }
   if (isList && client === undefined) {
     const message =
-      "operations: expected a request for each, or a client program that does them (client)";
+      "operations: a list of names needs a client program. Add `client`, or define a request for each operation";
     yield { path: ["operations"], message, at: "key" };
   }
   if (!isList && client !== undefined) {
     const message =
-      "client: expected requests or a client program, got both; with a program, operations is a list of names";
+      "client: expected either requests or a client program, got both. With `client`, `operations` is a list of names";
     yield { path: ["client"], message, at: "key" };
   }
 }
@@ -228,7 +228,7 @@ function* checkLocal({
     if (value === undefined) continue;
     yield {
       path: ["local"],
-      message: `local: ${key} needs containers; leave out one of the two`,
+      message: `local: ${key} needs containers. Remove either ${key} or local`,
       at: "key",
     };
   }
@@ -240,7 +240,7 @@ function* checkPromise(written: WrittenSystem): Generator<Finding> {
   const [model] = [written.model].flat();
   const { promises, operations } = specifications[model as ModelName];
   if (consistency !== undefined && !("txn" in operations)) {
-    const message = `consistency: is for the models list-append and rw-register, got it with ${model}`;
+    const message = `consistency: an isolation level applies only to the models list-append and rw-register, but the model is ${model}`;
     yield { path: ["consistency"], message, at: "key" };
   }
   for (const name of ["delivery", "order"] as const) {

@@ -126,7 +126,7 @@ function readinessOf(
 ): Readiness {
   if (outcome.kind !== "answer") {
     const reason = outcome.error.startsWith("timeout")
-      ? `no response came within ready.timeout (now ${durationText(withinMs)})`
+      ? `no response within ready.timeout (now ${durationText(withinMs)})`
       : `the request failed: ${outcome.error}`;
     return { isReady: false, reason };
   }

@@ -31,14 +31,13 @@ export function* checkRunningNodes(written: WrittenSystem): Generator<Finding> {
   const nodes = runningPlaces(written);
   if (nodes === null) {
     if (Object.keys(commands).length === 0) return;
-    const message =
-      "commands: they are for nodes that run already: expected their addresses in nodes";
+    const message = "commands: applies only to an existing cluster. List its addresses in `nodes`";
     yield { path: ["commands"], message, at: "key" };
     return;
   }
   const schemes = new Set(nodes.map((place) => /^https:/i.test(place)));
   if (schemes.size > 1) {
-    const message = "nodes: expected http or https for all of them, got both";
+    const message = "nodes: all addresses must use the same scheme, got both http and https";
     yield { path: ["nodes"], message, at: "key" };
   }
   const seen = new Set<string>();
@@ -57,12 +56,12 @@ export function* checkRunningNodes(written: WrittenSystem): Generator<Finding> {
     ["pause", "resume"],
   ] as const) {
     if ((commands[breaks] === undefined) === (commands[mends] === undefined)) continue;
-    const message = `commands: expected ${breaks} and ${mends} together: what is broken has to be mended`;
+    const message = `commands: expected both ${breaks} and ${mends}, so that Whitewater can heal the fault`;
     yield { path: ["commands"], message, at: "key" };
   }
   if (typeof client === "object" && client.image !== undefined) {
     const message =
-      "client: beside nodes that run already it runs on this machine: leave image out";
+      "client: with an existing cluster, the client program runs on this machine. Remove `image`";
     yield { path: ["client", "image"], message, at: "key" };
   }
 }

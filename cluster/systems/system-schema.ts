@@ -17,11 +17,11 @@ import { guaranteeKeys } from "./guarantees.ts";
 import { readyTimeoutDefault } from "./ready.ts";
 import { timeoutsSchema } from "./timeouts.ts";
 
-const text: Schema = { title: "a text", type: "string" };
+const text: Schema = { title: "a string", type: "string" };
 const texts: Schema = {
-  title: "a mapping of texts",
+  title: "a mapping of strings",
   type: "object",
-  additionalProperties: { type: ["string", "number", "boolean"], title: "a text" },
+  additionalProperties: { type: ["string", "number", "boolean"], title: "a string" },
 };
 const patterns: Schema = { title: "a list of patterns", type: "array", items: text };
 const request: Schema = {
@@ -29,7 +29,7 @@ const request: Schema = {
   type: "string",
   pattern: "^[A-Z]+ /",
 };
-const body: Schema = { title: "a text, sent as it is, or a value, sent as JSON" };
+const body: Schema = { title: "a string, sent unchanged, or another value, sent as JSON" };
 
 const http: KeySchemas = {
   http: key(request, "The HTTP method and path, such as `GET /health`."),
@@ -64,7 +64,7 @@ const operation = mapping("a request: a mapping with at least http or tcp", {
 });
 
 const leader = mapping(
-  "a request that tells who leads: a mapping with http or tcp, and leads",
+  "a request that identifies the leader: a mapping with http or tcp, and leads",
   {
     ...asked,
     leads: key(text, "An expression that is true if the responding node is the leader."),
@@ -128,7 +128,7 @@ const file = mapping(
   "from",
 );
 
-const tls = mapping("certificates, in PEM", {
+const tls = mapping("PEM certificates", {
   ca: key(
     text,
     "The PEM file of the certificate authority that signed the nodes' certificates. Default: the authorities that this machine trusts.",
@@ -204,7 +204,7 @@ const software: KeySchemas = {
   user: key(text, "The user that the nodes run as, as in Compose. Default: the image's user."),
   env: key(texts, "Environment variables for the nodes, in addition to those of the image."),
   files: {
-    title: "paths in the container, each with a file beside this one",
+    title: "a mapping from paths in the container to local files",
     description:
       "Files to copy into each node, by their path in the container: `{ /etc/x.conf: ./x.conf }`. Use `{ from: ./x.conf, fill: true }` for a template.",
     type: "object",
@@ -228,7 +228,7 @@ const clientKeys: KeySchemas = {
     false,
   ),
   operations: {
-    title: "the model's operations: a request for each, or a list where a client program does them",
+    title: "a request for each operation, or the list of operations that a client program supports",
     description:
       "A request for each operation of the model, by operation name. With `client`, the list of operations that the program supports.",
     anyOf: [
@@ -277,7 +277,7 @@ export function systemSchema(
       3,
     ),
     commands: key(
-      scripts("commands for nodes that run already"),
+      scripts("a mapping of commands"),
       "For an existing cluster: commands by name, which run with `sh` on this machine. `kill` and `start` enable the `kill` fault, and `pause` and `resume` enable the `pause` fault. Other names are admin commands. Default: Whitewater never stops a node.",
     ),
     orders: key(

@@ -38,10 +38,10 @@ export function* secretProblems(text: string): Generator<string> {
 function findSecretProblem(name: string): string | null {
   const value = process.env[name];
   if (value === undefined) {
-    return `secret.${name}: your environment has no ${name}; set it for this command: ${name}=... npx whitewater ...`;
+    return `secret.${name}: the environment variable ${name} is not set. Set it for this command: ${name}=... npx whitewater ...`;
   }
   if (value.length < secretLengthMin) {
-    return `secret.${name}: expected at least ${secretLengthMin} characters, got ${value.length}: a shorter one cannot be told from other text, and would be seen in logs and pages`;
+    return `secret.${name}: expected at least ${secretLengthMin} characters, got ${value.length}. Whitewater cannot reliably mask a shorter secret in logs and reports`;
   }
   addSecret(value);
   return null;

@@ -94,8 +94,8 @@ function refuseOnWindows({ client, software, placeOf }: System): void {
   const isInContainer = "containers" in software && software.containers.client !== null;
   if (process.platform !== "win32" || client.kind !== "program" || isInContainer) return;
   const problem = "client programs cannot run on Windows, which has no sh and no process groups";
-  const advice = "run Whitewater in WSL 2, or give the client an image";
-  throw new InputError(`${placeOf(["client"])}: client: ${problem}; ${advice}`);
+  const advice = "Run Whitewater in WSL 2, or set client.image";
+  throw new InputError(`${placeOf(["client"])}: client: ${problem}. ${advice}`);
 }
 
 /** Runs the first check once a system's nodes respond. Each operation uses a new client. */

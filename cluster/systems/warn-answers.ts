@@ -22,8 +22,8 @@ export function* warnAnswers(written: WrittenSystem): Generator<Finding> {
       const [store, answer] = ambiguous.find(([, answer]) => pattern.test(answer)) ?? [];
       if (answer === undefined) continue;
       const message =
-        `${key}: ${JSON.stringify(source)} fits \`${answer}\` (${store}), after which a write may have happened: ` +
-        "taken for a refusal, it makes a correct store invalid; fit only what certainly did nothing";
+        `${key}: ${JSON.stringify(source)} matches \`${answer}\` (${store}), but a write may have taken effect after that response. ` +
+        "Recording it as failed can make a correct system look invalid. Match only responses that certainly mean no effect";
       yield { path: [key, at], message };
     }
   }

@@ -10,7 +10,7 @@ t.test("expired certificates in a system's folders are named", async (t) => {
   openssl(`${kind} -keyout key.pem -out good.pem -subj /CN=n1 -days 1`);
   openssl("x509 -in good.pem -signkey key.pem -days -1 -out old.crt");
   const found = [...warnCertificates([{ path: folder }])];
-  t.match(found, [{ path: ["tls"], message: /old\.crt ran out on / }]);
+  t.match(found, [{ path: ["tls"], message: /old\.crt expired on / }]);
   t.equal(found.length, 1);
   t.same([...warnCertificates([{ path: folder, files: ["good.pem"] }])], []);
 });

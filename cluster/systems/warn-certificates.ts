@@ -16,8 +16,8 @@ export function* warnCertificates(parts: readonly SystemPart[]): Generator<Findi
   for (const file of files) {
     const end = expiryOf(file);
     if (end === null) continue;
-    const when = `${end.getTime() < Date.now() ? "ran" : "runs"} out on ${end.toUTCString()}`;
-    const message = `the certificate ${relative(".", file)} ${when}: nobody believes a node that shows it then`;
+    const when = `${end.getTime() < Date.now() ? "expired" : "expires"} on ${end.toUTCString()}`;
+    const message = `the certificate ${relative(".", file)} ${when}. Clients and peers reject an expired certificate`;
     yield { path: ["tls"], message, at: "key" };
   }
 }

@@ -30,7 +30,7 @@ async function clean(name: string | undefined, flags: CleanFlags): Promise<void>
   const ofEngine = typeof engine === "string" ? [] : await findLeftovers(engine);
   const found = [...ofEngine, ...(await findWorkspaces())];
   if (name === undefined) {
-    if (noEngine !== null) say(`containers were not looked for: ${noEngine}`);
+    if (noEngine !== null) say(`skipped containers: ${noEngine}`);
     await removeAll(found, flags);
     return;
   }
@@ -39,10 +39,10 @@ async function clean(name: string | undefined, flags: CleanFlags): Promise<void>
   if (ofRun.length === 0 && noEngine !== null) {
     throw new ClusterError(
       "E_DOCKER_UNAVAILABLE",
-      `nobody can tell whether ${run} left containers: ${noEngine}`,
+      `cannot check for containers of ${run}: ${noEngine}`,
     );
   }
-  if (ofRun.length === 0) say(`nothing is left of ${run}`);
+  if (ofRun.length === 0) say(`nothing to remove for ${run}`);
   for (const left of ofRun) await remove(left);
 }
 
@@ -59,12 +59,11 @@ async function removeAll(found: readonly Leftover[], { kept }: CleanFlags): Prom
 
 async function remove({ run, state, pid, remove }: Leftover): Promise<void> {
   if (state === "alive") {
-    throw new InputError(`${run} is not over: end it with Ctrl-C, or with kill ${pid}`);
+    throw new InputError(`${run} is still running. Stop it with Ctrl-C, or with \`kill ${pid}\``);
   }
   const errors = await remove();
   if (errors.length === 0) say(`removed ${run}`);
-  else
-    throw new ClusterError("E_DOCKER", `not all of ${run} could be removed: ${errors.join("; ")}`);
+  else throw new ClusterError("E_DOCKER", `cannot remove all of ${run}: ${errors.join("; ")}`);
 }
 
 function say(line: string): void {

@@ -28,12 +28,15 @@ const diskMin = 2 * gib;
 
 /** Each fault's display name, and advice for when it does not work. */
 const faults: Readonly<Partial<Record<Capability, readonly [name: string, advice: string]>>> = {
-  kill: ["kill", "see whether the engine may end containers: docker kill"],
-  pause: ["pause", "the engine needs the freezer of cgroups: docker pause"],
-  cut: ["cut links", "the kernel of the engine needs iptables or nftables"],
-  "shape-links": ["slow, lossy links", "the kernel of the engine needs iptables with nfqueue"],
-  clock: ["clock", "leave clock faults out: run --skip-unsupported"],
-  "lose-messages": ["lost messages", "see whether a firewall stands between you and the engine"],
+  kill: ["kill", "Check that `docker kill` works."],
+  pause: ["pause", "Docker needs the cgroup freezer. Check that `docker pause` works."],
+  cut: ["cut links", "The Docker host's kernel needs iptables or nftables."],
+  "shape-links": ["slow, lossy links", "The Docker host's kernel needs iptables with NFQUEUE."],
+  clock: ["clock", "To run without clock faults, use `run --skip-unsupported`."],
+  "lose-messages": [
+    "lost messages",
+    "Check for a firewall between this machine and the Docker host.",
+  ],
 };
 
 export function declareDoctor(command: Command): void {
@@ -59,11 +62,11 @@ async function doctorCommand(output: Output): Promise<number> {
   const engine = {
     name: "engine",
     works: reason === null,
-    found: reason ?? "a Docker engine answers",
+    found: reason ?? "Docker is available",
     advice:
       reason === null
         ? null
-        : "start one, or point DOCKER_HOST at it; until then nodes are local processes, and system files cannot run",
+        : "Start Docker, or set DOCKER_HOST. Without Docker, nodes run as local processes, and system files that need containers cannot run.",
   };
   const driver =
     reason === null
@@ -82,16 +85,16 @@ async function doctorCommand(output: Output): Promise<number> {
 
 function lookAtMemory({ freeBytes, source }: Capacity): Finding {
   const works = freeBytes >= memoryMin;
-  const where = { free: "free here", total: "in total", engine: "in total on the Docker host" };
-  const remedy = source === "engine" ? "give Docker more memory" : "close other programs";
-  const advice = works ? null : `${remedy}, or run fewer nodes: --nodes 3`;
+  const where = { free: "free", total: "in total", engine: "in total on the Docker host" };
+  const remedy = source === "engine" ? "Give Docker more memory" : "Close other programs";
+  const advice = works ? null : `${remedy}, or run fewer nodes with --nodes 3.`;
   return { name: "memory", works, found: `${inGib(freeBytes)} ${where[source]}`, advice };
 }
 
 async function lookAtDisk(): Promise<Finding> {
   const { bavail, bsize } = await statfs(".");
   const works = bavail * bsize >= diskMin;
-  const advice = works ? null : "make room, or send runs elsewhere: --out";
+  const advice = works ? null : "Free some disk space, or write runs to another disk with --out.";
   return { name: "disk", works, found: `${inGib(bavail * bsize)} free in this folder`, advice };
 }
 
@@ -102,8 +105,8 @@ function inGib(bytes: number): string {
 async function lookAtFaults(driver: Driver, output: Output): Promise<Finding[]> {
   const interrupt = watchInterrupts(output.warn, {
     first: "interrupted: removing the nodes",
-    second: "still removing them",
-    further: "still removing them",
+    second: "still removing the nodes",
+    further: "still removing the nodes",
   });
   const own = fileURLToPath(import.meta.url);
   try {
@@ -122,7 +125,7 @@ async function lookAtFaults(driver: Driver, output: Output): Promise<Finding[]> 
       signal: interrupt.soft,
     });
     try {
-      output.progress("trying each fault");
+      output.progress("testing each fault");
       return (await tryFaults(cluster)).map(describe);
     } finally {
       await cluster.down();
@@ -141,7 +144,7 @@ function describe({ fault, problem }: Tried): Finding {
   return {
     name,
     works,
-    found: problem ?? "took effect, and was healed",
+    found: problem ?? "took effect and was healed",
     advice: works ? null : advice,
   };
 }

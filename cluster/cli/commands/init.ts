@@ -98,10 +98,10 @@ Examples:
       async (what: string, file: string | undefined, { from }: { readonly from?: string }) => {
         const template = findByName("template", what, templates);
         if (from !== undefined && what !== "system") {
-          throw new InputError(`--from is for init system, got it with init ${what}`);
+          throw new InputError(`--from applies only to \`init system\`, not to \`init ${what}\``);
         }
         const chosen =
-          from === undefined ? template : findByName("store for --from", from, systems);
+          from === undefined ? template : findByName("example for --from", from, systems);
         await initCommand(chosen, file);
       },
     );
@@ -116,15 +116,13 @@ async function initCommand(template: Template, named?: string): Promise<void> {
   );
   const existing = targets.find((target) => existsSync(target));
   if (existing !== undefined) {
-    throw new InputError(
-      `${existing} exists and is left as it is: remove it, or name another file`,
-    );
+    throw new InputError(`${existing} already exists. Remove it, or choose another file name`);
   }
   await mkdir(dirname(file), { recursive: true });
   for (const [at, source] of sources.entries()) {
     const text = await readFile(join(projectRoot, source), "utf8");
     await writeFile(targets[at] ?? file, at === 0 ? fill(text, file) : text, { flag: "wx" });
   }
-  output.say(`wrote ${targets.map(visiblePath).join(" and ")}; next:`);
+  output.say(`Wrote ${targets.map(visiblePath).join(" and ")}. Next:`);
   for (const line of next(file)) output.say(`  ${line}`);
 }

@@ -107,7 +107,7 @@ async function labCommand(path: string, flags: LabFlags): Promise<number> {
   const { lab, into, unfinished, changed } = built;
   if (flags.build !== undefined) {
     output.say(
-      `built ${lab.name} beside ${visiblePath(join(into, "system.yaml"))} and workload.yaml; next:`,
+      `Built ${lab.name}, and wrote ${visiblePath(join(into, "system.yaml"))} and workload.yaml. Next:`,
     );
     output.say(`  ${typedCommand("run", relative(".", join(into, "workload.yaml")))}`);
     return exitCodes.valid;
@@ -123,7 +123,7 @@ async function labCommand(path: string, flags: LabFlags): Promise<number> {
     findExits: findClerkEnd,
     notJudged: [
       ...unfinished.map(
-        (name) => `this is ${lab.name} alone: ${name} is not done yet, and was not judged`,
+        (name) => `only ${lab.name} was tested, because ${name} is not implemented yet`,
       ),
       ...(changed.length > 0 ? [`your changes to ${changed.join(", ")} were not tested`] : []),
     ],
@@ -156,7 +156,7 @@ function repeatOf(path: string, lab: Lab, flags: LabFlags, { driver, seed }: Run
 
 /** There is no history, so there is no report. */
 function tellCrash({ node, reason, lastLines }: ProcessExit, output: Output): number {
-  const sentence = `${node} ended by itself in its first operations, without any fault: ${reason}.`;
+  const sentence = `${node} crashed during its first operations, before any fault: ${reason}.`;
   output.verdict("invalid", sentence);
   for (const line of lastLines) output.say(`  ${visible(line)}`);
   output.json({ verdict: "invalid", sentence, report: null, lastLines });
@@ -192,12 +192,12 @@ async function buildFirstDone(
     const own = join(cache, lab.name);
     const into = build === undefined ? own : resolve(build);
     const hasSnapshots = snapshots ?? (await findSnapshots(course, lab));
-    output.progress(`building ${lab.name}; the first time takes a minute`);
+    output.progress(`building ${lab.name} (the first build takes about a minute)`);
     await buildLab({ course, lab, into, cache: own, findsRaces: race });
-    output.progress(`trying ${lab.name}`);
+    output.progress(`checking that ${lab.name} works without faults`);
     const trial = await tryLab(join(into, "lab"), lab);
     if (trial.kind === "not-done") {
-      unfinished.set(lab.name, `${lab.name} is not done yet: ${trial.why}`);
+      unfinished.set(lab.name, `${lab.name} is not implemented yet: ${trial.why}`);
       continue;
     }
     for (const line of unfinished.values()) output.note(line);
@@ -211,7 +211,7 @@ async function buildFirstDone(
 
 function describe({ nodes }: Lab, hasSnapshots: boolean): string {
   if (nodes === 1)
-    return "one server, which keeps all in memory: messages are lost, nothing is killed";
+    return "one in-memory server; Whitewater drops messages, but does not kill the server";
   const how = hasSnapshots ? "with snapshots" : "without snapshots";
   return `${nodes} servers ${how}`;
 }

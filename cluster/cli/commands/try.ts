@@ -66,14 +66,14 @@ async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<nu
   const runDir = await createRunDir({ run, ...(out !== undefined && { out }) });
   const interrupt = watchInterrupts(output.warn, {
     first: "interrupted: saving the logs and removing the nodes",
-    second: "still removing them",
-    further: "still removing them",
+    second: "still removing the nodes",
+    further: "still removing the nodes",
   });
   try {
     await trySystem(system, driver, { run, runDir, output, signal: interrupt.soft });
     const logs = findSavedLogs(runDir);
     if (logs !== null) output.say(logsLine(logs));
-    output.say(`every operation does what ${system.model} says; next: whitewater run ${file}`);
+    output.say(`All operations match the model ${system.model}. Next: whitewater run ${file}`);
     return exitCodes.valid;
   } catch (error) {
     if (!interrupt.soft.aborted) throw withSavedLogs(error, runDir);
@@ -115,7 +115,7 @@ async function trySystem(system: System, driver: Driver, trial: Trial): Promise<
   const env = { clock: createHostClock(originNs), requester, addresses, clientLauncher, logFolder };
   const questions = new QuestionLog(output.say);
   try {
-    output.progress("waiting until every node answers");
+    output.progress("waiting for all nodes to respond");
     await untilHealthy({ cluster, subject, env, signal });
     const check = (live: AbortSignal) =>
       checkSystem({
@@ -128,7 +128,7 @@ async function trySystem(system: System, driver: Driver, trial: Trial): Promise<
     await whileAllLive(cluster, signal, check);
   } finally {
     subject.endClients?.(env);
-    output.progress("saving the logs and taking the cluster down");
+    output.progress("saving the logs and removing the cluster");
     await cluster.collect(runDir);
     await cluster.down();
   }

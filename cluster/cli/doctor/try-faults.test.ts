@@ -31,6 +31,6 @@ t.test("each fault is really injected, and a fault without an effect is reported
   };
   t.same(await problems({ ...cluster, control: idle }), {
     ...none,
-    cut: "packets still pass a link that is cut",
+    cut: "packets still cross a partition",
   });
 });

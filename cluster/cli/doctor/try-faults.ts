@@ -53,14 +53,14 @@ export async function tryFaults(cluster: Cluster): Promise<readonly Tried[]> {
 
 async function tryKill(cluster: Cluster): Promise<void> {
   await call((done) => cluster.control.kill("n1", done));
-  await expectSilence(cluster, "n1", "a killed node still answers");
+  await expectSilence(cluster, "n1", "a killed node still responds");
   await call((done) => cluster.control.start("n1", done));
   await untilWall(cluster, "n1", () => true);
 }
 
 async function tryPause(cluster: Cluster): Promise<void> {
   await call((done) => cluster.control.pause("n2", done));
-  await expectSilence(cluster, "n2", "a paused node still answers");
+  await expectSilence(cluster, "n2", "a paused node still responds");
   await call((done) => cluster.control.resume("n2", done));
   await untilWall(cluster, "n2", () => true);
 }
@@ -81,25 +81,25 @@ async function tryLoss(cluster: Cluster): Promise<void> {
     return call((done) => cluster.control.loseMessages("n2", loss, done));
   };
   await lose(1000);
-  await expectSilence(cluster, "n2", "messages that must be lost still arrive");
+  await expectSilence(cluster, "n2", "messages still arrive at 100% loss");
   await lose(0);
   await untilWall(cluster, "n2", () => true);
 }
 
 async function tryCut(control: Control): Promise<void> {
-  await expectLink(control, cutLink, "open", "a link that nobody has cut lets nothing through");
+  await expectLink(control, cutLink, "open", "a link is blocked before any partition");
   await call((done) => control.cut([cutLink], done));
-  await expectLink(control, cutLink, "cut", "packets still pass a link that is cut");
+  await expectLink(control, cutLink, "cut", "packets still cross a partition");
   await call((done) => control.join([cutLink], done));
-  await expectLink(control, cutLink, "open", "a link that was cut stays so");
+  await expectLink(control, cutLink, "open", "a link stays blocked after the partition is healed");
 }
 
 async function tryShape(control: Control): Promise<void> {
   const shape = { ...plainLink, lossPermille: 1000 };
   await call((done) => control.shapeLinks([shapedLink], shape, done));
-  await expectLink(control, shapedLink, "cut", "packets still pass a link that loses all");
+  await expectLink(control, shapedLink, "cut", "packets still arrive at 100% loss");
   await call((done) => control.shapeLinks([shapedLink], null, done));
-  await expectLink(control, shapedLink, "open", "a link that lost packets still does");
+  await expectLink(control, shapedLink, "open", "a link still drops packets after it is healed");
 }
 
 function call(work: (done: Done) => void): Promise<void> {
@@ -133,8 +133,8 @@ async function untilWall(
     if (performance.now() > untilMs) {
       throw new Error(
         wallMs === null
-          ? `${node} does not answer within ${showsWithinMs / 1000} s`
-          : `the clock of ${node} did not change as it was told`,
+          ? `${node} did not respond within ${showsWithinMs / 1000} s`
+          : `the clock of ${node} did not change to the requested time`,
       );
     }
     await sleep(20);

@@ -16,7 +16,7 @@ export function nextForGitHub(file: string, ...played: readonly string[]): strin
   const isHere = !/^(\.\.)?\//.test(tarball);
   const copy = isHere ? tarball : `./${basename(tarball)}`;
   const install = [
-    `cp ${shellWord(tarball)} .  # npm pack makes it in a checkout of Whitewater`,
+    `cp ${shellWord(tarball)} .  # create it with npm pack in a checkout of Whitewater`,
     `npm install --save-dev ${shellWord(copy)}`,
   ];
   const committed = [file, ...played, "package.json", "package-lock.json"];

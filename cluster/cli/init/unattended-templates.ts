@@ -76,7 +76,7 @@ export const unattendedTemplates: ReadonlyMap<string, Template> = new Map<string
       fill: (text, file) => text.replace("whitewater.Dockerfile", shellWord(file)),
       next: (file) => [
         ...missing(["workload.yaml", "campaign.yaml"]),
-        `docker build -f ${shellWord(file)} -t whitewater-campaign .  # ${basename(file)} says how it is run`,
+        `docker build -f ${shellWord(file)} -t whitewater-campaign .  # see ${basename(file)} for the run command`,
       ],
     },
   ],
@@ -87,7 +87,7 @@ export const unattendedTemplates: ReadonlyMap<string, Template> = new Map<string
       file: ".devcontainer/devcontainer.json",
       fill: (text) => text,
       next: (file) => [
-        `git add ${shellWord(file)}  # editors that know it offer to open the folder in it`,
+        `git add ${shellWord(file)}  # editors that support dev containers offer to reopen the folder in one`,
       ],
     },
   ],

@@ -4,7 +4,7 @@ import type { Op } from "porcupine-ts";
 import { endingOf, type ProcessExit, processExit } from "../../interfaces/exits.ts";
 
 /** The error of operations whose clerk process has exited. */
-const ended = /`\.\/lab clerks` ended with exit code (\d+)/;
+const ended = /`\.\/lab clerks` exited with code (\d+)/;
 
 /** The exit of the clerk process during a run, if there was one. Only the operations that were in flight record it. */
 export async function findClerkEnd(runDir: string, ops: readonly Op[]): Promise<ProcessExit[]> {

@@ -8,7 +8,7 @@ const tooMuch = /whitewater: (printed more than \d+ MB within \d+ s)/;
 export function floodIn(log: string, who: string): string | null {
   const told = tooMuch.exec(log)?.[1];
   if (told === undefined) return null;
-  return `${who} ${told}, which leaves it little time for its work: switch its prints off (Debug = false), or take out those that come with each message`;
+  return `${who} ${told}, which slows it down too much to test. Turn off debug output (Debug = false), or remove the prints that run for every message`;
 }
 
 /** The same message for the first such log of a run. */

@@ -20,20 +20,20 @@ export type Course = {
 /** Throws an `InputError` for a wrong folder, naming the right one if it is nearby. `named` selects one lab. */
 export function findLabs(path: string, named?: string): Course {
   if (!existsSync(path) || !statSync(path).isDirectory()) {
-    throw new InputError(`${path} is no folder: name the one of the labs that has go.mod`);
+    throw new InputError(`${path} is not a folder. Pass the lab folder that contains go.mod`);
   }
   const folder = realpathSync(path);
   if (!existsSync(join(folder, "go.mod"))) throw new InputError(withoutModule(path, folder));
   const text = readFileSync(join(folder, "go.mod"), "utf8");
   const module = /^module\s+"?([^\s"]+)/m.exec(text)?.[1];
-  if (module === undefined) throw new InputError(`${join(path, "go.mod")} names no module`);
+  if (module === undefined) throw new InputError(`${join(path, "go.mod")} has no module directive`);
   const wanted = named === undefined ? labs : [findByName("lab", named, labsByName)];
   const found = wanted.filter(({ name }) =>
     ["client.go", "server.go"].every((file) => existsSync(join(folder, name, file))),
   );
   if (found.length === 0) {
     const names = wanted.map(({ name }) => name).join(", ");
-    const message = `${path} has none of the labs that keep keys and values: ${names}, with client.go and server.go`;
+    const message = `${path} has no key-value lab. Expected one of ${names}, with client.go and server.go`;
     throw new InputError(
       named === undefined ? message : `${path} has no ${names} with client.go and server.go`,
     );
@@ -47,8 +47,8 @@ function withoutModule(path: string, folder: string): string {
   const near = [join(folder, "src"), dirname(folder), dirname(dirname(folder))].find((other) =>
     existsSync(join(other, "go.mod")),
   );
-  const message = `${path} has no go.mod, which the folder of the labs has`;
+  const message = `${path} has no go.mod`;
   return near === undefined
-    ? `${message}: name that one, which the course calls src, or get its go.mod back`
-    : `${message}: \`${typedCommand("lab", resolve(near))}\``;
+    ? `${message}. Pass the lab folder, which the course calls src, or restore its go.mod`
+    : `${message}. Try \`${typedCommand("lab", resolve(near))}\``;
 }

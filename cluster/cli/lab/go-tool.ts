@@ -9,14 +9,15 @@ const getsOthers = "1.21";
 /** Throws `E_GO`, with advice, if no installed Go can build a module of this version. */
 export async function checkGo(wanted: string): Promise<void> {
   const needed = isOlder(wanted, oldestUsable) ? oldestUsable : wanted;
-  const install = `install Go ${needed} or newer: https://go.dev/dl`;
+  const install = `Install Go ${needed} or newer: https://go.dev/dl`;
   const { stdout, failed } = await execa("go", ["env", "GOVERSION"], { reject: false });
-  if (failed || stdout === undefined) throw new ClusterError("E_GO", `there is no Go: ${install}`);
+  if (failed || stdout === undefined)
+    throw new ClusterError("E_GO", `Go was not found. ${install}`);
   const found = /\d+\.\d+/.exec(stdout)?.[0] ?? "0.0";
   if (isOlder(found, needed) && isOlder(found, getsOthers)) {
     throw new ClusterError(
       "E_GO",
-      `this is Go ${found}, and go.mod asks for ${needed}: ${install}`,
+      `Go ${found} is installed, but the lab needs ${needed}. ${install}`,
     );
   }
 }

@@ -37,8 +37,11 @@ t.test(
     writeFileSync(join(student, "tester1/persister.go"), "package tester\nfunc Mine() {}\n");
     const before = contentOf(student);
     const built = await lab(student, ".", "--build", "../built");
-    t.match(built.stderr, /kvraft1 is not done yet: the first put of a clerk: .* returned ""/);
-    t.match(built, { code: 0, stderr: /kvsrv1: one server/ }, built.stderr);
+    t.match(
+      built.stderr,
+      /kvraft1 is not implemented yet: a clerk's first put failed: .* returned ""/,
+    );
+    t.match(built, { code: 0, stderr: /kvsrv1: one in-memory server/ }, built.stderr);
     t.same(built.stderr.match(/^\S+(?= differs from the course's)/gm), ["tester1/persister.go"]);
     t.match(built.stdout, /next:\n.* run \.\.\/built\/workload\.yaml\n$/);
     t.same(contentOf(student), before);
@@ -46,8 +49,8 @@ t.test(
     const { sentence, repeat } = await playUntilProven(async () =>
       JSON.parse((await lab(student, ".", ...shortly, "--seed", "7", "--json")).stdout),
     );
-    t.match(sentence, /; this is kvsrv1 alone: kvraft1 is not done yet, and was not judged; /);
-    t.match(sentence, /; your changes to tester1\/persister\.go were not tested\.$/);
+    t.match(sentence, /only kvsrv1 was tested, because kvraft1 is not implemented yet/);
+    t.match(sentence, /your changes to tester1\/persister\.go were not tested/i);
     t.match(repeat, / lab \. --lab kvsrv1 --driver process --nemesis none --duration 1s --seed 7$/);
 
     writeFileSync(server, `${code}\nvar broken = tester.Mine\n`);
@@ -73,7 +76,7 @@ t.test("a lab that prints endlessly is reported, before or after the run", requi
     writeFileSync(server, code.replace(/^func StartKVServer.*$/m, `$&\n${prints}`));
     return lab(folder, "src", "--lab", "kvsrv1", ...shortly);
   };
-  t.match(await printing("try"), { code: 64, stderr: /kvsrv1 printed more than 50 MB.*switch/ });
+  t.match(await printing("try"), { code: 64, stderr: /kvsrv1 printed more than 50 MB.*Debug/ });
   t.match(await printing("serve"), {
     code: 64,
     stderr: /your server n1 printed more than 50 MB/,
@@ -138,7 +141,10 @@ t.test("a lab without a leader is distinguished from a lab that crashes", async 
     writeFileSync(program, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
     return tryLab(program, { name: "kvraft1", described: ".", nodes: 3, hidden: [] });
   };
-  t.match(await tell(`echo '{"stage":"leader"}'`), { kind: "not-done", why: /never had a leader/ });
+  t.match(await tell(`echo '{"stage":"leader"}'`), {
+    kind: "not-done",
+    why: /never elected a leader/,
+  });
   t.match(await tell("echo noise; echo 'panic: index' >&2; echo 'raft.go:7' >&2; exit 2"), {
     kind: "crashed",
     exit: { lastLines: ["panic: index", "raft.go:7"] },
@@ -151,9 +157,9 @@ t.test("a wrong folder is rejected, and the error names the right one", async (t
   const src = join(folder, "src");
   t.throws(() => findLabs(folder), { name: "InputError", message: `lab ${src}` });
   t.throws(() => findLabs(join(src, "mr")), { name: "InputError", message: `lab ${src}` });
-  t.throws(() => findLabs(join(folder, "none")), { message: /is no folder/ });
+  t.throws(() => findLabs(join(folder, "none")), { message: /is not a folder/ });
   t.throws(() => findLabs(join(folder, "other")), { message: /has no go\.mod/ });
-  t.throws(() => findLabs(src), { message: /has none of the labs/ });
+  t.throws(() => findLabs(src), { message: /has no key-value lab/ });
   t.throws(() => findLabs(src, "kvraft2"), { message: /did you mean kvraft\d?\?/ });
 });
 
@@ -167,13 +173,16 @@ t.test("if Go is missing or too old, the error says which version to install", a
   const install = (script: string) =>
     writeFileSync(join(bin, "go"), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   install("echo go1.19.8");
-  const tooOld = { code: "E_GO", message: /this is Go 1\.19, and go\.mod asks for 1\.22.*go\.dev/ };
+  const tooOld = {
+    code: "E_GO",
+    message: /Go 1\.19 is installed, but the lab needs 1\.22.*go\.dev/,
+  };
   await t.rejects(checkGo("1.22.1"), tooOld);
   await checkGo("1.15");
   install("echo go1.21.0");
   await checkGo("1.22");
   install("exit 127");
-  await t.rejects(checkGo("1.22"), { code: "E_GO", message: /there is no Go.*1\.22/ });
+  await t.rejects(checkGo("1.22"), { code: "E_GO", message: /Go was not found.*1\.22/ });
 });
 
 t.test("snapshots are detected if the lab passes them to Raft", async (t) => {
@@ -207,8 +216,7 @@ t.test(
     crash("kvraft1/server.go", /^func \(kv \*KVServer\) Put.*$/m, "true");
     t.match(await lab(folder, "src", ...shortly), {
       code: 1,
-      stdout:
-        /^invalid: kvraft1 ended by itself .*panic: planted[\s\S]*\n +\S+kvraft1\/server\.go:\d+/,
+      stdout: /^invalid: kvraft1 crashed .*panic: planted[\s\S]*\n +\S+kvraft1\/server\.go:\d+/,
     });
 
     crash("kvsrv1/client.go", /^func \(ck \*Clerk\) Put.*$/m, "version == 9");

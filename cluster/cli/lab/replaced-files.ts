@@ -98,7 +98,7 @@ export async function explainMissingNames(
     for (const [, name] of code.matchAll(/^(?:func|type|var|const) (?:\(.*?\) )?(\w+)/gm)) {
       if (!names.delete(name)) continue;
       sentences.push(
-        `${name} is declared in ${file}, which Whitewater replaces. Move it to a file of your own, or do without it.`,
+        `${name} is declared in ${file}, which Whitewater replaces. Move the declaration to another file, or stop using it.`,
       );
     }
   }

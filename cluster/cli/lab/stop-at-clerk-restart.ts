@@ -6,7 +6,7 @@ const restartedError = "ErrClerksRestarted";
 
 const summary =
   "the clerk process was restarted, so the run stopped early: new clerks could reuse the ids of earlier ones. " +
-  "See logs/clients.log, and repeat the run if the machine was overloaded";
+  "See logs/clients.log, and run the lab again if the machine was overloaded";
 
 /**
  * Ends the load when the clerk process has been restarted, and aborts `restart`. The operations up to then are

@@ -42,14 +42,14 @@ export async function tryLab(program: string, { name, nodes }: Lab): Promise<Tri
   if (code !== 0) {
     const exit = processExit({ node: name, atNs: 0, ending: { code, signal }, log: printed });
     return exit.isEnvironment
-      ? { kind: "not-done", why: `it did nothing: ${exit.reason}` }
+      ? { kind: "not-done", why: `it made no progress: ${exit.reason}` }
       : { kind: "crashed", exit };
   }
   const { stage, said = "" }: Progress = JSON.parse(told.trimEnd().split("\n").at(-1) ?? "");
   if (stage === "done") return { kind: "done" };
   const why =
     stage === "leader"
-      ? "its servers never had a leader. Is Raft's election done?"
-      : `the first ${stage} of a clerk: ${said}`;
+      ? "its servers never elected a leader. Have you implemented Raft's leader election?"
+      : `a clerk's first ${stage} failed: ${said}`;
   return { kind: "not-done", why };
 }

@@ -56,7 +56,7 @@ export function dockerDriver(
       return dockerDriver(choice, problems);
     },
     getImages: (containers, progress) =>
-      interruptible(progress.signal, "while getting the images", async () => {
+      interruptible(progress.signal, "while preparing the images", async () => {
         const engine = await requireEngine();
         const base = await ensureNodeImage(engine, choice, progress);
         await ensureSystemImages(engine, containers, { base, ...progress });
@@ -65,7 +65,7 @@ export function dockerDriver(
       bootCluster(
         options,
         (creation) => createContainers(options, choice, creation),
-        (error) => engineError("the cluster could not be booted", error),
+        (error) => engineError("cannot start the cluster", error),
       ),
   };
 }
@@ -87,7 +87,7 @@ async function createContainers(
   const id = randomBytes(4).toString("hex");
   cleanUps.push(async () => {
     const errors = await removeBoot(engine, id);
-    if (errors.length > 0) throw new Error(`boot ${id} was not removed: ${errors.join("; ")}`);
+    if (errors.length > 0) throw new Error(`cannot remove cluster ${id}: ${errors.join("; ")}`);
   });
   const network = `whitewater-${id}`;
   const labels = { [runLabel]: boot.run, [bootLabel]: id, ...ownerLabels(currentOwner()) };
@@ -221,7 +221,7 @@ async function softwareOf(
   boot: BootOptions,
   base: NodeImage,
 ): Promise<{ readonly software: PodSoftware; readonly images: SystemImages }> {
-  if ("running" in boot) throw new RangeError(`${boot.subject} runs already`);
+  if ("running" in boot) throw new RangeError(`${boot.subject} is an existing cluster`);
   if (!("containers" in boot))
     return { software: await programSoftware(engine, boot), images: new Map() };
   const images = await ensureSystemImages(engine, boot.containers, { ...boot, base });

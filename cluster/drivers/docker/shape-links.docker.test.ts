@@ -53,7 +53,7 @@ t.test(
     const healed = await counted(cluster);
     t.equal(await look(cluster), "open");
     t.same(await counted(cluster), healed, "nothing meets a link that is healed");
-    await t.rejects(shape({ duplicatePermille: 100 }), { message: /cannot be doubled/ });
+    await t.rejects(shape({ duplicatePermille: 100 }), { message: /cannot duplicate/ });
   },
 );
 

@@ -16,7 +16,7 @@ export async function findFreePorts(count: number): Promise<readonly number[]> {
   }
   throw new ClusterError(
     "E_PORT_IN_USE",
-    `no ${count} free ports found on 127.0.0.1 between ${range.from} and ${range.to}`,
+    `cannot find ${count} free ports on 127.0.0.1 between ${range.from} and ${range.to}`,
   );
 }
 

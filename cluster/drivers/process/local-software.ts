@@ -40,7 +40,7 @@ export async function prepareSoftware(
   if (localOf === undefined) {
     throw new ClusterError(
       "E_DOCKER_UNAVAILABLE",
-      `${boot.subject} runs in containers: it needs the driver docker`,
+      `${boot.subject} runs only in containers. Use --driver docker`,
     );
   }
   return {

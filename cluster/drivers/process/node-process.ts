@@ -52,7 +52,7 @@ export function createNodeProcess({
     if (pid === undefined) {
       unfollow?.();
       const { cause } = await child;
-      const message = `the process of ${node} could not be started: ${String(cause)}`;
+      const message = `cannot start the process of ${node}: ${String(cause)}`;
       throw new ClusterError("E_NODE_EXITED", message, { node }, { cause });
     }
     const ended = new Promise((resolve) => child.once("exit", resolve));

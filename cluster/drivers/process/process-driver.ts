@@ -19,7 +19,7 @@ export function processDriver(): Driver {
     name: "process",
     capabilities,
     unavailable: async () =>
-      process.platform === "win32" ? "Windows has no signal that freezes a process" : null,
+      process.platform === "win32" ? "Windows has no signal to pause a process" : null,
     boot: (options) =>
       bootCluster(options, (creation) => createProcesses(options, creation), asClusterError),
   };
@@ -75,7 +75,7 @@ async function createProcesses(
     sources.set(node, created);
   }
   await Promise.all([...processes.values()].map((each) => each.start()));
-  boot.onProgress(`${nodes.length} nodes started as processes on 127.0.0.1`);
+  boot.onProgress(`started ${nodes.length} nodes as local processes on 127.0.0.1`);
 
   /** Silence indicates a cut only if the far end could have responded. */
   async function stateOf(link: Link): Promise<LinkState> {
@@ -88,8 +88,8 @@ async function createProcesses(
   async function cut(links: readonly Link[]): Promise<unknown> {
     if (isOurs || (await proxy.isUsed())) return proxy.cut(links);
     throw new Error(
-      "the nodes have sent nothing over the links that can be cut; " +
-        "pass `addresses` to them in `local` of the system file, or use Docker",
+      "the nodes sent no traffic through Whitewater's proxies, so partitions cannot affect them. " +
+        "Pass `addresses` to the nodes in the system file's `local` command, or use Docker",
     );
   }
 
@@ -133,7 +133,7 @@ function asClusterError(error: unknown): unknown {
   if (!diskCodes.has(code)) return error;
   return new ClusterError(
     "E_DISK",
-    `the nodes' files cannot be written: ${message}`,
+    `cannot write the nodes' files: ${message}`,
     {},
     { cause: error },
   );

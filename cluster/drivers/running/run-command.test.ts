@@ -8,7 +8,7 @@ const written = (script: string) => ({ place: "staging.yaml:5:3", script: () => 
 t.test("a failed command reports its location, its exit status and its last output", async (t) => {
   const script = "for line in 1 2 3 4 5; do echo $line; done; echo no such server >&2; exit 4";
   await t.rejects(runCommand("n2", "promote", written(script)), {
-    message: "staging.yaml:5:3: promote of n2 ended with 4: 2 | 3 | 4 | 5 | no such server",
+    message: "staging.yaml:5:3: promote on n2 exited with code 4: 2 | 3 | 4 | 5 | no such server",
   });
 });
 
@@ -16,7 +16,7 @@ t.test("a command that never ends is stopped, with its child processes", async (
   const file = join(t.testdir({}), "pid");
   const script = `echo waiting; sleep 600 & echo $! >${file}; wait`;
   await t.rejects(runCommand("n1", "kill", written(script), 1000), {
-    message: "staging.yaml:5:3: kill of n1 had not ended after 1 s and was stopped: waiting",
+    message: "staging.yaml:5:3: kill on n1 did not finish within 1 s and was stopped: waiting",
   });
   const pid = readFileSync(file, "utf8").trim();
   const state = (): string => {

@@ -38,7 +38,7 @@ t.test("only faults that were never healed are healed at the end", async (t) => 
 
   await t.rejects(
     cluster.down(),
-    /not everything .*staging.yaml:8:3: resume of n2 ended with 3: no such unit/,
+    /cleanup failed.*staging.yaml:8:3: resume on n2 exited with code 3: no such unit/,
   );
   t.equal(readFileSync(log, "utf8"), "kill n1\npause n2\nstart n1\n");
 });

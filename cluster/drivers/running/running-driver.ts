@@ -29,7 +29,7 @@ export function runningDriver(running: RunningCluster): Driver {
           );
           cleanUps.push(...[...nodes.values()].map(({ mend }) => mend));
           const places = Object.values(addresses).map(({ host, port }) => `${host}:${port}`);
-          options.onProgress(`nodes that run already: ${places.join(", ")}`);
+          options.onProgress(`using the existing cluster at ${places.join(", ")}`);
           const port = options.ready?.kind === "http" ? options.ready.port : null;
           const probed = Object.entries(addresses).map(([node, at]) => [
             node,
@@ -49,7 +49,7 @@ async function runNamed(
   withinMs?: number,
 ): Promise<void> {
   const command = commands[name];
-  if (command === undefined) throw new Error(`the system file has no command to ${name} nodes`);
+  if (command === undefined) throw new Error(`the system file does not define commands.${name}`);
   await runCommand(node, name, command, withinMs);
 }
 
@@ -63,7 +63,7 @@ function connect(
   nodes: RealCluster["nodes"],
 ): RealCluster {
   const refuse = async (): Promise<never> => {
-    throw new Error("links between nodes that run already are not touched");
+    throw new Error("network faults are not supported on an existing cluster");
   };
   const keep = async (): Promise<KeptNode[]> =>
     Object.entries(addresses).map(([node, { host, port }]) => {
@@ -108,7 +108,9 @@ function nodeThatRuns(
       isPaused = false;
     },
     terminate: async () => {
-      throw new Error("a node that runs already can be killed by its command only, not by SIGTERM");
+      throw new Error(
+        "SIGTERM is not supported on an existing cluster, whose nodes are killed with commands.kill",
+      );
     },
     start,
     async pause() {
@@ -118,7 +120,7 @@ function nodeThatRuns(
     },
     resume,
     setClock: async () => {
-      throw new Error("the clocks of nodes that run already are not touched");
+      throw new Error("clock faults are not supported on an existing cluster");
     },
     pid: () => null,
     read: async () => Buffer.alloc(0),

@@ -41,7 +41,7 @@ const muteMax = 10;
 /** Far above the number of any client of the load, and still a 32-bit integer. */
 const firstReservedNumber = 1_000_000_000;
 const startSlackMs = 5_000;
-const hung = "gave no answer in time";
+const hung = "did not respond in time";
 
 const notSent: ProgramAnswer = {
   type: "fail",
@@ -91,7 +91,7 @@ export class ClientPrograms {
     if (this.#stray !== null) return this.#stray;
     if (this.#muteCount < muteMax) return null;
     const fate = [...this.#running.values()].find(({ fate }) => fate !== null)?.fate;
-    return `${fate ?? "it ended"}; so did ${muteMax} others before they had answered anything`;
+    return `${fate ?? "it exited"}; ${muteMax} other processes also exited before their first response`;
   }
 
   /** A client number that is unique in this run. */
@@ -337,7 +337,7 @@ function boundedLog(file: string): (text: string) => void {
   let left = logLengthMax;
   return (text) => {
     if (left <= 0) return;
-    const end = text.length > left ? "\n... and more, which is not kept\n" : "";
+    const end = text.length > left ? "\n... (further output is not saved)\n" : "";
     try {
       mkdirSync(dirname(file), { recursive: true });
       appendFileSync(file, hideSecrets(text.slice(0, left)) + end);

@@ -64,7 +64,7 @@ export function exchangeText(options: {
       end({ kind, error, ...(hasBegun ? { hasBegun } : {}) });
       sending.destroy();
     };
-    const expire = (): void => fail(hasBegun ? "timeout within an answer" : "timeout");
+    const expire = (): void => fail(hasBegun ? "timeout during the response" : "timeout");
     const timer = setTimeout(expire, timeoutMs);
     sending.on("socket", (socket) => {
       if (socket.connecting) socket.once(connected, () => (isConnected = true));
@@ -78,7 +78,7 @@ export function exchangeText(options: {
       response.on("data", (chunk: Buffer) => {
         bytes += chunk.length;
         chunks.push(chunk);
-        if (bytes > answerBytesMax) fail(`an answer of more than ${answerBytesMax} bytes`);
+        if (bytes > answerBytesMax) fail(`the response exceeds ${answerBytesMax} bytes`);
       });
       response.on("error", (error) => fail(reasonOf(error)));
       response.on("end", () => {

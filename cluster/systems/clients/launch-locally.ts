@@ -37,7 +37,7 @@ export function launchLocally(folder: string): LaunchProgram {
       listener.onExit();
       const end = (): void => {
         clearTimeout(timer);
-        listener.onEnd(signal === null ? `ended with exit code ${code}` : `was ended by ${signal}`);
+        listener.onEnd(signal === null ? `exited with code ${code}` : `was killed by ${signal}`);
       };
       const timer = setTimeout(end, lastOutputMs);
       child.once("close", end);

@@ -109,7 +109,7 @@ t.test("a late or unsolicited response is never mistaken for the next one", asyn
   t.match(await untilRead(), { value: "v9" });
 
   const twice = await open(t, (_, socket) => socket.write("OK\nOK\n"));
-  t.match(await twice.ask("put", "v1"), { type: "info", error: /more lines came/ });
+  t.match(await twice.ask("put", "v1"), { type: "info", error: /more than one line/ });
 });
 
 t.test("a sent line may have taken effect, but a line that found no server has not", async (t) => {

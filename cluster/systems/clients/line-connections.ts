@@ -74,11 +74,12 @@ class LineConnection {
   #read(text: string): void {
     this.#said.push(text);
     this.#length += text.length;
-    if (this.#length > answerBytesMax) this.end(`an answer of more than ${answerBytesMax} bytes`);
+    if (this.#length > answerBytesMax) this.end(`the response exceeds ${answerBytesMax} bytes`);
     if (!text.includes("\n")) return;
     const [line = "", ...more] = this.#said.join("").split("\n");
     // An extra line cannot be matched to a request.
-    if (this.#settle === null || more.join("") !== "") this.end("more lines came than were asked");
+    if (this.#settle === null || more.join("") !== "")
+      this.end("the node sent more than one line per request");
     this.#said = [];
     this.#length = 0;
     this.#settle?.({ kind: "answer", status: null, headers: {}, text: line.replace(/\r$/, "") });

@@ -50,7 +50,7 @@ export class LogIn {
     if (status === null || status >= 300) return refuse(said);
     const token = this.#question.token({ ...values, status, headers, body: parseBody(text) });
     if (typeof token !== "string" || token === "") {
-      return refuse(`\`token\` of \`auth\` found none in ${said}`);
+      return refuse(`auth.token found no token in ${said}`);
     }
     addSecret(token);
     return { token };
@@ -58,5 +58,5 @@ export class LogIn {
 }
 
 function refuse(why: string): LoggedIn {
-  return { kind: "not-sent", error: `no log-in: ${why}` };
+  return { kind: "not-sent", error: `login failed: ${why}` };
 }

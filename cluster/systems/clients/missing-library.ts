@@ -26,7 +26,7 @@ export function missingLibrary(line: string, isInImage: boolean): string | null 
     const name = pattern.exec(line)?.[1];
     if (name === undefined) continue;
     if (!isInImage) return `install it with \`${install(name)}\``;
-    return `the image of \`client\` lacks ${name}: add it there, e.g. to its \`packages\``;
+    return `client.image does not include ${name}. Add it to the image, for example in \`packages\``;
   }
   return null;
 }

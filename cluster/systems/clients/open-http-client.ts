@@ -77,7 +77,7 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
   async function ask(f: string, given: Values, untilMs: number): Promise<Completion> {
     const operation = spec.operations[f];
     if (operation === undefined) throw new RangeError(`${system.name} has no operation ${f}`);
-    let last: Completion = { type: "fail", error: "no node was asked" };
+    let last: Completion = { type: "fail", error: "no node was tried" };
     for (const at of nodes.keys()) {
       const first = nodes[(nodes.indexOf(home) + at) % nodes.length] ?? home;
       const values = { ...places[first], ...given };
@@ -162,7 +162,7 @@ function readOutcome(
     return readAnswer(system, operation, values, outcome);
   } catch (error) {
     const reason = hideSecrets(error instanceof Error ? error.message : String(error));
-    return { type: "info", error: `${summaryOf(outcome)} could not be read: ${reason}` };
+    return { type: "info", error: `cannot parse the response ${summaryOf(outcome)}: ${reason}` };
   }
 }
 

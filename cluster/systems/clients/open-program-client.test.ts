@@ -150,7 +150,10 @@ t.test("a program that hangs is killed with its child processes, and replaced", 
   t.match(await ask("append", "v1", { timeoutMs: 50 }), { type: "info", error: "timeout" });
   await Promise.all([untilGone(pid as number), untilGone(forked as number)]);
   const started = await ask("append", "v2", { timeoutMs: 1 });
-  t.match(started, { type: "info", error: "timeout; `node client.mjs` has answered nothing yet" });
+  t.match(started, {
+    type: "info",
+    error: "timeout; `node client.mjs` has not responded to any request yet",
+  });
   const [next, last] = (await ask("read")).value as number[];
   t.not(next, pid);
   clients.end();
@@ -184,7 +187,7 @@ t.test("a program that exits leaves its operation unknown, and is restarted", as
 
   t.match(await ask("append", "v1"), {
     type: "info",
-    error: "`node client.mjs` ended with exit code 3: no module named x",
+    error: "`node client.mjs` exited with code 3: no module named x",
   });
   t.match(await ask("read"), { type: "ok" });
 });
@@ -193,7 +196,7 @@ t.test("a program that floods its output is killed, whatever it writes", async (
   for (const flood of ["Buffer.alloc(65536, 255)", "'text\\n'.repeat(9999)"]) {
     const code = `const write = () => process.stdout.write(${flood}, write); write();`;
     const { ask } = open(t, { code });
-    t.match(await ask("read"), { type: "info", error: /wrote .* without an answer among them/ });
+    t.match(await ask("read"), { type: "info", error: /wrote .* without a response/ });
   }
 });
 
@@ -202,7 +205,7 @@ t.test("stray text between responses is reported once, and does not affect them"
   const { ask, clients, folder } = open(t, { code });
 
   t.match(await ask("read"), { type: "ok" });
-  const told = /^`node client.mjs` wrote "connected to n1", which is no answer: standard output is/;
+  const told = /^`node client.mjs` wrote "connected to n1", which is not a response/;
   t.match(clients.problem, told);
   t.match(readFileSync(join(folder, "logs", "client-0.log"), "utf8"), told);
 });
@@ -230,11 +233,11 @@ t.test("the first check reports what is wrong with a program", async (t) => {
   const mistakes: readonly (readonly [string, RegExp, string?])[] = [
     [
       "node client.mjs",
-      /client: .* ended with exit code 1: .*@corp\/driver.*; install it with `npm install @corp\/driver`$/,
+      /client: .* exited with code 1: .*@corp\/driver.*; install it with `npm install @corp\/driver`$/,
       'import "@corp/driver";',
     ],
     ["echo hello; exec node client.mjs", /s\.yaml:6:1: client: .* wrote "hello"/],
-    ["exit 1", /client: .* ended with exit code 1; so did 10 others before/],
+    ["exit 1", /client: .* exited with code 1; 10 other processes also exited/],
   ];
   for (const [command, message, code = answering(say("type: 'ok'"))] of mistakes) {
     const { system } = systemOf(t, { code, command });

@@ -70,7 +70,7 @@ export class ProgramProcess {
         onStdout: (text) => this.#read(text),
         onStderr: (text) => this.#hear(text),
         onExit: () => {
-          this.#end ??= "has ended";
+          this.#end ??= "exited";
         },
         onEnd: (how) => this.#onEnd(how),
       },
@@ -124,7 +124,7 @@ export class ProgramProcess {
   ): void {
     const id = this.#send(call);
     const expire = (): void => {
-      const mute = `${this.#name} has answered nothing yet`;
+      const mute = `${this.#name} has not responded to any request yet`;
       const why = this.#stray ?? (this.#answers === 0 ? mute : null);
       this.#settle(id, { type: "info", error: why === null ? "timeout" : `timeout; ${why}` });
     };
@@ -176,7 +176,7 @@ export class ProgramProcess {
       if (this.#end !== null) return;
     }
     if (this.#unansweredLength > answerBytesMax) {
-      this.end(`wrote more than ${answerBytesMax} characters without an answer among them`);
+      this.end(`wrote more than ${answerBytesMax} characters without a response`);
     }
   }
 
@@ -194,13 +194,13 @@ export class ProgramProcess {
     if (answer === null || answer.id > this.#lastId) {
       this.#strayLines += 1;
       if (this.#strayLines > strayLinesMax)
-        this.end(`wrote ${strayLinesMax} lines without an answer among them`);
+        this.end(`wrote ${strayLinesMax} lines without a response`);
       if (this.#stray !== null) return;
       const said = plainText(line);
       const shown = JSON.stringify(said.length > shownMax ? `${said.slice(0, shownMax)}...` : said);
       this.#stray =
-        `${this.#name} wrote ${shown}, which is no answer: standard output is for JSON lines ` +
-        `such as {"id":7,"type":"ok"}, all else belongs on standard error`;
+        `${this.#name} wrote ${shown}, which is not a response. Standard output is only for JSON lines ` +
+        `such as {"id":7,"type":"ok"}. Write everything else to standard error`;
       this.#report(this.#stray);
       return;
     }

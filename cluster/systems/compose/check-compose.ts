@@ -9,12 +9,12 @@ export function* checkCompose(written: WrittenSystem): Generator<Finding> {
   const { compose, nodes, ignore } = written;
   if (compose === undefined) {
     if (ignore === undefined) return;
-    const message = "ignore: it is for a Compose file, and the system file names none (compose)";
+    const message = "ignore: applies only to a Compose file, but `compose` is not set";
     yield { path: ["ignore"], message, at: "key" };
     return;
   }
   if (!Array.isArray(nodes)) {
-    const message = `nodes: expected which services of ${compose} are the nodes, such as [db1, db2, db3], got ${nodes}`;
+    const message = `nodes: expected the services in ${compose} that are nodes, such as [db1, db2, db3], got ${nodes}`;
     yield { path: ["nodes"], message, at: "key" };
     return;
   }
@@ -27,7 +27,7 @@ export function* checkCompose(written: WrittenSystem): Generator<Finding> {
   }
   for (const key of saidByServices) {
     if (written[key] === undefined) continue;
-    const message = `${key}: expected it in ${compose}, which says what the nodes run`;
+    const message = `${key}: cannot be combined with \`compose\`. Set it in ${compose} instead`;
     yield { path: [key], message, at: "key" };
   }
 }

@@ -35,7 +35,7 @@ export function chooseSideServices(
     // The nodes may do without a service that cannot run as it is written.
     const service = source.attempt(
       () => convertService(source, name, ignored),
-      ({ message }) => source.note(["services", name], `${name} is left out: ${message}`),
+      ({ message }) => source.note(["services", name], `${name} is ignored: ${message}`),
     );
     if (service === null) continue;
     chosen.push(service);

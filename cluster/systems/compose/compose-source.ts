@@ -6,7 +6,12 @@ import type { Problem } from "../../../workloads/yaml/workload-error.ts";
 import { isMapping, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import type { SystemPart } from "../system.ts";
 import { parseComposeYaml, UnquotedDate } from "./compose-yaml.ts";
-import { fillVariables, VariableError, type Variables } from "./fill-variables.ts";
+import {
+  fillVariables,
+  UnsetVariableError,
+  VariableError,
+  type Variables,
+} from "./fill-variables.ts";
 import { readEnvFile } from "./read-env-file.ts";
 import { readBytes } from "./units.ts";
 
@@ -147,7 +152,7 @@ export class ComposeSource {
       const reason = error instanceof Error ? error.message : String(error);
       this.refuse(
         path,
-        `${path.findLast((step) => typeof step === "string")}: ${name} cannot be read: ${reason}`,
+        `${path.findLast((step) => typeof step === "string")}: cannot read ${name}: ${reason}`,
       );
       return null;
     }
@@ -166,8 +171,9 @@ export class ComposeSource {
       return work();
     } catch (error) {
       if (!(error instanceof VariableError)) throw error;
-      const lacksFile = /in \.env /.test(error.message) && !existsSync(join(this.folder, ".env"));
-      const message = `${error.message}${lacksFile ? " (there is none)" : ""}`;
+      const lacksFile =
+        error instanceof UnsetVariableError && !existsSync(join(this.folder, ".env"));
+      const message = `${error.message}${lacksFile ? " (that file does not exist)" : ""}`;
       this.#problems.push(this.#locate({ path, message }));
       return null;
     }
@@ -176,7 +182,7 @@ export class ComposeSource {
   #fill(value: unknown, path: Path): unknown {
     if (value instanceof UnquotedDate) {
       const message =
-        "an unquoted date is passed as it is written, but Compose reformats it: quote it";
+        "Whitewater passes an unquoted date unchanged, but Compose reformats it. Put it in quotes";
       this.note(path, message);
       return value.text;
     }

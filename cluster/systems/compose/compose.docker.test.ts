@@ -113,9 +113,9 @@ t.test(
     };
     const flags = ["--nemesis", "none", "--duration", "1s"];
     const { stderr, seed, provenance } = await play("system.yaml", ...flags, "--out", "first");
-    t.match(stderr, /\.\/data begins empty/);
-    t.match(provenance["left out"], /compose\.yaml:\d+:\d+: ulimits: nofile=\S+ is left out/);
-    t.equal(stderr.match(/nofile=\S+ is left out/g)?.length, 1);
+    t.match(stderr, /\.\/data starts empty/);
+    t.match(provenance["left out"], /compose\.yaml:\d+:\d+: ulimits: nofile=\S+ is ignored/);
+    t.equal(stderr.match(/nofile=\S+ is ignored/g)?.length, 1);
     t.equal(stderr.match(/read_only is not applied/g)?.length, 1);
     t.same(readdirSync(join(folder, "data")), ["keys.json"]);
     t.equal(readFileSync(join(folder, "data", "keys.json"), "utf8"), '{"old":true}');

@@ -49,7 +49,7 @@ export function convertService(
   for (const [key, why] of Object.entries(refusedKeys)) {
     if (isEmpty(written[key])) continue;
     if (key === "extra_hosts" && isThisMachine(written[key])) {
-      source.note([...path, key], `${key} is left out: nodes have no need of this machine`);
+      source.note([...path, key], `${key} is ignored: nodes do not need access to the host`);
       continue;
     }
     const advice = `to run without it, write \`ignore: [${key}]\` in the system file`;
@@ -170,7 +170,7 @@ function capabilitiesOf(
   const capabilities = listIn(asked).map(String);
   const refused = capabilities.filter((name) => !harmlessCapabilities.test(name));
   if (refused.length > 0) {
-    const message = `cap_add: ${refused.join(", ")} is left out: with it a store could change this machine, or the faults`;
+    const message = `cap_add: ${refused.join(", ")} is ignored, because it would let a node change the host or undo faults`;
     source.note([...path, "cap_add"], message);
   }
   return { capabilities: capabilities.filter((name) => !refused.includes(name)) };

@@ -41,10 +41,7 @@ t.test(
     const flags = ["--nemesis", "none", "--duration", "3s"];
     const { code, stderr } = await startCli(["run", "system.yaml", ...flags], folder).ended;
     t.equal(code, 69, stderr);
-    t.match(
-      stderr,
-      /init, which runs beside the nodes, keeps failing \(too few nodes\).*ignore: \[init\]/,
-    );
+    t.match(stderr, /supporting service init keeps failing \(too few nodes\).*ignore: \[init\]/);
     t.notMatch(stderr, "done, which");
   },
 );

@@ -26,7 +26,7 @@ t.test("variables are filled in as Compose does it", async (t) => {
 
 t.test("an unset variable is not silently replaced", async (t) => {
   const cases = {
-    $NONE: /the variable NONE has no value: set it .* in \.env/,
+    $NONE: /the variable NONE has no value\. Set it .* \.env/,
     "${EMPTY:?which one}": /EMPTY has no value \(which one\)/,
     "${TAG/v/w}": /expected \$\{NAME\} or .* got \$\{TAG\/v\/w\}/,
     "${TAG": /expected a } after \$\{TAG/,

@@ -3,6 +3,9 @@ export class VariableError extends Error {
   override readonly name = "VariableError";
 }
 
+/** A use of a variable that has neither a value nor a default. */
+export class UnsetVariableError extends VariableError {}
+
 export type Variables = (name: string) => string | undefined;
 
 const use = /\$(?:(?<dollar>\$)|(?<name>[A-Za-z_]\w*)|(?<brace>\{))/g;
@@ -52,7 +55,7 @@ function fillOne(inside: string, lookUp: Variables): string {
   const { name = "", colon, operator, rest = "" } = braced.exec(inside)?.groups ?? {};
   if (name === "") {
     throw new VariableError(
-      `expected \${NAME} or \${NAME:-default}, got \${${inside}}; $$ writes a dollar`,
+      `expected \${NAME} or \${NAME:-default}, got \${${inside}}. Write $$ for a literal dollar sign`,
     );
   }
   const value = lookUp(name);
@@ -61,7 +64,7 @@ function fillOne(inside: string, lookUp: Variables): string {
   if (isSet) return value;
   if (operator === "-") return fillVariables(rest, lookUp);
   const why = rest === "" ? "" : ` (${fillVariables(rest, lookUp)})`;
-  throw new VariableError(
-    `the variable ${name} has no value${why}: set it in your environment, or in .env beside the Compose file`,
+  throw new UnsetVariableError(
+    `the variable ${name} has no value${why}. Set it in your environment, or in the .env file next to the Compose file`,
   );
 }

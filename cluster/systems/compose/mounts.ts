@@ -105,14 +105,14 @@ function diskOf(source: ComposeSource, mount: Mount, place: Path): Disk {
   const access = { isEmpty: nocopy === true, ...(mount.isReadOnly && { isReadOnly: true }) };
   if (mount.source === "") return { name: `of ${place.join(" ")}`, ...access };
   if (!source.names("volumes").includes(mount.source)) {
-    const message = `volumes: expected ${mount.source} among the volumes of the file; a folder begins with ./`;
+    const message = `volumes: ${mount.source} is not declared in the top-level volumes. To mount a folder, start its path with ./`;
     source.refuse(place, message);
   }
   source.noteOtherKeys(["volumes", mount.source], ["name"], { driver: "local", external: false });
   if (!subpath) return { name: `volume ${mount.source}`, ...access };
   // Docker requires the folder to exist in the volume, and every volume of a run starts empty.
   const message =
-    "subpath gets a volume of its own, so a mount of the whole volume lacks its files";
+    "subpath gets a separate volume, so a mount of the whole volume does not include its files";
   source.note([...place, "volume", "subpath"], message);
   return { name: `volume ${posix.join(mount.source, String(subpath), ".")}`, ...access };
 }
@@ -128,7 +128,10 @@ function copyOf(
   if (found === null) {
     // Compose would create a folder here, even in place of a missing file.
     if (!mount.isReadOnly && extname(named) === "") return null;
-    source.refuse(place, `volumes: ${mount.source} is not there: put it beside the Compose file`);
+    source.refuse(
+      place,
+      `volumes: ${mount.source} does not exist. The path is relative to the Compose file`,
+    );
     return null;
   }
   const { from, stats } = found;
@@ -137,9 +140,11 @@ function copyOf(
     return null;
   };
   if (stats.isSocket()) {
-    return refuse("is a socket: with that of the engine a container rules this machine");
+    return refuse(
+      "is a socket. Sockets cannot be mounted, because Docker's socket gives a container control of the host",
+    );
   }
-  if (ofTheMachine.test(from)) return refuse("belongs to this machine: leave it out");
+  if (ofTheMachine.test(from)) return refuse("is a system path of the host. Remove this mount");
   const isFolder = stats.isDirectory();
   // A run's stored copy of a folder already contains only the fresh files.
   const files = isFolder && !mount.isReadOnly && !source.isKept ? freshFiles(from) : null;
@@ -148,8 +153,8 @@ function copyOf(
   if (problem !== null) return refuse(problem);
   source.addPart(mount.source, files === null ? {} : { files });
   if (files !== null && hasOthers(from, files)) {
-    const begins = files.length === 0 ? "empty" : "with what git has of it";
-    const message = `volumes: ${mount.source} begins ${begins}, and stays as it is here; to have all of it copied, mount it read-only (:ro)`;
+    const begins = files.length === 0 ? "empty" : "with only the files that Git tracks";
+    const message = `volumes: ${mount.source} starts ${begins}, and your folder is not modified. To copy all its files, mount it read-only (:ro)`;
     source.note(place, message);
   }
   return { from, to: mount.target, files, isFolder };
@@ -209,7 +214,7 @@ function findCopyProblem(path: string, files: Iterable<string>): string | null {
       accessSync(file, constants.R_OK);
       bytes += statSync(file).size;
       if (bytes > copiedBytesMax) {
-        return `(${path}) has more than 1 GB, which would be copied into each node`;
+        return `(${path}) is larger than 1 GB, which is too much to copy into each node`;
       }
     }
     return null;

@@ -30,7 +30,7 @@ export function readPlaces(
       const path = ["services", name, "networks", network, "ipv4_address"];
       const owner = owners.get(ip);
       if (owner !== undefined)
-        source.refuse(path, `ipv4_address: ${name} has ${ip}, and so has ${owner}`);
+        source.refuse(path, `ipv4_address: ${name} and ${owner} both have ${ip}`);
       owners.set(ip, name);
       const pool = poolOf(source, network, ip);
       if (pool === undefined) {
@@ -131,8 +131,10 @@ function offsetIn(subnet: string, ip: string): number | null {
 }
 
 function findAddressProblem(ip: string, { subnet, ipRange, gateway }: Pool): string | null {
-  if (!isIPv4(ip)) return "which is no address";
-  if (offsetIn(subnet, ip) === null) return `which is none of ${subnet}`;
+  if (!isIPv4(ip)) return "which is not an IPv4 address";
+  if (offsetIn(subnet, ip) === null) return `which is not in ${subnet}`;
   const isGateway = gateway === undefined ? offsetIn(ipRange ?? subnet, ip) === 1 : gateway === ip;
-  return isGateway ? `which is the gateway of ${subnet} in a run: give it another one` : null;
+  return isGateway
+    ? `which Whitewater uses as the gateway of ${subnet}. Choose another address`
+    : null;
 }

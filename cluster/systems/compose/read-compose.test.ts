@@ -82,7 +82,7 @@ networks: { ring: { driver: bridge } }
     beside: [],
   });
   t.equal(hideSecrets("it is correct-horse"), "it is ***");
-  t.match(compose.told, [/^14: ports is not applied$/, /^16: cap_add: NET_ADMIN is left out/]);
+  t.match(compose.told, [/^14: ports is not applied$/, /^16: cap_add: NET_ADMIN is ignored/]);
 });
 
 t.test("data folders start empty, and configuration is copied", async (t) => {
@@ -154,7 +154,8 @@ secrets: { key: { file: ./store.conf } }
   t.match(notes, [
     {
       line: 9,
-      message: /\.\/data begins with what git has of it, .* read-only \(:ro\) \(also line 11\)$/,
+      message:
+        /\.\/data starts with only the files that Git tracks, .* read-only \(:ro\) \(also line 11\)$/,
     },
     { line: 16, message: "volumes.logs.driver_opts is not applied" },
   ]);
@@ -182,7 +183,7 @@ t.test(
 t.test("an unset variable is reported once, along with the missing .env", async (t) => {
   const text = "services:\n  db1: { image: $MISSING_HERE }\n  db2: { image: $MISSING_HERE }\n";
   const { told } = read(t, { "compose.yaml": text });
-  t.match(told, [/^2: the variable MISSING_HERE .*\(there is none\) \(also line 3\)$/]);
+  t.match(told, [/^2: the variable MISSING_HERE .*\(that file does not exist\) \(also line 3\)$/]);
   t.equal(told.length, 1);
 });
 
@@ -190,16 +191,16 @@ t.test("a key whose omission would change the store is rejected with its locatio
   const cases: Readonly<Record<string, RegExp>> = {
     "network_mode: host": /^4: network_mode: .*write `ignore: \[network_mode\]`/,
     "privileged: true": /^4: privileged: /,
-    "extra_hosts: [db2:10.0.0.2]": /^4: extra_hosts: nodes find each other by the names/,
+    "extra_hosts: [db2:10.0.0.2]": /^4: extra_hosts: nodes reach each other by/,
     "scale: 3": /^4: scale: write a service for each node/,
     "deploy: { replicas: 3 }": /^4: replicas: write a service for each node/,
-    "volumes: [/dev/null:/etc/x]": /^4: volumes: \/dev\/null belongs to this machine/,
-    "volumes: [./absent.conf:/etc/x:ro]": /^4: volumes: \.\/absent\.conf is not there/,
-    "volumes: [data:/data]": /^4: volumes: expected data among the volumes of the file/,
-    "env_file: ./store.env": /^4: .*\.\/store\.env cannot be read/,
+    "volumes: [/dev/null:/etc/x]": /^4: volumes: \/dev\/null is a system path/,
+    "volumes: [./absent.conf:/etc/x:ro]": /^4: volumes: \.\/absent\.conf does not exist/,
+    "volumes: [data:/data]": /^4: volumes: data is not declared/,
+    "env_file: ./store.env": /^4: .*cannot read \.\/store\.env/,
     "command: serve $MISSING_HERE": /^4: the variable MISSING_HERE has no value/,
     "comand: serve": /^4: unknown key comand: .* did you mean command\?/,
-    "depends_on: [db1]": /^4: depends_on: db1 waits for itself/,
+    "depends_on: [db1]": /^4: depends_on: db1 has a circular dependency/,
   };
   for (const [line, message] of Object.entries(cases)) {
     const text = `services:\n  db1:\n    image: store\n    ${line}\n`;
@@ -217,7 +218,7 @@ t.test("a warning says that the override file is not read", async (t) => {
     "compose.yaml": "services:\n  db1: { image: store }\n",
     "compose.override.yaml": "services:\n  db1: { command: other }\n",
   };
-  t.match(read(t, files, { nodes: ["db1"] }).told, [/^1: compose\.override\.yaml is not read/]);
+  t.match(read(t, files, { nodes: ["db1"] }).told, [/^1: compose\.override\.yaml is ignored/]);
 });
 
 t.test("each node may have its own image", async (t) => {
@@ -248,7 +249,7 @@ t.test("keys that only tune or confine a container are ignored, and reported onc
     "5: read_only is not applied",
     "6: sysctls is not applied",
     "7: security_opt is not applied",
-    /^8: extra_hosts is left out/,
+    /^8: extra_hosts is ignored/,
     "9: develop is not applied",
   ]);
 });
@@ -280,9 +281,9 @@ networks: { ring: ${network} }
   t.same(told, []);
   t.match(surroundings, { subnet: "10.99.0.0/24", places: { n2: { ip: "10.99.0.3" } } });
   const twice = read(t, { "compose.yaml": fixed("10.99.0.2", range) });
-  t.match(twice.told, [/^3: ipv4_address: db2 has 10\.99\.0\.2, and so has db1/]);
+  t.match(twice.told, [/^3: ipv4_address: db2 and db1 both have 10\.99\.0\.2/]);
   for (const [ip, message] of [
-    ["10.99.1.3", /^3: .*none of 10\.99\.0\.0\/24/],
+    ["10.99.1.3", /^3: .*not in 10\.99\.0\.0\/24/],
     ["10.99.0.1", /^3: .*the gateway/],
   ] as const) {
     t.match(read(t, { "compose.yaml": fixed(ip, range) }).told, [message]);
@@ -312,5 +313,5 @@ t.test("other services run next to the nodes, except those that cannot", async (
   t.match(surroundings.beside, [{ name: "init", images: run.images, restarts: "on-failure" }]);
   t.equal(surroundings.beside.length, 1);
   t.match(surroundings.startsAfter["init"], [{ name: "n1" }, { name: "n2" }]);
-  t.match(told, [/^5: viewer is left out: volumes: \/dev\/null belongs to this machine/]);
+  t.match(told, [/^5: viewer is ignored: volumes: \/dev\/null is a system path/]);
 });

@@ -52,7 +52,7 @@ export function readCompose(file: string, text: string, { nodes, ignored, kept }
   for (const name of nodes.filter((name) => !known.includes(name))) {
     source.refuse(
       ["services"],
-      `services: expected ${name}, which the system file names, got ${known.join(", ") || "none"}`,
+      `services: the system file names ${name}, but the services are: ${known.join(", ") || "none"}`,
     );
   }
   const services = nodes
@@ -68,7 +68,7 @@ export function readCompose(file: string, text: string, { nodes, ignored, kept }
   for (const { name } of all) {
     const other = all.find((other) => other.name !== name && nameOf(other.name) === name);
     if (other === undefined) continue;
-    const message = `${name}: in a run ${other.name} has this name: give the service another one`;
+    const message = `${name}: Whitewater uses this name for the node ${other.name}. Rename the service`;
     source.refuse(["services", name], message);
   }
   const startsAfter = readStartsAfter(source, all);
@@ -142,7 +142,10 @@ function checkTopLevel(source: ComposeSource, ignored: readonly string[]): void 
   source.noteOtherKeys([], [...known, ...ignored]);
   for (const name of Object.keys(mappingIn(source.peek("services")))) {
     if (!name.startsWith("x-") || ignored.includes(name)) continue;
-    source.note(["services", name], `${name} is left out: a name with x- marks an extension`);
+    source.note(
+      ["services", name],
+      `${name} is ignored: a name that starts with x- is an extension`,
+    );
   }
   if (listIn(source.peek("include")).length === 0 || ignored.includes("include")) return;
   // A stored run may have gone without the included files, and must still run again.
@@ -159,5 +162,6 @@ function checkTopLevel(source: ComposeSource, ignored: readonly string[]): void 
 function noteOverride(source: ComposeSource, file: string): void {
   const { dir, name, ext } = parse(file);
   const other = `${name}.override${ext}`;
-  if (existsSync(join(dir, other))) source.note([], `${other} is not read: this file is all`);
+  if (existsSync(join(dir, other)))
+    source.note([], `${other} is ignored: Whitewater reads only this Compose file`);
 }

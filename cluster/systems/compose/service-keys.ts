@@ -1,12 +1,12 @@
 import { boolean, type KeySchemas, mapping, type Schema } from "../../../workloads/yaml/schema.ts";
 
 const text: Schema = { title: "a text", type: "string" };
-const scalar: Schema = { title: "a text or number", type: ["string", "number", "boolean"] };
+const scalar: Schema = { title: "a string or number", type: ["string", "number", "boolean"] };
 const command: Schema = {
-  title: "a command: a text, or a list of words",
+  title: "a command, as a string or a list of arguments",
   anyOf: [{ type: ["string", "null"] }, { type: "array", items: scalar }],
 };
-const names: Schema = { title: "a list of texts", type: "array", items: text };
+const names: Schema = { title: "a list of strings", type: "array", items: text };
 const pairs: Schema = {
   title: "a mapping, or a list of NAME=VALUE",
   anyOf: [
@@ -96,14 +96,15 @@ export const idleKeys: readonly string[] = [
 
 /** A store would behave differently without these keys, so they are rejected. Maps each key to advice. */
 export const refusedKeys: Readonly<Record<string, string>> = {
-  network_mode: "a node needs a network of its own, in which it can be cut off",
-  privileged: "a privileged container can change this machine; `cap_add` gives what a store needs",
-  use_api_socket: "with the engine's socket a container rules this machine",
-  extra_hosts: "nodes find each other by the names of their services",
-  external_links: "nodes reach nothing outside of this file",
-  extends: "write out what it takes over, or use an anchor (&name, <<: *name)",
-  volumes_from: "write out the volumes of the other service, or use an anchor (&name, *name)",
-  post_start: "write it as `setup` of the system file, or into the service's command",
+  network_mode: "each node needs its own network stack, so that Whitewater can partition it",
+  privileged:
+    "a privileged container can change the host. Use `cap_add` for the capabilities that the system needs",
+  use_api_socket: "Docker's socket gives a container control of the host",
+  extra_hosts: "nodes reach each other by their service names",
+  external_links: "nodes cannot reach containers outside this file",
+  extends: "copy the inherited keys into the service, or use an anchor (&name, <<: *name)",
+  volumes_from: "list the other service's volumes here, or use an anchor (&name, *name)",
+  post_start: "move it to `setup` in the system file, or into the service's command",
   ...Object.fromEntries(
     ["pid", "ipc", "devices", "device_cgroup_rules", "gpus", "group_add", "models", "provider"].map(
       (key) => [key, "it is not supported"],

@@ -67,7 +67,7 @@ export function readStartsAfter(
     const { name } = service;
     const first = dependenciesOf(service).find((other) => reaches(waits, other.name, name));
     if (first !== undefined)
-      source.refuse(first.path, `${first.path[2]}: ${name} waits for itself`);
+      source.refuse(first.path, `${first.path[2]}: ${name} has a circular dependency`);
   }
   return waits;
 }

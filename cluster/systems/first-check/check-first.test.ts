@@ -79,17 +79,17 @@ t.test("a wrong mapping is reported with its location and the actual response", 
     [
       "404 ? null : body",
       "404 ? null : 'x' + body",
-      /system\.yaml:6:3: get: after `put .*"a1-1".*` it gave .*"xa1-1".*, expected .*"a1-1".* the answer was 200 a1-1$/,
+      /system\.yaml:6:3: get: after `put .*"a1-1".*`, it returned .*"xa1-1".*, expected .*"a1-1".* The response was 200 a1-1$/,
     ],
     [
       / {4}refused: .*\n/,
       "",
-      /:10:3: put: after .*must be refused \(model versioned-kv\); the answer was 412$/,
+      /:10:3: put: after .*must be rejected \(model versioned-kv\)\. The response was 412$/,
     ],
     [
       / {4}headers: .*\n/,
       "",
-      /:10:3: put: after `put .*` was refused as ErrVersion .*the answer was 412/,
+      /:10:3: put: after `put .*` was rejected with ErrVersion .*The response was 412/,
     ],
   ];
   for (const [from, to, message] of mistakes) {

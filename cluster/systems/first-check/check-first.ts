@@ -151,7 +151,7 @@ async function doStep(
       signal.throwIfAborted();
       onStep?.(`${system.model} ${question}`, node, invocation, answered);
       const { type, value: got, error = "" } = answered.completion;
-      reason = `${type} "${error}" by ${node}`;
+      reason = `${type === "info" ? "unknown" : type} "${error}" from ${node}`;
       if (answered.isTimeout === true) break;
       if (ends === "fail") {
         // ErrMaybe: the client resent the request, and that copy was rejected.
@@ -159,7 +159,7 @@ async function doStep(
         throw mismatch(
           system,
           f,
-          `after \`${before}\`, \`${f} ${JSON.stringify(value) ?? ""}\` must be refused`,
+          `after \`${before}\`, \`${f} ${JSON.stringify(value) ?? ""}\` must be rejected`,
           answered,
         );
       }
@@ -167,14 +167,14 @@ async function doStep(
       const isAbsent = error === "ErrNoKey" && isSame(system.model, model.absent, step.gives);
       if (type === "fail" && refusals.has(error) && isAbsent) return null;
       if (type === "fail" && refusals.has(error)) {
-        const what = `after \`${before}\`, \`${f} ${JSON.stringify(value) ?? ""}\` was refused as ${error}`;
+        const what = `after \`${before}\`, \`${f} ${JSON.stringify(value) ?? ""}\` was rejected with ${error}`;
         throw mismatch(system, f, what, answered);
       }
       if (type !== "ok") break;
       if (!("gives" in step) || isSame(system.model, got, step.gives)) return null;
       // A replica may lag slightly, so reads are retried. A write must not run twice.
       if (performance.now() > untilMs || (value !== undefined && !onlyLooks(step))) {
-        const expected = `after \`${before}\` it gave ${JSON.stringify(got)}, expected ${JSON.stringify(step.gives)}`;
+        const expected = `after \`${before}\`, it returned ${JSON.stringify(got)}, expected ${JSON.stringify(step.gives)}`;
         throw mismatch(system, f, expected, answered);
       }
       await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
@@ -204,7 +204,7 @@ function mismatch(
   const { type, error } = completion;
   const answer = said === "" ? `${type} ${error ?? ""}`.trim() : said.slice(0, 500);
   const place = placeOf(["operations", f]);
-  return new InputError(`${place}: ${f}: ${what} (model ${model}); the answer was ${answer}`);
+  return new InputError(`${place}: ${f}: ${what} (model ${model}). The response was ${answer}`);
 }
 
 function notServed(
@@ -215,10 +215,12 @@ function notServed(
   const { placeOf, timeouts } = system;
   // The advice does not apply to timeouts and broken connections.
   const isAnswered = [...reasons.keys()].some((reason) => /"[45]\d\d\b/.test(reason));
-  const advice = isAnswered ? "; an answer that another node may do it belongs to `elsewhere`" : "";
+  const advice = isAnswered
+    ? ". If a response means that another node may accept the request, add it to `tryNextNode`"
+    : "";
   const counted = [...reasons].map(([reason, count]) => `${count} x ${reason}`).join("; ");
   const lines = [
-    `${placeOf(["operations"])}: not every operation was served within ${durationText(timeouts.startMs)}: ${counted}${advice}`,
+    `${placeOf(["operations"])}: the system did not serve every operation within ${durationText(timeouts.startMs)}: ${counted}${advice}`,
     `If the system needs longer to start, ${raiseTimeout("start", timeouts.startMs)}.`,
   ];
   if (hasTimeouts) {

@@ -70,7 +70,7 @@ function listWithin(part: SystemPart, room: number, isNew: (path: string) => boo
     const size = stats.isDirectory() ? null : stats.size;
     found.push({ path, mode: stats.mode & 0o777, size });
     bytes += size ?? 0;
-    if (bytes > room) throw new RangeError(`beyond ${mebibytesMax} MiB`);
+    if (bytes > room) throw new RangeError(`over the limit of ${mebibytesMax} MiB`);
     if (found.length > filesMax) throw new RangeError(`more than ${filesMax} files`);
   }
   return found;

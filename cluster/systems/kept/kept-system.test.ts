@@ -101,10 +101,12 @@ secrets: { root: { file: conf/root } }
   const { copy, text, read } = await keep(t, own);
   t.notMatch(text, /pw-/);
   const lines = [
-    "KEPT_PASSWORD: set it",
-    ...["compose.yaml", "db.env"].map((name) => `${name}: write the secrets where it has ***`),
-    ...["root", "node.pem", "node.jks"].map((name) => `${name}: copy it there (private)`),
-    "large: copy it there (beyond 8 MiB)",
+    "KEPT_PASSWORD: set this",
+    ...["compose.yaml", "db.env"].map((name) => `${name}: replace each *** with its secret`),
+    ...["root", "node.pem", "node.jks"].map(
+      (name) => `${name}: copy the original to this path (private)`,
+    ),
+    "large: copy the original to this path (over the limit of 8 MiB)",
   ];
   for (const message of lines) t.throws(read, { name: "InputError", message });
 

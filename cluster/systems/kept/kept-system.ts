@@ -71,7 +71,7 @@ export function readKeptSystem(
   const folder = join(runDir, copyFolder);
   const missing = [...findMissing(contents, folder)];
   if (missing.length > 0) {
-    const head = `${runDir} has not kept what is secret or large; put it back, and run this again:`;
+    const head = `${runDir} does not include secrets or large files. Restore the following, then run this command again:`;
     throw new InputError([head, ...missing].join("\n  "));
   }
   const variables = Object.entries(contents.variables).map(
@@ -110,23 +110,23 @@ function readContents(file: string): Contents {
       throw new Error("a field is missing");
     return { systemFile, otherImage, variables, hidden, lacks };
   } catch (error) {
-    throw new InputError(`${file} is not as a run writes it`, { cause: error });
+    throw new InputError(`${file} is damaged, or was not written by Whitewater`, { cause: error });
   }
 }
 
 function* findMissing({ variables, hidden, lacks }: Contents, folder: string): Generator<string> {
   for (const [name, value] of Object.entries(variables)) {
     if (value === null && process.env[name] === undefined)
-      yield `${name}: set it in your environment`;
+      yield `${name}: set this environment variable`;
   }
   for (const [name, hash] of Object.entries(hidden)) {
     const path = join(folder, name);
     if (existsSync(path) && hashOf(readFileSync(path)) === hash)
-      yield `${path}: write the secrets where it has ***`;
+      yield `${path}: replace each *** with its secret`;
   }
   for (const [name, why] of Object.entries(lacks)) {
     const path = join(folder, name);
-    if (!existsSync(path)) yield `${path}: copy it there (${why})`;
+    if (!existsSync(path)) yield `${path}: copy the original to this path (${why})`;
   }
 }
 

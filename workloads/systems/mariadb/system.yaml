@@ -4,7 +4,7 @@
 #
 # A write first reads and locks the version that it replaces. `python3 client.py unlocked` omits the lock.
 system: mariadb
-summary: MariaDB with Galera, whose clients lock what they change
+summary: MariaDB with Galera, with locking reads
 
 # Debian's packages on a minimal base image.
 image: { packages: [mariadb-server, galera-4, rsync] }

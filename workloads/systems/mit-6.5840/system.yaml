@@ -3,7 +3,7 @@
 #   npx whitewater lab FOLDER --build .
 #   npx whitewater run system.yaml
 system: kvraft1
-summary: the key-value store on Raft of a 6.5840 lab
+summary: the Raft-based key-value store of a 6.5840 lab
 image: { build: ./image }
 nodes: 3
 port: 7000

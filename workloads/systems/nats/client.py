@@ -110,7 +110,7 @@ def get(key):
 def put(key, value, version):
     head, body = ask(f"$KV.own.{key}", value, f"Nats-Expected-Last-Subject-Sequence: {version}")
     if head.startswith("NATS/1.0 503"):
-        raise Refused("nobody answers for the bucket")
+        raise Refused("no server responded for the bucket")
     error = json.loads(body).get("error")
     if error is not None:
         raise Refused("ErrVersion") if error["err_code"] == WRONG_VERSION else RuntimeError(body)

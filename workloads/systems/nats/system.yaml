@@ -8,7 +8,7 @@
 # is available. `npx whitewater run nats/known/4320` uses 2.9.10 in both cases.
 # `python3 client.py direct` lets any server serve a read, as NATS clients do by default. Such reads may be stale.
 system: nats
-summary: the key-value store of NATS JetStream, read through its leader
+summary: the NATS JetStream key-value store, with reads from the leader
 
 # Whitewater uses the first available image: the registry's, or one built from Debian's package.
 image: [nats:2.10-alpine, { packages: [nats-server] }]

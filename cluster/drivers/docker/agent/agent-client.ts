@@ -23,7 +23,7 @@ export function openAgent(
   const { ask, close } = askOverStream<AgentCommand>(
     engine,
     stream,
-    (what) => new ClusterError("E_AGENT", `the agent of ${node}'s pod ${what}`, { node }),
+    (what) => new ClusterError("E_AGENT", `the fault agent of ${node} ${what}`, { node }),
   );
   return {
     ask: (kind, args, withinMs) =>
@@ -51,7 +51,7 @@ export function askOverStream<Command extends { readonly kind: string }>(
     complaints.push(line);
     if (complaints.length > 20) complaints.shift();
   });
-  for (const event of ["end", "close", "error"]) stream.on(event, () => onGone("is gone"));
+  for (const event of ["end", "close", "error"]) stream.on(event, () => onGone("disconnected"));
 
   return {
     ask: (command, withinMs) => engine.whileAnswering(ask(command, withinMs)),

@@ -7,16 +7,16 @@ import { once } from "node:events";
 
 const sentBytes = 32;
 const relay = `
-socket(N, 16, 3, 12) or die "no netlink socket: $!\\n";
+socket(N, 16, 3, 12) or die "cannot open a netlink socket: $!\\n";
 setsockopt(N, 1, 33, pack("i", 1 << 23));
-my $reader = fork // die "no second process: $!\\n";
+my $reader = fork // die "cannot fork: $!\\n";
 if ($reader) {
   while (read(STDIN, my $sent, ${sentBytes}) == ${sentBytes}) { syswrite(N, $sent) }
   kill 9, $reader;
 } else {
   for (;;) {
     my $size = sysread(N, my $got, 65536);
-    if (defined $size) { syswrite(STDOUT, $got) } elsif ($! != 105) { die "the packet queue broke: $!\\n" }
+    if (defined $size) { syswrite(STDOUT, $got) } elsif ($! != 105) { die "cannot read the packet queue: $!\\n" }
   }
 }`;
 
@@ -67,7 +67,7 @@ export async function openPacketQueue(
   ];
   for (const setting of settings) {
     const answer = once(stdout, "answer", { signal: AbortSignal.timeout(10_000) });
-    const ended = once(stdout, "close").then(() => Promise.reject(new Error("perl has ended")));
+    const ended = once(stdout, "close").then(() => Promise.reject(new Error("perl exited")));
     send(kinds.config, setting, 5);
     const [error] = (await Promise.race([answer, ended])) as [number];
     if (error !== 0) throw new Error(`the kernel has no packet queue (NFQUEUE): error ${-error}`);

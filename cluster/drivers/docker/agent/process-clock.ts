@@ -134,13 +134,13 @@ function whileStopped(
   try {
     const untilMs = performance.now() + stopWithinMs;
     while (!threads().every(isStopped)) {
-      if (performance.now() > untilMs) throw new Error("it does not stop");
+      if (performance.now() > untilMs) throw new Error("the process did not stop");
       Atomics.wait(pause, 0, 0, 1);
     }
     for (const thread of threads()) {
       const at = Number(readFileSync(`${thread}/syscall`, "latin1").trim().split(" ").at(-1));
       const isInside = at >= from && at < to;
-      if (isInside || Number.isNaN(at)) throw new Error("it is reading its clock");
+      if (isInside || Number.isNaN(at)) throw new Error("the process is reading its clock");
     }
     replace();
   } finally {

@@ -21,7 +21,7 @@ async function tryClocks(): Promise<void> {
     new ProcessClock(program.pid ?? 0).set(wrongByMs);
     const aheadMs = (await ask()) - Date.now();
     if (aheadMs < wrongByMs / 2)
-      throw new Error("a program did not notice that its clock is wrong");
+      throw new Error("the clock offset had no effect on a test program");
   } finally {
     program.kill("SIGKILL");
   }

@@ -56,14 +56,18 @@ export async function assembleBase(
     const [repo, tag] = recipe.tag.split(":");
     await untilFinished(engine, await engine.importImage(createReadStream(archive), { repo, tag }));
     if ((await findImage(engine, recipe.tag)) === null)
-      throw new Error("the engine imported nothing");
+      throw new Error("Docker did not import the image");
   } catch (error) {
     const isMissing = error instanceof Error && "code" in error && error.code === "ENOENT";
     const reason = isMissing ? new Error("mmdebstrap is not installed") : error;
-    throw engineError("no registry answers, and no base could be assembled", reason, {
-      code: "E_IMAGE_BUILD",
-      advice: "install mmdebstrap, or name an image that is here with --base or --image",
-    });
+    throw engineError(
+      "no registry is reachable, and building a base image locally failed",
+      reason,
+      {
+        code: "E_IMAGE_BUILD",
+        advice: "install mmdebstrap, or pass a local image to --base or --image",
+      },
+    );
   } finally {
     await rm(folder, { recursive: true, force: true });
   }

@@ -14,7 +14,7 @@ type Job = Progress & { readonly name: string };
 /** What `docker build` prints when it cannot use BuildKit, and why that is. */
 const withoutBuildKit: readonly (readonly [printed: RegExp, reason: string])[] = [
   [/buildx component is missing/, "the docker command has no buildx plugin"],
-  [/buildkit not supported by daemon/, "the engine does not support it"],
+  [/buildkit not supported by daemon/, "the Docker daemon does not support it"],
   [/\/library\/sha256:[\da-f]{64}/, "it does not accept an image id after FROM"],
 ];
 /** How the legacy builder rejects syntax that only BuildKit knows. */

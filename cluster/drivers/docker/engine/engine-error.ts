@@ -8,26 +8,29 @@ import {
 const remedies: readonly (readonly [said: RegExp, remedy: string])[] = [
   [
     /no space left on device|ENOSPC|disk quota exceeded/i,
-    'make room on the disk of the engine ("docker system df" shows what takes it, "docker system prune" removes what nobody uses)',
+    'free disk space on the Docker host ("docker system df" shows the usage, and "docker system prune" removes unused data)',
   ],
   [
     /exec: "sh": executable file not found/,
-    "the image has no shell: write `command` as one line, which its entrypoint takes, and leave out `setup`",
+    "the image has no shell, so write `command` as one line of arguments for its entrypoint, and remove `setup`",
   ],
   [
     /unable to apply caps/,
-    "this engine cannot give all of `cap_add`: `ignore: [cap_add]` in the system file leaves it out",
+    "Docker cannot grant every capability in `cap_add`. To run without them, write `ignore: [cap_add]` in the system file",
   ],
-  [/has not answered/, 'see whether "docker version" answers, and start the engine again'],
-  [/EACCES|permission denied .*docker/i, "your user may not use this engine: see the group docker"],
-  [/toomanyrequests|rate limit/i, 'log in with "docker login", or wait'],
+  [/has not responded/, 'check that "docker version" works, and restart Docker if it does not'],
+  [
+    /EACCES|permission denied .*docker/i,
+    "your user has no permission to use Docker. Add the user to the docker group",
+  ],
+  [/toomanyrequests|rate limit/i, 'log in with "docker login", or try again later'],
   [
     /unauthorized|authentication required|no basic auth|access .*denied|denied: /i,
-    'check the name, and log in with "docker login"',
+    'check the image name, and log in with "docker login"',
   ],
   [
     /i\/o timeout|no such host|network is unreachable|connection refused|TLS handshake|proxyconnect|server misbehaving|Could not resolve|Temporary failure|Client\.Timeout/i,
-    "see whether the engine reaches the network, and through which proxy",
+    "check Docker's network connection and proxy settings",
   ],
 ];
 

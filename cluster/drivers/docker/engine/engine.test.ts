@@ -23,12 +23,12 @@ t.test("a call fails if the engine responded once and then goes silent", async (
   t.same(await engine.listContainers(), []);
 
   const build = engine.buildImage(Readable.from([]), { t: "image" }).catch((error: Error) => error);
-  await t.rejects(engine.info(), /engine\.sock has not answered GET \/info for \d+ s/);
-  t.match(await build, /has not answered POST \/build/);
+  await t.rejects(engine.info(), /engine\.sock has not responded to GET \/info for \d+ s/);
+  t.match(await build, /has not responded to POST \/build/);
   const again = engine.createNetwork({ Name: "network" });
   await t.rejects(
     again,
-    /has not answered POST \/networks\/create for [0-9] s/,
+    /has not responded to POST \/networks\/create for [0-9] s/,
     "sooner each time",
   );
 });
@@ -43,7 +43,7 @@ t.test("a build fails if its engine goes silent", async (t) => {
 
   const error = await new Promise((resolve) => stream.on("error", resolve));
 
-  t.match(error, /has not answered POST \/build/);
+  t.match(error, /has not responded to POST \/build/);
 });
 
 t.test("an engine's rejection is reported with its message and a remedy", async (t) => {
@@ -58,12 +58,12 @@ t.test("an engine's rejection is reported with its message and a remedy", async 
 
   t.match(engineError("the pod of n1 could not be created", refused), {
     code: "E_DOCKER",
-    message: /^the pod of n1 .*: mkdir \/var\/lib\/docker: no space left.*; make room.*prune/,
+    message: /^the pod of n1 .*: mkdir \/var\/lib\/docker: no space left.*; free disk space.*prune/,
   });
   const noShell =
     'unable to start container process: exec: "sh": executable file not found in $PATH';
   t.match(engineError("n1 could not be started", new Error(noShell)), {
-    message: /^n1 could not be started: .*; the image has no shell: write `command` as one line/,
+    message: /^n1 could not be started: .*; the image has no shell, so write `command` as one line/,
   });
 });
 

@@ -49,8 +49,10 @@ export async function tryEngine(): Promise<Engine | string> {
     return engine;
   } catch (error) {
     if (error instanceof ClusterError) return error.message;
-    const reason = signal.aborted ? `silence for ${answerWithinMs / 1000} s` : reasonOf(error);
-    return `no Docker engine answers at ${where} (${reason})`;
+    const reason = signal.aborted
+      ? `no response within ${answerWithinMs / 1000} s`
+      : reasonOf(error);
+    return `Docker is not available at ${where} (${reason})`;
   }
 }
 
@@ -66,6 +68,6 @@ export async function requireEngine(): Promise<Engine> {
   if (typeof tried !== "string") return tried;
   throw new ClusterError(
     "E_DOCKER_UNAVAILABLE",
-    `${tried}; start it, point DOCKER_HOST at another one, or take --driver process`,
+    `${tried}. Start Docker, set DOCKER_HOST to another daemon, or use --driver process`,
   );
 }

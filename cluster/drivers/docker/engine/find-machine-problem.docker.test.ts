@@ -27,7 +27,7 @@ t.test(
     t.same(told, []);
     const driver = await look(needs);
     t.ok(driver?.capabilities.has("shape-links"));
-    t.match(told[0], /^looking whether links can be slow/);
+    t.match(told[0], /^checking whether packet delay and loss work/);
     t.equal((await readdir(join(cache, "whitewater"))).length, 1);
     told.length = 0;
     t.ok((await look(needs))?.capabilities.has("shape-links"));
@@ -53,7 +53,7 @@ t.test(
 
     t.notOk(driver?.capabilities.has("shape-links"));
     t.ok(driver?.capabilities.has("kill"));
-    t.match(driver?.missing?.get("shape-links"), /perl.*; the engine's kernel needs/);
+    t.match(driver?.missing?.get("shape-links"), /perl.*; the Docker host's kernel needs/);
   },
 );
 

@@ -27,15 +27,15 @@ const trials: Readonly<Record<"shape-links" | "foreign-clock", Trial>> = {
     name: "slow-links",
     module: "./docker/agent/try-shaping",
     capabilities: ["NET_ADMIN"],
-    question: "whether links can be slow and lossy",
+    question: "whether packet delay and loss work",
     needs:
-      "the engine's kernel needs iptables with NFQUEUE (modules xt_NFQUEUE and nfnetlink_queue), and the nodes' image perl",
+      "the Docker host's kernel needs iptables with NFQUEUE (modules xt_NFQUEUE and nfnetlink_queue), and the node image needs perl",
   },
   "foreign-clock": {
     name: "clocks",
     module: "./docker/agent/try-clocks",
     capabilities: clockCapabilities,
-    question: "whether the clock of any program can be wrong",
+    question: "whether clock faults work for third-party systems",
     needs: "clock faults on this system need a Docker host with another kernel or processor",
   },
 };
@@ -62,10 +62,10 @@ export async function findMachineProblem(
     () => false,
   );
   if (isKnown) return null;
-  progress.onProgress(`looking ${question} on this machine, once`);
+  progress.onProgress(`checking ${question} on this machine (first run only)`);
   const image = await ensureNodeImage(engine, choice, progress);
   const reason = await tryOut(engine, image.id, trials[trial]).catch((error: unknown) => {
-    throw engineError(`it could not be tried ${question}`, error);
+    throw engineError(`cannot check ${question}`, error);
   });
   if (reason === null) await remember(known);
   return reason === null ? null : `${reason}; ${needs}`;
@@ -92,7 +92,7 @@ async function tryOut(
     const { StatusCode: status } = (await container.wait()) as { readonly StatusCode: number };
     if (status === 0) return null;
     const said = (await readContainerLog(container)).toString("utf8").trim();
-    return said.split(/\s*\n\s*/).join(": ") || `it ended with ${status}`;
+    return said.split(/\s*\n\s*/).join(": ") || `the test program exited with code ${status}`;
   } finally {
     await container.remove({ force: true });
   }

@@ -78,12 +78,12 @@ export function untilFinished(engine: Engine, stream: NodeJS.ReadableStream): Pr
 function failureIn(lines: readonly ProgressLine[]): Error | null {
   const failed = lines.find((line) => (line.errorDetail ?? line.error) !== undefined);
   if (failed === undefined) return null;
-  const error = failed.errorDetail?.message ?? failed.error ?? "the engine gave no reason";
+  const error = failed.errorDetail?.message ?? failed.error ?? "Docker gave no reason";
   const status = /returned a non-zero code: (\d+)$/.exec(error)?.[1];
   if (status === undefined) return new Error(error);
   const said = lines.map(({ stream = "" }) => stripVTControlCharacters(stream).trim());
   const last = said.filter((text) => text !== "").slice(-3);
-  return new Error(`a command ended with status ${status}: ${last.join(" | ")}`);
+  return new Error(`a build step exited with code ${status}: ${last.join(" | ")}`);
 }
 
 /** Builds and tags an image through the engine's API, which uses the legacy builder. Returns its id. */
@@ -121,7 +121,7 @@ export async function buildImage(
 /** The id of an image whose build has succeeded. */
 export async function requireBuilt(engine: Engine, name: string): Promise<string> {
   const id = await findImage(engine, name);
-  if (id === null) throw new Error("the engine built nothing");
+  if (id === null) throw new Error("the build produced no image");
   return id;
 }
 

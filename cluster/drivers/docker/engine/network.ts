@@ -31,15 +31,15 @@ export async function createNetwork(
     await engine.createNetwork({ Name: name, Driver: "bridge", Labels: labels, ...range });
   } catch (error) {
     if (subnet !== null) {
-      throw engineError(`no network with the addresses ${subnet} can be had`, error, {
+      throw engineError(`cannot create a network with the subnet ${subnet}`, error, {
         code: "E_SUBNET",
         advice:
-          "whatever else has them, such as the same cluster outside of this run, has to be down (docker network ls)",
+          "remove the network that uses this subnet (docker network ls). The same Compose project may be running outside Whitewater",
       });
     }
     // Engines have no error code for this, and the wording varies by version.
     if (!/address pool/i.test(String(error))) throw error;
-    throw engineError("no range of addresses is free for a Docker network", error, {
+    throw engineError("no subnet is free for a Docker network", error, {
       code: "E_SUBNET",
       advice: "remove unused networks (docker network prune)",
     });

@@ -62,7 +62,7 @@ async function findOrBuild(
 ): Promise<NodeImage> {
   if (image !== undefined) {
     const id = await requireImage(engine, image, progress);
-    progress.onProgress(`image ${image}, as it is (--image)`);
+    progress.onProgress(`using image ${image} unchanged (--image)`);
     return { id, name: image, base: "given by --image" };
   }
   const chosen =
@@ -74,10 +74,10 @@ async function findOrBuild(
 
   const existing = await findImage(engine, name);
   if (existing !== null) {
-    progress.onProgress(`image ${name} on ${described}: reused`);
+    progress.onProgress(`reusing image ${name}, based on ${described}`);
     return { id: existing, name, base: described };
   }
-  progress.onProgress(`image ${name} on ${described}: building`);
+  progress.onProgress(`building image ${name}, based on ${described}`);
   const id = await build(engine, { name, base: chosen.name, signal: progress.signal });
   return { id, name, base: described };
 }
@@ -99,11 +99,11 @@ async function chooseBase(
     if (progress.signal.aborted) throw error;
     if (recipe === null) {
       const code = "E_IMAGE_BUILD";
-      const advice = "name an image that is here with --base or --image";
-      throw engineError(`${publicBase} cannot be pulled`, error, { code, advice });
+      const advice = "pass a local image to --base or --image";
+      throw engineError(`cannot pull ${publicBase}`, error, { code, advice });
     }
     progress.onProgress(
-      `no registry answers (${reasonOf(error)}): assembling ${recipe.tag} once, by mmdebstrap`,
+      `no registry is reachable (${reasonOf(error)}); building ${recipe.tag} with mmdebstrap (first run only)`,
     );
     await assembleBase(engine, { recipe, signal: progress.signal });
     return { name: recipe.tag, why: describeAssembled(recipe) };
@@ -112,7 +112,7 @@ async function chooseBase(
 
 /** System files that name `packages` were written for the versions in the public base. */
 export function describeAssembled({ suite }: Pick<BaseRecipe, "suite">): string {
-  const why = "assembled by mmdebstrap: no registry answered";
+  const why = "assembled by mmdebstrap: no registry was reachable";
   if (suite === publicSuite) return why;
   return `${why}; it is ${suite} instead of ${publicSuite}, so \`packages\` may install other versions`;
 }
@@ -124,11 +124,11 @@ async function requireImage(engine: Engine, name: string, progress: Progress): P
     await pullImage(engine, name, progress);
     const pulled = await findImage(engine, name);
     if (pulled !== null) return pulled;
-    throw new Error("the registry sent nothing");
+    throw new Error("the registry returned no image");
   } catch (error) {
-    throw engineError(`the engine has no image ${name} and cannot pull it`, error, {
+    throw engineError(`the image ${name} is not available locally and cannot be pulled`, error, {
       code: "E_IMAGE_MISSING",
-      advice: "check the name, or pull or load it first",
+      advice: "check the name, or pull or load the image first",
     });
   }
 }
@@ -147,10 +147,10 @@ async function build(
   try {
     return await buildImage(engine, context, { name, args: { BASE: base }, signal });
   } catch (error) {
-    throw engineError(`the image of the nodes could not be built on ${base}`, error, {
+    throw engineError(`cannot build the node image from ${base}`, error, {
       code: "E_IMAGE_BUILD",
       advice:
-        "it must have node 18 or later, and iptables and libfaketime or an apt-get that installs them",
+        "the base image needs Node 18 or later. It also needs iptables and libfaketime, or apt-get to install them",
     });
   }
 }

@@ -58,7 +58,7 @@ export function noticeSilence(
       isMute = !(await answersPing(withinMs));
       if (over.aborted || !(isMute || waitedMs() > limitMs)) continue;
       const seconds = Math.round(waitedMs() / 1000);
-      return new Error(`the engine at ${where} has not answered ${what} for ${seconds} s`);
+      return new Error(`Docker at ${where} has not responded to ${what} for ${seconds} s`);
     }
     return null;
   }

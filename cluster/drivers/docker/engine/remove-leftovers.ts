@@ -26,12 +26,12 @@ export async function removeLeftovers(
   for (const { run, state, pid, remove } of await findLeftovers(engine)) {
     if (state === "undecidable") {
       onProgress(
-        `left alone: containers of run ${run}, whose orchestrator may be alive elsewhere; if not: ` +
+        `keeping the containers of run ${run}, which may still be running on another host. To remove them: ` +
           `whitewater clean ${run}`,
       );
     }
     if (state !== "gone") continue;
-    onProgress(`removing what run ${run} left: its orchestrator (pid ${pid}) is gone`);
+    onProgress(`removing the leftovers of run ${run}, whose process (pid ${pid}) has exited`);
     // Continue on errors: another run may be removing the same resources, or a container may have joined the network.
     for (const error of await remove()) onProgress(`run ${run}: ${String(error)}`);
   }

@@ -52,7 +52,8 @@ async function runCommand(
 ): Promise<ScriptEnd> {
   const printsPid = command[0] === "sh";
   const started = await start(container, command);
-  if (started === null) return { code: null, said: "the container is not up", isStopped: false };
+  if (started === null)
+    return { code: null, said: "the container is not running", isStopped: false };
   const { exec, stream, output } = started;
   let isStopped = false;
   const stop = (): void => {

@@ -77,7 +77,7 @@ t.test("an image for another architecture is used only as the last resort", asyn
 
   t.match(await get({ name: "old" }, { name: "new" }), { id: "id-new" });
   t.match(await get({ name: "old" }, { packages: ["etcd"] }), { name: /^whitewater-system:/ });
-  t.match(progress[0], /old: it is built for amd64, but the engine runs on arm64/);
+  t.match(progress[0], /old: it is built for amd64, but the Docker host is arm64/);
 
   t.match(await get({ name: "old" }, { name: "missing" }), { id: "id-old" });
   t.match(progress.at(-1), /^using old .* emulation/);

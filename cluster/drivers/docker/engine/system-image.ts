@@ -34,8 +34,8 @@ export async function ensureSystemImages(
       had.get(JSON.stringify(sources)) ??
       (await ensureFirst(engine, sources, context).catch((error: Error) => {
         if (!plan.surroundings?.beside.some(({ name }) => name === user)) throw error;
-        const advice = `\`ignore: [${user}]\` in the system file leaves it out`;
-        const message = `${user}, which runs beside the nodes: ${error.message}; ${advice}`;
+        const advice = `To run without it, write \`ignore: [${user}]\` in the system file`;
+        const message = `supporting service ${user}: ${error.message}. ${advice}`;
         throw new ClusterError("E_IMAGE_MISSING", message, {}, { cause: error });
       }));
     had.set(JSON.stringify(sources), image);
@@ -70,13 +70,13 @@ async function ensureFirst(
   if (foreign !== null) {
     context.onProgress(
       `using ${foreign.name} because no native image is available. It runs slowly under emulation, ` +
-        'or fails with "exec format error" if the engine has no emulator.',
+        'or fails with "exec format error" if Docker has no emulator.',
     );
     return foreign;
   }
   throw new ClusterError(
     "E_IMAGE_MISSING",
-    `no image of the system can be had: ${reasons.join("; ")}`,
+    `no image is available for the system: ${reasons.join("; ")}`,
   );
 }
 
@@ -85,7 +85,7 @@ async function findMismatch(engine: Engine, id: string): Promise<string | null> 
   const { Architecture: built } = await engine.getImage(id).inspect();
   const { Arch: native } = await engine.version();
   if (!built || built === native || (built === "386" && native === "amd64")) return null;
-  return `it is built for ${built}, but the engine runs on ${native}`;
+  return `it is built for ${built}, but the Docker host is ${native}`;
 }
 
 function describe(source: ImageSource): string {
@@ -103,7 +103,7 @@ async function ensureOne(
   if ("packages" in source) return ensurePackages(engine, source.packages, context);
   if ("build" in source) {
     const { build, ...options } = source;
-    if (!existsSync(build)) throw new Error("there is no such folder");
+    if (!existsSync(build)) throw new Error("the folder does not exist");
     const isPlain = Object.keys(options).length === 0;
     const name = `whitewater-system:${hashOf(isPlain ? build : JSON.stringify(source))}`;
     onProgress(`building ${build}`);
@@ -112,10 +112,10 @@ async function ensureOne(
   const { name, platform } = source;
   const present = await findImage(engine, name, platform);
   if (present !== null) return { id: present, name };
-  if (name.startsWith("sha256:")) throw new Error("the engine has no image of this id");
+  if (name.startsWith("sha256:")) throw new Error("Docker has no image with this id");
   await pullImage(engine, name, { signal, onProgress, ...(platform && { platform }) });
   const id = await findImage(engine, name, platform);
-  if (id === null) throw new Error("the registry sent nothing");
+  if (id === null) throw new Error("the registry returned no image");
   return { id, name };
 }
 
@@ -133,7 +133,7 @@ RUN apt-get update \\
   const name = `whitewater-system:${hashOf(dockerfile)}`;
   const present = await findImage(engine, name);
   if (present !== null) return { id: present, name };
-  onProgress(`installing ${packages.join(", ")} from Debian's packages, once`);
+  onProgress(`installing the Debian packages ${packages.join(", ")} (first run only)`);
   const archive = pack();
   archive.entry({ name: "Dockerfile" }, dockerfile);
   archive.finalize();

@@ -76,8 +76,8 @@ export async function findClientAddresses(
   const tried = [routed, published].flatMap(([way]) => (way === undefined ? [] : [way.agent]));
   throw new ClusterError(
     "E_DOCKER",
-    `the engine runs the nodes, but this machine cannot reach them at ${tried.map(textOf).join(" or ")}: ` +
-      "run Whitewater on the engine's machine or in a container on it, or open the engine's published ports to this machine",
+    `the nodes are running, but this machine cannot reach them at ${tried.map(textOf).join(" or ")}. ` +
+      "Run Whitewater on the Docker host or in a container on that host, or allow this machine to reach the host's published ports",
   );
 }
 

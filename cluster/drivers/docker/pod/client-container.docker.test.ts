@@ -78,7 +78,7 @@ t.test("client programs run in a container on the run's network", docker, async 
     "not on the network of the engine's host",
   );
   t.same(await runToEnd(launcher, "read line; echo $line $A; echo oh >&2; exit 3", { A: "ä" }), {
-    ...{ stdout: "input ä\n", stderr: "oh\n", how: "ended with exit code 3" },
+    ...{ stdout: "input ä\n", stderr: "oh\n", how: "exited with code 3" },
   });
 
   while ((await ask("n1:8080")) !== "echo\n");

@@ -73,7 +73,7 @@ export async function startClientContainer(
   }
 
   async function startWithCopy(): Promise<Container> {
-    boot.onProgress(`copying ${folder} to the client container because the engine cannot mount it`);
+    boot.onProgress(`copying ${folder} to the client container because Docker cannot mount it`);
     return start([], [...filesIn(folder, ".")]);
   }
 
@@ -86,7 +86,7 @@ export async function startClientContainer(
       startProxy: proxyInContainer(engine, plan, container.id),
     };
   } catch (error) {
-    throw engineError("the container of the client programs could not be started", error);
+    throw engineError("cannot start the client container", error);
   }
 }
 

@@ -23,7 +23,7 @@ export function createContainerClock(pod: Pod): ContainerClock {
   return {
     async set(setting) {
       if (!wantsClock && (setting.offsetMs !== 0 || setting.rate !== 1)) {
-        const message = 'the cluster was booted without "clock" among its needs';
+        const message = 'the cluster was started without the "clock" capability';
         throw new ClusterError("E_DOCKER", message);
       }
       if (turnsClocks) {

@@ -36,13 +36,13 @@ const ulimits = [
   { name: "nofile", soft: 1024, hard: 4096, place: "compose.yaml:6:7" },
 ];
 
-t.test("a ulimit that the engine cannot grant is left out, and reported once", async (t) => {
+t.test("a ulimit that the engine cannot grant is ignored, and reported once", async (t) => {
   const { create, existing, warnings } = mockEngine();
   for (const node of await Promise.all([create("n1", { ulimits }), create("n2", { ulimits })])) {
     t.strictSame(node?.HostConfig?.Ulimits, [{ Name: "nofile", Soft: 1024, Hard: 4096 }]);
   }
   t.equal(warnings.length, 1);
-  t.match(warnings[0], /^compose\.yaml:5:7: ulimits: memlock=-1:-1 is left out/);
+  t.match(warnings[0], /^compose\.yaml:5:7: ulimits: memlock=-1:-1 is ignored/);
   t.equal(existing.size, 2, "the trial containers are removed");
 });
 

@@ -58,7 +58,7 @@ export async function createDescribed(
     for (const copy of described.copies ?? []) await send(container, packCopy(copy));
     if (Object.keys(described.files).length > 0) await send(container, packContents(described));
   } catch (error) {
-    throw engineError(`files could not be copied into ${name}`, error);
+    throw engineError(`cannot copy files into ${name}`, error);
   }
   return container;
 }

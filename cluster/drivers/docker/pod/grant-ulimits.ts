@@ -45,10 +45,10 @@ async function tryUlimit(engine: Engine, plan: Plan, ulimit: Ulimit): Promise<bo
   } catch (error) {
     // runc and crun have no error code for this, but both name the system call.
     if (!/rlimit/i.test(reasonOf(error))) {
-      throw engineError(`the ulimit ${describe(ulimit)} could not be tested`, error);
+      throw engineError(`cannot test the ulimit ${describe(ulimit)}`, error);
     }
     plan.onLeftOut(
-      `${ulimit.place}: ulimits: ${describe(ulimit)} is left out, because Docker cannot grant it on this machine. ` +
+      `${ulimit.place}: ulimits: ${describe(ulimit)} is ignored, because Docker cannot grant it on this machine. ` +
         "If the system needs it, raise that limit for the Docker daemon",
     );
     return false;

@@ -35,7 +35,7 @@ export async function keepPods(
     });
     return await Promise.all(kept);
   } catch (error) {
-    throw engineError("the cluster could not be kept", error);
+    throw engineError("cannot keep the cluster running", error);
   } finally {
     for (const { agent } of holders) agent.close();
   }

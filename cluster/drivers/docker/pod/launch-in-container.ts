@@ -39,7 +39,7 @@ export function launchInContainer(container: Container, folder: string): LaunchP
       if (isKilled) return "was killed";
       listener.onExit();
       const { ExitCode: code, Running: isRunning } = await exec.inspect();
-      return isRunning ? "lost its connection to the engine" : `ended with exit code ${code}`;
+      return isRunning ? "lost its connection to Docker" : `exited with code ${code}`;
     }
 
     void run()

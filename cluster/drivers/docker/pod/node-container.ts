@@ -68,7 +68,7 @@ export function createNodeContainer(
       onExit({
         ...exit,
         isEnvironment: true,
-        reason: `it could not be started again: ${error.message}`,
+        reason: `it could not be restarted: ${error.message}`,
       }),
     );
   }
@@ -89,7 +89,7 @@ export function createNodeContainer(
     if (life === null) return;
     life.isEndExpected = true;
     const call = container.kill({ signal: "SIGTERM" });
-    await reach(pod, { aim: (state) => !state.Running, what: "told to end", call });
+    await reach(pod, { aim: (state) => !state.Running, what: "terminated", call });
     await Promise.race([life.ended, sleep(terminateWithinMs, undefined, { ref: false })]);
     await kill();
   }

@@ -44,7 +44,9 @@ export function createPodLinks(pods: ReadonlyMap<NodeName, Pod>): RealLinks {
       async shape(links, shape) {
         const { duplicatePermille = 0, ...rest } = shape ?? {};
         if (duplicatePermille > 0 && !Object.values(rest).some(Boolean)) {
-          throw new Error("packets between containers cannot be doubled, only lost or delayed");
+          throw new Error(
+            "the docker driver can drop and delay packets, but cannot duplicate them",
+          );
         }
         const asked = askEach(links, "to", ({ agent }, sources) =>
           agent.ask("shape", { sources, shape }),

@@ -109,12 +109,12 @@ export async function startHolder(engine: Engine, plan: PodPlan, node: string): 
     if (error instanceof ClusterError && error.code === "E_AGENT") {
       throw new ClusterError(
         "E_AGENT",
-        `${error.message}; the image must have node 18 or later, iptables to cut links, and perl to delay packets`,
+        `${error.message}. The image needs Node 18 or later, iptables for partitions, and perl for packet delay`,
         { node },
         { cause: error },
       );
     }
-    throw engineError(`the pod of ${node} could not be created`, error);
+    throw engineError(`cannot create the containers of ${node}`, error);
   }
 }
 

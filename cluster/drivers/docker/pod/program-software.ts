@@ -22,7 +22,7 @@ export async function programSoftware(
     logs: [],
     provenance: { program: `sha256:${hash}` },
     runOrder: async ({ node }) => {
-      throw new Error(`${node} runs a program of ours, which takes no orders of a system file`);
+      throw new Error(`${node} runs a built-in system, which has no admin commands`);
     },
     settle: async () => ({}),
     create(plan, { holder, holders, clock }) {

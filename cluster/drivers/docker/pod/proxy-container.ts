@@ -41,7 +41,7 @@ export function proxyInContainer(engine: Engine, plan: PodPlan, clientsId: strin
       return { addresses, ask: proxy.ask, close: async () => proxy.close() };
     } catch (error) {
       close();
-      throw engineError("the proxy of the client programs could not be started", error);
+      throw engineError("cannot start the proxy for the client programs", error);
     }
   };
 }

@@ -52,7 +52,7 @@ t.test(
 
     await give("promote");
     await t.rejects(give("remove"), {
-      message: "system.yaml:9:3: remove of n1 ended with 3: looking | no such member",
+      message: "system.yaml:9:3: remove on n1 exited with code 3: looking | no such member",
     });
 
     await t.test("a command that never ends is stopped, with its child processes", async (t) => {
@@ -84,6 +84,6 @@ t.test(
     });
 
     await settled((done) => cluster.control.kill("n1", done));
-    await t.rejects(give("promote"), { message: /promote of n1 could not be run: .* not up/ });
+    await t.rejects(give("promote"), { message: /promote on n1 could not be run: .* not running/ });
   },
 );

@@ -68,7 +68,7 @@ async function repeat(
   endMs: () => number,
   { signal, onProgress, onDetail, hasNodeEnded }: SetupOptions,
 ): Promise<ScriptEnd | null> {
-  onProgress(`setting up: ${script.trim()}`);
+  onProgress(`running setup: ${script.trim()}`);
   for (let attempt = 1; ; attempt += 1) {
     const end = await runScript(container, script, { withinMs, signal });
     signal.throwIfAborted();

@@ -50,7 +50,7 @@ export function shippedSoftware(
       }),
     async runOrder(pod, name) {
       const order = containers.orders?.[name];
-      if (order === undefined) throw new RangeError(`no order ${name}`);
+      if (order === undefined) throw new RangeError(`unknown admin command ${name}`);
       const script = order.script(placeOf(pod));
       const end = await runScript(pod.container, script, { withinMs: commandWithinMs });
       const error = commandError({ place: order.place, name, node: pod.node }, end);
@@ -65,7 +65,7 @@ export function shippedSoftware(
       if (!isDone) return {};
       if (version === null) return {};
       const { code, said } = await runScript(first.container, version);
-      return { version: code === 0 ? said : `not told: ${said}` };
+      return { version: code === 0 ? said : `unknown (the version command failed: ${said})` };
     },
   };
 }

@@ -21,7 +21,7 @@ t.test("a container stops waiting for a node that has exited for good", async (t
   const startsAfter = { n2: [{ name: "n1", until: "healthy" }] } as const;
   await t.rejects(startInOrder(containers, startsAfter, { startMs: 60_000, signal }), {
     code: "E_NODE_UNHEALTHY",
-    message: "n1 ended with 3, and n2 waits for it; its last lines: no token",
+    message: "n1 exited with code 3, and n2 depends on it. Its log ends with: no token",
   });
   t.same(started, ["n1"]);
 });
@@ -39,7 +39,8 @@ t.test(
     const containers = new Map(["n1", "n2"].map((name) => [name, startable]));
     const startsAfter = { n2: [{ name: "n1", until: "healthy" }] } as const;
     await t.rejects(startInOrder(containers, startsAfter, { startMs: 1, signal }), {
-      message: /^n1 was not healthy within 1ms, .*: loading\n.*raise timeouts\.start \(now 1ms\)/,
+      message:
+        /^n1 did not become healthy within 1ms, .*: loading\n.*raise timeouts\.start \(now 1ms\)/,
     });
   },
 );

@@ -84,12 +84,12 @@ async function untilReached(
     }
     if (hasEnded || isLate) {
       const log = await readLastLines(container, linesTold);
-      const aim = until === "ended" ? "did not end with 0" : "was not healthy";
+      const aim = until === "ended" ? "did not exit with code 0" : "did not become healthy";
       const how = hasEnded
-        ? `ended with ${state.ExitCode}`
+        ? `exited with code ${state.ExitCode}`
         : `${aim} within ${durationText(startMs)}`;
       const advice = hasEnded ? "" : `\n  If it needs longer, ${raiseTimeout("start", startMs)}.`;
-      const message = `${name} ${how}, and ${waiting} waits for it; its last lines: ${log}${advice}`;
+      const message = `${name} ${how}, and ${waiting} depends on it. Its log ends with: ${log}${advice}`;
       throw new ClusterError("E_NODE_UNHEALTHY", message, { node: name });
     }
     await sleep(pauseMs);

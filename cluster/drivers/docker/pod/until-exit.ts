@@ -24,7 +24,7 @@ export async function untilExit(
     return processExit({ node, atNs, ending: endingOf(StatusCode), isOutOfMemory, log });
   } catch (error) {
     if (signal.aborted) return null;
-    const reason = `it cannot be watched any more: ${reasonOf(error)}`;
+    const reason = `Whitewater lost track of its container: ${reasonOf(error)}`;
     const exit = { node, reason, atNs: now(), isFatal: false, isEnvironment: true, lastLines: [] };
     // An engine that responds with an error is still reachable for the other nodes.
     return statusOf(error) === null ? { ...exit, isOutOfReach: true } : exit;

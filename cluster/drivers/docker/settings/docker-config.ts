@@ -41,7 +41,7 @@ export function readJson(file: string): object | null {
     if (typeof value === "object" && value !== null) return value;
     throw new Error("expected an object");
   } catch (cause) {
-    const message = `${file}, which the docker command wrote, is no JSON: ${(cause as Error).message}`;
+    const message = `the Docker configuration file ${file} is not valid JSON: ${(cause as Error).message}`;
     throw new ClusterError("E_DOCKER_UNAVAILABLE", message, {}, { cause });
   }
 }
@@ -51,7 +51,7 @@ export function readIfThere(file: string): Buffer | null {
     return readFileSync(file);
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code === "ENOENT") return null;
-    const message = `${file} cannot be read: ${(cause as Error).message}`;
+    const message = `cannot read ${file}: ${(cause as Error).message}`;
     throw new ClusterError("E_DOCKER_UNAVAILABLE", message, {}, { cause });
   }
 }

@@ -62,7 +62,7 @@ function endpointOfContext(name: string, namedBy: string): Endpoint {
   if (!address) {
     throw new ClusterError(
       "E_DOCKER_UNAVAILABLE",
-      `there is no Docker context "${name}", which ${namedBy} names; "docker context ls" lists those that are there`,
+      `the Docker context "${name}" from ${namedBy} does not exist. Run "docker context ls" to list the contexts`,
     );
   }
   const tls = readTls(join(contexts, "tls", id, "docker"), !isUnverified);

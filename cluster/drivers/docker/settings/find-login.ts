@@ -64,7 +64,7 @@ async function askHelper(
     const { stdout = "", message } = error as Error & { readonly stdout?: string };
     // Never include the helper's output, which may contain a password.
     const [reason] = message.split("\n");
-    if (!notFound.test(stdout)) tell(`no log-in for ${registry}: ${reason}`);
+    if (!notFound.test(stdout)) tell(`cannot get the credentials for ${registry}: ${reason}`);
     return null;
   }
 }

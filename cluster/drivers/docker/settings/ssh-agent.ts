@@ -42,7 +42,10 @@ function dial(address: string): Duplex {
   ssh.on("error", (error) => socket.destroy(error));
   ssh.on("close", (code) => {
     if (code === 0) socket.push(null);
-    else socket.destroy(new Error(`ssh ${hostname}: ${complaint.trim() || `exit status ${code}`}`));
+    else
+      socket.destroy(
+        new Error(`ssh ${hostname}: ${complaint.trim() || `exited with code ${code}`}`),
+      );
   });
   // Node's HTTP client calls `destroySoon` once a response is complete.
   return Object.assign(socket, { destroySoon: () => socket.destroy() });

@@ -1,6 +1,6 @@
 # The load of 618.yaml, but with locking reads (SELECT ... FOR UPDATE).
 name: mariadb-618-control
-summary: Galera refuses all but one of the transactions that lock the same version of a row on different nodes
+summary: Galera commits only one of the transactions that lock the same row version on different nodes
 system: ../system.yaml
 clients: 3
 duration: 15s

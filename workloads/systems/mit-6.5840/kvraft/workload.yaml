@@ -1,5 +1,5 @@
 name: kvraft
-summary: clerks work while leaders are cut off and servers are killed
+summary: clerks send requests while leaders are isolated and servers are killed
 system: ./system.yaml
 clients: 12
 # Longer than a leader stays isolated, so that its clerks report the outcome of the requests that they sent to it.

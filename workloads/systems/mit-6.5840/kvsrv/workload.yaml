@@ -1,5 +1,5 @@
 name: kvsrv
-summary: clerks work while requests and replies are lost
+summary: clerks send requests while requests and responses are dropped
 system: ./system.yaml
 clients: 8
 duration: 30s

@@ -1,6 +1,6 @@
 # The load of 4320.yaml on one server, which replicates nothing.
 name: nats-4320-control
-summary: the key-value store of one server of NATS accepts one write for each version
+summary: a single-server NATS key-value store accepts one write per version
 system: ./nats-2.9.10.yaml
 nodes: 1
 clients: 10

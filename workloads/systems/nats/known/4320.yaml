@@ -3,7 +3,7 @@
 # The leader checks that a write names the latest version before it replicates the write, but not when it applies the write.
 # Writes that arrive together therefore all pass the check. Fixed in 2.9.21.
 name: nats-4320
-summary: the key-value store of NATS accepts several writes that replace the same version
+summary: the NATS key-value store accepts several writes that replace the same version
 system: ./nats-2.9.10.yaml
 clients: 10
 duration: 15s

@@ -1,6 +1,6 @@
 # The load of 6557.yaml, without a partition.
 name: nats-6557-control
-summary: servers of NATS that are connected answer reads that are hardly behind
+summary: connected NATS servers serve reads that are at most slightly stale
 system: ./nats-2.9.10-direct.yaml
 clients: 12
 duration: 30s

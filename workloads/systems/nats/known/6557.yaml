@@ -3,7 +3,7 @@
 # Any server serves key-value reads from its local state, even when it is isolated. Reads that lag by a few milliseconds are
 # normal without any fault, so the check counts only reads that are more than a second stale.
 name: nats-6557
-summary: a server of NATS that is cut off answers reads from the past
+summary: an isolated NATS server serves stale reads
 system: ./nats-2.9.10-direct.yaml
 clients: 12
 duration: 30s

@@ -50,7 +50,7 @@ func readFrame(from io.Reader) (kind byte, body []byte, err error) {
 	}
 	length := binary.BigEndian.Uint32(head)
 	if length > frameMax {
-		return 0, nil, fmt.Errorf("a frame of %d bytes", length)
+		return 0, nil, fmt.Errorf("invalid frame length: %d bytes", length)
 	}
 	body = make([]byte, length)
 	_, err = io.ReadFull(from, body)
@@ -61,13 +61,13 @@ func readFrame(from io.Reader) (kind byte, body []byte, err error) {
 func encode(method string, what string, value interface{}) []byte {
 	var buffer bytes.Buffer
 	if err := labgob.NewEncoder(&buffer).Encode(value); err != nil {
-		log.Fatalf("%s: its %s cannot be encoded: %v", method, what, err)
+		log.Fatalf("%s: cannot encode the %s: %v", method, what, err)
 	}
 	return buffer.Bytes()
 }
 
 func decode(method string, what string, bytesOf []byte, value interface{}) {
 	if err := labgob.NewDecoder(bytes.NewReader(bytesOf)).Decode(value); err != nil {
-		log.Fatalf("%s: its %s cannot be decoded: %v", method, what, err)
+		log.Fatalf("%s: cannot decode the %s: %v", method, what, err)
 	}
 }

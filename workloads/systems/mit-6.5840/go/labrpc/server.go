@@ -28,7 +28,7 @@ func Listen(address string) (*Server, error) {
 		for {
 			connection, err := listener.Accept()
 			if err != nil {
-				log.Fatalf("no more connections: %v", err)
+				log.Fatalf("cannot accept connections: %v", err)
 			}
 			go server.serve(connection)
 		}
@@ -92,7 +92,7 @@ func (server *Server) dispatch(name string, args []byte) []byte {
 	}
 	method := service.MethodByName(name[dot+1:])
 	if !method.IsValid() || method.Type().NumIn() != 2 || method.Type().In(1).Kind() != reflect.Ptr {
-		log.Fatalf("%s was called: it must be a method with a request and a pointer to a reply", name)
+		log.Fatalf("cannot call %s: it must be a method that takes a request and a pointer to a reply", name)
 	}
 	request := reflect.New(method.Type().In(0))
 	decode(name, "request", args, request.Interface())

@@ -85,7 +85,7 @@ func (ps *Persister) write(file string, parts ...[]byte) {
 		err = os.Rename(next, file)
 	}
 	if err != nil {
-		log.Fatalf("whitewater cannot keep the state of this server: %v", err)
+		log.Fatalf("whitewater cannot save this server's state: %v", err)
 	}
 }
 

@@ -17,9 +17,9 @@ import (
 // Where answers go.
 var answers = prints.Discounted{Writer: os.Stdout}
 
-const usage = `serve INDEX ADDRESSES FOLDER   one server; INDEX counts from 1, ADDRESSES are divided by commas
-clerks                         clerks, which are told on standard input what to do; ADDRESSES in the environment
-try COUNT                      all servers and a clerk in this process: whether they do anything yet`
+const usage = `serve INDEX ADDRESSES FOLDER   run one server; INDEX starts at 1, and ADDRESSES is comma-separated
+clerks                         run the clerks, with requests on standard input and ADDRESSES in the environment
+try COUNT                      run all servers and one clerk in this process, to check that they work`
 
 // Main does what the command line says. MAXRAFTSTATE is from how many bytes on a server makes a snapshot.
 func Main(startServer interface{}, makeClerk interface{}) {
@@ -40,13 +40,13 @@ func Main(startServer interface{}, makeClerk interface{}) {
 		count, _ := strconv.Atoi(arguments[1])
 		try(startServer, makeClerk, count)
 	default:
-		log.Fatalf("%s does one of:\n%s", filepath.Base(os.Args[0]), usage)
+		log.Fatalf("usage of %s:\n%s", filepath.Base(os.Args[0]), usage)
 	}
 }
 
 func serveAlone(startServer interface{}, me int, addresses []string, folder string) {
 	if me < 0 || me >= len(addresses) {
-		log.Fatalf("there is no server %d among %d", me+1, len(addresses))
+		log.Fatalf("server %d is out of range: the cluster has %d servers", me+1, len(addresses))
 	}
 	persister := tester.MakePersister()
 	if err := persister.Open(folder); err != nil {

@@ -44,7 +44,7 @@ func answerQuestions(makeClerk interface{}, addresses []string) {
 	for input.Scan() {
 		var asked question
 		if err := json.Unmarshal(input.Bytes(), &asked); err != nil {
-			log.Fatalf("%q is no question: %v", input.Text(), err)
+			log.Fatalf("%q is not a valid request: %v", input.Text(), err)
 		}
 		switch asked.F {
 		case "close":

@@ -67,7 +67,7 @@ func callByType(function interface{}, give func(wanted reflect.Type) interface{}
 		wanted := value.Type().In(at)
 		argument := give(wanted)
 		if argument == nil {
-			log.Fatalf("%v: nobody knows what to give it as %v", value.Type(), wanted)
+			log.Fatalf("%v: whitewater cannot supply an argument of type %v", value.Type(), wanted)
 		}
 		arguments = append(arguments, reflect.ValueOf(argument))
 	}

@@ -60,6 +60,6 @@ func (own *session) do(asked question, isPatient bool) answer {
 		return told
 	case <-tooLate:
 		own.network.abandon()
-		return answer{Type: "info", Error: "the client has lost patience"}
+		return answer{Type: "info", Error: "the client stopped waiting"}
 	}
 }

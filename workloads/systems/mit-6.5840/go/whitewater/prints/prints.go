@@ -54,7 +54,7 @@ func Watch() {
 			time.Sleep(100 * time.Millisecond)
 		}
 		out.Close()
-		fmt.Fprintf(stderr, "\nwhitewater: printed more than %d MB within %.0f s; no more is kept\n", megabytesMax, within.Seconds())
+		fmt.Fprintf(stderr, "\nwhitewater: printed more than %d MB within %.0f s; further output is not saved\n", megabytesMax, within.Seconds())
 	}()
 }
 
