@@ -47,6 +47,7 @@ async function serve(
   return { port, requests, effects, ask, say };
 }
 
+// Runs in its own process: a node never closes its sockets, so the test has to exit.
 t.teardown(() => setImmediate(() => process.exit()));
 
 t.test("passes the method, path and body to the handler, and sends its response", async (t) => {

@@ -1,3 +1,4 @@
+// Runs in its own process: a node keeps its files open until it exits.
 import { appendFileSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t, { type Test } from "tap";

@@ -52,6 +52,7 @@ function say(t: Test, address: Address, bytes: Uint8Array): Promise<Buffer> {
   });
 }
 
+// Runs in its own process: a node never closes its sockets, so the test has to exit.
 t.teardown(() => setImmediate(() => process.exit()));
 
 t.test("frames arrive in order, with the name of their sender", async (t) => {

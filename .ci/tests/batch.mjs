@@ -1,0 +1,18 @@
+// Runs the test files in the arguments one after another in this process, each as a subtest.
+import { register } from "node:module";
+import { pathToFileURL } from "node:url";
+
+// tap puts the arguments into the names of test folders, so remove them before it loads.
+const files = process.argv.splice(2);
+const { runFile } = await import("./file-test.mjs");
+register("./file-test-hooks.mjs", import.meta.url);
+
+const env = { ...process.env };
+const cwd = process.cwd();
+for (const file of files) {
+  await runFile(file, () => import(pathToFileURL(file).href));
+  // The next file must not see what this one changed.
+  process.chdir(cwd);
+  for (const name of Object.keys(process.env)) if (!(name in env)) delete process.env[name];
+  Object.assign(process.env, env);
+}

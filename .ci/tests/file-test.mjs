@@ -1,0 +1,16 @@
+// Replaces "tap" in a batch. The default export is the subtest of the current file, so its hooks and timeout apply to it alone.
+import root from "tap";
+
+const fileTimeoutMs = 420_000;
+
+let current = root;
+
+export { current as default };
+
+/** Resolves when all tests that `load` declares have finished. */
+export async function runFile(name, load) {
+  await root.test(name, { timeout: fileTimeoutMs }, async (t) => {
+    current = t;
+    await load();
+  });
+}

@@ -1,0 +1,83 @@
+// Runs the tests: `node .ci/tests/run.mjs unit|integration|slow [PATH...]`. A path selects the files that contain it.
+//
+// Loading tap and the sources takes longer than most test files do, so unit tests of one folder share a process.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readdirSync, readFileSync } from "node:fs";
+import { availableParallelism } from "node:os";
+import { fileURLToPath } from "node:url";
+import { Reporter } from "./reporter.mjs";
+
+const folders = [".ci", "checker", "cluster", "nemesis", "reports", "workloads"];
+const ignored = new Set(["dist", "node_modules", "runs"]);
+/** A process that prints nothing for this long is stuck. */
+const silenceMaxMs = 15 * 60_000;
+/** A file that has this comment gets its own process. */
+const isolatedMark = "// Runs in its own process";
+
+function findTests(folder) {
+  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
+    const path = `${folder}/${entry.name}`;
+    if (entry.isDirectory()) return ignored.has(entry.name) ? [] : findTests(path);
+    return /\.test\.(ts|mjs)$/.test(path) ? [path] : [];
+  });
+}
+
+function suiteOf(file) {
+  if (file.includes(".slow.")) return "slow";
+  return /\.(docker|browser)\./.test(file) ? "integration" : "unit";
+}
+
+/** Files with the same key share a process. The key depends only on the file, so a failure can be reproduced. */
+function batchKey(file) {
+  if (suiteOf(file) !== "unit" || readFileSync(file, "utf8").includes(isolatedMark)) return file;
+  return file.split("/", file.startsWith("cluster/") ? 2 : 1).join("/");
+}
+
+/** The largest batches come first, so that the jobs finish at about the same time. */
+function batchesOf(files) {
+  const batches = new Map();
+  for (const file of files) {
+    const key = batchKey(file);
+    batches.set(key, [...(batches.get(key) ?? []), file]);
+  }
+  return [...batches.values()].sort((a, b) => b.length - a.length);
+}
+
+async function runBatch(files, reporter) {
+  const flags = ["--import=./.ci/typescript.mjs", "--conditions=porcupine-source"];
+  const args = [...flags, "--enable-source-maps", ".ci/tests/batch.mjs", ...files];
+  const child = spawn(process.execPath, args, {
+    stdio: ["ignore", "pipe", "inherit"],
+    // Each file has its own timeout.
+    env: { ...process.env, TAP_TIMEOUT: "0" },
+  });
+  const watchdog = setTimeout(() => child.kill("SIGKILL"), silenceMaxMs);
+  child.stdout.on("data", () => watchdog.refresh());
+  const exit = once(child, "exit").then(([code, signal]) => signal ?? code);
+  await reporter.read(files, child.stdout, exit);
+  clearTimeout(watchdog);
+}
+
+process.chdir(fileURLToPath(new URL("../..", import.meta.url)));
+const [suite, ...paths] = process.argv.slice(2);
+const files = folders
+  .flatMap(findTests)
+  .filter((file) => suiteOf(file) === suite)
+  .filter((file) => paths.length === 0 || paths.some((path) => file.includes(path)))
+  .sort();
+if (files.length === 0) {
+  process.stderr.write(`error: no ${suite} tests in ${paths.join(", ") || "the project"}\n`);
+  process.exit(64);
+}
+
+const reporter = new Reporter((line) => process.stdout.write(`${line}\n`));
+const queue = batchesOf(files);
+// Many tests start threads or processes, so a job needs about two cores.
+const jobs = suite === "unit" ? Math.max(2, availableParallelism() >> 1) : 2;
+await Promise.all(
+  Array.from({ length: jobs }, async () => {
+    while (queue.length > 0) await runBatch(queue.shift(), reporter);
+  }),
+);
+process.exitCode = reporter.finish() ? 0 : 1;
