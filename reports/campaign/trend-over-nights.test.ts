@@ -30,9 +30,9 @@ t.test("each campaign reports its new, recurring and gone findings", async (t) =
   ]);
 
   t.same(told, [
-    ["a", ["old answers: known"], []],
-    ["b", ["done twice: new"], ["old answers"]],
-    ["c", ["done twice: known", "old answers: back"], []],
+    ["a", ["stale read: known"], []],
+    ["b", ["duplicate write: new"], ["stale read"]],
+    ["c", ["duplicate write: known", "stale read: back"], []],
   ]);
   t.same(
     trend?.nights.map(({ durationRatio }) => durationRatio),

@@ -51,7 +51,7 @@ export function formatCampaignMarkdown(
   ];
   return compose([head, ...worstFirst.flatMap((outcome) => group(outcome, cases))], {
     bytesMax,
-    leftOut: "The rest had no room here: see index.html.",
+    leftOut: "This report is truncated. See index.html for the rest.",
   });
 }
 

@@ -28,7 +28,7 @@ export type CampaignMessage = {
 };
 
 export type NewFinding = {
-  /** Stable across campaigns: `raft-kv, broken invariant, election-safety`. */
+  /** As in `findings.yaml`: `raft-kv, invariant violation, election-safety`. */
   readonly name: string;
   readonly state: "new" | "back";
   readonly sentence: string;
@@ -86,7 +86,8 @@ export function slackMessage(message: CampaignMessage): { readonly text: string 
     ...findings
       .slice(0, findingsMax)
       .flatMap((finding) => [
-        `• ${finding.state === "new" ? "new" : "regression"}: ${escapeSlack(finding.sentence)} (${escapeSlack(finding.run)})`,
+        `• ${finding.state === "new" ? "new" : "regression"}: *${escapeSlack(finding.name)}*`,
+        `   ${escapeSlack(finding.sentence)} (${escapeSlack(finding.run)})`,
         ...(finding.repeat === null
           ? []
           : [`   \`${escapeSlack(pasteable(finding.repeat, "`"))}\``]),

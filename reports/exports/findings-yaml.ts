@@ -2,6 +2,7 @@ import { stringify } from "yaml";
 import type { CampaignResult, Notes } from "../campaign/campaign.ts";
 import { campaignFindings } from "../campaign/findings/campaign-findings.ts";
 import { type Finding, rateOf } from "../campaign/findings/findings-over.ts";
+import { findingId } from "../campaign/findings/name-finding.ts";
 import type { Night } from "../campaign/night.ts";
 
 const head = `# The findings of this campaign, by name. Replace the notes with your own, such as "known, ticket 123" or "fixed in v2.3".
@@ -14,12 +15,17 @@ const generated = "seen in ";
 
 /** A campaign's `findings.yaml`: all findings of this campaign and the earlier campaigns. */
 export function formatFindings(campaign: CampaignResult, earlier: readonly Night[]): string {
-  const { notes = {} } = campaign;
-  const entries = campaignFindings(campaign, earlier).map((finding) => {
-    const note = notes[finding.name] ?? generated;
+  const findings = campaignFindings(campaign, earlier);
+  const entries = findings.map((finding) => {
+    const note = finding.note ?? generated;
     return [finding.name, note.startsWith(generated) ? seenIn(finding) : note];
   });
-  const lines: Notes = { ...notes, ...Object.fromEntries(entries) };
+  // A note under another name of a listed finding has moved to the current name.
+  const listed = new Set(findings.map(({ name }) => findingId(name)));
+  const others = Object.entries(campaign.notes ?? {}).filter(
+    ([name]) => !listed.has(findingId(name)),
+  );
+  const lines: Notes = Object.fromEntries([...others, ...entries]);
   return `${head}${stringify(lines, { lineWidth: 0, sortMapEntries: true })}`;
 }
 

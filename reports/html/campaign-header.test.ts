@@ -24,7 +24,7 @@ t.test("a page starts with the campaign's result and what is new or gone", async
   const lines = headers.map((header) =>
     [...header.matchAll(/<(?:h1|p class="changes")>(.*?)</g)].map(([, line]) => line),
   );
-  const stale = "raft-kv with M28, contradiction between clients, old answers";
+  const stale = "raft-kv with M28, stale read";
   t.same(lines, [
     ["Campaign nightly: 20 of 20 runs valid.", "There is no earlier campaign to compare with."],
     ["Campaign nightly: 8 of 20 runs invalid, 12 valid.", `New: ${stale} (8 runs).`],

@@ -88,7 +88,7 @@ t.test("three runs never show that a build is better or worse", async (t) => {
   t.ok(comparison?.figures.every(({ worth }) => worth === "few"));
   t.equal(
     comparison && comparisonInWords(comparison),
-    "2.4 compared with 2.3: 3 pairs of runs in 1 cell. Violations: store, contradiction between clients, old answers in 0 of 3 runs of 2.4 and 3 of 3 runs of 2.3 (the difference in rate is not statistically significant). A performance comparison needs at least 9 pairs.",
+    "2.4 compared with 2.3: 3 pairs of runs in 1 cell. Violations: store, stale read in 0 of 3 runs of 2.4 and 3 of 3 runs of 2.3 (the difference in rate is not statistically significant). A performance comparison needs at least 9 pairs.",
     "a violation is named although its rate proves nothing",
   );
 });
@@ -106,7 +106,7 @@ t.test(
 
     t.match(comparison?.findings, [
       { name: /^store, .*lost/, old: { seen: 0, runs: 12 }, next: { seen: 8 }, worth: "worse" },
-      { name: "store, contradiction between clients, old answers", worth: "chance" },
+      { name: "store, stale read", worth: "chance" },
     ]);
   },
 );

@@ -1,7 +1,7 @@
 import { median } from "../../median.ts";
 import type { CampaignResult, CampaignRun, CellName } from "../campaign.ts";
 import { cellKey, cellName, namesIn } from "../cells.ts";
-import { mayBe } from "../findings/name-finding.ts";
+import { mayBe, namesById } from "../findings/name-finding.ts";
 import { type Figure, figures, isPlayed } from "../run-figures.ts";
 import { isShareBeyondChance, pairsMin, type Share, trendBeyondChance } from "./beyond-chance.ts";
 
@@ -164,7 +164,7 @@ function compareFindings({ old, next }: Sides): ComparedFinding[] {
         verdict === "valid" ? [] : namesIn({ subject, bug: null }, digest?.symptoms ?? []),
       );
   const [ofOld, ofNext] = [named(old), named(next)];
-  const names = [...new Set([...ofOld, ...ofNext].flatMap(([name]) => name ?? []))];
+  const names = [...namesById([...ofOld, ...ofNext].flatMap(([name]) => name ?? [])).values()];
   const share = (runs: readonly string[][], name: string): Share => ({
     seen: runs.filter((shown) => shown.some((one) => mayBe(one, name))).length,
     runs: runs.length,

@@ -35,14 +35,21 @@ t.test("findings from the first version keep their names", async (t) => {
   const stale = { ...old, checker: "linearizable", class: "stale-read", rule: null };
   const broken = { checker: "raft-invariants", class: "broken-invariant", rule: "one-vote" };
 
-  t.equal(nameIn(stale), "raft-kv, contradiction between clients, old answers");
+  t.equal(nameIn(stale), "raft-kv, stale read");
   t.equal(nameIn({ ...stale, faults: [] }), nameIn(stale));
-  t.equal(nameIn({ ...old, ...broken }), "raft-kv, broken invariant, one-vote");
+  t.equal(nameIn({ ...old, ...broken }), "raft-kv, invariant violation, one-vote");
   const { class: ___, ...older } = stale;
   t.equal(nameIn({ ...older, kind: "stale-read" }), nameIn(stale));
-  t.equal(nameIn({ ...older, kind: "wrong-answer", checker: "answers" }), "raft-kv, answers");
+  t.equal(
+    nameIn({ ...older, kind: "wrong-answer", checker: "answers" }),
+    "raft-kv, misreported outcome (answers)",
+  );
   const damaged = { ...older, kind: "constructor" };
   t.equal(nameIn(damaged), null);
   const checks = [{ checker: "liveness", verdict: "invalid", summary: "no leader in time" }];
-  t.equal(nameIn(damaged, checks), "raft-kv, liveness", "a check that failed without an anomaly");
+  t.equal(
+    nameIn(damaged, checks),
+    "raft-kv, liveness failure (liveness)",
+    "a check that failed without an anomaly",
+  );
 });

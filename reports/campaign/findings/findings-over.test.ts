@@ -9,7 +9,7 @@ import { withNotes } from "./notes.ts";
 const stale: Symptom = { checker: "linearizable", class: "stale-read", rule: null };
 const twice: Symptom = { checker: "linearizable", class: "duplicate", rule: null };
 const stuck: Symptom = { checker: "liveness", class: "stuck", rule: null };
-const staleName = "raft-kv, contradiction between clients, old answers";
+const staleName = "raft-kv, stale read";
 
 /** A campaign with `valid` clean runs in one cell, plus one run for each entry of `found`. */
 function night(day: number, valid: number, ...found: Symptom[][]) {
@@ -78,8 +78,8 @@ t.test("undecided runs and runs with other findings do not count toward gone", a
 t.test("a secondary finding is not new when it later appears alone", async (t) => {
   const nights = [night(1, 3, [stale, stuck]), night(2, 3, [stuck])];
   const [alone, named] = findingsOver(nights);
-  t.match(alone, { name: "raft-kv, liveness", state: "known", runs: 1 });
-  t.match(named, { name: staleName, beside: { "raft-kv, liveness": 1 } });
+  t.match(alone, { name: "raft-kv, liveness failure (liveness)", state: "known", runs: 1 });
+  t.match(named, { name: staleName, beside: { "raft-kv, liveness failure (liveness)": 1 } });
 });
 
 t.test("an unexplained missing order is merged with the more specific finding", async (t) => {
@@ -90,9 +90,7 @@ t.test("an unexplained missing order is merged with the more specific finding", 
   ]) {
     t.match(findingsOver(nights), [{ name: staleName, state: "known", runs: 2, nights: 2 }]);
   }
-  t.match(findingsOver([night(1, 3, [unordered])]), [
-    { name: "raft-kv, contradiction between clients" },
-  ]);
+  t.match(findingsOver([night(1, 3, [unordered])]), [{ name: "raft-kv, consistency violation" }]);
 });
 
 t.test("a finding that recurs after being noted as fixed is a regression", async (t) => {

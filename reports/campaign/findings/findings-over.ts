@@ -3,7 +3,7 @@ import { cellKey, namesIn } from "../cells.ts";
 import type { Night, Sighting } from "../night.ts";
 import { wilsonInterval } from "../scorecard.ts";
 import { chanceOfAbsence } from "./chance-of-absence.ts";
-import { leadingSymptom, mayBe } from "./name-finding.ts";
+import { findingId, leadingSymptom, mayBe, namesById } from "./name-finding.ts";
 
 /** One defect across all campaigns with the same name. */
 export type Finding = {
@@ -70,18 +70,26 @@ export function findingsByNight(nights: readonly Night[]): Finding[][] {
   });
 }
 
-/** Maps each less specific name to the most frequent name that refines it. */
+/**
+ * The name under which each `findingId` is listed. A finding keeps the name with which it first occurred. A less specific
+ * finding joins the most frequent one that refines it.
+ */
 function fullNamesIn(nights: readonly Night[]): Map<string, string> {
+  // Sort by seed, because parallel runs finish in any order.
+  const all = nights
+    .flatMap(({ sightings }) => [...sightings].sort((a, b) => a.seed - b.seed))
+    .flatMap(({ cell, symptoms, count }) =>
+      namesIn(cell, symptoms).map((name) => ({ name, count })),
+    );
+  const names = namesById(all.map(({ name }) => name));
   const runs = new Map<string, number>();
-  for (const { cell, symptoms, count } of nights.flatMap(({ sightings }) => sightings)) {
-    for (const name of namesIn(cell, symptoms)) {
-      runs.set(name, (runs.get(name) ?? 0) + count);
-    }
-  }
-  const mostFirst = [...runs].sort(([, a], [, b]) => b - a).map(([name]) => name);
+  for (const { name, count } of all)
+    runs.set(findingId(name), (runs.get(findingId(name)) ?? 0) + count);
+  const mostFirst = [...runs].sort(([, a], [, b]) => b - a).map(([id]) => id);
   return new Map(
-    mostFirst.map((name) => {
-      return [name, mostFirst.find((other) => other !== name && mayBe(name, other)) ?? name];
+    mostFirst.map((id) => {
+      const full = mostFirst.find((other) => other !== id && mayBe(id, other)) ?? id;
+      return [id, names.get(full) ?? full];
     }),
   );
 }
@@ -174,7 +182,7 @@ function seenIn(
   const seen = new Map<string, [Look, ...Look[]]>();
   for (const sighting of sightings) {
     const names = namesIn(sighting.cell, sighting.symptoms);
-    const [own, ...others] = new Set(names.map((name) => fullNames.get(name) ?? name));
+    const [own, ...others] = new Set(names.map((name) => fullNames.get(findingId(name)) ?? name));
     for (const name of own === undefined ? [] : [own, ...others]) {
       const look: Look = { sighting, others: name === own ? others : null };
       const before = seen.get(name);

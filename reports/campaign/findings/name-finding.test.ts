@@ -1,5 +1,11 @@
 import t from "tap";
-import { mayBe, nameFinding, type Symptom } from "./name-finding.ts";
+import { parse } from "yaml";
+import { formatFindings } from "../../exports/findings-yaml.ts";
+import { syntheticCampaign } from "../../testing/synthetic-campaign.ts";
+import { nightOf } from "../night.ts";
+import { campaignFindings } from "./campaign-findings.ts";
+import { nameFinding, type Symptom } from "./name-finding.ts";
+import { isKnown } from "./notes.ts";
 
 const symptom = (checker: string, found: Symptom["class"], rule: string | null = null) => ({
   ...{ checker, class: found, rule },
@@ -17,12 +23,12 @@ t.test("a run is named after the evidence that is closest to the cause", async (
     symptom("recovery", "stuck"),
   ];
   const names = [
-    "raft-kv, broken invariant, election-safety",
-    "raft-kv, contradiction between clients, lost or mixed-up writes",
-    "raft-kv, answers",
-    "raft-kv, exits",
-    "raft-kv, liveness",
-    "raft-kv, recovery",
+    "raft-kv, invariant violation, election-safety",
+    "raft-kv, lost write",
+    "raft-kv, misreported outcome (answers)",
+    "raft-kv, node crash (exits)",
+    "raft-kv, liveness failure (liveness)",
+    "raft-kv, liveness failure (recovery)",
   ];
   for (let from = 0; from < ranked.length; from++) {
     t.same(nameFinding("raft-kv", ranked.slice(from).reverse()), names.slice(from));
@@ -30,14 +36,96 @@ t.test("a run is named after the evidence that is closest to the cause", async (
   t.same(nameFinding("raft-kv", []), []);
 });
 
-t.test("one lost write has one name, whichever operations contradict each other", async (t) => {
-  const shapes = ["lost-write", "split-brain", "phantom", "dirty-read"] as const;
-  const names = shapes.map((shape) => nameFinding("raft-kv", [symptom("linearizable", shape)])[0]);
-  t.same(new Set(names).size, 1);
-  const stale = nameFinding("raft-kv", [symptom("linearizable", "stale-read")]);
-  t.same(stale, nameFinding("raft-kv", [symptom("session-guarantees", "non-monotonic-read")]));
-  t.not(stale[0], names[0]);
-  const [unordered = ""] = nameFinding("raft-kv", [symptom("linearizable", "unordered")]);
-  t.ok([names[0], stale[0]].every((name) => name !== undefined && mayBe(unordered, name)));
-  t.notOk(mayBe(stale[0] ?? "", unordered));
+const contradiction = (shape: string): string => `contradiction between clients, ${shape}`;
+const mixedUp = contradiction("lost or mixed-up writes");
+
+/** Users' baselines contain these names. If an anomaly gets a new title, `findingId` must still accept the one here. */
+const released: Record<Symptom["class"], readonly [name: string, oldName: string]> = {
+  "stale-read": ["stale read", contradiction("old answers")],
+  "non-monotonic-read": ["non-monotonic read", contradiction("old answers")],
+  "lost-write": ["lost write", mixedUp],
+  "stale-write": ["stale write", mixedUp],
+  "duplicate-version": ["duplicate version", mixedUp],
+  duplicate: ["duplicate write", contradiction("done twice")],
+  phantom: ["phantom read", mixedUp],
+  "torn-read": ["torn read", mixedUp],
+  "dirty-read": ["dirty read", mixedUp],
+  "split-brain": ["split brain", mixedUp],
+  "broken-lock": ["lock violation", contradiction("broken lock")],
+  "wrong-error": ["misreported outcome", mixedUp],
+  "wrong-count": ["wrong count", contradiction("wrong count")],
+  "wrong-total": ["wrong total", contradiction("wrong total")],
+  "lost-update": ["lost update", contradiction("lost update")],
+  "read-skew": ["read skew", contradiction("read skew")],
+  "write-skew": ["write skew", contradiction("write skew")],
+  "long-fork": ["long fork", contradiction("long fork")],
+  "dirty-write": ["dirty write", mixedUp],
+  "circular-flow": ["circular information flow", mixedUp],
+  "unrepeatable-read": ["non-repeatable read", contradiction("read skew")],
+  "broken-watch": ["watch violation", contradiction("broken watch")],
+  "wrong-ephemeral": ["ephemeral znode violation", contradiction("wrong ephemeral")],
+  "reused-name": ["out-of-order sequential znode", contradiction("reused name")],
+  "torn-record": ["torn record", contradiction("torn record")],
+  "corrupt-data": ["corrupt data", contradiction("corrupt data")],
+  stuck: ["liveness failure", mixedUp],
+  "broken-invariant": ["invariant violation", "broken invariant"],
+  "gave-up": ["node crash", mixedUp],
+  unordered: ["consistency violation", "contradiction between clients"],
+};
+
+t.test(
+  "a baseline with old or new names accepts exactly the findings that it used to",
+  async (t) => {
+    const cases = [
+      ...Object.entries(released).map(([found, [name, old]]) => {
+        return { found: symptom("linearizable", found as Symptom["class"]), name, old };
+      }),
+      ...["answers", "exits", "liveness", "recovery", "service", "availability"].map((old) => {
+        return { found: symptom(old, "stuck"), name: `liveness failure (${old})`, old };
+      }),
+      ...["election-safety", "apply-order"].map((rule) => ({
+        found: symptom("raft-invariants", "broken-invariant", rule),
+        name: `invariant violation, ${rule}`,
+        old: `broken invariant, ${rule}`,
+      })),
+    ];
+    const wrong: string[] = [];
+    for (const run of cases) {
+      const [name] = nameFinding("kv", [run.found]);
+      for (const entry of cases) {
+        const wasKnown = entry.old === run.old || entry.old.startsWith(`${run.old}, `);
+        for (const noted of [entry.old, entry.name]) {
+          if (isKnown(name, { [`kv, ${noted}`]: "" }) !== wasKnown)
+            wrong.push(`${name} / ${noted}`);
+        }
+      }
+      if (isKnown(name, { [`kv with M1, ${run.old}`]: "" })) wrong.push(`${name} / another build`);
+    }
+    t.same(wrong, []);
+  },
+);
+
+t.test("a finding keeps its name and its note when its symptom varies", async (t) => {
+  const first = syntheticCampaign({ startedAt: "2026-11-01T01:00:00.000Z", seeds: 2 });
+  const symptoms = [symptom("session-guarantees", "non-monotonic-read")];
+  const runs = first.runs.map((run) =>
+    run.verdict === "invalid" && run.digest ? { ...run, digest: { ...run.digest, symptoms } } : run,
+  );
+  const old = `raft-kv with M28, ${contradiction("old answers")}`;
+  const name = "raft-kv with M28, stale read";
+  const second = { ...first, startedAt: "2026-11-02T01:00:00.000Z", runs };
+  const earlier = [nightOf(first, "../1/")];
+
+  for (const [note, state] of [
+    ["ticket 123", "known"],
+    ["mended in v2", "back"],
+  ] as const) {
+    const result = { ...second, notes: { [old]: note, "kv, exits": "elsewhere" } };
+    const findings = campaignFindings(result, earlier);
+    t.same(
+      findings.map((finding) => [finding.name, finding.note, finding.state]),
+      [[name, note, state]],
+    );
+    t.same(parse(formatFindings(result, earlier)), { [name]: note, "kv, exits": "elsewhere" });
+  }
 });

@@ -1,4 +1,4 @@
-import type { AnomalyClass } from "../../explanation/anomaly-classes.ts";
+import { type AnomalyClass, classes } from "../../explanation/anomaly-classes.ts";
 
 /** The first anomaly of one check in a run. */
 export type Symptom = {
@@ -14,7 +14,10 @@ export function withoutAnomaly(checker: string): Symptom {
   return { checker, class: "stuck", rule: null };
 }
 
-/** Kinds of evidence, closest to the cause first. */
+// A finding has a name, which users read, and an id, which decides whether two names mean the same finding. The ids were the
+// names in earlier releases and are still in users' baselines, so they must not change.
+
+/** Kinds of evidence, closest to the cause first. All but the first two are names of checkers. */
 const kinds = [
   "broken invariant",
   "contradiction between clients",
@@ -28,8 +31,8 @@ const kinds = [
 type Kind = (typeof kinds)[number];
 
 /**
- * Groups contradictions between clients by shape, and each shape is one finding. One lost write can show up as a lost write, a
- * duplicate version or a read of an unwritten value, depending on where the search fails.
+ * Anomalies with the same shape are one finding. One lost write can show up as a lost write, a duplicate version or a read of
+ * an unwritten value, depending on where the search fails.
  */
 const shapes: { readonly [name in AnomalyClass]?: string } = {
   // No order exists and the cause is unknown, so there is no shape.
@@ -53,22 +56,44 @@ const shapes: { readonly [name in AnomalyClass]?: string } = {
 };
 const otherShape = "lost or mixed-up writes";
 
+const idsByTitle: ReadonlyMap<string, string> = new Map(
+  (Object.keys(classes) as AnomalyClass[]).map((found) => [
+    titleOf(found),
+    found === "broken-invariant"
+      ? "broken invariant"
+      : withDetail("contradiction between clients", shapes[found] ?? otherShape),
+  ]),
+);
+
 /**
- * Returns the name of a run's defect, then the distinct names for its other symptoms. Empty if nothing was found. A name such
- * as `raft-kv, broken invariant, election-safety` has the subject, the kind of evidence, and the violated rule or the shape of
- * the contradiction.
+ * Returns the name of a run's defect, then the distinct names for its other symptoms. Empty if nothing was found. A name has
+ * the subject, the anomaly, and the violated invariant if there is one: `raft-kv, invariant violation, election-safety`.
  *
  * Names omit seeds, faults, nodes, keys, values, times and workloads, which vary randomly or would give one defect several
- * names. Users store these names in files, so any change here renames their known findings.
+ * names. Users store these names in files, so `findingId` has to accept every name that a release has produced.
  */
 export function nameFinding(tested: string, symptoms: readonly Symptom[]): string[] {
   const ranked = [...symptoms].sort((a, b) => rankOf(a) - rankOf(b));
-  return [...new Set(ranked.map((symptom) => `${tested}, ${describe(symptom)}`))];
+  return [...namesById(ranked.map((symptom) => `${tested}, ${describe(symptom)}`)).values()];
 }
 
-/** Whether `name` is the same as `finding` or a less specific form of it. */
+/** Equal for all names of one finding, from this release or an earlier one. */
+export function findingId(name: string): string {
+  const [tested, anomaly = "", ...details] = name.split(", ");
+  const checker = kinds.find((kind) => anomaly.endsWith(` (${kind})`));
+  return [tested, checker ?? idsByTitle.get(anomaly) ?? anomaly, ...details].join(", ");
+}
+
+/** The first name of each finding. */
+export function namesById(names: readonly string[]): Map<string, string> {
+  const first = new Map<string, string>();
+  for (const name of names) first.set(findingId(name), first.get(findingId(name)) ?? name);
+  return first;
+}
+
+/** Whether `name` is a name of `finding` or a less specific form of it. */
 export function mayBe(name: string, finding: string): boolean {
-  return name === finding || finding.startsWith(`${name}, `);
+  return `${findingId(finding)}, `.startsWith(`${findingId(name)}, `);
 }
 
 /** The symptom that gives a run its name, or undefined if nothing was found. */
@@ -87,12 +112,17 @@ function kindOf({ checker, class: found }: Symptom): Kind {
 
 function describe(symptom: Symptom): string {
   const kind = kindOf(symptom);
-  if (kind === "contradiction between clients") {
-    return withDetail(kind, shapes[symptom.class] ?? otherShape);
-  }
-  return withDetail(kind, symptom.rule ?? "");
+  const title = titleOf(symptom.class);
+  if (kind === "contradiction between clients") return title;
+  // Several checkers report liveness failures, and each is a separate finding.
+  return withDetail(kind === "broken invariant" ? title : `${title} (${kind})`, symptom.rule ?? "");
 }
 
-function withDetail(kind: Kind, detail: string): string {
-  return detail === "" ? kind : `${kind}, ${detail}`;
+/** The anomaly's name in the run report. */
+function titleOf(found: AnomalyClass): string {
+  return classes[found].title.toLowerCase();
+}
+
+function withDetail(name: string, detail: string): string {
+  return detail === "" ? name : `${name}, ${detail}`;
 }

@@ -1,6 +1,6 @@
 import type { Notes } from "../campaign.ts";
 import type { Finding } from "./findings-over.ts";
-import { mayBe } from "./name-finding.ts";
+import { findingId, mayBe } from "./name-finding.ts";
 
 export type NotedFinding = Finding & {
   /** Null if the finding has no note. */
@@ -20,8 +20,9 @@ export function isKnown(name: string | undefined, notes: Notes = {}): boolean {
 
 /** Adds the notes from before the latest campaign. A finding that recurs although noted as fixed becomes `back`. */
 export function withNotes(findings: readonly Finding[], notes: Notes): NotedFinding[] {
+  const byId = new Map(Object.entries(notes).map(([name, note]) => [findingId(name), note]));
   return findings.map((finding) => {
-    const note = Object.hasOwn(notes, finding.name) ? (notes[finding.name] ?? null) : null;
+    const note = byId.get(findingId(finding.name)) ?? null;
     const isBack = note !== null && isMended(note) && finding.runsNow > 0;
     return { ...finding, note, state: isBack ? "back" : finding.state };
   });

@@ -81,7 +81,7 @@ t.test("a page shows findings, trend, flaky cells and coverage gaps", { skip }, 
   const { page, troubles } = await openCampaign();
 
   const finding = page.locator("#findings tbody tr");
-  t.match(await finding.first().textContent(), /Contradiction between clients, old.*2 of 2/);
+  t.match(await finding.first().textContent(), /Stale read.*2 of 2/);
   const links = await finding
     .locator("a")
     .evaluateAll((all) => all.map((link) => link.getAttribute("href")));
@@ -234,7 +234,7 @@ t.test("a served trend is sorted and selected, and the URL records it", { skip }
   await trend.locator("button").click();
   t.equal(await rows.count(), 2);
   t.equal(await page.evaluate(() => location.hash), "#order=took&campaign=nightly");
-  await page.click("#campaigns a:has-text('old answers')");
+  await page.click("#campaigns a:has-text('Stale read')");
   await page.waitForSelector("#page[data-ready]");
   t.equal(await page.textContent("#runs h2 small"), "8 of 48", "a link to the runs that show it");
   t.same(troubles, []);
