@@ -1,0 +1,97 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { posix } from "node:path";
+import t from "tap";
+
+// What each layer may import, besides itself. The first row that matches a file applies to it.
+// The folders in `cluster` are layers of their own, and `node` stands for Node's modules.
+const testbed = "checker interfaces nemesis workloads reports";
+const cli = `${testbed} node registry run drivers systems`;
+const layers = [
+  // porcupine-ts is a package of its own. Its core has no files, clocks or threads.
+  [/^checker\/(node|fuzz|bench|mutation)\//, "node"],
+  [/^checker\//, ""],
+  [/^reports\//, "node checker"],
+  [/^cluster\/interfaces\//, "node checker"],
+  [/^nemesis\//, "checker interfaces"],
+  [/^workloads\//, "node checker interfaces nemesis"],
+  // The built-in systems do no I/O, because the same code runs on a node and in the simulator.
+  [/^cluster\/raft\/trace-check\//, "node checker interfaces"],
+  [/^cluster\/raft\//, "checker interfaces"],
+  [/^cluster\/subjects\//, "checker interfaces raft"],
+  [/^cluster\/node-runtime\//, "node checker interfaces"],
+  [/^cluster\/registry\//, "node checker interfaces nemesis subjects"],
+  // The testbed knows no built-in system and no simulator. The command line passes them in.
+  [/^cluster\/drivers\/docker\//, "node checker interfaces registry dockerode"],
+  [/^cluster\/drivers\//, "node checker interfaces registry"],
+  [/^cluster\/systems\//, "node checker interfaces workloads"],
+  [/^cluster\/run\//, `${testbed} node`],
+  // A simulation touches no file, clock or process.
+  [/^cluster\/simulator\/(world\/|[^/]+$)/, `${testbed} registry run subjects raft node-runtime`],
+  [/^cluster\/simulator\//, `${testbed} node registry run subjects raft node-runtime`],
+  [/^cluster\/cli\/(choose-driver|commands\/sim|(commands\/)?scorecard)\b/, `${cli} simulator`],
+  [/^cluster\/(cli|build)\//, cli],
+];
+
+/** Tests and benchmarks may import anything. */
+const unrestricted = /\.(test|bench)\.ts$|\/testing\/|^cluster\/bench\//;
+
+function layerOf(file) {
+  const [part, folder] = file.split("/");
+  return part === "cluster" ? folder : part;
+}
+
+/** The layer that an import refers to, or null for a library that every layer may use. */
+function targetOf(file, specifier) {
+  if (specifier.startsWith(".")) return layerOf(posix.join(file, "..", specifier));
+  if (/^node:(?!assert)/.test(specifier)) return "node";
+  if (specifier.startsWith("porcupine-ts")) return "checker";
+  return specifier === "dockerode" ? specifier : null;
+}
+
+/** Includes type imports and dynamic imports. */
+function forbiddenImports(file, source) {
+  const allowed = layers.find(([pattern]) => pattern.test(file))?.[1];
+  if (allowed === undefined) return [`${file} is in no layer`];
+  const targets = [null, layerOf(file), ...allowed.split(" ")];
+  return [
+    ...source.matchAll(/(?:^(?:import|export) [^;"]*? from |^import |\bimport\()\s*"([^"]+)"/gm),
+  ]
+    .filter(([, specifier]) => !targets.includes(targetOf(file, specifier)))
+    .map(([, specifier]) => `${file} imports ${specifier}`);
+}
+
+function sourcesIn(folder) {
+  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
+    const path = `${folder}/${entry.name}`;
+    if (/^(dist|node_modules|runs)$/.test(entry.name)) return [];
+    if (entry.isDirectory()) return sourcesIn(path);
+    return /\.tsx?$/.test(path) && !unrestricted.test(path) ? [path] : [];
+  });
+}
+
+t.test("each layer imports only what its row allows", async (t) => {
+  const files = ["checker", "cluster", "nemesis", "reports", "workloads"].flatMap(sourcesIn);
+  t.ok(files.includes("cluster/cli/main.ts"));
+  t.same(
+    files.flatMap((file) => forbiddenImports(file, readFileSync(file, "utf8"))),
+    [],
+  );
+});
+
+t.test("finds a forbidden import in every form", async (t) => {
+  const cases = {
+    "checker/models/a.ts": 'import { readFile } from "node:fs";',
+    "checker/node/a.ts": 'import type { A } from "../../reports/a.ts";',
+    "reports/a.ts": 'export { a } from "../nemesis/a.ts";',
+    "nemesis/a.ts": 'import {\n  a,\n  b,\n} from "../cluster/systems/a.ts";',
+    "cluster/systems/a.ts": 'const a = await import(\n  "../cli/a.ts"\n);',
+    "cluster/run/a.ts": 'import "../simulator/a.ts";',
+    "cluster/drivers/process/a.ts": 'import Docker from "dockerode";',
+    "cluster/simulator/a.ts": 'import { env } from "node:process";',
+    "cluster/cli/a.ts": 'import { a } from "../subjects/a.ts";',
+    "cluster/new-layer/a.ts": "",
+  };
+  for (const [file, source] of Object.entries(cases)) {
+    t.equal(forbiddenImports(file, source).length, 1, file);
+  }
+});
