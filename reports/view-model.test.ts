@@ -11,9 +11,9 @@ t.test("the anomaly is shown with what contradicts it and what overlaps on its k
 
   t.match(focus, { title: "Stale read", key: anomaly?.key, operation: anomaly?.operation });
   const labels = focus?.operations.map(({ label }) => label) ?? [];
-  t.equal(labels.filter((label) => label.endsWith(", already replaced")).length, 1);
-  t.ok(labels.includes("wrote what was read"));
-  t.ok(labels.some((label) => /^made version \d+ before$/.test(label)));
+  t.equal(labels.filter((label) => label.endsWith(", already overwritten")).length, 1);
+  t.ok(labels.includes("wrote the value that was read"));
+  t.ok(labels.some((label) => /^created version \d+ earlier$/.test(label)));
   t.ok(focus?.operations.every(({ key }) => key === anomaly?.key));
 });
 

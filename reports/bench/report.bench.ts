@@ -68,15 +68,15 @@ async function measure(goals: Goals): Promise<Row[]> {
     const { moving } = page;
     return [
       atMost("written, s", seconds, goals.writtenSeconds, 1),
-      atMost("  of it CPU, s", cpuSeconds, undefined, 1),
+      atMost("  CPU time, s", cpuSeconds, undefined, 1),
       atMost("size, MB", bytes / 1e6, goals.megabytes, 1),
       atMost("first paint, ms", page.firstPaintMs, goals.firstPaintMs),
       atMost("interactive, ms", page.interactiveMs, goals.interactiveMs),
-      atMost("  CPU of the page, ms", page.openingCpuMs, undefined),
+      atMost("  page CPU time, ms", page.openingCpuMs, undefined),
       atMost("frame while moving, median ms", moving.medianMs, undefined, 1),
       atMost("frame while moving, p95 ms", moving.p95Ms, undefined, 1),
       framesOnTime(moving.onTime, goals.framesOnTime),
-      atMost("  CPU of the page a frame, ms", page.frameCpuMs, undefined, 1),
+      atMost("  page CPU time per frame, ms", page.frameCpuMs, undefined, 1),
       atMost("longest task while moving, ms", moving.longestTaskMs, goals.longestTaskMs),
     ];
   } finally {

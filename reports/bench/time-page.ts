@@ -26,7 +26,7 @@ export type Moving = {
 /** Opens a report in a fresh headless browser, times it, and closes it. */
 export async function timePage(file: string): Promise<Opening & Cpu & { readonly moving: Moving }> {
   if (!existsSync(executablePath)) {
-    throw new Error(`no browser at ${executablePath}: name one in the variable CHROMIUM`);
+    throw new Error(`no browser at ${executablePath}. Set CHROMIUM to the path of Chromium.`);
   }
   const args = ["--no-sandbox", "--disable-gpu", "--disable-background-networking"];
   const browser: Browser = await chromium.launch({ executablePath, args });

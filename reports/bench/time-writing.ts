@@ -42,7 +42,7 @@ function run(args: readonly string[]): Promise<string> {
     child.on("error", reject);
     child.on("close", (code) => {
       if (code === 0) resolve(said);
-      else reject(new Error(`node ${args.join(" ")} ended with ${code}: ${said}`));
+      else reject(new Error(`node ${args.join(" ")} exited with code ${code}: ${said}`));
     });
   });
 }

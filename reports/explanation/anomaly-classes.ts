@@ -34,7 +34,7 @@ export type AnomalyClass =
   | "gave-up"
   | "unordered";
 
-/** The display name and the definition of each class. Finding names in baselines do not depend on them. */
+/** The display name and the definition of each class. Finding names use the titles, so changing one renames findings in baselines. */
 export const classes: Readonly<
   Record<AnomalyClass, { readonly title: string; readonly meaning: string }>
 > = {

@@ -11,9 +11,9 @@ const cases: readonly (readonly [Anomaly["kind"], string, string, AnomalyDetail 
   ["stuck", within, "no operation was acknowledged after 6.82 s", { kind: "silence" }],
   [
     "stuck",
-    `${served} while n1 was down for good, n4 was cut off from them`,
+    `${served} while n1 was permanently down, n4 was cut off from them`,
     "n2 had applied 7 of 12 committed entries",
-    { kind: "late", away: "n1 was down for good, n4 was cut off from them" },
+    { kind: "late", away: "n1 was permanently down, n4 was cut off from them" },
   ],
   [
     "stuck",

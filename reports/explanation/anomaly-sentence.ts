@@ -91,13 +91,14 @@ export function tellAnomaly(check: CheckerResult, anomaly: Anomaly, facts: RunFa
   const gap = near === null || isDecided ? "" : gapClause(facts.missing ?? [], node);
   const broke =
     inside === null || finding.culprit === null ? "" : insideClause(inside, finding.culprit);
+  const claim = textOf(finding, facts.copies);
   const clauses = [
     twoLeaders(served),
-    textOf(finding, facts.copies),
+    claim,
     sent,
     sent === "" ? refusalClause(finding, lookup) : "",
     finding.class === "wrong-error" && facts.isDataSound === true
-      ? "no data was wrong, the client's report was"
+      ? "the data was correct, and only the client's report was wrong"
       : "",
     misled === null ? "" : broke,
     lost === null
@@ -113,8 +114,21 @@ export function tellAnomaly(check: CheckerResult, anomaly: Anomaly, facts: RunFa
   const rule =
     ruleOfMistake(finding, facts.copies) ??
     ruleOf(finding, serving, { ...facts, inside, served: near });
-  const told = { ...finding, sentence: joinClauses(clauses), rule, serving, fault };
-  return gap === "" ? told : { ...told, gap };
+  const causes = clauses.filter((clause) => clause !== claim && clause !== "");
+  return {
+    ...finding,
+    sentence: joinClauses(clauses),
+    rule,
+    serving,
+    fault,
+    ...(causes.length > 0 && { cause: joinClauses(causes) }),
+    ...(gap !== "" && { gap }),
+  };
+}
+
+/** The key in an anomaly's headline. The key of an operation that waited for a stalled cluster is irrelevant. */
+export function keyOf(anomaly: Anomaly, { class: kind, culprit, rival }: Finding): string | null {
+  return kind === "stuck" ? null : (anomaly.key ?? culprit?.key ?? rival?.key ?? null);
 }
 
 function faultDuring({ operation, node }: Anchor, bands: readonly FaultBand[]): NearFault | null {

@@ -14,8 +14,8 @@ import {
   withClients,
   writtenVersion,
 } from "../wording/describe.ts";
-import { type AnomalyClass, classes } from "./anomaly-classes.ts";
-import { tellAnomaly } from "./anomaly-sentence.ts";
+import type { AnomalyClass } from "./anomaly-classes.ts";
+import { keyOf, tellAnomaly } from "./anomaly-sentence.ts";
 import { headOf, isToldByChecker, variedFirst } from "./by-checker/explain-by-checker.ts";
 import { answerComparison, type Comparison, comparisonOf } from "./core/comparison.ts";
 import { coreLabel } from "./core/core-labels.ts";
@@ -46,6 +46,8 @@ export type Focus = {
   /** What the class means, one sentence. */
   readonly meaning: string;
   readonly sentence: string;
+  /** The summary without its claim, for output that lists the operations itself. */
+  readonly cause?: string;
   /** The rule that was broken, or that the facts point to. */
   readonly rule: Rule | null;
   /** One sentence on which roles are unknown because traces are missing. */
@@ -124,8 +126,7 @@ function focusOn(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Focus
   const told = tellAnomaly(check, anomaly, facts);
   const operation = told.mistake === undefined ? anomaly.operation : told.culprit?.index;
   const named = namedBy(anomaly, told, lookup);
-  // The key of an operation that waited for a stuck cluster is irrelevant.
-  const key = told.class === "stuck" ? null : (anomaly.key ?? named[0]?.key ?? null);
+  const key = keyOf(anomaly, told);
   const context = contextOf(key, named, lookup);
   const changes = lockChanges(told.class === "broken-lock" ? key : null, lookup, facts.copies);
   // The holder of a lock is decided when the lock is granted, not when it is requested.
@@ -137,11 +138,12 @@ function focusOn(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Focus
   return {
     checker: check.checker,
     class: told.class,
-    ...(anomaly.isolation === undefined ? headOfClass(told.class) : headOf(anomaly.isolation)),
+    ...headOf(told.class, anomaly.isolation),
     cycle: anomaly.isolation?.cycle ?? [],
     story: anomaly.story ?? null,
     lastLines: lastWordsOf(check, anomaly),
     sentence: told.sentence,
+    ...(told.cause !== undefined && { cause: told.cause }),
     rule: told.rule,
     gap: told.gap === undefined ? null : `${capitalized(told.gap)}.`,
     serving: told.serving,
@@ -150,7 +152,10 @@ function focusOn(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Focus
     key,
     expected: anomaly.expected === undefined ? null : inWords(anomaly.expected),
     observed: observedOf(anomaly),
-    reason: anomaly.reason === undefined ? null : `No order: ${withClients(anomaly.reason)}.`,
+    reason:
+      anomaly.reason === undefined
+        ? null
+        : `No valid linearization: ${withClients(anomaly.reason)}.`,
     operation: operation ?? null,
     at: told.at ?? anomaly.time ?? null,
     operations: shown.map((one) => {
@@ -174,13 +179,6 @@ function focusOn(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Focus
     records: recordsUpTo(check, anomaly, facts),
     ...windowOf(shown),
   };
-}
-
-/** Outside of transactions, the only dirty read is the read of a failed write. */
-function headOfClass(name: AnomalyClass): Pick<Focus, "title" | "meaning"> {
-  return name === "dirty-read"
-    ? { ...classes[name], title: "Read of a failed write" }
-    : classes[name];
 }
 
 function focusOperation(
@@ -219,10 +217,10 @@ function answerOf(
   if (Array.isArray(operation.output) && isByChecker !== true) return seenBy(operation);
   if (writtenVersion(operation) === null) return describeResult(operation);
   const stated = versionStated(copies);
-  if (stated !== null) return `done: version ${stated}`;
+  if (stated !== null) return `ok: version ${stated}`;
   // A stale write did not create the version that follows its requested version.
   return kind === "stale-write" && operation.index === culprit?.index
-    ? "done"
+    ? "ok"
     : describeResult(operation);
 }
 
@@ -263,10 +261,10 @@ function writerOf(
   if (writer === undefined || named.includes(writer)) return null;
   if (named.some(({ index }) => index === writer.index)) return null;
   const { index, process, node, call } = writer;
-  const where = node === null ? "" : ` at ${node}`;
+  const where = node === null ? "" : ` on ${node}`;
   return {
     index,
-    text: `${describeState(seen)} was written by client ${process}${where}, sent at ${formatMoment(call, 3)}, ${describeResult(writer)} at ${formatMoment(endOf(writer), 3)}`,
+    text: `${describeState(seen)} was written by client ${process}${where}, sent at ${formatMoment(call, 3)} and completed at ${formatMoment(endOf(writer), 3)} (${describeResult(writer)})`,
   };
 }
 

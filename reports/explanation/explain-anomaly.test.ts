@@ -86,25 +86,25 @@ t.test("anomalies of versioned values are classified", async (t) => {
       "a value that nobody wrote",
       "phantom",
       [first, get(2, 3, "z", 2)],
-      /but nobody ever asked to write z$/,
+      /but no client ever wrote z$/,
     ],
     [
       "a value that was written later",
       "phantom",
       [first, put(4, 5, "z", 1), get(2, 3, "z", 2)],
-      /z was not asked to be written before 5\.01 s, by client 4$/,
+      /client 4 did not send its write of z until 5\.000 s$/,
     ],
     [
       "a version that its writer cannot make",
       "phantom",
       [first, get(2, 3, "a", 4)],
-      /client 0 put a on condition of version 0, which can make version 1 only$/,
+      /client 0 put a at version 0, which can only create version 1$/,
     ],
     [
       "the value of one write with the version of a later one",
       "phantom",
       [first, second, get(2, 3, "a", 2)],
-      /client 0 put a on condition of version 0, which can make version 1 only$/,
+      /client 0 put a at version 0, which can only create version 1$/,
     ],
     [
       "the same, where others have read both writes as they were",
@@ -116,7 +116,7 @@ t.test("anomalies of versioned values are classified", async (t) => {
       "a value at the version of an absent key",
       "phantom",
       [first, get(2, 3, "a", 0)],
-      /client 2 read k1 = a \(version 0\) from n1 at 3\.01 s, but client 0 put a on condition of version 0, which can make version 1 only$/,
+      /client 2 read k1 = a \(version 0\) from n1 at 3\.01 s, but client 0 put a at version 0, which can only create version 1$/,
     ],
     [
       "the value of a refused put",
@@ -132,13 +132,13 @@ t.test("anomalies of versioned values are classified", async (t) => {
         put(1, 2, "b", 0, { outcome: "fail", error: "ErrVersion" }),
         get(2, 3, "b", 1, { node: "n2" }),
       ],
-      /client 2 read k1 = b .* but client 1's put k1 = b at version 0 was recorded as failed \(ErrVersion\) on n1 at 2\.01 s; that version was made a by client 0's put, acknowledged by n1 at 1\.01 s$/,
+      /client 2 read k1 = b .* but client 1's put k1 = b at version 0 was recorded as failed \(ErrVersion\) on n1 at 2\.01 s; client 0's put wrote a as that version, acknowledged by n1 at 1\.01 s$/,
     ],
     [
       "one version with two values, from two nodes",
       "split-brain",
       [first, get(2, 3, "b", 1, { node: "n2" })],
-      /but client 0's put had made it a, acknowledged by n1/,
+      /but client 0's put had written a as that version, acknowledged by n1/,
     ],
     [
       "two puts acknowledged at one version by two nodes",
@@ -150,7 +150,7 @@ t.test("anomalies of versioned values are classified", async (t) => {
       "a put acknowledged after another had replaced the version that it names",
       "stale-write",
       [first, put(2, 3, "b", 0)],
-      /^client 2 asked to put k1 = b only if it was absent, but n1 accepted it at 3\.01 s, after version 1 had been acknowledged to client 0 at 1\.01 s$/,
+      /^client 2's put k1 = b required an absent key, but n1 accepted it at 3\.01 s, after version 1 had been acknowledged to client 0 at 1\.01 s$/,
     ],
     [
       "a version that was there, and is made anew",
@@ -162,13 +162,13 @@ t.test("anomalies of versioned values are classified", async (t) => {
       "one version with two values, the second of a put that nobody knows the end of",
       "duplicate-version",
       [first, put(1, 2, "b", 0, { outcome: "info", error: "ErrMaybe" }), get(2, 3, "b", 1)],
-      /had made it a, acknowledged by n1 at 1\.01 s; b is of client 1's put at version 0 too, which ended with ErrMaybe at 2\.01 s$/,
+      /had written a as that version, acknowledged by n1 at 1\.01 s; b comes from client 1's put, also at version 0, which returned ErrMaybe at 2\.01 s$/,
     ],
     [
       "a put taken at a version that had been replaced",
       "stale-write",
       [first, get(1, 2, "b", 2), put(2, 3, "c", 1)],
-      /^client 2 asked to put k1 = c only at version 1, but n1 accepted it at 3\.01 s, after client 1 had already read version 2 \(b\) from n1 at 2\.01 s$/,
+      /^client 2's put k1 = c required version 1, but n1 accepted it at 3\.01 s, after client 1 had already read version 2 \(b\) from n1 at 2\.01 s$/,
     ],
     [
       "the same, by another node than the one that had shown the later version",
@@ -180,19 +180,19 @@ t.test("anomalies of versioned values are classified", async (t) => {
       "a put refused at the version that the key had",
       "wrong-error",
       [first, put(2, 3, "b", 1, { outcome: "fail", error: "ErrVersion" })],
-      /but that was the version that client 0 had made at 1\.01 s, and nobody else had asked to replace it$/,
+      /but that was the version that client 0 had created at 1\.01 s, and no other client had tried to replace it$/,
     ],
     [
       "a key denied that was there",
       "stale-read",
       [first, put(2, 3, "b", 7, { outcome: "fail", error: "ErrNoKey" })],
-      /was refused \(ErrNoKey\) .* but version 1 had been acknowledged to client 0/,
+      /was rejected \(ErrNoKey\) .* but version 1 had been acknowledged to client 0/,
     ],
     [
       "a version that a refusal had found gone",
       "stale-read",
       [first, put(1, 2, "b", 1, { outcome: "fail", error: "ErrVersion" }), get(2, 3, "a", 1)],
-      /client 1's put at version 1 had been refused by n1 \(ErrVersion\) at 2\.01 s: the key had moved on$/,
+      /client 1's put at version 1 had been rejected by n1 \(ErrVersion\) at 2\.01 s, so the key already had a newer version$/,
     ],
   ];
   for (const [name, kind, operations, text] of cases) {
@@ -218,14 +218,14 @@ t.test("anomalies of lists are classified", async (t) => {
     [
       "duplicate",
       [a, b, read(2, 3, ["a", "b", "a"])],
-      /holds a twice \(places 1, 3\), but client 0 appended it only once: acknowledged by n1 at 1\.01 s$/,
+      /contains a twice \(positions 1, 3\), but client 0 appended it only once: acknowledged by n1 at 1\.01 s$/,
     ],
     [
       "duplicate",
       [a, b, read(2, 3, ["a", "b", "a", "b"])],
-      /holds a twice \(places 1, 3\), and 1 other element too often, but client 0 appended a only once: /,
+      /contains a twice \(positions 1, 3\) and 1 other duplicate, but client 0 appended a only once: /,
     ],
-    ["phantom", [a, read(2, 3, ["a", "z"])], /holds z, but nobody had appended that by then$/],
+    ["phantom", [a, read(2, 3, ["a", "z"])], /contains z, but no client had appended it by then$/],
     [
       "dirty-read",
       [append(0, 1, "a", { outcome: "fail", error: "not-leader" }), read(2, 3, ["a"])],
@@ -245,7 +245,7 @@ t.test("anomalies of lists are classified", async (t) => {
     [
       "split-brain",
       [a, b, read(3, 4, ["a", "b"]), read(5, 5, ["b", "a"], { node: "n2" })],
-      /holds b at place 1, but client 3 had read a there from n1/,
+      /has b at position 1, but client 3 had read a there from n1/,
     ],
   ];
   for (const [kind, operations, text] of cases) {
@@ -262,14 +262,14 @@ t.test("anomalies of locks are classified", async (t) => {
   t.equal(two.class, "broken-lock");
   t.match(
     two.text,
-    /^client 1 was granted the lock k1 by n2 at 2\.01 s, but client 0 had held it since 1\.01 s, and had not asked to release it$/,
+    /^client 1 was granted the lock k1 by n2 at 2\.01 s, but client 0 had held it since 1\.01 s, and had not released it$/,
   );
   const released = op(2, 1.5, { f: "release", process: 0 });
-  t.match(explain([granted, released, again]).text, /which no release of it explains$/);
+  t.match(explain([granted, released, again]).text, /and no release explains that$/);
   const denied = { ...released, outcome: "fail", error: "not-held" } as const;
   t.match(
     explain([granted, denied, again]).text,
-    /had held it since 1\.01 s, and its release was refused \(not-held\) by n1 at 1\.51 s$/,
+    /had held it since 1\.01 s, and its release was rejected \(not-held\) by n1 at 1\.51 s$/,
   );
   const foreign = op(3, 3, { f: "release", process: 7 });
   t.match(explain([granted, foreign]).text, /release .* but client 0 had been granted it/);
@@ -277,7 +277,7 @@ t.test("anomalies of locks are classified", async (t) => {
     op(index, at, { f: "write", input: { value: "x", token } });
   t.match(
     explain([write(0, 1, 8), write(1, 2, 7)]).text,
-    /with token 7 at 2\.01 s, but n1 had taken client 0's write with the newer token 8/,
+    /with token 7 at 2\.01 s, but n1 had accepted client 0's write with the newer token 8/,
   );
 });
 
@@ -296,7 +296,7 @@ t.test("an error that a request's attempts do not support is explained", async (
   t.equal(found.class, "wrong-error");
   t.match(
     found.text,
-    /one of its copies may have taken effect \(no answer, 409 ErrVersion\), and client 1 read that value from n1 at 2\.01 s$/,
+    /an attempt may have taken effect \(no response, 409 ErrVersion\), and client 1 read that value from n1 at 2\.01 s$/,
   );
   t.equal(found.rival?.index, 1);
   const torn = { ...anomaly, observed: "its copies: {" };
@@ -312,7 +312,7 @@ t.test("an unclassified anomaly is explained by two operations, never by a list"
   t.equal(found.class, "unordered");
   t.match(
     found.text,
-    /which fits in no order with what client 3 was told: its write k1 v3 was acknowledged by n1 at 3\.01 s and 3 more$/,
+    /which conflicts with the result of client 3: its write k1 v3 was acknowledged by n1 at 3\.01 s and 3 more$/,
   );
 });
 
@@ -338,7 +338,7 @@ t.test("anomalies without an operation are classified", async (t) => {
     lookupIn([]),
   );
   t.equal(inside.class, "broken-invariant");
-  t.equal(inside.text, "At 2.00 s n1 led term 3, which n2 led");
+  t.equal(inside.text, "at 2.00 s, n1 led term 3, which n2 led");
 });
 
 t.test("every class has a name and a meaning", async (t) => {

@@ -1,7 +1,6 @@
 import type { Anomaly } from "porcupine-ts";
 import type { Copies } from "../operations/request-copies.ts";
 import type { CheckerResult } from "../result.ts";
-import { capitalized } from "../wording/describe.ts";
 import { classOfKind } from "./anomaly-classes.ts";
 import { explainByChecker, isToldByChecker } from "./by-checker/explain-by-checker.ts";
 import { explainAny, inWords } from "./explain-any.ts";
@@ -44,7 +43,7 @@ export function explainAnomaly(
   if (isToldByChecker(anomaly)) return explainByChecker(anomaly, lookup);
   const one = caseOf(anomaly, lookup, copies);
   if (one === null) {
-    const text = capitalized(inWords(check.summary));
+    const text = inWords(check.summary);
     const rival = anomaly.kind === "stuck" ? lastServed(anomaly, lookup) : null;
     return { class: classOfKind(anomaly.kind), text, culprit: null, rival };
   }

@@ -52,7 +52,7 @@ export function explainAny(one: Case): Told {
   const rest = more === 0 ? "" : ` and ${more} more`;
   return {
     class: kind,
-    text: `${claim}, which fits in no order with what ${who(rival)} was told: ${outcomeClause(rival, culprit)}${rest}`,
+    text: `${claim}, which conflicts with the result of ${who(rival)}: ${outcomeClause(rival, culprit)}${rest}`,
     rival,
   };
 }
@@ -85,7 +85,10 @@ function outcomeClause(rival: PairedOperation, culprit: PairedOperation): string
 export function inWords(text: string): string {
   return withClients(text)
     .replace(/\.\s*$/, "")
-    .replace(/^one order of the others has state (.+) there$/, "$1, in one order of the others")
+    .replace(
+      /^one order of the others has state (.+) there$/,
+      "$1, in one order of the other operations",
+    )
     .replace(/ at index \d+| \(index \d+\)/g, "")
     .replace(/\b(\d+)000 ms\b/g, "$1 s");
 }

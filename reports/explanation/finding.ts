@@ -109,9 +109,9 @@ export function fromNode({ node }: PairedOperation): string {
   return node === null ? "" : ` from ${node}`;
 }
 
-/** `n2`, or `the store`. */
+/** `n2`, or `the system`. */
 export function nodeOf({ node }: PairedOperation): string {
-  return node ?? "the store";
+  return node ?? "the system";
 }
 
 /** When the client learned the outcome. */
@@ -187,8 +187,8 @@ export function outcomeOf(operation: PairedOperation, rival?: PairedOperation): 
   }
   if (operation.outcome === "fail") {
     const by = operation.node === null ? "" : ` by ${operation.node}`;
-    return `was refused (${operation.error ?? "no reason given"})${by} at ${at}`;
+    return `was rejected (${operation.error ?? "no reason given"})${by} at ${at}`;
   }
-  if (operation.error === "ErrMaybe") return `ended with ErrMaybe at ${at}`;
-  return `was sent at ${formatMoment(operation.call)} and its outcome never known`;
+  if (operation.error === "ErrMaybe") return `returned ErrMaybe at ${at}`;
+  return `was sent at ${formatMoment(operation.call)} and has an unknown outcome`;
 }

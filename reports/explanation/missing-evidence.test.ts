@@ -14,8 +14,8 @@ t.test("a complete run lacks no evidence", async (t) => {
 t.test("a truncated history is reported with both counts", async (t) => {
   const table = tableOf(files.ops.slice(0, 100));
   const { history } = evidenceOf({ ...files, table });
-  t.match(history, `tells of 400 operations, the file holds ${table.size}.`);
-  t.match(history, /^The history is cut short/);
+  t.match(history, `counts 400 operations, but the history has ${table.size}.`);
+  t.match(history, /^The history is truncated/);
 });
 
 t.test("missing node files are reported, whether for all nodes or for some", async (t) => {
@@ -24,8 +24,8 @@ t.test("missing node files are reported, whether for all nodes or for some", asy
     history: null,
     hasTraces: false,
     inside: [
-      "There are no traces of the nodes.",
-      "There are no logs of the nodes.",
+      "The traces of all nodes are missing.",
+      "The logs of all nodes are missing.",
       "No messages between nodes were recorded around the anomaly.",
     ],
   });
@@ -33,7 +33,7 @@ t.test("missing node files are reported, whether for all nodes or for some", asy
   const { inside } = evidenceOf({ ...files, result, around });
   t.same(inside, [], "a store that is not ours records nothing for us");
   const { n1: _, ...logs } = files.logs;
-  t.same(evidenceOf({ ...files, logs }).inside, ["There is no log of n1."]);
+  t.same(evidenceOf({ ...files, logs }).inside, ["The log is missing for n1."]);
 });
 
 t.test("unreadable trace lines are counted, and an empty trace is reported", async (t) => {

@@ -43,8 +43,8 @@ export function historyGap({ result, table }: RunFiles): string | null {
   const { ok, fail, info } = result.operations;
   const told = ok + fail + info;
   if (table.size === told) return null;
-  const isShort = table.size < told ? "The history is cut short" : "The history is another one";
-  return `${isShort}: result.json tells of ${plural(told, "operation")}, the file holds ${formatCount(table.size)}.`;
+  const problem = table.size < told ? "is truncated" : "does not belong to this result";
+  return `The history ${problem}: result.json counts ${plural(told, "operation")}, but the history has ${formatCount(table.size)}.`;
 }
 
 /** The nodes without a trace. Empty if no node has a trace. */
@@ -61,6 +61,6 @@ function absent(
   const without = nodes.filter((node) => !Object.hasOwn(found, node));
   if (without.length === 0) return [];
   return without.length === nodes.length
-    ? [`There are no ${what}s of the nodes.`]
-    : [`There is no ${what} of ${without.join(", ")}.`];
+    ? [`The ${what}s of all nodes are missing.`]
+    : [`The ${what} is missing for ${without.join(", ")}.`];
 }

@@ -30,10 +30,10 @@ t.test("reading a failed write blames the store only if the store rejected it", 
   const denied = { ...put, outcome: "fail", error: "ErrVersion" } as const;
   const dirty = found("dirty-read", get, denied);
   t.match(ruleOf(dirty, null, { ...known, ...sent(refused, refused) }), {
-    text: "what was refused takes no effect",
+    text: "a rejected write has no effect",
   });
   t.match(ruleOf(dirty, null, { ...known, ...sent(lost, refused) }), {
-    text: /^a client reports a refusal only if/,
+    text: /^a client reports failure only if/,
   });
   const vague = found("dirty-read", get, { ...denied, error: "outcome-unknown" });
   t.equal(ruleOf(vague, null, known), null, "that is no refusal");
@@ -51,7 +51,7 @@ t.test("a wrong failure blames the client only if an attempt may have taken effe
 t.test("a duplicate element blames a retry only if there was one", async (t) => {
   const twice = found("duplicate", { ...get, f: "read" }, { ...put, f: "append" });
   t.match(ruleOf(twice, null, { ...known, ...sent(lost, lost) }), {
-    text: /sent again is executed/,
+    text: /retried request is executed/,
   });
   t.equal(ruleOf(twice, null, known), null);
 });
@@ -63,10 +63,10 @@ t.test("a deposed leader's rule depends on whether it served a read or a write",
   };
   const stale = found("stale-read", get, put);
   t.match(ruleOf(stale, deposed, { ...known, served: get }), {
-    text: /before it answers a read/,
+    text: /before it serves a read/,
   });
   t.match(ruleOf(stale, deposed, { ...known, served: put }), {
-    text: /^a leader answers a write/,
+    text: /^a leader acknowledges a write/,
   });
   const denied = { ...put, outcome: "fail" } as const;
   t.equal(ruleOf(found("phantom", get, denied), deposed, { ...known, served: denied }), null);
@@ -76,8 +76,8 @@ t.test("a disagreement between two nodes suggests no rule about a single put", a
   const other = { ...put, index: 1, process: 4, input: { value: "b", version: 1 } };
   const twice = (rival: PairedOperation) =>
     ruleOf(found("duplicate-version", other, rival), null, known);
-  t.match(twice(put), { text: /check and store are one step$/ });
+  t.match(twice(put), { text: /the comparison and the write must be atomic$/ });
   t.equal(twice({ ...put, node: "n2" }), null);
   const unheard = { class: "phantom", text: "", culprit: get, rival: null } as const;
-  t.equal(ruleOf(unheard, null, known), null, "nobody ever asked to write that");
+  t.equal(ruleOf(unheard, null, known), null, "no client ever wrote that");
 });

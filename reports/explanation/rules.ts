@@ -64,19 +64,19 @@ export function ruleOfMistake(finding: Finding, copies: Copies | undefined): Rul
   switch (mistake.kind) {
     case "took-refusal":
       return likely(
-        "a client holds a lock only once a request of its own was acknowledged, or a look shows that it is its own",
-        `${mistake.copy.answer} is no grant: another client may have been faster`,
+        "a client holds a lock only after its request is acknowledged, or after a read shows that it is the holder",
+        `${mistake.copy.answer} is not a grant, and another client may have been faster`,
       );
     case "freed-others":
       return likely(
-        "only its holder gives a lock up: a release changes the key only at the version at which its client took it",
-        `${client} had not taken the lock at that version${rival === null ? "" : `, ${who(rival)} had`}`,
+        "only the holder releases a lock, so a release must apply only to the version at which its client acquired the lock",
+        `${client} had not acquired the lock at that version${rival === null ? "" : `, but ${who(rival)} had`}`,
       );
     case "denied-own":
-      return likely(promisesOf.fail, `a put of ${client} without an answer had taken effect`);
+      return likely(promisesOf.fail, `${client}'s put got no response but took effect`);
     case "ignored-token":
       return likely(
-        "who sees a newer token than its own has lost the lock, and writes no more (fencing)",
+        "a client that sees a newer token has lost the lock and must stop writing (fencing)",
         `${client} wrote with an older token than it had just read`,
       );
   }
@@ -86,8 +86,8 @@ export function ruleOfMistake(finding: Finding, copies: Copies | undefined): Rul
 function ruleOfRefused(refused: string): Rule | null {
   if (refused === "") return null;
   return likely(
-    "a put that was refused is not sent again at a newer version: its client decided for the one that it had seen",
-    `${refused}, and the next was accepted`,
+    "a client must not retry a rejected put with a newer version, because the put was based on the version that the client had seen",
+    `${refused}, and the next attempt was accepted`,
   );
 }
 
@@ -107,21 +107,21 @@ function byRole(
   const { node, term, successor, role } = serving;
   const isOld = finding.class === "stale-read" || finding.class === "non-monotonic-read";
   if (isDeposed(serving) && successor !== null) {
-    const because = `${node} answered as leader of term ${term} while ${successor.node} led term ${successor.term}`;
+    const because = `${node} responded as leader of term ${term} while ${successor.node} led term ${successor.term}`;
     return isRead(served)
       ? likely(
-          "a leader confirms with a majority that it still leads before it answers a read (Raft paper §8; ReadIndex)",
+          "a leader must confirm its leadership with a majority before it serves a read (Raft paper §8; ReadIndex)",
           because,
         )
       : likely(
-          "a leader answers a write only once a majority has it on disk (Raft paper §5.3)",
+          "a leader acknowledges a write only after a majority has it on disk (Raft paper §5.3)",
           because,
         );
   }
   if (!isOld) return null;
   if (role !== "leader") {
     return likely(
-      "only a leader that is confirmed by a majority answers reads (Raft paper §8)",
+      "only a leader that a majority has confirmed may serve reads (Raft paper §8)",
       `${node} was a ${role}`,
     );
   }
@@ -133,18 +133,18 @@ function byRole(
 function ofNewLeader(serving: Serving, asked: number): Rule | null {
   const { node, term, since, committedAt, restartedAt } = serving;
   if (asked - since >= freshNs || (committedAt !== null && committedAt <= asked)) return null;
-  const restarted = restartedAt === null ? "" : ", after it had been started again,";
+  const restarted = restartedAt === null ? "" : " after a restart";
   return likely(
-    "a new leader commits an entry of its own term before it answers reads (Raft paper §8)",
-    `${node} had become leader of term ${term}${restarted} shortly before, and its trace shows no entry of that term committed by then`,
+    "a new leader must commit an entry of its own term before it serves reads (Raft paper §8)",
+    `${node} had just become leader of term ${term}${restarted}, and its trace shows no committed entry of that term by then`,
   );
 }
 
 /** The guarantees that a client gives its caller, by outcome. */
 const promisesOf: Readonly<Record<PairedOperation["outcome"], string>> = {
-  ok: "a client reports success only if a copy of its request was acknowledged",
-  fail: "a client reports a refusal only if no copy of its request can have taken effect",
-  info: "a client leaves an outcome open only while no copy of its request was acknowledged or refused for good",
+  ok: "a client reports success only if an attempt was acknowledged",
+  fail: "a client reports failure only if no attempt can have taken effect",
+  info: "a client reports an unknown outcome only if no attempt was acknowledged or definitely rejected",
 };
 
 /** Whether the nodes left traces, whether those satisfy the Raft invariants, and which requests were retried. */
@@ -162,25 +162,25 @@ function byClass(finding: Finding, known: Circumstances): Rule | null {
       return copiesClause(finding, known.copies) === ""
         ? null
         : likely(
-            "a request that is sent again is executed once: the state machine knows what it has done for a session (Raft paper §8)",
-            "the element was appended by one request only",
+            "a retried request is executed only once, because the state machine deduplicates requests by session (Raft paper §8)",
+            "only one request appended the element",
           );
     case "broken-lock":
       return finding.culprit?.f === "write"
         ? likely(
-            "a resource refuses a token older than the newest it has seen (fencing)",
-            "an older token was taken after a newer one",
+            "a resource rejects a token that is older than the newest token it has seen (fencing)",
+            "an older token was accepted after a newer token",
           )
         : likely(
-            "a lock has one holder at a time, and only its holder gives it up",
+            "a lock has one holder at a time, and only the holder releases it",
             holdersClause(finding),
           );
     case "wrong-error":
       return ruleOfReport(finding.culprit, known.copies);
     case "torn-read":
       return likely(
-        "a read looks at the value and the version of a key in one step",
-        "the value is of one write, and the version of another",
+        "a read gets the value and the version of a key atomically",
+        "the value and the version come from different writes",
       );
     case "dirty-read":
       return ruleOfRefusedWrite(finding.rival, known.copies);
@@ -189,8 +189,8 @@ function byClass(finding: Finding, known: Circumstances): Rule | null {
       return known.hasRoles && !known.raftHeld
         ? null
         : likely(
-            "a put takes effect only at the version that it names",
-            "it was accepted when the key had moved on from that version",
+            "a put takes effect only at its expected version",
+            "the put was accepted when the key already had a newer version",
           );
     case "phantom":
     case "lost-write":
@@ -209,7 +209,7 @@ function ruleOfReport(reported: PairedOperation | null, copies: Copies | undefin
   }
   return likely(
     promisesOf[reported.outcome],
-    "the client reported what the answers to its copies did not let it know",
+    "the responses to the client's attempts do not support its report",
   );
 }
 
@@ -220,10 +220,10 @@ function ruleOfRefusedWrite(
 ): Rule | null {
   if (write === null) return null;
   if (isInDoubt(write, copies)) {
-    return likely(promisesOf.fail, `a copy of ${who(write)}'s request may have taken effect`);
+    return likely(promisesOf.fail, `an attempt of ${who(write)}'s request may have taken effect`);
   }
   return refusals.has(write.error ?? "")
-    ? likely("what was refused takes no effect", "the value is that of a refused write")
+    ? likely("a rejected write has no effect", "the value comes from a rejected write")
     : null;
 }
 
@@ -241,8 +241,8 @@ function isInDoubt(operation: PairedOperation, copies: Copies | undefined): bool
 
 function holdersClause({ culprit, rival }: Finding): string {
   return culprit?.f === "acquire" && rival?.f === "acquire"
-    ? `${who(rival)} and ${who(culprit)} were both granted it`
-    : "what was answered does not fit who holds it";
+    ? `${who(rival)} and ${who(culprit)} were both granted the lock`
+    : "the responses disagree on which client holds the lock";
 }
 
 function byContents(finding: Finding, { hasRoles, raftHeld }: Circumstances): Rule | null {
@@ -261,10 +261,13 @@ function byContents(finding: Finding, { hasRoles, raftHeld }: Circumstances): Ru
   if (versionKnown(culprit) !== versionKnown(rival)) return null;
   return overlapOf(culprit, rival) > 0 && !isRead(culprit) && !isRead(rival)
     ? likely(
-        "a put takes effect only at the version that it names; check and store are one step",
-        "one version was made twice, by calls that were under way at a time",
+        "a put takes effect only at its expected version, so the comparison and the write must be atomic",
+        "two concurrent puts created the same version",
       )
-    : likely("a put takes effect only at the version that it names", "one version was made twice");
+    : likely(
+        "a put takes effect only at its expected version",
+        "two puts created the same version",
+      );
 }
 
 /** The rule for a value read at a version that its put cannot have created. Null if it was merely read too early. */
@@ -273,11 +276,11 @@ function ruleOfPhantom(seen: Versioned, put: PairedOperation): Rule | null {
   if (named === undefined || seen.version === named + 1) return null;
   return seen.version === named
     ? likely(
-        "a put makes the version after the one that it names, of an absent key version 1",
-        `the value of ${who(put)}'s put was read at version ${named}, the one that the put names`,
+        "a put creates the version after its expected version, which is version 1 for a new key",
+        `the value of ${who(put)}'s put was read at version ${named}, which is the put's expected version`,
       )
     : likely(
-        "a put takes effect only at the version that it names",
-        "the value is that of a put which names another version",
+        "a put takes effect only at its expected version",
+        "the value comes from a put that expected a different version",
       );
 }

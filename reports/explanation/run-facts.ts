@@ -35,6 +35,8 @@ export type RunFacts = {
 /** An anomaly, explained. */
 export type Explained = Finding & {
   readonly sentence: string;
+  /** The summary without its claim: the roles, retries and faults that led to the anomaly. */
+  readonly cause?: string;
   readonly rule: Rule | null;
   /** The node that served one of the two operations, if its trace shows its role. */
   readonly serving: Serving | null;

@@ -28,14 +28,14 @@ t.test(
     const both = { ...pieces, checks: [...pieces.checks, broken(11.91)] };
     t.match(
       sentenceFor(both),
-      /^client 7 read .* to 12\.3 s; inside, before that, at 11\.91 s, n2 became leader of term 7, which n1 led or has led\.$/,
+      /^Stale read on k3: client 7 read .* to 12\.3 s; the traces show that earlier, at 11\.91 s, n2 became leader of term 7, which n1 led or has led\.$/,
     );
     const late = { ...pieces, checks: [...pieces.checks, broken(12.5)] };
-    t.match(sentenceFor(late), /; inside, after that, at 12\.50 s, n2 became/);
+    t.match(sentenceFor(late), /; the traces show that later, at 12\.50 s, n2 became/);
     const alone = { ...pieces, checks: [broken(11.91)] };
     t.equal(
       sentenceFor(alone),
-      "At 11.91 s n2 became leader of term 7, which n1 led or has led; n2 was isolated from 9.2 s to 12.3 s (partition).",
+      "Invariant violation: at 11.91 s, n2 became leader of term 7, which n1 led or has led; n2 was isolated from 9.2 s to 12.3 s (partition).",
     );
   },
 );
@@ -47,7 +47,10 @@ t.test("client anomalies come first, then invariant violations, then stalls", as
     summary: "it stands",
   };
   const exits = { ...stuck, checker: "exits", summary: "n1 ended; n1 ended", anomalies: [] };
-  t.match(sentenceFor({ ...pieces, checks: [stuck, ...pieces.checks] }), /^client 7 read/);
+  t.match(
+    sentenceFor({ ...pieces, checks: [stuck, ...pieces.checks] }),
+    /^Stale read on k3: client 7 read/,
+  );
   t.equal(sentenceFor({ ...pieces, checks: [stuck, exits] }), "n1 ended.");
 });
 
@@ -81,7 +84,7 @@ t.test("state lost in a restart is blamed on the kill, not a concurrent partitio
     observed: "n2 forgot over a restart that it had voted for n1 in term 2.",
   });
   const sentence = sentenceFor({ ...pieces, checks: [lost], faults: [killed, isolated] });
-  t.match(sentence, "; n2 was down from 9.0 s to 11.0 s (kill); broken rule: Durability");
+  t.match(sentence, "; n2 was down from 9.0 s to 11.0 s (kill); violated rule: Durability");
 });
 
 t.test(
@@ -106,7 +109,7 @@ t.test(
     );
     t.match(
       sentenceFor({ ...pieces, checks: [gaveUp(11.01)], faults: [killed, isolated] }),
-      /^At 11\.01 s n2 ended by itself: .* damaged; n2 was down from 9\.0 s to 11\.0 s \(power-loss\); points to this rule: what a node/,
+      /^Node crash: at 11\.01 s, n2 ended by itself: .* damaged; n2 was down from 9\.0 s to 11\.0 s \(power-loss\); likely violated rule: a node must write/,
     );
   },
 );
@@ -133,10 +136,13 @@ t.test(
     };
     const checks = [...pieces.checks, broken];
     const told = sentenceFor({ ...pieces, ops: answered, faults: [], traces, checks });
-    t.match(told, /^n1 and n2 both led term 4; client 7 read k3 = v99 \(version 6\) from n2/);
     t.match(
       told,
-      /inside, before that, at 5\.00 s, n2 became leader of term 4 alone \(one of 9 violations\)/,
+      /^Split brain on k3: n1 and n2 both led term 4; client 7 read k3 = v99 \(version 6\) from n2/,
+    );
+    t.match(
+      told,
+      /the traces show that earlier, at 5\.00 s, n2 became leader of term 4 alone \(one of 9 violations\)/,
     );
   },
 );
@@ -163,7 +169,7 @@ t.test("a gap in a log is reported first, with the crash point that its node hit
   });
   t.match(
     told,
-    /^entries 83 to 123 are in neither the log nor the snapshot of n2, which had crashed after-replace; at 12\.40 s n2 ended/,
+    /^Node crash: entries 83 to 123 are in neither the log nor the snapshot of n2, which had crashed after-replace; at 12\.40 s, n2 ended/,
   );
 });
 
@@ -184,7 +190,7 @@ t.test(
     t.match(told, /n3 ran ahead \(the first of 2,572 violations\)/);
     t.match(
       sentenceFor({ ...pieces, faults: [{ ...isolated, effective: null }] }),
-      /isolated from 9\.2 s to 12\.3 s \(asked for, not proven\)/,
+      /isolated from 9\.2 s to 12\.3 s \(not verified\)/,
     );
   },
 );

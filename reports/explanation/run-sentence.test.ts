@@ -7,7 +7,7 @@ import { leadingCheck, type SentencePieces, sentenceFor } from "./run-sentence.t
 t.test("a stale read names client, node, key, values, times and fault", async (t) => {
   t.equal(
     sentenceFor(pieces),
-    "client 7 read k3 = v41 (version 5) from n2 at 12.41 s, but version 6 had been acknowledged " +
+    "Stale read on k3: client 7 read k3 = v41 (version 5) from n2 at 12.41 s, but version 6 had been acknowledged " +
       "to client 3 at 11.98 s; n2 was isolated from 9.2 s to 12.3 s.",
   );
 });
@@ -27,7 +27,7 @@ t.test("the old leader is identified if a script knows the leaders before and af
 t.test("a long key is shortened", async (t) => {
   const key = "k".repeat(80_000);
   const told = sentenceFor({ ...pieces, ops: ops.map((op) => ({ ...op, key })) });
-  t.match(told, /^client 7 read k{59}… = v41 \(version 5\) from n2/);
+  t.match(told, /^Stale read on k3: client 7 read k{59}… = v41 \(version 5\) from n2/);
   t.ok(told.length < 300);
 });
 
@@ -42,7 +42,7 @@ t.test("without a newer fact, the expected value is reported", async (t) => {
   const anomaly: Anomaly = { kind: "lost-write", operation: 0, related: [], expected };
   t.equal(
     sentenceFor({ ...pieces, checks: [check(anomaly)], faults: [] }),
-    "client 3's put k3 = v42 at version 5 was acknowledged by n1 at 11.98 s, which no order of the " +
+    "Lost write on k3: client 3's put k3 = v42 at version 5 was acknowledged by n1 at 11.98 s, which no order of the " +
       "operations explains; expected: one put at most succeeds at version 5.",
   );
 });
@@ -74,22 +74,22 @@ t.test("a client report that its own responses refute comes before a missing ord
 
 t.test("an anomaly without an operation uses the check's summary", async (t) => {
   const checks = [check({ kind: "stuck", related: [] })];
-  t.equal(sentenceFor({ ...pieces, checks }), "No order explains op 2.");
+  t.equal(sentenceFor({ ...pieces, checks }), "Liveness failure: No order explains op 2.");
 });
 
 t.test("the other verdicts give their figures or their reason", async (t) => {
   t.equal(
     sentenceFor({ ...pieces, verdict: "valid" }),
-    "4,212 operations in 60 s (3,900 ok, 300 failed, 12 unknown) are what a correct system could " +
-      "have answered, under 1 fault that took effect (partition).",
+    "No anomalies in 4,212 operations over 60 s (3,900 ok, 300 failed, 12 unknown). " +
+      "1 fault took effect (partition).",
   );
   t.match(
     sentenceFor({ ...pieces, verdict: "valid", unpromisedFaults: ["pause"] }),
-    "(partition); not under pause, which the system does not promise to survive.",
+    "(partition). Not tested: pause, which the system does not claim to survive.",
   );
   t.match(
     sentenceFor({ ...pieces, verdict: "valid", arrivals: 30_000, droppedArrivals: 16_263 }),
-    "(partition); 16,263 of the 30,000 operations that the rate asked for were never sent, " +
+    "(partition). 16,263 of 30,000 scheduled operations were never sent, " +
       "because all clients were busy.",
   );
   const undecided = check({ kind: "unordered", related: [] });
@@ -99,16 +99,16 @@ t.test("the other verdicts give their figures or their reason", async (t) => {
       verdict: "unknown",
       checks: [{ ...undecided, verdict: "unknown", summary: "time ran out after 9 steps" }],
     }),
-    "Nothing is claimed: linearizable: time ran out after 9 steps.",
+    "Inconclusive: linearizable: time ran out after 9 steps.",
   );
   t.equal(
     sentenceFor({ ...pieces, verdict: "vacuous", vacuous: ["too few reads", "no fault"] }),
-    "Nothing was proven: too few reads (and 1 more reason).",
+    "The run proved nothing: too few reads (and 1 more reason).",
   );
   const idle = { ...undecided, checker: "stats", verdict: "vacuous", summary: "too slow" } as const;
   t.equal(
     sentenceFor({ ...pieces, verdict: "vacuous", vacuous: [], checks: [idle] }),
-    "Nothing was proven: stats: too slow.",
+    "The run proved nothing: stats: too slow.",
   );
 });
 
@@ -145,7 +145,7 @@ t.test("a wrong client report is described, with a note that the data was correc
   const checks = [sound, { ...wrong, checker: "answers" }];
   t.match(
     sentenceFor({ ...pieces, ops: refused, checks, faults: [] }),
-    /^client 3 reported its put k3 = v42 at version 5 as refused \(ErrVersion\) at 11\.98 s, but .*; no data was wrong, the client's report was/,
+    /^Misreported outcome on k3: client 3 reported its put k3 = v42 at version 5 as rejected \(ErrVersion\) at 11\.98 s, but .*; the data was correct, and only the client's report was wrong/,
   );
 });
 
@@ -180,11 +180,8 @@ t.test("a missing trace is mentioned, unless other traces identify the leader", 
   const nodes = ["n1", "n2", "n3"];
   const said = (traces: NonNullable<SentencePieces["traces"]>) =>
     sentenceFor({ ...pieces, traces, nodes });
-  t.match(
-    said({ n2, n3 }),
-    /whether n1 led a later term is unknown: the trace of n1 is missing\.$/,
-  );
-  t.match(said({ n1: n3, n3 }), /the role of n2 is unknown: the trace of n2 is missing\.$/);
+  t.match(said({ n2, n3 }), /; n1 may have led a later term, but the trace of n1 is missing\.$/);
+  t.match(said({ n1: n3, n3 }), /the role of n2 is unknown because the trace of n2 is missing\.$/);
   const told = said({ n2, n3: [...n3, line(12, "follower", 5, "n1")] });
   t.match(told, /n2 was a deposed leader \(term 4, n1 led term 5 since 12\.00 s\)/);
   t.notMatch(told, /missing/);
@@ -197,7 +194,10 @@ t.test("bidi controls and line breaks in a key or value are escaped", async (t) 
     checks: [check({ kind: "stale-read", key: turned, operation: 2, related: [0] })],
     ops: ops.map((op) => ({ ...op, key: turned })),
   });
-  t.ok(told.startsWith("client 7 read k\\u202e3\\n\\u2066 = v41"), told);
+  t.ok(
+    told.startsWith("Stale read on k\\u202e3\\n\\u2066: client 7 read k\\u202e3\\n\\u2066 = v41"),
+    told,
+  );
   const summary = "the key a\u202eb was lost";
   const checks = [{ ...check({ kind: "unordered", related: [] }), summary, anomalies: [] }];
   t.equal(sentenceFor({ ...pieces, checks }), "the key a\\u202eb was lost.");

@@ -6,8 +6,24 @@ import type { OperationTable } from "../operations/operation-table.ts";
 import { type Copies, copiesIn } from "../operations/request-copies.ts";
 import { tableOf } from "../operations/table-builder.ts";
 import type { CheckerResult, FaultResult, RunResult } from "../result.ts";
-import { formatCount, formatMoment, plural, printable, withClients } from "../wording/describe.ts";
-import { anomalyKeys, dataSoundIn, insideOf, raftHeldIn, tellAnomaly } from "./anomaly-sentence.ts";
+import {
+  capitalized,
+  formatCount,
+  formatMoment,
+  plural,
+  printable,
+  withClients,
+} from "../wording/describe.ts";
+import { headlineOf } from "./anomaly-classes.ts";
+import {
+  anomalyKeys,
+  dataSoundIn,
+  insideOf,
+  keyOf,
+  raftHeldIn,
+  tellAnomaly,
+} from "./anomaly-sentence.ts";
+import { headOf } from "./by-checker/explain-by-checker.ts";
 import { lookupOf } from "./finding.ts";
 import { missingTraces } from "./missing-evidence.ts";
 import { isInside } from "./nodes/broken-invariant.ts";
@@ -38,7 +54,7 @@ type ResultPieces = Pick<
 > &
   Partial<Pick<RunResult, "arrivals" | "droppedArrivals" | "unpromisedFaults" | "notJudged">>;
 
-/** A run's one-sentence summary. It names the client, key, values, times and fault, or gives the statistics. */
+/** A run's one-line summary. It names the anomaly, client, key, values, times and fault, or gives the statistics. */
 export function sentenceFor(pieces: SentencePieces): string {
   return sentenceOf(pieces, () => {
     const { ops, checks, faults, nodes = [], traces = {}, lives = {} } = pieces;
@@ -70,7 +86,7 @@ function told(pieces: ResultPieces, facts: () => RunFacts): string {
     case "invalid":
       return invalidSentence(pieces, facts);
     case "unknown":
-      return `Nothing is claimed: ${unknownReason(pieces)}`;
+      return `Inconclusive: ${unknownReason(pieces)}`;
     case "vacuous":
       return vacuousSentence(pieces);
     case "valid":
@@ -82,28 +98,35 @@ function validSentence(pieces: ResultPieces): string {
   const { ok, fail, info } = pieces.operations;
   const seconds = `${(pieces.durationMs / 1000).toFixed(0)} s`;
   const outcomes = `${formatCount(ok)} ok, ${formatCount(fail)} failed, ${formatCount(info)} unknown`;
-  const total = `${plural(ok + fail + info, "operation")} in ${seconds} (${outcomes})`;
-  const unsent = unsentFigures(pieces);
+  const total = `${plural(ok + fail + info, "operation")} over ${seconds} (${outcomes})`;
   const forgetting = firstForgetting(pieces.faults);
-  if (forgetting !== null)
-    return `${untilForgotten(pieces.faults, forgetting)}: ${total}${unsent}.`;
-  const under = `${faultFigures(pieces)}${leftOut(pieces)}`;
-  const others = (pieces.notJudged ?? []).map((clause) => `; ${clause}`).join("");
-  return `${total} are what a correct system could have answered, ${under}${unsent}${others}.`;
+  const sentences =
+    forgetting === null
+      ? [
+          `No anomalies in ${total}`,
+          faultFigures(pieces.faults),
+          leftOut(pieces),
+          unsentFigures(pieces),
+          ...(pieces.notJudged ?? []).map(capitalized),
+        ]
+      : [
+          ...untilForgotten(pieces.faults, forgetting),
+          `The run had ${total}`,
+          unsentFigures(pieces),
+        ];
+  return `${sentences.filter((sentence) => sentence !== "").join(". ")}.`;
 }
 
 /** Names the faults that were left out, because the verdict does not cover them. */
 function leftOut({ unpromisedFaults: kinds = [] }: ResultPieces): string {
-  return kinds.length === 0
-    ? ""
-    : `; not under ${kinds.join(" or ")}, which the system does not promise to survive`;
+  if (kinds.length === 0) return "";
+  return `Not tested: ${kinds.join(" and ")}, which the system does not claim to survive`;
 }
 
 /** A load that was lighter than requested proves less. */
 function unsentFigures({ arrivals, droppedArrivals = 0 }: ResultPieces): string {
   if (arrivals === undefined || droppedArrivals === 0) return "";
-  const which = `${formatCount(droppedArrivals)} of the ${formatCount(arrivals)} operations`;
-  return `; ${which} that the rate asked for were never sent, because all clients were busy`;
+  return `${formatCount(droppedArrivals)} of ${formatCount(arrivals)} scheduled operations were never sent, because all clients were busy`;
 }
 
 /** The first fault after which nodes rejoined without state that they had promised to keep. */
@@ -117,56 +140,57 @@ function firstForgetting(faults: readonly FaultResult[]): FaultResult | null {
 function untilForgotten(
   faults: readonly FaultResult[],
   { injectedAt, effect }: FaultResult,
-): string {
+): string[] {
   const until = injectedAt ?? 0;
-  const before = faults.filter((fault) => (fault.injectedAt ?? until) < until);
   const nodes = (effect?.forgets ?? []).join(" and ");
-  return (
-    `Only answers before ${formatMoment(until)} were judged, ${faultFigures({ faults: before })}, and a correct system ` +
-    `could have given them; then ${nodes} forgot what was promised, which Raft does not survive`
-  );
+  return [
+    `No anomalies before ${formatMoment(until)}`,
+    `${faultFigures(faults.filter((fault) => (fault.injectedAt ?? until) < until))} by then`,
+    `Later responses were not checked, because ${nodes} lost durable state, which Raft does not tolerate`,
+  ];
 }
 
-function faultFigures({ faults }: Pick<ResultPieces, "faults">): string {
+function faultFigures(faults: readonly FaultResult[]): string {
   const effective = faults.filter((fault) => fault.effective === true);
-  if (effective.length === 0) return "with no fault injected";
+  if (effective.length === 0) return "No faults were injected";
   const kinds = [...new Set(effective.map((fault) => fault.fault))].sort();
-  return `under ${plural(effective.length, "fault")} that took effect (${kinds.join(", ")})`;
+  return `${plural(effective.length, "fault")} took effect (${kinds.join(", ")})`;
 }
 
 function vacuousSentence(pieces: ResultPieces): string {
   const checks = pieces.checks.filter(({ verdict }) => verdict === "vacuous");
   const told = checks.map(({ checker, summary }) => `${checker}: ${withClients(summary)}`);
   const [first, ...rest] = pieces.vacuous.length > 0 ? pieces.vacuous : told;
-  if (first === undefined) return "Nothing was proven.";
+  if (first === undefined) return "The run proved nothing.";
   const more = rest.length === 0 ? "" : ` (and ${plural(rest.length, "more reason")})`;
-  return `Nothing was proven: ${withoutStop(first)}${more}.`;
+  return `The run proved nothing: ${withoutStop(first)}${more}.`;
 }
 
 function unknownReason(pieces: ResultPieces): string {
   const check = pieces.checks.find(({ verdict }) => verdict === "unknown");
   if (check !== undefined) return `${check.checker}: ${withoutStop(withClients(check.summary))}.`;
-  return `${withoutStop(pieces.environment[0] ?? "no check came to a verdict")}.`;
+  return `${withoutStop(pieces.environment[0] ?? "no check reached a verdict")}.`;
 }
 
-/** The number of lost writes, then one example, then the rest of the finding. No length limit drops a crash. */
+/** The anomaly's name, the number of lost writes, one example, then the rest of the finding. No length limit drops a crash. */
 function invalidSentence({ checks }: ResultPieces, facts: () => RunFacts): string {
   const check = leadingCheck(checks);
   if (check === undefined) return "A check failed.";
   const clauses = [
-    lostWritesClause(checks),
-    withoutStop(exampleOf(check, facts)),
+    withoutStop(exampleOf(check, lostWritesClause(checks), facts)),
     keysClause(checks),
     otherCrashes(checks).map(describeCrash).join(", "),
   ];
   return `${clauses.filter((clause) => clause !== "").join("; ")}.`;
 }
 
-/** The most informative anomaly. Client anomalies rank first, then invariant violations, then lack of progress. */
-function exampleOf(check: CheckerResult, facts: () => RunFacts): string {
+function exampleOf(check: CheckerResult, lost: string, facts: () => RunFacts): string {
   const [anomaly] = check.anomalies;
-  if (anomaly === undefined) return withoutRepeats(withoutStop(withClients(check.summary)));
-  return tellAnomaly(check, anomaly, facts()).sentence;
+  const total = lost === "" ? "" : ` (${lost})`;
+  if (anomaly === undefined) return withoutRepeats(withoutStop(withClients(check.summary))) + total;
+  const explained = tellAnomaly(check, anomaly, facts());
+  const { title } = headOf(explained.class, anomaly.isolation);
+  return `${headlineOf(title, keyOf(anomaly, explained))}${total}: ${explained.sentence}`;
 }
 
 /** The crashes that the summary's example does not describe. */
@@ -175,7 +199,7 @@ export function otherCrashes(checks: readonly CheckerResult[]): Crash[] {
   return crashesOf(checks).slice(isExample ? 1 : 0);
 }
 
-/** The failed check on which the run's summary is based. */
+/** The failed check on which the run's summary is based. Client anomalies rank first, then invariant violations, then lack of progress. */
 export function leadingCheck(checks: readonly CheckerResult[]): CheckerResult | undefined {
   const invalid = checks.filter(({ verdict }) => verdict === "invalid");
   return invalid.sort((a, b) => rankOf(a) - rankOf(b))[0];

@@ -9,7 +9,7 @@ export function lostWritesClause(checks: readonly Counted[]): string {
   const lost = largest(checks, "lostWrites");
   if (lost === undefined) return "";
   const keys = lost.count === 1 ? "" : ` on ${plural(lost.keys, "key")}`;
-  return `${lost.isExact ? "" : "At least "}${plural(lost.count, "acknowledged write")} lost${keys}`;
+  return `${lost.isExact ? "" : "at least "}${plural(lost.count, "acknowledged write")} lost${keys}`;
 }
 
 /** `anomalies were found on 5 keys`; empty unless they affect more keys than the example or the lost writes do. */

@@ -20,7 +20,7 @@ const keys = (count: number, isExact = true) => ({ count, isExact });
 
 t.test("the number of lost writes comes before the example", async (t) => {
   const lostWrites = { count: 1271, keys: 8, isExact: true };
-  const expected = `1,271 acknowledged writes lost on 8 keys; ${example}.`;
+  const expected = `${example.replace(":", " (1,271 acknowledged writes lost on 8 keys):")}.`;
   t.equal(sentence({ keys: keys(8), lostWrites }), expected);
   t.equal(
     sentence(
@@ -32,7 +32,7 @@ t.test("the number of lost writes comes before the example", async (t) => {
   );
   t.equal(
     sentence({ keys: keys(3), lostWrites: { count: 1, keys: 1, isExact: false } }),
-    `At least 1 acknowledged write lost; ${example}; anomalies were found on 3 keys.`,
+    `${example.replace(":", " (at least 1 acknowledged write lost):")}; anomalies were found on 3 keys.`,
   );
 });
 
@@ -60,7 +60,7 @@ t.test("the summary names every node that crashed", async (t) => {
   );
   t.match(
     sentenceFor({ ...pieces, faults: [], checks: [exits] }),
-    /^At 13\.00 s n3 ended by itself: <panic 0>; n1 crashed at 15\.00 s\.$/,
+    /^Node crash: at 13\.00 s, n3 ended by itself: <panic 0>; n1 crashed at 15\.00 s\.$/,
   );
 });
 

@@ -45,7 +45,9 @@ export function anomalyBlocks(focus: Focus, { bands, headline, again }: Context)
   return [
     heading(2, text(focus.title), ...key),
     paragraph(text(focus.meaning)),
-    ...(focus.sentence === headline ? [] : [paragraph(text(short(focus.sentence, sentenceMax)))]),
+    ...(headline.includes(focus.sentence.slice(0, -1))
+      ? []
+      : [paragraph(text(short(focus.sentence, sentenceMax)))]),
     ...(again === "" ? [] : [paragraph(text(again))]),
     ...(facts.length === 0 ? [] : [list(facts)]),
     ...story(focus),
@@ -56,13 +58,13 @@ export function anomalyBlocks(focus: Focus, { bands, headline, again }: Context)
 }
 
 function rule({ rule: one, gap }: Focus): Words[] {
-  const title = one?.certainty === "proven" ? "Rule broken" : "Points to this rule";
+  const title = one?.certainty === "proven" ? "Violated rule" : "Likely violated rule";
   const because = one === null ? "" : short(one.because, sentenceMax);
   return [
     ...(one === null
       ? []
-      : [[strong(`${title}:`), text(` ${short(one.text)}. Because ${because}.`)]]),
-    ...(gap === null ? [] : [[strong("Not known:"), text(` ${short(gap)}`)]]),
+      : [[strong(`${title}:`), text(` ${short(one.text)}. Evidence: ${because}.`)]]),
+    ...(gap === null ? [] : [[strong("Missing evidence:"), text(` ${short(gap)}`)]]),
   ];
 }
 
@@ -95,7 +97,16 @@ function core({ operations, writer, orders }: Focus): Block[] {
   if (all.length === 0) return [];
   const shown = all.slice(0, operationsMax);
   const more = all.length - shown.length;
-  const head = ["operation", "client", "node", "called", "returned", "asked", "answered", "did"];
+  const head = [
+    "operation",
+    "client",
+    "node",
+    "invoked",
+    "completed",
+    "request",
+    "response",
+    "note",
+  ];
   const requests = shown.flatMap((operation, place) => requestsOf(operation, letterOf(place)));
   const struck = orders?.struck.slice(0, ordersMax) ?? [];
   return [
@@ -108,7 +119,9 @@ function core({ operations, writer, orders }: Focus): Block[] {
     ...(struck.length === 0
       ? []
       : [
-          paragraph(text("The orders that real time allows, each up to where it fails:")),
+          paragraph(
+            text("No valid linearization. Each possible order fails at its last operation:"),
+          ),
           list(struck.map(({ letters, why }) => [strong(letters.join(", ")), text(`: ${why}`)])),
         ]),
   ];
@@ -122,7 +135,7 @@ function story({ story: told }: Focus): Block[] {
   ]);
   return [
     paragraph(text(`${short(told.title)}:`)),
-    table([["at", ...told.columns].map(text), ...rows]),
+    table([["time", ...told.columns].map(text), ...rows]),
   ];
 }
 
@@ -133,7 +146,9 @@ function cycle({ cycle: edges }: Focus): Block[] {
     text(` ${short(withClients(reason), sentenceMax)}`),
   ]);
   return [
-    paragraph(text("Each has to come before the next, so none can be the first:")),
+    paragraph(
+      text("Dependency cycle. Each transaction must precede the next, which is impossible:"),
+    ),
     list(reasons),
   ];
 }
@@ -174,6 +189,6 @@ function records(focus: Focus): Block[] {
   ]);
   return [
     paragraph(text(`${aboutRecords(focus)}:`)),
-    table([["at", "node", "record", "says"].map(text), ...rows]),
+    table([["time", "node", "record", "details"].map(text), ...rows]),
   ];
 }

@@ -30,7 +30,7 @@ const mixed = campaign([
   run,
   { ...run, seed: 8, verdict: "invalid", sentence: "client 7 read a stale value." },
   { ...run, seed: 9, verdict: "unknown", sentence: "time ran out." },
-  { ...run, seed: 10, verdict: "vacuous", sentence: "Nothing was proven." },
+  { ...run, seed: 10, verdict: "vacuous", sentence: "The run proved nothing." },
   { ...run, seed: 11, verdict: "unknown", environment: "no Docker daemon answered" },
   { ...run, seed: 12, verdict: "vacuous", runDir: null, skipped: "no clock faults here" },
 ]);
@@ -40,7 +40,7 @@ t.test("invalid is a failure; unknown, vacuous and environment are errors", asyn
   t.match(xml, '<testsuites name="nightly" tests="6" failures="1" errors="3" skipped="1"');
   t.match(xml, '<failure message="client 7 read a stale value." type="invalid">');
   t.match(xml, '<error message="time ran out." type="unknown">');
-  t.match(xml, '<error message="Nothing was proven." type="vacuous">');
+  t.match(xml, '<error message="The run proved nothing." type="vacuous">');
   t.match(xml, '<error message="no Docker daemon answered" type="environment">');
   t.match(xml, '<skipped message="no clock faults here"/>');
   t.equal(xml.match(/<testcase /g)?.length, 6);

@@ -1,4 +1,4 @@
-import { classes } from "../explanation/anomaly-classes.ts";
+import { withAnomalyName } from "../explanation/anomaly-classes.ts";
 import { escapeHtml } from "../wording/escape-html.ts";
 import type { Case, Suite } from "./suite.ts";
 
@@ -56,8 +56,7 @@ function finding({ outcome, isKnown, isTolerated, anomaly, message, report }: Ca
   const element = outcome === "invalid" ? "failure" : "error";
   const where = report === null ? "" : `\nreport: ${report}`;
   const opening = attributes({ message, type: anomaly ?? outcome });
-  const named = anomaly === null ? message : `${classes[anomaly].title}: ${message}`;
-  return `<${element}${opening}>${escapeXml(named + where)}</${element}>`;
+  return `<${element}${opening}>${escapeXml(withAnomalyName(anomaly, message) + where)}</${element}>`;
 }
 
 function nothingRan(suite: string): string {

@@ -7,6 +7,7 @@ import type {
 } from "mdast";
 import { gfmTableToMarkdown } from "mdast-util-gfm-table";
 import { toMarkdown } from "mdast-util-to-markdown";
+import { unprintable } from "../wording/describe.ts";
 import { pasteable } from "../wording/pasteable.ts";
 
 // The Markdown building blocks of the exports. Text from a history goes through `text` or `code`, and the library escapes it.
@@ -117,7 +118,9 @@ export function short(words: string, charactersMax: number = wordsMax): string {
   return words.length > charactersMax ? `${words.slice(0, charactersMax - 1)}…` : words;
 }
 
+const unprintableRun = new RegExp(`${unprintable.source}+`, unprintable.flags);
+
 /** A table row cannot contain line breaks or control characters. */
 function printable(value: string): string {
-  return value.replace(/[\p{Cc}\u2028\u2029\u200e\u200f\u202a-\u202e\u2066-\u2069]+/gu, " ");
+  return value.replace(unprintableRun, " ");
 }

@@ -46,7 +46,7 @@ export function formatRunMarkdown(result: RunResult, view: ViewModel): string {
   const sections = [[...head, ...limits, ...repeat], ...anomalies, ...details];
   return compose(
     sections.filter((section) => section.length > 0),
-    { bytesMax, leftOut: "The rest had no room here: see report.html." },
+    { bytesMax, leftOut: "This report is truncated. See report.html for the rest." },
   );
 }
 
@@ -58,7 +58,7 @@ export function runBlocks(result: RunResult, { focuses, evidence, bands }: ViewM
   return {
     verdict: verdict(result),
     limits: [...reasons(result), ...gaps(evidence)],
-    repeat: [heading(2, text("Repeat")), shell(result.repeat)],
+    repeat: [heading(2, text("Reproduce")), shell(result.repeat)],
     anomalies: [
       ...groups
         .slice(0, anomaliesMax)
@@ -110,7 +110,7 @@ function gaps({ history, inside }: Evidence): Block[] {
   const more = all.length - shown.length;
   const rest = more === 0 ? [] : [`and ${formatCount(more)} more: see report.html`];
   return [
-    paragraph(strong("Evidence that is missing")),
+    paragraph(strong("Missing evidence")),
     list([...shown, ...rest].map((gap) => [text(short(gap))])),
   ];
 }
@@ -135,12 +135,12 @@ function againText(others: readonly Focus[]): string {
   const last = others.at(-1)?.at ?? null;
   const until = last === null ? "" : `, the last at ${formatMoment(last, 3)}`;
   // A check keeps only the first few of many anomalies. Its summary has the total.
-  return `${formatCount(others.length)} more like it in report.html${until}.`;
+  return `${formatCount(others.length)} more of this kind in report.html${until}.`;
 }
 
 function logEnd({ node, lines }: LastWords): Block[] {
   const said = lines.length === 0 ? "nothing" : lines.map((line) => short(line)).join("\n");
-  return [heading(2, text(`The last that ${node} logged`)), verbatim(said)];
+  return [heading(2, text(`Last log lines of ${node}`)), verbatim(said)];
 }
 
 function checks({ checks: all }: RunResult): Block[] {
@@ -159,8 +159,8 @@ function faults(result: RunResult): Block[] {
     paragraph(strong(`${label}:`), text(` ${short(line)}`)),
   );
   const blocks: Block[] = [heading(2, text("Faults")), ...lines.slice(0, reasonsMax)];
-  if (all.length === 0) return [...blocks, paragraph(text("None was scheduled."))];
-  const head = ["fault", "targets", "from", "to", "took effect", "what the probes saw"].map(text);
+  if (all.length === 0) return [...blocks, paragraph(text("No faults were scheduled."))];
+  const head = ["fault", "targets", "from", "to", "took effect", "probe evidence"].map(text);
   blocks.push(table([head, ...all.slice(0, faultsMax).map(faultRow)]));
   if (all.length > faultsMax) {
     blocks.push(paragraph(text(`and ${formatCount(all.length - faultsMax)} more`)));
@@ -170,7 +170,7 @@ function faults(result: RunResult): Block[] {
 
 function faultRow(fault: FaultResult) {
   const moment = (ns: number | null) => text(ns === null ? "–" : formatMoment(ns));
-  const effect = { true: "✓ yes", false: "✕ no", null: "not judged" }[`${fault.effective}`];
+  const effect = { true: "✓ yes", false: "✕ no", null: "not verified" }[`${fault.effective}`];
   return [
     text(fault.id),
     text(short(fault.targets.join(" ")) || "–"),
@@ -184,5 +184,5 @@ function faultRow(fault: FaultResult) {
 function environment({ run, provenance }: RunResult): Block[] {
   const facts = Object.entries({ run, ...provenance }).slice(0, 60);
   const rows = facts.map(([name, value]) => [text(short(name)), code(short(value))]);
-  return [heading(2, text("Environment")), table([["fact", "value"].map(text), ...rows])];
+  return [heading(2, text("Environment")), table([["name", "value"].map(text), ...rows])];
 }

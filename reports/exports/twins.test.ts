@@ -57,20 +57,20 @@ t.test("report.md ends with the log of a node that exited unexpectedly", async (
   const markdown = formatRunMarkdown({ ...result, checks: [check] }, viewModel(files));
   t.match(
     markdown,
-    "## The last that n3 logged\n\n````\n4.1 leads term 3\n```\n5.0 fatal:  [31mthe log",
+    "## Last log lines of n3\n\n````\n4.1 leads term 3\n```\n5.0 fatal:  [31mthe log",
   );
 });
 
 t.test("report.md lists missing evidence, as the page does", async (t) => {
   const files = syntheticRun({ verdict: "invalid", operations: 2000 });
-  t.notMatch(markdownOf(files), "Evidence that is missing");
+  t.notMatch(markdownOf(files), "Missing evidence");
   const { operations } = files.result;
   const longer = { ...files.result, operations: { ...operations, ok: operations.ok + 500 } };
   const { n2: _, ...logs } = files.logs;
   const markdown = markdownOf({ ...files, result: longer, logs });
-  t.match(markdown, "Evidence that is missing");
-  t.match(markdown, "The history is cut short: result.json tells of 2,500 operations");
-  t.match(markdown, "There is no log of n2.");
+  t.match(markdown, "Missing evidence");
+  t.match(markdown, "is truncated: result.json counts 2,500 operations");
+  t.match(markdown, "The log is missing for n2.");
 });
 
 t.test("report.md stays under 60 kB, and says what it left out", async (t) => {
@@ -87,7 +87,7 @@ t.test("report.md stays under 60 kB, and says what it left out", async (t) => {
     result: { ...files.result, sentence: long, repeat: long, workload: long, faults, checks },
   });
   t.ok(Buffer.byteLength(markdown) < 60_000);
-  t.match(markdown, "had no room here");
+  t.match(markdown, "This report is truncated");
 });
 
 t.test("Markdown from a history neither formats, nor links, nor notifies", async (t) => {
@@ -132,7 +132,7 @@ t.test("a campaign's summary lists the worst runs first and respects its size li
   t.ok(all.indexOf("✕ invalid\n") < all.indexOf("vacuous\n"));
   const short = formatCampaignMarkdown(campaign(runs), 20_000);
   t.ok(Buffer.byteLength(short) <= 20_000);
-  t.match(short, "had no room here");
+  t.match(short, "This report is truncated");
   t.match(short, "4,000 of 4,000 runs invalid");
 });
 
@@ -244,6 +244,6 @@ t.test("repeated violations of one invariant form one section with a count", asy
   if (check === undefined) throw new Error("expected a check");
   const inside = { ...check, checker: "raft-invariants", anomalies: [...anomalies, other] };
   const markdown = markdownOf({ ...files, result: { ...files.result, checks: [inside] } });
-  t.equal(markdown.match(/^## Invariant broken/gm)?.length, 2, "one a promise");
-  t.match(markdown, "3 more like it in report.html, the last at 4.000 s.");
+  t.equal(markdown.match(/^## Invariant violation/gm)?.length, 2, "one per invariant");
+  t.match(markdown, "3 more of this kind in report.html, the last at 4.000 s.");
 });

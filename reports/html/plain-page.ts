@@ -7,7 +7,7 @@ import { escapeHtml } from "../wording/escape-html.ts";
 /** The content of `report.md` as escaped HTML, shown below the verdict in a browser without scripts. */
 export function plainPage(view: ViewModel): string {
   const { limits, anomalies, repeat, details } = runBlocks(view.result, view);
-  const end = "Timeline, logs and plots are drawn by a script, and scripts are switched off.";
+  const end = "Enable JavaScript to see the timeline, logs and plots.";
   return [limits, ...anomalies, repeat, ...details, [paragraph(text(end))]]
     .filter((section) => section.length > 0)
     .map((section) => `<section>${section.map(htmlOf).join("\n")}</section>`)
@@ -38,7 +38,7 @@ function htmlOf(node: Nodes): string {
       return `<div class="scroll"><table>${rows.join("\n")}</table></div>`;
     }
     default:
-      throw new Error(`a report has no ${node.type}`);
+      throw new Error(`unsupported Markdown node in a report: ${node.type}`);
   }
 }
 

@@ -7,7 +7,7 @@ export function projectRoot(): string {
   let folder = dirname(fileURLToPath(import.meta.url));
   while (!existsSync(join(folder, "package.json"))) {
     const parent = dirname(folder);
-    if (parent === folder) throw new Error("package.json lies above the code");
+    if (parent === folder) throw new Error("cannot find Whitewater's package.json");
     folder = parent;
   }
   return folder;

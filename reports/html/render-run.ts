@@ -1,9 +1,10 @@
+import { headlineOf } from "../explanation/anomaly-classes.ts";
 import { describeCrash } from "../explanation/nodes/crashes.ts";
 import { otherCrashes } from "../explanation/run-sentence.ts";
 import type { RunResult } from "../result.ts";
 import type { RunFiles } from "../run-files.ts";
 import { type ViewModel, viewModel } from "../view-model.ts";
-import { formatCount, formatValue, plural, printable } from "../wording/describe.ts";
+import { formatCount, plural, printable } from "../wording/describe.ts";
 import { embedJson, escapeHtml } from "../wording/escape-html.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";
 import { bundlePage } from "./bundle-page.ts";
@@ -33,8 +34,7 @@ ${await embedParts(partsOf(files))}`;
 
 /** Distinguishes browser tabs: `invalid: Stale read on k3 · kv-contended, seed 7`. */
 function titleOf({ result, focuses: [first] }: ViewModel): string {
-  const key = first?.key === null || first === undefined ? "" : ` on ${formatValue(first.key)}`;
-  const anomaly = first === undefined ? "" : `: ${first.title}${key}`;
+  const anomaly = first === undefined ? "" : `: ${headlineOf(first.title, first.key)}`;
   return printable(`${result.verdict}${anomaly} · ${result.workload}, seed ${result.seed}`);
 }
 

@@ -32,7 +32,7 @@ export function scorecardMarkdown(card: Scorecard): string {
     const name = bug.guided === undefined ? bug.id : `${bug.id} (guided)`;
     return `| ${name} | ${bug.family} | ${bug.breaks} | ${caughtText(bug)} | ${secondsText(bug)} | ${by} |`;
   });
-  return `${headline(card)} Measured ${card.measuredAt.slice(0, 10)} at ${card.commit}, ${card.driver} driver, ${card.budgetSeconds} s of one core a bug.
+  return `${headline(card)} Measured ${card.measuredAt.slice(0, 10)} at ${card.commit}, ${card.driver} driver, ${card.budgetSeconds} CPU-seconds per bug.
 
 | bug | family | what it breaks | caught | seconds to catch | by |
 | --- | --- | --- | --- | --- | --- |
@@ -42,18 +42,18 @@ ${rows.join("\n")}
 
 /** The notice for an interrupted scorecard. */
 export function partialSentence({ bugs, totalBugs }: Scorecard): string {
-  return `Interrupted, so only a part: ${bugs.length} of ${plural(totalBugs, "bug")} were played, not each as often as was asked.`;
+  return `The scorecard was interrupted. It covers ${bugs.length} of ${plural(totalBugs, "bug")}, some with fewer runs than requested.`;
 }
 
 function headline(card: Scorecard): string {
   const { caughtBugs, totalBugs, correct } = card;
   const partial = card.interrupted === true ? `${partialSentence(card)} ` : "";
   const alarms =
-    correct.falseAlarms === 0 ? "no false alarm" : plural(correct.falseAlarms, "false alarm");
+    correct.falseAlarms === 0 ? "no false alarms" : plural(correct.falseAlarms, "false alarm");
   const claim = `${partial}${caughtBugs} of ${totalBugs} planted bugs caught`;
   // Vacuous runs cannot raise a false alarm, so they prove nothing.
   if (correct.runs > 0 && correct.vacuous === correct.runs) {
-    return `${claim}; that the correct build raises no alarm is not shown: ${plural(correct.runs, "run")}, all vacuous.`;
+    return `${claim}; false alarms were not tested, because all runs of the correct build (${formatCount(correct.runs)}) were vacuous.`;
   }
   return `${claim}; ${alarms} in ${plural(correct.runs, "run")} of the correct build.`;
 }
@@ -62,7 +62,7 @@ function facts(card: Scorecard): string[] {
   const runs = card.bugs.reduce((sum, bug) => sum + bug.runs, 0);
   return [
     `${formatCount(runs)} runs of planted bugs`,
-    `${card.driver} driver, ${card.budgetSeconds} s of one core a bug`,
+    `${card.driver} driver, ${card.budgetSeconds} CPU-seconds per bug`,
     `correct build: ${card.correct.vacuous} vacuous, ${card.correct.unknown} unknown`,
     card.measuredAt.replace("T", " ").replace(/\.\d+Z$/, " UTC"),
     card.commit,
@@ -76,7 +76,7 @@ function families(card: Scorecard): string {
       const rows = card.bugs.filter((bug) => bug.family === family).map(row);
       const id = `family-${escapeHtml(family)}`;
       return `<section aria-labelledby="${id}"><h2 id="${id}">${escapeHtml(family)}</h2><div class="scroll"><table class="scorecard">
-<thead><tr><th class="bug">Bug</th><th>What it breaks</th><th class="number">Caught</th><th class="rate">Rate, with its 95 % interval</th><th class="number">Seconds to catch</th><th class="by">By</th><th class="witness">Witness</th></tr></thead>
+<thead><tr><th class="bug">Bug</th><th>What it breaks</th><th class="number">Caught</th><th class="rate">Rate, with its 95% confidence interval</th><th class="number">Seconds to catch</th><th class="by">Caught by</th><th class="witness">Reproduction</th></tr></thead>
 <tbody>${rows.join("\n")}</tbody></table></div></section>`;
     })
     .join("\n");
@@ -86,7 +86,8 @@ function row(bug: BugScore): string {
   const verdict = bug.caught > 0 ? "valid" : bug.guided === undefined ? "invalid" : "unknown";
   const mark = bug.caught > 0 ? "✓" : bug.guided === undefined ? "✕" : "guided";
   const by = Object.entries(bug.caughtBy).map(([name, count]) => `${name} ${count}`);
-  const witness = bug.witness === null ? "–" : bug.witness ? "✓ shows it" : "✕ does not";
+  const witness =
+    bug.witness === null ? "–" : bug.witness ? "✓ shows the bug" : "✕ does not show it";
   const cheapest =
     bug.cheapest === null
       ? (bug.guided ?? "")
@@ -119,8 +120,8 @@ function ablation({ ablation: lines }: Scorecard): string {
       `<tr><th scope="row">${escapeHtml(without)}</th><td>${escapeHtml(lost.join(", ") || "nothing")}</td>` +
       `<td>${escapeHtml(undecided.join(", ") || "–")}</td></tr>`,
   );
-  return `<section aria-labelledby="ablation"><h2 id="ablation">Without a family of faults</h2><div class="scroll"><table>
-<thead><tr><th>Left out</th><th>No longer caught</th><th>Too few runs to tell</th></tr></thead>
+  return `<section aria-labelledby="ablation"><h2 id="ablation">Results without each family of faults</h2><div class="scroll"><table>
+<thead><tr><th>Omitted family</th><th>No longer caught</th><th>Inconclusive (too few runs)</th></tr></thead>
 <tbody>${rows.join("\n")}</tbody></table></div></section>`;
 }
 
@@ -135,9 +136,9 @@ function secondsText({ medianSecondsToCatch: seconds }: BugScore): string {
 
 function faultsText(faults: Readonly<Record<string, number>>): string {
   const parts = Object.entries(faults).map(([kind, count]) => `${count} ${kind}`);
-  return parts.join(", ") || "no fault";
+  return parts.join(", ") || "no faults";
 }
 
 function percent(share: number): string {
-  return `${(share * 100).toFixed(1)} %`;
+  return `${(share * 100).toFixed(1)}%`;
 }

@@ -33,7 +33,7 @@ t.test("a cut is described from each node's point of view", async (t) => {
     {
       name: "deaf",
       cut: [{ from: n2, to: n1 }],
-      clause: "could not hear n2",
+      clause: "could not receive from n2",
       state: "cut",
     },
   ];

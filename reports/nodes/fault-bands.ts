@@ -64,7 +64,7 @@ export function heldDuring(
 /** `3.65 s to 7.24 s`, plus the requested time if the fault took effect later. */
 export function formatTimes(band: FaultBand): string {
   const from = heldFrom(band);
-  const asked = from === band.from ? "" : ` (asked for at ${formatMoment(band.from)})`;
+  const asked = from === band.from ? "" : ` (requested at ${formatMoment(band.from)})`;
   return `${formatMoment(from)}${asked} to ${formatMoment(band.to)}`;
 }
 
@@ -110,16 +110,16 @@ function touchedNodes(fault: FaultResult): NodeEffect[] {
     ...(effect.disks ?? []).map((node) => touch(node, "disk", diskClause(fault))),
     ...(effect.down ?? []).map((node) => touch(node, "down", "was down")),
     ...(effect.paused ?? []).map((node) => touch(node, "paused", "was paused")),
-    ...(effect.away ?? []).map((node) => touch(node, "away", "was no voter")),
+    ...(effect.away ?? []).map((node) => touch(node, "away", "was not a voter")),
     ...cutNodes(effect.cut ?? []),
     ...(effect.skewed ?? []).map(({ node, setting }) =>
-      touch(node, "skewed", `had its clock off (${formatSetting(setting)})`),
+      touch(node, "skewed", `had clock skew (${formatSetting(setting)})`),
     ),
     ...ends(effect.slow).map((node) => touch(node, "slow", "had slow links")),
-    ...ends(effect.lossy).map((node) => touch(node, "lossy", "had links that lost messages")),
+    ...ends(effect.lossy).map((node) => touch(node, "lossy", "had packet loss")),
     ...ends(effect.reset).map((node) => touch(node, "reset", "had its connections reset")),
     ...(effect.retired ?? []).map((node) => ({
-      ...touch(node, "retired", "was down for good"),
+      ...touch(node, "retired", "was permanently down"),
       // A node that cannot know what its disk lost keeps running until the heal.
       ...(effect.down?.includes(node) !== true &&
         fault.healedAt !== null && { from: fault.healedAt }),
@@ -131,21 +131,21 @@ function touchedNodes(fault: FaultResult): NodeEffect[] {
 const diskClauses: Readonly<Record<string, string>> = {
   slow: "had a slow disk",
   full: "had a full disk",
-  "write-errors": "had a disk that failed to write",
-  "read-errors": "had a disk that failed to read",
-  rot: "had a rotten disk",
+  "write-errors": "had disk write errors",
+  "read-errors": "had disk read errors",
+  rot: "had disk corruption",
   "lost-writes": "had a disk that lost writes",
-  "misdirected-writes": "had a disk that misplaced writes",
+  "misdirected-writes": "had a disk that misdirected writes",
 };
 
 function diskClause(fault: FaultResult): string {
-  return diskClauses[shapeOf(fault) ?? ""] ?? "had a disk that failed it";
+  return diskClauses[shapeOf(fault) ?? ""] ?? "had a disk fault";
 }
 
 function byName(fault: string, node: string): NodeEffect[] {
   if (fault === "kill") return [touch(node, "down", "was down")];
   if (fault === "pause") return [touch(node, "paused", "was paused")];
-  if (fault === "clock") return [touch(node, "skewed", "had its clock off")];
+  if (fault === "clock") return [touch(node, "skewed", "had clock skew")];
   if (fault === "partition") return [touch(node, "cut", "was partitioned")];
   return [];
 }
@@ -168,7 +168,7 @@ function cutNodes(links: readonly LinkResult[]): NodeEffect[] {
       return { ...touch(node, state, "was isolated"), isIsolated: true };
     }
     if (both.length > 0) return touch(node, state, `was cut off from ${both.join(", ")}`);
-    if (hears.length > 0) return touch(node, state, `could not hear ${hears.join(", ")}`);
+    if (hears.length > 0) return touch(node, state, `could not receive from ${hears.join(", ")}`);
     return touch(node, state, `could not reach ${reaches.join(", ")}`);
   });
 }

@@ -71,7 +71,7 @@ t.test("responses after a pause was requested show that it had not yet taken eff
   t.equal(told(pause, {}), "was paused from 10.0 s to 14.0 s");
   t.equal(
     told(pause, { table: answers(9, 10.2, 10.5, 13.9, 15) }),
-    "was paused from 10.5 s (asked for at 10.0 s) to 14.0 s",
+    "was paused from 10.5 s (requested at 10.0 s) to 14.0 s",
   );
   const [late] = asFelt(faultBands([pause], 1), { table: answers(10.2), lives: {}, endNs: 1 });
   t.equal(late === undefined ? 0 : heldFrom(late), 10.2 * second);
@@ -90,7 +90,7 @@ t.test("a crash point takes a node down when it is hit, not when it is armed", a
   t.equal(told(crash, up([0, 12])), "from 12.0 s (armed at 10.0 s) to 14.0 s", "it gave up then");
   const unknown = { ...crash, effective: null };
   t.equal(told(unknown, up([0, 3], [4, 29.5])), "", "it did not come there");
-  t.equal(told(unknown, {}), "from 10.0 s to 14.0 s (asked for, not proven)", "nobody knows");
+  t.equal(told(unknown, {}), "from 10.0 s to 14.0 s (not verified)", "nobody knows");
   const late = { ...crash, injectedAt: 28 * second, healedAt: 29.5 * second };
   t.equal(told(late, up([0, 28.5])), "from 28.0 s to 29.5 s", "no silence shows before the end");
 });
@@ -114,8 +114,8 @@ t.test(
       "killed to be started on it, it ended by itself",
     );
     const rot = disk("rot", { down: ["n1"], retired: ["n1"] });
-    const rotten = "had a rotten disk from 10.0 s to 14.0 s";
-    t.equal(told(rot, up([0, 9.9])), `${rotten}, for good from 10.0 s on`);
+    const rotten = "had disk corruption from 10.0 s to 14.0 s";
+    t.equal(told(rot, up([0, 9.9])), `${rotten}, was permanently down from 10.0 s onward`);
     t.equal(
       told(rot, up([0, 9.9], [10.2, 29.5])),
       `${rotten}, from 10.00 s to 10.20 s`,
@@ -124,7 +124,7 @@ t.test(
     const deceived = disk("lost-writes", { retired: ["n1"] });
     t.equal(
       told(deceived, up([0, 13.8])),
-      "had a disk that lost writes from 10.0 s to 14.0 s, for good from 14.0 s on",
+      "had a disk that lost writes from 10.0 s to 14.0 s, was permanently down from 14.0 s onward",
     );
   },
 );

@@ -15,11 +15,11 @@ export type NodeLog = {
 
 /** Explains to the reader how a log's times were aligned. */
 export const alignments = {
-  run: "on the run's own clock",
-  wall: "by the node's wall clock, which its trace ties to the run's to about a millisecond",
-  start: "by wall clock and the start of the run: off by up to a second, more under a clock fault",
-  absent: "there are none",
-  none: "not aligned: its lines have no time that could be read",
+  run: "timed by the run's clock",
+  wall: "aligned through the node's trace, to about a millisecond",
+  start: "aligned by the start of the run, to within a second (less accurate under clock skew)",
+  absent: "none",
+  none: "not aligned, because they have no readable timestamps",
 } as const;
 
 export const logLinesMax = 3000;

@@ -126,7 +126,7 @@ function copyOf(value: unknown, call: number): Copy | null {
 type Answer = Pick<Copy, "answer" | "outcome" | "version">;
 
 function answerOf({ status, error, lost, notSent, ...answer }: Fields): Answer {
-  if (lost !== undefined) return { answer: `no answer (${lost})`, outcome: "unknown" };
+  if (lost !== undefined) return { answer: `no response (${lost})`, outcome: "unknown" };
   if (notSent !== undefined) return { answer: "not sent", outcome: "refused" };
   const why = typeof error === "string" ? ` ${error}` : "";
   const outcome = status === 200 ? "done" : Number(status) >= 500 ? "unknown" : "refused";

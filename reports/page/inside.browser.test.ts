@@ -55,7 +55,7 @@ t.test("lines around the anomaly are filtered by node and text", { skip }, async
   await page.getByLabel("replication").check();
   t.ok((await rows.count()) > quiet);
 
-  await page.getByLabel("Find in the lines around the anomaly").fill("append");
+  await page.getByLabel("Search the lines around the anomaly").fill("append");
   for (const node of ["n1", "n2", "n4", "n5"]) {
     await page.locator(".log-bar").getByLabel(node, { exact: true }).uncheck();
   }

@@ -56,7 +56,7 @@ t.test("damaged data affects only the parts that need it", { skip }, async (t) =
     const file = join(t.testdir(), "damaged.html");
     await writeFile(file, damaged);
     const { page } = await browser.open(pathToFileURL(file).href);
-    t.match(await page.textContent("[role=alert]"), "could not be read");
+    t.match(await page.textContent("[role=alert]"), "Cannot load the operations");
     t.equal(await page.locator("#anomaly").count(), 1);
     t.equal(await page.locator("#repeat code").count(), 1);
     await page.close();
@@ -85,7 +85,7 @@ t.test(
 const largeValue = "x".repeat(2 ** 20);
 const sizes: readonly { readonly name: string; readonly ops: readonly Op[] }[] = [
   { name: "no operation", ops: [] },
-  { name: "one operation that was never answered", ops: [put(0, "v")] },
+  { name: "one operation that got no response", ops: [put(0, "v")] },
   { name: "a value of a megabyte", ops: [put(0, largeValue), put(1, 1)] },
   { name: "10,000 keys", ops: Array.from({ length: 10_000 }, (_, index) => put(index, index)) },
 ];

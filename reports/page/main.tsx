@@ -20,7 +20,7 @@ async function show(root: Element): Promise<void> {
     const reason = error instanceof Error ? error.message : String(error);
     const alert = document.createElement("p");
     alert.setAttribute("role", "alert");
-    alert.textContent = `The operations could not be read: ${reason}. A browser of 2023 or later is needed.`;
+    alert.textContent = `Cannot load the operations: ${reason}. Use a browser from 2023 or later.`;
     root.before(alert);
   }
 }

@@ -91,7 +91,7 @@ t.test(
     const files = syntheticRun({ verdict: "valid", operations: 400 });
     const absent = await open(files, { hash: "#op=99999999" });
     await absent.page
-      .getByText("No operation 99999999 in this history.")
+      .getByText("This history has no operation 99999999.")
       .waitFor({ timeout: 5000 });
     t.same(absent.troubles, []);
     await absent.page.close();
@@ -128,12 +128,15 @@ t.test(
     );
     t.match(
       await page.textContent("#logs"),
-      /Log of n2 clipped: 5,000 bytes omitted.*logs\/n2\.log/,
+      /Log of n2 truncated: 5,000 bytes omitted.*logs\/n2\.log/,
     );
-    t.match(await page.textContent("header .incomplete"), /history is cut short/);
-    t.match(await page.textContent("#logs .incomplete"), /no traces of the nodes.*no logs/);
+    t.match(await page.textContent("header .incomplete"), /history is truncated/);
+    t.match(
+      await page.textContent("#logs .incomplete"),
+      /traces of all nodes are missing.*logs of all/,
+    );
     await page.locator(".log-rows tr").first().waitFor();
-    t.notMatch(await page.textContent(".log-clocks"), /Traces are|Log lines/);
+    t.notMatch(await page.textContent(".log-clocks"), /Traces use|Log lines/);
     const cell = await page.locator("#faults tbody td:last-child").first().boundingBox();
     t.ok(cell !== null && cell.width > 300, `${cell?.width} pixels`);
     t.same(troubles, []);

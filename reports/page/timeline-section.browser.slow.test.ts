@@ -125,7 +125,7 @@ t.test(
     await search.press("Shift+Enter");
     t.equal(await textOf(page, "#operation .op-line"), first, "and back");
     await search.fill("took>soon");
-    t.match(await textOf(page, ".matches output"), /expects a time/);
+    t.match(await textOf(page, ".matches output"), /expects a duration/);
     await search.press("Escape");
     t.equal(await search.inputValue(), "");
     await page.close();
@@ -156,7 +156,7 @@ t.test("the timeline works by keyboard alone", { skip }, async (t) => {
   await page.keyboard.press("0");
   t.equal((await view(page)).span, whole, "shows the whole run");
   await page.keyboard.press("Escape");
-  t.match(await textOf(page, ".stretch"), "No stretch");
+  t.match(await textOf(page, ".stretch"), "No range selected");
   await page.close();
 });
 

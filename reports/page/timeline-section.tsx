@@ -42,8 +42,8 @@ function Help() {
   return (
     <div class="hint keys">
       <p>
-        Click one to see all of it. Drag to move; click, then turn the wheel to zoom, or Ctrl and
-        the wheel, or two fingers.
+        Click an operation for its details. Drag to pan. To zoom, click and then scroll. You can
+        also Ctrl-scroll or pinch at any time.
       </p>
       <p>
         {keyHelp.map(([keys, does]) => (

@@ -50,7 +50,8 @@ export function withClients(text: string): string {
 }
 
 /** Characters that would break a line or reverse the following text: line breaks, controls and bidi marks. */
-const unprintable = /[\p{Cc}\u061c\u200e\u200f\u2028\u2029\u202a-\u202e\u2066-\u2069]/gu;
+export const unprintable: RegExp =
+  /[\p{Cc}\u061c\u200e\u200f\u2028\u2029\u202a-\u202e\u2066-\u2069]/gu;
 
 /** Keeps text on one line and in logical order, by escaping unprintable characters as `\u202e`, for example. */
 export function printable(text: string): string {
@@ -104,11 +105,11 @@ export function describeCall(operation: PairedOperation): string {
   return `${name} = ${formatValue(versioned.value)} ${condition}`;
 }
 
-/** The result: `v41 (version 5)`, `done: version 4`, `refused: ErrVersion`, `no answer`. */
+/** The result: `v41 (version 5)`, `ok: version 4`, `rejected: ErrVersion`. */
 export function describeResult(operation: PairedOperation): string {
-  if (operation.outcome === "fail") return `refused: ${operation.error ?? "no reason given"}`;
+  if (operation.outcome === "fail") return `rejected: ${operation.error ?? "no reason given"}`;
   if (operation.outcome === "info") {
-    return `outcome unknown: ${operation.error ?? "no answer recorded"}`;
+    return `outcome unknown: ${operation.error ?? "no response recorded"}`;
   }
   if (isRead(operation)) return describeState(operation.output);
   const steps = stepsOf(operation, operation.output);
@@ -117,10 +118,10 @@ export function describeResult(operation: PairedOperation): string {
   if (operation.f === "acquire") return `granted${describeToken(operation.output)}`;
   if (operation.f === "release") return "released";
   const version = writtenVersion(operation);
-  if (version !== null) return `done: version ${version}`;
+  if (version !== null) return `ok: version ${version}`;
   return operation.output === undefined || operation.output === null
-    ? "done"
-    : `done: ${formatValue(operation.output)}`;
+    ? "ok"
+    : `ok: ${formatValue(operation.output)}`;
 }
 
 /** The steps of a transaction, or null for any other operation. */

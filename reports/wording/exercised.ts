@@ -34,7 +34,7 @@ function leftOutOfOlderRun({ skippedFaults, unpromisedFaults = [] }: RunResult):
 }
 
 export function tooShortNote(needsMs: number): string {
-  return `the duration leaves no room to wait for a failover, which needs at least ${Math.ceil(needsMs / 1000)}s`;
+  return `the run is too short to wait for a failover, which needs a duration of at least ${Math.ceil(needsMs / 1000)}s`;
 }
 
 function describeFailovers({ leader, failovers }: Exercised): string {

@@ -1,5 +1,4 @@
-/** Control characters, and those that change the direction of text. */
-const unprintable = /[\p{Cc}\u2028\u2029\u200e\u200f\u202a-\u202e\u2066-\u2069]/u;
+import { printable } from "./describe.ts";
 
 /**
  * Rewrites a command so that it holds no unprintable character and none of `reserved`, and still has the same arguments.
@@ -12,6 +11,6 @@ export function pasteable(command: string, reserved = ""): string {
       .map((byte) => `\\x${byte.toString(16).padStart(2, "0")}`)
       .join("");
   return [...command]
-    .map((one) => (unprintable.test(one) || reserved.includes(one) ? `'$'${escaped(one)}''` : one))
+    .map((one) => (printable(one) !== one || reserved.includes(one) ? `'$'${escaped(one)}''` : one))
     .join("");
 }

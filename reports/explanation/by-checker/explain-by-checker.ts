@@ -1,6 +1,6 @@
 import type { Anomaly, IsolationAnomaly } from "porcupine-ts";
 import { capitalized, formatMoment, withClients } from "../../wording/describe.ts";
-import { classes, classOfKind } from "../anomaly-classes.ts";
+import { type AnomalyClass, classes, classOfKind } from "../anomaly-classes.ts";
 import { endOf, type Finding, type Lookup } from "../finding.ts";
 import { joinClauses } from "../join-clauses.ts";
 import { duringBand, faultNear } from "../nodes/nearest-fault.ts";
@@ -17,7 +17,7 @@ export function isToldByChecker({ isolation, kind, story }: Anomaly): boolean {
   return isolation !== undefined || kind === "wrong-total" || kind === "write-skew";
 }
 
-/** Builds a finding from the anomaly's name, its time and the checker's reason. */
+/** Builds a finding from the anomaly's time and the checker's reason. */
 export function explainByChecker(anomaly: Anomaly, lookup: Lookup): Finding {
   const {
     isolation,
@@ -27,15 +27,14 @@ export function explainByChecker(anomaly: Anomaly, lookup: Lookup): Finding {
     reason = "",
   } = anomaly;
   const found = isolation === undefined ? classOfKind(kind) : classOfIsolation(isolation);
-  const title = capitalized(isolation?.title ?? classes[found].title);
   const [culprit = null, rival = null] = [lookup.at(operation), lookup.at(other)];
-  const when = culprit === null ? "" : ` at ${formatMoment(endOf(culprit))}`;
+  const when = culprit === null ? "" : `at ${formatMoment(endOf(culprit))}, `;
   const names = isolation?.cycle.map(({ from }) => `T${from}`) ?? [];
   const why =
     names.length > toldEdgesMax
-      ? `each of ${names.length} transactions, from ${names[0]} to ${names.at(-1)}, has to come before the next, and the last before the first`
+      ? `${names.length} transactions, from ${names[0]} to ${names.at(-1)}, form a dependency cycle`
       : withClients(reason).replaceAll("; ", ", and ");
-  return { class: found, text: `${title}${when}: ${why}`, culprit, rival, isByChecker: true };
+  return { class: found, text: when + why, culprit, rival, isByChecker: true };
 }
 
 export function tellByChecker(anomaly: Anomaly, { lookup, bands }: RunFacts): Explained {
@@ -46,14 +45,18 @@ export function tellByChecker(anomaly: Anomaly, { lookup, bands }: RunFacts): Ex
   return { ...finding, sentence: joinClauses([text, active]), rule: null, serving: null, fault };
 }
 
-/** The heading of an isolation anomaly: its standard name, its effect on an application, and the violated levels. */
-export function headOf({ name, title, effect, excludes }: IsolationAnomaly): {
-  readonly title: string;
-  readonly meaning: string;
-} {
+/** An anomaly's name and definition. An isolation anomaly adds the checker's name for it, its effect and the violated levels. */
+export function headOf(
+  name: AnomalyClass,
+  isolation: IsolationAnomaly | undefined,
+): { readonly title: string; readonly meaning: string } {
+  if (isolation === undefined) return classes[name];
+  const { title } = classes[name];
+  const variant = capitalized(isolation.title);
+  const levels = `It violates ${isolation.excludes.join(", ")} and every stronger level.`;
   return {
-    title: capitalized(name.startsWith("G") ? `${title} (${name})` : title),
-    meaning: `In an application: ${effect}. It is not allowed under ${excludes.join(" or ")}, nor under any stronger level.`,
+    title: isolation.name === name ? title : `${title} (${isolation.name})`,
+    meaning: `${variant === title ? "" : `${variant}. `}Typical effect: ${isolation.effect}. ${levels}`,
   };
 }
 

@@ -39,14 +39,14 @@ t.test("expected and observed values are shown together, with the difference mar
   const refused = op(3, { ...put, outcome: "fail", error: "ErrVersion" });
   t.equal(compare("stale-read", old, refused)?.[0].replace(/[[\]]/g, ""), "version 6 or later");
   const late = op(7, { f: "put", input: { value: "x", version: 5 } });
-  t.same(compare("stale-write", late, put), ["[refused]", "[accepted]"]);
+  t.same(compare("stale-write", late, put), ["[rejected]", "[accepted]"]);
   const denied = op(7, {
     f: "put",
     input: { value: "x", version: 6 },
     outcome: "fail",
     error: "ErrVersion",
   });
-  t.match(compare("wrong-error", denied, put), [/accepted/, /refused/]);
+  t.match(compare("wrong-error", denied, put), [/accepted/, /rejected/]);
   t.same(compare("broken-lock", op(7, { f: "acquire" }), op(3, { f: "acquire" })), [
     "[client 3]",
     "[client 7]",
@@ -58,7 +58,7 @@ t.test("only the part of a list around the difference is shown", async (t) => {
   const read = (output: readonly string[]) => op(7, { f: "read", output });
   const append = op(3, { f: "append", input: "e4" });
   t.same(compare("duplicate", read([...list, "e4"]), append), [
-    "(1 more) e1 e2 e3 [e4] e5 e6 e7 (9 more) e17 e18 e19 [(not again)]",
+    "(1 more) e1 e2 e3 [e4] e5 e6 e7 (9 more) e17 e18 e19 [(not repeated)]",
     "(1 more) e1 e2 e3 [e4] e5 e6 e7 (9 more) e17 e18 e19 [e4]",
   ]);
   const other = list.with(10, "x");
@@ -78,7 +78,7 @@ t.test("if both sides are responses, each is titled with its source", async (t) 
   const found = comparisonOf({ class: "split-brain", text: "", culprit: read, rival: put });
   t.match(found, {
     expected: { title: "n3 acknowledged", by: "to client 3's put at 1.000 s" },
-    observed: { title: "n2 answered", by: "to client 7's get at 2.000 s" },
+    observed: { title: "n2 returned", by: "to client 7's get at 2.000 s" },
   });
   t.equal(
     comparisonOf({ class: "stale-read", text: "", culprit: read, rival: put })?.expected.title,
@@ -91,7 +91,7 @@ t.test("a client's report is compared with what the responses to its attempts al
   const said = (expected: string) =>
     answerComparison({ kind: "wrong-answer", related: [], expected }, culprit);
   const found = said("info: a copy may have taken effect");
-  t.same(shown(found), ["[outcome unknown]", "[refused: ErrVersion]"]);
+  t.same(shown(found), ["[outcome unknown]", "[rejected: ErrVersion]"]);
   t.equal(found?.expected.by, "a copy may have taken effect");
   t.same(shown(said("no ErrMaybe: a copy may yet"))?.[0], "[not ErrMaybe]");
   t.equal(said("a refusal"), null);

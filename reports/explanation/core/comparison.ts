@@ -74,12 +74,12 @@ export function comparisonOf(finding: Finding): Comparison | null {
   const left = versionLeft(rival);
   if (observed !== null && left !== null && kind === "stale-read") {
     const expected = mark(`version ${left + 1} or later`, observed);
-    return sides({ expected, observed: mark(observed, "") }, `as ${nameOf(rival)} shows`);
+    return sides({ expected, observed: mark(observed, "") }, `according to ${nameOf(rival)}`);
   }
   if (kind === "stale-write" && !isRead(culprit)) {
     const piece = (text: string): readonly Piece[] => [{ text, isDifferent: true }];
     return sides(
-      { expected: piece("refused"), observed: piece("accepted") },
+      { expected: piece("rejected"), observed: piece("accepted") },
       knownOf(rival, culprit),
     );
   }
@@ -87,8 +87,8 @@ export function comparisonOf(finding: Finding): Comparison | null {
   const expected = stateAfter(rival);
   if (kind === "wrong-error" && culprit.outcome === "fail" && expected !== null) {
     return sides({
-      expected: mark(`accepted, the key being ${expected}`, "the key being"),
-      observed: mark(`refused with ${culprit.error}`, ""),
+      expected: mark(`accepted, because the key was ${expected}`, "because the key was"),
+      observed: mark(`rejected with ${culprit.error}`, ""),
     });
   }
   if (observed === null || expected === null) return null;
@@ -107,9 +107,9 @@ export function answerComparison(anomaly: Anomaly, culprit: PairedOperation): Co
   if (detail?.kind !== "answer") return null;
   const piece = (text: string): readonly Piece[] => [{ text, isDifferent: true }];
   return {
-    expected: { title: "Its copies allow", pieces: piece(saying[detail.due]), by: detail.why },
+    expected: { title: "The responses imply", pieces: piece(saying[detail.due]), by: detail.why },
     observed: {
-      title: `Client ${culprit.process} said`,
+      title: `Client ${culprit.process} reported`,
       pieces: piece(describeResult(culprit)),
       by: `at ${formatMoment(endOf(culprit), 3)}`,
     },
@@ -117,9 +117,9 @@ export function answerComparison(anomaly: Anomaly, culprit: PairedOperation): Co
 }
 
 const saying = {
-  ok: "done",
-  "no ok": "not done",
-  fail: "refused",
+  ok: "ok",
+  "no ok": "not ok",
+  fail: "rejected",
   info: "outcome unknown",
   "no ErrMaybe": "not ErrMaybe",
 } as const;
@@ -127,7 +127,7 @@ const saying = {
 /** Neither side is the expected value, so each shows who responded with what. The earlier response comes first. */
 function twoSides(culprit: PairedOperation, rival: PairedOperation, pieces: Pieces): Comparison {
   const side = (operation: PairedOperation, shown: readonly Piece[]): Side => ({
-    title: `${nodeOf(operation)} ${isRead(operation) ? "answered" : "acknowledged"}`,
+    title: `${nodeOf(operation)} ${isRead(operation) ? "returned" : "acknowledged"}`,
     pieces: shown,
     by: `to client ${operation.process}'s ${operation.f} at ${formatMoment(endOf(operation), 3)}`,
   });
@@ -139,11 +139,11 @@ function twoSides(culprit: PairedOperation, rival: PairedOperation, pieces: Piec
 
 function knownBy(rival: PairedOperation): string {
   const client = `client ${rival.process}`;
-  return isRead(rival) ? `${client} had read` : `as acknowledged to ${client}`;
+  return isRead(rival) ? `already read by ${client}` : `acknowledged to ${client}`;
 }
 
 function toldTo(culprit: PairedOperation): string {
-  return `client ${culprit.process} was told`;
+  return `returned to client ${culprit.process}`;
 }
 
 function listOf(read: PairedOperation): readonly string[] | null {
@@ -173,9 +173,9 @@ function mistaken(
     return {
       expected:
         heldSince === null
-          ? clientSide("Freed by", culprit, `sent at ${formatMoment(copy.sent, 3)}`)
+          ? clientSide("Released by", culprit, `sent at ${formatMoment(copy.sent, 3)}`)
           : clientSide("Held by", culprit, `since ${formatMoment(heldSince, 3)}`),
-      observed: { title: `Client ${culprit.process} was told`, pieces, by: at },
+      observed: { title: `Client ${culprit.process} reported`, pieces, by: at },
     };
   }
   if (rival === null) return null;
@@ -183,7 +183,7 @@ function mistaken(
     heldSince === null
       ? clientSide("Granted to", rival, `at ${formatMoment(endOf(rival), 3)}`)
       : clientSide("Held by", rival, `since ${formatMoment(heldSince, 3)}`);
-  const title = kind === "freed-others" ? "Freed by" : "Taken without a grant by";
+  const title = kind === "freed-others" ? "Released by" : "Taken without a grant by";
   return { expected, observed: clientSide(title, culprit, at) };
 }
 
@@ -242,7 +242,7 @@ function repeated(list: readonly string[], element: string): Pieces {
   const isOne = (place: number) => places.includes(place);
   const seen = new Set<string>();
   const once = list.map((each) => {
-    if (seen.has(each)) return "(not again)";
+    if (seen.has(each)) return "(not repeated)";
     seen.add(each);
     return each;
   });

@@ -37,69 +37,72 @@ t.test("the labels of the two contradicting operations say what each did", async
   const cases: readonly (readonly [string[], string[]])[] = [
     [
       labels("stale-read", get(5, 2), put(1, 2)),
-      ["made version 3 before", "saw version 2, already replaced"],
+      ["created version 3 earlier", "saw version 2, already overwritten"],
     ],
     [
       labels("split-brain", put(5, 2), put(1, 2)),
-      ["made version 3 before", "made version 3 as well"],
+      ["created version 3 earlier", "created version 3 as well"],
     ],
     [
       labels("duplicate-version", get(5, 3), put(1, 2)),
-      ["made version 3 before", "read the other value"],
+      ["created version 3 earlier", "read the other value"],
     ],
-    [labels("stale-write", put(5, 2), put(1, 2)), ["made version 3 before", "accepted too late"]],
+    [
+      labels("stale-write", put(5, 2), put(1, 2)),
+      ["created version 3 earlier", "accepted on an old version"],
+    ],
     [
       labels("stale-write", put(5, 2), put(1, 2), { copies: [made9] }),
-      ["made version 3 before", "made version 9, not 3"],
+      ["created version 3 earlier", "created version 9, not 3"],
     ],
-    [labels("stale-write", get(5, 3), put(1, 2)), ["made version 3", "saw version 3"]],
+    [labels("stale-write", get(5, 3), put(1, 2)), ["created version 3", "saw version 3"]],
     [
       labels("torn-read", get(5, 4), put(1, 2)),
-      ["made version 3 before", "saw version 4, of another write"],
+      ["created version 3 earlier", "saw version 4, with another write's value"],
     ],
     [
       labels("lost-write", get(5, 2), put(1, 2)),
-      ["made version 3, and is lost", "saw version 2, lacks the write"],
+      ["created version 3, later lost", "saw version 2, without the write"],
     ],
     [
       labels("phantom", op(5, "get", { output: { value: "v1", version: 0 } }), put(1, 0)),
-      ["made version 1 before", "read it as version 0"],
+      ["created version 1 earlier", "read it as version 0"],
     ],
     [
       labels("non-monotonic-read", get(5, 2), get(1, 3)),
-      ["saw version 3 before", "saw version 2: went back in time"],
+      ["saw version 3 earlier", "saw version 2, older than before"],
     ],
     [
       labels("duplicate", list, op(1, "append", { input: "a" })),
-      ["the one request for it", "holds it twice"],
+      ["the only write of the element", "contains the duplicate"],
     ],
     [
       labels("broken-lock", op(5, "acquire"), op(1, "acquire")),
-      ["was granted it before", "was granted it as well"],
+      ["acquired the lock earlier", "also acquired the lock"],
     ],
     [
       labels("broken-lock", op(5, "acquire"), op(1, "acquire"), { mistake: "took-refusal" }),
-      ["was granted it before", "took a refusal for a grant"],
+      ["acquired the lock earlier", "treated a rejection as a grant"],
     ],
     [
       labels("broken-lock", op(5, "release"), op(1, "acquire"), { mistake: "freed-others" }),
-      ["was granted it before", "freed another client's lock"],
+      ["acquired the lock earlier", "released another client's lock"],
     ],
     [
       labels("broken-lock", op(5, "release"), op(1, "acquire")),
-      ["was granted it before", "gave up what it did not hold"],
+      ["acquired the lock earlier", "released a lock it did not hold"],
     ],
     [
       labels("wrong-error", put(5, 2, refused("ErrVersion")), get(6, 3)),
-      ["read what it had written", "its copies do not bear it out"],
+      ["read the written value", "contradicts its responses"],
     ],
     [
       labels("wrong-error", put(5, 2, refused("ErrVersion")), put(1, 1)),
-      ["made version 2", "was refused a version that was there"],
+      ["created version 2", "rejected at the current version"],
     ],
     [
       labels("unordered", op(5, "write", { input: 7 }), op(5.5, "read", { output: 3 })),
-      ["saw 3", "wrote 7, which fits in no order"],
+      ["saw 3", "wrote 7, impossible in any order"],
     ],
   ];
   for (const [found, wanted] of cases) t.same(found, wanted);
@@ -113,24 +116,24 @@ t.test("other core operations are labelled with their effect or their rejection"
     rival: get(8, 3),
   };
   const cases: readonly (readonly [PairedOperation, string])[] = [
-    [put(1, 1), "wrote what was read"],
-    [put(1, 4), "made version 5"],
-    [put(1, 0, refused("ErrVersion")), "refused: it was there already"],
-    [put(1, 3, refused("ErrVersion")), "refused: version 3 was gone"],
-    [put(1, 3, refused("ErrNoKey")), "refused: there was nothing yet"],
-    [put(1, 3, refused("not-leader")), "was refused, did nothing"],
-    [put(1, 3, { outcome: "info" }), "may have made version 4"],
+    [put(1, 1), "wrote the value that was read"],
+    [put(1, 4), "created version 5"],
+    [put(1, 0, refused("ErrVersion")), "rejected: the key exists"],
+    [put(1, 3, refused("ErrVersion")), "rejected: version 3 is outdated"],
+    [put(1, 3, refused("ErrNoKey")), "rejected: no such key"],
+    [put(1, 3, refused("not-leader")), "rejected, no effect"],
+    [put(1, 3, { outcome: "info" }), "may have created version 4"],
     [op(1, "write", { input: 3, outcome: "info" }), "may have written 3"],
     [op(1, "append", { input: "a", outcome: "info" }), "may have appended a"],
     [op(1, "cas", { input: [1, 2] }), "took effect"],
     [op(1, "cas", { input: [1, 2], outcome: "info" }), "may have taken effect"],
-    [op(1, "release", { outcome: "info" }), "may have given it up"],
-    [op(1, "acquire", { outcome: "fail" }), "was refused it"],
+    [op(1, "release", { outcome: "info" }), "may have released the lock"],
+    [op(1, "acquire", { outcome: "fail" }), "was denied the lock"],
     [op(1, "read", { output: ["a"] }), "read 1 element"],
-    [get(1, 0), "saw nothing there"],
+    [get(1, 0), "found no value"],
   ];
   for (const [operation, label] of cases) {
     t.equal(coreLabel(operation, "related", finding, []), label);
   }
-  t.equal(coreLabel(put(1, 1), "context", finding, []), "at the same time");
+  t.equal(coreLabel(put(1, 1), "context", finding, []), "concurrent");
 });

@@ -20,20 +20,20 @@ export function coreLabel(
   finding: Finding,
   copies: readonly Copy[],
 ): string {
-  if (part === "context") return "at the same time";
+  if (part === "context") return "concurrent";
   if (operation.f === "txn") return `T${operation.index}`;
-  if (finding.isByChecker) return part === "culprit" ? "cannot be right" : "contradicts it";
+  if (finding.isByChecker) return part === "culprit" ? "impossible result" : "contradicts it";
   const { culprit, rival, source, mistake } = finding;
   if (part === "culprit" && mistake !== undefined) return mistakes[mistake.kind];
   if (part === "culprit") return culpritLabel(operation, finding, copies);
   if (operation.index === rival?.index) return rivalLabel(operation, finding, copies);
-  if (finding.class === "stuck") return "the first that was acknowledged again";
+  if (finding.class === "stuck") return "first success after the stall";
   const seen = asVersioned(culprit?.output)?.version;
   const isSource =
     (operation.index === source?.index && mistake === undefined) ||
     (seen !== undefined && writtenVersion(operation) === seen);
   if (isSource && operation.outcome === "fail") return "recorded as failed";
-  return isSource ? "wrote what was read" : did(operation, copies);
+  return isSource ? "wrote the value that was read" : did(operation, copies);
 }
 
 function culpritLabel(
@@ -44,25 +44,27 @@ function culpritLabel(
   const own = did(operation, copies);
   switch (kind) {
     case "stale-write":
-      return isRead(operation) || versionStated(copies) !== null ? own : "accepted too late";
+      return isRead(operation) || versionStated(copies) !== null
+        ? own
+        : "accepted on an old version";
     case "stale-read":
-      return isRead(operation) ? `${own}, already replaced` : own;
+      return isRead(operation) ? `${own}, already overwritten` : own;
     case "non-monotonic-read":
-      return `${own}: went back in time`;
+      return `${own}, older than before`;
     case "duplicate-version":
       return isRead(operation) ? "read the other value" : `${own} as well`;
     case "split-brain":
-      return isRead(operation) ? `${own}, with another value` : `${own} as well`;
+      return isRead(operation) ? `${own}, with a different value` : `${own} as well`;
     case "duplicate":
-      return "holds it twice";
+      return "contains the duplicate";
     case "lost-write":
-      return isRead(operation) ? `${own}, lacks the write` : "accepted too late";
+      return isRead(operation) ? `${own}, without the write` : "accepted on an old version";
     case "wrong-error":
       return rival === null || isRead(rival)
-        ? "its copies do not bear it out"
-        : "was refused a version that was there";
+        ? "contradicts its responses"
+        : "rejected at the current version";
     case "torn-read":
-      return `${own}, of another write`;
+      return `${own}, with another write's value`;
     case "dirty-read":
       return "read the failed write";
     case "phantom":
@@ -70,9 +72,9 @@ function culpritLabel(
     case "broken-lock":
       return lockLabel(operation);
     case "stuck":
-      return "the first asked after that";
+      return "first request of the stall";
     default:
-      return `${own}, which fits in no order`;
+      return `${own}, impossible in any order`;
   }
 }
 
@@ -83,20 +85,20 @@ function phantomLabel(operation: PairedOperation, rival: PairedOperation | null)
   const isWritten = rival !== null && rival.call <= endOf(operation);
   return isWritten && seen !== null && put !== null && seen.version !== put.version + 1
     ? `read it as version ${seen.version}`
-    : "read what nobody had written";
+    : "read an unwritten value";
 }
 
 const mistakes: Readonly<Record<LockMistake["kind"], string>> = {
-  "took-refusal": "took a refusal for a grant",
-  "freed-others": "freed another client's lock",
-  "denied-own": "took effect, and was told it had failed",
-  "ignored-token": "came with an older token",
+  "took-refusal": "treated a rejection as a grant",
+  "freed-others": "released another client's lock",
+  "denied-own": "took effect, but reported failure",
+  "ignored-token": "used an outdated token",
 };
 
 function lockLabel({ f, outcome }: PairedOperation): string {
-  if (f === "release") return "gave up what it did not hold";
-  if (f !== "acquire") return "came with an older token";
-  return outcome === "ok" ? "was granted it as well" : "was refused what nobody held";
+  if (f === "release") return "released a lock it did not hold";
+  if (f !== "acquire") return "used an outdated token";
+  return outcome === "ok" ? "also acquired the lock" : "was denied a free lock";
 }
 
 function rivalLabel(
@@ -107,19 +109,19 @@ function rivalLabel(
   const own = did(rival, copies);
   switch (kind) {
     case "duplicate":
-      return "the one request for it";
+      return "the only write of the element";
     case "dirty-read":
       return "recorded as failed";
     case "stuck":
-      return "the last that was acknowledged";
+      return "last success before the stall";
     case "lost-write":
-      return isRead(rival) ? own : `${own}, and is lost`;
+      return isRead(rival) ? own : `${own}, later lost`;
     case "wrong-error":
-      return isRead(rival) ? "read what it had written" : own;
+      return isRead(rival) ? "read the written value" : own;
     default: {
       const isTold = kind === "stale-write" && culprit !== null && isRead(culprit);
       return rival.outcome === "ok" && culprit !== null && isBefore(rival, culprit) && !isTold
-        ? `${own} before`
+        ? `${own} earlier`
         : own;
     }
   }
@@ -133,15 +135,20 @@ function did(operation: PairedOperation, copies: readonly Copy[]): string {
   if (f === "put" && version !== undefined)
     return putDid(operation, version, versionStated(copies));
   if (f === "acquire")
-    return outcomeWords(outcome, "was granted it", "was refused it", "may hold it");
+    return outcomeWords(outcome, "acquired the lock", "was denied the lock", "may hold the lock");
   if (f === "release")
-    return outcomeWords(outcome, "gave it up", "did not hold it", "may have given it up");
+    return outcomeWords(
+      outcome,
+      "released the lock",
+      "did not hold the lock",
+      "may have released the lock",
+    );
   const what = input === undefined || input === null ? "" : ` ${formatValue(input)}`;
   const made = f === "append" ? `appended${what}` : f === "write" ? `wrote${what}` : "took effect";
   return outcomeWords(
     outcome,
     made,
-    "was refused, did nothing",
+    "rejected, no effect",
     `may have ${f === "write" ? `written${what}` : made.replace("took", "taken")}`,
   );
 }
@@ -154,19 +161,21 @@ function putDid(
 ): string {
   if (outcome === "ok") {
     const isOther = stated !== null && stated !== version + 1;
-    return isOther ? `made version ${stated}, not ${version + 1}` : `made version ${version + 1}`;
+    return isOther
+      ? `created version ${stated}, not ${version + 1}`
+      : `created version ${version + 1}`;
   }
-  if (outcome === "info") return `may have made version ${version + 1}`;
-  if (error === "ErrNoKey") return "refused: there was nothing yet";
-  if (error !== "ErrVersion") return "was refused, did nothing";
-  return version === 0 ? "refused: it was there already" : `refused: version ${version} was gone`;
+  if (outcome === "info") return `may have created version ${version + 1}`;
+  if (error === "ErrNoKey") return "rejected: no such key";
+  if (error !== "ErrVersion") return "rejected, no effect";
+  return version === 0 ? "rejected: the key exists" : `rejected: version ${version} is outdated`;
 }
 
 function saw({ outcome, output }: PairedOperation): string {
-  if (outcome === "info") return "was never answered";
+  if (outcome === "info") return "got no response";
   if (Array.isArray(output)) return `read ${plural(output.length, "element")}`;
   const versioned = asVersioned(output);
-  if (outcome === "fail" || (versioned !== null && isAbsent(versioned))) return "saw nothing there";
+  if (outcome === "fail" || (versioned !== null && isAbsent(versioned))) return "found no value";
   return versioned === null ? `saw ${formatValue(output)}` : `saw version ${versioned.version}`;
 }
 

@@ -71,11 +71,11 @@ t.test("a lock is held from its grant until its release, or indefinitely", async
       ({ text }) => text,
     );
   t.same(texts({ to: 3e9 }), ["holds the lock from 2.000 s to 3.000 s"]);
-  t.same(texts({}), ["holds the lock from 2.000 s on"]);
-  t.equal(texts({ refusedAt: 3e9 })[1], "its release at 3.000 s was refused");
-  t.equal(texts({ endedBy: operation("release") })[1], "until client 7 freed it");
+  t.same(texts({}), ["holds the lock from 2.000 s onward"]);
+  t.equal(texts({ refusedAt: 3e9 })[1], "its release at 3.000 s was rejected");
+  t.equal(texts({ endedBy: operation("release") })[1], "until client 7 released it");
   t.equal(texts({ endedBy: operation("acquire") })[1], "until client 7 took it over");
-  t.same(texts({ isMistaken: true }), ["believes to hold it from 2.000 s on"]);
+  t.same(texts({ isMistaken: true }), ["assumes it holds the lock from 2.000 s onward"]);
 });
 
 t.test("lock reads without a response share a line", async (t) => {

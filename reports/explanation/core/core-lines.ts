@@ -65,18 +65,18 @@ function versionOf({ version, request, outcome }: Copy): string {
 
 function holdingLines({ from, to, refusedAt, endedBy, isMistaken }: Holding): CoreLine[] {
   const since = moment(from);
-  const until = to === null ? "on" : `to ${moment(to)}`;
+  const until = to === null ? "onward" : `to ${moment(to)}`;
   const holding: CoreLine = {
-    text: `${isMistaken ? "believes to hold it" : "holds the lock"} from ${since} ${until}`,
+    text: `${isMistaken ? "assumes it holds" : "holds"} the lock from ${since} ${until}`,
     isDecisive: false,
     marks: [{ from, to, kind: isMistaken ? "believed" : "held", title: `from ${since} ${until}` }],
   };
   const told = (text: string): CoreLine => ({ text, isDecisive: true, marks: [] });
-  const ended = endedBy?.f === "release" ? "freed it" : "took it over";
+  const ended = endedBy?.f === "release" ? "released it" : "took it over";
   return [
     holding,
     ...(endedBy === null ? [] : [told(`until client ${endedBy.process} ${ended}`)]),
-    ...(refusedAt === null ? [] : [told(`its release at ${moment(refusedAt)} was refused`)]),
+    ...(refusedAt === null ? [] : [told(`its release at ${moment(refusedAt)} was rejected`)]),
   ];
 }
 

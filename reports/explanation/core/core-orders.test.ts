@@ -18,9 +18,9 @@ t.test("an order includes every operation shown and states the real-time order",
   const told = struckOrders({ orders: { orders: 1, deadEnds, more: 0 } }, named);
   t.match(told?.struck, [{ letters: ["A", "B"], rest: ["C"] }]);
   t.equal(told?.realTime, "A ended before B began, B before C.");
-  t.match(told?.struck[0]?.why, /^B saw v2 \(version 2\), which no order comes to$/);
+  t.match(told?.struck[0]?.why, /^B saw v2 \(version 2\), but no order reaches that state$/);
   const alone = struckOrders({ orders: { orders: 1, deadEnds, more: 0 } }, [read(2, 2, 3)]);
-  t.match(alone?.struck[0]?.why, /^A saw v2 \(version 2\), but at the beginning it is v1/);
+  t.match(alone?.struck[0]?.why, /^A saw v2 \(version 2\), but initially the state is v1/);
 });
 
 t.test("an operation that is impossible by itself rules out every order", async (t) => {
@@ -43,7 +43,10 @@ t.test("an operation that is impossible by itself rules out every order", async 
     ],
   });
   const later = [{ ...read(1, 0, 1), outcome: "info" } as const, read(2, 2, 3)];
-  t.match(struckOrders(alone, later)?.realTime, /^None was over before another began: a request/);
+  t.match(
+    struckOrders(alone, later)?.realTime,
+    /^Real time does not order them, because a request/,
+  );
 });
 
 t.test("an overlap is stated, and a long list of states is replaced by a count", async (t) => {
@@ -54,6 +57,6 @@ t.test("an overlap is stated, and a long list of states is replaced by a count",
   ] as const;
   const told = struckOrders({ orders: { orders: 2, deadEnds, more: 0 } }, named);
   t.equal(told?.realTime, "All of them overlap in time.");
-  t.match(told?.struck[0]?.why, /after A none of the 21 states/);
+  t.match(told?.struck[0]?.why, /after A none of the 21 possible states/);
   t.match(told?.struck[1]?.why, /^A is possible only if a write took effect twice, or /);
 });

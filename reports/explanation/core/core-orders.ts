@@ -108,7 +108,7 @@ function realTimeOf(named: readonly PairedOperation[]): string {
   if (named.length > 1 && pairs.length === 0) {
     const isOpen = named.some((first) => named.some((second) => isBefore(first, second)));
     return isOpen
-      ? "None was over before another began: a request without an answer may take effect at any time."
+      ? "Real time does not order them, because a request without a response may take effect at any time."
       : "All of them overlap in time.";
   }
   const told = pairs.map(([first, second], place) =>
@@ -126,33 +126,34 @@ function whyOf(
   const index = order.at(-1) ?? -1;
   const letter = letters.get(index);
   if (kind === "twice") {
-    return `${letter} is possible only if a write took effect twice, or one that is said to have failed`;
+    return `${letter} is possible only if a write took effect twice, or a failed write took effect`;
   }
   const before = order.at(-2);
   const operation = byIndex.get(index);
   const needs = operation === undefined ? "is not possible" : needOf(operation);
-  if (before === undefined && isPreceded) return `${letter} ${needs}, which no order comes to`;
-  const when = before === undefined ? "at the beginning" : `after ${letters.get(before)}`;
+  if (before === undefined && isPreceded)
+    return `${letter} ${needs}, but no order reaches that state`;
+  const when = before === undefined ? "initially" : `after ${letters.get(before)}`;
   const some = states.map(inWords);
-  if (moreStates === 0) return `${letter} ${needs}, but ${when} it is ${some.join(" or ")}`;
+  if (moreStates === 0) return `${letter} ${needs}, but ${when} the state is ${some.join(" or ")}`;
   const all = formatCount(states.length + moreStates);
-  return `${letter} ${needs}, but ${when} none of the ${all} states that are possible fits, such as ${some[0]}`;
+  return `${letter} ${needs}, but ${when} none of the ${all} possible states matches (for example ${some[0]})`;
 }
 
 /** The state that an operation requires. */
 function needOf(operation: PairedOperation): string {
   const { f, input, outcome, error } = operation;
-  if (isRead(operation)) return outcome === "fail" ? "saw nothing" : `saw ${seenBy(operation)}`;
+  if (isRead(operation)) return outcome === "fail" ? "found no value" : `saw ${seenBy(operation)}`;
   const version = asVersioned(input)?.version;
   if (version !== undefined) {
     if (outcome === "ok") return `needs version ${version}`;
-    return error === "ErrNoKey" ? "needs an absent key" : `needs another version than ${version}`;
+    return error === "ErrNoKey" ? "needs an absent key" : `needs a version other than ${version}`;
   }
   if (f === "acquire") return outcome === "ok" ? "needs a free lock" : "needs a lock that is held";
   if (f === "release") return "needs to hold the lock";
   return outcome === "ok"
-    ? `needs to be possible (${f} ${formatValue(input)})`
-    : `was refused (${error})`;
+    ? `needs a state that allows ${f} ${formatValue(input)}`
+    : `was rejected (${error})`;
 }
 
 /** A state as the checker describes it, with "process" replaced by "client". */

@@ -15,7 +15,7 @@ export function explainLock(one: Case): Told | null {
   if (culprit.f !== "acquire" || culprit.outcome !== "fail") return null;
   return {
     class: "broken-lock",
-    text: `${who(culprit)} was refused the lock ${place} by ${nodeOf(culprit)} at ${momentOf(culprit)}, but nothing that was answered says who held it`,
+    text: `${who(culprit)} was denied the lock ${place} by ${nodeOf(culprit)} at ${momentOf(culprit)}, but no response shows that a client held it`,
     rival: null,
   };
 }
@@ -39,13 +39,13 @@ function twoHolders({ culprit, others, lookup }: Case, place: string): Told | nu
   if (rival === undefined) return null;
   const refused = releasesOf(rival).find(({ outcome }) => outcome === "fail");
   const still = isFree(rival)
-    ? "which no release of it explains"
+    ? "and no release explains that"
     : refused === undefined
-      ? "and had not asked to release it"
+      ? "and had not released it"
       : `and its release ${outcomeOf(refused, culprit)}`;
   const held = isBefore(rival, culprit)
     ? `${who(rival)} had held it since ${momentOf(rival, culprit)}, ${still}`
-    : `${who(rival)} was granted it too, at ${momentOf(rival, culprit)}, ${still}`;
+    : `${who(rival)} was also granted it at ${momentOf(rival, culprit)}, ${still}`;
   return {
     class: "broken-lock",
     text: `${who(culprit)} was granted the lock ${place} by ${nodeOf(culprit)} at ${momentOf(culprit, rival)}, but ${held}`,
@@ -63,7 +63,7 @@ function notItsOwn({ culprit, others }: Case, place: string): Told {
       .at(-1) ?? null;
   const holder =
     rival === null
-      ? "it did not hold it"
+      ? "the client did not hold the lock"
       : `${who(rival)} had been granted it at ${momentOf(rival, culprit)}`;
   return {
     class: "broken-lock",
@@ -96,7 +96,7 @@ function explainToken({ culprit, others }: Case, token: number): Told | null {
     return {
       class: "broken-lock",
       text:
-        `${nodeOf(culprit)} took ${who(culprit)}'s write of ${writtenBy(culprit)} to ${place} with token ${token} at ${at}, but ${nodeOf(rival)} had taken ` +
+        `${nodeOf(culprit)} accepted ${who(culprit)}'s write of ${writtenBy(culprit)} to ${place} with token ${token} at ${at}, but ${nodeOf(rival)} had accepted ` +
         `${who(rival)}'s write with the newer token ${tokenOf(rival)} at ${momentOf(rival, culprit)}`,
       rival,
     };

@@ -50,7 +50,7 @@ t.test("requests are described along with the lock's holder", async (t) => {
   t.same(words, [
     [
       "read lock free (version 4)",
-      "put version 4: no answer, took effect",
+      "put version 4: no response, but took effect",
       "read its own id (version 5)",
       "read: no answer (timeout)",
     ],

@@ -16,7 +16,7 @@ t.test("a client that mistook a rejection for a grant is named with the real hol
   const refused = [2, "acquire", "ok", put("p2-1", 4, "lost"), put("p2-1", 4, { is: 5 })] as const;
   const story = lockStory(taken, refused);
   const told = {
-    text: "client 2 took the answer 409 ErrVersion of n1 at 1.15 s for a grant of the lock k, but client 1 had held it since 0.15 s",
+    text: "client 2 treated the response 409 ErrVersion from n1 at 1.15 s as a grant of the lock k, but client 1 had held it since 0.15 s",
     culprit: { process: 2 },
     rival: { process: 1 },
     mistake: { kind: "took-refusal" },
@@ -30,11 +30,11 @@ t.test("a client that mistook a rejection for a grant is named with the real hol
   t.equal(found(seen, 0, 1).text, "plain", "it was its own, as another saw");
 });
 
-t.test("a client that freed another client's lock is named with the next holder", async (t) => {
+t.test("a client that released another client's lock is named with the next holder", async (t) => {
   const freed = [3, "release", "ok", look("p1-1", 5), put("", 5, "done")] as const;
   const next = [2, "acquire", "ok", put("p2-1", 6, "done")] as const;
   t.match(found(lockStory(taken, freed, next), 2, 0), {
-    text: "client 3's release freed the lock k at 1.15 s, but client 1 had held it since 0.15 s; then client 2 was granted it, at 2.90 s",
+    text: "client 3's release freed the lock k at 1.15 s, but client 1 had held it since 0.15 s; client 2 was then granted it at 2.90 s",
     culprit: { process: 3 },
     rival: { process: 1 },
     source: { process: 2 },
@@ -43,7 +43,7 @@ t.test("a client that freed another client's lock is named with the next holder"
   const mistaken = [3, "acquire", "ok", put("p3-1", 4, { is: 5 })] as const;
   const [, , , , free] = freed;
   t.match(found(lockStory(taken, mistaken, [3, "release", "ok", free], next), 3, 0), {
-    text: /^client 3 took the answer .*; its release freed the lock at 2\.05 s$/,
+    text: /^client 3 treated the response .*; its release freed the lock at 2\.05 s$/,
     mistake: { kind: "took-refusal" },
   });
   const own = [1, "release", "ok", put("", 5, "done")] as const;
@@ -54,16 +54,16 @@ t.test("an operation that took effect but was reported as failed is named", asyn
   const denied = [1, "acquire", "fail", put("p1-1", 4, "lost"), look("p1-1", 5)] as const;
   const refused = [2, "acquire", "fail", look("p1-1", 5)] as const;
   t.match(found(lockStory(denied, refused), 1), {
-    text: "client 1's acquire of the lock k was reported as failed at 0.90 s, but its put, sent at 0.00 s, had taken the lock; client 2 was refused it at 1.90 s",
+    text: "client 1's acquire of the lock k was reported as failed at 0.90 s, but its put, sent at 0.00 s, had taken the lock; client 2 was denied it at 1.90 s",
     culprit: { process: 1 },
     mistake: { kind: "denied-own" },
   });
   t.match(found(lockStory(denied), 0), { text: /had taken the lock$/, rival: null }, "by itself");
-  t.equal(found(lockStory(taken, refused), 1).text, "plain", "held by who was granted it");
+  t.equal(found(lockStory(taken, refused), 1).text, "plain", "held by who acquired the lock");
   const free = [1, "release", "fail", put("", 5, "lost")] as const;
   const next = [2, "acquire", "ok", look("", 6), put("p2-1", 6, "done")] as const;
   t.match(found(lockStory(taken, free, next), 2, 0), {
-    text: /^client 1's release .* had freed the lock; then client 2 was granted it, at 2\.90 s$/,
+    text: /^client 1's release .* had freed the lock; client 2 was then granted it at 2\.90 s$/,
   });
 });
 
@@ -74,7 +74,7 @@ t.test("a write with an older token is blamed if its client had read a newer one
   const plain = { class: "broken-lock", text: "plain", culprit: write, rival: null } as const;
   t.equal(
     withMistake(plain, lookup, copies).text,
-    "plain; client 1 had read the newer token 5 from n1 at 0.05 s and wrote all the same",
+    "plain; client 1 had read the newer token 5 from n1 at 0.05 s and wrote anyway",
   );
   const newer = { ...operations[0], input: { value: "v8", token: 5 } } as Finding["culprit"];
   t.equal(withMistake({ ...plain, culprit: newer }, lookup, copies).text, "plain");

@@ -59,7 +59,7 @@ function tookRefusal(
   // Find who created the requested version. There is no mistake if that is unknown or was this client's own put.
   const faster = changes.get((copy.request.version ?? 0) + 1)?.operation;
   if (faster === undefined || faster.index === acquire.index) return null;
-  const claim = `${who(acquire)} took the answer ${copy.answer} of ${copy.to} at ${formatMoment(copy.back)} for a grant of the lock ${formatKey(acquire.key ?? "")}`;
+  const claim = `${who(acquire)} treated the response ${copy.answer} from ${copy.to} at ${formatMoment(copy.back)} as a grant of the lock ${formatKey(acquire.key ?? "")}`;
   const holder = changes.get(copy.request.versionAfter ?? -1);
   const told = {
     culprit: acquire,
@@ -67,7 +67,7 @@ function tookRefusal(
   } as const;
   if (holder === undefined || holder.isFree) {
     const next = other === null ? "" : `; ${who(other)} was granted it at ${momentOf(other)}`;
-    return { ...told, text: `${claim}, but its put had done nothing${next}`, rival: other };
+    return { ...told, text: `${claim}, but its put had no effect${next}`, rival: other };
   }
   return {
     ...told,
@@ -103,7 +103,7 @@ function wrongRelease({ culprit, rival }: Finding, proof: Proof): Told | null {
     (one) => one !== null && (grantOf(one, changes)?.version ?? 0) > release.version,
   );
   const then =
-    next == null ? "" : `; then ${who(next)} was granted it, at ${momentOf(next, operation)}`;
+    next == null ? "" : `; ${who(next)} was then granted it at ${momentOf(next, operation)}`;
   const told = {
     culprit: operation,
     rival: holder.operation,
@@ -148,9 +148,7 @@ function deniedAcquire(refused: PairedOperation, { changes, sent }: Proof): Told
   if (holder === undefined || holder.isFree || holder.operation.outcome !== "fail") return null;
   const { operation, copy } = holder;
   const isItself = operation.index === refused.index;
-  const then = isItself
-    ? ""
-    : `; ${who(refused)} was refused it at ${momentOf(refused, operation)}`;
+  const then = isItself ? "" : `; ${who(refused)} was denied it at ${momentOf(refused, operation)}`;
   return {
     text: `${failed(operation)}, but its put, sent at ${formatMoment(copy.sent)}, had taken the lock${then}`,
     culprit: operation,
@@ -169,7 +167,7 @@ function ignoredToken({ text, culprit, rival }: Finding, { sent }: Proof): Told 
   const [, seen] = /"token":(\d+)/.exec(copy?.request.value ?? "") ?? [];
   if (copy === undefined || own === null || !(Number(seen) > own)) return null;
   return {
-    text: `${text}; ${who(culprit)} had read the newer token ${seen} from ${copy.to} at ${formatMoment(copy.back)} and wrote all the same`,
+    text: `${text}; ${who(culprit)} had read the newer token ${seen} from ${copy.to} at ${formatMoment(copy.back)} and wrote anyway`,
     culprit,
     rival,
     mistake: { kind: "ignored-token", copy, heldSince: null },

@@ -12,8 +12,8 @@ export function withRequest(copy: Copy, process: number, changes: LockChanges): 
   const { f, value, version, versionAfter } = request;
   if (f === "put") {
     const isProven = changes.get((version ?? 0) + 1)?.copy === copy;
-    const unknown = isProven ? "no answer, took effect" : "outcome unknown";
-    const end = { done: "done", refused: answer, unknown }[outcome];
+    const unknown = isProven ? "no response, but took effect" : "outcome unknown";
+    const end = { done: "ok", refused: answer, unknown }[outcome];
     return { ...copy, answer: `put version ${version}: ${end}` };
   }
   if (outcome !== "done") return { ...copy, answer: `read: ${answer}` };

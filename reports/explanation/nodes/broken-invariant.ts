@@ -76,7 +76,7 @@ export function proofClause(anomaly: InsideAnomaly): string {
 /** Digests do not help a reader. */
 const digests: ReadonlySet<string> = new Set(["hash", "hashes"]);
 
-/** The record that proves the violation: `n4 traced at 13.184416 s: start, term 0, lastLogIndex 4`. */
+/** The record that proves the violation: `n4 recorded at 13.184416 s: start, term 0, lastLogIndex 4`. */
 export function recordClause({ brokenBy, observed = "" }: InsideAnomaly): string {
   if (brokenBy === undefined) return inPast(observed);
   const { node, at, kind, fields } = brokenBy;
@@ -85,7 +85,7 @@ export function recordClause({ brokenBy, observed = "" }: InsideAnomaly): string
     .map(({ text }) => text)
     .join(", ");
   const record = told.length <= recordMax ? told : `${told.slice(0, recordMax - 1)}…`;
-  return `${node} traced at ${formatMoment(at, 6)}: ${kind}, ${record}`;
+  return `${node} recorded at ${formatMoment(at, 6)}: ${kind}, ${record}`;
 }
 
 /** Whether a check examined what the nodes recorded instead of what clients saw. */
@@ -93,24 +93,24 @@ export function isInside(check: CheckerResult): boolean {
   return check.anomalies[0]?.kind === "broken-invariant";
 }
 
-/** `At 8.52 s n1 started in term 0, but had term 2 on disk`. */
+/** `at 8.52 s, n1 started in term 0, but had term 2 on disk`. */
 export function insideClaim({
-  observed = "a promise of Raft was broken",
+  observed = "a Raft invariant was violated",
   time = 0,
 }: Anomaly): string {
-  return `At ${formatMoment(time)} ${inPast(observed)}`;
+  return `at ${formatMoment(time)}, ${inPast(observed)}`;
 }
 
 /** A clause with the time of an unexpected exit, the node and the reason. */
-export function exitClaim({ observed = "a node ended by itself", time = 0 }: Anomaly): string {
-  return `At ${formatMoment(time)} ${observed.replace(/\.\s*$/, "")}`;
+export function exitClaim({ observed = "a node crashed", time = 0 }: Anomaly): string {
+  return `at ${formatMoment(time)}, ${observed.replace(/\.\s*$/, "")}`;
 }
 
 /** Describes a violation relative to what a client saw: which came first, and when on the run's clock. */
 export function insideClause(anomaly: InsideAnomaly, culprit: PairedOperation): string {
   const { observed = "", time = 0 } = anomaly;
-  const order = time <= endOf(culprit) ? "before" : "after";
-  return `inside, ${order} that, at ${formatMoment(time)}, ${inPast(observed)}${ofMany(anomaly)}`;
+  const order = time <= endOf(culprit) ? "earlier" : "later";
+  return `the traces show that ${order}, at ${formatMoment(time)}, ${inPast(observed)}${ofMany(anomaly)}`;
 }
 
 const past: Readonly<Record<string, string>> = {

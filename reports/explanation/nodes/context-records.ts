@@ -28,14 +28,14 @@ export function isToldByRule({ rule, records, story = null }: Omit<Told, "class"
 
 /** Describes the records before an anomaly in one sentence without a period. */
 export function aboutRecords({ class: kind, records }: Pick<Told, "class" | "records">): string {
-  return `What nodes recorded before it, and what was done to them; ${endOf(kind, records)}`;
+  return `Trace records and faults before the anomaly. ${endOf(kind, records)}`;
 }
 
 function endOf(kind: AnomalyClass, records: readonly ContextRecord[]): string {
-  if (kind === "gave-up") return "the last line ended it";
+  if (kind === "gave-up") return "The last line is the crash";
   return records.some(({ isAgainst }) => isAgainst)
-    ? "the two marked lines contradict each other"
-    : "the last line broke the promise";
+    ? "The two marked lines contradict each other"
+    : "The last line violates the invariant";
 }
 
 /** A record before its part in the contradiction is known. */

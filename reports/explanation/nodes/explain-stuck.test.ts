@@ -29,13 +29,13 @@ t.test("a stall is reported with its start and the time from which service was d
   const check = { checker: "recovery", summary: "" };
   t.match(explainAnomaly(check, anomaly, lookupIn([served, get])), {
     class: "stuck",
-    text: "No operation was acknowledged after 6.82 s, although a majority was back at 19.90 s; the first that was asked after that, client 7's get of k1, was sent at 20.00 s and its outcome never known",
+    text: "no operation was acknowledged after 6.82 s, although a majority was available from 19.90 s; the next request, client 7's get of k1, was sent at 20.00 s and has an unknown outcome",
     rival: served,
   });
   const healed = { kind: "stuck", since: 19 * second, related: [1] } as const;
   const summary = "no operation was acknowledged after 6.82 s, although n1 had been healed";
   t.match(explainAnomaly({ checker: "liveness", summary }, healed, lookupIn([served])), {
-    text: "No operation was acknowledged after 6.82 s, although n1 had been healed",
+    text: "no operation was acknowledged after 6.82 s, although n1 had been healed",
     rival: served,
   });
 });

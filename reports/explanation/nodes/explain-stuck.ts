@@ -1,7 +1,7 @@
 import type { Anomaly } from "porcupine-ts";
 import type { TimeWindow } from "../../nodes/anomaly-windows.ts";
 import type { PairedOperation } from "../../operations/operation.ts";
-import { capitalized, formatMoment } from "../../wording/describe.ts";
+import { formatMoment } from "../../wording/describe.ts";
 import { inWords } from "../explain-any.ts";
 import { type Case, endOf, type Finding, type Lookup, named, outcomeOf } from "../finding.ts";
 import { joinClauses } from "../join-clauses.ts";
@@ -15,8 +15,8 @@ import { deposalOf, ruleOfStuck } from "./stuck-rule.ts";
 export function explainStuck({ anomaly, culprit, lookup }: Case): Omit<Finding, "culprit"> | null {
   if (anomaly.kind !== "stuck" || anomaly.observed === undefined) return null;
   const since = formatMoment(anomaly.since ?? culprit.call);
-  const waited = `the first that was asked after that, ${named(culprit)}, ${outcomeOf(culprit)}`;
-  const text = `${capitalized(inWords(anomaly.observed))}, although a majority was back at ${since}; ${waited}`;
+  const waited = `the next request, ${named(culprit)}, ${outcomeOf(culprit)}`;
+  const text = `${inWords(anomaly.observed)}, although a majority was available from ${since}; ${waited}`;
   return { class: "stuck", text, rival: lastServed(anomaly, lookup) };
 }
 

@@ -57,10 +57,9 @@ export function duringBand(band: FaultBand, effect: NodeEffect | null = null): s
   const decimals = to - from < 1e7 ? 3 : to - from < 1e9 ? 2 : 1;
   // A faulty disk has no effect until it is used.
   const isLate = band.kind !== "disk" && from - band.from >= lateNs;
-  const verb = band.kind.startsWith("crash") ? "armed" : "asked for";
+  const verb = band.kind.startsWith("crash") ? "armed" : "requested";
   const late = isLate ? ` (${verb} at ${formatMoment(band.from, decimals)})` : "";
-  const until = to === Number.POSITIVE_INFINITY ? " on" : ` to ${formatMoment(to, decimals)}`;
-  const proof =
-    band.effective === null && effect?.from === undefined ? " (asked for, not proven)" : "";
+  const until = to === Number.POSITIVE_INFINITY ? " onward" : ` to ${formatMoment(to, decimals)}`;
+  const proof = band.effective === null && effect?.from === undefined ? " (not verified)" : "";
   return `from ${formatMoment(from, decimals)}${late}${until}${proof}`;
 }

@@ -68,11 +68,11 @@ t.test("the rule is proven by the traces or suggested by the facts", async (t) =
   const read = ruleOf(stale, deposed, clean);
   t.equal(read?.certainty, "likely");
   t.match(read?.text, /ReadIndex/);
-  t.equal(read?.because, "n1 answered as leader of term 4 while n2 led term 5");
+  t.equal(read?.because, "n1 responded as leader of term 4 while n2 led term 5");
   const write = { ...operation, f: "put", input: { value: "a", version: 1 } };
   t.match(
     ruleOf({ ...stale, class: "split-brain", culprit: write }, deposed, clean)?.text,
-    /once a majority has it/,
+    /after a majority has it/,
   );
 
   const fresh = servingOf(traces, "n2", 12 * second, 12.1 * second);
@@ -105,7 +105,7 @@ t.test("a new leader that has committed in its own term is not blamed", async (t
   t.equal(ruleWith(11.3), null);
   t.match(ruleWith(12.05), {
     text: /entry of its own term/,
-    because: /shows no entry of that term/,
+    because: /shows no committed entry of that term/,
   });
 });
 
@@ -114,11 +114,8 @@ t.test("nothing is concluded from a missing trace", async (t) => {
   t.equal(ruleOf(stale, fresh, { ...clean, missing: ["n1"] }), null, "n1 may have led as well");
   const wrote: Finding = { ...stale, class: "lost-write" };
   t.equal(ruleOf(wrote, null, { ...clean, missing: ["n1"] }), null, "nor that nobody had a role");
-  t.equal(
-    gapClause(["n1"], "n2"),
-    "whether n1 led a later term is unknown: the trace of n1 is missing",
-  );
-  t.equal(gapClause(["n1"], "n1"), "the role of n1 is unknown: the trace of n1 is missing");
+  t.equal(gapClause(["n1"], "n2"), "n1 may have led a later term, but the trace of n1 is missing");
+  t.equal(gapClause(["n1"], "n1"), "the role of n1 is unknown because the trace of n1 is missing");
   t.equal(gapClause([], "n1"), "");
 });
 
@@ -153,11 +150,8 @@ t.test(
       const culprit = put(2, 2.5);
       return ruleOf({ class: "duplicate-version", text: "", culprit, rival }, null, clean)?.because;
     };
-    t.equal(
-      because(put(1, 2.2)),
-      "one version was made twice, by calls that were under way at a time",
-    );
-    t.equal(because(put(1, 2)), "one version was made twice");
-    t.equal(because({ ...put(1, 2), f: "get" }), "one version was made twice");
+    t.equal(because(put(1, 2.2)), "two concurrent puts created the same version");
+    t.equal(because(put(1, 2)), "two puts created the same version");
+    t.equal(because({ ...put(1, 2), f: "get" }), "two puts created the same version");
   },
 );

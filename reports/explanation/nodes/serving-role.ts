@@ -118,8 +118,8 @@ export function gapClause(missing: readonly string[], node: string | null): stri
   const names = missing.join(", ");
   const traces = missing.length === 1 ? `the trace of ${names} is` : `the traces of ${names} are`;
   return node !== null && missing.includes(node)
-    ? `the role of ${node} is unknown: ${traces} missing`
-    : `whether ${missing.join(" or ")} led a later term is unknown: ${traces} missing`;
+    ? `the role of ${node} is unknown because ${traces} missing`
+    : `${missing.join(" or ")} may have led a later term, but ${traces} missing`;
 }
 
 const freshNs = 2e9;

@@ -48,13 +48,16 @@ t.test(
     const traces = { n1: [role(5, "leader", 2, "n1")], n2: losesSight([24, 26, 28]) };
     t.match(ruleOfStuck(silent, due, { traces, bands: killed("n3", 19, 30) }), {
       certainty: "likely",
-      text: /does not hold up the others/,
+      text: /does not delay the others/,
       because:
-        "followers lost sight of their leader 3 times from 20.00 s on and heard it again in the same term, " +
+        "followers lost contact with their leader 3 times from 20.00 s onward and regained it in the same term, " +
         "while n3 was down from 19.0 s to 30.0 s",
     });
-    const away = { ...silent, detail: { kind: "silence", away: "n4 was down for good" } } as const;
-    t.match(ruleOfStuck(away, due, { traces }), { because: /, while n4 was down for good$/ });
+    const away = {
+      ...silent,
+      detail: { kind: "silence", away: "n4 was permanently down" },
+    } as const;
+    t.match(ruleOfStuck(away, due, { traces }), { because: /, while n4 was permanently down$/ });
     t.equal(ruleOfStuck(silent, due, { traces }), null, "nobody was away who could hold it up");
     const touched = [...killed("n3", 19, 30), ...killed("n2", 23, 29)];
     t.equal(ruleOfStuck(silent, due, { traces, bands: touched }), null, "a fault explains it");
@@ -67,8 +70,8 @@ t.test("elected leaders that no follower hears from also show that leaders block
   const traces = { n1: [3, 4, 5].map((term) => role(18 + term, "leader", term, "n1")) };
   const bands = killed("n3", 19, 30);
   t.match(ruleOfStuck(silent, due, { traces, bands }), {
-    text: /does not hold up the others/,
-    because: /^3 leaders won an election from 20\.00 s on and no follower heard of it, while n3/,
+    text: /does not delay the others/,
+    because: /^3 leaders won an election from 20\.00 s onward but reached no follower, while n3/,
   });
   const heard = {
     ...traces,
@@ -80,8 +83,8 @@ t.test("elected leaders that no follower hears from also show that leaders block
 t.test("repeated split votes suggest equal election timeouts", async (t) => {
   const stands = [21, 22, 23].map((at) => role(at, "candidate", at));
   t.match(ruleOfStuck(silent, due, { traces: { n1: stands, n2: stands } }), {
-    text: /election timeouts differ by chance/,
-    because: "in 3 terms from 20.00 s on several nodes stood for election, and none won",
+    text: /election timeouts are randomized/,
+    because: "in 3 terms from 20.00 s onward, and none won",
   });
 });
 
@@ -92,7 +95,7 @@ t.test("deposing a leader violates a rule only if a node outside its majority do
   t.match(ruleOfStuck(deposed, due, { traces: cutOff }), {
     text: /pre-vote/,
     because:
-      "n4 stood for election in term 4 at 21.000 s, and n1, leader of term 3, gave way to that term at 21.002 s",
+      "n4 started an election for term 4 at 21.000 s, and n1, leader of term 3, stepped down at 21.002 s",
   });
   t.match(deposalOf(deposed, cutOff), { at: 21.002 * second });
   t.equal(ruleOfStuck(deposed, due, { traces: { n1: gaveWay, n2: stands } }), null);

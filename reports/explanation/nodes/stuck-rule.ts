@@ -36,8 +36,8 @@ function ruleOfSplitVotes(lines: readonly NodeLine[], due: TimeWindow): Rule | n
   if (split < oftenMin) return null;
   return {
     certainty: "likely",
-    text: "election timeouts differ by chance, so that votes are not split again and again (Raft paper §5.2)",
-    because: `in ${plural(split, "term")} ${during(due)} several nodes stood for election, and none won`,
+    text: "election timeouts are randomized to prevent repeated split votes (Raft paper §5.2)",
+    because: `several nodes were candidates in ${plural(split, "term")} ${during(due)}, and none won`,
   };
 }
 
@@ -55,17 +55,17 @@ function ruleOfHeldUp(
   if (Math.max(lapses, unheard) < oftenMin || others === "") return null;
   const silent =
     lapses < unheard
-      ? `${plural(unheard, "leader")} won an election ${during(due)} and no follower heard of it`
-      : `followers lost sight of their leader ${plural(lapses, "time")} ${during(due)} and heard it again in the same term`;
+      ? `${plural(unheard, "leader")} won an election ${during(due)} but reached no follower`
+      : `followers lost contact with their leader ${plural(lapses, "time")} ${during(due)} and regained it in the same term`;
   return {
     certainty: "likely",
-    text: "a leader sends to all its followers at once and again and again: one that is down does not hold up the others (Raft paper §5.1, §5.3)",
+    text: "a leader sends to all followers in parallel and retries, so an unavailable follower does not delay the others (Raft paper §5.1, §5.3)",
     because: `${silent}, while ${others}`,
   };
 }
 
 function during({ from, to }: TimeWindow): string {
-  const until = to === Number.POSITIVE_INFINITY ? "on" : `to ${formatMoment(to)}`;
+  const until = to === Number.POSITIVE_INFINITY ? "onward" : `to ${formatMoment(to)}`;
   return `from ${formatMoment(from)} ${until}`;
 }
 
@@ -75,7 +75,7 @@ function ruleOfDeposal(anomaly: Anomaly, traces: Traces): Rule | null {
   if (deposal === null || !deposal.isByOutsider) return null;
   return {
     certainty: "likely",
-    text: "a node that is cut off does not depose a leader that the others hear: pre-vote, and no vote while a leader is heard (Ongaro's thesis §4.2.3, §9.6)",
+    text: "a partitioned node must not depose a working leader, which requires pre-vote and leader stickiness (Ongaro's thesis §4.2.3, §9.6)",
     because: deposal.clause,
   };
 }
@@ -92,7 +92,7 @@ export function deposalOf(
   const stood = later.find(({ role }) => role === "candidate");
   const gaveWay = later.find((line) => line.node === leader);
   if (stood === undefined || gaveWay === undefined || stood.mono > gaveWay.mono) return null;
-  const clause = `${stood.node} stood for election in term ${stood.term} at ${formatMoment(stood.mono, 3)}, and ${leader}, leader of term ${term}, gave way to that term at ${formatMoment(gaveWay.mono, 3)}`;
+  const clause = `${stood.node} started an election for term ${stood.term} at ${formatMoment(stood.mono, 3)}, and ${leader}, leader of term ${term}, stepped down at ${formatMoment(gaveWay.mono, 3)}`;
   return { clause, at: gaveWay.mono, isByOutsider: !core.includes(stood.node) };
 }
 

@@ -32,24 +32,24 @@ export function tellExit(finding: Finding, anomaly: Anomaly, facts: RunFacts): E
   const [node = "the node"] = nodes;
   if (detail?.kind !== "exit") return told(finding, fault, null);
   const { gap, isCorrupt } = detail;
-  const because = `${node} could not go on from its own files when it was started again`;
+  const because = `${node} could not recover from its files when it restarted`;
   const likely = (text: string): Rule => ({ certainty: "likely", text, because });
   if (gap === undefined) {
     const whole =
-      "what a node needs to go on is whole on disk before it answers (Raft paper, figure 2, persistent state)";
+      "a node must write its persistent state to disk completely before it responds (Raft paper, figure 2)";
     return told(finding, fault, isCorrupt ? likely(whole) : null);
   }
   const point = fault?.band.kind === "crash-point" ? (fault.band.shape ?? null) : null;
   const crashed = point === null ? "" : `, which had crashed ${point}`;
   const lost = `entries ${gap.from} to ${gap.to} are in neither the log nor the snapshot of ${node}${crashed}`;
-  const text = `${lost}; ${finding.text.charAt(0).toLowerCase()}${finding.text.slice(1)}`;
+  const text = `${lost}; ${finding.text}`;
   const order =
-    "a log is discarded only once the snapshot that takes its place is on disk (Raft paper §7)";
+    "a node discards log entries only after the snapshot that replaces them is on disk (Raft paper §7)";
   return told({ ...finding, text }, fault, likely(order));
 }
 
 function told(finding: Finding, fault: NearFault | null, rule: Rule | null): Explained {
-  const broken = rule?.certainty === "proven" ? "broken rule" : "points to this rule";
+  const broken = rule?.certainty === "proven" ? "violated rule" : "likely violated rule";
   const clauses = [
     finding.text,
     fault?.effect == null

@@ -48,7 +48,7 @@ t.test("a put that created a later version than it requested is a stale write", 
   t.match(explain(slow, quick, [copy(1, 1.5, lost), copy(1.9, 2, done)]), {
     class: "stale-write",
     text:
-      "client 0 asked to put k1 = a only at version 7, but n1 accepted it as version 10 at 2.00 s; " +
+      "client 0's put k1 = a required version 7, but n1 accepted it as version 10 at 2.00 s; " +
       "version 8 had been acknowledged to client 1 at 1.21 s",
   });
 });

@@ -93,8 +93,8 @@ export function staleWrite(
   other: PairedOperation,
 ): Pick<Told, "class" | "text"> {
   const condition = versionKnown(put) - 1;
-  const asked = condition === 0 ? "if it was absent" : `at version ${condition}`;
-  const claim = `${who(put)} asked to put ${formatKey(put.key ?? "it")} = ${formatValue(valueKnown(put))} only ${asked}, but ${nodeOf(put)} accepted it`;
+  const asked = condition === 0 ? "an absent key" : `version ${condition}`;
+  const claim = `${who(put)}'s put ${formatKey(put.key ?? "it")} = ${formatValue(valueKnown(put))} required ${asked}, but ${nodeOf(put)} accepted it`;
   const made = versionMade(put, one);
   const known = knownOf(other, put, versionMade(other, one) ?? versionKnown(other));
   const at = momentOf(put, other);

@@ -8,11 +8,11 @@ type Told = Omit<Finding, "culprit">;
 
 /** What a request's attempts show, keyed by what the client must or must not report. */
 const clauses = {
-  ok: "one of its copies had been acknowledged",
-  "no ok": "no copy of it had been acknowledged",
-  fail: "every copy of it certainly did nothing",
-  info: "one of its copies may have taken effect",
-  "no ErrMaybe": "a copy of it may yet take effect",
+  ok: "an attempt had been acknowledged",
+  "no ok": "no attempt had been acknowledged",
+  fail: "no attempt can have taken effect",
+  info: "an attempt may have taken effect",
+  "no ErrMaybe": "an attempt may still take effect",
 } as const;
 
 /** Explains a client report that the responses to its attempts do not support. */
@@ -46,18 +46,18 @@ export function explainAnswer({ anomaly, culprit, lookup }: Case): Told | null {
   };
 }
 
-/** `client 479 reported its put k1 = v3 at version 0 as refused (ErrVersion) at 13.92 s`. Only the client said so. */
+/** `client 479 reported its put k1 = v3 at version 0 as rejected (ErrVersion) at 13.92 s`. Only the client said so. */
 function reported(culprit: PairedOperation, reader: PairedOperation | undefined): string {
   const { outcome, error } = culprit;
   const its = named(culprit).replace(`${who(culprit)}'s `, "its ");
   const why = error === null ? "" : ` (${error})`;
-  const as = { ok: "done", fail: "refused", info: "unknown" }[outcome];
+  const as = { ok: "ok", fail: "rejected", info: "unknown" }[outcome];
   return `${who(culprit)} reported ${its} as ${as}${why} at ${momentOf(culprit, reader)}`;
 }
 
-/** `503 outcome-unknown`, `no answer`. */
+/** `503 outcome-unknown`, `no response`. */
 function inWords({ status, error, notSent }: AnsweredCopy): string {
   if (notSent !== undefined) return "never sent";
-  if (status === undefined) return "no answer";
+  if (status === undefined) return "no response";
   return error === undefined ? `${status}` : `${status} ${error}`;
 }

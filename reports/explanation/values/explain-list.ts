@@ -68,11 +68,11 @@ function twice(one: Case, list: readonly string[]): Told | null {
   const rival = askedFor(element)[0] as PairedOperation;
   const count = at.length === 2 ? "twice" : `${at.length} times`;
   const isAlone = others.length === 0;
-  const more = isAlone ? "" : `, and ${plural(others.length, "other element")} too often`;
+  const more = isAlone ? "" : ` and ${plural(others.length, "other duplicate")}`;
   return {
     class: "duplicate",
     text:
-      `${readOf(culprit, rival)} holds ${shown(element)} ${count} (places ${at.slice(0, 3).join(", ")})${more}, but ` +
+      `${readOf(culprit, rival)} contains ${shown(element)} ${count} (positions ${at.slice(0, 3).join(", ")})${more}, but ` +
       `${who(rival)} ${rival.f === "add" ? "added" : "appended"} ${isAlone ? "it" : shown(element)} only once: ${outcomeOf(rival, culprit).replace(/^was /, "")}`,
     rival,
   };
@@ -92,11 +92,11 @@ function unheardOf(one: Case, list: readonly string[]): Told | null {
   const isList = !lookup.onKey(culprit.key ?? "").some(({ f }) => f === "add");
   const why =
     rival === null
-      ? `nobody had ${isList ? "appended" : "added"} that by then`
+      ? `no client had ${isList ? "appended" : "added"} it by then`
       : `${who(rival)}'s ${rival.f} of it ${failureOf(rival, culprit)}`;
   return {
     class: rival === null ? "phantom" : "dirty-read",
-    text: `${readOf(culprit, rival ?? undefined)} holds ${shown(element)}, but ${why}`,
+    text: `${readOf(culprit, rival ?? undefined)} contains ${shown(element)}, but ${why}`,
     rival,
   };
 }
@@ -155,7 +155,7 @@ function otherOrder({ culprit, others }: Case, list: readonly string[]): Told | 
     return {
       class: isApart ? "split-brain" : "lost-write",
       text:
-        `${readOf(culprit, rival)} holds ${shown(list[place] ?? "null")} at place ${place + 1}, but ${who(rival)} ${had} ` +
+        `${readOf(culprit, rival)} has ${shown(list[place] ?? "null")} at position ${place + 1}, but ${who(rival)} ${had} ` +
         `${shown(known[place] ?? "null")} there${fromNode(rival)} at ${momentOf(rival, culprit)}`,
       rival,
     };

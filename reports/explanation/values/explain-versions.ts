@@ -1,6 +1,6 @@
 import type { PairedOperation } from "../../operations/operation.ts";
 import { versionStated } from "../../operations/request-copies.ts";
-import { asVersioned, formatValue, isRead } from "../../wording/describe.ts";
+import { asVersioned, formatMoment, formatValue, isRead } from "../../wording/describe.ts";
 import {
   type Case,
   type Finding,
@@ -62,7 +62,7 @@ function otherValue(one: Case): Told | null {
   const had = isBefore(rival, culprit) ? "had" : "also";
   const told = isRead(rival)
     ? `${who(rival)} ${had} read ${value} as that version${fromNode(rival)} at ${momentOf(rival, culprit)}`
-    : `${who(rival)}'s put ${had === "had" ? "had made" : "made"} it ${value}, acknowledged by ${nodeOf(rival)} at ${momentOf(rival, culprit)}`;
+    : `${who(rival)}'s put ${had === "had" ? "had written" : "wrote"} ${value} as that version, acknowledged by ${nodeOf(rival)} at ${momentOf(rival, culprit)}`;
   const writer = writerOf(one, version);
   const source = writer === undefined ? {} : { source: writer };
   if (writer?.outcome === "fail") return refusedValue(culprit, writer, rival);
@@ -84,7 +84,7 @@ function otherValue(one: Case): Told | null {
   const origin =
     writer === undefined || isRead(rival)
       ? ""
-      : `; ${formatValue(valueKnown(writer))} is of ${who(writer)}'s put at version ${version - 1} too, which ${outcomeOf(writer, culprit)}`;
+      : `; ${formatValue(valueKnown(writer))} comes from ${who(writer)}'s put, also at version ${version - 1}, which ${outcomeOf(writer, culprit)}`;
   return {
     class: "duplicate-version",
     text: `${readClaim(culprit, rival)}, but ${told}${origin}`,
@@ -102,7 +102,7 @@ function refusedValue(
   const value = formatValue(valueKnown(rival));
   const other = isRead(rival)
     ? `${who(rival)} read ${value} as that version${fromNode(rival)}`
-    : `that version was made ${value} by ${who(rival)}'s put, acknowledged by ${nodeOf(rival)}`;
+    : `${who(rival)}'s put wrote ${value} as that version, acknowledged by ${nodeOf(rival)}`;
   return {
     class: "dirty-read",
     text:
@@ -143,8 +143,8 @@ function phantom(one: Case, version: number): Told | null {
     const [later] = writers;
     const why =
       later === undefined
-        ? `nobody ever asked to write ${formatValue(value)}`
-        : `${formatValue(value)} was not asked to be written before ${momentOf(later, culprit)}, by ${who(later)}`;
+        ? `no client ever wrote ${formatValue(value)}`
+        : `${who(later)} did not send its write of ${formatValue(value)} until ${formatMoment(later.call, 3)}`;
     return { class: "phantom", text: `${claim}, but ${why}`, rival: later ?? null };
   }
   if (fitting.length > 0) {
@@ -162,7 +162,7 @@ function phantom(one: Case, version: number): Told | null {
   const asked = asVersioned(writer.input)?.version ?? 0;
   const torn = tornRead(one, asked + 1, version);
   if (torn !== null) return { class: "torn-read", text: `${claim}, but ${torn}`, rival: writer };
-  const maker = `${who(writer)} put ${formatValue(value)} on condition of version ${asked}, which can make version ${asked + 1} only`;
+  const maker = `${who(writer)} put ${formatValue(value)} at version ${asked}, which can only create version ${asked + 1}`;
   return { class: "phantom", text: `${claim}, but ${maker}`, rival: writer };
 }
 
@@ -227,8 +227,8 @@ function movedOn(one: Case, version: number): Told | null {
   if (rival === undefined) return null;
   const why =
     rival.error === "ErrVersion"
-      ? `had been refused by ${nodeOf(rival)} (ErrVersion) at ${momentOf(rival, culprit)}: the key had moved on`
-      : `had ended with ErrMaybe at ${momentOf(rival, culprit)}, which it does only once the key has moved on`;
+      ? `had been rejected by ${nodeOf(rival)} (ErrVersion) at ${momentOf(rival, culprit)}, so the key already had a newer version`
+      : `had returned ErrMaybe at ${momentOf(rival, culprit)}, so the key already had a newer version`;
   return {
     class: "stale-read",
     text: `${readClaim(culprit, rival)}, but ${who(rival)}'s put at version ${version} ${why}`,
@@ -263,9 +263,9 @@ function refusedPut(one: Case, version: number): Told | null {
         asVersioned(put.input)?.version === version,
     );
   const why = replaced
-    ? "and nothing that could have replaced it fits the other answers"
-    : "and nobody else had asked to replace it";
-  const known = isRead(maker) ? "had read" : "had made";
+    ? "and no write that could have replaced it is consistent with the other responses"
+    : "and no other client had tried to replace it";
+  const known = isRead(maker) ? "had read" : "had created";
   return {
     class: "wrong-error",
     text:

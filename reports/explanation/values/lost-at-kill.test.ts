@@ -37,7 +37,7 @@ function told(calls: readonly Call[], faults: readonly FaultResult[] = [kill]): 
 }
 
 const named =
-  /n2 had been killed at 9\.2 s and started again at 12\.3 s, and knew less of the key than before\.$/;
+  /n2 had been killed at 9\.2 s and restarted at 12\.3 s with an older state of the key\.$/;
 
 t.test("a node that lost state after a kill is reported with that kill", async (t) => {
   const stories: Readonly<Record<string, readonly Call[]>> = {

@@ -63,7 +63,7 @@ export function killClause({ band, effect }: NearFault, { culprit }: Finding): s
   const { from, to } = heldDuring(band, effect);
   const [killed, started] = [from, to].map((at) => formatMoment(at, 1));
   const who = culprit?.node === null && band.touched.length > 1 ? "all nodes" : effect.node;
-  return `${who} had been killed at ${killed} and started again at ${started}, and knew less of the key than before`;
+  return `${who} had been killed at ${killed} and restarted at ${started} with an older state of the key`;
 }
 
 /** Whether the response to `earlier` shows newer state than the response to `later`. */

@@ -25,8 +25,8 @@ t.test(
     const checks = [check({ kind: "unordered", key: "k1", operation: 4, related: [2] })];
     t.equal(
       sentenceFor({ ...pieces, checks, faults: [promotion], ops: history() }),
-      "client 12's read of k1 at 12.00 s lacks v1, but its append had been acknowledged to client 1 at 1.00 s; " +
-        "n2 had been given the order promote at 9.2 s.",
+      "Lost write on k1: client 12's read of k1 at 12.00 s lacks v1, but its append had been acknowledged to client 1 at 1.00 s; " +
+        "n2 had received the admin command promote at 9.2 s.",
     );
   },
 );

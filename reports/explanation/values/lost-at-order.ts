@@ -20,5 +20,5 @@ export function lostAtOrder(
 export function activeClause(band: FaultBand, during: string): string {
   if (band.kind !== "order") return `${band.label} was active ${during}`;
   const nodes = band.targets.join(" and ");
-  return `${nodes} had been given the order ${band.shape} at ${formatMoment(band.from, 1)}`;
+  return `${nodes} had received the admin command ${band.shape} at ${formatMoment(band.from, 1)}`;
 }

@@ -42,7 +42,7 @@ t.test(
     t.equal(found.class, "lost-write");
     t.equal(
       found.text,
-      "client 0's put k1 = b at version 1, acknowledged by n1 at 10.01 s, is lost; 30.00 s later client 1 read a (version 1) from n2, the leader of term 2, at 40.01 s",
+      "client 0's put k1 = b at version 1, acknowledged by n1 at 10.01 s, was lost; 30.00 s later client 1 read a (version 1) from n2, the leader of term 2, at 40.01 s",
     );
 
     const seen = op(2, 50, { node: "n2", output: { value: "b", version: 2 } });

@@ -38,7 +38,7 @@ export function withLoss(finding: Finding, lookup: Lookup, traces: Traces): Find
     ...finding,
     class: "lost-write",
     text:
-      `${named(rival)}, acknowledged by ${nodeOf(rival)} at ${momentOf(rival, culprit)}, is lost; ` +
+      `${named(rival)}, acknowledged by ${nodeOf(rival)} at ${momentOf(rival, culprit)}, was lost; ` +
       `${later} later ${who(culprit)} read ${describeState(culprit.output)}${fromNode(culprit)}, the leader of term ${now.term}, at ${momentOf(culprit, rival)}`,
   };
 }

@@ -70,6 +70,9 @@ t.test("without a related violation, the run's first violation is reported as su
   const culprit = { call: 21 * second, return: 21.1 * second } as PairedOperation;
   const tell = (...near: readonly NearViolation[]) =>
     insideClause(bearingOn({ ...first, near }, served), culprit);
-  t.match(tell(), /^inside, before that, at 1\.00 s, n9 broke .* \(the first of 70 violations\)$/);
+  t.match(
+    tell(),
+    /^the traces show that earlier, at 1\.00 s, n9 broke .* \(the first of 70 violations\)$/,
+  );
   t.match(tell(broken(15, "n4", { term: 4 })), / n4 broke .* \(one of 70 violations\)$/);
 });

@@ -17,7 +17,7 @@ const operation: PairedOperation = {
   call: 1e9,
   return: 3e9,
 };
-const lost = { to: "n1", sent: 1e9, back: 2e9, answer: "no answer", outcome: "unknown" } as const;
+const lost = { to: "n1", sent: 1e9, back: 2e9, answer: "no response", outcome: "unknown" } as const;
 const refused = { ...lost, to: "n3", answer: "409 ErrVersion", outcome: "refused" } as const;
 const done = { ...lost, to: "n2", sent: 2.5e9, answer: "200", outcome: "done" } as const;
 
@@ -29,7 +29,7 @@ t.test("a duplicate is reported with the attempts that may have been executed", 
   const found = { class: "duplicate", text: "", culprit: null, rival: operation } as const;
   t.equal(
     copiesClause(found, sent([lost, refused, done])),
-    "its request had been sent to n1 at 1.00 s (no answer), to n2 at 2.50 s (acknowledged)",
+    "the request had been sent to n1 at 1.00 s (no response), to n2 at 2.50 s (acknowledged)",
   );
   t.match(copiesClause(found, sent([lost, lost, lost, done])), / and 1 more$/);
   t.equal(copiesClause(found, sent([refused, done])), "", "only one can have been");
@@ -43,19 +43,22 @@ t.test("a wrong error is reported with the attempt that contradicts it", async (
   const found = { class: "wrong-error", text: "", culprit, rival: null } as const;
   t.equal(
     copiesClause(found, sent([refused, lost, refused])),
-    "the copy to n1, sent at 1.00 s, had no answer at 2.00 s",
+    "the attempt sent to n1 at 1.00 s ended without a response at 2.00 s",
   );
   const open = { ...found, culprit: { ...operation, outcome: "info" } } as const;
-  t.match(copiesClause(open, sent([lost, done])), /^the copy to n2, .* as 200 at /);
+  t.match(copiesClause(open, sent([lost, done])), /^the attempt sent to n2 .* returned 200 at /);
 });
 
 t.test("a stale write is reported with its client's earlier rejections", async (t) => {
   const found = { class: "stale-write", text: "", culprit: operation, rival: null } as const;
   const sentAgain = sent([lost, refused, { ...refused, version: 9 }, done]);
-  const told = "2 copies of the put had been refused before (ErrVersion, the last at version 9)";
+  const told =
+    "2 earlier attempts of the put had been rejected (ErrVersion, the last at version 9)";
   t.equal(copiesClause(found, sentAgain), told);
   const read = { ...operation, process: 5, f: "get" };
   t.equal(copiesClause({ ...found, culprit: read, rival: operation }, sentAgain), told);
-  t.match(ruleOfMistake(found, sentAgain), { text: /not sent again at a newer version/ });
+  t.match(ruleOfMistake(found, sentAgain), {
+    text: /not retry a rejected put with a newer version/,
+  });
   t.equal(ruleOfMistake(found, sent([lost, done])), null, "its client did as it was told");
 });

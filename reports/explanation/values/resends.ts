@@ -37,7 +37,7 @@ function refusedFirst(copies: readonly Copy[]): string {
   if (last === undefined) return "";
   const which = refused.length === 1 ? "" : "the last ";
   const at = last.version === undefined ? "" : `, ${which}at version ${last.version}`;
-  return `${plural(refused.length, "copy", "copies")} of the put had been refused before (ErrVersion${at})`;
+  return `${plural(refused.length, "earlier attempt")} of the put had been rejected (ErrVersion${at})`;
 }
 
 /** Describes the attempts that may have been executed. A long list keeps its start and its last attempt. */
@@ -47,11 +47,11 @@ function copiesOfOne(operation: PairedOperation | null, copies: readonly Copy[])
   const shown = [...possible.slice(0, copiesMax - 1), ...possible.slice(copiesMax - 1).slice(-1)];
   const told = shown.map(
     ({ to, sent, outcome }) =>
-      `to ${to} at ${formatMoment(sent)} (${outcome === "done" ? "acknowledged" : "no answer"})`,
+      `to ${to} at ${formatMoment(sent)} (${outcome === "done" ? "acknowledged" : "no response"})`,
   );
   const left = possible.length - shown.length;
   const more = left === 0 ? "" : ` and ${left} more`;
-  return `its request had been sent ${told.join(", ")}${more}`;
+  return `the request had been sent ${told.join(", ")}${more}`;
 }
 
 /** A retried operation, represented by its first attempt that may have been executed. */
@@ -90,5 +90,5 @@ function decisive(operation: PairedOperation | null, copies: readonly Copy[]): s
   const copy = decisiveCopy(operation, copies);
   if (copy === undefined) return "";
   const { to, sent, back, answer } = copy;
-  return `the copy to ${to}, sent at ${formatMoment(sent)}, ${answer.startsWith("no answer") ? "had no answer" : `came back as ${answer}`} at ${formatMoment(back)}`;
+  return `the attempt sent to ${to} at ${formatMoment(sent)} ${answer.startsWith("no response") ? "ended without a response" : `returned ${answer}`} at ${formatMoment(back)}`;
 }

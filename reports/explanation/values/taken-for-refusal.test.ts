@@ -50,7 +50,7 @@ t.test("the picture of the anomaly shows the failed write", async (t) => {
     const write = focus?.operations.find(({ outcome }) => outcome === "fail");
     return { ...focus, write: `${write?.part}: ${write?.label}` };
   };
-  const expected = { title: "Read of a failed write", write: "related: recorded as failed" };
+  const expected = { title: "Dirty read", write: "related: recorded as failed" };
   t.match(shown("register", ["write", 1], ["write", 7, answer], ["read", 7]), expected);
   t.match(shown("cas-register", ["write", 1], ["write", 7, answer], ["cas", [7, 8]]), expected);
   t.match(shown("append-list", ["append", 7, answer], ["read", [7]]), {
@@ -130,7 +130,7 @@ t.test("if the value of a failed write is read, the write's error is quoted", as
   ];
   for (const [checker, model, calls] of stories) {
     const expected =
-      /^Read of a failed write: .*v2.*, but client \d's .* was recorded as failed \(500 leadership lost .*\) on n2 at/;
+      /^Dirty read on k1: .*v2.*, but client \d's .* was recorded as failed \(500 leadership lost .*\) on n2 at/;
     t.match(told(checker, model, calls), expected, model);
   }
 });
@@ -139,7 +139,7 @@ t.test(
   "if only a failed write's effect is visible, its error is quoted as a possible cause",
   async (t) => {
     const expected =
-      /was taken for refused at .*"500 leadership lost .*"\), and may have taken effect\.$/;
+      /was recorded as failed at .*"500 leadership lost .*"\), but may have taken effect\.$/;
     const put = (value: string, version: number, error?: string): Call =>
       error === undefined ? ["put", { value, version }] : ["put", { value, version }, error];
     t.match(
@@ -167,10 +167,10 @@ t.test(
     const first: Call = ["put", { value: "v1", version: 0 }];
     const next: Call = ["put", { value: "v3", version: 2 }];
     const found = told("linearizable", "versioned-kv", [first, refused, next]);
-    t.match(found, /the only put at version 1 was refused, and seems to have taken effect/);
+    t.match(found, /the only put at version 1 was rejected, but it seems to have taken effect/);
     t.match(
       told("linearizable", "versioned-kv", [first, refused, refused, next]),
-      /all 2 puts at version 1 were refused, and one of them seems to have taken effect/,
+      /all 2 puts at version 1 were rejected, but one of them seems to have taken effect/,
     );
   },
 );

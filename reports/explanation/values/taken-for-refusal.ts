@@ -22,7 +22,6 @@ const ambiguous =
  */
 export function withFailedWrite(finding: Finding, lookup: Lookup): Finding {
   const { class: kind, culprit, text } = finding;
-  if (kind === "dirty-read") return { ...finding, text: `Read of a failed write: ${text}` };
   if (culprit === null || !mayReadFailedWrite.has(kind)) return finding;
   const write = refusedBefore(culprit, lookup).findLast((one) => shows(culprit, one));
   if (write === undefined) return finding;
@@ -30,7 +29,7 @@ export function withFailedWrite(finding: Finding, lookup: Lookup): Finding {
   const isString = typeof valueWritten(write) === "string";
   if (kind === "phantom" || (kind === "unordered" && isString && culprit.f !== "cas")) {
     const dirty = `${claimOf(culprit, write)}, but ${failure}`;
-    return withFailedWrite({ ...finding, class: "dirty-read", text: dirty, rival: write }, lookup);
+    return { ...finding, class: "dirty-read", text: dirty, rival: write };
   }
   // The value has other writers too, or it is a number that may repeat. The failed write is only one explanation.
   if (Array.isArray(culprit.output) || asVersioned(culprit.output) !== null) return finding;
@@ -48,7 +47,7 @@ const mayReadFailedWrite: ReadonlySet<Finding["class"]> = new Set([
 function claimOf(culprit: PairedOperation, write: PairedOperation): string {
   if (isRead(culprit)) return readClaim(culprit, write);
   const seen = formatValue(valueSeen(culprit));
-  return `${named(culprit)} ${culprit.f === "cas" ? "matched" : "gave"} ${seen}${fromNode(culprit)} at ${momentOf(culprit, write)}`;
+  return `${named(culprit)} ${culprit.f === "cas" ? "matched" : "returned"} ${seen}${fromNode(culprit)} at ${momentOf(culprit, write)}`;
 }
 
 /**
@@ -64,7 +63,7 @@ export function refusalClause(finding: Finding, lookup: Lookup): string {
   }
   if (text.includes(write.error ?? "")) return "";
   const at = formatMoment(endOf(write));
-  return `${named(write)} was taken for refused at ${at} (${formatValue(write.error)}), and may have taken effect`;
+  return `${named(write)} was recorded as failed at ${at} (${formatValue(write.error)}), but may have taken effect`;
 }
 
 /** If the key advanced past a version at which every put failed, one of those puts took effect. */
@@ -85,7 +84,7 @@ function versionOfRefused(culprit: PairedOperation, lookup: Lookup): string {
   if (first === undefined) return "";
   const count = refused.get(first) ?? 0;
   const who = count === 1 ? "the only put" : `all ${count} puts`;
-  const did = count === 1 ? "was refused, and seems" : "were refused, and one of them seems";
+  const did = count === 1 ? "was rejected, but it seems" : "were rejected, but one of them seems";
   return `${who} at version ${first} ${did} to have taken effect`;
 }
 

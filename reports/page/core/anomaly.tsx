@@ -21,6 +21,9 @@ type Props = {
   readonly onSelect: (index: number) => void;
 };
 
+/** A longer cycle is shown without the time axis, where the arrows between its operations would cross their labels. */
+const timedCycleMax = 3;
+
 /** One anomaly in detail: the rule, the expected and observed values, the core, and why it has no order. */
 export function AnomalySection(props: Props): VNode | null {
   const { focuses, position, bands, nodes, selected, onPosition, onSelect } = props;
@@ -47,7 +50,7 @@ export function AnomalySection(props: Props): VNode | null {
       <RuleLine rule={focus.rule} />
       {focus.gap !== null && (
         <p class="rule gap">
-          <b>Not known:</b>
+          <b>Missing evidence:</b>
           {focus.gap}
         </p>
       )}
@@ -62,13 +65,15 @@ export function AnomalySection(props: Props): VNode | null {
         </>
       )}
       {focus.story !== null && <StoryTable story={focus.story} />}
-      <CoreDrawing
-        focus={focus}
-        bands={bands}
-        nodes={nodes}
-        selected={selected}
-        onSelect={onSelect}
-      />
+      {focus.cycle.length <= timedCycleMax && (
+        <CoreDrawing
+          focus={focus}
+          bands={bands}
+          nodes={nodes}
+          selected={selected}
+          onSelect={onSelect}
+        />
+      )}
       {focus.cycle.length > 0 && <Cycle cycle={focus.cycle} onSelect={onSelect} />}
       <Writer focus={focus} onSelect={onSelect} />
       {focus.orders !== null && <Struck orders={focus.orders} />}
@@ -82,9 +87,9 @@ function RuleLine({ rule }: Pick<Focus, "rule">) {
   if (rule === null) return null;
   return (
     <p class="rule">
-      <b>{rule.certainty === "proven" ? "Rule broken:" : "Points to this rule:"}</b>
+      <b>{rule.certainty === "proven" ? "Violated rule:" : "Likely violated rule:"}</b>
       {rule.text}
-      <small>Because {rule.because}.</small>
+      <small>Evidence: {rule.because}.</small>
     </p>
   );
 }
@@ -142,21 +147,18 @@ function Struck({ orders: { orders, realTime, struck, more } }: { readonly order
   if (struck.length === 0) {
     return (
       <p class="hint struck">
-        The orders that real time allows are not drawn: the history does not hold the operations
-        they are made of.
+        The possible orders are not shown, because their operations are missing from the history.
       </p>
     );
   }
   const all =
-    ["", "The only order that real time allows fails", "Both orders that real time allows fail"][
-      orders
-    ] ?? `All ${orders} orders that real time allows fail`;
+    ["", "The only possible order fails.", "Both possible orders fail."][orders] ??
+    `All ${orders} possible orders fail.`;
   return (
     <div class="struck">
-      <h3>{all}</h3>
+      <h3>No valid linearization</h3>
       <p class="hint">
-        {realTime} Other writes may have taken effect in between, or not at all: each order fails
-        all the same.
+        {all} {realTime} The result is the same whether or not other writes took effect in between.
       </p>
       <ol>
         {struck.map(({ letters, rest, why, orders: count }, place) => (
@@ -168,7 +170,7 @@ function Struck({ orders: { orders, realTime, struck, more } }: { readonly order
                 </span>
               ))}
               {rest.map((letter) => (
-                <span key={letter} class="letter rest" title="not come to">
+                <span key={letter} class="letter rest" title="not reached">
                   {letter}
                 </span>
               ))}
@@ -178,15 +180,15 @@ function Struck({ orders: { orders, realTime, struck, more } }: { readonly order
               {count !== null && count > 1 && (
                 <small>
                   {" "}
-                  ({count < orders ? count : orders === 2 ? "both" : `all ${orders}`} orders die
-                  there)
+                  ({count < orders ? count : orders === 2 ? "both" : `all ${orders}`} orders fail
+                  here)
                 </small>
               )}
             </span>
           </li>
         ))}
       </ol>
-      {more > 0 && <p class="hint">and {plural(more, "more dead end")}.</p>}
+      {more > 0 && <p class="hint">and {plural(more, "more failing order")}.</p>}
     </div>
   );
 }
@@ -213,8 +215,8 @@ function Beside({ focus, onSelect }: OfFocus) {
   return (
     <details class="beside">
       <summary>
-        {plural(others.length + focus.omitted, "other operation")} on this key at that time: the
-        contradiction stands without them
+        {plural(others.length + focus.omitted, "concurrent operation")} on this key (not part of the
+        anomaly)
       </summary>
       <ul>
         {others.map(({ index, process, node, asked, answered, call }) => (
@@ -241,10 +243,10 @@ function Records({ focus }: { readonly focus: Focus }) {
         <caption>{aboutRecords(focus)}</caption>
         <thead>
           <tr>
-            <th class="number">At</th>
+            <th class="number">Time</th>
             <th>Node</th>
             <th>Record</th>
-            <th>Says</th>
+            <th>Details</th>
           </tr>
         </thead>
         <tbody>

@@ -103,7 +103,7 @@ export function Axis({ scale }: { readonly scale: readonly Stretch[] }): VNode {
   const parts = scale.filter(({ isGap }) => !isGap);
   return (
     <div class="core-axis" aria-hidden="true">
-      <span class="name">{parts.length > 1 && "each part to its own scale"}</span>
+      <span class="name">{parts.length > 1 && "time axis not to scale"}</span>
       <span class="track">
         {parts.map(({ from, to, left, width }) => (
           <span key={left} class="moments" style={{ left: percent(left), width: percent(width) }}>

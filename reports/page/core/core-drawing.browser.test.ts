@@ -29,7 +29,10 @@ t.test(
     const { page, troubles } = await browser.openRun(files);
     const rows = page.locator(".core-operations button");
     t.equal(await rows.count(), core.length);
-    t.match(await page.textContent(".struck"), /order that real time allows fails/);
+    t.match(
+      await page.textContent(".struck"),
+      /No valid linearization.*The only possible order fails/,
+    );
     t.match(await page.textContent(".struck li"), /but/);
     t.equal(await page.locator(".struck .dead").count(), await page.locator(".struck li").count());
     t.equal(await page.locator(".core .letter").first().textContent(), "A");
@@ -84,12 +87,9 @@ t.test(
     const culprit = files.result.checks[0]?.anomalies[0]?.operation;
     const { page, troubles } = await browser.openRun(files);
     t.equal(await page.locator(".linear").count(), 0, "nothing is drawn unasked");
-    await page.click("text=Show an order");
+    await page.click("text=Show linearization");
     await page.waitForSelector(".linear .stuck");
-    t.match(
-      await page.textContent("#linearization"),
-      /The whole key, .*: no order holds all answers up to/,
-    );
+    t.match(await page.textContent("#linearization"), /No order explains all responses up to/);
     t.match(await page.textContent(".partial-orders .dies"), /✕ client \d+: .*state/);
     await page.click(".linear .stuck button");
     t.match(page.url(), new RegExp(`#op=${culprit}`));

@@ -30,30 +30,30 @@ export function CoreKey({ rows, lanes, scale, tint, isStuck }: Props): VNode {
     rows.some((two) => isOverBefore(one.operation, two.operation)),
   );
   const isLock = rows.some(({ operation }) => operation.copies[0]?.request !== undefined);
-  const copy = isLock ? "request" : "copy";
+  const copy = isLock ? "request" : "attempt";
   const entries: readonly (readonly [boolean, string, string])[] = [
-    [parts.has("culprit"), "frame", "◆ the operation in question"],
+    [parts.has("culprit"), "frame", "◆ anomalous operation"],
     [
       parts.has("related"),
       "frame dashed",
-      isStuck ? "◇ served before or after it" : "◇ what contradicts it",
+      isStuck ? "◇ served before or after the stall" : "◇ conflicting operation",
     ],
     [hasArrow, "arrow", "ended before the other began"],
     [kinds.has("held"), "copy held", "holds the lock"],
-    [kinds.has("believed"), "copy believed", "believes to hold it"],
-    [kinds.has("done"), "copy done", `${copy} ${isLock ? "answered" : "acknowledged"}`],
-    [kinds.has("refused"), "copy refused", `${copy} refused`],
-    [kinds.has("unknown"), "copy unknown", `${copy} without a sure answer`],
-    [tint !== undefined, `tint ${tint}`, "fault in the sentence"],
+    [kinds.has("believed"), "copy believed", "assumes it holds the lock"],
+    [kinds.has("done"), "copy done", `${copy} ${isLock ? "succeeded" : "acknowledged"}`],
+    [kinds.has("refused"), "copy refused", `${copy} rejected`],
+    [kinds.has("unknown"), "copy unknown", `${copy} with unknown outcome`],
+    [tint !== undefined, `tint ${tint}`, "related fault"],
     [
       states.has("cut") || states.has("partly-cut"),
       "",
-      "cut off, isolated: from other nodes, clients still reach it",
+      "cut off, isolated: partitioned from other nodes, but not from clients",
     ],
-    [states.has("retired"), "", "retired: its data is not to be trusted, down for good"],
+    [states.has("retired"), "", "retired: permanently down, because its data is unreliable"],
   ];
   return (
-    <ul class="core-key" aria-label="What the signs mean">
+    <ul class="core-key" aria-label="Legend of the anomaly">
       {entries.map(
         ([isShown, sign, text]) =>
           isShown && (

@@ -109,7 +109,7 @@ function Marks({ row, scale }: Pick<Props, "row" | "scale">) {
 function Answer({ row }: Pick<Props, "row">) {
   const { labelAt, labelTop, left, right } = row;
   const { answered, call, return: returned } = row.operation;
-  const took = returned === null ? "never answered" : formatTook(returned - call);
+  const took = returned === null ? "no response" : formatTook(returned - call);
   const decimals = returned === null ? 3 : decimalsFor(returned - call);
   const until = returned === null ? "?" : formatMoment(returned, decimals);
   const place =

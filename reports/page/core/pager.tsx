@@ -1,5 +1,8 @@
 import type { VNode } from "preact";
+import { headlineOf } from "../../explanation/anomaly-classes.ts";
 import type { Focus } from "../../explanation/anomaly-view.ts";
+import { endOf } from "../../explanation/finding.ts";
+import { formatMoment } from "../../wording/describe.ts";
 
 type Props = {
   readonly focuses: readonly Focus[];
@@ -7,9 +10,14 @@ type Props = {
   readonly onPosition: (position: number) => void;
 };
 
-/** Navigates to the next anomaly, or to any anomaly from a list. */
+/** Navigates to the next anomaly, or to any anomaly from a list that groups them by name. */
 export function Pager({ focuses, position, onPosition }: Props): VNode {
   const last = focuses.length - 1;
+  const options = focuses.map((focus, place) => (
+    <option key={place} value={String(place)}>
+      {place + 1} of {focuses.length} · {nameOf(focus)}
+    </option>
+  ));
   return (
     <span class="tools pager">
       <button type="button" disabled={position === 0} onClick={() => onPosition(position - 1)}>
@@ -21,11 +29,15 @@ export function Pager({ focuses, position, onPosition }: Props): VNode {
         value={String(position)}
         onChange={(event) => onPosition(Number(event.currentTarget.value))}
       >
-        {focuses.map((focus, place) => (
-          <option key={place} value={String(place)}>
-            {place + 1} of {focuses.length} · {nameOf(focus)}
-          </option>
-        ))}
+        {[...new Set(focuses.map(({ title }) => title))].map((title) => {
+          const alike = options.filter((_, place) => focuses[place]?.title === title);
+          if (alike.length === 1) return alike;
+          return (
+            <optgroup key={title} label={`${title} (${alike.length})`}>
+              {alike}
+            </optgroup>
+          );
+        })}
       </select>
       <button type="button" disabled={position === last} onClick={() => onPosition(position + 1)}>
         Next ›
@@ -34,9 +46,11 @@ export function Pager({ focuses, position, onPosition }: Props): VNode {
   );
 }
 
-/** `Stale read on k3, client 7`, which is enough to distinguish a run's anomalies. */
-function nameOf({ title, key, operation, operations }: Focus): string {
+/** `Stale read on k3 at 8.3812 s, client 7`, which is enough to distinguish a run's anomalies. */
+function nameOf({ title, key, at, operation, operations }: Focus): string {
   const culprit = operations.find(({ index }) => index === operation);
+  const time = culprit === undefined ? at : endOf(culprit);
+  const when = time === null ? "" : ` at ${formatMoment(time, 4)}`;
   const client = culprit === undefined ? "" : `, client ${culprit.process}`;
-  return `${title}${key === null ? "" : ` on ${key}`}${client}`;
+  return headlineOf(title, key) + when + client;
 }

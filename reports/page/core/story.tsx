@@ -16,7 +16,7 @@ export function StoryTable({ story: { title, columns, rows } }: { readonly story
         <caption>{printable(title)}</caption>
         <thead>
           <tr>
-            <th class="number">At</th>
+            <th class="number">Time</th>
             {columns.map((column) => (
               <th key={column}>{printable(column)}</th>
             ))}

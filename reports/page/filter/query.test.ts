@@ -64,7 +64,7 @@ for (const { text, terms } of understood) {
 
 t.test("terms that cannot be parsed are reported and ignored", async (t) => {
   t.same(parseQuery("client:seven v41").terms, [{ ...word, value: "v41" }]);
-  t.match(parseQuery("client:seven").problems, ['client: expects a number, not "seven".']);
-  t.match(parseQuery("took>long").problems, [/took expects a time such as took>100ms/]);
+  t.match(parseQuery("client:seven").problems, ['client expects a number, not "seven".']);
+  t.match(parseQuery("took>long").problems, [/took expects a duration such as took>100ms/]);
   t.match(parseQuery("took:5").problems, [/took expects/]);
 });

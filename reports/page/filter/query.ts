@@ -84,7 +84,7 @@ function termOf({ name, operator, value, isNegated }: Parts): Term | string | nu
     return word === "" ? null : { field: "any", value: word, isExact: false, isNegated };
   }
   if (numeric.has(field) && !/^\d+$/.test(value)) {
-    return `${field}: expects a number, not "${value}".`;
+    return `${field} expects a number, not "${value}".`;
   }
   if (field === "outcome") {
     const outcome = value.toLowerCase();
@@ -97,7 +97,7 @@ function termOf({ name, operator, value, isNegated }: Parts): Term | string | nu
 function tookTerm(operator: string, value: string, isNegated: boolean): Term | string {
   const [, digits, unit = "ms"] = /^(\d+(?:\.\d+)?)(ns|us|µs|ms|s)?$/u.exec(value) ?? [];
   if (digits === undefined || (operator !== ">" && operator !== "<")) {
-    return `took expects a time such as took>100ms, not "took${operator}${value}".`;
+    return `took expects a duration such as took>100ms, not "took${operator}${value}".`;
   }
   const ns = Number(digits) * units[unit as keyof typeof units];
   const [over, under] = operator === ">" ? [ns, Infinity] : [-Infinity, ns];

@@ -24,7 +24,7 @@ export function OperationDetails({ operation, missing, moves, children }: Props)
           <p class={missing === null ? "hint" : "missing"}>
             {missing === null
               ? "No operation is selected."
-              : `No operation ${missing} in this history.`}
+              : `This history has no operation ${missing}.`}
           </p>
         ) : (
           <Fields operation={operation} moves={moves} />
@@ -48,8 +48,8 @@ function Fields({ operation, moves }: { operation: LaidOperation; moves: Moves }
     ["key", key === null ? "–" : by({ key }, key)],
     ["client", by({ client: process }, String(process))],
     ["node", node === null ? "unknown" : by({ node }, node)],
-    ["asked at", formatMoment(call, 6)],
-    ["answered at", returned === null ? "never" : formatMoment(returned, 6)],
+    ["invoked at", formatMoment(call, 6)],
+    ["completed at", returned === null ? "never" : formatMoment(returned, 6)],
     ["took", returned === null ? "–" : formatTook(returned - call)],
     ["outcome", operation.outcome],
     ["error", operation.error ?? "–"],
@@ -92,7 +92,7 @@ function FilterLink(props: {
     <button
       type="button"
       class="link"
-      title={`Show this ${name === "f" ? "function" : name} only`}
+      title={`Filter by this ${name === "f" ? "function" : name}`}
       onClick={() => props.moves.filter(props.change)}
     >
       {props.children}

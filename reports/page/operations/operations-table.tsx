@@ -47,7 +47,7 @@ export function OperationsTable({ timeline, moves }: Props): VNode {
   return (
     <details class="operations" id="operations" open>
       <summary>
-        {plural(rows.length, "operation")} <small>in what is shown above</small>
+        {plural(rows.length, "operation")} <small>in the visible range</small>
       </summary>
       <Grid timeline={timeline} rows={rows} sort={sort} selected={selected} moves={moves} />
     </details>
@@ -184,7 +184,7 @@ function Grid({ timeline, rows, sort, selected, moves }: GridProps) {
           </tbody>
         </table>
       </div>
-      {rows.length === 0 && <p class="hint">No operation matches in what is shown.</p>}
+      {rows.length === 0 && <p class="hint">No operations match in the visible range.</p>}
     </div>
   );
 }
@@ -246,7 +246,7 @@ function Row(props: {
       class={`${isActive ? "active" : ""} ${isMarked ? "culprit" : ""} ${isAfterMoment ? "after-moment" : ""}`}
       aria-rowindex={position + 2}
       aria-selected={index === selected}
-      title={`asked at ${formatMoment(call, 6)}`}
+      title={`invoked at ${formatMoment(call, 6)}`}
       onClick={onSelect}
     >
       {columns.map(([by, , isNumber], at) => (

@@ -21,7 +21,7 @@ export function StretchBar({ timeline, moves }: { timeline: Timeline; moves: Mov
     return (
       <p class="stretch hint">
         <span>
-          No stretch is marked: hold Shift and drag, or press <kbd>m</kbd>.
+          No range selected. To select one, hold Shift and drag, or press <kbd>m</kbd>.
         </span>
       </p>
     );
@@ -42,17 +42,17 @@ export function StretchBar({ timeline, moves }: { timeline: Timeline; moves: Mov
       </span>
       <span class="tools">
         <button type="button" onClick={moves.zoomToStretch}>
-          Zoom to it
+          Zoom to range
         </button>
         <CopyButton
           text={() => operationLines(table, rows)}
           disabled={isTooMuch || rows.length === 0}
           {...(isTooMuch ? { title: `At most ${formatCount(copiedMax)} operations` } : {})}
         >
-          Copy as JSON lines
+          Copy as JSON Lines
         </CopyButton>
         <button type="button" onClick={() => moves.mark(null)}>
-          Drop
+          Clear
         </button>
       </span>
     </p>

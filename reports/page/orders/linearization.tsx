@@ -4,7 +4,6 @@ import { lookupOf } from "../../explanation/finding.ts";
 import type { KeyOrder } from "../../explanation/orders/find-orders.ts";
 import type { PairedOperation } from "../../operations/operation.ts";
 import {
-  capitalized,
   describeCall,
   describeResult,
   formatCount,
@@ -39,7 +38,7 @@ export function LinearizationSection(props: {
   return (
     <section id="linearization" aria-labelledby="linearization-title">
       <div class="bar">
-        <h2 id="linearization-title">One order</h2>
+        <h2 id="linearization-title">Linearization</h2>
         <label>
           key{" "}
           <select value={chosen} onChange={(event) => setKey(event.currentTarget.value)}>
@@ -50,14 +49,14 @@ export function LinearizationSection(props: {
         </label>
         {key === null && (
           <button type="button" onClick={() => setKey(chosen)}>
-            Show an order
+            Show linearization
           </button>
         )}
       </div>
       {key === null ? (
         <p class="hint">
-          An order in which each operation takes effect at one moment between its call and its
-          answer; where there is none, up to the first answer that no order holds.
+          An order in which each operation takes effect at one moment between its request and its
+          response. If there is none, the order ends at the first response that it cannot explain.
         </p>
       ) : (
         <Order found={found} operations={operations} onSelect={onSelect} />
@@ -76,14 +75,14 @@ function Order(props: {
   if (found === undefined) {
     return (
       <p class="hint">
-        No order of these {plural(operations.length, "operation")} was kept: a page has room for the
-        orders of some thousand operations, and keys with anomalies come first.{" "}
-        <code>whitewater check</code> decides every key.
+        This report has no linearization of these {plural(operations.length, "operation")}. A report
+        includes a few thousand ordered operations, starting with the keys that have anomalies.{" "}
+        <code>whitewater check</code> checks every key.
       </p>
     );
   }
   if (found.verdict === "unknown") {
-    return <p class="hint">No order was found within the steps that writing a page may take.</p>;
+    return <p class="hint">No linearization was found within the report's search limit.</p>;
   }
   const points = pointsOf(found, operations);
   const stuck = operations.find(({ index }) => index === found.stuck) ?? null;
@@ -116,11 +115,11 @@ function Pages(props: {
       {pages > 1 && (
         <p class="linear-pages">
           {turn("« First", 0, current === 0)}
-          {turn("‹ Before", current - 1, current === 0)}
+          {turn("‹ Previous", current - 1, current === 0)}
           <span aria-live="polite">
             {formatCount(from)} to {formatCount(to)} of {formatCount(all.length)}
           </span>
-          {turn("After ›", current + 1, isLast)}
+          {turn("Next ›", current + 1, isLast)}
           {turn("Last »", pages - 1, isLast)}
         </p>
       )}
@@ -139,21 +138,21 @@ function summaryOf(
 ): string {
   const { points, stuck, operations } = drawn;
   if (stuck === null) {
-    return `${formatCount(points.length)} of ${formatCount(operations.length)} operations took effect in this order; the others did nothing.`;
+    return `${formatCount(points.length)} of ${formatCount(operations.length)} operations took effect in this order. The others had no effect.`;
   }
   const open = underWay(found, operations);
   const others =
     open === 0
       ? ""
-      : ` Nor does it help that ${plural(open, "operation")} under way may have taken effect by then.`;
+      : ` That holds even if ${plural(open, "operation")} in flight had taken effect by then.`;
   const last = points.at(-1);
   const known =
     last === undefined
       ? ""
-      : `all that was answered before fits this order of ${plural(points.length, "operation")}, which ends in the state ${last.state}; `;
+      : `The earlier responses fit this order of ${plural(points.length, "operation")}, which ends in the state ${last.state}. `;
   return (
-    `The whole key, ${plural(operations.length, "operation")}: no order holds all answers up to ${formatMoment(stuck.return ?? stuck.call, 3)}. ` +
-    `${capitalized(`${known}client ${stuck.process}'s ${describeCall(stuck)} → ${describeResult(stuck)}, answered then, has no place in this or any other.`)}${others}`
+    `This key has ${plural(operations.length, "operation")}. No order explains all responses up to ${formatMoment(stuck.return ?? stuck.call, 3)}. ` +
+    `${known}Client ${stuck.process}'s ${describeCall(stuck)} → ${describeResult(stuck)} completed at that time and fits in no order.${others}`
   );
 }
 

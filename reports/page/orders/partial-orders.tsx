@@ -13,12 +13,12 @@ export function PartialOrderList(props: {
   if (of === 1 && alone !== undefined) return <Alone one={alone} onSelect={props.onSelect} />;
   return (
     <>
-      <h3>Why there is none: the {formatCount(of)} that contradict each other</h3>
+      <h3>No valid linearization: {formatCount(of)} operations contradict each other</h3>
       <p class="hint">
-        Not the whole key: these alone, while every other write of the key may take effect in
-        between or never. Real time allows {plural(all, "order")} of them
-        {unlisted > 0 ? `; ${formatCount(unlisted)} are not listed` : ""}. The longest first, each
-        up to where it dies:
+        This list covers only those operations. Any other write of the key may take effect in
+        between, or never. Real time allows {plural(all, "order")}
+        {unlisted > 0 ? ` (${formatCount(unlisted)} not listed)` : ""}. Each is shown up to the
+        operation at which it fails, longest first:
       </p>
       <ol class="partial-orders">
         {partial.map((one) => (
@@ -39,11 +39,8 @@ function Alone(props: {
   const { dies } = props.one;
   return (
     <>
-      <h3>Why there is none: one operation has no place by itself</h3>
-      <p class="hint">
-        Whichever writes of the key had taken effect by then, and in whichever order, it cannot have
-        been answered so:
-      </p>
+      <h3>No valid linearization: one operation is impossible by itself</h3>
+      <p class="hint">No combination or order of the key's writes can produce this result:</p>
       <p class="partial-orders">
         <span class="dies">
           ✕{" "}
@@ -83,9 +80,7 @@ function Line(props: {
       ))}
       <span class="dies">
         ✕ {link(dies, `client ${dies.process}: ${wordsOf(dies)}`)}
-        {isTwice
-          ? ", unless a write that was asked for once took effect twice; the state is "
-          : ", in the state "}
+        {isTwice ? ", unless a write took effect twice; the state is " : ", in the state "}
         {states.join(" or ")}
         {others}
       </span>

@@ -59,8 +59,8 @@ export function Plots({ timeline, moves }: Props): VNode {
     <section id="plots" aria-labelledby="plots-title">
       <h2 id="plots-title">Latency, rate, clocks and logs</h2>
       <p class="hint">
-        They show what the timeline shows, and what is around that where it is short. Drag over a
-        plot to show another stretch in all of them.{" "}
+        The plots follow the timeline's visible range, with a margin if that range is short. Drag
+        over a plot to select another time range.{" "}
         <button type="button" disabled={isWhole} onClick={moves.fit}>
           Whole run
         </button>
@@ -68,7 +68,7 @@ export function Plots({ timeline, moves }: Props): VNode {
       <Scatter data={data} {...common} />
       <Plot
         {...common}
-        title="Latency of operations that succeeded, milliseconds, logarithmic: quantiles over time"
+        title="Latency quantiles of successful operations (ms, log scale)"
         columns={fixed.quantiles}
         scale="log"
         height={190}
@@ -81,7 +81,7 @@ export function Plots({ timeline, moves }: Props): VNode {
       />
       <Plot
         {...common}
-        title="Completions a second, by outcome"
+        title="Throughput by outcome (operations per second)"
         columns={fixed.rate}
         scale="from-zero"
         height={160}
@@ -93,7 +93,7 @@ export function Plots({ timeline, moves }: Props): VNode {
       />
       <Plot
         {...common}
-        title="Operations under way"
+        title="Operations in flight"
         columns={fixed.open}
         scale="from-zero"
         height={130}
@@ -133,7 +133,7 @@ function Scatter({ data, ...common }: Common & { readonly data: PageData }): VNo
   return (
     <Plot
       {...common}
-      title="Latency of each operation, milliseconds, logarithmic"
+      title="Latency of each operation (ms, log scale)"
       note={sample === null ? null : shareOf(sample)}
       columns={columns}
       scale="log"
@@ -154,8 +154,8 @@ const unlined: uPlot.Series = { paths: () => null, points: { show: false } };
 function shareOf({ rows, answered }: Sample): string {
   const drawn = formatCount(rows.length);
   return rows.length === answered
-    ? `all ${drawn} that ended`
-    : `${drawn} of ${formatCount(answered)} that ended: the slowest, and evenly of the others`;
+    ? `all ${drawn} completed`
+    : `${drawn} of ${formatCount(answered)} completed: the slowest, and an even sample of the rest`;
 }
 
 /** Plots from the nodes' traces. Their space is reserved until the traces are loaded. */
@@ -175,7 +175,7 @@ function NodePlots({ data, ...common }: Common & { readonly data: PageData }): V
     <>
       <Plot
         {...common}
-        title="Wall clock of each node ahead of the run's, milliseconds, as its trace shows it"
+        title="Clock offset of each node, from its trace (ms)"
         columns={clocks}
         scale="free"
         height={160}
@@ -187,7 +187,7 @@ function NodePlots({ data, ...common }: Common & { readonly data: PageData }): V
       {view.nodes.length > 1 && (
         <Plot
           {...common}
-          title="Entries by which the log of each node ended before the leader's"
+          title="Replication lag of each node (log entries behind the leader)"
           columns={lags}
           scale="from-zero"
           height={160}

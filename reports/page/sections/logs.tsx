@@ -13,7 +13,7 @@ type Props = { readonly view: ViewModel; readonly inside: Inside | null };
 export function Logs({ view, inside }: Props): VNode {
   return (
     <section id="logs" aria-labelledby="logs-title">
-      <h2 id="logs-title">Inside the nodes</h2>
+      <h2 id="logs-title">Node traces and logs</h2>
       {view.evidence.inside.length > 0 && (
         <p class="incomplete">{view.evidence.inside.join(" ")}</p>
       )}
@@ -69,8 +69,8 @@ function Story({ view, inside }: Props): VNode {
         </label>
         <input
           type="search"
-          placeholder="Find in these lines"
-          aria-label="Find in the lines around the anomaly"
+          placeholder="Search these lines"
+          aria-label="Search the lines around the anomaly"
           value={text}
           onInput={(event) => setText(event.currentTarget.value)}
         />
@@ -162,7 +162,7 @@ function clockText({ nodes }: Inside, hasTraces: boolean): string {
   }
   const omitted = nodes.filter(({ eventsOmitted, log }) => eventsOmitted + log.omitted > 0);
   return [
-    ...(hasTraces ? ["Traces are on the run's own clock."] : []),
+    ...(hasTraces ? ["Traces use the run's clock."] : []),
     ...[...groups].map(([text, names]) => `Log lines of ${names.join(", ")}: ${text}.`),
     ...omitted.map(
       ({ node, eventsOmitted, log }) =>
@@ -199,9 +199,9 @@ function FullLogs({ view }: Pick<Props, "view">): VNode {
 function clippedText({ omittedLogBytes }: ViewModel, node: string): string | null {
   const bytes = omittedLogBytes[node];
   if (typeof bytes !== "number") return null;
-  return `clipped: ${plural(bytes, "byte")} omitted. The whole file is logs/${node}.log in the run's folder.`;
+  return `truncated: ${plural(bytes, "byte")} omitted. The whole file is logs/${node}.log in the run's folder.`;
 }
 
 function sizeOf(log: string | undefined): string {
-  return log === undefined ? "was not kept" : plural(log.split("\n").length - 1, "line");
+  return log === undefined ? "was not saved" : plural(log.split("\n").length - 1, "line");
 }

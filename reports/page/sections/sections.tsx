@@ -10,11 +10,11 @@ import { Figures } from "./figures.tsx";
 
 const meanings = {
   vacuous:
-    "No anomaly was found, but the run did too little to prove that there is none. " +
-    "It counts neither for nor against the subject.",
+    "No anomaly was found, but the run tested too little to count as a pass. " +
+    "It is not evidence for or against the system.",
   unknown:
-    "The checks could not decide. That is not a finding about the subject, " +
-    "and not a clean bill either.",
+    "The checks could not reach a verdict. This is not a failure of the system, " +
+    "but it is not a pass either.",
 };
 
 /** Explains why a run proves nothing about the subject, which is the first thing that its reader must know. */
@@ -27,7 +27,7 @@ export function NothingClaimed({ result }: { result: RunResult }): VNode | null 
   const reasons = isVacuous ? result.vacuous : undecided;
   return (
     <section id="nothing" aria-labelledby="nothing-title">
-      <h2 id="nothing-title">Why nothing is claimed</h2>
+      <h2 id="nothing-title">Why this run is inconclusive</h2>
       <p class="meaning">{isVacuous ? meanings.vacuous : meanings.unknown}</p>
       <ul>
         {[...reasons, ...result.environment].map((reason) => (
@@ -44,7 +44,7 @@ export function Exercised({ result }: { result: RunResult }): VNode | null {
   if (lines.length === 0) return null;
   return (
     <section id="exercised" aria-labelledby="exercised-title">
-      <h2 id="exercised-title">What was exercised</h2>
+      <h2 id="exercised-title">What the run exercised</h2>
       <ul>
         {lines.map(([label, text]) => (
           <li key={text}>
@@ -62,8 +62,8 @@ export function Faults({ view }: { view: ViewModel }): VNode {
   const skipped = faults.filter((fault) => fault.skipped !== null);
   return (
     <section id="faults" aria-labelledby="faults-title">
-      <h2 id="faults-title">Faults and their evidence</h2>
-      {faults.length === 0 && <p class="hint">No fault was injected.</p>}
+      <h2 id="faults-title">Faults</h2>
+      {faults.length === 0 && <p class="hint">No faults were injected.</p>}
       {injected.length > 0 && (
         <div class="scroll">
           <table>
@@ -75,7 +75,7 @@ export function Faults({ view }: { view: ViewModel }): VNode {
                 <th class="number">To</th>
                 <th class="number">Operations</th>
                 <th>Took effect</th>
-                <th>What the probes saw</th>
+                <th>Probe evidence</th>
               </tr>
             </thead>
             <tbody>
@@ -98,7 +98,10 @@ export function Faults({ view }: { view: ViewModel }): VNode {
 
 /** Whether `trouble` says that this fault outlasted its heal. That is shown next to the fault. */
 function isNotGone(trouble: string, id: string): boolean {
-  return trouble.startsWith(`${id} was not gone after heal`);
+  // The first phrase is that of earlier versions.
+  return ["was not gone after heal", "was still active after"].some((phrase) =>
+    trouble.startsWith(`${id} ${phrase}`),
+  );
 }
 
 /** Skipped faults had no effect, so they share one line. */
@@ -106,9 +109,8 @@ function SkippedFaults({ faults }: { faults: readonly FaultResult[] }) {
   return (
     <details class="skipped-faults">
       <summary>
-        {plural(faults.length, "more fault")} of the schedule {faults.length === 1 ? "was" : "were"}{" "}
-        skipped
-        <small> why stands inside</small>
+        {plural(faults.length, "scheduled fault")} {faults.length === 1 ? "was" : "were"} skipped
+        <small> expand for the reasons</small>
       </summary>
       <ul>
         {faults.map(({ id, skipped }) => (
@@ -131,7 +133,7 @@ type FaultRowProps = {
 function FaultRow({ fault, met, isGone }: FaultRowProps) {
   const from = fault.injectedAt;
   const shape = fault.detail["shape"];
-  const effect = { true: "✓ yes", false: "✕ no", null: "not judged" }[`${fault.effective}`];
+  const effect = { true: "✓ yes", false: "✕ no", null: "not verified" }[`${fault.effective}`];
   return (
     <tr>
       <th scope="row">
@@ -150,9 +152,9 @@ function FaultRow({ fault, met, isGone }: FaultRowProps) {
       </td>
       <td data-label="Took effect">
         {effect}
-        {isGone || <small class="not-gone">still seen after its heal</small>}
+        {isGone || <small class="not-gone">still active after healing</small>}
       </td>
-      <td data-label="What the probes saw">{fault.evidence}</td>
+      <td data-label="Probe evidence">{fault.evidence}</td>
     </tr>
   );
 }
@@ -160,7 +162,7 @@ function FaultRow({ fault, met, isGone }: FaultRowProps) {
 export function Repeat({ command }: { command: string }): VNode {
   return (
     <section id="repeat" aria-labelledby="repeat-title">
-      <h2 id="repeat-title">Repeat this run</h2>
+      <h2 id="repeat-title">Reproduce this run</h2>
       <div class="command">
         <pre>
           <code>{command}</code>
@@ -182,8 +184,8 @@ export function Checks({ checks }: { checks: readonly CheckerResult[] }): VNode 
               <th>Check</th>
               <th>Verdict</th>
               <th>Summary</th>
-              <th>Figures</th>
-              <th class="number">Took</th>
+              <th>Statistics</th>
+              <th class="number">Duration</th>
             </tr>
           </thead>
           <tbody>
@@ -216,17 +218,17 @@ export function Environment({ result }: { result: RunResult }): VNode {
   const ofArrivals = result.arrivals === undefined ? "" : ` of ${formatCount(result.arrivals)}`;
   const facts: [string, string][] = [
     ["run", result.run],
-    ["arrivals dropped", formatCount(result.droppedArrivals) + ofArrivals],
+    ["operations not sent", formatCount(result.droppedArrivals) + ofArrivals],
     ...Object.entries(result.provenance),
   ];
   return (
     <section id="environment" aria-labelledby="environment-title">
       <h2 id="environment-title">Environment</h2>
-      {result.interrupted && <p>The run was interrupted before its end.</p>}
+      {result.interrupted && <p>The run was interrupted.</p>}
       {lasting > 0 && (
         <p>
-          {plural(lasting, "fault")} of the table above {lasting === 1 ? "was" : "were"} still seen
-          after {lasting === 1 ? "its" : "their"} heal.
+          {plural(lasting, "fault")} in the table above {lasting === 1 ? "was" : "were"} still
+          active after healing.
         </p>
       )}
       {troubles.length > 0 && (

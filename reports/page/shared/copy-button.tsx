@@ -15,7 +15,7 @@ export function CopyButton(props: {
     setSaid(words);
     setTimeout(() => setSaid(null), 1500);
   };
-  const copy = async () => say((await copyText(text())) ? "Copied" : "Not allowed");
+  const copy = async () => say((await copyText(text())) ? "Copied" : "Copy failed");
   return (
     <button type="button" onClick={copy} disabled={disabled} title={title} aria-live="polite">
       {said ?? children}

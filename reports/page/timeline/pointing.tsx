@@ -54,7 +54,7 @@ export function pointAt(
     ?.bands.findLast(({ from, to }) => from <= at && at <= to);
   if (band !== undefined) {
     const stretch = `${formatMoment(band.from)} to ${formatMoment(band.to)}`;
-    const seen = { true: "its effect was seen", false: "no effect was seen", null: "not judged" };
+    const seen = { true: "took effect", false: "had no effect", null: "not verified" };
     return lines([band.label, stretch, seen[`${band.effective}`]]);
   }
   const message = messageAt(point, where);
@@ -92,7 +92,7 @@ const valueCharactersMax = 300;
 /** Tooltip lines for an operation. */
 function operationLines(operation: LaidOperation): string[] {
   const { index, process, node, call, return: returned, outcome, error } = operation;
-  const took = returned === null ? "never answered" : `took ${formatTook(returned - call)}`;
+  const took = returned === null ? "no response" : `took ${formatTook(returned - call)}`;
   const until = returned === null ? "" : ` to ${formatMoment(returned, 6)}`;
   return [
     describeCall(operation),

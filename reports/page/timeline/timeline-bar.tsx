@@ -40,9 +40,9 @@ export function TimelineBar({ timeline, moves }: { timeline: Timeline; moves: Mo
 
 /** Legend entries for the labels and symbols on node lanes that are not self-explanatory. */
 const stateWords = [
-  ["partly-cut", "dotted upper edge: cut off from fewer than half"],
-  ["retired", "retired: its data is not to be trusted, down for good"],
-  ["exited", "exited: ended by itself"],
+  ["partly-cut", "dotted upper edge: cut off from fewer than half of the nodes"],
+  ["retired", "retired: permanently down, because its data is unreliable"],
+  ["exited", "exited: crashed without a fault"],
 ] as const;
 
 type LegendProps = {

@@ -5,15 +5,15 @@ export const keyZoom = 0.6;
 
 /** The help text for the keys that work while the timeline has focus. */
 export const keyHelp: readonly (readonly [keys: string, does: string])[] = [
-  ["← →", "move"],
+  ["← →", "pan"],
   ["↑ ↓ or + −", "zoom"],
   ["0", "whole run"],
   ["a", "anomaly"],
-  ["n p", "next, previous operation of the lane"],
+  ["n p", "next, previous operation in the lane"],
   ["N P", "next, previous match"],
-  ["m", "mark what is shown"],
-  ["z", "zoom to the mark"],
-  ["Esc", "drop the mark, then the selection"],
+  ["m", "select the visible range"],
+  ["z", "zoom to the selected range"],
+  ["Esc", "clear the range, then the selection"],
   ["/", "search"],
 ];
 

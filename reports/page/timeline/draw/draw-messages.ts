@@ -177,7 +177,7 @@ function drawLegend(
     ["— heartbeat", palette.muted],
     ["▷ hollow: reply", palette.muted],
     ["× lost", palette.culprit],
-    ["○ held for long", palette.muted],
+    ["○ delayed", palette.muted],
   ];
   context.textAlign = "left";
   let x = gutter + 6;

@@ -55,7 +55,7 @@ t.test("a tooltip says who sent what, and that it was lost", async (t) => {
     "sent at 100",
     "lost: n2 has no record of it",
   ]);
-  t.equal(messageLines(all, 1, moment).at(-1), "arrived at 250, 0.00 ms on its way");
+  t.equal(messageLines(all, 1, moment).at(-1), "arrived at 250, 0.00 ms in transit");
 });
 
 t.test("above the limit, only informative messages are shown", async (t) => {

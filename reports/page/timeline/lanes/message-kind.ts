@@ -41,16 +41,16 @@ export function messageLines(
   const [sentAt, receivedAt] = [sent[row] ?? -1, received[row] ?? -1];
   const fate = {
     arrived: `arrived ${moment(receivedAt)}`,
-    copy: `arrived once more ${moment(receivedAt)}`,
+    copy: `duplicate arrived ${moment(receivedAt)}`,
     lost: `lost: ${word(to)} has no record of it`,
-    unknown: `nothing is known of its arrival: no record of ${word(to)} covers that time`,
+    unknown: `delivery unknown: the recording of ${word(to)} does not cover that time`,
   }[lookOf(messages, row).fate];
   const flight =
-    sentAt >= 0 && receivedAt >= 0 ? `, ${tookText(receivedAt - sentAt)} on its way` : "";
+    sentAt >= 0 && receivedAt >= 0 ? `, ${tookText(receivedAt - sentAt)} in transit` : "";
   return [
     `${word(from)} → ${word(to)} ${word(type)}${termOf < 0 ? "" : `, term ${termOf}`}`,
     ...(more === "" ? [] : [more]),
-    sentAt < 0 ? `no record of its sending` : `sent ${moment(sentAt)}`,
+    sentAt < 0 ? "send time not recorded" : `sent ${moment(sentAt)}`,
     `${fate}${flight}`,
   ];
 }

@@ -12,9 +12,9 @@ type Props = { readonly timeline: Timeline; readonly moves: Moves };
 type Part = "from" | "to" | "middle";
 
 const titles: Readonly<Record<Part, string>> = {
-  from: "Start of what is shown",
-  to: "End of what is shown",
-  middle: "What is shown",
+  from: "Start of the visible range",
+  to: "End of the visible range",
+  middle: "Visible range",
 };
 
 /** The whole run in a strip, with a brush over what the timeline shows: drag its edges or its middle. */
