@@ -16,7 +16,7 @@ const docker = await requireDocker();
 function writeSystem(t: Test, more: string, before = "true"): string {
   const container = `files: { /store.cjs: store.cjs }
 env: { GATE: /tmp/gate, STORE_PASSWORD: correct-horse }
-orders: { open: touch /tmp/gate, close: rm /tmp/gate }
+admin: { open: touch /tmp/gate, close: rm /tmp/gate }
 command: |
   ${before}
   exec node /store.cjs 0.0.0.0:8080

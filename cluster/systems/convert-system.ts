@@ -77,7 +77,7 @@ export function convertSystem(
   "placeOf" | "text" | "needsFiles" | "sources" | "parts" | "programs" | "variables"
 > {
   const convert = new Converter(folderOf, tell, placeOf);
-  const { nodes = 3, fail = [], elsewhere = [], leader, auth } = written;
+  const { nodes = 3, fail = [], tryNextNode = [], leader, auth } = written;
   const places = runningPlaces(written);
   const models = [written.model].flat();
   const software =
@@ -103,7 +103,7 @@ export function convertSystem(
     client: convert.client(written),
     tls,
     fail: convert.patterns(fail, "fail"),
-    elsewhere: convert.patterns(elsewhere, "elsewhere"),
+    tryNextNode: convert.patterns(tryNextNode, "tryNextNode"),
     leader: leader === undefined ? null : convert.leader(leader),
     logIn: auth === undefined ? null : convert.logIn(auth),
   };
@@ -178,9 +178,7 @@ class Converter {
           script: String(text(placeValues(place, port))),
           withinMs: parseTimeouts(written.timeouts).setupMs,
         })),
-      orders: this.commands(written.orders, "orders", (place: NodePlace) =>
-        placeValues(place, port),
-      ),
+      orders: this.commands(written.admin, "admin", (place: NodePlace) => placeValues(place, port)),
       logs: written.logs ?? [],
       version,
       client: this.clientPlace(written),
@@ -217,7 +215,7 @@ class Converter {
   /** Compiles the scripts that a schedule can run. `values` supplies what their templates can use. */
   commands<Target>(
     sources: Readonly<Record<string, string>> | undefined,
-    key: "orders" | "commands" | "ready",
+    key: "admin" | "commands" | "ready",
     values: (target: Target) => Readonly<Record<string, unknown>>,
   ): Readonly<Record<string, WrittenCommand<Target>>> {
     const entries = Object.entries(sources ?? {}).map(([name, source]) => {
@@ -268,11 +266,11 @@ class Converter {
 
   file(
     path: string,
-    written: string | { readonly from: string; readonly fill?: boolean },
+    written: string | { readonly from: string; readonly template?: boolean },
   ): (values: Readonly<Record<string, unknown>>) => Uint8Array {
-    const { from, fill = false } = typeof written === "string" ? { from: written } : written;
+    const { from, template = false } = typeof written === "string" ? { from: written } : written;
     const bytes = this.read(from, ["files", path]);
-    if (!fill) return () => bytes;
+    if (!template) return () => bytes;
     const text = this.text(bytes.toString("utf8"), placeNames, ["files", path]);
     return (values) => Buffer.from(String(text(values)));
   }
@@ -348,12 +346,17 @@ class Converter {
   }
 
   operation(written: WrittenOperation, path: Path): RequestOperation {
-    const reading = (key: "refused" | "ok" | "value"): Text | null => {
+    const reading = (key: "rejected" | "ok" | "value"): Text | null => {
       const { [key]: source } = written;
       return source === undefined ? null : this.text(source, answerNames, [...path, key]);
     };
     const request = this.request(written, path);
-    return { ...request, refused: reading("refused"), ok: reading("ok"), value: reading("value") };
+    return {
+      ...request,
+      refused: reading("rejected"),
+      ok: reading("ok"),
+      value: reading("value"),
+    };
   }
 
   request({ http = "", tcp, headers, body }: WrittenRequest, path: Path): RequestText {
@@ -368,10 +371,10 @@ class Converter {
   }
 
   leader(written: NonNullable<WrittenSystem["leader"]>): LeaderQuestion {
-    const { leads, term } = written;
+    const { isLeader, term } = written;
     return {
       ...this.request(written, ["leader"]),
-      leads: this.text(leads, answerNames, ["leader", "leads"]),
+      isLeader: this.text(isLeader, answerNames, ["leader", "isLeader"]),
       term: term === undefined ? null : this.text(term, answerNames, ["leader", "term"]),
     };
   }

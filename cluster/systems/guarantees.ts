@@ -1,4 +1,6 @@
 import { isolationLevels } from "porcupine-ts";
+import type { Promised } from "../../workloads/models.ts";
+import { withAlias } from "../../workloads/yaml/aliases.ts";
 import { boolean, type KeySchemas, key, oneOf } from "../../workloads/yaml/schema.ts";
 import { defaultFaults } from "./default-workload.ts";
 import { runningPlaces } from "./running-nodes.ts";
@@ -7,22 +9,20 @@ import type { WrittenSystem } from "./written-system.ts";
 
 /** What the system guarantees, and under which faults. */
 export const guaranteeKeys: KeySchemas = {
-  consistency: key(
-    oneOf(isolationLevels),
-    "The isolation level that the default run checks transactions against. Default: `strict-serializable`.",
-  ),
-  promise: key(
-    oneOf(["linearizable", "session", "eventual"]),
-    "The consistency model that the system guarantees: `linearizable`, `session` (each client sees its own writes, and never reads older data than before) or `eventual`.",
-    "linearizable",
+  consistency: withAlias(
+    "promise",
+    key(
+      oneOf(["linearizable", "session", "eventual", ...isolationLevels]),
+      "The consistency model that the system guarantees: `linearizable`, `session` (each client sees its own writes, and never reads older data than before) or `eventual`. For transactions, the isolation level. Default: `linearizable`, or `strict-serializable` for transactions.",
+    ),
   ),
   delivery: key(
     oneOf(["exactly-once", "at-least-once"]),
-    "For a queue: whether a message may be delivered more than once. Default: `exactly-once`, or `at-least-once` with `promise: eventual`.",
+    "For a queue: whether a message may be delivered more than once. Default: `exactly-once`, or `at-least-once` with `consistency: eventual`.",
   ),
   order: key(
     oneOf(["fifo", "any"]),
-    "For a queue: whether messages are delivered in the order in which they were sent. Default: `fifo`, or `any` with `promise: eventual`.",
+    "For a queue: whether messages are delivered in the order in which they were sent. Default: `fifo`, or `any` with `consistency: eventual`.",
   ),
   survives: key(
     { title: "a list of faults", type: "array", uniqueItems: true, items: oneOf(defaultFaults) },
@@ -39,14 +39,19 @@ export const guaranteeKeys: KeySchemas = {
   ),
 };
 
+export function isIsolationLevel(value: unknown): boolean {
+  return isolationLevels.some((level) => level === value);
+}
+
 export function parseGuarantees(
   written: WrittenSystem,
 ): Pick<System, "promise" | "checkOptions" | "survives" | "hasFailover" | "allowsRestartAll"> {
-  const { consistency, delivery, order } = written;
+  const { consistency = "linearizable", delivery, order } = written;
+  const isLevel = isIsolationLevel(consistency);
   return {
-    promise: written.promise ?? "linearizable",
+    promise: isLevel ? "linearizable" : (consistency as Promised),
     checkOptions: {
-      ...(consistency && { consistency }),
+      ...(isLevel && { consistency }),
       ...(delivery && { delivery }),
       ...(order && { order }),
     },

@@ -52,8 +52,8 @@ t.test("the headline of a reordering names the key that allows it", async (t) =>
   t.equal(headline(t, "order: any", swapped), "valid");
 });
 
-t.test("each key overrides its half of promise: eventual", async (t) => {
-  const eventual = "promise: eventual\n";
+t.test("each key overrides its half of consistency: eventual", async (t) => {
+  const eventual = "consistency: eventual\n";
   t.equal(headline(t, eventual, ["b", "b", "a"]), "valid");
   t.match(headline(t, `${eventual}order: fifo`, ["b", "a"]), "set `order: any`");
   t.match(headline(t, `${eventual}delivery: exactly-once`, ["a", "a"]), "delivered 2 times");

@@ -25,7 +25,7 @@ operations:
     http: POST /v3/kv/txn
     body: { compare: [{ key: "\${base64(key)}", target: VERSION, version: "\${version}" }], success: [] }
 fail: ['"code":(3|8)\\b']
-leader: { http: POST /v3/maintenance/status, leads: "\${body.leader === 1}" }
+leader: { http: POST /v3/maintenance/status, isLeader: "\${body.leader === 1}" }
 `;
 
 /** The body of an HTTP request. */
@@ -49,7 +49,7 @@ t.test("a pattern that treats a possibly applied write as rejected causes a warn
     return warnings;
   };
   const wrong = ["leadership lost", "^5", "timed out", "40003", '"error_code":20', "WriteConcern"];
-  for (const key of ["fail", "elsewhere"]) {
+  for (const key of ["fail", "tryNextNode", "elsewhere"]) {
     for (const pattern of wrong) {
       const [warning, ...others] = warningsOf(`${key}: ["^400", '${pattern}']`);
       t.match(
@@ -98,7 +98,7 @@ t.test("a block is a script for sh, and files are copied or filled in", async (t
     "system.yaml": etcd
       .replace(
         /command: >-\n.*\n.*/,
-        "command: |\n  mkdir /data\n  exec serve $PORT ${index}\nfiles: { /a: ./a.conf, /b: { from: ./a.conf, fill: true } }",
+        "command: |\n  mkdir /data\n  exec serve $PORT ${index}\nfiles: { /a: ./a.conf, /b: { from: ./a.conf, template: true } }",
       )
       .replace("nodes: 3", ""),
     "a.conf": "id = ${index}",

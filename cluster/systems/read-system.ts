@@ -3,6 +3,7 @@ import { basename, dirname, extname, resolve } from "node:path";
 import { decodeText } from "porcupine-ts";
 import { stringify } from "yaml";
 import { type ModelName, type Promised, models as specifications } from "../../workloads/models.ts";
+import { resolveAliases } from "../../workloads/yaml/aliases.ts";
 import { didYouMean, type Finding, type Path, unexpected } from "../../workloads/yaml/finding.ts";
 import type { Schema } from "../../workloads/yaml/schema.ts";
 import { findSchemaProblems } from "../../workloads/yaml/schema-problems.ts";
@@ -19,6 +20,7 @@ import { checkRequests } from "./check-requests.ts";
 import { checkCompose } from "./compose/check-compose.ts";
 import { type Compose, readCompose } from "./compose/read-compose.ts";
 import { convertSystem } from "./convert-system.ts";
+import { isIsolationLevel, parseGuarantees } from "./guarantees.ts";
 import { checkReady } from "./ready.ts";
 import { checkRunningNodes, runningPlaces } from "./running-nodes.ts";
 import type { System, SystemPart } from "./system.ts";
@@ -53,7 +55,7 @@ export function readSystem(
   const problems = [
     ...checkOperations(written, models),
     ...checkRequests(written),
-    ...checkPromise(written),
+    ...checkGuarantees(written),
     ...checkTimeouts(written.timeouts),
     ...checkReady(written),
     ...checkLocal(written),
@@ -134,26 +136,37 @@ export function readExtended(
   path: string,
   depth: number = extendsMax,
 ): YamlSource & { files: readonly string[] } {
-  const source = { ...parseYamlSource(path, readText(path)), files: [path] };
-  const { value } = source;
-  if (source.problems.length > 0 || !isMapping(value) || typeof value["extends"] !== "string")
-    return source;
+  const parsed = { ...parseYamlSource(path, readText(path)), files: [path] };
+  const { extends: name } = mappingIn(parsed.value);
+  if (parsed.problems.length > 0 || typeof name !== "string") return withCurrentKeys(parsed);
   if (depth === 0) {
     const message = `extends: the chain is circular, or longer than ${extendsMax} files`;
-    return { ...source, problems: [source.locate({ path: ["extends"], message })] };
+    return { ...parsed, problems: [parsed.locate({ path: ["extends"], message })] };
   }
-  const { extends: name, ...part } = value;
   const base = readExtended(resolve(dirname(path), name), depth - 1);
+  const source = withCurrentKeys(parsed, mappingIn(base.value)["consistency"]);
+  const { extends: _, ...part } = mappingIn(source.value);
   const own = { system: basename(path, extname(path)), ...part };
   // A probe replaces the inherited one, which may be of another kind.
   const inherited =
     "ready" in part && isMapping(base.value) ? { ...base.value, ready: false } : base.value;
   return {
     value: overlay(inherited, own),
-    problems: base.problems,
+    problems: [...source.problems, ...base.problems],
     files: [path, ...base.files],
     locate: (finding) => (has(part, finding.path) ? source : base).locate(finding),
   };
+}
+
+/**
+ * Renames old keys, file by file, so that a file can extend one with other spellings. `promise` and `consistency` used to be
+ * separate keys, so `promise: linearizable` is still accepted in addition to an isolation level, and leaves that level in force.
+ */
+function withCurrentKeys<Source extends YamlSource>(source: Source, inherited?: unknown): Source {
+  const { promise, ...others } = mappingIn(source.value);
+  const isImplied =
+    promise === "linearizable" && isIsolationLevel(others["consistency"] ?? inherited);
+  return resolveAliases(isImplied ? { ...source, value: others } : source, systemSchema([]));
 }
 
 function readText(path: string): string {
@@ -206,40 +219,21 @@ function* checkOperations(
 }
 
 /** A local process would skip the container's setup, and so behave as a different store. */
-function* checkLocal({
-  local,
-  compose,
-  files,
-  setup,
-  orders,
-  restart,
-  client,
-}: WrittenSystem): Generator<Finding> {
-  if (local === undefined) return;
-  const image = typeof client === "object" ? client.image : undefined;
-  for (const [key, value] of Object.entries({
-    compose,
-    files,
-    setup,
-    orders,
-    restart,
-    "client.image": image,
-  })) {
-    if (value === undefined) continue;
-    yield {
-      path: ["local"],
-      message: `local: ${key} needs containers. Remove either ${key} or local`,
-      at: "key",
-    };
+function* checkLocal(written: WrittenSystem): Generator<Finding> {
+  if (written.local === undefined) return;
+  const paths = [["compose"], ["files"], ["setup"], ["admin"], ["restart"], ["client", "image"]];
+  for (const path of paths.filter((path) => has(written, path))) {
+    const message = `${path.join(".")}: needs containers, so it cannot be combined with \`local\``;
+    yield { path, message, at: "key" };
   }
 }
 
 /** For some models, no checker can verify a weak guarantee. */
-function* checkPromise(written: WrittenSystem): Generator<Finding> {
-  const { promise = "linearizable", consistency } = written;
+function* checkGuarantees(written: WrittenSystem): Generator<Finding> {
+  const { promise } = parseGuarantees(written);
   const [model] = [written.model].flat();
   const { promises, operations } = specifications[model as ModelName];
-  if (consistency !== undefined && !("txn" in operations)) {
+  if (isIsolationLevel(written.consistency) && !("txn" in operations)) {
     const message = `consistency: an isolation level applies only to the models list-append and rw-register, but the model is ${model}`;
     yield { path: ["consistency"], message, at: "key" };
   }
@@ -253,5 +247,5 @@ function* checkPromise(written: WrittenSystem): Generator<Finding> {
   const known = Object.keys(promises).filter(
     (name) => typeof promises[name as Promised] !== "string",
   );
-  yield unexpected(["promise"], `${known.join(" or ")} with model ${model} (${why})`, promise);
+  yield unexpected(["consistency"], `${known.join(" or ")} with model ${model} (${why})`, promise);
 }

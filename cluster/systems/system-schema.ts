@@ -1,6 +1,7 @@
 import { imageForms, imageSchema } from "../../workloads/reader/image.ts";
 import { nodesMax } from "../../workloads/reader/registries.ts";
 import { transactionModels } from "../../workloads/transaction-models.ts";
+import { withAlias } from "../../workloads/yaml/aliases.ts";
 import {
   boolean,
   duration,
@@ -49,9 +50,12 @@ const asked: KeySchemas = {
 
 const operation = mapping("a request: a mapping with at least http or tcp", {
   ...asked,
-  refused: key(
-    text,
-    "An expression that returns one of the model's rejections, such as `ErrVersion`, or null. A rejected operation had no effect.",
+  rejected: withAlias(
+    "refused",
+    key(
+      text,
+      "An expression that returns one of the model's rejections, such as `ErrVersion`, or null. A rejected operation had no effect.",
+    ),
   ),
   ok: key(
     text,
@@ -64,16 +68,19 @@ const operation = mapping("a request: a mapping with at least http or tcp", {
 });
 
 const leader = mapping(
-  "a request that identifies the leader: a mapping with http or tcp, and leads",
+  "a request that identifies the leader: a mapping with http or tcp, and isLeader",
   {
     ...asked,
-    leads: key(text, "An expression that is true if the responding node is the leader."),
+    isLeader: withAlias(
+      "leads",
+      key(text, "An expression that is true if the responding node is the leader."),
+    ),
     term: key(
       text,
       "An expression for the leader's term or epoch: a number that increases with each new leader.",
     ),
   },
-  "leads",
+  "isLeader",
 );
 
 const auth = mapping(
@@ -123,7 +130,10 @@ const file = mapping(
   "a file",
   {
     from: key(text, "The file to copy, relative to this file."),
-    fill: key(boolean, "Whether to evaluate the `${...}` expressions in the file.", false),
+    template: withAlias(
+      "fill",
+      key(boolean, "Whether to evaluate the `${...}` expressions in the file.", false),
+    ),
   },
   "from",
 );
@@ -206,10 +216,10 @@ const software: KeySchemas = {
   files: {
     title: "a mapping from paths in the container to local files",
     description:
-      "Files to copy into each node, by their path in the container: `{ /etc/x.conf: ./x.conf }`. Use `{ from: ./x.conf, fill: true }` for a template.",
+      "Files to copy into each node, by their path in the container: `{ /etc/x.conf: ./x.conf }`. Use `{ from: ./x.conf, template: true }` to evaluate the expressions in a file.",
     type: "object",
     additionalProperties: {
-      title: "the path of a file, or { from: path, fill: true }",
+      title: "the path of a file, or { from: path, template: true }",
       anyOf: [text, file],
     },
   },
@@ -244,9 +254,12 @@ const clientKeys: KeySchemas = {
     patterns,
     "Regular expressions for responses that mean that the operation had no effect and never will. They are matched against `STATUS BODY`, or against the line for `tcp`.",
   ),
-  elsewhere: key(
-    patterns,
-    "Like `fail`, but another node may accept the operation, so the client tries that node next.",
+  tryNextNode: withAlias(
+    "elsewhere",
+    key(
+      patterns,
+      "Like `fail`, but another node may accept the operation, so the client tries that node next.",
+    ),
   ),
 };
 
@@ -280,9 +293,12 @@ export function systemSchema(
       scripts("a mapping of commands"),
       "For an existing cluster: commands by name, which run with `sh` on this machine. `kill` and `start` enable the `kill` fault, and `pause` and `resume` enable the `pause` fault. Other names are admin commands. Default: Whitewater never stops a node.",
     ),
-    orders: key(
-      scripts("a mapping of commands"),
-      "Admin commands by name, such as the promotion of a replica. The `order` fault runs them with `sh` in a node.",
+    admin: withAlias(
+      "orders",
+      key(
+        scripts("a mapping of commands"),
+        "Admin commands by name, such as the promotion of a replica. The `order` fault runs them with `sh` in a node.",
+      ),
     ),
     port: key(
       integer(1, 65_535),

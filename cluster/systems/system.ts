@@ -19,7 +19,7 @@ export type HttpRequestText = {
 };
 
 /**
- * A request, and how to interpret its response. The rules apply in this order: `refused`, the system's `fail` and `elsewhere`,
+ * A request, and how to interpret its response. The rules apply in this order: `refused` (the key `rejected`), the system's `fail` and `tryNextNode`,
  * `ok`, `value`. If none matches or an expression throws, the outcome is `info` (unknown).
  */
 export type RequestOperation = RequestText & {
@@ -53,7 +53,7 @@ export type SystemClient =
 
 /** The request that shows whether a node is the leader. */
 export type LeaderQuestion = RequestText & {
-  readonly leads: Text;
+  readonly isLeader: Text;
   readonly term: Text | null;
 };
 
@@ -116,7 +116,7 @@ export type System = {
   /** Patterns on `STATUS BODY` that mean that the operation had no effect and never will. */
   readonly fail: readonly RegExp[];
   /** Like `fail`, but another node may accept the operation, so the client tries that node next. */
-  readonly elsewhere: readonly RegExp[];
+  readonly tryNextNode: readonly RegExp[];
   /** Null: the nodes do not report the leader. */
   readonly leader: LeaderQuestion | null;
   /** Null: requests need no token. */

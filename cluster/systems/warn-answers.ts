@@ -14,9 +14,9 @@ const ambiguous: readonly (readonly [store: string, answer: string])[] = [
   ["a proxy", "504 Gateway Timeout"],
 ];
 
-/** Warns about `fail` and `elsewhere` patterns that match an ambiguous response, which would blame a correct store. */
+/** Warns about `fail` and `tryNextNode` patterns that match an ambiguous response, which would blame a correct store. */
 export function* warnAnswers(written: WrittenSystem): Generator<Finding> {
-  for (const key of ["fail", "elsewhere"] as const) {
+  for (const key of ["fail", "tryNextNode"] as const) {
     for (const [at, source] of (written[key] ?? []).entries()) {
       const pattern = new RegExp(source);
       const [store, answer] = ambiguous.find(([, answer]) => pattern.test(answer)) ?? [];

@@ -1,4 +1,3 @@
-import type { Promised } from "../../workloads/models.ts";
 import type { WrittenImage } from "../../workloads/reader/image.ts";
 import type { WrittenTimeouts } from "./timeouts.ts";
 
@@ -11,7 +10,7 @@ export type WrittenRequest = {
   readonly body?: unknown;
 };
 export type WrittenOperation = WrittenRequest & {
-  readonly refused?: string;
+  readonly rejected?: string;
   readonly ok?: string;
   readonly value?: string;
 };
@@ -32,7 +31,7 @@ export type WrittenReady = Omit<WrittenRequest, "tcp"> & {
   readonly timeout?: string;
 };
 
-/** A system file that fits its schema. */
+/** A system file that fits its schema, with the current name of each key. */
 export type WrittenSystem = {
   readonly system: string;
   readonly summary?: string;
@@ -44,19 +43,19 @@ export type WrittenSystem = {
   readonly user?: string;
   readonly env?: WrittenTexts;
   readonly files?: Readonly<
-    Record<string, string | { readonly from: string; readonly fill?: boolean }>
+    Record<string, string | { readonly from: string; readonly template?: boolean }>
   >;
   readonly nodes?: number | readonly string[];
   readonly port: number;
   readonly commands?: Readonly<Record<string, string>>;
-  readonly orders?: Readonly<Record<string, string>>;
+  readonly admin?: Readonly<Record<string, string>>;
   readonly setup?: string | readonly string[];
   readonly ready?: WrittenReady | false;
   readonly restart?: "always";
-  readonly leader?: WrittenRequest & { readonly leads: string; readonly term?: string };
+  readonly leader?: WrittenRequest & { readonly isLeader: string; readonly term?: string };
   readonly model: string | readonly string[];
+  /** A consistency model, or an isolation level. */
   readonly consistency?: string;
-  readonly promise?: Promised;
   readonly delivery?: "exactly-once" | "at-least-once";
   readonly order?: "fifo" | "any";
   readonly survives?: readonly string[];
@@ -69,7 +68,7 @@ export type WrittenSystem = {
   readonly operations: Readonly<Record<string, WrittenOperation>> | readonly string[];
   readonly client?: string | WrittenProgram;
   readonly fail?: readonly string[];
-  readonly elsewhere?: readonly string[];
+  readonly tryNextNode?: readonly string[];
   readonly logs?: readonly string[];
   readonly version?: string;
 };

@@ -77,7 +77,7 @@ operations: { read: { http: GET / } }
 
 t.test("a response that `leader` cannot interpret is kept, with that key's location", async (t) => {
   const port = await listen(t, (_request, response) => response.writeHead(404).end("no such page"));
-  const text = `${queue}leader: { http: GET /status, leads: "\${body.header.leads}" }\n`;
+  const text = `${queue}leader: { http: GET /status, isLeader: "\${body.header.leads}" }\n`;
   const file = join(t.testdir({ "system.yaml": text }), "system.yaml");
   const system = readSystem(file, new Map(Object.entries(models)));
   const connections = new Connections();

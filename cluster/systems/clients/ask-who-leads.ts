@@ -52,7 +52,7 @@ export async function askWhoLeads(
   const { status, headers, text } = outcome;
   const seen = { ...values, status, headers, body: parseBody(text) };
   try {
-    const role = leader.leads(seen) === true ? "leader" : "follower";
+    const role = leader.isLeader(seen) === true ? "leader" : "follower";
     const term = Number(leader.term?.(seen) ?? Number.NaN);
     return { kind: "answers", status: { role, ...(Number.isFinite(term) ? { term } : {}) } };
   } catch {

@@ -76,12 +76,12 @@ t.test("a request moves to the next node only if it certainly had no effect", as
   const redirecting = await listen(t, ({ url }, response) =>
     response.writeHead(307, { location: `http://n2:8080${url}` }).end(),
   );
-  const elsewhere = [/not the leader/];
+  const tryNextNode = [/not the leader/];
 
-  const pinned = clientOf(t, { n1: follower, n2: leader }, { elsewhere, route: "pinned" });
+  const pinned = clientOf(t, { n1: follower, n2: leader }, { tryNextNode, route: "pinned" });
   t.match(await pinned("get"), { type: "ok", node: "n2" });
   const redirected = clientOf(t, { n1: redirecting, n2: leader });
   t.match(await redirected("put", { value: "v1", version: 0 }), { type: "ok", node: "n2" });
-  const leaderless = clientOf(t, { n1: follower, n2: follower }, { elsewhere });
+  const leaderless = clientOf(t, { n1: follower, n2: follower }, { tryNextNode });
   t.match(await leaderless("get"), { type: "fail", error: "503 not the leader" });
 });

@@ -34,7 +34,7 @@ type Reading =
   | { readonly type: "ok"; readonly value: unknown }
   | { readonly type: "fail" | "info"; readonly error: string }
   /** The request had no effect here, but another node may accept it. */
-  | { readonly type: "elsewhere"; readonly error: string };
+  | { readonly type: "tryNextNode"; readonly error: string };
 
 const redirectsMax = 3;
 
@@ -90,7 +90,7 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
       const { error } = reading;
       last = { type: reading.type === "info" ? "info" : "fail", error, node };
       const mayGoOn =
-        reading.type === "elsewhere" || (outcome.kind === "not-sent" && route !== "pinned");
+        reading.type === "tryNextNode" || (outcome.kind === "not-sent" && route !== "pinned");
       if (!mayGoOn || isClosed || performance.now() >= untilMs) return last;
     }
     return last;
@@ -148,7 +148,7 @@ function redirectedTo(
 }
 
 function readOutcome(
-  system: Pick<System, "fail" | "elsewhere">,
+  system: Pick<System, "fail" | "tryNextNode">,
   operation: RequestOperation,
   values: Values,
   outcome: TextOutcome,
@@ -167,7 +167,7 @@ function readOutcome(
 }
 
 function readAnswer(
-  { fail, elsewhere }: Pick<System, "fail" | "elsewhere">,
+  { fail, tryNextNode }: Pick<System, "fail" | "tryNextNode">,
   operation: RequestOperation,
   values: Values,
   answer: Answer,
@@ -177,12 +177,12 @@ function readAnswer(
   const word = operation.refused?.(seen) ?? null;
   if (word !== null) return { type: "fail", error: String(word) };
   const whole = status === null ? text : `${status} ${text}`;
-  const means = (type: "fail" | "elsewhere" | "info"): Reading => ({
+  const means = (type: "fail" | "tryNextNode" | "info"): Reading => ({
     type,
     error: summaryOf(answer),
   });
   if (fail.some((pattern) => pattern.test(whole))) return means("fail");
-  if (elsewhere.some((pattern) => pattern.test(whole))) return means("elsewhere");
+  if (tryNextNode.some((pattern) => pattern.test(whole))) return means("tryNextNode");
   const isOk = operation.ok === null ? isSuccess(status) : operation.ok(seen);
   if (isOk !== true) return means("info");
   // If the template yields nothing, the value read is null. Without a template, no value was read.

@@ -82,7 +82,7 @@ t.test("a wrong mapping is reported with its location and the actual response", 
       /system\.yaml:6:3: get: after `put .*"a1-1".*`, it returned .*"xa1-1".*, expected .*"a1-1".* The response was 200 a1-1$/,
     ],
     [
-      / {4}refused: .*\n/,
+      / {4}rejected: .*\n/,
       "",
       /:10:3: put: after .*must be rejected \(model versioned-kv\)\. The response was 412$/,
     ],
@@ -116,7 +116,7 @@ operations:
   };
   const reads = [
     '  read: { http: "GET /${key}", value: "${body.value}" }\n',
-    `  read: { http: "GET /\${key}", value: "\${body.value}", refused: "\${body.value ? null : 'ErrNoKey'}" }\n`,
+    `  read: { http: "GET /\${key}", value: "\${body.value}", rejected: "\${body.value ? null : 'ErrNoKey'}" }\n`,
   ];
   for (const read of reads) {
     values.clear();

@@ -32,7 +32,7 @@ export const etagOperations = `operations:
     http: PUT /keys/\${key}
     headers: { If-Match: "\${version || null}", If-None-Match: "\${version ? null : '*'}" }
     body: "\${value}"
-    refused: "\${status === 412 ? 'ErrVersion' : null}"
+    rejected: "\${status === 412 ? 'ErrVersion' : null}"
 `;
 
 /** Serves on a free port of 127.0.0.1 until the test ends. */

@@ -37,7 +37,7 @@ restartAll: false
 
 # The data model: a write names the version that it replaces, and no two writes replace the same one. Reads may be stale.
 model: versioned-kv
-promise: eventual
+consistency: eventual
 operations: [get, put]
 
 # The client program is next to this file. It runs in a container that has its library, so you install nothing.
