@@ -26,7 +26,7 @@ const converges: CheckSpec = { checker: "staleness", options: { versionsMax: 0, 
 const conditions: CheckSpec = { checker: "conditional-writes", options: {} };
 const sessions: CheckSpec = { checker: "session-guarantees", options: {} };
 const keptAtEnd: CheckSpec = { checker: "set", options: { settledMs } };
-const onlyOneHolder = "a lock that two may hold at once is none";
+const onlyOneHolder = "a lock must never have two holders";
 
 function linearizable(model: ModelName): readonly CheckSpec[] {
   return [{ checker: "linearizable", options: { model } }];
@@ -37,19 +37,19 @@ function keys(count: number, rotateAfterOps: number): Workload["keys"] {
   return { count, choose: "uniform", rotateAfterOps };
 }
 
-const noKey = { ErrNoKey: "there is no such key" };
+const noKey = { ErrNoKey: "the key does not exist" };
 
 /** Every model that clients support, by name. The most widely applicable models come first. */
 export const models: Readonly<Record<ModelName, ModelEntry>> = {
   "versioned-kv": {
     chooseWhen:
-      "a write names the version that it replaces: etcd, Consul, ZooKeeper, HTTP with ETags",
+      "writes are conditional on a version, as in etcd, Consul, ZooKeeper and HTTP with ETags",
     operations: {
       get: { given: "", answers: "`{value, version}`", refusals: noKey },
       put: {
         given: "`value`, `version`: 0 creates the key",
         answers: "",
-        refusals: { ErrVersion: "the key has another version", ...noKey },
+        refusals: { ErrVersion: "the key has a different version", ...noKey },
       },
     },
     read: "get",
@@ -68,11 +68,11 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
     },
   },
   kv: {
-    chooseWhen: "it keeps texts under keys, and an absent key reads as the empty text",
+    chooseWhen: "the system stores strings by key, and a missing key reads as the empty string",
     operations: {
-      get: { given: "", answers: "the text", refusals: noKey },
+      get: { given: "", answers: "the string", refusals: noKey },
       put: { given: "`value`", answers: "", refusals: {} },
-      append: { given: "`value`, put at the end of the text", answers: "", refusals: {} },
+      append: { given: "`value`, added to the end of the string", answers: "", refusals: {} },
     },
     read: "get",
     absent: "",
@@ -90,7 +90,8 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
     },
   },
   register: {
-    chooseWhen: "it keeps values under keys, and writes are unconditional: Redis' SET, a row",
+    chooseWhen:
+      "the system stores values by key and writes are unconditional, as with Redis SET or a table row",
     operations: {
       read: { given: "", answers: "the value", refusals: noKey },
       write: { given: "`value`", answers: "", refusals: {} },
@@ -111,7 +112,7 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
     },
   },
   "cas-register": {
-    chooseWhen: "a write may name the value that it replaces: UPDATE ... WHERE value = ...",
+    chooseWhen: "the system supports compare-and-set, as in UPDATE ... WHERE value = ...",
     operations: {
       read: { given: "", answers: "the value", refusals: noKey },
       write: { given: "`value`", answers: "", refusals: {} },
@@ -139,11 +140,10 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
   },
   "append-list": {
     chooseWhen:
-      "it can add to the end of what a key holds, or is a log or topic read from its start: it shows " +
-      "most of what goes wrong",
+      "the system can append to a key, or is a log or topic that is read from the start; this model detects the most anomalies",
     operations: {
       append: { given: "`value`", answers: "", refusals: {} },
-      read: { given: "", answers: "the whole list, the oldest first", refusals: noKey },
+      read: { given: "", answers: "the whole list, oldest first", refusals: noKey },
     },
     read: "read",
     absent: [],
@@ -161,7 +161,7 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
     },
   },
   set: {
-    chooseWhen: "elements are only added, in no order: rows of a table, members of a set",
+    chooseWhen: "elements are only added and have no order, like table rows or set members",
     operations: {
       add: { given: "`value`", answers: "", refusals: {} },
       read: { given: "", answers: "all elements, in any order", refusals: noKey },
@@ -182,9 +182,9 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
     },
   },
   counter: {
-    chooseWhen: "it counts: INCRBY, a column that is added to",
+    chooseWhen: "the system increments numbers, as with INCRBY or a counter column",
     operations: {
-      add: { given: "`value`, a whole number", answers: "", refusals: {} },
+      add: { given: "`value`, an integer", answers: "", refusals: {} },
       read: { given: "", answers: "the sum", refusals: noKey },
     },
     read: "read",
@@ -198,17 +198,16 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
     },
     promises: {
       linearizable: linearizable("counter"),
-      session: "a sum does not tell whose adds are in it",
+      session: "a sum does not show which clients' increments it includes",
       eventual: [{ checker: "counter", options: { settledMs } }],
     },
   },
   queue: {
     chooseWhen:
-      "an element is gone once somebody took it; a log or topic that is read from its start is an " +
-      "`append-list`, no queue",
+      "a dequeue removes the element; for a log or topic that is read from the start, use `append-list`",
     operations: {
       enqueue: { given: "`value`", answers: "", refusals: {} },
-      dequeue: { given: "", answers: "the element", refusals: { empty: "nothing is in it" } },
+      dequeue: { given: "", answers: "the element", refusals: { empty: "the queue is empty" } },
     },
     drain: "dequeue",
     load: {
@@ -220,15 +219,19 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
     },
     promises: {
       linearizable: [{ checker: "queue", options: {} }],
-      session: "a queue has no reads that could be older than what a client did",
+      session: "session guarantees apply to reads, and a queue has none",
       eventual: [{ checker: "queue", options: { delivery: "at-least-once", order: "any" } }],
     },
   },
   mutex: {
-    chooseWhen: "a lock stays with its holder until that releases it",
+    chooseWhen: "a client holds a lock until the client releases it",
     operations: {
-      acquire: { given: "", answers: "", refusals: { held: "somebody holds it" } },
-      release: { given: "", answers: "", refusals: { "not-held": "the client does not hold it" } },
+      acquire: { given: "", answers: "", refusals: { held: "the lock is already held" } },
+      release: {
+        given: "",
+        answers: "",
+        refusals: { "not-held": "the client does not hold the lock" },
+      },
     },
     load: { keys: keys(8, 10), operations: [{ f: "acquire", weight: 1 }] },
     promises: {
@@ -238,20 +241,20 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
     },
   },
   "fenced-lock": {
-    chooseWhen: "a lock is leased, and what it guards refuses tokens older than the newest it saw",
+    chooseWhen: "a lock has a lease, and the protected resource rejects outdated fencing tokens",
     operations: {
       acquire: {
         given: "",
-        answers: "`{token}`, a number that rises",
-        refusals: { held: "somebody holds it" },
+        answers: "`{token}`, an increasing number",
+        refusals: { held: "the lock is already held" },
       },
       write: {
         given: "`value`, `token`",
         answers: "",
-        refusals: { fenced: "a newer token has written" },
+        refusals: { fenced: "a write with a newer token was accepted" },
       },
-      release: { given: "`token`", answers: "", refusals: { "not-held": "the lease is over" } },
-      read: { given: "", answers: "`{value, token}` written last", refusals: {} },
+      release: { given: "`token`", answers: "", refusals: { "not-held": "the lease has expired" } },
+      read: { given: "", answers: "`{value, token}` of the last write", refusals: {} },
     },
     read: "read",
     absent: { value: null, token: 0 },

@@ -2,18 +2,19 @@ import type { ModelEntry } from "./model-entry.ts";
 
 export type ServiceModelName = "znodes" | "records";
 
-const noKey = { ErrNoKey: "there is no such znode" };
-const conditional = { ErrVersion: "it has another version", ...noKey };
+const noKey = { ErrNoKey: "the znode does not exist" };
+const conditional = { ErrVersion: "the znode has a different version", ...noKey };
 const read = { given: "", answers: "`{value, version, mzxid, owner}`", refusals: {} };
-const create = { given: "`{value}`", answers: "", refusals: { exists: "there is one" } };
+const create = { given: "`{value}`", answers: "", refusals: { exists: "it already exists" } };
 const plain = { given: "", answers: "", refusals: {} };
-const everywhere = "what is acknowledged is on every replica that a read tells of";
+const everywhere = "every replica that a read returns must have all acknowledged records";
 
 /** Services that are not linearizable, but have precise guarantees of a different kind. */
 export const serviceModels: Readonly<Record<ServiceModelName, ModelEntry>> = {
   znodes: {
-    summary: "sessions, watches and ephemerals over one order of writes",
-    chooseWhen: "it coordinates as ZooKeeper does; every answer also has `session` and `zxid`",
+    summary: "sessions, watches and ephemeral nodes, with totally ordered writes",
+    chooseWhen:
+      "the system is a coordination service like ZooKeeper; every response also has `session` and `zxid`",
     operations: {
       get: read,
       "sync-get": read,
@@ -38,21 +39,21 @@ export const serviceModels: Readonly<Record<ServiceModelName, ModelEntry>> = {
     promises: {
       linearizable: [{ checker: "znodes", options: { fresh: "all" } }],
       session: [{ checker: "znodes", options: {} }],
-      eventual: "its sessions are what it is for",
+      eventual: "session guarantees are part of this model",
     },
   },
   records: {
     summary: "files to which records are appended at least once",
     chooseWhen:
-      "it is a log or a store of files that tells where it has put a record, and may put it twice",
+      "the system is a log or file store that returns each record's offset, and may append a record twice",
     operations: {
       append: { given: "`value`", answers: "`{offset}`", refusals: {} },
       write: { given: "`{offset, value}`", answers: "", refusals: {} },
       read: { given: "", answers: "a list of `{replica, from, to, data}`", refusals: {} },
-      "read-tail": { given: "", answers: "the same, of a part", refusals: {} },
+      "read-tail": { given: "", answers: "the same as `read`, for part of the file", refusals: {} },
       create: { ...create, given: "" },
-      delete: { ...plain, refusals: { ErrNoKey: "there is none" } },
-      stat: { ...plain, answers: "whether there is one" },
+      delete: { ...plain, refusals: { ErrNoKey: "the file does not exist" } },
+      stat: { ...plain, answers: "whether the file exists" },
     },
     read: "read",
     load: {

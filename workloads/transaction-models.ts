@@ -3,15 +3,16 @@ import type { CheckSpec } from "./workload.ts";
 
 export type TransactionModelName = "list-append" | "rw-register" | "bank" | "predicate";
 
-const byLevel = "transactions are held to an isolation level: `consistency`";
+const byLevel =
+  "transactions are checked against an isolation level, which you set in `consistency`";
 
-function heldBy(checker: string, options: CheckSpec["options"] = {}): ModelEntry["promises"] {
+function checkedBy(checker: string, options: CheckSpec["options"] = {}): ModelEntry["promises"] {
   return { linearizable: [{ checker, options }], session: byLevel, eventual: byLevel };
 }
 
 function transactionOf(write: string): ModelEntry["operations"] {
   const given = `a list of \`["r", key, null]\` and \`["${write}", key, value]\``;
-  return { txn: { given, answers: "the same list, with what was read", refusals: {} } };
+  return { txn: { given, answers: "the same list, with the values that were read", refusals: {} } };
 }
 
 /** Models whose operations are transactions. A few short-lived keys make the transactions conflict. */
@@ -19,7 +20,7 @@ export const transactionModels: Readonly<Record<TransactionModelName, ModelEntry
   "list-append": {
     summary: "transactions that read lists and append to them",
     chooseWhen:
-      "it has transactions, and can append to what a key holds: it shows most of what goes wrong with them",
+      "the system has transactions and can append to a key; this model detects the most isolation anomalies",
     operations: transactionOf("append"),
     read: "txn",
     absent: [],
@@ -27,11 +28,11 @@ export const transactionModels: Readonly<Record<TransactionModelName, ModelEntry
       keys: { count: 10, choose: "uniform", rotateAfterOps: 60 },
       operations: [{ f: "txn", weight: 1, length: "1..4" }],
     },
-    promises: heldBy("transactions"),
+    promises: checkedBy("transactions"),
   },
   "rw-register": {
     summary: "transactions that read values and replace them",
-    chooseWhen: "it has transactions that read and overwrite values",
+    chooseWhen: "the system has transactions that read and overwrite values",
     operations: transactionOf("w"),
     read: "txn",
     absent: null,
@@ -42,15 +43,19 @@ export const transactionModels: Readonly<Record<TransactionModelName, ModelEntry
         { f: "txn", weight: 1, length: "1..4" },
       ],
     },
-    promises: heldBy("transactions", { assume: ["wfr-keys"] }),
+    promises: checkedBy("transactions", { assume: ["wfr-keys"] }),
   },
   bank: {
-    summary: "transfers between accounts, and reads of all of them",
+    summary: "transfers between accounts, and reads of all balances",
     chooseWhen:
-      "money moves between rows; a key is one bank, whose accounts begin at 0 and may be overdrawn",
+      "transactions move money between rows; each key is one bank, whose accounts start at 0 and may be overdrawn",
     operations: {
       transfer: { given: "`{from, to, amount}`", answers: "", refusals: {} },
-      read: { given: "", answers: "`{account: balance}` of all that were used", refusals: {} },
+      read: {
+        given: "",
+        answers: "`{account: balance}` for every account that was used",
+        refusals: {},
+      },
     },
     read: "read",
     absent: {},
@@ -61,19 +66,23 @@ export const transactionModels: Readonly<Record<TransactionModelName, ModelEntry
         { f: "read", weight: 1 },
       ],
     },
-    promises: heldBy("bank", { total: 0 }),
+    promises: checkedBy("bank", { total: 0 }),
   },
   predicate: {
-    summary: "inserts under the condition that there is no such row",
+    summary: "inserts that are conditional on no matching row existing",
     chooseWhen:
-      "a transaction looks for rows by a condition before it inserts one, and no unique index helps",
+      "a transaction queries rows by a condition before it inserts a row, without a unique index",
     operations: {
-      insert: { given: "`value`", answers: "", refusals: { exists: "it found a row of this key" } },
+      insert: {
+        given: "`value`",
+        answers: "",
+        refusals: { exists: "a row with this key already exists" },
+      },
     },
     load: {
       keys: { count: 1, choose: "uniform", rotateAfterOps: 2 },
       operations: [{ f: "insert", weight: 1 }],
     },
-    promises: heldBy("predicate"),
+    promises: checkedBy("predicate"),
   },
 };

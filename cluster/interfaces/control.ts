@@ -236,11 +236,12 @@ export const simulationOnly: Pick<
   Control,
   "shapeLinks" | "resetLinks" | "setDisk" | "losePower" | "crashAt" | "wipe" | "counters"
 > = {
-  shapeLinks: (_links, _shape, done) => done(unsupported("shape links")),
-  resetLinks: (_links, done) => done(unsupported("reset links")),
-  setDisk: (_node, _shape, done) => done(unsupported("break a disk")),
-  losePower: (_node, _survives, done) => done(unsupported("lose power")),
-  crashAt: (_node, _point, done) => done(unsupported("crash at a point")),
+  shapeLinks: (_links, _shape, done) =>
+    done(unsupported("delay, drop or hold messages between nodes")),
+  resetLinks: (_links, done) => done(unsupported("reset connections")),
+  setDisk: (_node, _shape, done) => done(unsupported("inject disk faults")),
+  losePower: (_node, _survives, done) => done(unsupported("simulate a power loss")),
+  crashAt: (_node, _point, done) => done(unsupported("crash a node at a crash point")),
   wipe: (_node, done) => done(unsupported("wipe a disk")),
   counters: (_node, done) => done(unsupported("count"), noCounters),
 };

@@ -66,14 +66,14 @@ t.test("a Go data race is reported from its first line, without tabs", async (t)
 
 t.test("a node that logs no error is reported by its exit status or signal", async (t) => {
   const crashed = processExit({ ...byItself, ending: endingOf(139), log: "" });
-  t.match(crashed, { reason: "ended by SIGSEGV", isEnvironment: false, lastLines: [] });
+  t.match(crashed, { reason: "killed by SIGSEGV", isEnvironment: false, lastLines: [] });
   const left = processExit({ ...byItself, ending: endingOf(0), log: "5.0 leads term 3" });
   t.match(left, { reason: "exit status 0", isEnvironment: false });
 });
 
 t.test("an exit caused by the host is not a finding about the node", async (t) => {
   const killed = processExit({ ...byItself, ending: endingOf(137), log: "5.0 leads term 3" });
-  t.match(killed, { reason: "ended by SIGKILL", isEnvironment: true });
+  t.match(killed, { reason: "killed by SIGKILL", isEnvironment: true });
   const starved = processExit({ ...byItself, ending: endingOf(1), log: "", isOutOfMemory: true });
   t.match(starved, { reason: /out of memory/, isEnvironment: true });
   const log = "5.0 fatal: cannot write log: ENOSPC: no space left on device, write";

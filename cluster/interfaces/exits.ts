@@ -85,7 +85,7 @@ export function processExit({
   const fatal = fatalLine.exec(last)?.groups?.["said"];
   const logged = code === goFatal.code ? goFatal.line.exec(last)?.groups?.["said"] : undefined;
   const said = fatal ?? logged ?? lastLines.findLast((line) => errorLine.test(line)) ?? null;
-  const how = isOutOfMemory ? "the kernel ended it, out of memory" : howItEnded(ending);
+  const how = isOutOfMemory ? "killed by the kernel, out of memory" : howItEnded(ending);
   return {
     node,
     reason: said === null || isOutOfMemory ? how : `${said} (${how})`,
@@ -113,5 +113,5 @@ export function endingOf(status: number): Ending {
 }
 
 function howItEnded({ code, signal }: Ending): string {
-  return signal === null ? `exit status ${code}` : `ended by ${signal}`;
+  return signal === null ? `exit status ${code}` : `killed by ${signal}`;
 }

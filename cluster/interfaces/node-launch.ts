@@ -50,4 +50,4 @@ export const traceEnds = "the trace ends here";
 /** POST to this path on a node's client port to arm a crash. The body is the protocol step, or null. */
 export const crashPath = "/whitewater/crash-at";
 /** The start of a node's last log line after such a crash. */
-export const crashLine = "crashes as a fault asks, at";
+export const crashLine = "crash fault injected at";

@@ -28,8 +28,9 @@ export async function readTraces(
   }
   for (const [node, file] of opened) {
     const bad = file.badLines();
-    const lines = bad === 1 ? "1 line of the trace of" : `${bad} lines of the trace of`;
-    if (bad > 0) gaps.notes.push(`${lines} ${node} ${bad === 1 ? "is" : "are"} torn or damaged`);
+    const lines = bad === 1 ? "1 line" : `${bad} lines`;
+    if (bad > 0)
+      gaps.notes.push(`the trace of ${node} has ${lines} with truncated or corrupt data`);
     await file.close().catch(() => undefined);
   }
   return { problem: problem ?? gaps.problem(), notes: gaps.notes };
@@ -44,7 +45,7 @@ async function openAll(
     try {
       opened.set(node, await openTraceFile(join(runDir, "trace", `${node}.jsonl`)));
     } catch {
-      gaps.lost(node, "there is no trace of it");
+      gaps.lost(node, "its trace is missing");
     }
     const log = await readFile(join(runDir, "logs", `${node}.log`), "utf8").catch(() => "");
     if (log.includes(traceEnds)) gaps.lost(node, "its trace ended early");

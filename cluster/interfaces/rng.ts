@@ -54,7 +54,7 @@ class Sfc32 implements Rng {
 
   int(from: number, to: number): number {
     if (!(Number.isSafeInteger(from) && Number.isSafeInteger(to) && from <= to)) {
-      throw new RangeError(`int(from, to) takes integers with from <= to, got ${from}, ${to}`);
+      throw new RangeError(`int(from, to) needs integers with from <= to, got ${from}, ${to}`);
     }
     return from + this.#below(to - from + 1);
   }
@@ -65,7 +65,7 @@ class Sfc32 implements Rng {
 
   pick<T>(items: readonly T[]): T {
     const item = items[this.#below(Math.max(1, items.length))];
-    if (item === undefined) throw new RangeError("pick takes at least one item");
+    if (item === undefined) throw new RangeError("pick needs at least one item");
     return item;
   }
 

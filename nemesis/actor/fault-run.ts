@@ -291,8 +291,10 @@ export class FaultRun {
     const effective = isUnseen ? null : judged.effective;
     const { restartMs } = this.#options;
     const isLate = !isOver && this.instance.effect.down !== undefined && restartMs !== undefined;
-    const late = isLate ? `; not ready again within timeouts.restart (${restartMs / 1000}s)` : "";
-    const evidence = (isUnseen ? "healed before a look at it was over" : judged.evidence()) + late;
+    const late = isLate
+      ? `; not ready within timeouts.restart (${restartMs / 1000}s) after the restart`
+      : "";
+    const evidence = (isUnseen ? "healed before its probe finished" : judged.evidence()) + late;
     const failure = this.#injectError;
     this.isEffective = failure === null && effective === true;
     this.#options.emit("judge", {
@@ -300,7 +302,7 @@ export class FaultRun {
       effective: failure === null ? effective : false,
       ...(judged.missed !== undefined && !isUnseen && { missed: judged.missed }),
       healed: isOver,
-      evidence: failure === null ? evidence : `not injected, ${failure.message}; ${evidence}`,
+      evidence: failure === null ? evidence : `injection failed: ${failure.message}; ${evidence}`,
       looks: { ...this.#proof.looks },
     });
     this.#enter("finished");

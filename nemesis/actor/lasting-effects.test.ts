@@ -54,10 +54,10 @@ t.test(
   },
 );
 
-t.test("with atlas: beyond, nodes restart after losing durable data", async (t) => {
+t.test("beyond the fault limits, nodes restart after losing durable data", async (t) => {
   const faults = [entry("wipe", { nodes: "majority" }, [10_000, 2000])];
   const within = beginRun({ faults }).finish();
-  t.ok(within.every(({ skipped }) => skipped?.includes("without what it promised")));
+  t.ok(within.every(({ skipped }) => skipped?.includes("after losing durable data")));
   const beyond = beginRun({ faults, atlas: "beyond" }).finish();
   t.ok(beyond.some(({ effective, healed }) => effective === true && healed === true));
 });

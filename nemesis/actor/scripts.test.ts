@@ -52,13 +52,13 @@ t.test("a node that has lost its data is never started again", async (t) => {
   const broken = inject(2000, "disk", ["n1"], { detail: { kind: "lost-writes" } });
   const script = [broken, heal(5000, "disk-2000"), inject(9000, "kill", ["n1", "n2"])];
   const [, kill] = beginRun({ script }).finish();
-  t.match(kill, { skipped: "n1 must not start again", injectedAt: null });
+  t.match(kill, { skipped: "n1 lost data and must not restart", injectedAt: null });
 });
 
-t.test("a script with atlas: within stays within what Raft survives", async (t) => {
+t.test("a script with faultLimits: within stays within what Raft survives", async (t) => {
   const script = [inject(2000, "wipe", ["n1"])];
   const [within] = beginRun({ script, atlas: "within" }).finish();
   const [unsaid] = beginRun({ script }).finish();
-  t.match(within, { skipped: "n1 would come back without what it promised" });
+  t.match(within, { skipped: "n1 would rejoin after losing durable data" });
   t.match(unsaid, { skipped: null, effect: { down: ["n1"], forgets: ["n1"] } });
 });

@@ -87,7 +87,7 @@ t.test("a clock is held by one instance at a time", async (t) => {
   effects.forInstance("other").setClock("n1", slow, done);
   effects.forInstance("other").setClock("n1", truth, done);
   run();
-  t.match(errors, [null, { message: "the clock of n1 is held by one" }, null]);
+  t.match(errors, [null, { message: "one already controls the clock of n1" }, null]);
   t.notOk(cluster.isWhole(), "the heal of another instance does not touch it");
 
   effects.forInstance("one").setClock("n1", truth, done);
@@ -188,7 +188,7 @@ t.test("a disk belongs to one instance at a time", async (t) => {
   other.setDisk("n1", slowDisk, done);
   other.setDisk("n1", null, done);
   run();
-  t.match(errors, [null, { message: "the disk of n1 is held by one" }, null]);
+  t.match(errors, [null, { message: "one already controls the disk of n1" }, null]);
   t.notOk(cluster.isWhole(), "and only that one heals it");
 
   one.setDisk("n1", null, done);

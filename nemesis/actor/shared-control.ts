@@ -76,7 +76,7 @@ function shareNodes(control: Control, inTurn: Turns): (id: string) => NodeCalls 
       (next) => {
         const holder = [...claims.of(node).keys()].find((one) => one !== id);
         if (holder !== undefined) {
-          next(isHeal ? null : new Error(`the ${what} of ${node} is held by ${holder}`));
+          next(isHeal ? null : new Error(`${holder} already controls the ${what} of ${node}`));
           return;
         }
         claims.want(node, id, isHeal ? null : true);

@@ -68,7 +68,7 @@ t.test("a step without a target is skipped with a reason, and the next step runs
     { afterMs: now, ...pause("somebody", "follower") },
   ];
   const records = beginRun({ steps }).finish();
-  t.match(records, [{ skipped: "no node n9" }, { skipped: null, effective: true }]);
+  t.match(records, [{ skipped: "unknown node n9" }, { skipped: null, effective: true }]);
 });
 
 t.test("nothing begins once the run is over, and everything is healed", async (t) => {

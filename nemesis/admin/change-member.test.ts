@@ -59,7 +59,7 @@ t.test("a rejected command is retried, up to eight attempts", async (t) => {
 
   cluster.failing = () => new Error("busy");
   const [error, ...more] = bring(cluster, "n3", "voter");
-  t.match(error, { message: "n3 was to be voter, it is removed" });
+  t.match(error, { message: "could not change n3 to voter: it is removed" });
   t.same(more, []);
   t.match(cluster.admin.orders(), { "add n3": { by: "n1", answer: "refused (busy)" } });
 });
@@ -74,7 +74,7 @@ t.test("an uncommitted membership does not complete a change", async (t) => {
   const results: (Error | null)[] = [];
   changeMember({ admin, clock }, "n3", "voter", (error) => results.push(error));
   clock.run(5000);
-  t.match(results, [{ message: "n3 was to be voter, it is voter" }]);
+  t.match(results, [{ message: "could not change n3 to voter: the change is not committed" }]);
 });
 
 t.test("a leader with a lower term than that of an earlier command is ignored", async (t) => {

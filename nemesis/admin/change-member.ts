@@ -36,8 +36,9 @@ export function changeMember(
       if (standing === wanted && lead?.members?.isSettled === true) {
         done(null);
       } else if (left === 0) {
-        const is = standing === null ? "nobody says what it is" : `it is ${standing}`;
-        done(new Error(`${node} was to be ${wanted}, ${is}`));
+        const actual = standing === null ? "no leader reports its state" : `it is ${standing}`;
+        const why = standing === wanted ? "the change is not committed" : actual;
+        done(new Error(`could not change ${node} to ${wanted}: ${why}`));
       } else if (lead === null || standing === null || standing === wanted) {
         clock.setTimer(pauseMs, again);
       } else {

@@ -19,6 +19,7 @@ const readsApartMs = 500;
 const toleranceMs = 50;
 /** How far a skewed clock may be from the requested setting, because drivers set it through files. */
 const inexactMs = 500;
+const tooSmall = "the skew is too small to measure";
 
 const settingSchema = {
   title: "a mapping with offsetMs and rate",
@@ -73,7 +74,7 @@ export const fault: Fault = {
         rate: drawNumber(parameters["rate"], rng, 1, 1000),
       },
     }));
-    if (skewed.some(({ setting }) => !isVisible(setting))) return "drew a skew too small to see";
+    if (skewed.some(({ setting }) => !isVisible(setting))) return tooSmall;
     const strobeMs = drawNumber(parameters["strobe"], rng, 0);
     const settings = Object.fromEntries(skewed.map(({ node, setting }) => [node, { ...setting }]));
     const detail = { ...settings, ...(strobeMs > 0 && { strobeMs }) };
@@ -89,7 +90,7 @@ export const fault: Fault = {
       return setting === undefined ? skewed.filter((one) => one.node === node) : { node, setting };
     });
     const isSeen = settings.some(({ setting }) => isVisible(setting));
-    return isSeen ? { skewed: settings } : "a skew too small to see";
+    return isSeen ? { skewed: settings } : tooSmall;
   },
 
   inject({ control, clock }, instance, done) {
@@ -151,7 +152,8 @@ export const fault: Fault = {
         ? verdicts.every(({ isRead, isSkewed }) => isSkewed || !isRead)
         : null,
       healed: verdicts.every(({ isHealed }) => isHealed),
-      evidence: () => `wall clocks against ours: ${verdicts.map(({ text }) => text()).join("; ")}`,
+      evidence: () =>
+        `wall clocks compared with Whitewater's: ${verdicts.map(({ text }) => text()).join("; ")}`,
     };
   },
 };

@@ -40,5 +40,5 @@ export const fault: Fault = stopFault({
   counter: "crashes",
   isStopped: (_answers, isCounted) => isCounted,
   tell: (answers, _hits, { point }, isStopped) =>
-    `${isStopped ? "crashed" : "was not seen to crash"} ${point}; ${answers}`,
+    `${isStopped ? "crashed" : "no crash observed"} ${point}; ${answers}`,
 });

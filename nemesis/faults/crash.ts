@@ -19,7 +19,7 @@ export const fault: Fault = {
   parameters: {
     nodes: nodesSchema,
     step: {
-      ...orListOf("a step of the subject, or a list to draw from", step),
+      ...orListOf("a protocol step, or a list of steps to choose from", step),
       description:
         "The protocol step at which a node crashes, such as `after-decision`. Each built-in system defines its own steps.",
     },

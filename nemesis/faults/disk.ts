@@ -21,7 +21,7 @@ import { diskEffect, diskKind, diskKindNames } from "./shared/disk-kinds.ts";
  * Injects one kind of disk fault on its targets. For kinds that show only at startup, it kills the targets first and restarts
  * them on the faulty disk.
  *
- * A node that lost data never rejoins in that run, unless `atlas` is `beyond`. After bit rot, the node exits on its own. A
+ * A node that lost data never rejoins in that run, unless `faultLimits` is `beyond`. After bit rot, the node exits on its own. A
  * node whose writes were lost or misdirected is killed at the heal, so that it cannot start without them.
  */
 export const fault: Fault = {
@@ -55,7 +55,7 @@ export const fault: Fault = {
     const drawn = drawNodes(parameters["nodes"], view, rng);
     if (typeof drawn === "string") return drawn;
     const targets = drawn.filter((node) => !view.disks.has(node));
-    if (targets.length === 0) return "disks already broken";
+    if (targets.length === 0) return "the disks already have a fault";
     const chancePermille = drawNumber(parameters["chance"], rng, 200);
     const slowMs = drawNumber(parameters["slowBy"], rng, 50);
     const detail = {
@@ -73,7 +73,7 @@ export const fault: Fault = {
   }),
 
   effectOf({ targets, detail, effect }, { atlas }) {
-    // A run's schedule does not record `atlas`, but its effect shows what happened to the node.
+    // A run's schedule does not record `faultLimits`, but its effect shows what happened to the node.
     const isBeyond = effect.forgets !== undefined || (atlas === "beyond" && !effect.retired);
     return diskEffect(diskKind(detail["kind"]), targets, isBeyond ? "beyond" : "within");
   },
@@ -114,7 +114,7 @@ export const fault: Fault = {
       effective: wasHit(counts, chanceOf(detail)),
       healed: isQuiet(counts.after) && isWhereItBelongs(detail, effect, answers.after),
       evidence: () =>
-        `${String(detail["kind"])}: ${describeHits(counts)} operations of the disk; ` +
+        `${String(detail["kind"])}: affected ${describeHits(counts)} disk operations; ` +
         describeAnswers(answers),
     };
   },

@@ -11,6 +11,7 @@ const burst = 20;
 const askedMax = 2;
 /** Zero losses count as "no effect" only if this many were expected. That happens by chance in one probe in 20,000. */
 const lossesExpectedMin = 10;
+const noLoss = "requests and replies are both 0%";
 
 /**
  * Drops a fraction of the clients' requests and of the replies to them, as labrpc does.
@@ -43,14 +44,14 @@ export const fault: Fault = {
       requestsPermille: drawNumber(parameters["requests"], rng, 0),
       repliesPermille: drawNumber(parameters["replies"], rng, 0),
     };
-    if (loss.requestsPermille + loss.repliesPermille === 0) return "neither requests nor replies";
+    if (loss.requestsPermille + loss.repliesPermille === 0) return noLoss;
     return { targets, detail: loss, effect: {} };
   },
 
   detail: () => ({ requestsPermille: permilleSchema, repliesPermille: permilleSchema }),
 
   effectOf({ detail: { requestsPermille = 0, repliesPermille = 0 } }) {
-    return requestsPermille === 0 && repliesPermille === 0 ? "neither requests nor replies" : {};
+    return requestsPermille === 0 && repliesPermille === 0 ? noLoss : {};
   },
 
   inject({ control }, { targets, detail }, done) {
@@ -98,7 +99,7 @@ export const fault: Fault = {
       effective: isSeen || (isTelling ? false : null),
       healed: after.asked > 0 && shareOf(after) <= shareOf(before),
       evidence: () =>
-        `requests for status without an answer: before ${describe(before)}, ` +
+        `status requests without a response: before ${describe(before)}, ` +
         `during ${describe(during)}, after ${describe(after)}`,
     };
   },
@@ -119,5 +120,5 @@ function shareOf({ lost, asked }: Lost): number {
 }
 
 function describe({ lost, asked }: Lost): string {
-  return asked === 0 ? "nothing seen" : `${lost} of ${asked}`;
+  return asked === 0 ? "not measured" : `${lost} of ${asked}`;
 }

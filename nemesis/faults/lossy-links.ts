@@ -26,19 +26,21 @@ export const fault: Fault = linkFault({
   draw: ({ loss, duplicates }, rng) => {
     const lossPermille = drawNumber(loss, rng, 100);
     const duplicatePermille = drawNumber(duplicates, rng, 100);
-    if (lossPermille + duplicatePermille === 0) return "neither loss nor duplicates";
+    if (lossPermille + duplicatePermille === 0) return "loss and duplicates are both 0%";
     return { lossPermille, duplicatePermille };
   },
   fit(instance, capabilities) {
     if (capabilities.has("double-frames")) return instance;
     const { duplicatePermille: _, ...detail } = instance.detail;
-    return detail["lossPermille"] ? { ...instance, detail } : "frames cannot be doubled here";
+    return detail["lossPermille"]
+      ? { ...instance, detail }
+      : "this driver cannot duplicate messages";
   },
   ...provenByCounters("lossy", {
     met: ["framesRisked"],
     hit: ["framesLost", "framesDuplicated"],
     chancePermille: ({ lossPermille, duplicatePermille }) =>
       Math.min(1000, Number(lossPermille ?? 0) + Number(duplicatePermille ?? 0)),
-    tell: (hits) => `the network lost or doubled ${hits} frames`,
+    tell: (hits) => `the network dropped or duplicated ${hits} messages`,
   }),
 });

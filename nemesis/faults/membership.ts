@@ -35,7 +35,7 @@ export const fault: Fault = {
     if (typeof chosen === "string") return chosen;
     const standing = drawWord(parameters["as"], standings, rng);
     const spare = spareCount(view);
-    if (spare <= 0) return "no voter can be spared";
+    if (spare <= 0) return "too few voters would remain";
     const targets = chosen.length <= spare ? chosen : rng.shuffle(chosen).slice(0, spare);
     return { targets, detail: { as: standing }, effect: { away: targets } };
   },
@@ -104,8 +104,8 @@ function wasPromised(instance: Instance, during: Observation): boolean {
 
 function describe({ targets }: Instance, look: Observation): string {
   const lead = leadIn(look);
-  if (lead === null) return "nobody was seen to lead";
-  const words = targets.map((node) => `${node} ${standingOf(lead, node) ?? "not told of"}`);
+  if (lead === null) return "no leader observed";
+  const words = targets.map((node) => `${node} ${standingOf(lead, node) ?? "not reported"}`);
   const isSettled = lead.members?.isSettled === true;
-  return `${words.join(", ")} by ${lead.leader} in term ${lead.term}${isSettled ? "" : ", not committed"}`;
+  return `${words.join(", ")} according to ${lead.leader} in term ${lead.term}${isSettled ? "" : ", not committed"}`;
 }

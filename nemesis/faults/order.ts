@@ -3,7 +3,7 @@ import type { Fault, Instance, Observation } from "../fault.ts";
 import { drawEntry, orListOf } from "../targets/draw-words.ts";
 import { drawNodes, nodesSchema } from "../targets/select-nodes.ts";
 
-const nameSchema = { title: "the name of an order", type: "string", minLength: 1 };
+const nameSchema = { title: "the name of an admin command", type: "string", minLength: 1 };
 
 /**
  * Runs an admin command from the system file on its targets, such as the promotion of a replica. The heal does not undo the
@@ -17,7 +17,7 @@ export const fault: Fault = {
   isMomentary: true,
   parameters: {
     order: {
-      ...orListOf("the name of an order, or a list to draw from", nameSchema),
+      ...orListOf("the name of an admin command, or a list of names to choose from", nameSchema),
       description:
         "The name of an admin command under `orders` in the system file, or under `commands` for an existing cluster.",
     },
@@ -65,6 +65,6 @@ function describe({ detail }: Instance, during: Observation): string {
   const nodes = carriedOutIn(during);
   const order = String(detail["order"]);
   return nodes.length === 0
-    ? `${order} was carried out by no node`
-    : `${order} ended with 0 in ${nodes.join(", ")}`;
+    ? `${order} did not succeed on any node`
+    : `${order} succeeded on ${nodes.join(", ")}`;
 }

@@ -66,6 +66,6 @@ t.test(
       ["n1>n2", "n2>n1"],
       "who is in both hears both",
     );
-    t.match(cutBy([["n1"], ["n1"]]), /cuts nothing/);
+    t.match(cutBy([["n1"], ["n1"]]), /cuts no links/);
   },
 );

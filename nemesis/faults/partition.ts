@@ -74,7 +74,8 @@ export const fault: Fault = {
         ? drawShape(shape, view, rng)
         : { targets: view.nodes, links: betweenGroups(view.nodes, groups as NodeName[][]) };
     if (typeof drawn === "string") return drawn;
-    if (drawn.links.length === 0) return `${shape} cuts nothing in a cluster of this size`;
+    if (drawn.links.length === 0)
+      return `the partition (${shape}) cuts no links in a cluster of this size`;
     const { targets, links: cut } = drawn;
     const heard = shape === "deafen-leader" ? { heardForMs: rng.int(50, 200) } : {};
     return unlessCut({ targets, detail: { shape, ...heard }, effect: { cut } }, view);
@@ -86,7 +87,7 @@ export const fault: Fault = {
   }),
 
   effectOf({ effect: { cut = [] } }) {
-    return cut.length === 0 ? "its effect names no links to cut" : { cut };
+    return cut.length === 0 ? "effect.cut lists no links" : { cut };
   },
 
   inject({ control, clock }, { targets, detail, effect: { cut = [] } }, done) {
@@ -136,13 +137,13 @@ function drawShape(shape: string, { nodes, leader }: ClusterView, rng: Rng): Dra
     case "bridge":
       return { targets: nodes, links: bridge(shuffled) };
     case "majorities-ring":
-      if (nodes.length < 3) return "a majorities ring takes three nodes";
+      if (nodes.length < 3) return "majorities-ring needs at least three nodes";
       return { targets: nodes, links: majoritiesRing(shuffled) };
     case "one-way": {
       const left = rng.pick(["only-hears", "only-sends"] as const);
       return { targets: [victim], links: oneWay(nodes, victim, left) };
     }
     default:
-      return `no shape ${shape}`;
+      return `unknown shape ${shape}`;
   }
 }

@@ -24,7 +24,7 @@ export const fault: Fault = {
     if (leader === null) return "no leader known";
     const whyNot = whyNoVoter(view);
     const whyNotTo = (node: NodeName): string | null =>
-      node === leader ? "leads already" : whyNot(node);
+      node === leader ? "already the leader" : whyNot(node);
     const nodes = drawNodes(parameters["to"], view, rng, whyNotTo, "follower");
     if (typeof nodes === "string") return nodes;
     const to = rng.pick(nodes);
@@ -73,5 +73,7 @@ function orderOf({ targets }: Instance): Order {
 }
 
 function describeLead(lead: Lead | null): string {
-  return lead === null ? "nobody was seen to lead" : `${lead.leader} led term ${lead.term}`;
+  return lead === null
+    ? "no leader observed"
+    : `${lead.leader} was the leader of term ${lead.term}`;
 }

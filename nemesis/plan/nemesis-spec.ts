@@ -74,7 +74,7 @@ export type NemesisSpec = {
   readonly faults: readonly FaultSpec[];
   /** Whether `faults` run in order, each when the system has recovered from the previous one. */
   readonly sequential?: boolean;
-  /** Whether faults stay within what the subject must survive. Default: `within`. */
+  /** `faultLimits` in YAML: whether faults stay within what the subject must survive. Default: `within`. */
   readonly atlas?: AtlasMode;
   /** Whether each run uses a random variation of this schedule (`nemesis/plan/vary-schedule.ts`). */
   readonly swarm?: boolean;

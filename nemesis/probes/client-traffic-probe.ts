@@ -27,11 +27,11 @@ export function judgeClientTraffic(
   if ((from ?? to ?? last) === undefined) return null;
   const healed = last !== undefined;
   if (from === undefined || to === undefined) {
-    return { effective: null, healed, evidence: () => "the proxy could not be asked" };
+    return { effective: null, healed, evidence: () => "could not read the proxy's counters" };
   }
   const requests = to.requests - from.requests;
   const lost = to.lost - from.lost;
-  const missed = "no client request passed through the proxy that loses messages";
+  const missed = "no client request passed through the proxy that drops messages";
   // One status request to each node may have been on its way when the fault began.
   if (requests <= targets.length)
     return { effective: null, healed, missed, evidence: () => missed };
@@ -39,6 +39,6 @@ export function judgeClientTraffic(
     effective: lost > 0 || null,
     healed,
     evidence: () =>
-      `the proxy dropped a message of ${lost} of the first ${requests} client requests`,
+      `the proxy dropped the request or response for ${lost} of the first ${requests} client requests`,
   };
 }

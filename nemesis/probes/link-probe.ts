@@ -26,7 +26,7 @@ export const provenByProbes: Pick<Fault, "probe" | "judge"> = {
       effective: wasCut(before, during),
       healed: after.cut === 0 && after.unknown === 0,
       evidence: () =>
-        `sent probes over the links: before ${describe(before)}; ` +
+        `link probes: before ${describe(before)}; ` +
         `during ${describe(during)}; after ${describe(after)}`,
     };
   },

@@ -23,7 +23,7 @@ export function describeOrders(look: Observation): string {
   const all = Object.entries(ordersIn(look)).map(
     ([words, { by, term, answer }]) => `${words}: ${answer} by ${by} in term ${term}`,
   );
-  return all.length === 0 ? "nobody was given an order" : all.join(", ");
+  return all.length === 0 ? "no admin command was sent" : all.join(", ");
 }
 
 function ordersIn(look: Observation): Readonly<Record<string, Answered>> {

@@ -50,13 +50,15 @@ export const probeStatus: Fault["probe"] = (context, { targets }, done) => {
   );
 };
 
-/** For instance `asked for status: before n1 answers; during n1 silent; after n1 answers`. */
+/** For instance `status probes: before n1 responded; during n1 silent; after n1 responded`. */
 export function describeAnswers({ before, during, after }: Looks): string {
   const seen = Object.entries({ before, during, after }).map(([when, answers]) => {
-    const words = Object.entries(answers).map(([node, answer]) => `${node} ${answer}`);
-    return `${when} ${words.length === 0 ? "nothing seen" : words.join(", ")}`;
+    const words = Object.entries(answers).map(
+      ([node, answer]) => `${node} ${answer === "answers" ? "responded" : answer}`,
+    );
+    return `${when} ${words.length === 0 ? "not measured" : words.join(", ")}`;
   });
-  return `asked for status: ${seen.join("; ")}`;
+  return `status probes: ${seen.join("; ")}`;
 }
 
 export function allAre(answers: Observation, kind: string): boolean {

@@ -1,9 +1,16 @@
 import t from "tap";
 import { loadRegistries } from "../../cluster/registry/registry.ts";
+import { loadSchedule } from "../../workloads/reader/load-schedule.ts";
 import { loadWorkload } from "../../workloads/reader/load-workload.ts";
 import { faultKinds } from "../plan/fault-kinds.ts";
 
 const registries = await loadRegistries();
+
+t.test("late-answers is the same schedule as delayed-messages", async (t) => {
+  const load = (file: string) =>
+    loadSchedule({ file, text: registries.schedules.get(file) ?? "" }, registries);
+  t.same(load("late-answers"), load("delayed-messages"));
+});
 
 t.test("every named schedule loads, by the name of its file", async (t) => {
   t.ok(registries.schedules.has("none") && registries.schedules.has("everything"));

@@ -22,7 +22,7 @@ export const durationSchema: object = drawn(
 );
 
 export const shareSchema: object = drawn(
-  "a share such as 5%, or a range such as 5%..20%",
+  "a percentage such as 5%, or a range such as 5%..20%",
   "(100|[0-9]{1,2}(\\.[0-9])?)%",
 );
 

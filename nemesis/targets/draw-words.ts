@@ -18,7 +18,7 @@ export function drawWord<Word extends string>(
 
 /** JSON Schema of a parameter for `drawWord`. */
 export function wordsSchema(words: readonly string[]): object {
-  return orListOf(`${words.join(", ")}, or a list of these to draw from`, { enum: words });
+  return orListOf(`${words.join(", ")}, or a list of these to choose from`, { enum: words });
 }
 
 /** JSON Schema of a parameter for `drawEntry`. */

@@ -26,7 +26,7 @@ t.test("follower selects any one node except the leader", async (t) => {
   t.equal(select("follower", { ...healthyView, leader: null }), "no leader known");
   t.equal(
     select("follower", { ...healthyView, down: new Set(["n1", "n3", "n4", "n5"]) }),
-    "no follower to choose",
+    "no follower is available",
   );
 });
 
@@ -63,7 +63,7 @@ t.test("names select the named nodes that can be targets", async (t) => {
   t.same(select(["n3", "n1"], healthyView), ["n1", "n3"]);
   t.same(select(["n3", "n1"], { ...healthyView, down: new Set(["n3"]) }), ["n1"]);
   t.equal(select(["n3"], { ...healthyView, down: new Set(["n3"]) }), "n3 already down");
-  t.equal(select(["n3", "n9"], healthyView), "no node n9");
+  t.equal(select(["n3", "n9"], healthyView), "unknown node n9");
 });
 
 t.test("a parameter is a selector, a name, or a list from which one entry is chosen", async (t) => {
@@ -87,10 +87,10 @@ t.test("only a voter that is up and running can be removed", async (t) => {
     down: new Set(["n5"]),
   };
   const why = fiveNodes.map(whyNoVoter(view));
-  t.same(why, [null, null, "no voter", "already away", "already down"]);
+  t.same(why, [null, null, "not a voter", "already removed or demoted", "already down"]);
   const untold = { ...healthyView, voters: null };
   t.equal(whyNoVoter(untold)("n3"), null, "where nobody says who votes");
-  t.equal(whyNoVoter({ ...untold, electorate: ["n1", "n2"] })("n3"), "no voter", "nor ever did");
+  t.equal(whyNoVoter({ ...untold, electorate: ["n1", "n2"] })("n3"), "not a voter", "nor ever did");
 });
 
 t.test("minority and majority count voters only", async (t) => {

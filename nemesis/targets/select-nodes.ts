@@ -17,7 +17,7 @@ const names = { type: "array", minItems: 1, items: name };
 
 /** JSON Schema of a parameter that takes nodes, in the YAML form. */
 export const nodesSchema: object = {
-  ...orListOf(`${selectors.join(", ")}, a node, or a list to draw from`, name, {
+  ...orListOf(`${selectors.join(", ")}, a node, or a list to choose from`, name, {
     anyOf: [name, names],
   }),
   description:
@@ -62,7 +62,7 @@ export function selectNodes(
     case "follower": {
       if (view.leader === null) return "no leader known";
       const followers = candidates.filter((node) => node !== view.leader);
-      return followers.length === 0 ? "no follower to choose" : [rng.pick(followers)];
+      return followers.length === 0 ? "no follower is available" : [rng.pick(followers)];
     }
     case "minority":
       return draw(voters.length - majoritySize(voters.length), voters);
@@ -74,7 +74,7 @@ export function selectNodes(
       return draw(view.nodes.length);
     default: {
       const known = view.nodes.filter((node) => selector.includes(node));
-      if (known.length < selector.length) return `no node ${unknownOf(selector, known)}`;
+      if (known.length < selector.length) return `unknown node ${unknownOf(selector, known)}`;
       const left = known.filter((node) => candidates.includes(node));
       return left.length === 0 ? whyNone(known, excluded) : left;
     }
@@ -104,8 +104,8 @@ export function whyNoVoter(view: ClusterView): (node: NodeName) => string | null
   // If no leader reports the voters, use those of the healthy cluster: the heal would make any other node a voter too.
   const voters = view.voters ?? view.electorate ?? view.nodes;
   return (node) => {
-    if (view.away.has(node)) return "already away";
-    if (!voters.includes(node)) return "no voter";
+    if (view.away.has(node)) return "already removed or demoted";
+    if (!voters.includes(node)) return "not a voter";
     return whyNot(node);
   };
 }

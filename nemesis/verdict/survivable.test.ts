@@ -33,7 +33,7 @@ t.test("no more than a minority may lose its data, whichever faults cause the lo
 });
 
 t.test("a removed voter counts like a node that lost its data, until it votes again", async (t) => {
-  const tooMany = "no more than 2 of 5 nodes may be away or lose their data";
+  const tooMany = "no more than 2 of 5 nodes may be removed or lose their data";
   t.equal(whyNotSurvivable(nodes, [], { away: ["n1", "n2"] }), null);
   t.equal(whyNotSurvivable(nodes, [{ away: ["n1", "n2"] }], { away: ["n3"] }), tooMany);
   t.equal(
@@ -43,7 +43,7 @@ t.test("a removed voter counts like a node that lost its data, until it votes ag
   t.equal(whyNotSurvivable(nodes, [{ away: ["n1", "n2"] }], { retired: ["n3"] }), tooMany);
   t.equal(
     whyNotSurvivable(nodes, [{ away: ["n1"] }], { retired: ["n1"] }),
-    "n1 could not be a voter again",
+    "n1 could never become a voter again",
   );
   t.equal(
     whyNotSurvivable(nodes, [{ away: ["n1", "n2"] }], { down: nodes }),
@@ -56,13 +56,16 @@ t.test("a removed voter counts like a node that lost its data, until it votes ag
 t.test("a node that lost data is not started again", async (t) => {
   const lost = lastingOf({ disks: ["n1"], retired: ["n1"] });
   t.same(lost, { retired: ["n1"], forgets: [] });
-  t.equal(whyNotSurvivable(nodes, [lost ?? {}], { down: ["n1", "n2"] }), "n1 must not start again");
+  t.equal(
+    whyNotSurvivable(nodes, [lost ?? {}], { down: ["n1", "n2"] }),
+    "n1 lost data and must not restart",
+  );
 });
 
 t.test("a node must not restart after losing durable data", async (t) => {
   t.equal(
     whyNotSurvivable(nodes, [], { down: ["n1"], forgets: ["n1"] }),
-    "n1 would come back without what it promised",
+    "n1 would rejoin after losing durable data",
   );
 });
 

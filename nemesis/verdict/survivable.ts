@@ -31,11 +31,11 @@ export function whyNotSurvivable(
   const retired = new Set(marked(effects, "retired"));
   const away = new Set(marked(effects, "away"));
   const forgetful = next.forgets ?? [];
-  if (forgetful.length > 0) return `${list(forgetful)} would come back without what it promised`;
+  if (forgetful.length > 0) return `${list(forgetful)} would rejoin after losing durable data`;
   const whyNotStarted = whyNotRestarted(effects, next);
   if (whyNotStarted !== null) return whyNotStarted;
   const stranded = (next.retired ?? []).filter((node) => away.has(node));
-  if (stranded.length > 0) return `${list(stranded)} could not be a voter again`;
+  if (stranded.length > 0) return `${list(stranded)} could never become a voter again`;
   // The next instance loses no further node.
   if (next.retired === undefined && next.away === undefined) return null;
   const missing = among(voters, [...retired, ...away]);
@@ -43,7 +43,7 @@ export function whyNotSurvivable(
   const lostMax = voters.length - majoritySize(voters.length);
   if (lost.size > missing.size && lost.size > lostMax) {
     const isAway = away.size > 0 || next.away !== undefined;
-    const what = isAway ? "be away or lose their data" : "lose their data";
+    const what = isAway ? "be removed or lose their data" : "lose their data";
     return `no more than ${lostMax} of ${voters.length} nodes may ${what}`;
   }
   return null;
@@ -57,7 +57,7 @@ export function whyNotRestarted(effects: readonly Effect[], next: Effect): strin
   const retired = new Set(marked(effects, "retired"));
   const stopped = [...(next.down ?? []), ...(next.disks ?? [])];
   const returning = [...new Set(stopped)].filter((node) => retired.has(node));
-  return returning.length > 0 ? `${list(returning)} must not start again` : null;
+  return returning.length > 0 ? `${list(returning)} lost data and must not restart` : null;
 }
 
 /** The guarantees that a cluster must provide in one run. */

@@ -67,7 +67,7 @@ export function* checkLoadLimits(
       : Math.min(perSecond, clientsMax * perSimulatedClient);
   const served = isSimulated ? asked : Math.min(asked, realClusterMin);
   if (!(served * seconds > operationsMax)) return;
-  const limit = `a run of a built-in store is limited to ${count(operationsMax)} operations`;
+  const limit = `a run of a built-in system is limited to ${count(operationsMax)} operations`;
   if (duration === undefined) {
     const [key, value] = perSecond === null ? ["clients", clients] : ["rate", rate];
     yield unexpected([key], `a lower value or a shorter duration (${limit})`, value);

@@ -24,7 +24,7 @@ export function* checkNemesis(written: unknown, context: NemesisContext): Genera
   const quietMs = (durationIn(first) ?? 0) + (durationIn(last) ?? 0);
   if (context.durationMs !== undefined && quietMs >= context.durationMs) {
     const got = `${quietMs} ms of ${context.durationMs} ms`;
-    const message = `quiet: expected first and last shorter than the duration, got ${got}`;
+    const message = `quiet: expected first plus last to be shorter than the duration, got ${got}`;
     yield { path: ["quiet"], message };
   }
   for (const [at, fault] of listIn(faults).entries()) {
@@ -41,8 +41,7 @@ export function* checkNemesis(written: unknown, context: NemesisContext): Genera
       yield* checkFault(step, ["script", at], context, roles);
     }
   } else if (steps.some(({ at }) => at === undefined)) {
-    const message =
-      "expected steps that all say at, or none of them: a script goes by moments or step by step";
+    const message = "at: must be set in every step of a script, or in none";
     yield { path: ["script", late, "at"], message };
   } else if (nodes !== undefined) yield* checkScript(listIn(script), { ...context, nodes });
   if (written["end"] !== undefined && (script === undefined || (late === -1 && steps.length > 0))) {
@@ -50,7 +49,7 @@ export function* checkNemesis(written: unknown, context: NemesisContext): Genera
   }
   if (written["every"] !== undefined && (script === undefined || late !== -1)) {
     const message =
-      "every: only a script that goes step by step is played again; each of faults has an every of its own";
+      "every: applies only to a script whose steps have no at; to repeat an entry of faults, set every in that entry";
     yield { path: ["every"], message };
   }
 }
@@ -95,7 +94,7 @@ function* checkFault(
     if (typeof value !== "string" || !value.includes("..")) continue;
     const { from, to } = parseDurationRange(value);
     if (from > to) {
-      yield unexpected([...path, key], "a range whose start is not above its end", value);
+      yield unexpected([...path, key], "a range with the smaller value first", value);
     }
   }
   const { every } = fault;

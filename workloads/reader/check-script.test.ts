@@ -33,15 +33,15 @@ const scriptMistakes: readonly { steps: string; says: string }[] = [
   },
   {
     steps: `${kill("a", "[n1]")}, ${kill("a", "[n2]")}`,
-    says: 'id: expected an id of its own, got "a"',
+    says: 'id: expected a unique id, got "a"',
   },
   {
     steps: `${kill("a", "[n1]")}, { at: 1s, action: heal, id: a }`,
-    says: 'at: expected no moment before a begins \\(2s\\), got "1s"',
+    says: 'at: expected a time at or after the injection of a \\(2s\\), got "1s"',
   },
   {
     steps: kill("a", "[n1]").replace("2s", "10s"),
-    says: "at: expected one fault at least before the end of the run \\(10s\\)",
+    says: "at: expected at least one fault before the end of the run \\(10s\\)",
   },
 ];
 

@@ -24,7 +24,7 @@ export function* checkScript(
   const injected = steps.filter(({ action }) => action === "inject");
   const isLate = injected.every((step) => momentOf(step) >= (durationMs ?? Number.NaN));
   if (durationMs === undefined || injected.length === 0 || !isLate) return;
-  const expected = `one fault at least before the end of the run (${formatDuration(durationMs)})`;
+  const expected = `at least one fault before the end of the run (${formatDuration(durationMs)})`;
   const first = injected[0] as Mapping;
   yield unexpected(["script", script.indexOf(first), "at"], expected, first["at"]);
 }
@@ -37,14 +37,14 @@ function* checkIds(script: readonly unknown[]): Generator<Finding> {
   );
   for (const { at, step, id } of entries) {
     if (step["action"] !== "inject") continue;
-    if (begun.has(id)) yield unexpected(["script", at, "id"], "an id of its own", id);
+    if (begun.has(id)) yield unexpected(["script", at, "id"], "a unique id", id);
     begun.set(id, step);
   }
   for (const { at, step, id } of entries) {
     if (step["action"] !== "heal") continue;
     const injection = begun.get(id);
     if (injection !== undefined && momentOf(step) < momentOf(injection)) {
-      const expected = `no moment before ${id} begins (${injection["at"]})`;
+      const expected = `a time at or after the injection of ${id} (${injection["at"]})`;
       yield unexpected(["script", at, "at"], expected, step["at"]);
     }
   }

@@ -12,9 +12,9 @@ t.test("a script may name only assigned roles, and heal only faults that have be
   t.same(
     [...problems].map(({ path, message }) => `${path.join(".")} ${message}`),
     [
-      "script.0.from from: there is no old-leader before a step with until: new leader",
-      "script.1.heal heal: no step before it begins answer; did you mean answers?",
-      'script.3.id id: expected an id of its own, got "answers"',
+      "script.0.from from: old-leader is available only after a step with until: new leader",
+      "script.1.heal heal: no earlier step injects answer; did you mean answers?",
+      'script.3.id id: expected a unique id, got "answers"',
     ],
   );
 });

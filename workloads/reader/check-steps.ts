@@ -12,19 +12,19 @@ export function* checkSteps(steps: readonly Mapping[]): Generator<Finding> {
     const { until, heal, fault, id = fault } = step;
     hasNewLeader ||= until !== undefined;
     if (typeof heal === "string" && !begun.has(heal)) {
-      const message = `heal: no step before it begins ${heal}${didYouMean(heal, [...begun])}`;
+      const message = `heal: no earlier step injects ${heal}${didYouMean(heal, [...begun])}`;
       yield { path: ["script", at, "heal"], message };
     }
     if (typeof fault !== "string" || typeof id !== "string") continue;
     if (begun.has(id)) {
       const path = ["script", at, step["id"] === undefined ? "fault" : "id"];
-      yield unexpected(path, "an id of its own", id);
+      yield unexpected(path, "a unique id", id);
     }
     begun.add(id);
     for (const [key, value] of Object.entries(step)) {
       const early = lateRoles.find((role) => value === role);
       if (early === undefined || hasNewLeader) continue;
-      const message = `${key}: there is no ${early} before a step with until: new leader`;
+      const message = `${key}: ${early} is available only after a step with until: new leader`;
       yield { path: ["script", at, key], message };
     }
   }

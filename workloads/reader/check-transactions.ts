@@ -17,12 +17,20 @@ export function* checkTransactions(
       checker === "linearizable" ||
       checkers.get(String(checker))?.functions?.includes("txn") === false;
     if (hasTransactions && isOfSingle) {
-      yield unexpected(["check", at, "checker"], "transactions, which judges txn", checker);
+      yield unexpected(
+        ["check", at, "checker"],
+        "transactions, the checker for txn operations",
+        checker,
+      );
     } else if (!hasTransactions && checker === "transactions") {
       const fitting = checkers.has(String(model)) ? String(model) : "linearizable";
-      yield unexpected(["check", at, "checker"], `${fitting}, as no operation is a txn`, checker);
+      yield unexpected(
+        ["check", at, "checker"],
+        `${fitting}, because the workload has no txn operation`,
+        checker,
+      );
     } else if (checker === "bank" && total !== 0) {
-      yield unexpected(["check", at, "total"], "0, as the accounts of a run begin at 0", total);
+      yield unexpected(["check", at, "total"], "0, because all accounts start at 0", total);
     }
   }
 }
@@ -31,7 +39,7 @@ function* checkOperation(operation: Mapping, at: number, keysMax: number): Gener
   const { f, length } = operation;
   if (f !== "txn") {
     for (const key of ["length", "keys", "shape"].filter((name) => name in operation)) {
-      const message = `operations[${at}]: ${key} is for a txn, got it with ${f}`;
+      const message = `operations[${at}]: ${key} applies only to txn, but the operation is ${f}`;
       yield { path: ["operations", at, key], message, at: "key" };
     }
   } else if (typeof length === "number" || typeof length === "string") {
@@ -39,7 +47,7 @@ function* checkOperation(operation: Mapping, at: number, keysMax: number): Gener
     if (least < 1 || most < least || most > keysMax) {
       yield unexpected(
         ["operations", at, "length"],
-        `1 to ${keysMax} keys, the smaller number first`,
+        `1 to ${keysMax} keys, with the smaller number first`,
         length,
       );
     }

@@ -47,7 +47,7 @@ function* checkRate({ rate, check }: Mapping): Generator<Finding> {
   for (const [at, { rateAtLeast }] of listIn(check).map(mappingIn).entries()) {
     if (!isRate(rate) || !isRate(rateAtLeast) || parseRate(rateAtLeast) <= parseRate(rate))
       continue;
-    const expected = `at most the rate of the clients (${rate})`;
+    const expected = `at most the workload's rate (${rate})`;
     yield unexpected(["check", at, "rateAtLeast"], expected, rateAtLeast);
   }
 }
@@ -63,7 +63,7 @@ function* checkModel(
   const isOwn = typeof written["model"] === "string";
   if (at < 0 && !isOwn) {
     const message =
-      "check: expected a check with a model (such as linearizable), or a model for the clients, got neither";
+      "check: the workload has no model; set model, or add a check that has one, such as linearizable";
     if (Array.isArray(written["check"])) yield { path: ["check"], message };
     return;
   }
@@ -71,7 +71,7 @@ function* checkModel(
   const path = isOwn ? ["model"] : ["check", at, "model"];
   const spoken = Object.keys(subject?.models ?? {});
   if (subject !== undefined && !spoken.includes(model) && models.has(model)) {
-    const expected = `a model that ${subject.name} speaks: ${spoken.join(", ")}`;
+    const expected = `a model that ${subject.name} supports: ${spoken.join(", ")}`;
     yield unexpected(path, expected, model, spoken);
   }
   const functions = subject?.models[model] ?? models.get(model)?.functions;
@@ -84,7 +84,11 @@ function* checkModel(
   }
   const { readEveryKey } = mappingIn(written["after"]);
   if (readEveryKey === true && !functions.includes(finalFunctionOf(model) ?? "")) {
-    yield unexpected(["after", "readEveryKey"], `false, model ${model} has no reads here`, true);
+    yield unexpected(
+      ["after", "readEveryKey"],
+      `false, because model ${model} has no read operation on this system`,
+      true,
+    );
   }
 }
 

@@ -15,9 +15,8 @@ import { lastingKey } from "./nemesis-schema.ts";
 import type { Registries } from "./registries.ts";
 
 /** A `nemesis:` mapping, or a schedule's file, after the schema accepted it. */
-export type WrittenNemesis = Partial<
-  Pick<NemesisSpec, "overlap" | "sequential" | "atlas" | "swarm">
-> & {
+export type WrittenNemesis = Partial<Pick<NemesisSpec, "overlap" | "sequential" | "swarm">> & {
+  readonly faultLimits?: NemesisSpec["atlas"];
   readonly quiet?: { readonly first?: string; readonly last?: string };
   readonly faults?: readonly WrittenFault[];
   readonly script?: readonly WrittenMoment<ScriptStep>[] | readonly WrittenStep[];
@@ -37,7 +36,7 @@ export type WrittenStep = Observation & {
 type WrittenFault = { readonly fault: string } & Observation;
 
 export function parseNemesis(written: WrittenNemesis): NemesisSpec {
-  const { quiet = {}, overlap = false, atlas, swarm, faults = [], script, every } = written;
+  const { quiet = {}, overlap = false, faultLimits, swarm, faults = [], script, every } = written;
   return {
     quiet: {
       firstMs: parseDurationMs(quiet.first ?? "0s"),
@@ -45,7 +44,7 @@ export function parseNemesis(written: WrittenNemesis): NemesisSpec {
     },
     overlap,
     ...(written.sequential && { sequential: true }),
-    ...(atlas && { atlas }),
+    ...(faultLimits && { atlas: faultLimits }),
     ...(swarm && { swarm }),
     faults: faults.map(parseFault),
     ...(every !== undefined && { everyMs: parseDurationRange(every) }),
@@ -98,10 +97,11 @@ export function formatNemesis(
   nemesis: NemesisSpec,
   { faults }: Pick<Registries, "faults">,
 ): object {
-  const { quiet, script, steps, everyMs, endMs, faults: entries, ...asWritten } = nemesis;
+  const { quiet, script, steps, everyMs, endMs, atlas, faults: entries, ...asWritten } = nemesis;
   return {
     quiet: { first: formatDuration(quiet.firstMs), last: formatDuration(quiet.lastMs) },
     ...asWritten,
+    ...(atlas && { faultLimits: atlas }),
     ...(everyMs && { every: formatDurationRange(everyMs) }),
     ...(endMs !== undefined && { end: formatDuration(endMs) }),
     ...(script && {

@@ -104,10 +104,11 @@ export function parseCheck(
   { known, durationMs }: { readonly known: object; readonly durationMs: number },
 ): CheckSpec {
   const entries = Object.entries(written).map(([name, value]) => {
-    if (`${name}Ms` in known) return [`${name}Ms`, parseDurationMs(String(value))];
-    return `${name}PerSecond` in known
-      ? [`${name}PerSecond`, parseRate(String(value))]
-      : [name, value];
+    // `check RUN` passes a stored workload without resolving its aliases.
+    const isMeant = (option: string) => writtenOption(option) === name || option === `${name}Ms`;
+    const option = Object.keys(known).find(isMeant) ?? name;
+    if (option.endsWith("Ms")) return [option, parseDurationMs(String(value))];
+    return [option, option.endsWith("PerSecond") ? parseRate(String(value)) : value];
   });
   const options: CheckSpec["options"] = Object.fromEntries(entries);
   // The rate applies to the load only, so the reads after it do not count.

@@ -18,7 +18,7 @@ const kinds = {
     command: "whitewater campaign FILE",
   },
   schedule: {
-    keys: "faults script every quiet overlap sequential swarm atlas end",
+    keys: "faults script every quiet overlap sequential swarm faultLimits atlas end",
     needs: "faults or script",
     command: "whitewater run WORKLOAD --nemesis FILE",
   },
@@ -31,7 +31,7 @@ const kinds = {
 const names = Object.keys(kinds) as FileKind[];
 
 const aboutCompose =
-  "this is a Compose file: write a system file beside it, which names it (compose) and the services that are the nodes (nodes)";
+  "this is a Compose file: write a system file that sets compose to this file and lists the node services in nodes";
 
 function isCompose(value: unknown): boolean {
   return isMapping(mappingIn(value)["services"]);
@@ -57,7 +57,7 @@ export function findOtherKind(value: unknown, expected: FileKind): Finding[] {
   const kind = kindByKeys(value);
   if (kind === undefined || kind === expected) return [];
   const got = `got a ${kind} (it has ${keysOf(value, kind).join(", ")})`;
-  const message = `expected a ${expected}, ${got}; the command for it: ${kinds[kind].command}`;
+  const message = `expected a ${expected}, ${got}; use it with \`${kinds[kind].command}\``;
   return [{ path: [], message }];
 }
 

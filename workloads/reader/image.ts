@@ -8,7 +8,7 @@ export type WrittenImage =
   | { readonly build: string }
   | { readonly packages: readonly string[] };
 
-const text: Schema = { title: "a text", type: "string" };
+const text: Schema = { title: "a string", type: "string" };
 
 const packages: Schema = {
   title: "a list of Debian packages",

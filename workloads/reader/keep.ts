@@ -19,15 +19,19 @@ export type RawKeep = {
 const bytesPerUnit = { MB: 1e6, GB: 1e9, TB: 1e12 } as const;
 
 export const keepSchema: Schema = {
-  ...mapping("what stays of earlier nights, such as { valid: 14 nights, size: 20GB }", {
+  ...mapping("a retention policy such as { valid: 14 campaigns, size: 20GB }", {
     failures: key(
       { title: "always, or until noted", enum: ["always", "until noted"] },
       "With `always`, the folders of failed runs and of runs without a verdict are never deleted. With `until noted`, a failed run expires like other runs once a note marks its finding as known.",
       "always",
     ),
     valid: key(
-      { title: "nights, such as 14 nights", type: "string", pattern: "^[1-9][0-9]* nights?$" },
-      "How long the folders of the other runs are kept, such as `14 nights`. The count includes the current campaign. Default: forever.",
+      {
+        title: "a count such as 14 campaigns",
+        type: "string",
+        pattern: "^[1-9][0-9]* (campaign|night)s?$",
+      },
+      "How long the folders of the other runs are kept, such as `14 campaigns`. The count includes the current campaign. Default: forever.",
     ),
     size: key(
       { title: "a size such as 500MB or 20GB", type: "string", pattern: "^[1-9][0-9]*(MB|GB|TB)$" },

@@ -83,7 +83,7 @@ t.test("a canary is separated from the tested runs, and has five seeds", async (
     /one, two, none, m28\), got "M2"; did you mean m28/,
   );
   t.throws(() => load(text("{ one: valid }")), /expect\.one: expected invalid, got "valid"/);
-  t.throws(() => load(text("{ one: invalid, two: invalid }")), /leave something to test/);
+  t.throws(() => load(text("{ one: invalid, two: invalid }")), /one run that is not a canary/);
 });
 
 t.test("subjects and duration replace the workloads' own", async (t) => {
@@ -172,7 +172,7 @@ const mistakes: readonly { text: string; says: RegExp }[] = [
   },
   {
     text: "name: c\nworkloads: [one]\nseeds: 9..3\n",
-    says: /^c.yaml:3:8: seeds: expected a rising range that gives at most 100000 runs, got "9..3"/,
+    says: /^c.yaml:3:8: seeds: expected an ascending range that gives at most 100000 runs, got "9..3"/,
   },
   {
     text: "name: c\nworkloads: []\nseeds: [1]\n",

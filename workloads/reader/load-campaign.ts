@@ -18,6 +18,7 @@ import { imageName } from "./image.ts";
 import { convertKeep, type Keep } from "./keep.ts";
 import { loadWorkload, withOverrides } from "./load-workload.ts";
 import type { Registries } from "./registries.ts";
+import { suggestTemplate } from "./suggest-template.ts";
 import { type Canary, takeCanaries } from "./take-canaries.ts";
 
 /** What a campaign file may refer to. */
@@ -77,16 +78,17 @@ export function loadCampaign(
   throwIfAny(source.problems);
   throwIfAny(findOtherKind(source.value, "campaign").map(source.locate));
   const schema = campaignSchema(options.registries);
-  throwIfAny(findSchemaProblems(source.value, schema).map(source.locate));
+  throwIfAny(findSchemaProblems(source.value, schema).map(suggestTemplate).map(source.locate));
   const raw = source.value as RawCampaign;
   throwIfAny(unknownFiles(raw, options).map(source.locate));
   if (raw.budget !== undefined && parseDurationMs(raw.budget) === 0) {
-    const problem = unexpected(["budget"], "a time in which a run can begin", raw.budget);
+    const problem = unexpected(["budget"], "more than 0s", raw.budget);
     throw new WorkloadError([source.locate(problem)]);
   }
   const combinations = loadCombinations(raw, options, source);
   if (raw.images !== undefined && combinations.every(({ image }) => image === undefined)) {
-    const message = "images: expected systems that could run in them, got none: see systems";
+    const message =
+      "images: applies only to system files, but this campaign has none; add one to systems";
     throw new WorkloadError([source.locate({ path: ["images"], message, at: "key" })]);
   }
   const { tested, canaries, problems } = takeCanaries(raw, combinations);
@@ -94,7 +96,7 @@ export function loadCampaign(
   const runs = expandMatrix(raw, tested);
   const freshSeeds = typeof raw.seeds === "object" && "count" in raw.seeds ? raw.seeds.count : null;
   if (runs === null) {
-    const expected = `${freshSeeds === null ? "a rising range" : "a count"} that gives at most ${runsMax} runs`;
+    const expected = `${freshSeeds === null ? "an ascending range" : "a count"} that gives at most ${runsMax} runs`;
     throw new WorkloadError([source.locate(unexpected(["seeds"], expected, raw.seeds))]);
   }
   return {
@@ -218,7 +220,7 @@ function loadCombinations(
         );
       } catch (error) {
         if (!(error instanceof WorkloadError)) throw error;
-        const message = `workloads: expected workloads that can run, got ${name} under schedule ${schedule}, see below`;
+        const message = `workloads: cannot run ${name} with schedule ${schedule}; see the errors below`;
         const place = source.locate({ path: ["workloads", at], message });
         for (const problem of [place, ...error.problems]) {
           problems.set(JSON.stringify(problem), problem);

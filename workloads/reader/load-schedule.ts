@@ -1,4 +1,5 @@
 import type { NemesisSpec } from "../../nemesis/plan/nemesis-spec.ts";
+import { resolveAliases } from "../yaml/aliases.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
 import { type OnWarning, tellWarnings, throwIfAny } from "../yaml/workload-error.ts";
 import { parseYamlSource, type YamlSource } from "../yaml/yaml-source.ts";
@@ -19,8 +20,10 @@ export function readSchedule({ file, text }: NamedText, registries: Registries):
   if (source.problems.length > 0) return source;
   const other = findOtherKind(source.value, "schedule");
   if (other.length > 0) return { ...source, value: undefined, problems: other.map(source.locate) };
-  const problems = findSchemaProblems(source.value, nemesisSchema(registries));
-  return withCrashesWrittenOut({ ...source, problems: problems.map(source.locate) });
+  const schema = nemesisSchema(registries);
+  const { value, problems, locate } = resolveAliases(source, schema);
+  const all = [...problems, ...findSchemaProblems(value, schema).map(locate)];
+  return withCrashesWrittenOut({ value, problems: all, locate });
 }
 
 /** Loads a schedule independently of any cluster. Throws a `WorkloadError` with every problem in the file. */

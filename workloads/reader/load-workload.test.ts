@@ -1,23 +1,8 @@
 import t from "tap";
-import { loadRegistries } from "../../cluster/registry/registry.ts";
-import type { Workload } from "../workload.ts";
+import { load, problemsOf, registries, small } from "../testing/small-workload.ts";
 import { modelOf } from "../workload-model.ts";
-import { WorkloadError } from "../yaml/workload-error.ts";
-import { formatWorkload } from "./convert-workload.ts";
-import { loadWorkload, type Overrides } from "./load-workload.ts";
-
-const registries = await loadRegistries();
-
-const small = `name: small
-subject: raft-kv
-duration: 10s
-operations: [{ f: get }, { f: put, weight: 2, value: unique }]
-check: [{ checker: linearizable, model: versioned-kv }]
-`;
-
-function load(text: string, overrides: Overrides = {}): Workload {
-  return loadWorkload({ file: "w.yaml", text, registries, overrides });
-}
+import { formatWorkload, parseCheck } from "./convert-workload.ts";
+import { loadSchedule } from "./load-schedule.ts";
 
 const optionsDefault = Object.fromEntries(
   Object.entries(registries.subjects.get("raft-kv")?.options ?? {}).map(([name, schema]) => [
@@ -25,16 +10,6 @@ const optionsDefault = Object.fromEntries(
     schema.default,
   ]),
 );
-
-function problemsOf(text: string, overrides: Overrides = {}): string[] {
-  try {
-    load(text, overrides);
-  } catch (error) {
-    if (error instanceof WorkloadError) return error.message.split("\n");
-    throw error;
-  }
-  return [];
-}
 
 t.test("a workload of five lines gets every default", async (t) => {
   t.same(load(small), {
@@ -110,7 +85,7 @@ t.test("a required rate is measured over the duration of the load", async (t) =>
   t.same(load(formatWorkload(workload, registries)), workload);
   t.match(
     problemsOf(`${rated}rate: 80/s\n`)[0],
-    'w.yaml:5:88: rateAtLeast: expected at most the rate of the clients (80/s), got "90/s"',
+    'w.yaml:5:88: rateAtLeast: expected at most the workload\'s rate (80/s), got "90/s"',
   );
 });
 
@@ -123,7 +98,7 @@ t.test("clients use the workload's model, or that of the first check that has on
 
   t.same([modelOf(workload), modelOf(load(small))], ["append-list", "versioned-kv"]);
   t.same(load(formatWorkload(workload, registries)), workload);
-  t.match(problemsOf(lists).join(), /expected a check with a model/);
+  t.match(problemsOf(lists).join(), /the workload has no model/);
 });
 
 t.test("options combine the given values with the subject's defaults", async (t) => {
@@ -135,237 +110,30 @@ t.test("options combine the given values with the subject's defaults", async (t)
   t.same(load(small.replace("raft-kv", "kvsrv")).options, {});
 });
 
-const mistakes: readonly { name: string; from: string; to: string; says: string }[] = [
-  {
-    name: "unknown key",
-    from: "duration",
-    to: "duratoin",
-    says: "w.yaml:3:1: unknown key duratoin: expected one of .*; did you mean duration\\?",
-  },
-  {
-    name: "missing key",
-    from: "name: ",
-    to: "summary: ",
-    says: "w.yaml:1:1: missing key name: expected a name in kebab-case",
-  },
-  {
-    name: "unknown subject",
-    from: "raft-kv",
-    to: "raft-kw",
-    says: 'w.yaml:2:10: subject: expected one of kvsrv, raft-kv, primary-backup, two-phase-commit, znodes, gfs, got "raft-kw"; did you mean raft-kv',
-  },
-  {
-    name: "a number without its unit",
-    from: "10s",
-    to: "10",
-    says: "w.yaml:3:11: duration: expected a duration such as .*, got 10$",
-  },
-  {
-    name: "zero duration",
-    from: "10s",
-    to: "0s",
-    says: 'w.yaml:3:11: duration: expected more than 0s, at most 24h, got "0s"',
-  },
-  {
-    name: "weight that is not positive",
-    from: "weight: 2",
-    to: "weight: 0",
-    says: "w.yaml:4:44: operations\\[1\\].weight: expected a whole number from 1 to 1000000, got 0",
-  },
-  {
-    name: "operation of another model",
-    from: "f: get",
-    to: "f: read",
-    says: 'w.yaml:4:19: f: expected one of get, put \\(model versioned-kv\\), got "read"',
-  },
-  {
-    name: "model that the subject does not speak",
-    from: "model: versioned-kv",
-    to: "model: register",
-    says: 'w.yaml:5:41: model: expected a model that raft-kv speaks: .*, got "register"',
-  },
-  {
-    name: "unknown checker",
-    from: "checker: linearizable",
-    to: "checker: linearisable",
-    says: "w.yaml:5:20: checker: expected one of .*; did you mean linearizable",
-  },
-  {
-    name: "missing option of a checker",
-    from: ", model: versioned-kv",
-    to: "",
-    says: "w.yaml:5:9: missing key model: expected one of .*versioned-kv",
-  },
-  {
-    name: "check without a checker",
-    from: "checker: linearizable, ",
-    to: "",
-    says: "w.yaml:5:9: missing key checker: expected one of .*linearizable",
-  },
-  {
-    name: "subject that is a mapping",
-    from: "raft-kv",
-    to: "{ toString: 7 }",
-    says: "w.yaml:2:10: subject: expected one of kvsrv, raft-kv, primary-backup, two-phase-commit, znodes, gfs, got a mapping",
-  },
-  {
-    name: "more nodes than memory",
-    from: "duration",
-    to: "nodes: 1000000000\nnemesis: { faults: [{ fault: pause, nodes: n9, for: 3s }] }\nduration",
-    says: "w.yaml:3:8: nodes: expected a whole number from 1 to 15, got 1000000000",
-  },
-  {
-    name: "unknown option of a checker",
-    from: "versioned-kv }]",
-    to: "versioned-kv }, { checker: stats, okAtLeat: 3 }]",
-    says: "w.yaml:5:75: unknown key okAtLeat: .*; did you mean okAtLeast",
-  },
-  {
-    name: "option of a checker out of bounds",
-    from: "versioned-kv }]",
-    to: "versioned-kv }, { checker: stats, okAtLeast: -3 }]",
-    says: "w.yaml:5:86: check\\[1\\].okAtLeast: expected a whole number of at least 0, got -3",
-  },
-  {
-    name: "node count of another subject",
-    from: "duration",
-    to: "nodes: 4\nduration",
-    says: "w.yaml:3:8: nodes: expected 3 or 5 or 7 for subject raft-kv, got 4",
-  },
-  {
-    name: "fewer clients at most than at the start",
-    from: "duration",
-    to: "clientsMax: 4\nduration",
-    says: "w.yaml:3:13: clientsMax: expected at least clients \\(10\\), got 4",
-  },
-  {
-    name: "unknown option of the subject",
-    from: "duration",
-    to: "options: { heartbeat: 50 }\nduration",
-    says: "w.yaml:3:12: unknown key heartbeat: expected one of .*; did you mean heartbeatMs",
-  },
-  {
-    name: "option of the subject out of bounds",
-    from: "duration",
-    to: "options: { heartbeatMs: 0 }\nduration",
-    says: "w.yaml:3:25: options.heartbeatMs: expected a whole number from 1 to 60000, got 0",
-  },
-  {
-    name: "options of the subject that do not fit each other",
-    from: "duration",
-    to: "options: { electionTimeoutMinMs: 1200 }\nduration",
-    says: "w.yaml:3:10: electionTimeoutMaxMs: expected more than electionTimeoutMinMs .1200., got 1200",
-  },
-  {
-    name: "options of a subject that has none",
-    from: "raft-kv",
-    to: "kvsrv\noptions: { heartbeatMs: 50 }",
-    says: "w.yaml:3:10: options: expected no option: kvsrv has none, got a mapping",
-  },
-  {
-    name: "options that are no mapping",
-    from: "duration",
-    to: "options: fast\nduration",
-    says: 'w.yaml:3:10: options: expected a mapping of the subject.s options, got "fast"',
-  },
-  {
-    name: "duplicate key",
-    from: "duration",
-    to: "subject: kvsrv\nduration",
-    says: "w.yaml:3:1: subject: expected each key once in a mapping, got it a second time",
-  },
-  {
-    name: "service without a bound",
-    from: "check: [",
-    to: "check: [{ checker: service }, ",
-    says: "w.yaml:5:9: check.0.: expected at least one of p99Below, errorsBelow, goneAtMost, got none",
-  },
-  {
-    name: "a share without its unit",
-    from: "check: [",
-    to: "check: [{ checker: service, errorsBelow: 0.01 }, ",
-    says: "w.yaml:5:42: check.0..errorsBelow: expected a share such as 1% or 0.5%, got 0.01",
-  },
-  {
-    name: "a model that the subject does not speak",
-    from: "duration",
-    to: "model: queue\nduration",
-    says: 'w.yaml:3:8: model: expected a model that raft-kv speaks: .*, got "queue"',
-  },
-  { name: "no YAML", from: "duration: 10s", to: "duration: [", says: "w.yaml:4:1: " },
-];
+t.test("old key names load as the same workload, and are stored under the new names", async (t) => {
+  const text = (outage: string, limits: string): string =>
+    `${small.replace("check: [", `check: [{ checker: service, ${outage}: 3s }, `)}nemesis: { ${limits}: beyond, faults: [] }\n`;
+  const workload = load(text("goneAtMost", "atlas"));
+  const stored = formatWorkload(workload, registries);
 
-for (const { name, from, to, says } of mistakes) {
-  t.test(`${name}: the place, what was expected, what came`, async (t) => {
-    const problems = problemsOf(small.replace(from, to));
+  t.match(workload, { nemesis: { atlas: "beyond" }, check: [{ options: { goneAtMostMs: 3000 } }] });
+  // A run's id is a digest of this JSON, so the order of the fields matters too.
+  t.equal(JSON.stringify(load(text("maxOutage", "faultLimits"))), JSON.stringify(workload));
+  t.match(stored, /faultLimits: beyond.*maxOutage: 3s/s);
+  t.same(load(stored), workload);
+});
 
-    t.ok(
-      problems.some((problem) => new RegExp(says).test(problem)),
-      problems.join("\n"),
-    );
-  });
-}
-
-const nemesisMistakes: readonly { nemesis: string; says: string }[] = [
-  { nemesis: "partition", says: "w.yaml:6:10: nemesis: .*did you mean partitions" },
-  { nemesis: "{ overlap: true }", says: "w.yaml:6:10: expected faults or script, got neither" },
-  { nemesis: "{ faults: [], toString: 7 }", says: "w.yaml:6:24: unknown key toString: expected" },
-  {
-    nemesis: "{ quiet: { first: 4s, last: 6s }, faults: [] }",
-    says: "w.yaml:6:19: quiet: expected first and last shorter than the duration, got 10000 ms of",
-  },
-  {
-    nemesis: "{ faults: [{ fault: partitio, for: 3s }] }",
-    says: "w.yaml:6:30: fault: expected one of .*; did you mean partition",
-  },
-  {
-    nemesis: "{ faults: [{ fault: partition, shape: [halves, brigde], for: 3s }] }",
-    says: "w.yaml:6:57: nemesis.faults\\[0\\].shape\\[1\\]: .*did you mean bridge",
-  },
-  {
-    nemesis: "{ faults: [{ fault: partition, for: 3s }] }",
-    says: "w.yaml:6:21: missing key shape",
-  },
-  {
-    nemesis: "{ faults: [{ fault: kill, nodes: all, for: 3s }] }",
-    says: "w.yaml:6:48: unknown key for: expected one of fault, nodes, signal, every, until, restartAfter",
-  },
-  {
-    nemesis: "{ faults: [{ fault: pause, nodes: leeder, for: 3s }] }",
-    says: 'w.yaml:6:44: nodes: expected one of leader, .*, got "leeder"; did you mean leader',
-  },
-  {
-    nemesis: "{ faults: [{ fault: pause, nodes: [[n1, n6]], for: 3s }] }",
-    says: 'w.yaml:6:50: nodes: expected one of n1, n2, n3, n4, n5, got "n6"',
-  },
-  {
-    nemesis: "{ faults: [{ fault: pause, for: 5s..3s }] }",
-    says: "w.yaml:6:42: for: expected a range whose start is not above its end",
-  },
-  {
-    nemesis: "{ faults: [{ fault: pause, every: 0s, for: 3s }] }",
-    says: "w.yaml:6:44: every: expected more than 0s",
-  },
-];
-
-for (const { nemesis, says } of nemesisMistakes) {
-  t.test(`nemesis: ${nemesis} is refused at its place`, async (t) => {
-    const problems = problemsOf(`${small}nemesis: ${nemesis}\n`);
-
-    t.ok(
-      problems.some((problem) => new RegExp(says).test(problem)),
-      problems.join("\n"),
-    );
-  });
-}
-
-t.test("all mistakes in a file are reported at once, in line order", async (t) => {
-  const text = small.replace("raft-kv", "raft").replace("10s", "10x").replace("f: get", "f: gat");
-
-  t.same(
-    problemsOf(`${text}nemesis: nun\n`).map((problem) => problem.split(" ")[0]),
-    ["w.yaml:2:10:", "w.yaml:3:11:", "w.yaml:4:19:", "w.yaml:4:19:", "w.yaml:6:10:"],
+t.test("a stored check and a schedule file can use old key names", async (t) => {
+  const known = registries.checkers.get("service")?.options ?? {};
+  const { options } = parseCheck(
+    { checker: "service", goneAtMost: "3s" },
+    { known, durationMs: 1 },
   );
+  const schedule = (text: string) => loadSchedule({ file: "s.yaml", text }, registries);
+
+  t.same(options, { goneAtMostMs: 3000 });
+  t.equal(schedule("atlas: beyond\nfaults: []").atlas, "beyond");
+  t.throws(() => schedule("faultLimits: beyond\natlas: beyond\nfaults: []"), /s\.yaml:2:1: atlas/);
 });
 
 t.test("a flag replaces a key, and a mistake in it names the flag", async (t) => {
@@ -378,16 +146,6 @@ t.test("a flag replaces a key, and a mistake in it names the flag", async (t) =>
     "--nodes: nodes: expected 3 or 5 or 7 for subject raft-kv, got 4",
   ]);
   t.match(problemsOf(small, { nemesis: "partition" })[0], /^--nemesis: .*did you mean partitions/);
-});
-
-t.test("a mistake in a named schedule is reported in the schedule's own file", async (t) => {
-  const schedules = new Map([["bad", "faults:\n  - { fault: pause, fro: 3s }\n"]]);
-  const text = `${small}nemesis: bad\n`;
-
-  t.throws(() => loadWorkload({ file: "w.yaml", text, registries: { ...registries, schedules } }), {
-    code: "E_WORKLOAD",
-    message: /^nemesis\/schedules\/bad.yaml:2:5: missing key for.*\n.*:2:21: unknown key fro/,
-  });
 });
 
 t.test("a script in place of faults survives formatting and reloading", async (t) => {
@@ -407,10 +165,4 @@ t.test("a script in place of faults survives formatting and reloading", async (t
     { atMs: 9500, action: "heal", id: "p1" },
   ]);
   t.same(load(formatWorkload(workload, registries)), workload);
-});
-
-t.test("an empty file, a list and a bare string are rejected", async (t) => {
-  for (const text of ["", "- a\n", "hello\n"]) {
-    t.match(problemsOf(text)[0], /w.yaml:1:1: expected a workload: a mapping with/);
-  }
 });

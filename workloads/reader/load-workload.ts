@@ -1,5 +1,6 @@
 import { dirname, resolve } from "node:path";
 import type { Workload } from "../workload.ts";
+import { resolveAliases } from "../yaml/aliases.ts";
 import type { Finding } from "../yaml/finding.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
 import { type OnWarning, tellWarnings, throwIfAny } from "../yaml/workload-error.ts";
@@ -14,6 +15,7 @@ import { readSchedule } from "./load-schedule.ts";
 import { nemesisContext } from "./nemesis-context.ts";
 import type { Registries } from "./registries.ts";
 import { withCrashesWrittenOut } from "./short-crashes.ts";
+import { suggestTemplate } from "./suggest-template.ts";
 import { warnNemesis } from "./warn-nemesis.ts";
 import { workloadSchema } from "./workload-schema.ts";
 
@@ -51,11 +53,13 @@ export function loadWorkload(options: LoadOptions): Workload {
     asked === undefined
       ? systemOf(written.value, file, registries)
       : (registries.systemFiles?.get(resolve(asked)) ?? asked);
-  const source = withOverrides(written, { ...overrides, subject });
+  const schema = workloadSchema(registries);
+  const source = resolveAliases(withOverrides(written, { ...overrides, subject }), schema);
   const nemesis = nemesisOf(source, registries);
   const context = nemesisContext(source.value, registries);
   throwIfAny([
-    ...findSchemaProblems(source.value, workloadSchema(registries)).map(source.locate),
+    ...source.problems,
+    ...findSchemaProblems(source.value, schema).map(suggestTemplate).map(source.locate),
     ...[...checkWorkload(source.value, registries)].map(source.locate),
     ...[...checkLoadLimits(source.value, registries, isSimulated)].map(source.locate),
     ...nemesis.problems,

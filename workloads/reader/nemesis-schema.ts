@@ -1,4 +1,5 @@
 import type { Fault } from "../../nemesis/fault.ts";
+import { withAlias } from "../yaml/aliases.ts";
 import {
   boolean,
   duration,
@@ -43,8 +44,8 @@ export function nemesisSchema({ faults }: Pick<Registries, "faults">): Schema {
       boolean,
       "Swarm testing: whether each run uses a random variation of the schedule. The seed decides which entries are omitted, how often the others occur, and which parts of their lists and ranges are used. Default: `false`.",
     ),
-    atlas: key(
-      oneOf(["within", "beyond"]),
+    faultLimits: key(
+      withAlias("atlas", oneOf(["within", "beyond"])),
       "The fault limits. `within` injects only faults that a correct Raft cluster must tolerate. `beyond` allows more, such as data loss on a majority. Only safety is then checked, as far as it is still defined. Default: `within`, but a script or a sequential schedule is limited only if you set `within` explicitly.",
     ),
     faults: {

@@ -54,7 +54,7 @@ function effectSchema(nodes: readonly string[]): Schema {
     retired: some,
     forgets: some,
   };
-  return mapping("a mapping of what the fault does", marks);
+  return mapping("a mapping of the fault's effects", marks);
 }
 
 function listOf(what: string, items: Schema): Schema {

@@ -40,7 +40,7 @@ export function takeCanaries(
     .filter(({ runs }) => runs.length === 0)
     .map(({ name }) => ({ ...notThere(name, raw), at: "key" as const }));
   if (problems.length === 0 && tested.length === 0) {
-    const left = "entries that leave something to test beside them (bugs: [none, M20])";
+    const left = "at least one run that is not a canary, as with bugs: [none, M20]";
     problems.push({ ...unexpected(["expect"], left, raw.expect), at: "key" });
   }
   return { tested, canaries, problems };
@@ -59,7 +59,7 @@ function notThere(name: string, raw: RawCampaign): Finding {
   const { workloads, subjects = [], systems = [], schedules = [], bugs = [] } = raw;
   const images = (raw.images ?? []).map(imageName);
   const known = [...workloads, ...subjects, ...systems, ...schedules, ...bugs, ...images];
-  const expected = `an entry that this campaign runs by itself (${known.join(", ")})`;
+  const expected = `an entry of this campaign that has runs without another canary (${known.join(", ")})`;
   return unexpected(["expect", name], expected, name, known);
 }
 

@@ -23,32 +23,32 @@ t.test(
     const cases = [
       {
         nemesis: "{ faults: [{ fault: pause, every: 2s, for: 3s }] }",
-        says: "w.yaml:6:44: every: expected more than for \\(3s\\), got 2s: .* never whole",
+        says: "w.yaml:6:44: every: expected more than for \\(3s\\), got 2s. Each fault .* recovery is never tested",
       },
       {
         nemesis:
           "{ faults: [{ fault: kill, every: 2s, restartAfter: 1s }, { fault: pause, every: 2s, for: 1s }] }",
-        says: "w.yaml:6:20: faults: one at a time, .* never whole",
+        says: "w.yaml:6:20: faults: without overlap, .* recovery is never tested",
       },
       {
         nemesis: `{ script: [${kill("a").replace("kill", "partition")}] }`,
-        says: "w.yaml:6:.*: a does nothing: its effect names no links to cut",
+        says: "w.yaml:6:.*: a has no effect: effect.cut lists no links",
       },
       {
         nemesis: `{ script: [${kill("a")}, ${kill("b").replace("2s", "12s")}] }`,
-        says: "1 of 2 faults begin after the end of the run \\(10s\\): not played",
+        says: "1 of 2 faults start after the end of the run \\(10s\\) and will not be injected",
       },
       {
         nemesis: `{ script: [${kill("a")}, ${kill("b")}] }`.replaceAll("kill", "reset"),
-        says: "b begins while a lasts: nothing tells which of them took effect",
+        says: "b starts while a is active",
       },
       {
         nemesis: `{ script: [${kill("a1")}, { at: 4s, action: heal, id: a2 }] }`,
-        says: "heals nothing: no step injects a2; did you mean a1",
+        says: "this heal has no effect: no step injects a2; did you mean a1",
       },
       {
         nemesis: `{ quiet: { first: 3s }, script: [${kill("a")}] }`,
-        says: "w.yaml:6:19: quiet changes nothing",
+        says: "w.yaml:6:19: quiet has no effect",
       },
     ];
     for (const { nemesis, says } of cases) {

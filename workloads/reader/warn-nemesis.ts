@@ -13,7 +13,7 @@ export function* warnNemesis(nemesis: NemesisSpec, context: NemesisContext): Gen
   const { faults, script, quiet, overlap } = nemesis;
   if (script !== undefined) {
     if (quiet.firstMs + quiet.lastMs > 0) {
-      const message = "quiet changes nothing: a script says itself when its faults come";
+      const message = "quiet has no effect, because the script sets the time of each fault";
       yield { path: ["quiet"], message };
     }
     yield* warnScript(script, context);
@@ -23,12 +23,12 @@ export function* warnNemesis(nemesis: NemesisSpec, context: NemesisContext): Gen
   for (const entry of endless) yield warnEndless(entry, faults.indexOf(entry));
   const share = faults.reduce((sum, entry) => sum + busyShare(entry), 0);
   if (overlap || endless.length > 0 || share < 1) return;
-  const message = `faults: one at a time, they take more time than there is: ${neverWhole}`;
+  const message = `faults: without overlap, these faults take up the whole run. ${noRecovery}`;
   yield { path: ["faults"], message };
 }
 
-const neverWhole =
-  "each begins as soon as the one before it is healed, the cluster is never whole, and how it recovers is not seen";
+const noRecovery =
+  "Each fault starts as soon as the previous fault is healed, so recovery is never tested.";
 
 /** The minimum fraction of the time that the entry is active. A fault that runs only once counts as 0. */
 function busyShare({ everyMs, forMs }: FaultSpec): number {
@@ -38,6 +38,6 @@ function busyShare({ everyMs, forMs }: FaultSpec): number {
 function warnEndless({ fault, everyMs, forMs }: FaultSpec, at: number): Finding {
   const every = everyMs === undefined ? "" : formatDurationRange(everyMs);
   const lasting = `${lastingKey(fault)} (${formatDurationRange(forMs)})`;
-  const message = `every: expected more than ${lasting}, got ${every}: ${neverWhole}`;
+  const message = `every: expected more than ${lasting}, got ${every}. ${noRecovery}`;
   return { path: ["faults", at, "every"], message };
 }

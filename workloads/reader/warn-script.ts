@@ -21,13 +21,13 @@ export function* warnScript(
   const ids = planned.map(({ id }) => id);
   for (const [at, { action, id }] of script.entries()) {
     if (action === "inject" || ids.includes(id)) continue;
-    const message = `heals nothing: no step injects ${id}${didYouMean(id, ids)}`;
+    const message = `this heal has no effect: no step injects ${id}${didYouMean(id, ids)}`;
     yield { path: ["script", at, "id"], message };
   }
   const late = planned.filter(({ fromMs }) => fromMs >= durationMs);
   if (late[0] !== undefined) {
-    const which = `${late.length} of ${planned.length} faults begin`;
-    const message = `${which} after the end of the run (${formatDuration(durationMs)}): not played`;
+    const which = `${late.length} of ${planned.length} faults start`;
+    const message = `${which} after the end of the run (${formatDuration(durationMs)}) and will not be injected`;
     yield { path: pathOf(late[0], "at"), message };
   }
   const last = new Map<string, PlannedFault>();
@@ -36,11 +36,11 @@ export function* warnScript(
     if (what.kind !== "play") continue;
     const effect = faults.get(fault)?.effectOf?.(what.instance, { nodes, atlas: "within" });
     if (typeof effect === "string") {
-      yield { path: pathOf(one, "instance"), message: `${id} does nothing: ${effect}` };
+      yield { path: pathOf(one, "instance"), message: `${id} has no effect: ${effect}` };
     }
     const before = counted.has(fault) ? last.get(fault) : undefined;
     if (before !== undefined && before.untilMs > one.fromMs) {
-      const message = `${id} begins while ${before.id} lasts: nothing tells which of them took effect`;
+      const message = `${id} starts while ${before.id} is active, so the probes cannot verify them separately`;
       yield { path: pathOf(one, "at"), message };
     }
     last.set(fault, one);

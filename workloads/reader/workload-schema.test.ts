@@ -5,6 +5,7 @@ import t from "tap";
 import { projectRoot } from "../../cluster/interfaces/project.ts";
 import { loadRegistries } from "../../cluster/registry/registry.ts";
 import { systemSchema } from "../../cluster/systems/system-schema.ts";
+import { formatSchema } from "../yaml/aliases.ts";
 import { campaignSchema } from "./campaign-schema.ts";
 import { formatWorkload } from "./convert-workload.ts";
 import { loadCampaign } from "./load-campaign.ts";
@@ -18,18 +19,21 @@ const workloads = readWorkloads(folder);
 
 const command = "npm run schemas";
 
-t.test(`the published schemas are what the loader uses (else: ${command})`, async (t) => {
-  const published = {
-    "workload.schema.json": workloadSchema(registries),
-    "campaigns/campaign.schema.json": campaignSchema(registries),
-    "systems/system.schema.json": systemSchema(registries.models.keys(), "part"),
-  };
-  for (const [file, schema] of Object.entries(published)) {
-    const text = readFileSync(join(folder, file), "utf8");
-    t.same(JSON.parse(text), JSON.parse(JSON.stringify(schema)), file);
-    t.ok(new Ajv({ strict: false, discriminator: true }).compile(schema), "is a valid schema");
-  }
-});
+t.test(
+  `the published schemas are what the loader uses (to update them, run ${command})`,
+  async (t) => {
+    const published = {
+      "workload.schema.json": workloadSchema(registries),
+      "campaigns/campaign.schema.json": campaignSchema(registries),
+      "systems/system.schema.json": systemSchema(registries.models.keys(), "part"),
+    };
+    for (const [file, schema] of Object.entries(published)) {
+      const text = readFileSync(join(folder, file), "utf8");
+      t.same(JSON.parse(text), JSON.parse(formatSchema(schema)), file);
+      t.ok(new Ajv({ strict: false, discriminator: true }).compile(schema), "is a valid schema");
+    }
+  },
+);
 
 t.test(
   "every shipped workload loads, has its file's name, and survives formatting and reloading",

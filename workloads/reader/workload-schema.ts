@@ -1,4 +1,5 @@
 import { hasOwnChecker } from "../models.ts";
+import { withAlias } from "../yaml/aliases.ts";
 import {
   boolean,
   duration,
@@ -183,7 +184,7 @@ export function workloadSchema(registries: Registries): Schema {
 
 /** The available options depend on the subject. */
 function subjectOptions({ name, options }: RegisteredSubject): Schema {
-  const none = { title: `no option: ${name} has none`, maxProperties: 0 };
+  const none = { title: `no options, because ${name} has none`, maxProperties: 0 };
   const known = { additionalProperties: false, properties: options };
   return {
     if: { required: ["subject"], properties: { subject: { const: name } } },
@@ -218,12 +219,13 @@ export function checkSchema({ checkers, models }: Registries): Schema {
 
 /** A checker's option `withinMs` is `within: 10s` in YAML, and one that ends with `PerSecond` is a rate. */
 export function writtenOption(name: string): string {
-  return name.replace(/(Ms|PerSecond)$/, "");
+  return name === "goneAtMostMs" ? "maxOutage" : name.replace(/(Ms|PerSecond)$/, "");
 }
 
 function optionSchema(name: string, schema: Schema, models: Iterable<string>): Schema {
   const { description } = schema;
   if (name === "model") return { ...oneOf(models), description };
+  if (name === "goneAtMostMs") return withAlias("goneAtMost", { ...duration, description });
   if (name.endsWith("PerSecond")) return { ...rate, description };
   return name.endsWith("Ms") ? { ...duration, description } : schema;
 }

@@ -7,7 +7,7 @@ const problemsOf = (text: string): string[] =>
   );
 
 t.test("a no-break space is the only error, and is reported at its position", async (t) => {
-  const told = "expected a space, got a no-break space (U+00A0): type it again";
+  const told = "expected a space, got a no-break space (U+00A0); replace it with a normal space";
   t.same(problemsOf("name:\u00a0 orders\nsummary: three\nsubject: x\n"), [`1:6 ${told}`]);
   t.same(problemsOf("a: 1\nkeys: { count:\u00a02 }\n"), [`2:15 ${told}`]);
   t.same(problemsOf("a: 1\n\u00a0\u00a0b: 2\n"), [`2:1 ${told}`]);
@@ -21,7 +21,7 @@ t.test("a no-break space is the only error, and is reported at its position", as
 
 t.test("a file that was copied with its Markdown fences gets a specific error", async (t) => {
   t.same(problemsOf("```yaml\nname: x\nkeys: { count: 2 }\n```\n"), [
-    "1:1 expected YAML, got a fence of Markdown: take out the lines that begin with ```",
+    "1:1 expected YAML, got a Markdown code fence; remove the lines that start with ```",
   ]);
   t.same(problemsOf("summary: |\n  x\n  ```\n"), [], "in a text it is a part of it");
 });
@@ -29,13 +29,13 @@ t.test("a file that was copied with its Markdown fences gets a specific error", 
 t.test("a carriage return alone ends a line", async (t) => {
   t.same(parseYamlSource("f", "name: x\rkeys: 2\r").value, { name: "x", keys: 2 });
   t.same(problemsOf("name: x\ra: 1\ra: 2\r"), [
-    "3:1 a: expected each key once in a mapping, got it a second time",
+    "3:1 a: duplicate key; a mapping can have each key only once",
   ]);
 });
 
 t.test("tabs are reported once", async (t) => {
   t.same(problemsOf("name: x\noperations:\n\t- f: get\n\t- f: put\nkeys:\n\tcount: 2\n"), [
-    "3:1 expected spaces before the text, got a tab here and in 2 more lines",
+    "3:1 expected spaces for indentation, got a tab here and in 2 more lines",
   ]);
-  t.same(problemsOf("keys:\n\tcount: 2\n"), ["2:1 expected spaces before the text, got a tab"]);
+  t.same(problemsOf("keys:\n\tcount: 2\n"), ["2:1 expected spaces for indentation, got a tab"]);
 });

@@ -15,17 +15,20 @@ export function oddSpace(
   const [tab] = tabs;
   if (tab !== undefined) {
     const lines = tabs.length === 1 ? "" : ` here and in ${tabs.length - 1} more lines`;
-    return { offset: tab.pos[0], message: `expected spaces before the text, got a tab${lines}` };
+    return { offset: tab.pos[0], message: `expected spaces for indentation, got a tab${lines}` };
   }
   const fence = document.errors.length > 0 ? text.search(/^```/m) : -1;
   if (fence >= 0) {
     const message =
-      "expected YAML, got a fence of Markdown: take out the lines that begin with ```";
+      "expected YAML, got a Markdown code fence; remove the lines that start with ```";
     return { offset: fence, message };
   }
   const offset = spaceInKey(document, text);
   if (offset === null) return null;
-  return { offset, message: "expected a space, got a no-break space (U+00A0): type it again" };
+  return {
+    offset,
+    message: "expected a space, got a no-break space (U+00A0); replace it with a normal space",
+  };
 }
 
 function spaceInKey(document: Document, text: string): number | null {

@@ -85,10 +85,10 @@ function expectation(schema: Schema): string {
   }
   if (choice !== undefined) return choice.map(expectation).join(", or ");
   if (type === "array") {
-    return `a list of which each is ${expectation((schema["items"] ?? {}) as Schema)}`;
+    return `a list in which each entry is ${expectation((schema["items"] ?? {}) as Schema)}`;
   }
   if (type === "integer" || type === "number") {
-    return `${type === "integer" ? "a whole number" : "a number"}${bounds(minimum, maximum)}`;
+    return `${type === "integer" ? "an integer" : "a number"}${bounds(minimum, maximum)}`;
   }
   return `a value of type ${type}`;
 }

@@ -25,7 +25,7 @@ export function mapping(title: string, properties: KeySchemas, ...required: stri
   return { title, type: "object", additionalProperties: false, ...needs, properties };
 }
 
-export const sentence: Schema = { title: "a sentence", type: "string" };
+export const sentence: Schema = { title: "a string", type: "string" };
 export const boolean: Schema = { title: "true or false", type: "boolean" };
 export const kebabCase: Schema = {
   title: "a name in kebab-case",
@@ -51,7 +51,9 @@ export function integer(minimum: number, maximum: number): Schema {
 
 export function oneOf(names: Iterable<string>): Schema {
   const known = [...names];
-  return known.length > 0 ? { enum: known } : { title: "no name: there is none yet", not: {} };
+  return known.length > 0
+    ? { enum: known }
+    : { title: "no value, because none is defined", not: {} };
 }
 
 /** Merges the given values over the keys' defaults. */

@@ -80,9 +80,7 @@ export function parseYamlSource(
   } catch (error) {
     // Aliases without an anchor, and aliases of aliases that would fill the memory.
     const reason = error instanceof Error ? error.message : String(error);
-    problems.push(
-      problem(firstAlias(document), `expected aliases that can be resolved: ${reason}`),
-    );
+    problems.push(problem(firstAlias(document), `cannot resolve a YAML alias: ${reason}`));
   }
   return {
     value,
@@ -119,7 +117,7 @@ function messageOf(code: ErrorCode, text: string, offset: number): string | null
 
 function duplicateKeyMessage(text: string, offset: number): string {
   const key = /^[^\s:,{}]+/.exec(text.slice(offset))?.[0] ?? "";
-  return `${key}: expected each key once in a mapping, got it a second time`;
+  return `${key}: duplicate key; a mapping can have each key only once`;
 }
 
 export type Mapping = Readonly<Record<string, unknown>>;

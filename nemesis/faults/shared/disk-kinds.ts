@@ -70,7 +70,7 @@ export function diskKind(name: unknown): DiskKind {
   return diskKinds[diskKindNames.find((kind) => kind === name) ?? "slow"] as DiskKind;
 }
 
-/** With `atlas: within`, a `deceived` node never restarts. To the other nodes, it has crashed permanently. */
+/** With `faultLimits: within`, a `deceived` node never restarts. To the other nodes, it has crashed permanently. */
 export function diskEffect(
   { node }: DiskKind,
   targets: readonly NodeName[],

@@ -1,0 +1,14 @@
+import type { Finding } from "../yaml/finding.ts";
+
+/** The third-party systems that `whitewater init system --from` has a template for. */
+const templates = /got "(etcd|redis|postgres|zookeeper|nats|mariadb|rabbitmq)[^"]*"/i;
+
+/** Extends the schema error for a subject such as `etcd`, which is not built in and needs a system file. */
+export function suggestTemplate(finding: Finding): Finding {
+  const [key] = finding.path;
+  const name = templates.exec(finding.message)?.[1]?.toLowerCase();
+  if (name === undefined || (key !== "subject" && key !== "subjects")) return finding;
+  const usage = key === "subject" ? "set system to that file instead" : "list that file in systems";
+  const advice = `Run \`whitewater init system --from ${name}\` to create a system file, and ${usage}.`;
+  return { ...finding, message: `${finding.message}. ${advice}` };
+}
