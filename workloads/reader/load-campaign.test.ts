@@ -180,13 +180,13 @@ const mistakes: readonly { text: string; says: RegExp }[] = [
   },
   {
     text: "name: c\nworkloads: [one]\nseeds: [1]\nbudget: 0s\n",
-    says: /^c.yaml:4:9: budget: expected a time in which a run can begin, got "0s"$/,
+    says: /^c.yaml:4:9: budget: expected more than 0s, got "0s"$/,
   },
   { text: "name: c\nworkloads: [one]\nseeds: 20\n", says: /^c.yaml:3:8: seeds: .*, got 20$/ },
   { text: "name: c\nworkloads: [one]\nseeds: 1..900000\n", says: /^c.yaml:3:8: seeds: / },
   {
     text: "name: c\nworkloads: [one, short]\nschedules: [crashes]\nseeds: [1]\n",
-    says: /^c.yaml:2:18: .*short under schedule crashes.*\n.*crashes.yaml:3:8: quiet: expected/,
+    says: /^c.yaml:2:18: .*short with schedule crashes.*\n.*crashes.yaml:3:8: quiet: expected/,
   },
 ];
 
@@ -205,4 +205,16 @@ t.test("seeds take a count, and maxVacuous takes a percentage", async (t) => {
   t.throws(() => load(text("seeds: { count: 0 }")), /c\.yaml:1:\d+: seeds/);
   t.throws(() => load(text("seeds: { count: 60000 }")), /a count that gives at most 100000 runs/);
   t.throws(() => load(text("seeds: [1], maxVacuous: 0.2")), /maxVacuous: expected a percentage/);
+});
+
+t.test("keep.valid counts campaigns, and still accepts nights", async (t) => {
+  for (const valid of ["14 campaigns", "14 nights"]) {
+    const text = `name: c\nworkloads: [one]\nseeds: [1]\nkeep: { valid: ${valid} }\n`;
+    t.equal(load(text).keep?.nights, 14, valid);
+  }
+});
+
+t.test("a third-party system in subjects suggests its template", async (t) => {
+  const text = "name: c\nworkloads: [one]\nseeds: [1]\nsubjects: [etcd]\n";
+  t.throws(() => load(text), /init system --from etcd`.*list that file in systems/);
 });
