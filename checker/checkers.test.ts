@@ -81,7 +81,7 @@ for (const [name, checker] of Object.entries(checkers)) {
     if (known !== undefined) {
       const foreign = ops.map((op) => ({ ...op, f: "broadcast" }));
       const message = new RegExp(
-        `^op 0: checker ${name} has no "broadcast", expected one of: ${known[0]}`,
+        `^op 0: checker ${name} has no function "broadcast", expected one of: ${known[0]}`,
       );
       t.throws(() => checker.check(foreign, options, unbounded), { code: "E_HISTORY", message });
     }

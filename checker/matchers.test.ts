@@ -58,7 +58,7 @@ t.test("an undecided check fails both plain and negated", async (t) => {
     const { pass } = toBeLinearizable.call({ isNot }, overlapping, model, limited);
     t.equal(pass, isNot, "no budget");
   }
-  t.throws(() => toBeLinearizable.call(undefined, [], "nope"), { message: /no model "nope"/ });
+  t.throws(() => toBeLinearizable.call(undefined, [], "nope"), { message: /unknown model "nope"/ });
 });
 
 const counter = {
@@ -73,7 +73,7 @@ t.test("a custom model needs only a name, functions, init and step", async (t) =
   const model = defineModel<number>({ name: "own", functions: ["write", "read"], ...counter });
   t.equal(expectation(history(2), model, false), null);
   const message = expectation(history(1), model, false);
-  t.match(message, /process 1: read -> 1/);
+  t.match(message, /client 1: read -> 1/);
 });
 
 t.test("assertLinearizable records an assertion", async (t) => {
@@ -98,8 +98,8 @@ t.test("an invalid history or model is rejected, showing the value received", as
   circular["self"] = circular;
   const cases = [
     { history: null, message: /expected a list of ops, a History or Operations, got null/ },
-    { history: [{ a: 1 }], message: /element 0 is no op: expected .*, got \{"a":1\}/ },
-    { history: [null], message: /element 0 is no op/ },
+    { history: [{ a: 1 }], message: /element 0 is not an op: expected .*, got \{"a":1\}/ },
+    { history: [null], message: /element 0 is not an op/ },
     { history: { ops: 3 }, message: /expected a list of ops/ },
     { history: circular, message: /got \[object Object\]/ },
   ];
@@ -109,6 +109,9 @@ t.test("an invalid history or model is rejected, showing the value received", as
   }
   for (const model of ["__proto__", "nope", null, {}]) {
     const given = model as unknown as string;
-    t.throws(() => assertLinearizable(t, [], given), { name: "RangeError", message: /^no model / });
+    t.throws(() => assertLinearizable(t, [], given), {
+      name: "RangeError",
+      message: /^unknown model /,
+    });
   }
 });

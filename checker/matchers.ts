@@ -86,7 +86,7 @@ function toModel(model: unknown): Model {
   if (typeof model === "string" && Object.hasOwn(models, model)) return models[model] as Model;
   if (isObject(model) && typeof model["step"] === "function") return model as Model;
   const known = Object.keys(models).join(", ");
-  throw new RangeError(`no model ${show(model)}, expected a model or one of: ${known}`);
+  throw new RangeError(`unknown model ${show(model)}, expected a model or one of: ${known}`);
 }
 
 function toOperations(history: unknown): Operations {
@@ -98,7 +98,7 @@ function toOperations(history: unknown): Operations {
   const wrong = ops.findIndex((op) => !isObject(op) || typeof op["type"] !== "string");
   if (wrong !== -1) {
     const expected = 'expected {"index","time","process","type","f",...}';
-    throw new HistoryError(`element ${wrong} is no op: ${expected}, got ${show(ops[wrong])}`);
+    throw new HistoryError(`element ${wrong} is not an op: ${expected}, got ${show(ops[wrong])}`);
   }
   return operationsOf(ops as readonly Op[]);
 }

@@ -39,7 +39,7 @@ export function foreignPart(value: unknown, levels: number = levelsMax): string 
   if (typeof value === "string" || typeof value === "boolean") return null;
   if (typeof value === "number") return Number.isFinite(value) ? null : `the number ${value}`;
   if (typeof value !== "object") return `a ${typeof value}`;
-  if (levels === 0) return `more than ${levelsMax} levels, or a circle`;
+  if (levels === 0) return `more than ${levelsMax} levels of nesting, or a circular reference`;
   const kind = Object.prototype.toString.call(value).slice(8, -1);
   if (kind !== "Object" && kind !== "Array") return `a ${kind}`;
   for (const part of Object.values(value)) {

@@ -43,7 +43,7 @@ export class ToUtf8 {
       return this.#encoder.encode(this.#decoder.decode(chunk, { stream: hasMore }));
     } catch (cause) {
       const name = this.#decoder.encoding.toUpperCase();
-      const message = `the file begins as ${name} and goes on as something else: save it as UTF-8`;
+      const message = `the file starts as ${name} and then changes its encoding: save it as UTF-8`;
       throw new HistoryError(message, {}, { cause });
     }
   }

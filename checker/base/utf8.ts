@@ -20,7 +20,7 @@ export function textOfUtf8(bytes: Uint8Array, isFile = false): string {
 
 /** Most files that are not UTF-8 are Windows-1252, so name that character, which users will recognise. */
 function foreign(byte: number | undefined): string {
-  if (byte === undefined) return "a character that is cut off";
+  if (byte === undefined) return "a truncated character";
   const code = `byte 0x${byte.toString(16).toUpperCase()}`;
   const letter = new TextDecoder("windows-1252").decode(Uint8Array.of(byte));
   const isLetter = /^[^\p{C}]$/u.test(letter);

@@ -46,7 +46,7 @@ const configurationsMax = 40_000_000;
 export function measure({ what, goal }: Row, folder: string): Measured {
   const emptyBytes = process.memoryUsage().rss;
   if (what.kind === "streamed" || what.kind === "transactions") {
-    throw new RangeError(`a row that is ${what.kind} is no check alone`);
+    throw new RangeError(`a ${what.kind} row cannot be measured as a single check`);
   }
   const { engine } = what;
   const subjects: Subject[] =
@@ -65,7 +65,7 @@ export function measure({ what, goal }: Row, folder: string): Measured {
   const verdicts = new Set(first.map(({ verdict }) => verdict));
   return {
     engine: [...new Set(first.map(({ engine }) => engine))].join(", "),
-    verdict: verdicts.size === 1 ? [...verdicts].join() : "as expected of each",
+    verdict: verdicts.size === 1 ? [...verdicts].join() : "each as expected",
     isRight: first.every(({ verdict }, place) => verdict === subjects[place]?.expected),
     coldMs,
     coldCpuMs: (user + system) / 1000,

@@ -66,8 +66,8 @@ t.test("reporting too much or too little uncertainty is a wrong-answer anomaly",
       kind: "wrong-answer",
       key: "k",
       operation: 0,
-      expected: "ok: a copy was acknowledged",
-      observed: /put -> ErrMaybe, its copies: .*timeout.*200/,
+      expected: "ok: an attempt was acknowledged",
+      observed: /put -> ErrMaybe, attempts: .*timeout.*200/,
     },
   ]);
 });

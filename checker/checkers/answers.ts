@@ -1,5 +1,5 @@
 import { fieldsOf, isObject } from "../base/json.ts";
-import { plural } from "../base/plural.ts";
+import { formatCount, plural } from "../base/plural.ts";
 import type { Anomaly, AnomalyDetail, AnsweredCopy } from "../contracts/anomaly.ts";
 import type { Checker, CheckResult } from "../contracts/checker.ts";
 import type { Op } from "../history/history.ts";
@@ -25,7 +25,7 @@ const judged: ReadonlySet<string> = new Set(["put", "append"]);
  */
 export const checker: Checker = {
   name: "answers",
-  summary: "clients say of an operation what its resent copies were answered, no more and no less",
+  summary: "the outcome reported for a retried operation matches the responses to its attempts",
   options: {},
   required: [],
   check,
@@ -54,9 +54,9 @@ function check(ops: readonly Op[]): CheckResult {
     verdict: first === undefined ? "valid" : "invalid",
     summary:
       first === undefined
-        ? `${plural(judgedCount, "operation that was", "operations that were")} sent more than once and reported as answered`
-        : `${anomalies.length} of ${plural(judgedCount, "resent operation")} reported wrongly: ` +
-          `op ${first.operation}: ${first.observed}`,
+        ? `${plural(judgedCount, "retried operation")} reported correctly`
+        : `${formatCount(anomalies.length)} of ${plural(judgedCount, "retried operation")} reported incorrectly, ` +
+          `such as op ${first.operation} (${first.expected})`,
     anomalies: anomalies.slice(0, 20),
     stats: { resent: judgedCount },
   };
@@ -77,17 +77,17 @@ function contradiction(
   const isDone = copies.some(tookEffect);
   if (isDone !== (type === "ok")) {
     return isDone
-      ? { due: "ok", why: "a copy was acknowledged" }
-      : { due: "no ok", why: "no copy was acknowledged" };
+      ? { due: "ok", why: "an attempt was acknowledged" }
+      : { due: "no ok", why: "no attempt was acknowledged" };
   }
   const isInDoubt = copies.some((copy) => !tookEffect(copy) && !didNothing(f, copy));
-  if (type === "fail" && isInDoubt) return { due: "info", why: "a copy may have taken effect" };
+  if (type === "fail" && isInDoubt) return { due: "info", why: "an attempt may have taken effect" };
   if (type !== "info" || error !== "ErrMaybe") return null;
-  if (!isInDoubt) return { due: "fail", why: "every copy certainly did nothing" };
+  if (!isInDoubt) return { due: "fail", why: "no attempt can have taken effect" };
   const last = copies.at(-1);
   const isOvertaken =
     last?.status === 409 && last.error === "ErrVersion" && Number(last.version) > Number(version);
-  return isOvertaken ? null : { due: "no ErrMaybe", why: "a copy may yet take effect" };
+  return isOvertaken ? null : { due: "no ErrMaybe", why: "an attempt may still take effect" };
 }
 
 function tookEffect({ status, version }: Copy): boolean {
@@ -128,7 +128,7 @@ function anomalyOf(
     operation: invocation.index,
     related: [],
     expected: `${due}: ${why}`,
-    observed: `process ${process}: ${f} -> ${error ?? type}, its copies: ${seen}`,
+    observed: `client ${process}: ${f} -> ${error ?? type}, attempts: ${seen}`,
     detail: { kind: "answer", due, why, copies: copies.map(answerIn) },
   };
 }

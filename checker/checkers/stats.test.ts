@@ -51,7 +51,7 @@ t.test("a run that sent fewer operations than requested is vacuous", async (t) =
   t.match(rated(100, 1000), { verdict: "valid", stats: { rate: 100, rateAtLeast: 100 } });
   t.match(rated(101, 1000), {
     verdict: "vacuous",
-    summary: "too little: 100 operations a second were sent, 101 wanted",
+    summary: "only 100 operations sent per second (minimum 101)",
   });
   t.match(rated(18), { verdict: "vacuous", stats: { rate: 17 } }, "of the whole history");
 });

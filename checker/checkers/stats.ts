@@ -1,3 +1,4 @@
+import { formatCount, plural } from "../base/plural.ts";
 import type { Checker, CheckOptions, CheckResult } from "../contracts/checker.ts";
 import type { Op } from "../history/history.ts";
 import { onlyLooks } from "../history/only-looks.ts";
@@ -12,7 +13,7 @@ type Count = { invoke: number; ok: number; fail: number; info: number };
  */
 export const checker: Checker = {
   name: "stats",
-  summary: "counts, and whether enough was done to prove anything",
+  summary: "counts operations, and checks that there were enough for a meaningful result",
   options: {
     okAtLeast: {
       type: "integer",
@@ -40,7 +41,7 @@ export const checker: Checker = {
 function check(ops: readonly Op[], options: CheckOptions): CheckResult {
   pairOperations(ops);
   if (ops.length === 0) {
-    return { verdict: "vacuous", summary: "too little: the history is empty", anomalies: [] };
+    return { verdict: "vacuous", summary: "the history is empty", anomalies: [] };
   }
   const byFunction: Record<string, Count> = {};
   let okMutations = 0;
@@ -56,19 +57,19 @@ function check(ops: readonly Op[], options: CheckOptions): CheckResult {
   const readCounts = entries.filter(([f]) => onlyLooks({ f })).map(([, count]) => count);
   const isBlind = readCounts.length > 0 && readCounts.every(({ ok }) => ok === 0);
 
-  const missing: string[] = [];
-  if (okMutations < okAtLeast) {
-    missing.push(`${okMutations} acknowledged mutations, ${okAtLeast} wanted`);
-  }
+  const writes = `${plural(okMutations, "acknowledged write")} (minimum ${formatCount(okAtLeast)})`;
+  const missing = okMutations < okAtLeast ? [`only ${writes}`] : [];
   if (isBlind) missing.push("no read was acknowledged");
   const { rateAtLeastPerSecond: rateAtLeast, overMs } = options;
   const rate = typeof rateAtLeast === "number" ? rateOf(ops, overMs) : undefined;
   if (rate !== undefined && rate < Number(rateAtLeast)) {
-    missing.push(`${rate} operations a second were sent, ${rateAtLeast} wanted`);
+    missing.push(
+      `only ${formatCount(rate)} operations sent per second (minimum ${formatCount(Number(rateAtLeast))})`,
+    );
   }
   return {
     verdict: missing.length === 0 ? "valid" : "vacuous",
-    summary: missing.length === 0 ? summarize(entries) : `too little: ${missing.join("; ")}`,
+    summary: missing.length === 0 ? writes : missing.join("; "),
     anomalies: missing.map((observed) => ({ kind: "too-little", related: [], observed })),
     stats: { byFunction, okMutations, okAtLeast, ...(rate !== undefined && { rate, rateAtLeast }) },
   };
@@ -82,10 +83,4 @@ function rateOf(ops: readonly Op[], overMs: unknown): number {
   const overNs = typeof overMs === "number" ? overMs * 1e6 : Math.max(1, lastNs - firstNs);
   const begun = ofClients.filter(({ type, time }) => type === "invoke" && time <= firstNs + overNs);
   return Math.round((begun.length / overNs) * 1e9);
-}
-
-function summarize(entries: readonly (readonly [string, Count])[]): string {
-  return entries
-    .map(([f, { ok, fail, info }]) => `${f}: ${ok} ok, ${fail} fail, ${info} info`)
-    .join("; ");
 }

@@ -24,7 +24,7 @@ const values: Readonly<Record<string, unknown>> = {
 for (const [name, model] of Object.entries(models)) {
   if (values[name] === undefined) {
     t.test(`${name} rejects an initial value`, async (t) => {
-      t.throws(() => beginWith(model, 1), { message: /always begins alike/ });
+      t.throws(() => beginWith(model, 1), { message: /does not accept an initial value/ });
       t.equal(beginWith(model, null), model, "null is what it is without");
     });
     continue;

@@ -13,7 +13,7 @@ export function beginWith(model: Model, value: unknown): Model {
   if (value === null) return model;
   const calls = model.callsTo?.(value);
   if (calls === undefined) {
-    throw new HistoryError(`model ${model.name} always begins alike: it takes no initial value`);
+    throw new HistoryError(`model ${model.name} does not accept an initial value`);
   }
   const begun = calls.map((call, place): Operation => {
     const at = 2 * (place - calls.length);

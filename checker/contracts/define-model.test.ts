@@ -106,7 +106,7 @@ t.test("states that are not JSON values need an identity", async (t) => {
   const check = (spec: typeof set, operations: readonly Operation[]) =>
     new WingGongSearch(defineModel(spec), operations).advance(Infinity, Infinity);
 
-  t.throws(() => check(set, [add]), { message: /a state holds a Set.*key, or equal/ });
+  t.throws(() => check(set, [add]), { message: /a state contains a Set.*key or equal/ });
   for (const spec of [
     { ...set, equal },
     { ...set, equal, hash: ({ size }: { size: number }) => size },
@@ -140,9 +140,9 @@ t.test("the error for a state that JSON cannot represent names its contents", as
   const circular: unknown[] = [];
   circular.push({ circular });
   t.throws(() => stateKey([1, Number.NaN]), {
-    message: /a state holds NaN, which is no JSON value/,
+    message: /a state contains NaN, which is not JSON/,
   });
-  t.throws(() => stateKey(circular), { message: /a state holds itself/ });
+  t.throws(() => stateKey(circular), { message: /a circular reference/ });
   const twice = { a: 1 };
   t.equal(stateKey([twice, twice]), '[{"a":1},{"a":1}]', "twice beside itself is fine");
 });

@@ -21,7 +21,7 @@ export function defineModel<State>(spec: ModelSpec<State>): Model<State> {
   const { equal, hash, ...rest } = spec;
   return {
     name: "own",
-    summary: spec.name ?? "a model of one's own",
+    summary: spec.name ?? "a custom model",
     functions: [],
     partitionByKey: true,
     key: equal === undefined ? stateKey : keyByEqual(equal, hash),
@@ -44,10 +44,10 @@ function refuseUnkeyable(value: unknown, within: readonly unknown[] = []): void 
   if (value === null || typeof value === "string" || typeof value === "boolean") return;
   if (typeof value === "number" && Number.isFinite(value)) return;
   if (typeof value === "number") {
-    throw new TypeError(`a state holds ${value}, which is no JSON value: give key, or equal`);
+    throw new TypeError(`a state contains ${value}, which is not JSON: define key or equal`);
   }
   if (within.includes(value)) {
-    throw new TypeError("a state holds itself, which no JSON value does: give key, or equal");
+    throw new TypeError("a state contains a circular reference: define key or equal");
   }
   const deeper = [...within, value];
   if (Array.isArray(value)) {
@@ -57,7 +57,7 @@ function refuseUnkeyable(value: unknown, within: readonly unknown[] = []): void 
   const isRecord = typeof value === "object" && isPlainPrototype(Object.getPrototypeOf(value));
   if (!isRecord) {
     const what = typeof value === "object" ? (value?.constructor?.name ?? "object") : typeof value;
-    throw new TypeError(`a state holds a ${what}, which is no JSON value: give key, or equal`);
+    throw new TypeError(`a state contains a ${what}, which is not JSON: define key or equal`);
   }
   // An absent field and one that is undefined are the same.
   for (const field of Object.values(value as object)) {
@@ -93,5 +93,5 @@ function keyByEqual<State>(
 function describeOperation({ process, f, outcome, input, output, error }: Operation): string {
   const asked = input === undefined ? "" : ` ${JSON.stringify(input)}`;
   const told = output === undefined ? outcome : JSON.stringify(output);
-  return `process ${process}: ${f}${asked} -> ${error ?? told}`;
+  return `client ${process}: ${f}${asked} -> ${error ?? told}`;
 }

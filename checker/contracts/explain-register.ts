@@ -54,7 +54,7 @@ export function explainRegister(
   const last = done.sort((a, b) => a.return - b.return).at(-1);
 
   if (seen !== undefined && seen !== null && writer === undefined) {
-    const expected = `nothing had written ${JSON.stringify(seen)} before that`;
+    const expected = `no client had written ${JSON.stringify(seen)} by then`;
     return { kind: "phantom", related: last === undefined ? [] : [last], expected, observed };
   }
   const other = operations
@@ -64,7 +64,7 @@ export function explainRegister(
     return {
       kind: "stale-read",
       related: writer === undefined ? [other] : [writer, other],
-      expected: `what ${describe(other)} saw, or something written after it began`,
+      expected: `what ${describe(other)} saw, or something written after it started`,
       observed,
     };
   }
@@ -73,7 +73,7 @@ export function explainRegister(
     return {
       kind: "stale-read",
       related: writer === undefined ? [last] : [writer, last],
-      expected: `${describe(last)}, or something written after it began`,
+      expected: `${describe(last)}, or something written after it started`,
       observed,
     };
   }
@@ -85,7 +85,7 @@ export function explainRegister(
     related: [...new Set([writer, last, ...readers.slice(-2)])].filter(
       (other): other is Operation => other !== undefined && other !== culprit,
     ),
-    expected: "an outcome that some order of the operations around it allows",
+    expected: "an outcome that some order of the surrounding operations allows",
     observed,
   };
 }

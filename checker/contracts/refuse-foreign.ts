@@ -58,12 +58,12 @@ export function refuseFunction(
   { index, f }: Pick<Operation, "index" | "f">,
 ): never {
   if (f === transactionFunction) {
-    const message = `op ${index}: ${who} judges single operations, got a transaction: use checker transactions (whitewater check --checker transactions)`;
+    const message = `op ${index}: ${who} checks single operations, but this is a transaction. Use the transactions checker (whitewater check --checker transactions).`;
     throw new HistoryError(message, { index });
   }
   const message =
-    `op ${index}: ${who} has no "${f}", expected one of: ${known.join(", ")}; to take it for one of them ` +
-    `use whitewater check --map ${f}=${known[0]}, to leave it out --ignore ${f}`;
+    `op ${index}: ${who} has no function "${f}", expected one of: ${known.join(", ")}. ` +
+    `Rename it with whitewater check --map ${f}=${known[0]}, or skip it with --ignore ${f}.`;
   throw new HistoryError(message, { index });
 }
 

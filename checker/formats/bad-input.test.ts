@@ -97,7 +97,7 @@ t.test("every format is read in UTF-16 too, as Notepad and PowerShell save it", 
     Buffer.from("\ufeff{:type", "utf16le"),
     Buffer.of(0x00, 0xd8, 0x41, 0),
   ]);
-  t.throws(() => read("edn", torn), { message: /line 1: the file begins as UTF-16LE/ });
+  t.throws(() => read("edn", torn), { message: /line 1: the file starts as UTF-16LE/ });
 });
 
 t.test("Clojure's printed forms of objects are accepted", async (t) => {

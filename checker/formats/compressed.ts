@@ -11,5 +11,5 @@ export function compressionOf(start: Uint8Array): string | null {
   const kind = Object.keys(starts).find((name) =>
     starts[name]?.every((byte, place) => start[place] === byte),
   );
-  return kind === undefined ? null : `compressed (${kind}): expected a history, unpack it first`;
+  return kind === undefined ? null : `compressed (${kind}): decompress it first`;
 }

@@ -27,19 +27,19 @@ const list: readonly Format[] = [
   {
     name: "jsonl",
     summary:
-      'JSON lines: {"type":"invoke","f":"read","process":0,...}, Whitewater\'s with a header',
+      'JSON Lines, with or without Whitewater\'s header: {"type":"invoke","f":"read","process":0,...}',
     isLike: ([first = ""]) => /^\s*\{\s*"/.test(first),
     open: (sink, nil) => new DecodedReader(new JsonLinesReader(sink, { nil })),
   },
   {
     name: "hist1",
-    summary: 'the history generator: #{"format":"hist1",...}, then ten integers a line',
+    summary: 'generated histories: #{"format":"hist1",...}, then ten integers per line',
     isLike: ([first = ""]) => parseHist1Header(first) !== null,
     open: (sink) => new DecodedReader(new Hist1Reader(sink)),
   },
   {
     name: "kv",
-    summary: "key-value text of Porcupine: {:process 0, :type :invoke, :f :get, :key ...} a line",
+    summary: "Porcupine's key-value logs: {:process 0, :type :invoke, :f :get, :key ...} per line",
     isLike: ([first = ""]) => kvLine.test(first),
     open: (sink, nil) => new DecodedReader(new EdnReader(sink, { keyPlace: "field", nil })),
   },

@@ -6,6 +6,6 @@ export function excerpt(bytes: Uint8Array, from: number, to: number): string {
   const isLong = to - from > shown;
   const text = new TextDecoder().decode(bytes.subarray(from, isLong ? from + shown : to));
   return isLong
-    ? `${JSON.stringify(text)} and ${to - from - shown} bytes more`
+    ? `${JSON.stringify(text)} and ${to - from - shown} more bytes`
     : JSON.stringify(text);
 }

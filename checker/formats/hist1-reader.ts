@@ -201,7 +201,7 @@ export class Hist1Reader implements HistoryReader {
   #refuseRow(bytes: Uint8Array, from: number): never {
     refuse(
       this.#lines.line,
-      `expected ten integers up to ${ticksMax} with tabs between (${columns.join(" ")}), ` +
+      `expected ten tab-separated integers up to ${ticksMax} (${columns.join(" ")}), ` +
         `got ${excerpt(bytes, from, textEnd(bytes, from, nextLine(bytes, from)))}`,
     );
   }
@@ -215,7 +215,7 @@ export class Hist1Reader implements HistoryReader {
     const op = fields[3] as number;
     const status = fields[7] as number;
     if (this.#hasSign)
-      refuse(line, `expected no negative number but -1 as "ret", got ${fields.join(" ")}`);
+      refuse(line, `expected no negative numbers except -1 as "ret", got ${fields.join(" ")}`);
     if (op >= this.#functions.length) {
       const most = this.#functions.length - 1;
       refuse(line, `expected 0..${most} as "op" of model ${this.#dialect}, got ${op}`);
@@ -223,7 +223,7 @@ export class Hist1Reader implements HistoryReader {
     if (status > statuses.unknown) refuse(line, `expected 0, 1 or 2 as "status", got ${status}`);
     const canBeRefused = op === 2 || (op === 1 && this.#dialect === "vkv");
     if (status === statuses.refused && !canBeRefused) {
-      refuse(line, `status 1 (refused) is for put and cas, got op ${op}`);
+      refuse(line, `status 1 (rejected) is valid only for put and cas, got op ${op}`);
     }
     if (status === statuses.unknown ? end !== -1 : end <= call) {
       const expected = status === statuses.unknown ? "-1 (never)" : `a tick after the call ${call}`;
@@ -233,7 +233,8 @@ export class Hist1Reader implements HistoryReader {
       refuse(line, `time goes backwards: expected a call after ${this.#lastCall}, got ${call}`);
     }
     this.#lastCall = call;
-    if (!this.#ticks.add(call)) refuse(line, `tick ${call} is the call, and a return before`);
+    if (!this.#ticks.add(call))
+      refuse(line, `the call's tick ${call} is also the tick of an earlier return`);
     if (end !== -1 && !this.#ticks.add(end)) refuse(line, `two operations return at tick ${end}`);
     this.#occupy(client, call, end === -1 ? never : end);
   }
@@ -248,7 +249,10 @@ export class Hist1Reader implements HistoryReader {
     }
     const busy = isDense ? (this.#denseReturns[client] ?? -1) : (this.#returns.get(client) ?? -1);
     if (call < busy) {
-      const why = busy === never ? "after an unknown outcome" : `while one is open until ${busy}`;
+      const why =
+        busy === never
+          ? "after an unknown outcome"
+          : `while its previous operation is in flight until ${busy}`;
       refuse(this.#lines.line, `client ${client} calls at ${call} ${why}`);
     }
     if (isDense) this.#denseReturns[client] = until;

@@ -172,15 +172,17 @@ export class Journal {
 
   #refuseCall(place: number, state: number, line: number): never {
     const { process } = this.event;
-    if (state === retired) refuse(line, `process ${process} acts after its info`);
+    if (state === retired)
+      refuse(line, `process ${process} is used again after an info completion`);
     const open = this.#call[place];
-    refuse(line, `process ${process} invokes while its operation of event ${open} is open`);
+    refuse(line, `process ${process} invokes while its operation from event ${open} is pending`);
   }
 
   #refuseReturn(state: number, line: number): never {
     const { process } = this.event;
-    if (state === retired) refuse(line, `process ${process} acts after its info`);
-    refuse(line, `process ${process} completes what it never invoked`);
+    if (state === retired)
+      refuse(line, `process ${process} is used again after an info completion`);
+    refuse(line, `process ${process} completes an operation that it never invoked`);
   }
 }
 

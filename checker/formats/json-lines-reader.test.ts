@@ -122,7 +122,11 @@ t.test("errors name the line, what was expected and what was found", async (t) =
   const cases: { lines: string[]; says: RegExp; line: number }[] = [
     { lines: ["nonsense"], says: /line 2 is not JSON/, line: 2 },
     { lines: [op(0, "invoke"), op(1, "invoke")], says: /line 3: .*invokes while/, line: 3 },
-    { lines: [op(0, "ok")], says: /line 2: process 0 completes what it never invoked/, line: 2 },
+    {
+      lines: [op(0, "ok")],
+      says: /line 2: process 0 completes an operation that it never invoked/,
+      line: 2,
+    },
     { lines: [op(0, "invoke"), op(2, "ok")], says: /line 3: expected index 1, got 2/, line: 3 },
     { lines: [op(0, "invoke"), op(1, "gone")], says: /line 3: .*"type", got "gone"/, line: 3 },
     {
@@ -132,7 +136,7 @@ t.test("errors name the line, what was expected and what was found", async (t) =
     },
     {
       lines: [op(0, "invoke"), op(1, "info"), op(2, "invoke")],
-      says: /line 4: process 0 acts after its info/,
+      says: /line 4: process 0 is used again after an info completion/,
       line: 4,
     },
     {
@@ -221,7 +225,7 @@ t.test("numbers that JSON would round are rejected, except in nemesis lines", as
   for (const value of ["9007199254740993", "1e999", '[1,{"a":-1e999}]']) {
     const readOf = (process: string) => () =>
       read(`${formatHeader(header)}\n${line(process, value)}`);
-    t.throws(readOf("0"), { code: "E_HISTORY", message: /line 2.*rounded/ }, value);
+    t.throws(readOf("0"), { code: "E_HISTORY", message: /line 2.*lose precision/ }, value);
     t.doesNotThrow(readOf('"nemesis"'), value);
   }
 });

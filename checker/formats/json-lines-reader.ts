@@ -151,7 +151,7 @@ export class JsonLinesReader implements HistoryReader {
  */
 function problemOf(value: unknown, levels: number): string | null {
   if (typeof value === "object" && value !== null) {
-    if (levels === 0) return `expected at most ${depthMax} levels in "value", got more`;
+    if (levels === 0) return `expected at most ${depthMax} levels of nesting in "value", got more`;
     for (const part of Object.values(value)) {
       const problem = problemOf(part, levels - 1);
       if (problem !== null) return problem;
@@ -161,5 +161,5 @@ function problemOf(value: unknown, levels: number): string | null {
   if (typeof value !== "number") return null;
   const isExact =
     Number.isFinite(value) && (Number.isSafeInteger(value) || !Number.isInteger(value));
-  return isExact ? null : `a number of "value" is rounded when it is read: write it as a string`;
+  return isExact ? null : `a number in "value" would lose precision: write it as a string`;
 }

@@ -38,13 +38,13 @@ export class OpKeys {
     const isPair = Array.isArray(value) && value.length === 2;
     if (this.#place === "nowhere") {
       if (isPair && this.#tuples.has(value)) {
-        refuse(line, "expected no key as in the first operation, got a tuple");
+        refuse(line, "expected no key, like the first operation, got a [key value] tuple");
       }
       return { key: null, value };
     }
     if (isPair) return { key: this.#nameOf(value[0], line), value: value[1] };
     if (!isInvoke) return { key: null, value };
-    refuse(line, `expected [key value] as in the first operation, got ${shown(value)}`);
+    refuse(line, `expected [key value], like the first operation, got ${shown(value)}`);
   }
 
   #find(f: string, { key, value }: OpFields): KeyPlace {
@@ -60,7 +60,7 @@ export class OpKeys {
     const isText = typeof key === "string";
     this.#hasTextKeys ??= isText;
     if (this.#hasTextKeys !== isText) {
-      refuse(line, `expected keys of one type, strings or others, got ${shown(key)}`);
+      refuse(line, `expected either all keys or no keys to be strings, got ${shown(key)}`);
     }
     return isText ? key : canonicalJson(key);
   }

@@ -113,7 +113,8 @@ export class OpLines {
 
   #indexOf(field: unknown, line: number): number {
     const index = field ?? this.#journal.count;
-    if (!isCount(index)) refuse(line, `expected an integer from 0 as :index, got ${shown(index)}`);
+    if (!isCount(index))
+      refuse(line, `expected a non-negative integer as :index, got ${shown(index)}`);
     if (index <= this.#lastIndex || index > int32Max) {
       refuse(line, `expected an index from ${this.#lastIndex + 1} to ${int32Max}, got ${index}`);
     }

@@ -24,7 +24,7 @@ export class Processes {
     if (isCount(process)) return process < firstNamed ? process : this.#high(process, line);
     const name = nameOf(process);
     if (name === "") {
-      refuse(line, `expected an integer from 0 or a name as :process, got ${shown(process)}`);
+      refuse(line, `expected a non-negative integer or a name as :process, got ${shown(process)}`);
     }
     const known = this.#numbers.get(name);
     if (known !== undefined) return known;
@@ -41,14 +41,20 @@ export class Processes {
     const name = this.names[process];
     if (name !== undefined) {
       const advice = "use either names or numbers for all clients";
-      refuse(line, `the number ${process} already stands for the client ${shown(name)}: ${advice}`);
+      refuse(
+        line,
+        `the number ${process} is already assigned to the client ${shown(name)}: ${advice}`,
+      );
     }
     this.#next = Math.max(this.#next, process + 1);
     return process;
   }
 }
 
-/** Replaces `process 1000001` with `process api-1` in human-readable text. */
+/** Replaces `client 1000001` with `client api-1`, and likewise after `process`, in human-readable text. */
 export function withClientNames(text: string, names: ClientNames = {}): string {
-  return text.replace(/(?<=\b[Pp]rocess )\d{7,}\b/g, (number) => names[Number(number)] ?? number);
+  return text.replace(
+    /(?<=\b(?:[Pp]rocess|[Cc]lient) )\d{7,}\b/g,
+    (number) => names[Number(number)] ?? number,
+  );
 }

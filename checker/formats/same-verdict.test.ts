@@ -197,15 +197,15 @@ t.test("a client with a name is a client in every third-party format", async (t)
     t.equal(verdict(...writes, ...done(0, "read", 2)), "valid", `${name}: a named writer`);
     t.throws(
       () => verdict(...writes, ["api-1", "ok", "read", 1]),
-      /line 8: process api-1 completes what it never invoked/,
+      /line 8: process api-1 completes an operation that it never invoked/,
       name,
     );
     t.throws(
       () => verdict(...writes, ...done(1_000_001, "read", 2)),
-      /stands for the client/,
+      /is already assigned to the client/,
       name,
     );
   }
   const analysis = `${text(done(0, "write", 1), formatters["log"] ?? String)}INFO - :type :ok :f :read}\n`;
-  t.equal(verdictOf(analysis, "register"), "valid", "a map in the log is no operation");
+  t.equal(verdictOf(analysis, "register"), "valid", "a map in the log is not an operation");
 });

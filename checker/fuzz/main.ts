@@ -73,7 +73,7 @@ async function main(): Promise<void> {
   const take = (found: Found): void => {
     done++;
     add(totals, found);
-    const part = `${done}/${all} shares, ${found.job.model}`;
+    const part = `${done}/${all} jobs, ${found.job.model}`;
     if (process.stderr.isTTY) process.stderr.write(`\r${part}          `);
     else if (done % Math.ceil(all / 20) === 0) process.stderr.write(`${part}\n`);
   };
@@ -107,7 +107,7 @@ function work(queue: Job[], take: (found: Found) => void): Promise<void> {
     child.on("error", reject);
     child.on("exit", (code) => {
       if (code === 0) resolve();
-      else reject(new Error(`a fuzzing process ended with ${code}`));
+      else reject(new Error(`a fuzzing process exited with code ${code}`));
     });
     next();
   });
@@ -118,7 +118,7 @@ function add(totals: Map<string, Total>, { job, tally, differences }: Found): vo
   const total = totals.get(model) ?? { ...zero(tally), differences: 0 };
   for (const name of Object.keys(tally) as (keyof Tally)[]) total[name] += tally[name];
   for (const difference of differences) {
-    if (total.differences++ < printedMax) write(`${difference}\n  (share with seed ${seed})\n`);
+    if (total.differences++ < printedMax) write(`${difference}\n  (job with seed ${seed})\n`);
   }
   totals.set(model, total);
 }
@@ -140,12 +140,12 @@ function describe(model: string, total: Total): string {
     unproven,
   } = total;
   const share = (100 * fast) / histories;
-  const texts = total.vain > 0 ? `${total.vain} with texts that leave no trace; ` : "";
+  const texts = total.vain > 0 ? `${total.vain} with strings that no read observes; ` : "";
   return (
     `${model}: ${histories} histories, ${invalid} invalid; ` +
     `fast path decided ${share.toFixed(1)} % (${fastInvalid} invalid), ` +
-    `${texts}${streamed} streamed (${total.givenUp} batches given up); ${witnesses} witnesses replayed, ${cores} cores re-checked, ` +
-    `${minimalCores} minimal ones (${unproven} not shown to be); ` +
+    `${texts}${streamed} streamed (${total.givenUp} batches undecided); ${witnesses} witnesses replayed, ${cores} cores re-checked, ` +
+    `${minimalCores} minimal (${unproven} not proven minimal); ` +
     `${total.differences} differences`
   );
 }

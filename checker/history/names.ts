@@ -23,7 +23,8 @@ export class Names {
     let id = this.#ids.get(name);
     if (id === undefined) {
       id = this.list.length;
-      if (id === this.#max) throw new HistoryError(`more than ${this.#max} names like "${name}"`);
+      if (id === this.#max)
+        throw new HistoryError(`too many distinct names (limit ${this.#max}) at "${name}"`);
       this.#ids.set(name, id);
       this.list.push(name);
     }

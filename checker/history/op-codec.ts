@@ -62,12 +62,12 @@ export function parseObject(text: string, line: number): Record<string, unknown>
     value = JSON.parse(text);
   } catch (cause) {
     const got = (cause as Error).message;
-    const message = `line ${line} is not JSON: expected one JSON object a line, got ${got}`;
+    const message = `line ${line} is not JSON: expected one JSON object per line, got ${got}`;
     throw new HistoryError(message, { line }, { cause });
   }
   if (isObject(value)) return value;
   const got = text.slice(0, shownMax);
-  throw new HistoryError(`line ${line} is not a JSON object: expected one a line, got ${got}`, {
+  throw new HistoryError(`line ${line} is not a JSON object: expected one per line, got ${got}`, {
     line,
   });
 }

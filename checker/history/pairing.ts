@@ -54,7 +54,8 @@ function pairNow(ops: readonly Op[]): Operation[] {
     if (op.index !== position) fail(op, `expected index ${position}, got ${op.index}`);
     refuseForeignFields(op);
     if (op.process === "nemesis") continue;
-    if (retired.has(op.process)) fail(op, `process ${op.process} acts after its info`);
+    if (retired.has(op.process))
+      fail(op, `process ${op.process} is used again after an info completion`);
     refuseForeignValue(op);
 
     const invocation = pending.get(op.process);
@@ -66,7 +67,8 @@ function pairNow(ops: readonly Op[]): Operation[] {
       invocations.push(op);
       continue;
     }
-    if (invocation === undefined) fail(op, `process ${op.process} completes what it never invoked`);
+    if (invocation === undefined)
+      fail(op, `process ${op.process} completes an operation that it never invoked`);
     checkSameOperation(invocation, op);
     pending.delete(op.process);
     if (op.type === "info") retired.add(op.process);
@@ -112,10 +114,16 @@ export function refuseForeignValue(op: Op): void {
 
 function checkSameOperation(invocation: Op, completion: Op): void {
   if (completion.f !== invocation.f) {
-    fail(completion, `completes "${completion.f}", but op ${invocation.index} invoked another f`);
+    fail(
+      completion,
+      `completes "${completion.f}", but op ${invocation.index} invoked a different function`,
+    );
   }
   if (completion.key !== undefined && completion.key !== invocation.key) {
-    fail(completion, `completes key ${completion.key}, but op ${invocation.index} has another key`);
+    fail(
+      completion,
+      `completes key ${completion.key}, but op ${invocation.index} has a different key`,
+    );
   }
 }
 

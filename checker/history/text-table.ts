@@ -42,7 +42,7 @@ export class TextTable {
 
   text(id: number): string {
     if (!(id >= 0 && id < this.count)) {
-      throw new RangeError(`no text ${id}, expected 0..${this.count - 1}`);
+      throw new RangeError(`unknown string id ${id}, expected 0..${this.count - 1}`);
     }
     return decoder.decode(this.#bytes.subarray(this.#ends[id], this.#ends[id + 1]));
   }
@@ -62,7 +62,9 @@ export class TextTable {
     const start = this.#ends[id] as number;
     const end = start + to - from;
     if (id === textsMax || end > bytesMax) {
-      throw new RangeError(`more different values than ${textsMax} or ${bytesMax} bytes`);
+      throw new RangeError(
+        `too many distinct values (limit ${textsMax} values or ${bytesMax} bytes)`,
+      );
     }
     if (end > this.#bytes.length) {
       const wanted = Math.min(bytesMax, Math.max(end, this.#bytes.length * 2));

@@ -106,7 +106,10 @@ t.test("a certain invalid verdict survives wherever its explanation is cut off",
         t.match(told, /^invalid: no order explains the \d+ operations/);
         const [anomaly] = anomalies;
         if (asked <= left) t.same(anomaly, whole.anomalies[0], "nothing was cut off");
-        else if (/; the explanation was cut short: a limit/.test(anomaly?.reason ?? "")) cut++;
+        else if (
+          /; the explanation is incomplete: the check reached a limit/.test(anomaly?.reason ?? "")
+        )
+          cut++;
         const { core = [], isMinimal } = anomaly ?? {};
         if (core.length === 0) t.notOk(isMinimal);
         else if (
@@ -147,8 +150,8 @@ t.test("an explanation that was cut off does not blame operations without eviden
       key: "k1",
       related: [],
       reason:
-        "no order explains the 101 operations on key k1; the explanation was cut short: a limit of the " +
-        "check was reached",
+        "no order explains the 101 operations on key k1; the explanation is incomplete: the check " +
+        "reached a limit",
     },
   ]);
 });

@@ -24,9 +24,8 @@ export type Refuted = {
 const shownMax = 32;
 const statesShownMax = 3;
 
-const stopped = "a limit of the check was reached";
-const notSmaller =
-  "whether fewer operations have no order either was not settled within the limits";
+const stopped = "the check reached a limit";
+const notSmaller = "the check reached a limit before it could prove that the core is minimal";
 
 /**
  * Builds the anomaly for a partition that has no order: its core, and the model's explanation of why the core has none. If
@@ -51,11 +50,11 @@ export function explainInvalid(
   const indexes = new Set(Array.from(core.rows, (row) => operations.index[row]));
   const kept = all.filter(({ index }) => indexes.has(index)).sort((a, b) => a.return - b.return);
   const culprit = kept.at(-1);
-  if (culprit === undefined) throw new Error("a partition without an order has a completed op");
+  if (culprit === undefined) throw new Error("an invalid partition must have a completed op");
   const explanation: Explanation = model.explain?.(all, culprit) ?? {
     kind: "unordered",
     related: [],
-    expected: "an outcome that some order of the operations around it allows",
+    expected: "an outcome that some order of the surrounding operations allows",
     observed: model.describeOperation(culprit),
   };
   const { kind, observed } = explanation;
@@ -104,8 +103,8 @@ function cutOff(
   }
   const list = toList(operations, core.rows).toSorted((a, b) => a.return - b.return);
   const culprit = list.at(-1);
-  if (culprit === undefined) throw new Error("a partition without an order has a completed op");
-  const expected = "an outcome that some order of the operations around it allows";
+  if (culprit === undefined) throw new Error("an invalid partition must have a completed op");
+  const expected = "an outcome that some order of the surrounding operations allows";
   const { index } = culprit;
   return {
     ...bare,

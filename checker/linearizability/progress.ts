@@ -1,4 +1,4 @@
-import { plural } from "../base/plural.ts";
+import { formatCount, plural } from "../base/plural.ts";
 import type { OpenOperation, Progress } from "../contracts/checker.ts";
 import type { Model } from "../contracts/model.ts";
 import type { Operation } from "../history/operation.ts";
@@ -70,11 +70,11 @@ export function tellProgress({
   openCount,
   undecidedKeys,
 }: Progress): string {
-  const where = key === undefined ? "" : ` of key ${key}`;
-  const far = `${ordered} of ${plural(of, "completed operation")}${where} ordered, state ${clip(state)}`;
+  const where = key === undefined ? "" : ` on key ${key}`;
+  const far = `ordered ${formatCount(ordered)} of ${plural(of, "completed operation")}${where}, state ${clip(state)}`;
   const beside =
-    openCount === 0 ? "nothing else open" : `open beside it: ${tellOpen(open, openCount)}`;
-  const next = due === null ? "" : `; next by return: ${tellOne(due)}, ${beside}`;
+    openCount === 0 ? "nothing else in flight" : `also in flight: ${tellOpen(open, openCount)}`;
+  const next = due === null ? "" : `; next to complete: ${tellOne(due)}, ${beside}`;
   return `${far}${next}; ${plural(undecidedKeys, "key")} undecided`;
 }
 

@@ -48,7 +48,7 @@ for (const [name, model] of Object.entries(models)) {
       // Without the operation, another step may fail first. Both count as rejections.
       if (verifyWitness(model, operations, [without]) !== null) rejected.missing++;
       const twice = verifyWitness(model, operations, [all, [victim]]);
-      if (twice?.endsWith("comes twice") === true) rejected.doubled++;
+      if (twice?.endsWith("appears twice") === true) rejected.doubled++;
       const swapped = swapInTime(operations, all, random.below(all.length >> 2));
       if (swapped === null) throw new Error("60 operations of 5 clients take turns");
       if (verifyWitness(model, operations, [swapped]) !== null) rejected.order++;
@@ -101,7 +101,7 @@ t.test("the result describes the problem", async (t) => {
   const cases: [readonly number[], RegExp | null][] = [
     [[0, 1, 2], null],
     [[0, 1], /^op 4 is missing$/],
-    [[0, 1, 1, 2], /^op 2 comes twice$/],
+    [[0, 1, 1, 2], /^op 2 appears twice$/],
     [[0, 2, 1], /^op 2 comes after op 4, which was called after it returned$/],
     [[1, 0, 2], /^op 2 is not possible in state null$/],
     [[0, 1, 2, 3], /^there is no row 3$/],

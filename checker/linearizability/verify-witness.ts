@@ -20,7 +20,7 @@ export function verifyWitness(
     for (const row of order) {
       if (!(row in isPlaced)) return `there is no row ${row}`;
       const operation = operationAt(operations, row);
-      if (isPlaced[row] === 1) return `op ${operation.index} comes twice`;
+      if (isPlaced[row] === 1) return `op ${operation.index} appears twice`;
       isPlaced[row] = 1;
       const key = model.partitionByKey ? operation.key : undefined;
       const part = parts.get(key) ?? { state: model.init(), lastCall: -1, last: -1 };

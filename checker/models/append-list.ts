@@ -28,13 +28,13 @@ type List = {
  */
 export const model: Model<List> = {
   name: "append-list",
-  summary: "append of one element, read of the whole list",
+  summary: "a list: append one element, read the whole list",
   functions: ["append", "read"],
   partitionByKey: true,
   malformed: ({ f, outcome, output }) =>
     f !== "read" || outcome !== "ok" || output === null || Array.isArray(output)
       ? undefined
-      : `expected a list that was read, got ${JSON.stringify(output)}`,
+      : `expected a list as the result of a read, got ${JSON.stringify(output)}`,
   readable: ({ functions, f, outcome, output, values }) => {
     const read = functions.indexOf("read");
     return (row) => {
@@ -140,7 +140,7 @@ function explain(operations: readonly Operation[], culprit: Operation): Explanat
   const appends = operations.filter(({ f, outcome }) => f === "append" && outcome !== "refused");
   const reads = operations.filter((other) => other.f === "read" && other !== culprit);
   if (culprit.f !== "read") {
-    const expected = "a list that has a place for this element";
+    const expected = "a list with a valid position for this element";
     return { kind: "unordered", related: reads.slice(-1), expected, observed };
   }
   const seen = elementsOf(culprit.output).map(canonicalJson);
@@ -151,12 +151,17 @@ function explain(operations: readonly Operation[], culprit: Operation): Explanat
 
   const phantom = seen.find((element) => written(element).length === 0);
   if (phantom !== undefined) {
-    return { kind: "phantom", related: [], expected: `nothing had appended ${phantom}`, observed };
+    return {
+      kind: "phantom",
+      related: [],
+      expected: `no client had appended ${phantom}`,
+      observed,
+    };
   }
   const twice = seen.find((element) => count(element) > written(element).length);
   if (twice !== undefined) {
     const appended = written(twice).length;
-    const expected = `${twice} ${times(appended)}, as often as appended`;
+    const expected = `${twice} ${times(appended)}, as often as it was appended`;
     return { kind: "duplicate", related: written(twice), expected, observed };
   }
   const missing = appends.find(
@@ -168,7 +173,7 @@ function explain(operations: readonly Operation[], culprit: Operation): Explanat
   return {
     kind: "unordered",
     related: other === undefined ? [] : [other],
-    expected: "a list that every other read is a prefix of, or that is a prefix of theirs",
+    expected: "a list that extends every other read or is a prefix of it",
     observed,
   };
 }
@@ -197,7 +202,7 @@ function explainMissing(
   return {
     kind: reader === undefined ? "lost-write" : "stale-read",
     related: reader === undefined ? [missing] : [missing, reader],
-    expected: `a list with ${element}, which was acknowledged before`,
+    expected: `a list with ${element}, which was acknowledged earlier`,
     observed: describeOperation(culprit),
   };
 }
@@ -206,7 +211,7 @@ function describeOperation({ process, f, outcome, input, output, error }: Operat
   const does = f === "append" ? `append ${JSON.stringify(input)}` : "read";
   const isRead = f === "read" && outcome === "ok";
   const seen = isRead ? formatElements(elementsOf(output).map(canonicalJson)) : outcome;
-  return `process ${process}: ${does} -> ${error ?? seen}`;
+  return `client ${process}: ${does} -> ${error ?? seen}`;
 }
 
 /** Shows at most the last eight elements, because a list may have thousands. */

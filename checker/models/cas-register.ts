@@ -21,7 +21,7 @@ const words: RegisterWords = { describe: describeOperation, valueSet, valueSeen 
  */
 export const model: Model<unknown> = {
   name: "cas-register",
-  summary: "read, write and compare-and-set of single values",
+  summary: "a register: read, write and compare-and-set one value",
   functions: ["read", "write", "cas"],
   partitionByKey: true,
   malformed: ({ f, input }) =>
@@ -81,7 +81,7 @@ function valueSeen({ f, outcome, input, output }: Operation): unknown {
 
 function describeOperation({ process, f, outcome, input, output, error }: Operation): string {
   const seen = f === "read" && outcome === "ok" ? JSON.stringify(output ?? null) : outcome;
-  return `process ${process}: ${describeCall(f, input)} -> ${error ?? seen}`;
+  return `client ${process}: ${describeCall(f, input)} -> ${error ?? seen}`;
 }
 
 function describeCall(f: string, input: unknown): string {

@@ -8,7 +8,7 @@ import { reasonOfCounter } from "../reasons/counter.ts";
 /** A counter that starts at 0, with `add` (any integer, also negative) and `read`. Null, or no value, means 0. */
 export const model: Model<number> = {
   name: "counter",
-  summary: "add of integers, read of their sum",
+  summary: "a counter: add an integer, read the sum",
   functions: ["add", "read"],
   partitionByKey: true,
   malformed: ({ f, outcome, input, output }) => {
@@ -99,5 +99,5 @@ function seenBy({ f, outcome, error, output }: Operation): number | undefined {
 function describeOperation({ process, f, outcome, input, output, error }: Operation): string {
   const does = f === "add" ? `add ${input ?? 0}` : "read";
   const seen = f === "read" && outcome === "ok" ? String(output ?? 0) : outcome;
-  return `process ${process}: ${does} -> ${error ?? seen}`;
+  return `client ${process}: ${does} -> ${error ?? seen}`;
 }

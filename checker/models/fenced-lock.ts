@@ -22,7 +22,7 @@ type State = {
  */
 export const model: Model<State> = {
   name: "fenced-lock",
-  summary: "a lock with a lease, whose rising tokens keep late writers from a resource",
+  summary: "a lock with a lease, whose fencing tokens keep earlier holders from writing",
   functions: ["acquire", "release", "write", "read"],
   partitionByKey: true,
   malformed: ({ f, outcome, input, output }) => {
@@ -30,7 +30,7 @@ export const model: Model<State> = {
     if (isResult && outcome !== "ok") return undefined;
     const { token } = fieldsOf(isResult ? output : input);
     if (Number.isSafeInteger(token) && Number(token) >= 0) return undefined;
-    return `expected {"token":integer from 0,...}, got token ${JSON.stringify(token)}`;
+    return `expected {"token":non-negative integer,...}, got token ${JSON.stringify(token)}`;
   },
   init: () => ({ granted: 0, written: 0, value: null }),
   step,
@@ -81,7 +81,7 @@ function tokenOf(value: unknown): number {
 
 function describeOperation({ process, f, outcome, input, output, error }: Operation): string {
   const end = outcome === "ok" ? "ok" : (error ?? "unknown");
-  const who = `process ${process}: ${f}`;
+  const who = `client ${process}: ${f}`;
   if (f === "acquire") return `${who} -> ${outcome === "ok" ? `token ${tokenOf(output)}` : end}`;
   if (f === "release") return `${who} token ${tokenOf(input)} -> ${end}`;
   const { value, token } = fieldsOf(f === "write" ? input : output);
@@ -105,7 +105,7 @@ function explain(operations: readonly Operation[], culprit: Operation): Explanat
     .filter((other) => other.f === "write" && tokenOf(other.input) > token)
     .at(0);
   if (culprit.f === "write" && newer !== undefined) {
-    const expected = `fenced: ${describeOperation(newer)} came before`;
+    const expected = `fenced, because of an earlier write (${describeOperation(newer)})`;
     return { kind: "broken-lock", related: [newer], expected, observed };
   }
   const acquire = lastOf("acquire");
@@ -114,6 +114,6 @@ function explain(operations: readonly Operation[], culprit: Operation): Explanat
     return { kind: "broken-lock", related: [acquire], expected, observed };
   }
   const related = [lastOf("write"), acquire].flatMap((other) => other ?? []);
-  const expected = "an outcome that the tokens and writes around it allow";
+  const expected = "an outcome consistent with the surrounding tokens and writes";
   return { kind: "unordered", related, expected, observed };
 }

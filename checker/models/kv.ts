@@ -15,7 +15,7 @@ type RuleOf = ReturnType<TextForm["prepare"]>;
  */
 export const model: Model<string> = {
   name: "kv",
-  summary: "get, put and append of strings",
+  summary: "strings by key: get, put and append",
   functions: ["get", "put", "append"],
   partitionByKey: true,
   malformed: ({ f, outcome, input, output }) => {
@@ -107,7 +107,7 @@ function explain(operations: readonly Operation[], culprit: Operation): Explanat
     return {
       kind: "unordered",
       related: others.filter((other) => other.return < culprit.call).slice(-3),
-      expected: "a text that some order of the puts and appends around it makes",
+      expected: "a string that some order of the surrounding puts and appends produces",
       observed,
     };
   }
@@ -115,7 +115,7 @@ function explain(operations: readonly Operation[], culprit: Operation): Explanat
   return {
     kind: reader === undefined ? "lost-write" : "stale-read",
     related: reader === undefined ? [missing] : [missing, reader],
-    expected: `a text with ${shown(textOf(missing.input))}, which was acknowledged before`,
+    expected: `a string with ${shown(textOf(missing.input))}, which was acknowledged earlier`,
     observed,
   };
 }
@@ -123,11 +123,13 @@ function explain(operations: readonly Operation[], culprit: Operation): Explanat
 function describeOperation({ process, f, outcome, input, output, error }: Operation): string {
   const does = f === "get" ? "get" : `${f} ${shown(textOf(input))}`;
   const seen = f === "get" && outcome === "ok" ? shown(textOf(output)) : outcome;
-  return `process ${process}: ${does} -> ${error ?? seen}`;
+  return `client ${process}: ${does} -> ${error ?? seen}`;
 }
 
 /** Shows at most the end, because a string may be megabytes long. */
 function shown(text: string): string {
   const end = text.slice(-60);
-  return end === text ? JSON.stringify(text) : `...${JSON.stringify(end)} (${text.length} letters)`;
+  return end === text
+    ? JSON.stringify(text)
+    : `...${JSON.stringify(end)} (${text.length} characters)`;
 }

@@ -16,7 +16,7 @@ type State = number | null;
  */
 export const model: Model<State> = {
   name: "mutex",
-  summary: "acquire and release of locks, at most one holder each",
+  summary: "a lock with at most one holder: acquire and release",
   functions: ["acquire", "release"],
   partitionByKey: true,
   init: () => null,
@@ -61,23 +61,23 @@ export const model: Model<State> = {
 };
 
 function describeHolder(holder: State): string {
-  return holder === null ? "free" : `held by process ${holder}`;
+  return holder === null ? "free" : `held by client ${holder}`;
 }
 
 function describeOperation({ f, process, outcome, error }: Operation): string {
-  return `process ${process}: ${f} -> ${error ?? outcome}`;
+  return `client ${process}: ${f} -> ${error ?? outcome}`;
 }
 
 function explain(operations: readonly Operation[], culprit: Operation): Explanation {
   const observed = describeOperation(culprit);
   if (culprit.outcome === "refused") {
-    const expected = "the lock to be free all the time: nobody can have had it";
+    const expected = "the lock to be free: no client can have held it";
     return { kind: "broken-lock", related: [], expected, observed };
   }
   const acquired = operations.filter(({ f, outcome }) => f === "acquire" && outcome === "ok");
   if (culprit.f === "release") {
     const own = acquired.filter(({ process }) => process === culprit.process).slice(-1);
-    const expected = "a release by the process that holds the lock";
+    const expected = "a release by the client that holds the lock";
     return { kind: "broken-lock", related: own, expected, observed };
   }
   const isReleased = (acquire: Operation): boolean =>
@@ -96,7 +96,7 @@ function explain(operations: readonly Operation[], culprit: Operation): Explanat
     expected:
       holder === undefined
         ? "the lock to be free"
-        : `the lock to be held (${describeOperation(holder)}), so that nobody else gets it`,
+        : `a rejection, because the lock was held (${describeOperation(holder)})`,
     observed,
   };
 }

@@ -15,7 +15,7 @@ type State = readonly string[];
  */
 export const model: Model<State> = {
   name: "queue",
-  summary: "enqueue, and dequeue of the oldest",
+  summary: "a FIFO queue: enqueue and dequeue",
   functions: ["enqueue", "dequeue"],
   partitionByKey: true,
   init: () => [],
@@ -58,11 +58,11 @@ function explain(operations: readonly Operation[], culprit: Operation): Explanat
     );
     const enqueued = enqueuesOf(element).length;
     if (enqueued === 0) {
-      const expected = `nothing had enqueued ${element} before that`;
+      const expected = `no client had enqueued ${element} by then`;
       return { kind: "phantom", related: [], expected, observed };
     }
     if (takers.length > enqueued) {
-      const expected = `${element} ${times(enqueued)}, as often as enqueued`;
+      const expected = `${element} ${times(enqueued)}, as often as it was enqueued`;
       const related = takers.filter((taker) => taker !== culprit);
       return { kind: "duplicate", related, expected, observed };
     }
@@ -71,10 +71,10 @@ function explain(operations: readonly Operation[], culprit: Operation): Explanat
     return f === "enqueue" && outcome === "ok" && end < culprit.call;
   });
   if (culprit.outcome === "refused" && enqueue !== undefined) {
-    const expected = `an element: ${canonicalJson(enqueue.input)} was enqueued before`;
+    const expected = `an element, because ${canonicalJson(enqueue.input)} was enqueued earlier`;
     return { kind: "lost-write", related: [enqueue], expected, observed };
   }
-  const expected = "an outcome that some order of the operations around it allows";
+  const expected = "an outcome that some order of the surrounding operations allows";
   return { kind: "unordered", related: [], expected, observed };
 }
 
@@ -133,5 +133,5 @@ function elementsTaken(operations: readonly Operation[]): ReadonlySet<string> | 
 function describeOperation({ process, f, outcome, input, output, error }: Operation): string {
   const does = f === "enqueue" ? `enqueue ${JSON.stringify(input ?? null)}` : "dequeue";
   const seen = f === "dequeue" && outcome === "ok" ? JSON.stringify(output ?? null) : outcome;
-  return `process ${process}: ${does} -> ${error ?? seen}`;
+  return `client ${process}: ${does} -> ${error ?? seen}`;
 }

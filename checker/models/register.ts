@@ -18,7 +18,7 @@ const words: RegisterWords = { describe: describeOperation, valueSet, valueSeen 
  */
 export const model: Model<unknown> = {
   name: "register",
-  summary: "read and write of single values",
+  summary: "a register: read and write one value",
   functions: ["read", "write"],
   partitionByKey: true,
   init: () => null,
@@ -51,5 +51,5 @@ function valueSeen({ f, outcome, output }: Operation): unknown {
 function describeOperation({ process, f, outcome, input, output, error }: Operation): string {
   const does = f === "write" ? `write ${JSON.stringify(input ?? null)}` : "read";
   const seen = f === "read" && outcome === "ok" ? JSON.stringify(output ?? null) : outcome;
-  return `process ${process}: ${does} -> ${error ?? seen}`;
+  return `client ${process}: ${does} -> ${error ?? seen}`;
 }

@@ -14,13 +14,13 @@ type State = readonly string[];
  */
 export const model: Model<State> = {
   name: "set",
-  summary: "add of one element, read of all",
+  summary: "a set: add one element, read all elements",
   functions: ["add", "read"],
   partitionByKey: true,
   malformed: ({ f, outcome, output }) =>
     f !== "read" || outcome !== "ok" || Array.isArray(output ?? [])
       ? undefined
-      : `expected a list that was read, got ${JSON.stringify(output)}`,
+      : `expected a list as the result of a read, got ${JSON.stringify(output)}`,
   init: () => [],
   callsTo: (value) => initialElements(value).map((input) => ({ f: "add", input })),
   step: (members, { f, outcome, input, output, error }) => {
@@ -51,7 +51,7 @@ function isEqual(members: State, output: unknown): boolean {
 function describeOperation({ process, f, outcome, input, output, error }: Operation): string {
   const does = f === "add" ? `add ${JSON.stringify(input ?? null)}` : "read";
   const seen = f === "read" && outcome === "ok" ? JSON.stringify(output ?? []) : outcome;
-  return `process ${process}: ${does} -> ${error ?? seen}`;
+  return `client ${process}: ${does} -> ${error ?? seen}`;
 }
 
 function explain(operations: readonly Operation[], culprit: Operation): Explanation {
@@ -71,7 +71,7 @@ function explain(operations: readonly Operation[], culprit: Operation): Explanat
   );
   const phantom = isRead ? list.find((member) => !added.has(member)) : undefined;
   if (phantom !== undefined) {
-    const expected = `elements that had been added: nobody had called an add of ${phantom}`;
+    const expected = `only elements that were added: no client had tried to add ${phantom}`;
     return { kind: "phantom", related: [], expected, observed };
   }
   const shown = (other: Operation): readonly string[] =>
@@ -90,7 +90,7 @@ function explain(operations: readonly Operation[], culprit: Operation): Explanat
   return {
     kind: missed.f === "add" ? "lost-write" : "stale-read",
     related: [missed],
-    expected: `what was there before (${describeOperation(missed)})`,
+    expected: `the elements that were already in the set (${describeOperation(missed)})`,
     observed,
   };
 }

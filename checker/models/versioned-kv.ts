@@ -18,14 +18,14 @@ type State = { readonly value: unknown; readonly version: number };
  */
 export const model: Model<State> = {
   name: "versioned-kv",
-  summary: "get and conditional put of values with versions",
+  summary: "versioned values by key: get and conditional put",
   functions: ["get", "put"],
   partitionByKey: true,
   maybeIsEvaluated: true,
   malformed: ({ f, outcome, input, output }) => {
     const { version } = fieldsOf(f === "get" && outcome === "ok" ? output : input);
     if ((f === "get" && outcome !== "ok") || isVersion(version)) return undefined;
-    return `expected {"value":...,"version":integer from 0}, got version ${JSON.stringify(version)}`;
+    return `expected {"value":...,"version":non-negative integer}, got version ${JSON.stringify(version)}`;
   },
   readable: ({ functions, f, outcome, input, output }) => {
     const get = functions.indexOf("get");
@@ -117,7 +117,7 @@ function explain(operations: readonly Operation[], culprit: Operation): Explanat
 
   if (f === "get" && outcome === "ok" && version === 0 && (value ?? null) !== null) {
     const writers = puts.filter((put) => isSameJson(fieldsOf(put.input)["value"], value));
-    const expected = "no value at version 0, which is that of an absent key";
+    const expected = "no value, because version 0 means that the key is absent";
     return { kind: "phantom", related: writers.slice(0, 1), expected, observed };
   }
   if (f === "get" && outcome === "ok" && version > 0) {
@@ -129,8 +129,8 @@ function explain(operations: readonly Operation[], culprit: Operation): Explanat
         related: acknowledged === undefined ? writers.slice(0, 3) : [acknowledged],
         expected:
           acknowledged === undefined
-            ? `nothing had put ${JSON.stringify(value)} at version ${version} before that`
-            : `version ${version} was made by ${describeOperation(acknowledged)}`,
+            ? `no client had put ${JSON.stringify(value)} at version ${version} by then`
+            : `version ${version} was created by ${describeOperation(acknowledged)}`,
         observed,
       };
     }
@@ -150,7 +150,7 @@ function explain(operations: readonly Operation[], culprit: Operation): Explanat
     return {
       kind: "lost-write",
       related: [ahead],
-      expected: `a refusal: version ${versionSeen(ahead)} existed before (${describeOperation(ahead)})`,
+      expected: `a rejection: version ${versionSeen(ahead)} already existed (${describeOperation(ahead)})`,
       observed,
     };
   }
@@ -171,7 +171,7 @@ function givenTwice(
   related: readonly Operation[],
   observed: string,
 ): Explanation {
-  const expected = `version ${version} to be given once: ${describeOperation(rival)}`;
+  const expected = `version ${version} to be created only once: ${describeOperation(rival)}`;
   return { kind: "duplicate-version", related, expected, observed };
 }
 
@@ -179,7 +179,7 @@ function stale(ahead: Operation, related: readonly Operation[], observed: string
   return {
     kind: "stale-read",
     related,
-    expected: `version ${versionSeen(ahead)} or later, known before (${describeOperation(ahead)})`,
+    expected: `version ${versionSeen(ahead)} or later, which already existed (${describeOperation(ahead)})`,
     observed,
   };
 }
@@ -202,13 +202,13 @@ function explainRest(
   return {
     kind: "unordered",
     related: [...new Set([...nearest, ...around.slice(0, 2)])],
-    expected: `an outcome that fits the versions around it (the highest known before: ${highest})`,
+    expected: `an outcome consistent with the surrounding versions (highest known so far: ${highest})`,
     observed,
   };
 }
 
 function describeOperation({ process, f, outcome, input, output, error }: Operation): string {
-  const who = `process ${process}`;
+  const who = `client ${process}`;
   if (f === "get") {
     if (outcome !== "ok") return `${who}: get -> ${error ?? "unknown"}`;
     const { value, version } = fieldsOf(output);

@@ -57,7 +57,7 @@ async function findRed(
     const complaint = await workshop.run(test);
     if (complaint === null) return;
     red.push(test);
-    write(`red without a fault, left out: ${test}: ${complaint}`);
+    write(`skipped, because it fails without a mutation: ${test}: ${complaint}`);
   });
   return red;
 }

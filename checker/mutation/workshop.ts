@@ -73,7 +73,7 @@ export class Workshop {
     return new Promise((resolve) => {
       execFile(process.execPath, [...flags, file], options, (error, stdout) => {
         if (error === null) resolve(null);
-        else if (error.killed === true) resolve(`no end within ${testTimeoutMs / 1000} s`);
+        else if (error.killed === true) resolve(`timed out after ${testTimeoutMs / 1000} s`);
         else resolve(firstFailure(stdout) ?? error.message.split("\n")[0] ?? "failed");
       });
     });
@@ -84,7 +84,7 @@ export class Workshop {
 export function faulty(source: string, { name, file, find, replace }: Mutant): string {
   const places = source.split(find).length - 1;
   if (places !== 1) {
-    throw new Error(`mutant "${name}": "${find}" is ${places} times in ${file}, expected once`);
+    throw new Error(`mutant "${name}": "${find}" occurs ${places} times in ${file}, expected once`);
   }
   return source.replace(find, () => replace);
 }

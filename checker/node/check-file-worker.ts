@@ -116,11 +116,11 @@ function chosenChecker(): Checker {
   const checker = checkers[input.checker];
   if (checker === undefined) {
     const known = Object.keys(checkers).join(", ");
-    throw new HistoryError(`no checker "${input.checker}", expected one of: ${known}`);
+    throw new HistoryError(`unknown checker "${input.checker}", expected one of: ${known}`);
   }
   if (input.initial === null) return checker;
   if (checker !== linearizable) {
-    const message = `checker ${checker.name} takes no initial value, expected linearizable`;
+    const message = `checker ${checker.name} does not accept an initial value; only linearizable does`;
     throw new HistoryError(message);
   }
   return {
@@ -189,7 +189,7 @@ function loadLarge(checker: Checker): Loaded | null {
 async function loadJournal(checker: Checker): Promise<Loaded> {
   const format = input.format === "auto" ? detectFormat(firstBytes()).name : input.format;
   if (format !== "jsonl") {
-    throw new HistoryError(`checker ${checker.name} reads jsonl only, got format ${format}`);
+    throw new HistoryError(`checker ${checker.name} supports only the jsonl format, got ${format}`);
   }
   readFormat = format;
   const reader = new OpReader();
@@ -222,10 +222,10 @@ function modelFor(checker: Checker, named: string | null, format: string): strin
   const known = Object.keys(models).join(", ");
   const model = input.options["model"] ?? named;
   if (model === undefined || model === null) {
-    throw new HistoryError(`a file of format ${format} names no model: choose one of: ${known}`);
+    throw new HistoryError(`this ${format} file does not name a model: choose one of: ${known}`);
   }
   if (!Object.hasOwn(models, String(model))) {
-    throw new HistoryError(`no model "${model}", expected one of: ${known}`);
+    throw new HistoryError(`unknown model "${model}", expected one of: ${known}`);
   }
   return String(model);
 }

@@ -51,10 +51,10 @@ t.test("a file is read and checked in one thread, with figures", async (t) => {
   const cut = await checkFile({ ...input, file: join(dir, "cut") });
   t.match(cut, { result: { verdict: "valid" }, facts: { truncatedAtLine: 5 } });
   const none = await checkFile({ ...input, file: join(dir, "none") });
-  t.match(none.result, { verdict: "vacuous", summary: "no operation to judge" });
+  t.match(none.result, { verdict: "vacuous", summary: "no operations to check" });
   const zero = await checkFile({ ...input, file: join(dir, "zero") });
   t.match(zero, {
-    result: { verdict: "vacuous", summary: "no operation to judge" },
+    result: { verdict: "vacuous", summary: "no operations to check" },
     facts: { lines: 0 },
   });
   const stats = { ...input, checker: "stats", options: { okAtLeast: 1 } };
@@ -89,13 +89,15 @@ t.test("a function that the checker does not support is rejected, mapped or igno
   const toAdd = new Map([["broadcast", "add"]]);
   const both = new Map([...toAdd, ["reset", null] as const]);
   const message =
-    /^line 3: op 1: .* has no "broadcast", .*--map broadcast=add, .*--ignore broadcast/;
+    /^line 3: op 1: .* has no function "broadcast", .*--map broadcast=add, .*--ignore broadcast/;
   const found = { result: { verdict: "valid" }, skipped: 1 };
   for (const checker of ["set", "set-full", "linearizable"]) {
     const options = checker === "linearizable" ? { model: "set" } : {};
     const asked = { ...input, file, checker, options };
     await t.rejects(checkFile(asked), { name: "HistoryError", message });
-    await t.rejects(checkFile({ ...asked, functions: toAdd }), { message: /has no "reset"/ });
+    await t.rejects(checkFile({ ...asked, functions: toAdd }), {
+      message: /has no function "reset"/,
+    });
     const { result, facts } = await checkFile({ ...asked, functions: both });
     t.match({ result, ...facts }, { ...found, operationCount: 2 });
   }
@@ -120,26 +122,26 @@ t.test("input that cannot be checked is rejected", async (t) => {
   execFileSync("mkfifo", [join(dir, "pipe")]);
   const register = { options: { model: "register" } };
   const cases: [Partial<CheckFileInput> & { file: string }, RegExp | object][] = [
-    [{ file: "orphan" }, /line 2: process 0 completes what it never invoked/],
-    [{ file: "bad", options: { model: "kv" } }, /line 2: op 0: model kv has no "write"/],
-    [{ file: "bad", options: { model: "nope" } }, /no model "nope", expected one of: /],
-    [{ file: "bad", checker: "nope" }, /no checker "nope", expected one of: /],
-    [{ file: "bad", format: "nope" }, /no format "nope", expected one of: auto, /],
-    [{ file: "log" }, /jepsen-log names no model: choose one of: /],
+    [{ file: "orphan" }, /line 2: process 0 completes an operation that it never invoked/],
+    [{ file: "bad", options: { model: "kv" } }, /line 2: op 0: model kv has no function "write"/],
+    [{ file: "bad", options: { model: "nope" } }, /unknown model "nope", expected one of: /],
+    [{ file: "bad", checker: "nope" }, /unknown checker "nope", expected one of: /],
+    [{ file: "bad", format: "nope" }, /unknown format "nope", expected one of: auto, /],
+    [{ file: "log" }, /jepsen-log file does not name a model: choose one of: /],
     [
       { file: "log", checker: "answers", format: "edn" },
-      /answers reads jsonl only, got format edn/,
+      /answers supports only the jsonl format, got edn/,
     ],
-    [{ file: "log", checker: "stats" }, /stats reads jsonl only, got format jepsen-log/],
+    [{ file: "log", checker: "stats" }, /stats supports only the jsonl format, got jepsen-log/],
     [{ file: "." }, /expected a file, got a directory$/],
-    [{ file: "pipe" }, /expected a file, got a pipe: write what comes out of it to a file first$/],
-    [{ file: "gzip" }, /gzip is compressed \(gzip\): expected a history, unpack it first$/],
+    [{ file: "pipe" }, /expected a file, got a pipe: save its output to a file first$/],
+    [{ file: "gzip" }, /gzip is compressed \(gzip\): decompress it first$/],
     [{ file: "gzip", format: "edn" }, /gzip is compressed/],
-    [{ file: "gaps", options: { model: "kv" } }, /^line 4: op 0: model kv has no "write"/],
+    [{ file: "gaps", options: { model: "kv" } }, /^line 4: op 0: model kv has no function "write"/],
     [{ file: "orphan", checker: "stats" }, /^line 2: process 0 completes/],
-    [{ file: "foreign.edn", ...register }, /^line 5: op 2: model register has no "get"/],
-    [{ file: "hist1", ...register }, /^line 3: op 0: model register has no "cas"/],
-    [{ file: "foreign.log", ...register }, /^line 2: op 0: model register has no "pop"/],
+    [{ file: "foreign.edn", ...register }, /^line 5: op 2: model register has no function "get"/],
+    [{ file: "hist1", ...register }, /^line 3: op 0: model register has no function "cas"/],
+    [{ file: "foreign.log", ...register }, /^line 2: op 0: model register has no function "pop"/],
   ];
   for (const [{ file, ...more }, message] of cases) {
     const refused = checkFile({ ...input, ...more, file: join(dir, file) });
@@ -149,7 +151,7 @@ t.test("input that cannot be checked is rejected", async (t) => {
   const empty = { ...input, file: join(dir, "none.edn"), options: { model: "register" } };
   t.match((await checkFile(empty)).result, {
     verdict: "vacuous",
-    summary: "no operation to judge",
+    summary: "no operations to check",
   });
 });
 
@@ -164,7 +166,7 @@ t.test("a large file that times out while being read is unknown, with its progre
   const { result, facts } = await checkFile({ ...input, file, timeoutMs: 0 });
   t.match(result, {
     verdict: "unknown",
-    summary: /^time ran out after [\d,]+ operations, 0 % of/,
+    summary: /^time ran out after [\d,]+ operations \(0% of/,
   });
   t.ok(Number(facts?.operationCount) > 1_000, `${facts?.operationCount} operations`);
 });
@@ -196,8 +198,8 @@ t.test("memory and time limits hold, including during reading", async (t) => {
   const timeoutMs = 1000;
   const slow = await checkFile({ ...input, file: join(dir, "hard"), timeoutMs });
   if (slow.result.verdict === "unknown") {
-    t.match(slow.result.summary, /time ran out|no answer within 1000 ms/);
-    if (slow.result.summary.startsWith("time"))
+    t.match(slow.result.summary, /time ran out|timed out after 1000 ms/);
+    if (slow.result.summary.startsWith("time ran out"))
       t.match(slow.result.progress, { of: Number, due: { index: Number } });
     t.ok(slow.checkMs >= timeoutMs * 0.9 && slow.checkMs < timeoutMs * 2, `${slow.checkMs} ms`);
   } else t.equal(slow.result.verdict, "invalid", "whoever finds it sooner is right");
@@ -252,7 +254,7 @@ t.test("a history begins with the given initial value", async (t) => {
   const empty = await checkFile({ ...input, file });
   t.equal(empty.result.verdict, "invalid");
   await t.rejects(checkFile({ ...input, file, initial: 42, checker: "set" }), {
-    message: /checker set takes no initial value/,
+    message: /checker set does not accept an initial value/,
   });
 });
 
@@ -279,7 +281,7 @@ t.test("a certain invalid verdict survives a timeout during the explanation", as
     else if (result.anomalies[0]?.isMinimal === true) tooLong = timeoutMs;
     else {
       t.equal(result.verdict, "invalid");
-      t.match(reason, /; the explanation was cut short: /);
+      t.match(reason, /; the explanation is incomplete: /);
       return;
     }
   }

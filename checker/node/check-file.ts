@@ -140,7 +140,7 @@ function watch(
           checkStart = performance.now();
           onRead?.(facts);
           const read = plural(facts.operationCount, "operation");
-          const summary = `no answer within ${Math.round(timeoutMs)} ms on ${read}`;
+          const summary = `timed out after ${Math.round(timeoutMs)} ms on ${read}`;
           stopWaiting = startLongTimer(timeoutMs + graceMs(timeoutMs), () => giveUp(summary));
           return;
         }
@@ -162,7 +162,7 @@ function watch(
       if (isOutOfMemory(error)) giveUp(memoryReason());
       else reject(error);
     });
-    worker.on("exit", (code) => giveUp(`the worker ended with code ${code}`));
+    worker.on("exit", (code) => giveUp(`the checker's worker thread exited with code ${code}`));
   }).finally(() => {
     stopWaiting();
     for (const timer of timers) clearTimeout(timer);

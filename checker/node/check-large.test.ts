@@ -61,7 +61,7 @@ t.test("a time limit leaves a large file unknown, unless an anomaly was found", 
   t.equal(lines, null);
   t.match(result, {
     verdict: "unknown",
-    summary: /time ran out after [\d,]+ operations, \d+ % of/,
+    summary: /time ran out after [\d,]+ operations \(\d+% of/,
   });
   t.match(told, [{ bytes: Number, fileBytes: statSync(file).size, operations: Number }]);
   t.equal(result.stats?.["operations"], told[0]?.operations);

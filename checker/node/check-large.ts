@@ -74,9 +74,9 @@ const unread = { lines: null, skipped: 0, truncatedAtLine: null, integersMax: nu
 function outOfTime(stream: HistoryStream, { bytes, fileBytes }: ReadingProgress): CheckResult {
   const { operations, underWay } = stream;
   const { open, openCount } = underWay;
-  const share = `${Math.floor((100 * bytes) / fileBytes)} % of the file`;
-  const far = `time ran out after ${plural(operations, "operation")}, ${share}, with none that cannot be ordered`;
-  const summary = openCount === 0 ? far : `${far}; open: ${tellOpen(open, openCount)}`;
+  const share = `${Math.floor((100 * bytes) / fileBytes)}% of the file`;
+  const far = `time ran out after ${plural(operations, "operation")} (${share}), with no anomaly so far`;
+  const summary = openCount === 0 ? far : `${far}; in flight: ${tellOpen(open, openCount)}`;
   return { verdict: "unknown", summary, anomalies: [], stats: stream.result().stats ?? {} };
 }
 

@@ -24,7 +24,7 @@ t.test("a check that throws is unknown, unless it threw during the explanation",
     },
     { ...limits, onInvalid: (one) => told.push(one) },
   );
-  const text = "no order explains the 2 operations; the explanation was cut short: Error: broken";
+  const text = "no order explains the 2 operations; the explanation is incomplete: Error: broken";
   t.match(explaining.result, { verdict: "invalid", summary: text, anomalies: [{ reason: text }] });
   t.equal(told[0], invalid);
 });

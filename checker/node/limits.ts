@@ -25,7 +25,7 @@ export function isOutOfMemory(error: unknown): boolean {
 export function memoryRanOut(memoryBytes: number, doing: "read" | "check"): string {
   const megabytes = Math.round(memoryBytes / 2 ** 20);
   return (
-    `memory ran out: the limit of ${megabytes} MB is too small to ${doing} the history, a higher one ` +
-    "(whitewater check --memory, or memoryBytes) may decide it"
+    `memory ran out: the limit of ${megabytes} MB is too small to ${doing} the history ` +
+    "(raise it with whitewater check --memory, or memoryBytes)"
   );
 }

@@ -60,7 +60,7 @@ t.test("a history file is read back, errors name the line", async (t) => {
   const packed = join(dir, "packed");
   const refusal = {
     code: "E_HISTORY",
-    message: `${packed} is compressed (gzip): expected a history, unpack it first`,
+    message: `${packed} is compressed (gzip): decompress it first`,
   };
   await t.rejects(readHistory(packed), refusal);
   const nowhere = (): Writable => new Writable({ write: (_chunk, _encoding, done) => done() });
@@ -95,7 +95,10 @@ t.test("third-party lines are exported and counted the same way as they are chec
 
   const options = { okAtLeast: 1 };
   const counted = await checkFile({ ...auto, checker: "stats", options, file: at("cut") });
-  t.match(counted.result, { verdict: "valid", summary: /write: 1 ok.*read: 1 ok/ });
+  t.match(counted.result, {
+    verdict: "valid",
+    stats: { byFunction: { write: { ok: 1 }, read: { ok: 1 } } },
+  });
   t.match(counted.facts, { operationCount: 2, lines: 6, truncatedAtLine: 6 });
   await t.rejects(readHistory(at("others")), { message: /^line 1: expected a header/ });
 });
@@ -132,9 +135,9 @@ t.test("a checker that throws is unknown and the others still run", async (t) =>
   ];
   const results = await runChecks({ ...limits, ops, checks });
   t.match(results, [
-    { verdict: "unknown", summary: /no model "nope"/ },
+    { verdict: "unknown", summary: /unknown model "nope"/ },
     { verdict: "valid" },
-    { verdict: "unknown", summary: /no checker "x"/ },
+    { verdict: "unknown", summary: /unknown checker "x"/ },
   ]);
 });
 
@@ -192,7 +195,7 @@ t.test("a heap overflow reports that memory ran out, the limit and what to do", 
   const [result] = await runChecks({ timeoutMs: 60_000, memoryBytes: 2 ** 20, ops, checks });
   t.match(result, {
     verdict: "unknown",
-    summary: /^memory ran out: the limit of 1 MB is too small to check the history, .*--memory/,
+    summary: /^memory ran out: the limit of 1 MB is too small to check the history .*--memory/,
   });
 });
 

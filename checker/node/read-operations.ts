@@ -77,7 +77,7 @@ export function formatNamed(name: string): (typeof formats)[string] {
   const format = formats[name];
   if (format !== undefined) return format;
   const known = ["auto", ...Object.keys(formats)].join(", ");
-  throw new HistoryError(`no format "${name}", expected one of: ${known}`);
+  throw new HistoryError(`unknown format "${name}", expected one of: ${known}`);
 }
 
 /** As much as the chunk holds, or all that is left of the file. */

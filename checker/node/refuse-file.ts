@@ -13,7 +13,7 @@ export function refuseSpecial(file: string): void {
   const refusal = `cannot read ${file}: expected a file, got`;
   if (stat.isDirectory()) throw new HistoryError(`${refusal} a directory`);
   const kind = stat.isFIFO() ? "a pipe" : stat.isSocket() ? "a socket" : "a device";
-  throw new HistoryError(`${refusal} ${kind}: write what comes out of it to a file first`);
+  throw new HistoryError(`${refusal} ${kind}: save its output to a file first`);
 }
 
 /** Yields a file in chunks, as UTF-8 without a byte order mark (see `ToUtf8`). Throws `HistoryError` if it is compressed. */

@@ -66,7 +66,7 @@ function runWorker(input: RunChecksInput, results: CheckedResult[]): Promise<voi
     const watch = (limitMs: number): void => {
       stopWaiting();
       startedAt = performance.now();
-      const summary = `no answer within ${Math.round(timeoutMs)} ms`;
+      const summary = `timed out after ${Math.round(timeoutMs)} ms`;
       stopWaiting = startLongTimer(limitMs, () => giveUp(summary));
     };
     worker.on("message", (message: WorkerMessage) => {
@@ -88,7 +88,7 @@ function runWorker(input: RunChecksInput, results: CheckedResult[]): Promise<voi
     worker.on("error", (error) => {
       giveUp(isOutOfMemory(error) ? memoryRanOut(memoryBytes, "check") : error.message);
     });
-    worker.on("exit", (code) => giveUp(`the worker ended with code ${code}`));
+    worker.on("exit", (code) => giveUp(`the checker's worker thread exited with code ${code}`));
   });
 }
 

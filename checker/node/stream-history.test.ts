@@ -63,9 +63,12 @@ t.test("a file is checked while it is read", async (t) => {
   const torn = await streamHistory({ file: join(dir, "torn"), chooseModel });
   t.equal(torn.truncatedAtLine, ops.length + 1);
   const none = await streamHistory({ file: join(dir, "none"), chooseModel });
-  t.match(none.result, { verdict: "vacuous", summary: "no operation to judge" });
+  t.match(none.result, { verdict: "vacuous", summary: "no operations to check" });
   const empty = await streamHistory({ file: join(dir, "empty"), chooseModel });
-  t.match(empty, { result: { verdict: "vacuous", summary: "no operation to judge" }, model: null });
+  t.match(empty, {
+    result: { verdict: "vacuous", summary: "no operations to check" },
+    model: null,
+  });
   await t.rejects(streamHistory({ file: join(dir, "gone"), chooseModel }), { code: "ENOENT" });
 });
 
@@ -122,5 +125,5 @@ t.test("a growing file is followed until it is complete", async (t) => {
     return false;
   };
   const shorter = streamHistory({ file, chooseModel, pollMs: 1, isOver: shrinks });
-  await t.rejects(shorter, { code: "E_HISTORY", message: /became shorter/ });
+  await t.rejects(shorter, { code: "E_HISTORY", message: /was truncated/ });
 });

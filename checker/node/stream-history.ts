@@ -135,7 +135,9 @@ async function* chunksOf(
     const isLast = await isOver();
     const { size } = await handle.stat();
     if (size < position) {
-      throw new HistoryError(`${file} became shorter: ${size} bytes, ${position} were read`, {});
+      throw new HistoryError(
+        `${file} was truncated to ${size} bytes after ${position} bytes had been read`,
+      );
     }
     if (size === position) {
       if (isLast) return;

@@ -15,7 +15,7 @@ for (const { checker: name, options } of checks) {
       const checker = checkers[name];
       if (checker === undefined) {
         const known = Object.keys(checkers).join(", ");
-        throw new RangeError(`no checker "${name}", expected one of: ${known}`);
+        throw new RangeError(`unknown checker "${name}", expected one of: ${known}`);
       }
       return checker.check(ops, options, budget);
     },

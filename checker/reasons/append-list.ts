@@ -77,8 +77,7 @@ function reasonOfOne(only: Operation, relaxed: readonly Operation[]): string | u
   const excess = seen.find((element) => (counts.get(element) ?? 0) > (appends.get(element) ?? 0));
   if (excess === undefined) return undefined;
   const known = appends.get(excess) ?? 0;
-  if (known === 0)
-    return `${at(only)} saw ${excess}, but nobody had called an append of it by then`;
+  if (known === 0) return `${at(only)} saw ${excess}, but no client had tried to append it by then`;
   return (
     `${at(only)} saw ${excess} ${counts.get(excess)} times, but it had been appended ` +
     `${times(known)} at most`

@@ -48,7 +48,7 @@ class Counted {
     this.#all = [...this.adds, ...relaxed.filter((one) => isAdd(one) && !indexes.has(one.index))];
     const falls = this.#all.some((add) => amountOf(add) < 0);
     this.isSteady = !falls || this.#all.every((add) => amountOf(add) <= 0);
-    this.never = falls ? "no add raises it" : "no add takes anything away";
+    this.never = falls ? "no add raises it" : "no add lowers it";
   }
 
   /** The amounts of the adds called before `end`, except the core adds in `without`. */
@@ -77,12 +77,12 @@ function rangeOf(amounts: readonly number[]): [number, number] {
   ];
 }
 
-/** `2 adds with the sum of 6 (indexes 0 and 2)`. For many adds, shows only the first and last index. */
+/** `2 adds that sum to 6 (indexes 0 and 2)`. For many adds, shows only the first and last index. */
 function told(adds: readonly Operation[]): string {
   const sum = total(adds.map(amountOf));
   const [only] = adds;
   if (adds.length === 1 && only !== undefined) return `an add of ${sum} (index ${only.index})`;
-  return `${adds.length} adds with the sum of ${sum} (${indexesOf(adds)})`;
+  return `${adds.length} adds that sum to ${sum} (${indexesOf(adds)})`;
 }
 
 /** A read whose value is not the sum of the adds acknowledged before it plus some of the others. */
@@ -97,7 +97,7 @@ function reasonOfSum(read: Operation, counted: Counted): string | undefined {
       return `${at(read)} saw ${seen}, but nothing had been added by then`;
     if (seen > greatest || seen < least) {
       const bound = seen > greatest ? `${greatest} at most` : `${least} at least`;
-      return `${at(read)} saw ${seen}, but all adds called by then come to ${bound}`;
+      return `${at(read)} saw ${seen}, but all adds called by then sum to ${bound}`;
     }
     const divisor = others.reduce(commonDivisor, 0) || 1;
     if (seen % divisor !== 0) {
@@ -107,12 +107,12 @@ function reasonOfSum(read: Operation, counted: Counted): string | undefined {
   const isOutside = seen - base > greatest || seen - base < least;
   if (!isOutside && mayMake(others, seen - base)) return undefined;
   if (certain.length === 0) {
-    return `${at(read)} saw ${seen}, but no choice of the adds called by then has that sum`;
+    return `${at(read)} saw ${seen}, but no subset of the adds called by then has that sum`;
   }
   const makesUp = counted.isSteady && isOutside && Math.abs(seen) < Math.abs(base);
   const rest = makesUp
     ? counted.never
-    : "no choice of the other adds called by then makes up for that";
+    : "no subset of the other adds called by then explains the difference";
   return `${at(read)} saw ${seen}, but ${told(certain)} had been acknowledged before it, and ${rest}`;
 }
 
@@ -134,17 +134,17 @@ function reasonOfRise(before: Operation, after: Operation, counted: Counted): st
   if (between.length === 0) {
     const why = isLess
       ? counted.never
-      : `no choice of the adds called by then makes the difference of ${rise}`;
+      : `no subset of the adds called by then explains the difference of ${rise}`;
     const aside =
-      ended.length === 0 ? "" : `; ${told(ended)} had ended before ${before.index} was called`;
+      ended.length === 0 ? "" : `; ${told(ended)} had completed before ${before.index} was called`;
     return `${at(after)} saw ${second}, but ${earlier} (${orderOf(before, after)}), and ${why}${aside}`;
   }
   const why = isLess
     ? counted.never
-    : "no choice of the other adds called by then makes up for that";
+    : "no subset of the other adds called by then explains the difference";
   return (
     `${at(after)} saw ${second}, but ${earlier}, and ${told(between)} came in between, called after ` +
-    `${before.index} had returned and acknowledged before ${after.index} was called: that makes ` +
+    `${before.index} had returned and acknowledged before ${after.index} was called: that gives ` +
     `${first + needed}, and ${why}`
   );
 }
@@ -155,10 +155,10 @@ function reasonOfShortage(low: Operation, high: Operation, counted: Counted): st
   const rest = total(counted.calledBefore(high.return, ended).map(Math.abs));
   const rise = Math.abs(seenBy(high)) - Math.abs(seenBy(low));
   if (rest >= rise) return undefined;
-  const left = rest === 0 ? "nothing" : `no more than ${rest}`;
+  const left = rest === 0 ? "nothing" : `at most ${rest}`;
   return (
-    `${at(high)} saw ${seenBy(high)} and ${at(low)} saw ${seenBy(low)}, but ${told(ended)} had ended before ` +
-    `${low.index} was called, and ${left} had been added besides when ${high.index} returned`
+    `${at(high)} saw ${seenBy(high)} and ${at(low)} saw ${seenBy(low)}, but ${told(ended)} had completed before ` +
+    `${low.index} was called, and ${left} ${rest === 0 ? "else" : "more"} had been added when ${high.index} returned`
   );
 }
 

@@ -15,7 +15,7 @@ export function reasonOfTokens(
     const [old, token] = [tokenOf(first), tokenOf(second)];
     const order = orderOf(first, second);
     if (first.f === "acquire" && old > token && ["acquire", "release"].includes(second.f)) {
-      const did = second.f === "acquire" ? `was granted token ${token}` : `took token ${token}`;
+      const did = second.f === "acquire" ? `was granted token ${token}` : `used token ${token}`;
       return `${at(second)} ${did}, but token ${old} had been granted to ${whom(first)} before (${order})`;
     }
     if (
@@ -38,7 +38,7 @@ export function reasonOfTokens(
   );
   if (twice !== undefined) {
     const [first, second] = twice;
-    return `${at(first)} and ${at(second)} were both granted token ${tokenOf(first)}, but tokens rise`;
+    return `${at(first)} and ${at(second)} were both granted token ${tokenOf(first)}, but tokens must increase`;
   }
   const known =
     reasonOfReplaced(core, relaxed) ?? reasonOfFirst(core, relaxed) ?? reasonOfFenced(core);
@@ -46,7 +46,7 @@ export function reasonOfTokens(
   const [only] = core;
   if (core.length === 1 && only !== undefined && isFenced(only)) {
     return (
-      `${at(only)} with token ${tokenOf(only)} was fenced, but nobody had called a write with a newer token ` +
+      `${at(only)} with token ${tokenOf(only)} was fenced, but no client had called a write with a newer token ` +
       "by then"
     );
   }
@@ -57,7 +57,7 @@ export function reasonOfTokens(
     ({ f, input }) => f === "write" && JSON.stringify(input) === JSON.stringify(only.output),
   );
   if (isWritten) return undefined;
-  return `${at(only)} saw ${shown}, but nobody had called a write of it by then`;
+  return `${at(only)} saw ${shown}, but no client had tried to write it by then`;
 }
 
 function isFenced({ f, outcome, error }: Operation): boolean {
@@ -93,7 +93,7 @@ function reasonOfReplaced(
     return (
       `${at(read)} saw ${seen}, but ${newer} had been ${knownTo(between)} before ` +
       `(${orderOf(between, read)}), ${isDone(first) ? `${seen} was there` : `the only write of ${seen} ended`} ` +
-      `earlier (${orderOf(first, between)}), and nobody wrote it again`
+      `earlier (${orderOf(first, between)}), and no client wrote it again`
     );
   }
   return undefined;
@@ -108,7 +108,7 @@ function reasonOfFirst(
   const writes = relaxed.filter(({ f }) => f === "write");
   if (read === undefined || writes.some((one) => shownBy(one) === untouched)) return undefined;
   const before = core.filter((one) => shownBy(one) !== undefined && isBefore(one, read));
-  const said = `${at(read)} saw ${untouched}, as it is before any write, but`;
+  const said = `${at(read)} saw the initial state (${untouched}), but`;
   const known = before.find((one) => isDone(one) && shownBy(one) !== untouched);
   if (known !== undefined) {
     return `${said} ${shownBy(known)} had been ${knownTo(known)} before (${orderOf(known, read)})`;
@@ -121,7 +121,7 @@ function reasonOfFirst(
     const isOnly = writes.filter((one) => shownBy(one) === shown).length === 1;
     if (reader === undefined || !isOnly) continue;
     return (
-      `${said} ${shown} was read by ${whom(reader)}, and the only write of it had ended before ` +
+      `${said} ${shown} was read by ${whom(reader)}, and the only write of it had completed before ` +
       `(${orderOf(write, read)})`
     );
   }

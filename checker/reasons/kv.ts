@@ -11,7 +11,7 @@ export function reasonOfTexts(
   const [only] = core;
   if (core.length === 1 && only?.f === "get" && isDone(only)) {
     return (
-      `${at(only)} saw ${shown(only.output)}, but the puts and appends called by then cannot make that, ` +
+      `${at(only)} saw ${shown(only.output)}, but the puts and appends called by then cannot produce that ` +
       `in any order`
     );
   }

@@ -1,6 +1,7 @@
 import { canonicalJson } from "../base/json.ts";
+import { plural, times } from "../base/plural.ts";
 import type { Operation } from "../history/operation.ts";
-import { countsOf, seenBy, timesOf } from "./lists.ts";
+import { countsOf, seenBy } from "./lists.ts";
 import { at, indexesOf, isBefore, isDone, orderOf, pairsInTime, whom } from "./wording.ts";
 
 /** Explains why a read fits no order, based on how often elements occur in it and which comes first. */
@@ -67,14 +68,14 @@ function reasonOfFew(
     const since = appends.filter((one) => first === null || isBefore(first, one));
     const counts = countsOf(seen.slice(known));
     for (const [element, count] of countsOf(since.map(elementOf))) {
-      const times = counts.get(element) ?? 0;
-      if (times >= count) continue;
+      const seenCount = counts.get(element) ?? 0;
+      if (seenCount >= count) continue;
       const own = since.filter((one) => elementOf(one) === element);
       const which = count === 1 ? "an append of it" : `${count} appends of it`;
-      const behind = first === null ? "" : ` behind the ${known} elements that ${at(first)} saw`;
+      const behind = first === null ? "" : ` after the ${known} elements that ${at(first)} saw`;
       const later = first === null ? "" : `, and called after ${first.index} had returned`;
       return (
-        `${at(read)} saw ${element} ${timesOf(times)}${behind}, but ${which} (${indexesOf(own)}) had been ` +
+        `${at(read)} saw ${element} ${times(seenCount)}${behind}, but ${which} (${indexesOf(own)}) had been ` +
         `acknowledged before it was called${later}`
       );
     }
@@ -96,8 +97,8 @@ function reasonOfTurn(
     const [start = -1, last = -1] = places;
     if (places.includes(-1) || last > start) continue;
     return (
-      `${at(read)} saw ${after} only in front of the first ${before}, but an append of ${after} was called when one ` +
-      `of ${before} had been acknowledged (${orderOf(first, second)}), and had been acknowledged before the read`
+      `${at(read)} saw ${after} only before the first ${before}, but an append of ${after} was called after an append ` +
+      `of ${before} had been acknowledged (${orderOf(first, second)}), and was acknowledged before the read`
     );
   }
   return undefined;
@@ -121,12 +122,12 @@ function reasonOfPlace(
       if (place === -1) continue;
       const element = seen[place] ?? "";
       const called = appends.called(element, append.return);
-      const number = called === 0 ? "no append" : called === 1 ? "only one" : `only ${called}`;
-      const which = ended === 0 ? own : `${ended + 1} times ${own}`;
+      const number = called === 0 ? "no append" : `only ${plural(called, "append")}`;
+      const often = ended === 0 ? "" : ` ${ended + 1} times`;
       const returned = indexesOf(certain.slice(0, ended + 1));
       return (
-        `${number} of ${element} had been called when ${which} had been appended (${returned}), so that had to come ` +
-        `before element ${place + 1}, ${element}, of what ${at(read)} saw, but did not`
+        `${number} of ${element} had been called when ${own} had been appended${often} (${returned}), so ${own} must come ` +
+        `before element ${place + 1} (${element}) in the list that ${at(read)} saw, but it does not`
       );
     }
   }
@@ -142,9 +143,9 @@ function firstLater(
   const before = new Map<string, number>();
   for (const [place, element] of seen.entries()) {
     if ((before.get(own) ?? 0) > ended) return -1;
-    const times = (before.get(element) ?? 0) + 1;
-    before.set(element, times);
-    if (times > calledOf(element)) return place;
+    const count = (before.get(element) ?? 0) + 1;
+    before.set(element, count);
+    if (count > calledOf(element)) return place;
   }
   return -1;
 }
@@ -166,7 +167,7 @@ function reasonOfVanished(
       if (!shown.includes(element) || seen.includes(element)) continue;
       return (
         `${at(read)} did not see ${element}, but it was read by ${whom(other)}, and the only append of it ` +
-        `had ended before (${orderOf(only, read)})`
+        `had completed before (${orderOf(only, read)})`
       );
     }
   }

@@ -1,5 +1,4 @@
 import { canonicalJson } from "../base/json.ts";
-import { times } from "../base/plural.ts";
 import type { Operation } from "../history/operation.ts";
 
 /** The elements that a read saw, as canonical JSON; `undefined` for anything but a read. */
@@ -13,9 +12,4 @@ export function countsOf(elements: readonly string[]): Map<string, number> {
   const counts = new Map<string, number>();
   for (const element of elements) counts.set(element, (counts.get(element) ?? 0) + 1);
   return counts;
-}
-
-/** `not at all`, `once`, `3 times`. */
-export function timesOf(count: number): string {
-  return count === 0 ? "not at all" : times(count);
 }

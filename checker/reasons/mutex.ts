@@ -30,14 +30,14 @@ function reasonOfHolders(
     if (!keeps(holder, other) || !(isAfter || keeps(other, holder))) continue;
     if (holder.process === other.process) {
       return (
-        `process ${holder.process} was granted the lock twice (${indexesOf([holder, other])}), and had called ` +
+        `client ${holder.process} was granted the lock twice (${indexesOf([holder, other])}), and had called ` +
         "no release in between"
       );
     }
     const since = isAfter
       ? `(${orderOf(holder, other)}), and no release since can have taken effect`
       : "at the same time, and no release by then can have taken effect";
-    return `${at(other)} was granted to process ${other.process}, but ${whom(holder)} had the lock ${since}`;
+    return `${at(other)} was granted to client ${other.process}, but ${whom(holder)} had the lock ${since}`;
   }
   return undefined;
 }
@@ -73,8 +73,8 @@ function reasonOfReleases(
   if (acquires.length >= core.length) return undefined;
   const asked = times(acquires.length);
   return (
-    `process ${first.process} released the lock ${core.length} times (indexes ` +
-    `${core.map(({ index }) => index).join(", ")}), but had asked for it only ${asked} by then`
+    `client ${first.process} released the lock ${core.length} times (indexes ` +
+    `${core.map(({ index }) => index).join(", ")}), but had requested it only ${asked} by then`
   );
 }
 
@@ -92,7 +92,7 @@ function reasonOfHeld(
       ({ f, outcome, call }) => f === "acquire" && outcome !== "refused" && call < refusal.return,
     );
     if (asked.length === 0) {
-      return `${at(refusal)} was refused as held, but nobody can have had the lock by then`;
+      return `${at(refusal)} was rejected as held, but no client can have held the lock by then`;
     }
     const isOver = ({ process }: Operation): readonly Operation[] =>
       core.filter(
@@ -105,7 +105,7 @@ function reasonOfHeld(
     if (holders.length === 0) {
       const releases = [...new Set(asked.flatMap(isOver))];
       return (
-        `${at(refusal)} was refused as held, but whoever had asked for the lock by then had released it before ` +
+        `${at(refusal)} was rejected as held, but every client that had requested the lock had released it before ` +
         `${refusal.index} was called (releases at ${indexesOf(releases)})`
       );
     }
@@ -116,9 +116,9 @@ function reasonOfHeld(
     );
     if (isFreed) continue;
     return (
-      `${at(grant)} was granted to process ${grant.process}, but the lock had been found held before ` +
-      `(index ${refusal.index}: ${orderOf(refusal, grant)}), and no release since of who can have held it ` +
-      `then can have taken effect (acquired at ${indexesOf(holders)})`
+      `${at(grant)} was granted to client ${grant.process}, but the lock had been found held before ` +
+      `(index ${refusal.index}: ${orderOf(refusal, grant)}), and no possible holder can have released it ` +
+      `since (acquired at ${indexesOf(holders)})`
     );
   }
   return undefined;
@@ -132,5 +132,5 @@ function reasonOfRelease(
   if (core.length !== 1 || only?.f !== "release" || !isDone(only)) return undefined;
   const isAsked = relaxed.some(({ f, process }) => f === "acquire" && process === only.process);
   if (isAsked) return undefined;
-  return `${at(only)} was acknowledged, but process ${only.process} had never asked for the lock`;
+  return `${at(only)} was acknowledged, but client ${only.process} had never requested the lock`;
 }

@@ -41,7 +41,7 @@ function reasonOfSupply(
     const enqueues = relaxed.filter((other) => mayEnqueue(other, element) && other.call < end);
     if (enqueues.length >= takers.length) continue;
     if (enqueues.length === 0) {
-      return `${at(dequeue)} took ${element}, but nobody had called an enqueue of it by then`;
+      return `${at(dequeue)} took ${element}, but no client had tried to enqueue it by then`;
     }
     const indexes = takers.map(({ index }) => index).sort((a, b) => a - b);
     return (

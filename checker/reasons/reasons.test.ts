@@ -25,7 +25,7 @@ t.test("mutex: a double grant names the first process as the holder", async (t) 
     [1, "ok", "acquire"],
   );
   const { anomalies } = checker.check(ops, { model: "mutex" }, unlimited);
-  t.match(anomalies, [{ operation: 1, related: [0], expected: /process 0: acquire/ }]);
+  t.match(anomalies, [{ operation: 1, related: [0], expected: /client 0: acquire/ }]);
 });
 
 for (const [name, { model, kind, core, ops, reason }] of cases) {

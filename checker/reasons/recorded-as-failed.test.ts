@@ -52,7 +52,7 @@ for (const [model, calls] of Object.entries(cases)) {
     t.match(anomaly, { kind: "phantom", operation: 2 });
     t.match(
       anomaly?.reason,
-      `saw 7, which nothing sets but the ${f} at index 0, and that was recorded as failed: an aborted ${f} became visible, or the client calls a timeout a failure`,
+      `saw 7, which only the ${f} at index 0 sets, and that ${f} was recorded as failed: either a failed ${f} took effect, or the client records timeouts as failures`,
     );
     t.match(anomaly?.expected, "recorded as failed");
     t.equal(anomaly?.core?.at(-1)?.expected, anomaly?.expected);
@@ -77,7 +77,7 @@ t.test("a stale value is linked to a failed write that would have restored it", 
   const [anomaly] = check("linearizable", "register", calls)?.anomalies ?? [];
   t.match(
     anomaly?.reason,
-    /nothing sets 7 again, but for the write at index 4, which was recorded as failed/,
+    /no operation sets 7 again, except for the write at index 4, which was recorded as failed/,
   );
 });
 
@@ -87,5 +87,5 @@ t.test("a failed write of a different value is not given as the reason", async (
     ["read", null, "ok", 7],
   ];
   const [anomaly] = check("linearizable", "register", calls)?.anomalies ?? [];
-  t.match(anomaly?.reason, /saw 7, but nothing that sets it had been called by then$/);
+  t.match(anomaly?.reason, /saw 7, but no operation that sets it had been called by then$/);
 });

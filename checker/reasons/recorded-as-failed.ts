@@ -30,13 +30,13 @@ export function nameFailedSetter(
     const why = `recorded as failed: ${whyFailed(failed.f)}`;
     const seen = JSON.stringify(value);
     if (!isPhantom) {
-      return { ...anomaly, reason: `${anomaly.reason}, but for the ${which}, which was ${why}` };
+      return { ...anomaly, reason: `${anomaly.reason}, except for the ${which}, which was ${why}` };
     }
-    const expected = `nothing but the ${which}, which was recorded as failed, had set ${seen}`;
+    const expected = `only the ${which}, which was recorded as failed, had set ${seen}`;
     const core = anomaly.core?.map((one) =>
       one.index === culprit.index ? { ...one, expected } : one,
     );
-    const reason = `${at(culprit)} saw ${seen}, which nothing sets but the ${which}, and that was ${why}`;
+    const reason = `${at(culprit)} saw ${seen}, which only the ${which} sets, and that ${failed.f} was ${why}`;
     return { ...anomaly, expected, reason, ...(core === undefined ? {} : { core }) };
   }
   return anomaly;
@@ -44,7 +44,7 @@ export function nameFailedSetter(
 
 /** Explains how a failed operation's effect can be visible. */
 export function whyFailed(f: string): string {
-  return `an aborted ${f} became visible, or the client calls a timeout a failure`;
+  return `either a failed ${f} took effect, or the client records timeouts as failures`;
 }
 
 /** The observed values that some operation must have set. With `isPhantom`, includes a list's elements. */

@@ -23,7 +23,7 @@ export function reasonOfRegister(
     );
     return isSet
       ? undefined
-      : `${at(only)} ${saw(only, seen)}, but nothing that sets it had been called by then`;
+      : `${at(only)} ${saw(only, seen)}, but no operation that sets it had been called by then`;
   }
   const words = { valueSet, valueSeen };
   return (
@@ -58,7 +58,7 @@ function reasonOfCount(
     if (needed <= setters) continue;
     const indexes = inTurn.map(({ index }) => index).join(", ");
     return (
-      `one after the other, the operations at indexes ${indexes} show ${shown.map(json).join(", ")}, so ` +
+      `the consecutive operations at indexes ${indexes} show ${shown.map(json).join(", ")}, so ` +
       `${json(value)} must have been set ${times(needed)}, but ${settersCalled(setters)} had been called by then`
     );
   }
@@ -66,7 +66,7 @@ function reasonOfCount(
 }
 
 function settersCalled(count: number): string {
-  if (count === 0) return "nothing that sets it";
+  if (count === 0) return "no operation that sets it";
   return count === 1 ? "only one operation that sets it" : `only ${count} operations that set it`;
 }
 
@@ -91,7 +91,7 @@ function reasonOfCertainty(
     if (!isLast) continue;
     return (
       `${at(reader)} ${saw(reader, seen)}, but the value was ${json(set)}: ${whom(newer)} had set it before the ` +
-      `${reader.f} was called (${orderOf(newer, reader)}), and all else that sets a value had returned before ${newer.index} was called`
+      `${reader.f} was called (${orderOf(newer, reader)}), and every other write had returned before ${newer.index} was called`
     );
   }
   return undefined;
@@ -128,7 +128,7 @@ function reasonOfReturn(
     const did = words.valueSet(newer) !== undefined && isDone(newer) ? "set by" : "read by";
     return (
       `${at(reader)} ${saw(reader, seen)}, but ${json(shown)} had been ${did} ${whom(newer)} before the ` +
-      `${reader.f} was called (${orderOf(newer, reader)})${since}, and nothing sets ${json(seen)} again`
+      `${reader.f} was called (${orderOf(newer, reader)})${since}, and no operation sets ${json(seen)} again`
     );
   }
   return undefined;
@@ -137,7 +137,7 @@ function reasonOfReturn(
 function allBefore(setters: readonly Operation[], newer: Operation): string {
   if (setters.length === 0) return "";
   const indexes = setters.map(({ index }) => index).join(", ");
-  return `, all that set it (${indexes}) had returned before ${newer.index} was called`;
+  return `, every operation that sets it (${indexes}) had returned before ${newer.index} was called`;
 }
 
 /** A cas did not find the value that was there before it, although nothing can have set another value. */
@@ -158,8 +158,8 @@ function reasonOfRefusal(
     if (isReplaceable) continue;
     const did = words.valueSet(newer) !== undefined ? "set by" : "read by";
     return (
-      `${at(cas)} found another value than ${json(avoided)}, but ${json(shown)} had been ${did} ${whom(newer)} before ` +
-      `the cas was called (${orderOf(newer, cas)}), and nothing else that sets a value had been called by then`
+      `${at(cas)} found a value other than ${json(avoided)}, but ${json(shown)} had been ${did} ${whom(newer)} before ` +
+      `the cas was called (${orderOf(newer, cas)}), and no other write had been called by then`
     );
   }
   return undefined;
@@ -187,7 +187,7 @@ function reasonOfTwo(
   const [c, d] = other;
   return (
     `${json(shownBy(a))} was there before ${json(shownBy(b))} (${at(a)} and ${at(b)}: ${orderOf(a, b)}), but also ` +
-    `the other way round (${at(c)} and ${at(d)}: ${orderOf(c, d)}), and each is set once only`
+    `the reverse (${at(c)} and ${at(d)}: ${orderOf(c, d)}), and each is set only once`
   );
 }
 

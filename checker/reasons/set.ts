@@ -58,7 +58,8 @@ function reasonOfOne(read: Operation, relaxed: readonly Operation[]): string | u
   if (read.f !== "read" || !isDone(read)) return undefined;
   const list = listOf(read);
   const twice = list.find((element, place) => list.indexOf(element) < place);
-  if (twice !== undefined) return `${at(read)} saw ${twice} more than once, but a set has it once`;
+  if (twice !== undefined)
+    return `${at(read)} saw ${twice} more than once, but a set has no duplicates`;
   const added = new Set(
     relaxed
       .filter(({ f, call }) => f === "add" && call < read.return)
@@ -67,5 +68,5 @@ function reasonOfOne(read: Operation, relaxed: readonly Operation[]): string | u
   const phantom = list.find((element) => !added.has(element));
   return phantom === undefined
     ? undefined
-    : `${at(read)} saw ${phantom}, but nobody had called an add of it by then`;
+    : `${at(read)} saw ${phantom}, but no client had tried to add it by then`;
 }

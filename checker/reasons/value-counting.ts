@@ -21,7 +21,7 @@ export function reasonOfSupply(
   if (lacks === null || lacks.length === 0) return undefined;
   const clauses = merge(lacks).map(describe);
   const told = clauses.length <= clausesMax ? clauses.join("; or ") : describeMany(lacks);
-  return `whatever the order of ${theOperations(core)}, ${told}`;
+  return `in any order of ${theOperations(core)}, ${told}`;
 }
 
 /** Keeps one lack per value and supply, with its cas only if all merged lacks have the same one. */
@@ -37,18 +37,18 @@ function merge(lacks: readonly Lack[]): readonly Lack[] {
 
 function describe({ value, supply, cas }: Lack): string {
   if (value === null)
-    return `another value than ${cas} must be set, but nothing that does so had been called in time`;
+    return `a value other than ${cas} must be set, but no operation that sets one had been called in time`;
   const often = supply === 0 ? "" : supply === 1 ? " twice" : ` ${supply + 1} times`;
   const forCas = cas === null ? "" : ` (also for the cas ${cas})`;
   const called =
     supply === 0
-      ? "nothing else that sets it"
-      : `only ${supply === 1 ? "one" : supply} that can do so`;
+      ? "no other operation that sets it"
+      : `only ${supply === 1 ? "one such operation" : `${supply} such operations`}`;
   return `${value} must be set${often} by other operations${forCas}, but ${called} had been called in time`;
 }
 
 function describeMany(lacks: readonly Lack[]): string {
   const values = [...new Set(lacks.flatMap(({ value }) => value ?? []))].sort();
   const which = values.length === 1 ? values[0] : `one of ${values.join(", ")}`;
-  return `${which} must be set more often by other operations than ones that can do so had been called in time`;
+  return `other operations must set ${which} more often than those called in time can`;
 }

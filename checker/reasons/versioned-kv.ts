@@ -57,7 +57,7 @@ function told({ f, outcome, error, input, output }: Operation): string {
   if (outcome === "refused") {
     return f === "get" || error === "ErrNoKey"
       ? "found no value"
-      : `was refused at version ${versionOf(input)}`;
+      : `was rejected at version ${versionOf(input)}`;
   }
   if (f === "put") return `took effect at version ${versionOf(input)}`;
   return versionOf(output) === 0 ? "saw no value" : `saw version ${versionOf(output)}`;
@@ -114,9 +114,9 @@ function describeChain({ version, start, refused }: Chain, second: Operation): s
   const isOne = first === last;
   const least = versionOf(first.input);
   const puts = isOne
-    ? `a put at version ${least} was refused after that (index ${first.index})`
-    : `${refused.length} puts at versions ${least} to ${version - 1} were refused one after the other after ` +
-      `that (indexes ${first.index} to ${last.index}), each because the key had moved on`;
+    ? `a put at version ${least} was rejected after that (index ${first.index})`
+    : `${refused.length} consecutive puts at versions ${least} to ${version - 1} were rejected after ` +
+      `that (indexes ${first.index} to ${last.index}), each because the key had a newer version`;
   return (
     `${at(second)} ${told(second)}, but version ${version} was there before the ${second.f} was called: version ` +
     `${atLeast(start)} had been ${known(start)} ${whom(start)}, and ${puts}`
@@ -129,7 +129,7 @@ function reasonOfRivalPuts(first: Operation, second: Operation): string | undefi
   const version = versionOf(first.input);
   if (version !== versionOf(second.input)) return undefined;
   const told = (put: Operation): string =>
-    `${at(put)} (${shownValue(put.input)}, process ${put.process})`;
+    `${at(put)} (${shownValue(put.input)}, client ${put.process})`;
   return (
     `${told(first)} and ${told(second)} were both acknowledged at version ${version}, ` +
     "but only one put can have replaced it"
@@ -150,9 +150,9 @@ function reasonOfRivalValues(
   const version = atLeast(first);
   const told = (operation: Operation, value: unknown): string =>
     operation.f === "put"
-      ? `${at(operation)} made it with ${shownValue(value)}`
+      ? `${at(operation)} created it with ${shownValue(value)}`
       : `${at(operation)} saw it with ${shownValue(value)} (${originOf(value, relaxed)})`;
-  return `version ${version} has one value only, but ${told(first, one)} and ${told(second, other)}`;
+  return `version ${version} can have only one value, but ${told(first, one)} and ${told(second, other)}`;
 }
 
 /** Names the put that can have written the value that was read. */
@@ -165,20 +165,20 @@ function originOf(seen: unknown, relaxed: readonly Operation[]): string {
   );
   // Without such a put, the core would consist of the read alone.
   return put === undefined
-    ? "of nobody"
-    : `of the put at index ${put.index}, process ${put.process}`;
+    ? "which no client wrote"
+    : `from the put at index ${put.index}, client ${put.process}`;
 }
 
 function reasonOfOne(only: Operation, relaxed: readonly Operation[]): string | undefined {
   const { f, outcome, error, input, output } = only;
   if (outcome === "refused" && error === "ErrVersion") {
     return (
-      `${at(only)} was refused with ErrVersion at version ${versionOf(input)}, but the puts called by then ` +
-      "cannot have brought the key to another one"
+      `${at(only)} was rejected with ErrVersion at version ${versionOf(input)}, but the puts called by then ` +
+      "cannot have changed the key's version"
     );
   }
   if (f === "put" && outcome === "refused" && versionOf(input) === 0) {
-    return `${at(only)} was refused with ErrNoKey at version 0, but such a put makes a key that is not there`;
+    return `${at(only)} was rejected with ErrNoKey at version 0, but a put at version 0 creates a missing key`;
   }
   if (outcome !== "ok") return undefined;
   const version = versionOf(f === "get" ? output : input);
@@ -199,7 +199,7 @@ function reasonOfOne(only: Operation, relaxed: readonly Operation[]): string | u
   const seen = `${at(only)} saw ${shownValue(output)} at version ${version}`;
   return isWritten
     ? `${seen}, but the puts called by then cannot have brought the key to that version`
-    : `${seen}, but nothing that puts ${shownValue(output)} at version ${version - 1} had been called by then`;
+    : `${seen}, but no operation that puts ${shownValue(output)} at version ${version - 1} had been called by then`;
 }
 
 /** A put that was rejected although the key had its version from before the call until after the return. */
@@ -212,12 +212,12 @@ function reasonOfRefusal(
     const version = versionOf(put.input);
     const before = core.find((other) => isBefore(other, put) && atLeast(other) >= version);
     const after = core.find((other) => isBefore(put, other) && atMost(other) <= version);
-    const end = put.outcome === "refused" ? "was refused" : `ended with ${put.error}`;
+    const end = put.outcome === "refused" ? "was rejected" : `ended with ${put.error}`;
     if (after !== undefined && (before !== undefined || version === 0)) {
       const since = before === undefined ? "the beginning" : `index ${before.index}`;
       return (
-        `${at(put)} ${end} at version ${version}, but that was the version all the time, from ${since} ` +
-        `until after it (${after.f} at index ${after.index} ${told(after)})`
+        `${at(put)} ${end} at version ${version}, but the key had that version the whole time, from ${since} ` +
+        `until after the put (${after.f} at index ${after.index} ${told(after)})`
       );
     }
     // ErrMaybe may have taken effect itself.

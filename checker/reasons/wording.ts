@@ -5,9 +5,9 @@ export function at({ f, index }: Operation): string {
   return `${f} at index ${index}`;
 }
 
-/** `process 3 (index 790)`. */
+/** `client 3 (index 790)`. */
 export function whom({ process, index }: Operation): string {
-  return `process ${process} (index ${index})`;
+  return `client ${process} (index ${index})`;
 }
 
 export function isBefore(first: Operation, second: Operation): boolean {

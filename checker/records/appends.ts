@@ -120,7 +120,7 @@ function findMissing(place: Place, isRecordAt: (offset: number) => boolean): Dam
   if (due === undefined) return undefined;
   const { offset, text, call } = due;
   const found = textAt(region, offset, text.length);
-  const why = `where ${JSON.stringify(text.slice(0, 60))} had been acknowledged to process ${call.process}`;
+  const why = `where ${JSON.stringify(text.slice(0, 60))} had been acknowledged to client ${call.process}`;
   return {
     ...place,
     kind: isRecordAt(offset) ? "lost-write" : harmOf(found, text),
@@ -144,7 +144,7 @@ function stray(place: Place, offset: number): Damage {
       call.index < place.read.end.index && textAt(place.region, offset, text.length) === text,
   );
   if (failed !== undefined) {
-    const why = `which is a read of a failed write: its append by process ${failed.call.process} was recorded as failed`;
+    const why = `which is a read of a failed write: its append by client ${failed.call.process} was recorded as failed`;
     const { length } = failed.text;
     return { ...place, kind: "corrupt-data", offset, length, due: undefined, failed, why };
   }
@@ -152,7 +152,7 @@ function stray(place: Place, offset: number): Damage {
   const isPiece = place.file.appends.some(
     ({ text }) => found !== text && harmOf(found, text) === "torn-record",
   );
-  const why = isPiece ? "which is a piece of a record" : "which no append can have put there";
+  const why = isPiece ? "which is a partial record" : "which no append can have written there";
   return {
     ...place,
     kind: isPiece ? "torn-record" : "corrupt-data",

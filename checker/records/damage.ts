@@ -69,7 +69,7 @@ export function anomalyOf(damage: Damage): Anomaly {
     ...{ kind, key, operation: index, related: write === undefined ? [] : [write.call.index] },
     reason: `${region.replica} has ${/^\.*$/.test(found) ? "nothing" : JSON.stringify(found.slice(0, 60))} at offset ${offset} of ${key}, ${why}`,
     story: {
-      title: `The replicas of ${key}, side by side; a dot is padding`,
+      title: `The replicas of ${key} (a dot is padding)`,
       columns: ["acknowledged", ...replicas.map(({ replica }) => replica)],
       rows,
     },

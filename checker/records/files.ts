@@ -55,7 +55,7 @@ export function filesOf(exchanges: readonly Exchange[]): FileHistory[] {
     const of = (f: string): Exchange[] => own.filter(({ call }) => call.f.startsWith(f));
     const [appends, writes] = [of("append").map(mutationOf), of("write").map(mutationOf)];
     if (writes[0] !== undefined && appends.length > 0)
-      refuse(writes[0].call, "a file that is either written or appended to");
+      refuse(writes[0].call, "either writes or appends on one file, not both");
     const [mutation] = [...appends, ...writes];
     if (mutation !== undefined && of("delete").length > 0)
       refuse(mutation.call, "a file that is never deleted");
@@ -69,7 +69,7 @@ export function filesOf(exchanges: readonly Exchange[]): FileHistory[] {
 function mutationOf({ call, end }: Exchange): Mutation {
   const isWrite = call.f === "write";
   const text = isWrite ? fieldsOf(call.value)["value"] : call.value;
-  if (typeof text !== "string" || text === "") refuse(call, "a text to write");
+  if (typeof text !== "string" || text === "") refuse(call, "a non-empty string to write");
   const done = end?.type === "ok" ? end : null;
   const placed = isWrite ? call : done;
   const offset = placed === null ? -1 : fieldsOf(placed.value)["offset"];

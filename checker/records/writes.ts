@@ -50,13 +50,13 @@ function findHarm(
   const due = begun.findLast(({ done }) => done < call.index);
   const sources = begun.filter(({ text, offset }) => text[at - offset] === held);
   if (sources.length === 0 && held !== padding)
-    return { kind: "corrupt-data", due, why: `and nobody wrote what stands at ${at}` };
+    return { kind: "corrupt-data", due, why: `and no client wrote the data at ${at}` };
   if (due === undefined) return null;
   if (!sources.some(({ done }) => done > due.call.index)) {
     return {
       kind: "lost-write",
       due,
-      why: `where the write of ${JSON.stringify(due.text.slice(0, 60))} had been acknowledged to process ${due.call.process}`,
+      why: `where the write of ${JSON.stringify(due.text.slice(0, 60))} had been acknowledged to client ${due.call.process}`,
     };
   }
   const other = regions.find((one) => covers(one, at) && textAt(one, at, 1) !== held);

@@ -324,7 +324,7 @@ export class FrontierMachine implements KeyMachine {
     const operation = toOperation(streamed);
     const related = this.#active.slice(0, 3).map((active) => active.operation.index);
     return invalid(streamed, "unordered", related, {
-      expected: "an outcome that some order of the operations around it allows",
+      expected: "an outcome that some order of the surrounding operations allows",
       observed: this.#model.describeOperation(operation),
     });
   }

@@ -284,7 +284,7 @@ t.test("an anomaly is reported once per key, and other keys continue", async (t)
     { key: "b", operation: 2, kind: "phantom" },
   ]);
   t.equal(anomalies.length, 2);
-  t.match(summary, /no order explains op 0 on key a.*1 more key is broken/);
+  t.match(summary, /no order explains op 0 on key a.*1 more key is invalid/);
   t.match(stats, { operations: 5, partitions: 3 });
 });
 
@@ -312,10 +312,10 @@ t.test("lines that no client could have recorded are errors", async (t) => {
   const answer = { ...call, type: "ok", value: null } as const;
   const cases: readonly [string, readonly Omit<Op, "index">[]][] = [
     ["invokes while", [call, call]],
-    ["completes what it never invoked", [answer]],
-    ["another f", [call, { ...answer, f: "write" }]],
-    ["another key", [call, { ...answer, key: "other" }]],
-    ["acts after its info", [call, { ...answer, type: "info" }, call]],
+    ["completes an operation that it never invoked", [answer]],
+    ["a different function", [call, { ...answer, f: "write" }]],
+    ["a different key", [call, { ...answer, key: "other" }]],
+    ["is used again after an info completion", [call, { ...answer, type: "info" }, call]],
     ["has no", [{ ...call, f: "pop" }]],
   ];
   for (const [message, lines] of cases) {
@@ -351,10 +351,10 @@ t.test("an abandoned key reports its progress and its open operations", async (t
   t.equal((progress?.ordered ?? 0) + (progress?.openCount ?? 0) + 1, 21);
   t.match(
     summary,
-    /^more than 50 configurations at op \d+: \d+ of 21 completed operations of key a/,
+    /^more than 50 configurations at op \d+: ordered \d+ of 21 completed operations on key a/,
   );
   t.match(
     summary,
-    /; next by return: op \d+ \(.*\), open beside it: op \d+ \(process .*; 1 key undecided$/,
+    /; next to complete: op \d+ \(.*\), also in flight: op \d+ \(client .*; 1 key undecided$/,
   );
 });

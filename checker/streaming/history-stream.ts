@@ -2,7 +2,9 @@ import { plural } from "../base/plural.ts";
 import type { Anomaly } from "../contracts/anomaly.ts";
 import type { CheckResult, OpenOperation } from "../contracts/checker.ts";
 import type { Model } from "../contracts/model.ts";
+import { nothingToJudge } from "../contracts/nothing-to-judge.ts";
 import { refuseFunction } from "../contracts/refuse-foreign.ts";
+import { linearizableSummary } from "../linearizability/minimal-core/unexplained.ts";
 import { listedMax, openOperation, tellProgress } from "../linearizability/progress.ts";
 import { model as register } from "../models/register.ts";
 import { model as versionedKv } from "../models/versioned-kv.ts";
@@ -208,7 +210,7 @@ export class HistoryStream {
     if (anomaly !== undefined) {
       const key = anomaly.key === undefined ? "" : ` on key ${anomaly.key}`;
       const more = plural(this.#refuted - 1, "more key is", "more keys are");
-      const others = this.#refuted > 1 ? `; ${more} broken` : "";
+      const others = this.#refuted > 1 ? `; ${more} invalid` : "";
       const summary = `no order explains op ${anomaly.operation}${key}: ${anomaly.observed}${others}`;
       return { verdict: "invalid", summary, anomalies, stats };
     }
@@ -225,9 +227,9 @@ export class HistoryStream {
       return { verdict: "unknown", summary, anomalies, progress, stats };
     }
     if (operations === 0) {
-      return { verdict: "vacuous", summary: "no operation to judge", anomalies, stats };
+      return { verdict: "vacuous", summary: nothingToJudge.summary, anomalies, stats };
     }
-    const summary = `${plural(operations, "operation")} on ${plural(partitions, "key")} can be ordered`;
+    const summary = linearizableSummary(operations, partitions);
     return { verdict: "valid", summary, anomalies, stats };
   }
 

@@ -26,7 +26,8 @@ export class OpFeed {
     this.#count++;
     refuseForeignFields(op);
     if (process === "nemesis") return;
-    if (this.#retired.has(process)) fail(op, `process ${process} acts after its info`);
+    if (this.#retired.has(process))
+      fail(op, `process ${process} is used again after an info completion`);
     refuseForeignValue(op);
     const pending = this.#underWay.get(process);
     if (type === "invoke") {
@@ -39,10 +40,12 @@ export class OpFeed {
       this.#underWay.set(process, operation);
       return;
     }
-    if (pending === undefined) fail(op, `process ${process} completes what it never invoked`);
-    if (pending.f !== f) fail(op, `completes "${f}", but op ${pending.index} invoked another f`);
+    if (pending === undefined)
+      fail(op, `process ${process} completes an operation that it never invoked`);
+    if (pending.f !== f)
+      fail(op, `completes "${f}", but op ${pending.index} invoked a different function`);
     if (key !== undefined && key !== pending.key) {
-      fail(op, `completes key ${key}, but op ${pending.index} has another key`);
+      fail(op, `completes key ${key}, but op ${pending.index} has a different key`);
     }
     this.#underWay.delete(process);
     if (type === "info") this.#retired.add(process);

@@ -131,7 +131,7 @@ export class RegisterMachine implements KeyMachine {
     const cluster = this.#live.get(value);
     if (cluster !== undefined) return this.#take(cluster, read);
     const last = this.#returned.at(-1);
-    const expected = "a value that was written and not yet overwritten for certain";
+    const expected = "a value that was written and may not have been overwritten yet";
     return explain(read, "stale-read", [last?.write, this.#forgotten?.lastFrom], expected);
   }
 
@@ -150,7 +150,7 @@ export class RegisterMachine implements KeyMachine {
       default: {
         this.#live.delete(cluster.value);
         if (cluster.first === never) return null;
-        const expected = "no effect of a write that failed: its value was read";
+        const expected = "a failed write to have no effect, but its value was read";
         return explain(write, "phantom", [cluster.firstFrom], expected);
       }
     }
@@ -183,7 +183,8 @@ export class RegisterMachine implements KeyMachine {
       rival.lastFrom,
     ];
     const isRead = operation.f === "read";
-    const expected = "another value: this one was there before and after it";
+    const expected =
+      "a different value: the register had this value both before and after the operation";
     return explain(operation, isRead ? "stale-read" : "unordered", related, expected);
   }
 

@@ -26,19 +26,19 @@ export function explain(
   const related = [lowFrom?.index, boundFrom?.index, writer?.index];
   const observed = model.describeOperation(toOperation(operation));
   if (kind === "value") {
-    const expected = `the value that was put or read at version ${number} before`;
+    const expected = `the value that was already put or read at version ${number}`;
     return invalid(operation, writer === undefined ? "phantom" : "lost-write", related, {
       expected,
       observed,
     });
   }
   if (kind === "writer") {
-    const rival = version.isWritten ? "another put that succeeded at it" : "nobody had put it";
-    const expected = `version ${number} made once: ${rival}`;
+    const rival = version.isWritten ? "another put also created it" : "no client had put it";
+    const expected = `version ${number} to be created exactly once: ${rival}`;
     const anomaly = version.isWritten ? "duplicate-version" : "phantom";
     return invalid(operation, anomaly, related, { expected, observed });
   }
-  const expected = `an answer that fits version ${number}, known before`;
+  const expected = `a result consistent with version ${number}, which already existed`;
   const isGet = operation.f === "get";
   const anomaly = isGet ? "stale-read" : operation.outcome === "ok" ? "lost-write" : "unordered";
   return invalid(operation, anomaly, related, { expected, observed });

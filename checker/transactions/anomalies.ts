@@ -49,24 +49,24 @@ export const excludedBy: Readonly<Record<AnomalyName, readonly Level[]>> = {
 
 /** Each anomaly's plain name and its typical effect on users. */
 const titles: Readonly<Record<string, readonly [title: string, effect: string]>> = {
-  "garbage-read": ["garbage read", "a value was there that nobody ever wrote"],
-  "duplicate-elements": ["duplicate elements", "one booking is on the list twice"],
-  "cyclic-versions": ["cyclic versions", "a value that had been replaced came back"],
-  G0: ["dirty write", "of two orders that were changed at once, each keeps a part of both changes"],
-  G1a: ["aborted read", "a booking that never took place was shown as made"],
-  G1b: ["intermediate read", "a transfer was seen when half of it was done"],
-  G1c: ["circular information flow", "two people each acted on what the other had not finished"],
-  "dirty-update": ["dirty update", "a payment was added to one that never took place"],
+  "garbage-read": ["garbage read", "a user sees a value that was never written"],
+  "duplicate-elements": ["duplicate elements", "one booking appears twice in a list"],
+  "cyclic-versions": ["cyclic versions", "an overwritten value reappears"],
+  G0: ["dirty write", "two concurrent updates leave the records with a mix of both changes"],
+  G1a: ["aborted read", "a booking that was rolled back is shown as confirmed"],
+  G1b: ["intermediate read", "a user sees a half-finished transfer"],
+  G1c: ["circular information flow", "two people each act on the other's uncommitted change"],
+  "dirty-update": ["dirty update", "a payment is added to one that was rolled back"],
   "incompatible-order": [
     "incompatible orders",
-    "two people saw different histories of one account",
+    "two people see different histories of one account",
   ],
-  "future-read": ["future read", "a change was seen before it was made"],
-  internal: ["internal inconsistency", "somebody did not find what they had just seen or saved"],
-  "lost-update": ["lost update", "two people changed the same record, and one change is gone"],
-  "G-single": ["read skew", "an account was seen before a transfer and the other one after it"],
-  "G-nonadjacent": ["long fork", "two people saw two payments arrive in opposite orders"],
-  "G2-item": ["write skew", "two people booked the same seat, as each saw it free"],
+  "future-read": ["future read", "a change is visible before it is made"],
+  internal: ["internal inconsistency", "a transaction does not see what it just read or wrote"],
+  "lost-update": ["lost update", "two people change the same record, and one change is lost"],
+  "G-single": ["read skew", "a report shows one account before a transfer and the other after it"],
+  "G-nonadjacent": ["long fork", "two people see two payments arrive in opposite orders"],
+  "G2-item": ["write skew", "two people book the same seat because each saw it as free"],
 };
 
 /** An anomaly's plain name, and its typical effect on users as a clause. */
@@ -80,6 +80,6 @@ export function describeName(name: AnomalyName): {
   const place = more === "process" ? "within a session" : "in real time";
   return {
     title: `${title} ${place}`,
-    effect: "something that was finished before was not there yet",
+    effect: "a transaction misses a change that was committed before it started",
   };
 }

@@ -249,7 +249,7 @@ t.test("an operation that is not a transaction is rejected and named", async (t)
       together([["w", "x", 1]], [["w", "x", 1]]),
       /^op 1: value 1 is written to key "x" again, after op 0/,
     ],
-    [together([["w", "x", 1]], [["append", "y", 1]]), /^op 1: expected keys of one kind: op 0/],
+    [together([["w", "x", 1]], [["append", "y", 1]]), /^op 1: expected keys of one kind, but op 0/],
     [
       together([["w", "x", null]]),
       /^op 0: expected a transaction like .*, got \[\["w","x",null\]\]/,
@@ -258,7 +258,7 @@ t.test("an operation that is not a transaction is rejected and named", async (t)
     [numbered([{ process: 0, type: "invoke", f: "txn" }]), /^op 0: .*, got nothing/],
     [
       numbered([{ process: 0, type: "invoke", f: "read" }]),
-      /^op 0: checker transactions has no "read"/,
+      /^op 0: checker transactions has no function "read"/,
     ],
   ];
   for (const [ops, message] of refused) {

@@ -1,4 +1,4 @@
-import { plural } from "../base/plural.ts";
+import { formatCount, plural } from "../base/plural.ts";
 import type { Anomaly } from "../contracts/anomaly.ts";
 import type { CheckResult } from "../contracts/checker.ts";
 import { nothingToJudge } from "../contracts/nothing-to-judge.ts";
@@ -76,21 +76,24 @@ export function checkTransactions(
   const read = plural(count, "transaction");
   if (has(fallen, consistency)) {
     const told = anomalies.map(({ isolation }) => isolation?.name ?? "");
-    const left = strongest.length === 0 ? "no level is kept" : `at most ${strongest.join(" or ")}`;
-    const summary = `${[...new Set(told)].join(", ")} in ${read}: not ${excluded.join(", not ")}; ${left}`;
+    const left =
+      strongest.length === 0
+        ? "satisfies no isolation level"
+        : `satisfies at most ${strongest.join(" or ")}`;
+    const summary = `${[...new Set(told)].join(", ")} in ${read}: violates ${excluded.join(", ")}; ${left}`;
     return { verdict: "invalid", summary, anomalies, stats };
   }
   if (names.length === 0 && !isTelling(transactions, graph)) {
-    const summary = `${read}, and none depends on another: nothing could have shown`;
+    const summary = `no dependencies among ${read}, so no anomaly could appear`;
     return { verdict: "vacuous", summary, anomalies, stats };
   }
   const isLoose = keyKind !== "list-append" && assume.length === 0;
-  const hint = isLoose ? "; registers show more where you `assume` an order of their writes" : "";
+  const hint = isLoose ? "; set `assume` to detect more anomalies in registers" : "";
   const open = transactions.ending
     .subarray(0, count)
     .filter((one) => one === endings.unknown).length;
-  const unknown = open === 0 ? "" : `; ${open} of them never ended, or nobody knows how`;
-  const summary = `${read} show nothing that ${consistency} does not allow${unknown}${hint}`;
+  const unknown = open === 0 ? "" : ` (${formatCount(open)} with an unknown outcome)`;
+  const summary = `no violations of ${consistency} in ${read}${unknown}${hint}`;
   return { verdict: "valid", summary, anomalies, stats };
 }
 
@@ -138,7 +141,7 @@ function ofVersions(
   const { valueText, keyText, writer } = transactions;
   const values = versions.map((version) => (version === -1 ? "nothing" : valueText(version)));
   const order = [...values, values[0]].join(" before ");
-  const reason = `with ${assumed.join(" and ")}, key ${keyText(key)} would have had ${order}`;
+  const reason = `assuming ${assumed.join(" and ")}, key ${keyText(key)} would have had ${order}`;
   const writers = versions.map((version) => writer[version] ?? -1).filter((t) => t !== -1);
   return anomalyOf(transactions, "cyclic-versions", writers, { reason, key });
 }

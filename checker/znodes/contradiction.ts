@@ -38,13 +38,13 @@ function withoutServer(answer: Answer): string {
 
 function outcomeOf({ kind, end, told }: Answer): string {
   const { value = null, version, number } = told;
-  if (kind === "refusal") return `refused: ${end.error}, `;
+  if (kind === "refusal") return `rejected: ${end.error}, `;
   if (kind === "read")
     return isAbsent(told)
       ? "absent, "
       : `${JSON.stringify(value).slice(0, 40)}, version ${version}, `;
   if (number !== undefined) return `number ${number}, `;
-  return version === undefined ? "" : `made version ${version}, `;
+  return version === undefined ? "" : `created version ${version}, `;
 }
 
 /** Builds an anomaly that includes the session's path across servers. `answers` lists all responses in call order. */
@@ -66,7 +66,7 @@ export function anomalyOf(
     related: others.map(({ call }) => call.index).sort((a, b) => a - b),
     reason: `${describe(wrong)} ${why}`,
     story: storyOf(
-      `What the servers answered to session ${wrong.session}, and what that contradicts`,
+      `The responses to session ${wrong.session}, and the responses that they contradict`,
       events,
     ),
   };

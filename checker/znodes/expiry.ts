@@ -29,7 +29,7 @@ export function* checkExpiry(
       kind: "wrong-ephemeral",
       wrong,
       others,
-      why: `saw an ephemeral znode of session ${owner}, which had ended ${ago} s before`,
+      why: `saw an ephemeral znode of session ${owner}, which had ended ${ago} s earlier`,
     };
   }
 }

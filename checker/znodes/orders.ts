@@ -33,14 +33,19 @@ export function* checkWrites({ answers, written }: ZnodeHistory): Generator<Cont
       kind: "unordered",
       wrong,
       others: [other],
-      why: `was asked after ${describe(other)} was done, and is not ordered after it`,
+      why: `started after ${describe(other)} completed, but is not ordered after it`,
     };
   }
   const named = new Map<string, Answer>();
   for (const [at, wrong] of written.entries()) {
     const twin = written[at - 1];
     if (twin?.zxid === wrong.zxid)
-      yield { kind: "unordered", wrong, others: [twin], why: `has the zxid of ${describe(twin)}` };
+      yield {
+        kind: "unordered",
+        wrong,
+        others: [twin],
+        why: `has the same zxid as ${describe(twin)}`,
+      };
     if (wrong.call.f !== "create-sequential") continue;
     const last = named.get(wrong.key);
     named.set(wrong.key, wrong);
@@ -49,7 +54,7 @@ export function* checkWrites({ answers, written }: ZnodeHistory): Generator<Cont
       kind: "reused-name",
       wrong,
       others: [last],
-      why: `got no higher number than ${describe(last)}`,
+      why: `did not get a higher sequence number than ${describe(last)}`,
     };
   }
 }
@@ -75,7 +80,7 @@ export function* checkFresh(
       kind: "stale-read",
       wrong,
       others: [missed],
-      why: `lacks ${describe(missed)}, which was committed before it was asked`,
+      why: `does not reflect ${describe(missed)}, which was committed before the read started`,
     };
   }
 }
@@ -140,8 +145,8 @@ function* wentBack(
   if (!isBehind(wrong, seen) && missed === undefined) return;
   const lacks = missed === undefined || missed === seen ? [] : [missed];
   const why = [
-    `went back behind ${describe(seen)}`,
-    ...lacks.map((one) => `lacks ${describe(one)}`),
+    `is older than ${describe(seen)}`,
+    ...lacks.map((one) => `does not reflect ${describe(one)}`),
   ].join(", and ");
   yield { kind: "broken-session", wrong, others: [seen, ...lacks], why };
 }

@@ -54,7 +54,7 @@ function* checkKey(
         kind: "duplicate-version",
         wrong: answer,
         others: [],
-        why: "was done although the znode had another version",
+        why: "succeeded although the znode had a different version",
       };
     }
     if (state !== null && !fits(answer, state.znode)) {
@@ -110,14 +110,14 @@ function* contradict(
       kind,
       wrong,
       others: [by],
-      why: `does not follow from ${describe(by)}, and no write lies between them`,
+      why: `does not follow from ${describe(by)}, and there is no write between them`,
     };
     return;
   }
   // The znode may have been deleted when its session ended.
   const alive = lastWrites.get(znode.owner ?? "");
   if (alive === undefined || alive.zxid < wrong.zxid) return;
-  const why = `found the ephemeral znode of session ${znode.owner} gone, though that session went on: ${describe(alive)}`;
+  const why = `did not find the ephemeral znode of session ${znode.owner}, although that session was still alive: ${describe(alive)}`;
   yield {
     kind: wrong.kind === "write" ? "broken-lock" : "wrong-ephemeral",
     wrong,

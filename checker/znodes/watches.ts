@@ -48,7 +48,7 @@ export class Watches {
         kind: "broken-watch",
         wrong: watch.set,
         others: [],
-        why: "was set once, and fired twice",
+        why: "was set once but fired twice",
       });
     }
   }
@@ -60,7 +60,7 @@ export class Watches {
     const watch = own.get(key);
     if (watch?.hasFired === false && showsChange(answer, watch.set)) {
       own.delete(key);
-      const why = `showed the new state before the event of ${describe(watch.set)} had come`;
+      const why = `showed the new state before the event for ${describe(watch.set)} arrived`;
       this.contradictions.push({ kind: "broken-watch", wrong: answer, others: [watch.set], why });
     }
     // No watch is set if the znode does not exist.

@@ -17,7 +17,7 @@ t.test("a read must be between the acknowledged sum and the possible sum", async
     const result = checker.check(script(...before, ...read(3, value)), {}, unlimited);
     t.equal(result.verdict, verdict, `read ${value}`);
     if (verdict === "valid") continue;
-    const expected = /^3 to 8: 5 was acknowledged/;
+    const expected = /^3 to 8: .* sum to 5/;
     t.match(result.anomalies, [{ kind: "wrong-count", operation: 6, related: [0], expected }]);
   }
 });
@@ -104,7 +104,7 @@ t.test(
 t.test("the reported bounds are possible values", async (t) => {
   const ops = script(...done(0, "add", 1), ...lost(1, "add", 2), ...read(2, 3), ...read(2, 1));
   const { anomalies } = checker.check(ops, {}, unlimited);
-  t.match(anomalies, [{ expected: /^3 after a read before/ }]);
+  t.match(anomalies, [{ expected: /^3, given an earlier read/ }]);
 });
 
 t.test("a read settledMs after the last add must have caught up", async (t) => {

@@ -1,5 +1,5 @@
 import { HistoryError } from "../../base/errors.ts";
-import { plural } from "../../base/plural.ts";
+import { formatCount, plural } from "../../base/plural.ts";
 import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { refuseForeignFunctions } from "../../contracts/refuse-foreign.ts";
 import { type Operations, outcomes, valueAt } from "../../history/operations.ts";
@@ -21,7 +21,7 @@ import { sweep, timelines } from "../evidence/timelines.ts";
  */
 export const checker: Checker = {
   name: "counter",
-  summary: "reads of a counter lie between what was acknowledged and what was possible",
+  summary: "each read of a counter is between the sums of the acknowledged and the attempted adds",
   options: { settledMs: settledOption },
   required: [],
   functions: ["add", "read"],
@@ -50,14 +50,14 @@ function checkOperations(operations: Operations, options: CheckOptions, _: Budge
   };
   const [first] = findings.anomalies;
   if (first !== undefined) {
-    const summary = `${findings.count} of ${plural(stats.reads, "read")} cannot be right: op ${first.operation}: expected ${first.expected}; ${first.observed}`;
+    const summary = `${formatCount(findings.count)} of ${plural(stats.reads, "read")} returned an impossible value; op ${first.operation}: expected ${first.expected}; ${first.observed}`;
     return { verdict: "invalid", summary, anomalies: findings.anomalies, stats };
   }
   if (stats.judged === 0) {
-    const summary = "no read was called after an acknowledged add";
+    const summary = "no read started after an acknowledged add";
     return { verdict: "vacuous", summary, anomalies: [], stats };
   }
-  const summary = `${plural(stats.reads, "read lies", "reads lie")} within their bounds, the widest of which admits ${stats.widest} more than its least`;
+  const summary = `${plural(stats.reads, "read")} within bounds (widest range: ${formatCount(stats.widest)})`;
   return { verdict: "valid", summary, anomalies: [], stats };
 }
 
@@ -152,12 +152,12 @@ class Judge {
     const [least, greatest] = [done.up + down, done.down + up];
     this.widest = Math.max(this.widest, greatest - least);
     if (value < least || value > greatest) {
-      const expected = `${range(least, greatest)}: ${done.up + done.down} was acknowledged before`;
+      const expected = `${range(least, greatest)}: the adds acknowledged earlier sum to ${done.up + done.down}`;
       this.#report(row, this.#lastDone, expected);
       return;
     }
     if (value % (this.#divisor || 1) !== 0) {
-      this.#report(row, this.#lastDone, `a multiple of ${this.#divisor}, as every add is`);
+      this.#report(row, this.#lastDone, `a multiple of ${this.#divisor}, like every add`);
       return;
     }
     if (before === null) return;
@@ -166,7 +166,7 @@ class Judge {
     if (value >= lower && value <= upper) return;
     const earlier = describeRow(this.#operations, before.row);
     const bounds = range(Math.max(lower, least), Math.min(upper, greatest));
-    this.#report(row, before.row, `${bounds} after a read before (${earlier})`);
+    this.#report(row, before.row, `${bounds}, given an earlier read (${earlier})`);
   }
 
   #report(row: number, related: number, expected: string): void {

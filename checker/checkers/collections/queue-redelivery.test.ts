@@ -56,7 +56,7 @@ t.test("each interrupted dequeue explains one message that came late", async (t)
 
   t.match(check(atLeastOnce, sent, reset, dequeue("b", "a", "c")), {
     verdict: "valid",
-    summary: "1 came late and may have been requeued",
+    summary: "1 arrived late and may have been requeued",
   });
   t.match(check(atLeastOnce, sent, unknown, reset, dequeue("c", "a", "b")), { verdict: "valid" });
   t.match(check(atLeastOnce, sent, lost(2, "drain"), dequeue("c", "a", "b")), { verdict: "valid" });

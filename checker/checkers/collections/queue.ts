@@ -1,4 +1,4 @@
-import { plural } from "../../base/plural.ts";
+import { formatCount, listCounts, plural } from "../../base/plural.ts";
 import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { refuseForeignFunctions } from "../../contracts/refuse-foreign.ts";
 import { never, type Operations, outcomes } from "../../history/operations.ts";
@@ -31,7 +31,7 @@ import { sweep, type Timeline, timelines } from "../evidence/timelines.ts";
  */
 export const checker: Checker = {
   name: "queue",
-  summary: "what is enqueued comes out: nothing lost, duplicated, made up or out of order",
+  summary: "no message of a queue is lost, duplicated, reordered or delivered without an enqueue",
   options: {
     delivery: {
       enum: ["exactly-once", "at-least-once"],
@@ -94,19 +94,21 @@ function checkOperations(operations: Operations, options: CheckOptions, _: Budge
   const anomalies = [...findings.anomalies, ...permitted.anomalies];
   const [first] = anomalies;
   if (first !== undefined) {
-    const wrong = `${lost} lost, ${duplicated} duplicated, ${phantom} phantom, ${hidden} hidden, ${overtaken} overtaken`;
+    const wrong = listCounts({ lost, duplicated, phantom, hidden, reordered: overtaken });
     const what = first.reason ?? `expected ${first.expected}; ${first.observed}`;
     const summary = `${wrong}; op ${first.operation}: ${what}`;
     return { verdict: "invalid", summary, anomalies, stats };
   }
   if (taken === 0 && unaccounted === 0) {
-    const summary = "nothing was taken out of a queue";
+    const summary = "no element was dequeued";
     return { verdict: "vacuous", summary, anomalies: [], stats };
   }
-  const left = `${remaining} may still be in it, ${unaccounted} may have gone to dequeues of unknown outcome`;
+  const left = `${formatCount(remaining)} may still be queued, ${formatCount(unaccounted)} may have gone to dequeues with an unknown outcome`;
   const late =
-    counts.requeued === 0 ? "" : `; ${counts.requeued} came late and may have been requeued`;
-  const summary = `${plural(taken, "element was", "elements were")} taken as they should be; ${left}${late}`;
+    counts.requeued === 0
+      ? ""
+      : `; ${formatCount(counts.requeued)} arrived late and may have been requeued`;
+  const summary = `${plural(taken, "element")} dequeued correctly; ${left}${late}`;
   return { verdict: "valid", summary, anomalies: [], stats };
 }
 
@@ -158,7 +160,7 @@ class Judge {
         const value = this.#queue.elements.value(element);
         const expected =
           expectedOfPhantom(this.#operations, taker, value) ??
-          `nothing had enqueued ${this.#text(element)} before that`;
+          `no client had enqueued ${this.#text(element)} by then`;
         this.#report("phantom", taker, { related: [put], expected });
       } else if (times > asked) {
         this.#counts.duplicated++;
@@ -198,7 +200,10 @@ class Judge {
     this.#counts.unaccounted += excused;
     this.#counts.lost += missing.length - excused;
     if (missing.length === excused) return;
-    const who = excused === 0 ? "" : `, or ${excused} of ${missing.length} such elements at most`;
+    const who =
+      excused === 0
+        ? ""
+        : `; at most ${excused} of these ${missing.length} elements may be missing`;
     // Only a final drain proves the loss of a message that a consumer may still hold.
     const isProven = (element: number): boolean =>
       (returned[enqueuedBy[element] ?? -1] ?? never) < (call[final] ?? -1);
@@ -206,7 +211,7 @@ class Judge {
     this.#findings.addLostWrites(proven, this.#operations.key[proof]);
     for (const element of missing) {
       const put = enqueuedBy[element] ?? -1;
-      const expected = `${this.#text(element)} to be taken before the queue was empty (${this.#describe(put)})${who}`;
+      const expected = `${this.#text(element)} to be dequeued before the queue was empty (${this.#describe(put)})${who}`;
       const what = `the queue was reported empty before ${this.#text(element)} was delivered, and was not drained afterwards`;
       const allowed = isProven(element) ? undefined : { what, permission: redelivery };
       this.#report("lost-write", proof, { related: [put], expected }, allowed);
@@ -238,7 +243,7 @@ class Judge {
       this.#counts.hidden++;
       if (!this.#rules.isExact) continue;
       const put = this.#queue.enqueuedBy[element] ?? -1;
-      const expected = `${this.#text(element)}, enqueued before (${this.#describe(put)}) and taken after`;
+      const expected = `${this.#text(element)}, which was enqueued earlier (${this.#describe(put)}) and dequeued later`;
       const related = [put, takenBy[element] ?? -1];
       const what = `the queue was reported empty while it held ${this.#text(element)}, which was delivered later`;
       this.#report("stale-read", row, { related, expected }, { what, permission: redelivery });
@@ -303,7 +308,7 @@ class Judge {
     const [put = -1, laterPut = -1] = [enqueuedBy[element], enqueuedBy[overtaker]];
     const taker = takenBy[overtaker] ?? -1;
     const [first, second] = [this.#text(element), this.#text(overtaker)];
-    const expected = `${first} before ${second}: enqueued before it (${this.#describe(put)})`;
+    const expected = `${first} before ${second}, because it was enqueued first (${this.#describe(put)})`;
     const what = `${second} was delivered before ${first}, which was enqueued first`;
     const related = [put, laterPut, taker];
     this.#report("unordered", row < 0 ? taker : row, { related, expected }, { what, permission });

@@ -40,7 +40,7 @@ t.test("a record of unknown outcome may appear anywhere, but a failed one nowher
 t.test("a record whose append was recorded as failed is named with that append", async (t) => {
   const failed: Turn = { ...append("<two>", 0), type: "fail" };
   t.match(check(append("<one>", 0), failed, read("<one><two>")).anomalies, [
-    { related: [2], reason: /"<two>" at offset 5 .* process 1 was recorded as failed/ },
+    { related: [2], reason: /"<two>" at offset 5 .* client 1 was recorded as failed/ },
   ]);
 });
 

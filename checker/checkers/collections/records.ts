@@ -1,4 +1,4 @@
-import { plural } from "../../base/plural.ts";
+import { formatCount, plural } from "../../base/plural.ts";
 import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { refuseForeignLines } from "../../contracts/refuse-foreign.ts";
 import { exchangesOf } from "../../history/exchanges.ts";
@@ -19,7 +19,7 @@ import { checkLinearizable } from "../order/linearizable.ts";
  */
 export const checker: Checker = {
   name: "records",
-  summary: "records are appended at least once and whole, at one offset of every replica",
+  summary: "each record is appended whole, at least once, and at the same offset on every replica",
   options: {},
   required: [],
   functions: ["append", "write", "read", "read-tail", ...namespace.functions],
@@ -54,7 +54,7 @@ function check(ops: readonly Op[], _: CheckOptions, budget: Budget): CheckResult
   if (count > 0)
     return {
       verdict: "invalid",
-      summary: `${plural(count, "file")} with damage: ${anomalies[0]?.reason}`,
+      summary: `${plural(count, "damaged file")}: ${anomalies[0]?.reason}`,
       anomalies,
       stats,
     };
@@ -63,10 +63,10 @@ function check(ops: readonly Op[], _: CheckOptions, budget: Budget): CheckResult
   if (mutations === 0)
     return {
       verdict: "vacuous",
-      summary: "nothing that was acknowledged was read afterwards",
+      summary: "no acknowledged write was read back",
       anomalies,
       stats,
     };
-  const summary = `${plural(mutations, "acknowledged mutation")} in place on every replica that was read, ${duplicates.size} of them more than once`;
+  const summary = `${plural(mutations, "acknowledged write")} intact on every replica that was read (${formatCount(duplicates.size)} duplicated)`;
   return { verdict: "valid", summary, anomalies, stats };
 }

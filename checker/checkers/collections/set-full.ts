@@ -1,4 +1,4 @@
-import { plural } from "../../base/plural.ts";
+import { formatCount, listCounts, plural } from "../../base/plural.ts";
 import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { refuseForeignFunctions } from "../../contracts/refuse-foreign.ts";
 import { never, type Operations } from "../../history/operations.ts";
@@ -25,7 +25,7 @@ import { timelines } from "../evidence/timelines.ts";
 export const checker: Checker = {
   name: "set-full",
   summary:
-    "every read of a set, element by element: lost, stale and for how long, duplicated, made up",
+    "checks every read of a set for lost, stale, duplicated and phantom elements, and measures staleness",
   options: {
     linearizable: {
       type: "boolean",
@@ -71,19 +71,19 @@ function checkOperations(operations: Operations, options: CheckOptions, _: Budge
   const { acknowledged, stable, lost, stale, duplicated, phantom } = counts;
   const totals = findings.totals(counts.neverRead === 0);
   const stats = { ...counts, staleMs: quantilesOf(staleMs), ...totals };
-  const wrong = `${lost} lost, ${stale} stale, ${duplicated} duplicated, ${phantom} phantom`;
+  const wrong = listCounts({ lost, stale, duplicated, phantom });
   const [first] = findings.anomalies;
   if (first !== undefined) {
-    const summary = `of ${plural(acknowledged, "acknowledged element")}: ${wrong}; op ${first.operation}: expected ${first.expected}`;
+    const summary = `${wrong} among ${plural(acknowledged, "acknowledged element")}; op ${first.operation}: expected ${first.expected}`;
     return { verdict: "invalid", summary, anomalies: findings.anomalies, stats };
   }
   if (stable === 0) {
-    const summary = "no read looked for an element that was known";
+    const summary = "no read started after an element was known to be in the set";
     return { verdict: "vacuous", summary, anomalies: [], stats };
   }
   const worst = stats.staleMs === null ? "" : ` for up to ${Math.round(stats.staleMs.max)} ms`;
-  const late = stale === 0 ? "none of them late" : `${stale} of them stale${worst}`;
-  const summary = `${plural(stable, "element was", "elements were")} read and none was lost, ${late}; ${plural(counts.neverRead, "acknowledged one was", "acknowledged ones were")} never looked for`;
+  const late = stale === 0 ? "none stale" : `${formatCount(stale)} stale${worst}`;
+  const summary = `${plural(stable, "element")} read, none lost, ${late}; ${plural(counts.neverRead, "acknowledged element")} had no later read`;
   return { verdict: "valid", summary, anomalies: [], stats };
 }
 
@@ -125,7 +125,7 @@ function classify(operations: Operations, set: SetTimeline, tally: Tally): void 
         anomalyAt(operations, absent, {
           kind: isLost ? "lost-write" : "stale-read",
           related: isLost ? [set.firstAdd[element] ?? -1, known] : [known, present],
-          expected: `${set.elements.text(element)}, known before (${describeRow(operations, known)})`,
+          expected: `${set.elements.text(element)}, which was already in the set (${describeRow(operations, known)})`,
           observed: describeRow(operations, absent),
         }),
       operations.key[absent],

@@ -1,4 +1,4 @@
-import { plural } from "../../base/plural.ts";
+import { formatCount, listCounts, plural } from "../../base/plural.ts";
 import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { refuseForeignFunctions } from "../../contracts/refuse-foreign.ts";
 import { never, type Operations } from "../../history/operations.ts";
@@ -21,7 +21,7 @@ import { timelines } from "../evidence/timelines.ts";
  */
 export const checker: Checker = {
   name: "set",
-  summary: "final reads of a set hold what was added: nothing lost, duplicated or made up",
+  summary: "the final reads of a set have no lost, duplicated or phantom elements",
   options: { settledMs: settledOption },
   required: [],
   functions: ["add", "append", "read"],
@@ -67,18 +67,18 @@ function checkOperations(operations: Operations, options: CheckOptions, _: Budge
       });
   }
   const { judged, lost, stale, duplicated, phantom, recovered, acknowledged } = counts;
-  const wrong = `${lost} lost, ${stale} stale, ${duplicated} duplicated, ${phantom} phantom`;
+  const wrong = listCounts({ lost, stale, duplicated, phantom });
   const [first] = findings.anomalies;
   const stats = { ...counts, ...findings.totals(judged === acknowledged) };
   if (first !== undefined) {
-    const summary = `of ${plural(acknowledged, "acknowledged element")}: ${wrong}; op ${first.operation}: expected ${first.expected}`;
+    const summary = `${wrong} among ${plural(acknowledged, "acknowledged element")}; op ${first.operation}: expected ${first.expected}`;
     return { verdict: "invalid", summary, anomalies: findings.anomalies, stats };
   }
   if (judged === 0) {
-    const summary = "no read looked for an acknowledged element";
+    const summary = "no final read started after an acknowledged add";
     return { verdict: "vacuous", summary, anomalies: [], stats };
   }
-  const summary = `${judged} of ${plural(acknowledged, "acknowledged element")} looked for and there, ${recovered} of unknown outcome too`;
+  const summary = `${formatCount(judged)} of ${plural(acknowledged, "acknowledged element")} checked, none lost; ${plural(recovered, "unacknowledged add")} also took effect`;
   return { verdict: "valid", summary, anomalies: [], stats };
 }
 
@@ -117,7 +117,7 @@ function judge(operations: Operations, { set, reads, findings, counts }: Subject
         anomalyAt(operations, absent, {
           kind: isLost ? "lost-write" : "stale-read",
           related: isLost ? [add] : [add, present],
-          expected: `${set.elements.text(element)}, which was acknowledged before (${describeRow(operations, add)})`,
+          expected: `${set.elements.text(element)}, which was acknowledged earlier (${describeRow(operations, add)})`,
           observed: describeRow(operations, absent),
         }),
       operations.key[absent],

@@ -54,7 +54,7 @@ function checkOperations(operations: Operations, _: CheckOptions, __: Budget): C
         anomalyAt(operations, row, {
           kind: "duplicate",
           related: [first],
-          expected: `another id than any before: ${ids.text(id)} had been given (${describeRow(operations, first)})`,
+          expected: `a new id, but ${ids.text(id)} had already been issued (${describeRow(operations, first)})`,
           observed: describeRow(operations, row),
         }),
       );
@@ -64,7 +64,7 @@ function checkOperations(operations: Operations, _: CheckOptions, __: Budget): C
   const stats = { attempts, acknowledged, duplicates, range: range.ends };
   const [first] = anomalies;
   if (first !== undefined) {
-    const summary = `${duplicates} of ${plural(acknowledged, "id")} had been given before: op ${first.operation}: ${first.observed}`;
+    const summary = `${plural(duplicates, "duplicate")} among ${plural(acknowledged, "id")}; op ${first.operation}: ${first.observed}`;
     return { verdict: "invalid", summary, anomalies, stats };
   }
   if (compared === 0) {
@@ -73,7 +73,7 @@ function checkOperations(operations: Operations, _: CheckOptions, __: Budget): C
   }
   return {
     verdict: "valid",
-    summary: `${plural(acknowledged, "id")}, no two the same`,
+    summary: `${plural(acknowledged, "id")}, all unique`,
     anomalies,
     stats,
   };

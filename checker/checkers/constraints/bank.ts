@@ -1,5 +1,5 @@
 import { HistoryError } from "../../base/errors.ts";
-import { plural } from "../../base/plural.ts";
+import { formatCount, plural } from "../../base/plural.ts";
 import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { refuseForeignFunctions } from "../../contracts/refuse-foreign.ts";
 import { type Operations, outcomes, valueAt } from "../../history/operations.ts";
@@ -14,7 +14,7 @@ import { anomalyAt, Findings } from "../evidence/findings.ts";
  */
 export const checker: Checker = {
   name: "bank",
-  summary: "transfers keep the total of all accounts",
+  summary: "transfers preserve the total of all accounts",
   options: {
     total: {
       type: "integer",
@@ -58,20 +58,20 @@ function checkOperations(operations: Operations, { total }: CheckOptions): Check
         related: [bank.right],
         expected: `a total of ${bank.due}`,
         observed: `a total of ${sum}`,
-        reason: `process ${process[row]} read ${plural(balances.length, "balance")} with a total of ${sum}, but transfers leave it at ${bank.due}`,
+        reason: `client ${process[row]} read ${plural(balances.length, "balance")} with a total of ${sum}, but the total must be ${bank.due}`,
       }),
     );
   }
   const { anomalies } = findings;
   const reads = plural(stats.reads, "read");
   if (findings.count > 0) {
-    const summary = `${findings.count} of ${reads} had a wrong total: ${anomalies[0]?.reason}`;
+    const summary = `${formatCount(findings.count)} of ${reads} had a wrong total: ${anomalies[0]?.reason}`;
     return { verdict: "invalid", summary, anomalies, stats };
   }
   if (stats.transfers === 0 || !hasSeenMoney) {
-    return { verdict: "vacuous", summary: "no read saw money that was moved", anomalies, stats };
+    return { verdict: "vacuous", summary: "no read saw a transfer's effect", anomalies, stats };
   }
-  const summary = `${reads} among ${plural(stats.transfers, "transfer")} had the right total`;
+  const summary = `${reads} had the correct total (${plural(stats.transfers, "transfer")})`;
   return { verdict: "valid", summary, anomalies, stats };
 }
 
@@ -81,6 +81,6 @@ function balancesAt({ values, output, index }: Operations, row: number): number[
   const balances = typeof read === "object" && read !== null ? Object.values(read) : null;
   if (balances?.every(Number.isSafeInteger)) return balances;
   const got = JSON.stringify(read)?.slice(0, 80) ?? "nothing";
-  const message = `op ${index[row]}: expected balances in whole numbers, such as {"a":5,"b":-5}, got ${got}`;
+  const message = `op ${index[row]}: expected integer balances, such as {"a":5,"b":-5}, got ${got}`;
   throw new HistoryError(message, { index: index[row] as number });
 }

@@ -20,7 +20,10 @@ t.test("every read of a bank has its total", async (t) => {
   });
   t.equal(check(bank, [transfer, read({ a: -3 })], { total: 0 }).verdict, "invalid");
   t.equal(check(bank, [transfer, read({})]).verdict, "vacuous");
-  t.throws(() => check(bank, [read({ a: "5" })]), { code: "E_HISTORY", message: /whole numbers/ });
+  t.throws(() => check(bank, [read({ a: "5" })]), {
+    code: "E_HISTORY",
+    message: /integer balances/,
+  });
 });
 
 t.test("only one insert per key may succeed", async (t) => {

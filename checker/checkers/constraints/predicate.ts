@@ -13,7 +13,7 @@ import { anomalyAt, Findings } from "../evidence/findings.ts";
  */
 export const checker: Checker = {
   name: "predicate",
-  summary: "of the inserts under one condition at most one succeeds",
+  summary: "at most one conditional insert succeeds for each key",
   options: {},
   required: [],
   functions: ["insert"],
@@ -36,7 +36,7 @@ function checkOperations(operations: Operations): CheckResult {
       winners.set(own, row);
       continue;
     }
-    const reason = `process ${process[first]} and process ${process[row]} each found no row of ${keys[own] ?? "the key"}, and both inserted one`;
+    const reason = `client ${process[first]} and client ${process[row]} each found no row for ${keys[own] ?? "the key"}, and both inserted one`;
     findings.add(
       () => anomalyAt(operations, row, { kind: "write-skew", related: [first], reason }),
       own,
@@ -46,12 +46,12 @@ function checkOperations(operations: Operations): CheckResult {
   const contested = [...winners.keys()].filter((won) => refused.has(won)).length;
   const stats = { keys: winners.size, contested, surplus: findings.count, ...findings.totals() };
   if (findings.count > 0) {
-    const summary = `${plural(findings.count, "insert")} too many: ${anomalies[0]?.reason}`;
+    const summary = `${plural(findings.count, "duplicate insert")}: ${anomalies[0]?.reason}`;
     return { verdict: "invalid", summary, anomalies, stats };
   }
   if (contested === 0) {
-    return { verdict: "vacuous", summary: "no two inserts asked for one key", anomalies, stats };
+    return { verdict: "vacuous", summary: "no two inserts competed for a key", anomalies, stats };
   }
-  const summary = `${plural(contested, "key")} that several asked for got one row each`;
+  const summary = `${plural(contested, "contested key")}, one row each`;
   return { verdict: "valid", summary, anomalies, stats };
 }

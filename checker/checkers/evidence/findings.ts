@@ -62,7 +62,7 @@ export function describeRow(operations: Operations, row: number): string {
   // Jepsen's clients echo the argument in the completion.
   const isTold = outcome === "ok" && output !== undefined && !isSameJson(output, input);
   const answered = isTold ? shorten(output) : (error ?? outcome);
-  return `process ${process}: ${f}${asked} -> ${answered}`;
+  return `client ${process}: ${f}${asked} -> ${answered}`;
 }
 
 /** A list may have thousands of elements, so only its end is shown. */

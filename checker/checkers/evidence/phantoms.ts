@@ -13,6 +13,6 @@ export function expectedOfPhantom(
   const failed = failedSetterOf(operations, value, seenBy);
   if (failed === null) return null;
   const { f, index } = failed;
-  const which = `nothing but the ${f} at index ${index} had brought ${JSON.stringify(value)}`;
-  return `${which}, and that was recorded as failed (${whyFailed(f)})`;
+  const which = `only the ${f} at index ${index} wrote ${JSON.stringify(value)}`;
+  return `${which}, and it was recorded as failed (${whyFailed(f)})`;
 }

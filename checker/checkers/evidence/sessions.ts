@@ -10,10 +10,10 @@ export type Guarantee =
 
 /** For each guarantee, the wording for what the process had done before. */
 const promises: Readonly<Record<Guarantee, string>> = {
-  "monotonic-reads": "nothing older than what this process had read",
-  "read-your-writes": "nothing older than what this process had written",
-  "monotonic-writes": "a place after what this process had written",
-  "writes-follow-reads": "a place after what this process had read",
+  "monotonic-reads": "nothing older than what this client had read",
+  "read-your-writes": "nothing older than what this client had written",
+  "monotonic-writes": "a position after what this client had written",
+  "writes-follow-reads": "a position after what this client had read",
 };
 
 /** Counts the violations of each session guarantee, and keeps the first few in full. */
@@ -58,8 +58,8 @@ export class SessionFindings {
 }
 
 const had: Readonly<Record<Guarantee, string>> = {
-  "monotonic-reads": "which this process had read",
-  "read-your-writes": "which this process had written",
-  "monotonic-writes": "which this process had written",
-  "writes-follow-reads": "which this process had read",
+  "monotonic-reads": "which this client had read",
+  "read-your-writes": "which this client had written",
+  "monotonic-writes": "which this client had written",
+  "writes-follow-reads": "which this client had read",
 };

@@ -149,7 +149,7 @@ export class Impossible {
       kind === "duplicate"
         ? `${name} no more often than it was added`
         : (expectedOfPhantom(this.#operations, row, this.#set.elements.value(element)) ??
-          `nothing had added ${name} before that${add < 0 ? "" : " returned"}`);
+          `no client had added ${name} before the read${add < 0 ? "" : " returned"}`);
     this.#findings.add(
       () =>
         anomalyAt(this.#operations, row, {

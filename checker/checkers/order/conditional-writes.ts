@@ -1,4 +1,4 @@
-import { plural } from "../../base/plural.ts";
+import { formatCount, plural } from "../../base/plural.ts";
 import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { refuseForeignFunctions } from "../../contracts/refuse-foreign.ts";
 import { forms, type Operations, outcomes } from "../../history/operations.ts";
@@ -45,7 +45,7 @@ function checkOperations(operations: Operations, _: CheckOptions, __: Budget): C
           anomalyAt(operations, row, {
             kind: "duplicate-version",
             related: [first],
-            expected: `${replaced} to be replaced once (${describeRow(operations, first)})`,
+            expected: `${replaced} to be replaced only once (${describeRow(operations, first)})`,
             observed: describeRow(operations, row),
           }),
         timeline.key,
@@ -55,14 +55,14 @@ function checkOperations(operations: Operations, _: CheckOptions, __: Budget): C
   const stats = { judged, twice: findings.count, ...findings.totals() };
   const [first] = findings.anomalies;
   if (first !== undefined) {
-    const summary = `${findings.count} of ${plural(judged, "conditional write")} replaced what another had replaced: op ${first.operation}: expected ${first.expected}; ${first.observed}`;
+    const summary = `${formatCount(findings.count)} of ${plural(judged, "conditional write")} replaced a version that was already replaced; op ${first.operation}: expected ${first.expected}; ${first.observed}`;
     return { verdict: "invalid", summary, anomalies: findings.anomalies, stats };
   }
   if (judged === 0) {
-    const summary = "no write on condition of a version was acknowledged";
+    const summary = "no conditional write was acknowledged";
     return { verdict: "vacuous", summary, anomalies: [], stats };
   }
-  const summary = `${plural(judged, "conditional write")} replaced a version each`;
+  const summary = `${plural(judged, "conditional write")}, no version replaced twice`;
   return { verdict: "valid", summary, anomalies: [], stats };
 }
 

@@ -147,8 +147,11 @@ t.test("an exhausted budget gives unknown and reports the progress", async (t) =
   ]) {
     const { verdict, summary, progress } = checker.check(ops, options, budget);
     t.equal(verdict, "unknown");
-    t.match(summary, /ran out after \d+ steps?: \d+ of \d+ completed operations of key k\d+ /);
-    t.match(summary, /; next by return: op \d+ \(.*\), .*; \d+ keys? undecided$/);
+    t.match(
+      summary,
+      /ran out after \d+ steps?: ordered \d+ of \d+ completed operations on key k\d+, /,
+    );
+    t.match(summary, /; next to complete: op \d+ \(.*\), .*; \d+ keys? undecided$/);
     t.match(progress, { key: /^k\d+$/, ordered: Number, due: { index: Number, text: String } });
     const due = ops.find(({ index }) => index === progress?.due?.index);
     t.match(due, { type: "invoke", key: progress?.key });
@@ -163,15 +166,15 @@ t.test("a stopped search reports the open operations, or only the first few of m
   const stopped = { ...unbounded, shouldStop: () => true };
   const { summary, progress } = checker.check(ops, { model: "register" }, stopped);
   t.match(progress, { key: "k1", ordered: 0, of: 2, state: "null", undecidedKeys: 1 });
-  t.same(progress?.due, { index: 7, text: "process 7: write 1 -> ok" });
+  t.same(progress?.due, { index: 7, text: "client 7: write 1 -> ok" });
   const listed = progress?.open.map(({ index }) => index);
   t.same(listed, [0, 1, 2, 3, 4, 5, 6, 8, 9, 10, 11, 12, 13, 14, 15, 16]);
   t.equal(progress?.openCount, 19);
   t.equal(
     summary,
-    "time ran out after 0 steps: 0 of 2 completed operations of key k1 ordered, state null; " +
-      "next by return: op 7 (process 7: write 1 -> ok), open beside it: op 0 (process 0: write 0 -> open), " +
-      "op 1 (process 1: write 1 -> open), op 2 (process 2: write 0 -> open) and 16 more; 1 key undecided",
+    "time ran out after 0 steps: ordered 0 of 2 completed operations on key k1, state null; " +
+      "next to complete: op 7 (client 7: write 1 -> ok), also in flight: op 0 (client 0: write 0 -> open), " +
+      "op 1 (client 1: write 1 -> open), op 2 (client 2: write 0 -> open) and 16 more; 1 key undecided",
   );
 });
 
@@ -181,7 +184,7 @@ t.test("the summary uses the singular for one operation on one key", async (t) =
     register,
     unbounded,
   );
-  t.equal(summary, "1 operation on 1 key can be ordered");
+  t.equal(summary, "no anomalies in 1 operation on 1 key");
 });
 
 const hotKeys = { clients: 20, keys: 6, rotateAfter: 300, lost: 0.03, maybe: 0.01, values: null };

@@ -9,7 +9,10 @@ import { operationsOf } from "../../history/operations-of.ts";
 import { countTotals } from "../../linearizability/count-totals.ts";
 import { decide } from "../../linearizability/decide.ts";
 import { explainInvalid } from "../../linearizability/explain-invalid.ts";
-import { unexplained } from "../../linearizability/minimal-core/unexplained.ts";
+import {
+  linearizableSummary,
+  unexplained,
+} from "../../linearizability/minimal-core/unexplained.ts";
 import { progressOf, tellProgress } from "../../linearizability/progress.ts";
 import { models } from "../../models.ts";
 import { settledReads } from "../evidence/settled-reads.ts";
@@ -22,7 +25,7 @@ import { settledReads } from "../evidence/settled-reads.ts";
  */
 export const checker: Checker = {
   name: "linearizable",
-  summary: "some order of the operations explains every answer",
+  summary: "some order of the operations respects real time and explains every result",
   options: {
     model: {
       enum: Object.keys(models),
@@ -43,7 +46,7 @@ function checkOperations(
   const model = models[String(options["model"])];
   if (model === undefined) {
     const known = Object.keys(models).join(", ");
-    throw new RangeError(`no model "${options["model"]}", expected one of: ${known}`);
+    throw new RangeError(`unknown model "${options["model"]}", expected one of: ${known}`);
   }
   return checkLinearizable(model, operations, budget);
 }
@@ -82,7 +85,7 @@ export function checkLinearizable(
       stats: { ...stats, limit: decision.reason },
     };
   }
-  const summary = `${plural(count, "operation")} on ${plural(partitions, "key")} can be ordered`;
+  const summary = linearizableSummary(count, partitions);
   return { verdict: "valid", summary, anomalies: [], stats };
 }
 

@@ -33,7 +33,7 @@ import {
  */
 export const checker: Checker = {
   name: "session-guarantees",
-  summary: "each process reads and writes nothing older than what it has read and written",
+  summary: "no client reads or writes anything older than what it has already read or written",
   options: {},
   required: [],
   functions: versionedFunctions,
@@ -58,14 +58,14 @@ function checkOperations(operations: Operations, _: CheckOptions, __: Budget): C
   if (first !== undefined) {
     const counts = Object.entries(broken).filter(([, count]) => count > 0);
     const what = counts.map(([guarantee, count]) => `${guarantee} ${times(count)}`).join(", ");
-    const summary = `broken: ${what}; op ${first.operation}: expected ${first.expected}; ${first.observed}`;
+    const summary = `violated ${what}; op ${first.operation}: expected ${first.expected}; ${first.observed}`;
     return { verdict: "invalid", summary, anomalies, stats };
   }
   if (compared === 0) {
-    const summary = "no process had two operations on a key that could be compared";
+    const summary = "no client had two comparable operations on one key";
     return { verdict: "vacuous", summary, anomalies, stats };
   }
-  const summary = `${plural(compared, "operation is", "operations are")} no older than what their process had seen or done`;
+  const summary = `no violations in ${plural(compared, "operation")}`;
   return { verdict: "valid", summary, anomalies, stats };
 }
 

@@ -1,4 +1,4 @@
-import { plural } from "../../base/plural.ts";
+import { formatCount, plural } from "../../base/plural.ts";
 import type { Anomaly } from "../../contracts/anomaly.ts";
 import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { refuseForeignFunctions } from "../../contracts/refuse-foreign.ts";
@@ -27,7 +27,7 @@ import { emptyVersions, findVersions, roles, versionedFunctions } from "../evide
  */
 export const checker: Checker = {
   name: "staleness",
-  summary: "by how many versions and how long reads were behind what was known",
+  summary: "measures how stale reads are, in versions and in time",
   options: {
     versionsMax: {
       type: "integer",
@@ -86,7 +86,7 @@ function checkOperations(operations: Operations, options: CheckOptions, _: Budge
       }),
   };
   if (reads === 0) {
-    const summary = "no read's version is known";
+    const summary = "no read returned a known version";
     return { verdict: "vacuous", summary, anomalies: [], stats };
   }
   const told = tell(stats);
@@ -109,8 +109,8 @@ function checkOperations(operations: Operations, options: CheckOptions, _: Budge
     return { verdict: "valid", summary: told, anomalies: [], stats };
   }
   const why = isBounded
-    ? "the history has no times"
-    : "no versionsMax or within says if they may be";
+    ? "the history has no timestamps"
+    : "set versionsMax or within to get a verdict";
   return { verdict: "unknown", summary: `${told}; ${why}`, anomalies: [], stats };
 }
 
@@ -136,10 +136,10 @@ type Figures = {
 };
 
 function tell({ reads, stale, share, versions, ms }: Figures): string {
-  if (versions === null) return `none of ${plural(reads, "read")} was stale`;
+  if (versions === null) return `no stale reads in ${plural(reads, "read")}`;
   const time = ms === null ? "" : ` and ${Math.round(ms.max)} ms (median ${Math.round(ms.p50)} ms)`;
   const most = `by up to ${plural(versions.max, "version")}${time}`;
-  return `${stale} of ${plural(reads, "read")} (${(100 * share).toFixed(1)} %) ${stale === 1 ? "was" : "were"} stale, ${most}`;
+  return `${formatCount(stale)} of ${plural(reads, "read")} (${(100 * share).toFixed(1)}%) ${stale === 1 ? "was" : "were"} stale, ${most}`;
 }
 
 function describeBounds(versionsMax: number | null, withinMs: number | null): string {
@@ -150,11 +150,11 @@ function describeBounds(versionsMax: number | null, withinMs: number | null): st
 }
 
 function describe(operations: Operations, { row, since, versions, ms }: StaleRead): Anomaly {
-  const time = Number.isNaN(ms) ? "" : `, ${Math.round(ms)} ms before`;
+  const time = Number.isNaN(ms) ? "" : ` ${Math.round(ms)} ms earlier`;
   return anomalyAt(operations, row, {
     kind: "stale-read",
     related: [since],
-    expected: `what was known${time} (${describeRow(operations, since)}), or something newer`,
+    expected: `the version that was known${time} (${describeRow(operations, since)}), or a newer one`,
     observed: `${describeRow(operations, row)}, ${plural(versions, "version")} behind`,
   });
 }

@@ -12,7 +12,7 @@ import { parseOptions } from "../../transactions/parse-options.ts";
  */
 export const checker: Checker = {
   name: "transactions",
-  summary: "transactions keep their isolation level",
+  summary: "transactions satisfy their isolation level",
   options: {
     consistency: {
       enum: levels,

@@ -70,12 +70,12 @@ t.test("a session never goes backwards, even with pipelining and across servers"
   ];
   t.match(check([create, set, newer, older]).anomalies[0], {
     kind: "broken-session",
-    reason: /zxid 0x1\) at n2 went back behind session reader's get k .*zxid 0x2\) at n1/,
+    reason: /zxid 0x1\) at n2 is older than session reader's get k .*zxid 0x2\) at n1/,
   });
   t.equal(found([create, set, newer, { ...older, node: "n1", overlaps: true }]), "broken-session");
   t.match(check([create, set, newer, { ...older, overlaps: true }]), {
     verdict: "valid",
-    summary: /not held to the order/,
+    summary: /session order not checked/,
   });
 });
 
@@ -104,7 +104,7 @@ t.test("a watch event arrives once, and before the new state", async (t) => {
   t.equal(found(after("changed", "changed")), "broken-watch");
   t.match(check(after("changed").toSpliced(1, 1)), {
     verdict: "valid",
-    summary: /not judged: 1 event whose watch/,
+    summary: /ignored 1 event whose watch/,
   });
 });
 
@@ -137,6 +137,6 @@ t.test("a response without a zxid is counted in the summary, but is not a violat
   t.match(check([bare]), { verdict: "vacuous", summary: /no write has a zxid/ });
   t.match(check([create, bare, read("get", 2)]), {
     verdict: "valid",
-    summary: /left out: 1 answer/,
+    summary: /ignored 1 response/,
   });
 });

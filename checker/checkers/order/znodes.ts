@@ -24,7 +24,7 @@ import { Findings } from "../evidence/findings.ts";
  */
 export const checker: Checker = {
   name: "znodes",
-  summary: "one order of writes, and sessions, watches and ephemerals that keep to it",
+  summary: "ZooKeeper's guarantees for write order, sessions, watches and ephemeral znodes",
   options: {
     fresh: {
       enum: freshReads,
@@ -79,16 +79,16 @@ function check(
       stats,
     };
   }
-  const kept = `${plural(written.length, "write")} in one order, ${plural(servers.size, "session")} with ${plural(moves, "move")}, ${plural(watches.fired, "watch event")}`;
+  const kept = `${plural(written.length, "write")} in order, ${plural(servers.size, "session")} with ${plural(moves, "server change")}, ${plural(watches.fired, "watch event")}`;
   const notes = [
     written.length > 0
       ? kept
-      : "no write has a zxid and a session, so order, sessions, watches and ephemerals cannot be judged",
-    incomplete > 0 && `left out: ${plural(incomplete, "answer")} without zxid or session`,
+      : "no write has a zxid and a session, so order, sessions, watches and ephemerals cannot be checked",
+    incomplete > 0 && `ignored ${plural(incomplete, "response")} without a zxid or session`,
     overlaps > 0 &&
-      `not held to the order of their session: ${plural(overlaps, "request")} under way while it asked another server`,
+      `session order not checked for ${plural(overlaps, "request")} in flight during a server change`,
     watches.unasked > 0 &&
-      `not judged: ${plural(watches.unasked, "event")} whose watch is not in the history`,
+      `ignored ${plural(watches.unasked, "event")} whose watch is not in the history`,
   ];
   return {
     verdict: written.length > 0 ? "valid" : "vacuous",

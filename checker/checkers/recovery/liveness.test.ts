@@ -27,7 +27,7 @@ t.test("a core that elects a leader, writes and catches up in time is live", asy
   const { verdict, summary } = checker.check([line("liveness", value)], {}, unbounded);
 
   t.equal(verdict, "valid");
-  t.equal(summary, "n1, n2, n4 led, wrote and caught up within 400 ms");
+  t.equal(summary, "caught up in 400 ms (limit 10 s)");
 });
 
 t.test("a missing or late step is invalid, and the result names the step", async (t) => {
@@ -36,10 +36,10 @@ t.test("a missing or late step is invalid, and the result names the step", async
   const tooLate = checker.check([line("liveness", slow)], { withinMs: 5000 }, unbounded);
 
   t.equal(missed.verdict, "invalid");
-  t.match(missed.summary, /5000 ms after n1, n2, n4 .* n4 had applied 7 of 12/);
+  t.match(missed.summary, /5 s after n1, n2, n4 .* n4 had applied 7 of 12/);
   t.match(missed.anomalies, [{ kind: "stuck", observed: late.missing }]);
   t.equal(tooLate.verdict, "invalid");
-  t.match(tooLate.summary, /5000 ms after n1, n2, n4 .* 1 ms more were needed$/);
+  t.match(tooLate.summary, /5 s after n1, n2, n4 .* catching up took 1 ms too long$/);
 });
 
 t.test("for a core that served no client, the result says when the outage began", async (t) => {
@@ -65,7 +65,7 @@ t.test("for a core that served no client, the result says when the outage began"
   const idle = [...served.slice(0, 2), { ...demand, index: 2 }];
   t.equal(
     checker.check(idle, {}, unbounded).summary,
-    "10000 ms after n1, n2, n4 had been healed at 19.50 s, no write",
+    "10 s after n1, n2, n4 had been healed at 19.50 s, no write",
     "nobody had asked before",
   );
 });
@@ -79,7 +79,7 @@ t.test("deposing a leader that its core could reach is invalid", async (t) => {
   t.equal(verdict, "invalid");
   t.equal(
     summary,
-    "the leader of n1, n2, n4 was deposed although all of them heard it: " +
+    "the leader was deposed although all of n1, n2, n4 could reach it: " +
       "n1, which had led term 3, was follower in term 5",
   );
   t.match(anomalies, [{ kind: "stuck", observed: deposed }]);
@@ -91,7 +91,7 @@ t.test("deposing a leader that its core could reach is invalid", async (t) => {
   t.same(fields.anomalies[0]?.detail, { kind: "deposed", core, leader: "n1", term: 3 });
   const others = "n3 was cut off from them";
   const told = checker.check([line("liveness", { ...value, others })], {}, unbounded);
-  t.match(told.summary, "although all of them heard it (n3 was cut off from them): n1");
+  t.match(told.summary, "could reach it (n3 was cut off from them): n1");
   t.match(told.anomalies[0]?.expected, / heard leads on while n3 was cut off from them$/);
 });
 

@@ -1,4 +1,5 @@
 import { fieldsOf } from "../../base/json.ts";
+import { formatLimit, formatMs } from "../../base/plural.ts";
 import type { Anomaly } from "../../contracts/anomaly.ts";
 import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import type { Op } from "../../history/history.ts";
@@ -17,7 +18,7 @@ import { formatTime, silenceAt } from "../../history/unavailability.ts";
  */
 export const checker: Checker = {
   name: "liveness",
-  summary: "a healed core leads, writes and catches up within a bound",
+  summary: "a healed majority elects a leader, accepts a write and catches up within a time limit",
   options: {
     withinMs: {
       type: "number",
@@ -38,7 +39,7 @@ function check(ops: readonly Op[], options: CheckOptions): CheckResult {
   if (line === undefined) {
     return {
       verdict: "unknown",
-      summary: "the run ended before the core was healed",
+      summary: "the run ended before the final heal",
       anomalies: [],
     };
   }
@@ -47,7 +48,7 @@ function check(ops: readonly Op[], options: CheckOptions): CheckResult {
   const isMet = isWithin(writtenMs, withinMs) && isWithin(caughtUpMs, withinMs);
   const stats = { withinMs, writtenMs, caughtUpMs };
   if (isMet && typeof deposed !== "string") {
-    const summary = `${nodes} led, wrote and caught up within ${Math.round(Number(caughtUpMs))} ms`;
+    const summary = `caught up in ${formatMs(Number(caughtUpMs))} (limit ${formatLimit(withinMs)})`;
     return { verdict: "valid", summary, anomalies: [], stats };
   }
   const { summary, ...seen } = isMet
@@ -72,9 +73,12 @@ function deposition(line: Op, nodes: string): Finding {
     ...(hasFields && { detail: { kind: "deposed", core, leader, term } }),
     time: line.time,
     related: [],
-    expected: `the leader that all of ${nodes} heard leads on${othersOf(line, " while ")}`,
+    // Without `detail`, reports recognize the anomaly by the older wording.
+    expected: hasFields
+      ? `the leader stays in office while all of ${nodes} can reach it${othersOf(line, " and ")}`
+      : `the leader that all of ${nodes} heard leads on${othersOf(line, " while ")}`,
     observed: String(deposed),
-    summary: `the leader of ${nodes} was deposed although all of them heard it${othersOf(line, " (", ")")}: ${deposed}`,
+    summary: `the leader was deposed although all of ${nodes} could reach it${othersOf(line, " (", ")")}: ${deposed}`,
   };
 }
 
@@ -101,14 +105,14 @@ function missed(ops: readonly Op[], line: Op, { nodes, withinMs }: Demand): Find
   const observed =
     typeof missing === "string"
       ? missing
-      : `${Math.ceil(Number(caughtUpMs) - withinMs)} ms more were needed`;
-  const summary = `${withinMs} ms after ${healed}, ${observed}`;
+      : `catching up took ${formatMs(Math.ceil(Number(caughtUpMs) - withinMs))} too long`;
+  const summary = `${formatLimit(withinMs)} after ${healed}, ${observed}`;
   const detail = { kind: "late", ...away } as const;
   return { since, time: line.time, related: [], expected, observed, summary, detail };
 }
 
 function demandOf(line: Op, withinMs: number): string {
-  return `a leader, an acknowledged write and every live node caught up within ${withinMs} ms${othersOf(line, " while ")}`;
+  return `a leader, an acknowledged write and every live node caught up within ${formatLimit(withinMs)}${othersOf(line, " while ")}`;
 }
 
 /** How the nodes outside the core were kept away, wrapped in `before` and `after`; empty if there were none. */

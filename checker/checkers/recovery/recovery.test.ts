@@ -118,11 +118,14 @@ t.test("the first response after a majority returns decides the verdict", async 
 
 t.test("where no recovery was seen, the summary says why", async (t) => {
   const summaryOf = (...lines: Line[]) => checker.check(history(...lines), options, budget).summary;
-  t.equal(summaryOf([3, invoke], [4, ok], [30, end]), "no fault took the majority away");
-  t.equal(summaryOf([1, lost], [3, invoke], [30, end]), "no majority came back");
+  t.equal(
+    summaryOf([3, invoke], [4, ok], [30, end]),
+    "not needed: a majority was always connected",
+  );
+  t.equal(summaryOf([1, lost], [3, invoke], [30, end]), "not measured: no majority reconnected");
   t.equal(
     summaryOf([1, lost], [2, back], [3, invoke], [9, lost], [30, end]),
-    "a majority came back once, never for long enough to judge",
+    "not measured: a majority reconnected once, but too briefly",
   );
 });
 
@@ -145,7 +148,7 @@ t.test(
         since: 2e9,
         operation: 4,
         related: [0, 4],
-        expected: /of the return of a majority at 2\.00 s$/,
+        expected: /after a majority reconnected at 2\.00 s$/,
         observed: "no operation was acknowledged from 0.50 s to 13.00 s",
       },
     ]);

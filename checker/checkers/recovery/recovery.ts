@@ -1,4 +1,4 @@
-import { plural, times } from "../../base/plural.ts";
+import { formatLimit, formatMs, plural, times } from "../../base/plural.ts";
 import type { Anomaly } from "../../contracts/anomaly.ts";
 import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import type { Op } from "../../history/history.ts";
@@ -30,7 +30,7 @@ type Outcome = "met" | "missed" | "stalled" | "undecided";
  */
 export const checker: Checker = {
   name: "recovery",
-  summary: "answers again within a bound after a majority is back",
+  summary: "the system serves requests within a time limit after a majority reconnects",
   options: {
     withinMs: {
       type: "number",
@@ -56,13 +56,15 @@ function check(ops: readonly Op[], options: CheckOptions): CheckResult {
   const missed = count("missed");
   const stalled = count("stalled");
   const verdict = missed > 0 ? "invalid" : stalled > 0 ? "unknown" : "valid";
+  const recoveries = plural(judged.length, "recovery", "recoveries");
+  const limit = formatLimit(withinMs);
   const summaries = {
-    invalid: `${missed} of ${judged.length} recoveries took longer than ${withinMs} ms`,
-    unknown: `${stalled} of ${judged.length} recoveries missed ${withinMs} ms on a stalled machine`,
+    invalid: `${missed} of ${recoveries} took longer than ${limit}`,
+    unknown: `${stalled} of ${recoveries} took longer than ${limit}, but the host had stalled`,
     valid:
       count("met") === 0
         ? nothingJudged(ops, judged.length)
-        : `${plural(count("met"), "recovery", "recoveries")} within ${withinMs} ms, slowest ${Math.round(slowestMs)} ms`,
+        : `${plural(count("met"), "recovery", "recoveries")}, slowest ${formatMs(slowestMs)} (limit ${limit})`,
   };
   return {
     verdict,
@@ -82,10 +84,12 @@ function check(ops: readonly Op[], options: CheckOptions): CheckResult {
 /** Explains why no recovery was seen. Faults that leave a majority need no recovery. */
 function nothingJudged(ops: readonly Op[], returns: number): string {
   if (returns > 0) {
-    return `a majority came back ${times(returns)}, never for long enough to judge`;
+    return `not measured: a majority reconnected ${times(returns)}, but too briefly`;
   }
   const wasLost = ops.some((op) => majorityIn(op) === false);
-  return wasLost ? "no majority came back" : "no fault took the majority away";
+  return wasLost
+    ? "not measured: no majority reconnected"
+    : "not needed: a majority was always connected";
 }
 
 function findStretches(ops: readonly Op[]): Stretch[] {
@@ -137,7 +141,7 @@ function judge(ops: readonly Op[], stretch: Stretch, withinMs: number): Judgemen
     since: startNs,
     operation: asked.index,
     related: [last, next].flatMap((operation) => operation?.index ?? []),
-    expected: `an acknowledged operation within ${withinMs} ms of the return of a majority at ${formatTime(startNs)}`,
+    expected: `an acknowledged operation within ${formatLimit(withinMs)} after a majority reconnected at ${formatTime(startNs)}`,
     observed: text,
     detail: { kind: "silence" },
   };

@@ -40,21 +40,25 @@ t.test("p99 is below its bound if fewer than 1 of 100 took longer", async (t) =>
   const options = { p99BelowMs: 200 };
   const judge = (...all: readonly Call[]) => verdictOf(history(all), options);
 
-  t.equal(judge(...calls(199, 5), [0, 900]), "valid: p99 is 5.0 ms");
-  t.match(judge(...calls(197, 5), ...calls(3, 900)), /^invalid: 3 operations of 200 took 200 ms/);
-  t.match(judge(...calls(99, 5)), /^vacuous: 99 operations answered, 100 are needed/);
+  t.equal(judge(...calls(199, 5), [0, 900]), "valid: p99 latency 5 ms (limit 200 ms)");
+  t.match(judge(...calls(197, 5), ...calls(3, 900)), /^invalid: .*: 3 of 200 operations/);
+  t.match(judge(...calls(99, 5)), /^vacuous: only 99 operations .* needs 100/);
   t.match(judge(...calls(5, 200)), /^invalid/, "no 95 more could mend that");
   const hung = calls(3, 1000, "info");
   t.match(judge(...calls(197, 5), ...hung), /^invalid/, "who got no answer waited that long");
   const reset = calls(30, 1, "info");
-  t.equal(judge(...calls(170, 5), ...reset), "valid: p99 is 5.0 ms", "a quick reset is no answer");
+  t.equal(
+    judge(...calls(170, 5), ...reset),
+    "valid: p99 latency 5 ms (limit 200 ms)",
+    "a quick reset is no answer",
+  );
 });
 
 t.test("a rejection based on the store's contents is not an error, but others are", async (t) => {
   const judge = (...all: readonly Call[]) => verdictOf(history(all), { errorsBelow: "1%" });
 
-  t.match(judge(...calls(199, 5), [0, 5, "not-leader"]), /^valid: 1 of 200 .* \(0\.50 %\)/);
-  t.match(judge(...calls(198, 5), ...calls(2, 5, "info")), /^invalid: .*expected below 1%/);
+  t.match(judge(...calls(199, 5), [0, 5, "not-leader"]), /^valid: 1 of 200 .* \(0\.50%/);
+  t.match(judge(...calls(198, 5), ...calls(2, 5, "info")), /^invalid: 2 of 200 .*limit 1%/);
   t.match(judge(...calls(100, 5), ...calls(100, 5, "ErrVersion")), /^valid: 0 of 200/);
   t.match(judge(...calls(99, 5)), /^vacuous/);
   t.match(judge(...calls(2, 5, "info")), /^invalid/);
@@ -64,11 +68,11 @@ t.test("an outage lasts from the last response to the next one", async (t) => {
   const judge = (...all: readonly Call[]) => verdictOf(history(all), { goneAtMostMs: 3000 });
   const before = calls(10, 5);
 
-  t.match(judge(...before, [80, 2900], [4000, 4001]), /^valid: .* 2805 ms at most/);
-  t.match(judge(...before, [90, 3200]), /^invalid: nobody was served from 0\.10 s to 3\.20 s/);
+  t.match(judge(...before, [80, 2900], [4000, 4001]), /^valid: longest outage 2,805 ms/);
+  t.match(judge(...before, [90, 3200]), /^invalid: no client was served from 0\.10 s to 3\.20 s/);
   t.match(judge(...before, ...calls(400, 5, "ECONNREFUSED", 100)), /^invalid/, "to the end");
   t.match(judge(...calls(400, 5, "empty")), /^valid/);
-  t.match(judge(...before), /^vacuous: clients asked for 95 ms/);
+  t.match(judge(...before), /^vacuous: the load lasted only 95 ms/);
 });
 
 t.test("time without requests is not an outage", async (t) => {
@@ -76,7 +80,11 @@ t.test("time without requests is not an outage", async (t) => {
   const failed = calls(200, 5, "ECONNREFUSED", 100);
   const before = [...calls(10, 5), ...failed];
 
-  t.match(judge(...before, [9000, 9005]), /^valid: .* 1995 ms at most/, "settling after the load");
+  t.match(
+    judge(...before, [9000, 9005]),
+    /^valid: longest outage 1,995 ms/,
+    "settling after the load",
+  );
   t.match(judge(...before, [9000, 9005, "info"], [9100, 9105]), /^invalid/, "it was still gone");
 });
 
@@ -90,10 +98,10 @@ t.test("the store is not blamed while the machine stalls or there is no majority
   ];
 
   t.match(verdictOf(history(slow), options), /^invalid: .*; .*; /);
-  t.match(verdictOf(history(slow, [stall]), options), /^unknown: .*while the machine stalled/);
+  t.match(verdictOf(history(slow, [stall]), options), /^unknown: .*but the host had stalled/);
   t.match(verdictOf(history(slow, outage), options), /^valid/);
 });
 
 t.test("without a bound nothing is claimed", async (t) => {
-  t.match(verdictOf(history(calls(200, 5)), {}), /^unknown: no bound is given/);
+  t.match(verdictOf(history(calls(200, 5)), {}), /^unknown: no limit is set/);
 });

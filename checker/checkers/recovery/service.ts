@@ -1,4 +1,4 @@
-import { plural } from "../../base/plural.ts";
+import { formatCount, formatLimit, formatMs, plural } from "../../base/plural.ts";
 import type { Anomaly } from "../../contracts/anomaly.ts";
 import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { mergeVerdicts, type Verdict } from "../../contracts/verdict.ts";
@@ -26,7 +26,7 @@ const nsPerMs = 1_000_000;
  */
 export const checker: Checker = {
   name: "service",
-  summary: "clients are served fast, with few errors, and are never without service for long",
+  summary: "latency, error rate and the longest outage stay within their limits",
   options: {
     p99BelowMs: {
       type: "number",
@@ -37,7 +37,7 @@ export const checker: Checker = {
     errorsBelow: {
       type: "string",
       pattern: "^(?!0*(\\.0*)?%)[0-9]{1,2}(\\.[0-9]+)?%$",
-      title: "a share such as 1% or 0.5%",
+      title: "a percentage such as 1% or 0.5%",
       description:
         "The limit for the percentage of operations that are not served, such as `1%`. Default: not checked.",
     },
@@ -71,7 +71,7 @@ function check(ops: readonly Op[], options: CheckOptions): CheckResult {
     ...(typeof goneAtMostMs === "number" ? [judgeGone(ops, stalls, goneAtMostMs)] : []),
   ];
   if (judged.length === 0) {
-    const summary = "no bound is given: expected p99Below, errorsBelow or goneAtMost";
+    const summary = "no limit is set: set p99Below, errorsBelow or goneAtMost";
     return { verdict: "unknown", summary, anomalies: [] };
   }
   const verdict = mergeVerdicts(judged.map((one) => one.verdict));
@@ -117,11 +117,12 @@ function judgeTimes(calls: readonly Call[], belowMs: number): Judgement {
   const enough = 100;
   const isBroken = slow > Math.floor(Math.max(known.length, enough) / 100);
   const verdict = isBroken ? "invalid" : known.length < enough ? "vacuous" : "valid";
-  const told = `${plural(slow, "operation")} of ${known.length} took ${belowMs} ms or longer`;
+  const told = `${formatCount(slow)} of ${plural(known.length, "operation")} reached the limit`;
+  const latency = `p99 latency ${formatMs(p99 ?? 0)} (limit ${formatLimit(belowMs)})`;
   const texts = {
-    invalid: `${told}: p99 is ${formatMs(p99)}, expected below ${belowMs} ms`,
-    vacuous: `${plural(known.length, "operation")} answered, ${enough} are needed to tell a p99`,
-    valid: `p99 is ${formatMs(p99)}`,
+    invalid: `${latency}: ${told}`,
+    vacuous: `only ${plural(known.length, "operation")} completed; a p99 needs ${enough}`,
+    valid: latency,
   };
   return { verdict, text: texts[verdict], stats: { p99Ms: p99 } };
 }
@@ -133,13 +134,13 @@ function judgeErrors(calls: readonly Call[], below: string): Judgement {
   const isBroken = errors * 100 >= percentBelow * Math.max(calls.length, enough);
   const verdict = isBroken ? "invalid" : calls.length < enough ? "vacuous" : "valid";
   const percent = calls.length === 0 ? 0 : (100 * errors) / calls.length;
-  const told = `${errors} of ${plural(calls.length, "operation")} were not served (${percent.toFixed(2)} %)`;
-  const texts = {
-    invalid: `${told}, expected below ${below}`,
-    vacuous: `${plural(calls.length, "operation")} ended, ${enough} are needed to tell ${below} of errors`,
-    valid: told,
+  const told = `${formatCount(errors)} of ${plural(calls.length, "operation")} not served (${percent.toFixed(2)}%, limit ${below})`;
+  const tooFew = `only ${plural(calls.length, "operation")} completed; an error limit of ${below} needs ${formatCount(enough)}`;
+  return {
+    verdict,
+    text: verdict === "vacuous" ? tooFew : told,
+    stats: { errors, errorPercent: percent },
   };
-  return { verdict, text: texts[verdict], stats: { errors, errorPercent: percent } };
 }
 
 function judgeGone(ops: readonly Op[], stalls: readonly Stretch[], atMostMs: number): Judgement {
@@ -153,43 +154,39 @@ function judgeGone(ops: readonly Op[], stalls: readonly Stretch[], atMostMs: num
   const worst = blamed ?? times[0];
   const goneMs = worst === undefined ? 0 : lengthMs(worst);
   const stats = { goneMs };
-  const expected = `${atMostMs} ms at most`;
+  const limit = formatLimit(atMostMs);
   const text =
     worst === undefined
-      ? "nobody waited"
-      : `nobody was served from ${formatTime(worst.fromNs)} to ${formatTime(worst.toNs)} (${formatMs(goneMs)})`;
+      ? "no outage"
+      : `no client was served from ${formatTime(worst.fromNs)} to ${formatTime(worst.toNs)} (${formatMs(goneMs)})`;
   if (blamed !== undefined) {
     const anomaly: Anomaly = {
       kind: "stuck",
       since: blamed.fromNs,
       time: blamed.toNs,
       related: [],
-      expected: `clients that are without service for ${expected}`,
+      expected: `no outage longer than ${limit}`,
       observed: text,
       detail: { kind: "late" },
     };
-    return { verdict: "invalid", text: `${text}, expected ${expected}`, anomaly, stats };
+    return { verdict: "invalid", text: `${text}; the limit is ${limit}`, anomaly, stats };
   }
   if (tooLong.length > 0) {
-    return { verdict: "unknown", text: `${text}, while the machine stalled`, stats };
+    return { verdict: "unknown", text: `${text}, but the host had stalled`, stats };
   }
   const ofClients = ops.filter(({ process }) => process !== "nemesis");
   const spanMs = ((ofClients.at(-1)?.time ?? 0) - (ofClients[0]?.time ?? 0)) / nsPerMs;
   if (spanMs <= atMostMs) {
-    const short = `clients asked for ${formatMs(spanMs)}, which cannot show whether they are without service for ${expected}`;
+    const short = `the load lasted only ${formatMs(spanMs)}, too short to test an outage limit of ${limit}`;
     return { verdict: "vacuous", text: short, stats };
   }
   return {
     verdict: "valid",
-    text: `clients were without service for ${formatMs(goneMs)} at most`,
+    text: `longest outage ${formatMs(goneMs)} (limit ${limit})`,
     stats,
   };
 }
 
 function lengthMs({ fromNs, toNs }: Stretch): number {
   return (toNs - fromNs) / nsPerMs;
-}
-
-function formatMs(ms: number | null): string {
-  return ms === null ? "unknown" : `${ms < 10 ? ms.toFixed(1) : Math.round(ms)} ms`;
 }

@@ -86,8 +86,8 @@ export class EdnForms {
   end(): void {
     if (this.#depth === 0) return;
     const line = this.#isInForm() ? this.formLine : this.line;
-    const open = this.#isInForm() ? "the map that begins here" : "the vector around all operations";
-    throw new HistoryError(`line ${line}: expected an end of ${open}, got the end of the file`, {
+    const open = this.#isInForm() ? "the map that starts here" : "the vector of operations";
+    throw new HistoryError(`line ${line}: expected the end of ${open}, got the end of the file`, {
       line,
     });
   }

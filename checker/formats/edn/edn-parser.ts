@@ -59,7 +59,7 @@ export class EdnParser {
   }
 
   #value(depth: number): unknown {
-    if (depth > depthMax) this.#refuse(`at most ${depthMax} levels`, "one more");
+    if (depth > depthMax) this.#refuse(`at most ${depthMax} levels of nesting`, "one more");
     this.#skip(depth);
     const char = this.#text[this.#at];
     if (char === undefined || char === ")" || char === "]" || char === "}") return none;
@@ -193,7 +193,8 @@ export class EdnParser {
   #until(end: RegExp, skipped: number): string {
     const start = this.#at;
     end.lastIndex = start + skipped;
-    if (end.exec(this.#text) === null) this.#refuse("its end after #", this.#text.slice(start));
+    if (end.exec(this.#text) === null)
+      this.#refuse("a closing delimiter for the form after #", this.#text.slice(start));
     this.#at = end.lastIndex;
     return `#${this.#text.slice(start, this.#at)}`;
   }
@@ -225,7 +226,7 @@ export class EdnParser {
   }
 
   #refuse(expected: string, got: string | undefined): never {
-    const seen = got === undefined ? "the end" : JSON.stringify(got.slice(0, 40));
+    const seen = got === undefined ? "the end of the input" : JSON.stringify(got.slice(0, 40));
     throw new SyntaxError(`expected ${expected}, got ${seen}`);
   }
 }

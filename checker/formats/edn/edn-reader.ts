@@ -62,7 +62,7 @@ export class EdnReader implements HistoryReader {
       if (isObject(fields)) return fields;
     } catch (cause) {
       if (!(cause instanceof SyntaxError)) throw cause;
-      refuse(line, `is not EDN: ${cause.message}, in ${excerpt(bytes, from, to)}`, cause);
+      refuse(line, `invalid EDN: ${cause.message}, in ${excerpt(bytes, from, to)}`, cause);
     }
     refuse(line, `expected a map, got ${excerpt(bytes, from, to)}`);
   }

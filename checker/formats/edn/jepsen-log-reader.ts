@@ -61,7 +61,7 @@ export class JepsenLogReader implements HistoryReader {
     this.#lines.end();
     const { line: lines } = this.#lines;
     if (lines > 0 && this.#skipped === lines) {
-      const message = `line ${lines}: the log ends, and none of its lines was an operation`;
+      const message = `line ${lines}: reached the end of the log without finding an operation`;
       throw new HistoryError(message, { line: lines });
     }
     const { summary } = this.#operations;

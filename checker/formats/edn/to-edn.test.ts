@@ -139,12 +139,12 @@ t.test("keys of Jepsen's independent histories, tagged or not, and cas on them",
     ],
     [
       '{:type :invoke, :f :write, :value ["1" 2], :process 0}\n{:type :invoke, :f :write, :value [1 2], :process 1}',
-      /line 2: expected keys of one type/,
+      /line 2: expected either all keys or no keys/,
     ],
-    ["{:type :invoke, :f :x, :process 0 :process 1}", /line 1: is not EDN: expected one process/],
+    ["{:type :invoke, :f :x, :process 0 :process 1}", /line 1: invalid EDN: expected one process/],
     ["{:type :begin, :f :x, :process 0}", /line 1: expected :invoke.*got ":begin"/],
-    ["[{:type :invoke, :f :x, :process 0}", /line 1: expected an end of the vector/],
-    ["{:type :invoke, :f :x,\n :process 0", /line 1: expected an end of the map/],
+    ["[{:type :invoke, :f :x, :process 0}", /line 1: expected the end of the vector/],
+    ["{:type :invoke, :f :x,\n :process 0", /line 1: expected the end of the map/],
     ["nonsense", /line 1: expected a map like/],
   ];
   for (const [source, message] of bad) t.throws(() => readEdn(source), { message }, source);

@@ -36,7 +36,7 @@ function withoutOrder(model: Model, core: readonly Operation[], isMinimal: boole
   }
   const list = core.map((one) => `${name(one)} (${model.describeOperation(one)})`);
   const which = core.length <= listedMax ? list.join(" and ") : theOperations(core);
-  const smaller = isMinimal ? ", though there is one without any one of them" : "";
+  const smaller = isMinimal ? " (removing any one of them allows an order)" : "";
   return `no order of ${which} respects real time${smaller}, ${whateverElse}`;
 }
 
@@ -45,7 +45,7 @@ function describe(model: Model, core: readonly Operation[], end: DeadEnd): strin
   if (end.kind === "twice") {
     const list = operations.map((operation) => operation.index).join(", ");
     return (
-      `the operations at indexes ${list} could follow each other in this order only if some other operation ` +
+      `the operations at indexes ${list} could occur in this order only if another operation ` +
       "took effect twice"
     );
   }
@@ -53,10 +53,10 @@ function describe(model: Model, core: readonly Operation[], end: DeadEnd): strin
   const last = operations.at(-2);
   const told = (operation: Operation): string =>
     `${name(operation)} (${model.describeOperation(operation)})`;
-  const where = last === undefined ? "at the beginning" : `after ${told(last)}`;
+  const where = last === undefined ? "in the initial state" : `after ${told(last)}`;
   return (
-    `${next === undefined ? "it" : told(next)} is not possible ${where}: the state is ${end.states[0]} then, and ` +
-    "nothing that had been called by then leads from there to one that allows it"
+    `${next === undefined ? "it" : told(next)} is not possible ${where}: the state is ${end.states[0]}, and ` +
+    "no operation called by then leads to a state that allows it"
   );
 }
 

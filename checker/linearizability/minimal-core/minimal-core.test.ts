@@ -87,7 +87,7 @@ t.test("two operations are enough when a few values are written repeatedly", asy
     t.same([...core.rows], [29, 30], "the last write, and the read that saw another value");
     t.ok(core.isMinimal && core.areOthersTimely);
     const words = model.reason?.(toList(operations, core.rows), toList(core.relaxed(), rows));
-    t.match(words, /saw 2, but the value was 4: process 0 \(index 58\) had set it before/);
+    t.match(words, /saw 2, but the value was 4: client 0 \(index 58\) had set it before/);
     const late = relax(model, operations, rows, core.rows);
     t.equal(decide(model, late, unbounded).verdict, "valid", "an older write of 2 might come late");
     const timely = relax(model, operations, rows, core.rows, true);

@@ -28,7 +28,7 @@ export function relax(
   const places = new Map(Array.from(rows, (row, place) => [row, place]));
   const keptPlaces = Array.from(kept, (row) => {
     const place = places.get(row);
-    if (place === undefined) throw new RangeError(`row ${row} is not of this partition`);
+    if (place === undefined) throw new RangeError(`row ${row} is not in this partition`);
     return place;
   });
   return new Relaxation(model, operations, rows, { areOthersTimely }).keep(keptPlaces).operations;

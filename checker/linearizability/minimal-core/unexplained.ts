@@ -15,9 +15,14 @@ export function unexplained(operations: Operations, rows: Int32Array): Anomaly {
   };
 }
 
+/** The summary of a valid history. */
+export function linearizableSummary(operations: number, keys: number): string {
+  return `no anomalies in ${plural(operations, "operation")} on ${plural(keys, "key")}`;
+}
+
 /** Appends to an explanation the reason why it is incomplete. */
 export function cutShortText(text: string, why: string): string {
-  return `${text}; the explanation was cut short: ${why}`;
+  return `${text}; the explanation is incomplete: ${why}`;
 }
 
 /** Marks a result whose verdict is certain but whose explanation was cut short. */

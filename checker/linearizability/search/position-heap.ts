@@ -31,7 +31,7 @@ export class PositionHeap {
 
   /** The slot with the earliest position. Throws `RangeError` when it is empty. */
   pop(): number {
-    if (this.#size === 0) throw new RangeError("nothing is in the heap");
+    if (this.#size === 0) throw new RangeError("the heap is empty");
     const heap = this.#heap;
     const positions = this.#positions;
     const first = heap[0] as number;

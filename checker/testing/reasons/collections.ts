@@ -30,7 +30,7 @@ export const ofCollections: Readonly<Record<string, Case>> = {
     kind: "phantom",
     core: [2],
     ops: inTurn([0, "add", 1], [1, "read", undefined, [1, 2]]),
-    reason: "read at index 2 saw 2, but nobody had called an add of it by then",
+    reason: "read at index 2 saw 2, but no client had tried to add it by then",
   },
   "lost member": {
     model: "set",
@@ -38,7 +38,7 @@ export const ofCollections: Readonly<Record<string, Case>> = {
     core: [0, 2],
     ops: inTurn([0, "add", 1], [1, "read", undefined, []]),
     reason:
-      "read at index 2 did not see 1, but its add had been acknowledged to process 0 (index 0) before the read " +
+      "read at index 2 did not see 1, but its add had been acknowledged to client 0 (index 0) before the read " +
       "was called (0 returned before 2 was called), and nothing is ever removed",
   },
   "sum that no adds make": {
@@ -53,14 +53,14 @@ export const ofCollections: Readonly<Record<string, Case>> = {
     kind: "unordered",
     core: [4],
     ops: inTurn([0, "add", 2], [0, "add", 5], [1, "read", undefined, 6]),
-    reason: "read at index 4 saw 6, but no choice of the adds called by then has that sum",
+    reason: "read at index 4 saw 6, but no subset of the adds called by then has that sum",
   },
   "more than was added": {
     model: "counter",
     kind: "unordered",
     core: [4],
     ops: inTurn([0, "add", 1], [0, "add", 1], [1, "read", undefined, 3]),
-    reason: "read at index 4 saw 3, but all adds called by then come to 2 at most",
+    reason: "read at index 4 saw 3, but all adds called by then sum to 2 at most",
   },
   "less than was added since a read": {
     model: "counter",
@@ -77,8 +77,7 @@ export const ofCollections: Readonly<Record<string, Case>> = {
     ),
     reason:
       "read at index 12 saw 4, but 4 had been read at index 8 before, and an add of 1 (index 10) came in between, " +
-      "called after 8 had returned and acknowledged before 12 was called: that makes 5, and no add takes " +
-      "anything away",
+      "called after 8 had returned and acknowledged before 12 was called: that gives 5, and no add lowers it",
   },
   "sum that comes late": {
     model: "counter",
@@ -87,7 +86,7 @@ export const ofCollections: Readonly<Record<string, Case>> = {
     ops: afterErrMaybe([1, "read", undefined, 0], [1, "read", undefined, 1]),
     reason:
       "read at index 4 saw 1, but 0 had been read at index 2 before (2 returned before 4 was called), and no " +
-      "choice of the adds called by then makes the difference of 1; an add of 1 (index 0) had ended before 2 " +
+      "subset of the adds called by then explains the difference of 1; an add of 1 (index 0) had completed before 2 " +
       "was called",
   },
   "sum that comes late beside the first read": {
@@ -96,8 +95,8 @@ export const ofCollections: Readonly<Record<string, Case>> = {
     core: [0, 2, 3],
     ops: readsSideBySide(),
     reason:
-      "read at index 3 saw 1 and read at index 2 saw 0, but an add of 1 (index 0) had ended before 2 was called, " +
-      "and nothing had been added besides when 3 returned",
+      "read at index 3 saw 1 and read at index 2 saw 0, but an add of 1 (index 0) had completed before 2 was called, " +
+      "and nothing else had been added when 3 returned",
   },
   "lost add": {
     model: "counter",
@@ -105,8 +104,8 @@ export const ofCollections: Readonly<Record<string, Case>> = {
     core: [0, 4],
     ops: inTurn([0, "add", 2], [0, "add", 4], [1, "read", undefined, 4]),
     reason:
-      "read at index 4 saw 4, but an add of 2 (index 0) had been acknowledged before it, and no choice of the other " +
-      "adds called by then makes up for that",
+      "read at index 4 saw 4, but an add of 2 (index 0) had been acknowledged before it, and no subset of the other " +
+      "adds called by then explains the difference",
   },
   "lost adds": {
     model: "counter",
@@ -114,8 +113,8 @@ export const ofCollections: Readonly<Record<string, Case>> = {
     core: [0, 2, 4],
     ops: inTurn([0, "add", 2], [0, "add", 2], [1, "read", undefined, 2]),
     reason:
-      "read at index 4 saw 2, but 2 adds with the sum of 4 (indexes 0 and 2) had been acknowledged before it, and " +
-      "no add takes anything away",
+      "read at index 4 saw 2, but 2 adds that sum to 4 (indexes 0 and 2) had been acknowledged before it, and " +
+      "no add lowers it",
   },
   "counter that falls": {
     model: "counter",
@@ -124,7 +123,7 @@ export const ofCollections: Readonly<Record<string, Case>> = {
     ops: inTurn([0, "add", 2], [0, "add", 4], [1, "read", undefined, 6], [1, "read", undefined, 2]),
     reason:
       "read at index 6 saw 2, but 6 had been read at index 4 before (4 returned before 6 was called), and no add " +
-      "takes anything away",
+      "lowers it",
   },
   "element taken twice": {
     model: "queue",
@@ -139,7 +138,7 @@ export const ofCollections: Readonly<Record<string, Case>> = {
     core: [0, 2],
     ops: inTurn([0, "enqueue", 1], [1, "dequeue", undefined, { error: "empty" }]),
     reason:
-      "dequeue at index 2 found the queue empty, but 1 had been enqueued by process 0 (index 0) before " +
+      "dequeue at index 2 found the queue empty, but 1 had been enqueued by client 0 (index 0) before " +
       "(0 returned before 2 was called), and no dequeue that takes it had been called by then",
   },
   "younger one first": {

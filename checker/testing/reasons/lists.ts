@@ -24,7 +24,7 @@ export const ofLists: Readonly<Record<string, Case>> = {
       [1, "read", undefined, ["a", "b"]],
     ),
     reason:
-      'read at index 8 saw "a" not at all behind the 2 elements that read at index 4 saw, but ' +
+      'read at index 8 saw "a" 0 times after the 2 elements that read at index 4 saw, but ' +
       "an append of it (index 6) had been acknowledged before it was called, and called after 4 " +
       "had returned",
   },
@@ -39,8 +39,8 @@ export const ofLists: Readonly<Record<string, Case>> = {
       [1, "read", undefined, ["a", "b"]],
     ),
     reason:
-      'read at index 6 saw "a" only in front of the first "b", but an append of "a" was called ' +
-      'when one of "b" had been acknowledged (2 returned before 4 was called), and had been ' +
+      'read at index 6 saw "a" only before the first "b", but an append of "a" was called ' +
+      'after an append of "b" had been acknowledged (2 returned before 4 was called), and was ' +
       "acknowledged before the read",
   },
   "an element in front of what was there before": {
@@ -57,8 +57,8 @@ export const ofLists: Readonly<Record<string, Case>> = {
       ...lost(2, "append", "a"),
     ),
     reason:
-      'no append of "a" had been called when "b" had been appended (index 0), so that had to ' +
-      'come before element 1, "a", of what read at index 4 saw, but did not',
+      'no append of "a" had been called when "b" had been appended (index 0), so ' +
+      '"b" must come before element 1 ("a") in the list that read at index 4 saw, but it does not',
   },
   "an element that was there and is not": {
     model: "append-list",
@@ -73,7 +73,7 @@ export const ofLists: Readonly<Record<string, Case>> = {
       [2, "ok", "read", []],
     ),
     reason:
-      'read at index 3 did not see "a", but it was read by process 1 (index 2), and the only ' +
-      "append of it had ended before (0 returned before 3 was called)",
+      'read at index 3 did not see "a", but it was read by client 1 (index 2), and the only ' +
+      "append of it had completed before (0 returned before 3 was called)",
   },
 };

@@ -22,7 +22,7 @@ export const ofLocks: Readonly<Record<string, Case>> = {
     core: [0, 2],
     ops: inTurn([0, "acquire", undefined], [1, "acquire", undefined]),
     reason:
-      "acquire at index 2 was granted to process 1, but process 0 (index 0) had the lock " +
+      "acquire at index 2 was granted to client 1, but client 0 (index 0) had the lock " +
       "(0 returned before 2 was called), and no release since can have taken effect",
   },
   "two holders, of which one had released it earlier": {
@@ -36,7 +36,7 @@ export const ofLocks: Readonly<Record<string, Case>> = {
       [1, "acquire", undefined],
     ),
     reason:
-      "acquire at index 6 was granted to process 1, but process 0 (index 4) had the lock " +
+      "acquire at index 6 was granted to client 1, but client 0 (index 4) had the lock " +
       "(4 returned before 6 was called), and no release since can have taken effect",
   },
   "one holder twice": {
@@ -45,7 +45,7 @@ export const ofLocks: Readonly<Record<string, Case>> = {
     core: [0, 2],
     ops: inTurn([0, "acquire", undefined], [0, "acquire", undefined]),
     reason:
-      "process 0 was granted the lock twice (indexes 0 and 2), and had called no release in between",
+      "client 0 was granted the lock twice (indexes 0 and 2), and had called no release in between",
   },
   "held by nobody": {
     model: "mutex",
@@ -57,7 +57,7 @@ export const ofLocks: Readonly<Record<string, Case>> = {
       [1, "acquire", undefined, { error: "held" }],
     ),
     reason:
-      "acquire at index 4 was refused as held, but whoever had asked for the lock by then had released it " +
+      "acquire at index 4 was rejected as held, but every client that had requested the lock had released it " +
       "before 4 was called (releases at index 2)",
   },
   "granted while it must be held": {
@@ -66,15 +66,15 @@ export const ofLocks: Readonly<Record<string, Case>> = {
     core: [2, 4],
     ops: heldBeforeGranted(),
     reason:
-      "acquire at index 4 was granted to process 1, but the lock had been found held before (index 2: 2 returned " +
-      "before 4 was called), and no release since of who can have held it then can have taken effect (acquired at index 0)",
+      "acquire at index 4 was granted to client 1, but the lock had been found held before (index 2: 2 returned " +
+      "before 4 was called), and no possible holder can have released it since (acquired at index 0)",
   },
   "release without the lock": {
     model: "mutex",
     kind: "broken-lock",
     core: [0],
     ops: inTurn([0, "release", undefined]),
-    reason: "release at index 0 was acknowledged, but process 0 had never asked for the lock",
+    reason: "release at index 0 was acknowledged, but client 0 had never requested the lock",
   },
   "released more often than acquired": {
     model: "mutex",
@@ -82,7 +82,7 @@ export const ofLocks: Readonly<Record<string, Case>> = {
     core: [2, 4],
     ops: inTurn([0, "acquire", undefined], [0, "release", undefined], [0, "release", undefined]),
     reason:
-      "process 0 released the lock 2 times (indexes 2, 4), but had asked for it only once by then",
+      "client 0 released the lock 2 times (indexes 2, 4), but had requested it only once by then",
   },
   "token that falls": {
     model: "fenced-lock",
@@ -90,7 +90,7 @@ export const ofLocks: Readonly<Record<string, Case>> = {
     core: [0, 2],
     ops: inTurn([0, "acquire", undefined, { token: 5 }], [1, "acquire", undefined, { token: 4 }]),
     reason:
-      "acquire at index 2 was granted token 4, but token 5 had been granted to process 0 (index 0) before " +
+      "acquire at index 2 was granted token 4, but token 5 had been granted to client 0 (index 0) before " +
       "(0 returned before 2 was called)",
   },
   "write with a token that another one has overtaken": {
@@ -106,7 +106,7 @@ export const ofLocks: Readonly<Record<string, Case>> = {
     ),
     reason:
       "write at index 6 with token 4 was accepted, but a write with the newer token 5 had been acknowledged to " +
-      "process 1 (index 2) before (2 returned before 6 was called)",
+      "client 1 (index 2) before (2 returned before 6 was called)",
   },
   "a read of the beginning after a write with the first token": {
     model: "fenced-lock",
@@ -117,8 +117,8 @@ export const ofLocks: Readonly<Record<string, Case>> = {
       [1, "read", undefined, { value: null, token: 0 }],
     ),
     reason:
-      'read at index 2 saw null with token 0, as it is before any write, but "a" with token 0 ' +
-      "had been acknowledged to process 0 (index 0) before (0 returned before 2 was called)",
+      'read at index 2 saw the initial state (null with token 0), but "a" with token 0 ' +
+      "had been acknowledged to client 0 (index 0) before (0 returned before 2 was called)",
   },
   "a write that came before what replaced it, of unknown outcome": {
     model: "fenced-lock",
@@ -134,8 +134,8 @@ export const ofLocks: Readonly<Record<string, Case>> = {
     ),
     reason:
       'read at index 4 saw "a" with token 0, but "b" with token 0 had been acknowledged to ' +
-      'process 1 (index 2) before (2 returned before 4 was called), the only write of "a" with ' +
-      "token 0 ended earlier (0 returned before 2 was called), and nobody wrote it again",
+      'client 1 (index 2) before (2 returned before 4 was called), the only write of "a" with ' +
+      "token 0 ended earlier (0 returned before 2 was called), and no client wrote it again",
   },
   "a token that was fenced is read": {
     model: "fenced-lock",
@@ -148,7 +148,7 @@ export const ofLocks: Readonly<Record<string, Case>> = {
       ...done(2, "read", undefined, { value: "a", token: 3 }),
     ),
     reason:
-      "read at index 6 saw token 3, but a write with token 3 had been fenced for process 1 " +
+      "read at index 6 saw token 3, but a write with token 3 had been fenced for client 1 " +
       "(index 4) before (4 returned before 6 was called), so a newer one had been written by " +
       "then",
   },
@@ -161,7 +161,7 @@ export const ofLocks: Readonly<Record<string, Case>> = {
       [1, "write", { value: "b", token: 3 }, { error: "fenced" }],
     ),
     reason:
-      "write at index 2 with token 3 was fenced, but nobody had called a write with a newer " +
+      "write at index 2 with token 3 was fenced, but no client had called a write with a newer " +
       "token by then",
   },
 };

@@ -67,7 +67,7 @@ export const ofStores: Readonly<Record<string, Case>> = {
     core: [2, 4],
     ops: inTurn([0, "put", at("a", 0)], [3, "put", at("b", 1)], [1, "get", undefined, at("a", 1)]),
     reason:
-      "get at index 4 saw version 1, but version 2 had been acknowledged to process 3 (index 2) " +
+      "get at index 4 saw version 1, but version 2 had been acknowledged to client 3 (index 2) " +
       "before the get was called (2 returned before 4 was called)",
   },
   "lost update": {
@@ -76,7 +76,7 @@ export const ofStores: Readonly<Record<string, Case>> = {
     core: [0, 2],
     ops: inTurn([0, "put", at("a", 0)], [1, "put", at("b", 0)]),
     reason:
-      'put at index 0 ("a", process 0) and put at index 2 ("b", process 1) were both acknowledged at version 0, ' +
+      'put at index 0 ("a", client 0) and put at index 2 ("b", client 1) were both acknowledged at version 0, ' +
       "but only one put can have replaced it",
   },
   "two puts at one version, of which one is read": {
@@ -85,7 +85,7 @@ export const ofStores: Readonly<Record<string, Case>> = {
     core: [2, 3],
     ops: rivals("ok"),
     reason:
-      'put at index 2 ("b", process 1) and put at index 3 ("c", process 2) were both acknowledged at version 1, ' +
+      'put at index 2 ("b", client 1) and put at index 3 ("c", client 2) were both acknowledged at version 1, ' +
       "but only one put can have replaced it",
   },
   "a put that nobody knows the end of, in place of one that was acknowledged": {
@@ -94,8 +94,8 @@ export const ofStores: Readonly<Record<string, Case>> = {
     core: [2, 6],
     ops: rivals("info"),
     reason:
-      'version 2 has one value only, but put at index 2 made it with "b" and get at index 6 saw it with "c" ' +
-      "(of the put at index 3, process 2)",
+      'version 2 can have only one value, but put at index 2 created it with "b" and get at index 6 saw it with "c" ' +
+      "(from the put at index 3, client 2)",
   },
   "value that nobody put": {
     model: "versioned-kv",
@@ -103,7 +103,7 @@ export const ofStores: Readonly<Record<string, Case>> = {
     core: [2],
     ops: inTurn([0, "put", at("a", 0)], [1, "get", undefined, at("z", 1)]),
     reason:
-      'get at index 2 saw "z" at version 1, but nothing that puts "z" at version 0 had been called by then',
+      'get at index 2 saw "z" at version 1, but no operation that puts "z" at version 0 had been called by then',
   },
   "value at the version of an absent key": {
     model: "versioned-kv",
@@ -118,8 +118,8 @@ export const ofStores: Readonly<Record<string, Case>> = {
     core: [2, 5, 7],
     ops: refusedBesideAnother(),
     reason:
-      "put at index 5 was refused at version 2, but that was the version all the time, from index 2 " +
-      "until after it (get at index 7 saw version 2)",
+      "put at index 5 was rejected at version 2, but the key had that version the whole time, from index 2 " +
+      "until after the put (get at index 7 saw version 2)",
   },
   "refused at the version that was made": {
     model: "versioned-kv",
@@ -131,7 +131,7 @@ export const ofStores: Readonly<Record<string, Case>> = {
       [1, "put", at("c", 2), { error: "ErrVersion" }],
     ),
     reason:
-      "put at index 4 was refused at version 2, but version 2 had been acknowledged to process 0 (index 2) before " +
+      "put at index 4 was rejected at version 2, but version 2 had been acknowledged to client 0 (index 2) before " +
       "(2 returned before 4 was called), and no other put at version 2 had been called by then",
   },
   "no key for a put that makes one": {
@@ -140,7 +140,7 @@ export const ofStores: Readonly<Record<string, Case>> = {
     core: [2],
     ops: inTurn([0, "put", at("a", 0)], [1, "put", at("b", 0), { error: "ErrNoKey" }]),
     reason:
-      "put at index 2 was refused with ErrNoKey at version 0, but such a put makes a key that is not there",
+      "put at index 2 was rejected with ErrNoKey at version 0, but a put at version 0 creates a missing key",
   },
   "stale read of a register": {
     model: "register",
@@ -148,9 +148,9 @@ export const ofStores: Readonly<Record<string, Case>> = {
     core: [0, 2, 4],
     ops: inTurn([0, "write", "a"], [3, "write", "b"], [1, "read", undefined, "a"]),
     reason:
-      'read at index 4 saw "a", but "b" had been set by process 3 (index 2) before the read was called ' +
+      'read at index 4 saw "a", but "b" had been set by client 3 (index 2) before the read was called ' +
       '(2 returned before 4 was called), and "a" was there earlier (0 returned before 2 was called), ' +
-      'and nothing sets "a" again',
+      'and no operation sets "a" again',
   },
   "lost first write": {
     model: "register",
@@ -158,8 +158,8 @@ export const ofStores: Readonly<Record<string, Case>> = {
     core: [0, 2],
     ops: inTurn([0, "write", "a"], [1, "read", undefined, null]),
     reason:
-      'read at index 2 saw null, but "a" had been set by process 0 (index 0) before the read was called ' +
-      "(0 returned before 2 was called), and nothing sets null again",
+      'read at index 2 saw null, but "a" had been set by client 0 (index 0) before the read was called ' +
+      "(0 returned before 2 was called), and no operation sets null again",
   },
   "two cas from one value": {
     model: "cas-register",
@@ -167,8 +167,8 @@ export const ofStores: Readonly<Record<string, Case>> = {
     core: [0, 2],
     ops: inTurn([0, "cas", [null, 1]], [1, "cas", [null, 2]]),
     reason:
-      "cas at index 2 found null, but 1 had been set by process 0 (index 0) before the cas was called " +
-      "(0 returned before 2 was called), in place of null, and nothing sets null again",
+      "cas at index 2 found null, but 1 had been set by client 0 (index 0) before the cas was called " +
+      "(0 returned before 2 was called), in place of null, and no operation sets null again",
   },
   "value that comes back once too often": {
     model: "cas-register",
@@ -182,7 +182,7 @@ export const ofStores: Readonly<Record<string, Case>> = {
       [0, "read", undefined, "a"],
     ),
     reason:
-      'one after the other, the operations at indexes 4, 6, 8, 10, 12 show "a", "b", "a", "b", "a", so "a" must ' +
+      'the consecutive operations at indexes 4, 6, 8, 10, 12 show "a", "b", "a", "b", "a", so "a" must ' +
       "have been set 3 times, but only 2 operations that set it had been called by then",
   },
   "refusal that is none": {
@@ -191,8 +191,8 @@ export const ofStores: Readonly<Record<string, Case>> = {
     core: [0, 2],
     ops: inTurn([0, "write", 1], [1, "cas", [1, 2], { error: "ErrVersion" }]),
     reason:
-      "cas at index 2 found another value than 1, but 1 had been set by process 0 (index 0) before the cas was " +
-      "called (0 returned before 2 was called), and nothing else that sets a value had been called by then",
+      "cas at index 2 found a value other than 1, but 1 had been set by client 0 (index 0) before the cas was " +
+      "called (0 returned before 2 was called), and no other write had been called by then",
   },
   "lost append": {
     model: "append-list",
@@ -200,7 +200,7 @@ export const ofStores: Readonly<Record<string, Case>> = {
     core: [0, 2],
     ops: inTurn([0, "append", "a"], [1, "read", undefined, []]),
     reason:
-      'read at index 2 did not see "a", but its append had been acknowledged to process 0 (index 0) ' +
+      'read at index 2 did not see "a", but its append had been acknowledged to client 0 (index 0) ' +
       "before the read was called (0 returned before 2 was called)",
   },
   "element twice": {
@@ -229,7 +229,7 @@ export const ofStores: Readonly<Record<string, Case>> = {
     core: [0, 2],
     ops: inTurn([0, "append", "x"], [1, "get", undefined, ""]),
     reason:
-      'get at index 2 saw "", but "x" had been appended and acknowledged to process 0 (index 0) before ' +
+      'get at index 2 saw "", but "x" had been appended and acknowledged to client 0 (index 0) before ' +
       "the get was called (0 returned before 2 was called), and no put can have replaced it",
   },
   "puts that are refused one after the other": {
@@ -246,7 +246,7 @@ export const ofStores: Readonly<Record<string, Case>> = {
     ),
     reason:
       "get at index 10 saw version 3, but version 4 was there before the get was called: version 2 had been " +
-      "acknowledged to process 0 (index 4), and 2 puts at versions 2 to 3 were refused one after the other after " +
-      "that (indexes 6 to 8), each because the key had moved on",
+      "acknowledged to client 0 (index 4), and 2 consecutive puts at versions 2 to 3 were rejected after " +
+      "that (indexes 6 to 8), each because the key had a newer version",
   },
 };

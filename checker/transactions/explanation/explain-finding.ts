@@ -16,23 +16,23 @@ type Words = {
 
 const sentences: Partial<Record<AnomalyName, (words: Words) => string>> = {
   "garbage-read": ({ first, key, seen, value }) =>
-    `${first} read ${key} = ${seen}, but nobody wrote ${value}`,
+    `${first} read ${key} = ${seen}, but no transaction wrote ${value}`,
   "duplicate-elements": ({ first, key, seen, value }) =>
-    `${first} read ${key} = ${seen}, where ${value} is twice, but it was appended once`,
+    `${first} read ${key} = ${seen}, which contains ${value} twice, but it was appended once`,
   G1a: ({ first, second, key, seen, value }) =>
-    `${first} read ${key} = ${seen}, but ${second}, which wrote ${value}, was aborted (or its client took a timeout for a failure)`,
+    `${first} read ${key} = ${seen}, but ${second}, which wrote ${value}, was aborted (or its client recorded a timeout as a failure)`,
   G1b: ({ first, second, key, seen, value }) =>
-    `${first} read ${key} = ${seen}, but ${second} wrote ${value} only on the way and replaced it itself`,
+    `${first} read ${key} = ${seen}, but ${value} was an intermediate value that ${second} overwrote before it committed`,
   "dirty-update": ({ first, second, key, value }) =>
-    `${first} appended to ${key} behind ${value}, but ${second}, which appended that, was aborted`,
+    `${first} appended to ${key} after ${value}, but ${second}, which appended ${value}, was aborted`,
   "incompatible-order": ({ first, second, key, seen }) =>
-    `${first} read ${key} = ${seen}, and ${second} read a list of which neither is the beginning of the other`,
+    `${first} read ${key} = ${seen}, and ${second} read a different list; neither is a prefix of the other`,
   "future-read": ({ first, key, seen, value }) =>
     `${first} read ${key} = ${seen} before it wrote ${value} itself`,
   internal: ({ first, key, seen }) =>
-    `${first} read ${key} = ${seen}, which is not what it had read and written there before`,
+    `${first} read ${key} = ${seen}, which contradicts its own earlier reads and writes`,
   "lost-update": ({ first, second, key, seen }) =>
-    `${second} and ${first} both read ${key} = ${seen} and then wrote it: one did not know of the other`,
+    `${second} and ${first} both read ${key} = ${seen} and then wrote it, so one missed the other's write`,
 };
 
 /** Explains an anomaly without a cycle in one sentence. */
@@ -45,7 +45,7 @@ export function explainFinding(transactions: Transactions, finding: Finding): st
     version,
   } = finding;
   const tell = sentences[name];
-  if (tell === undefined) throw new Error(`no sentence for ${name}`);
+  if (tell === undefined) throw new Error(`no explanation for ${name}`);
   return tell({
     first: nameOf(transactions, first),
     second: nameOf(transactions, second),

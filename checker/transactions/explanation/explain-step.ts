@@ -24,10 +24,10 @@ export function explainStep(transactions: Transactions, roles: Roles, step: Step
   const [first, second] = [nameOf(transactions, step.from), nameOf(transactions, step.to)];
   const ends = { from: index[step.from] as number, to: index[step.to] as number, kind };
   if (kind === "process") {
-    return { ...ends, reason: `process ${process[step.from]} did ${first}, then ${second}` };
+    return { ...ends, reason: `client ${process[step.from]} ran ${first}, then ${second}` };
   }
   if (kind === "realtime") {
-    return { ...ends, reason: `${first} had ended before ${second} began` };
+    return { ...ends, reason: `${first} completed before ${second} started` };
   }
   const meeting = nearest(meetingsOf(transactions, roles, step, kind));
   const { key, value } = transactions;
@@ -62,7 +62,7 @@ function wrote({ keyKind }: Transactions, place: string, value: unknown): string
 function nearest(meetings: Iterable<Meeting>): Meeting {
   let best: Meeting | null = null;
   for (const one of meetings) if (best === null || one.distance < best.distance) best = one;
-  if (best === null) throw new Error("a dependency has a key that both transactions use");
+  if (best === null) throw new Error("dependent transactions must share a key");
   return best;
 }
 

@@ -91,5 +91,5 @@ function ownerOf({ count, from, to }: Transactions, at: number): number {
   for (let t = 0; t < count; t++) {
     if ((from[t] as number) <= at && at < (to[t] as number)) return t;
   }
-  throw new Error("each access belongs to a transaction");
+  throw new Error("each access must belong to a transaction");
 }

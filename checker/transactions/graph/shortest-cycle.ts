@@ -13,6 +13,6 @@ export function shortestCycle(graph: Graph): readonly Step[] {
     const most: number = shortest === null ? graph.count : shortest.length - 1;
     shortest = ways.find(vertex, vertex, most) ?? shortest;
   }
-  if (shortest === null) throw new Error("a strongly connected graph has a cycle");
+  if (shortest === null) throw new Error("a strongly connected graph must have a cycle");
   return shortest;
 }

@@ -178,7 +178,7 @@ export class TransactionsBuilder implements OperationSink {
   #takeKind(kind: KeyKind, { index }: SinkEvent): void {
     if (this.#keyKind !== null) {
       const [own, other] = [this.#keyKind, kind];
-      const message = `op ${index}: expected keys of one kind: op ${this.#toldBy} has those of ${own}, this one of ${other}; check them apart`;
+      const message = `op ${index}: expected keys of one kind, but op ${this.#toldBy} uses ${own} and this op uses ${other}. Check them separately.`;
       throw new HistoryError(message, { index });
     }
     this.#keyKind = kind;
@@ -194,7 +194,7 @@ export class TransactionsBuilder implements OperationSink {
     const { versions } = this.values;
     const key = this.values.keyText(versions.first[version] ?? 0);
     const written = `value ${this.values.valueText(version)} is written to key ${key} again`;
-    const message = `op ${index}: ${written}, after op ${this.#index[before]}: expected each value at most once a key, as nobody could tell whose write was read`;
+    const message = `op ${index}: ${written}, after op ${this.#index[before]}. Write each value at most once per key, so that a read identifies its writer.`;
     throw new HistoryError(message, { index });
   }
 

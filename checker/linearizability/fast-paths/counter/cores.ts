@@ -29,7 +29,7 @@ export function lostAdds(
     const found = search.endingAt(other, ((best?.adds ?? Infinity) - 1) * largest);
     if (found !== null && (best === null || found.rows.length < best.rows.length)) best = found;
   }
-  if (best === null) throw new Error("an add that fits nowhere is one too many for some two reads");
+  if (best === null) throw new Error("an add that fits nowhere must conflict with two reads");
   return best.rows;
 }
 

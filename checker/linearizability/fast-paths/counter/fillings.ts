@@ -81,7 +81,7 @@ export function merge(
     let gap = start;
     while (gap > 0 && gap < end && (room[gap] ?? 0) > 0) {
       const id = others[gap]?.pop();
-      if (id === undefined) throw new Error("a full gap has a job for each place");
+      if (id === undefined) throw new Error("a full gap must have a job for each position");
       room[gap] = (room[gap] ?? 0) - 1;
       merged[id] = gap;
       // The job frees space in its old gap, unless it was unplaced or in the last gap.

@@ -172,7 +172,8 @@ class Mutex {
   #witness(rows: Int32Array): Int32Array {
     const sessions = this.#read(rows);
     const order = sessions === null ? null : this.#sort(sessions.all);
-    if (sessions === null || !Array.isArray(order)) throw new Error("what was decided stays so");
+    if (sessions === null || !Array.isArray(order))
+      throw new Error("a decided history must be decided again");
     this.#place(rows, order, sessions);
     const { t } = this.#times;
     const top = rows.length + 2;
