@@ -1,6 +1,7 @@
 import { type Agent, request as httpRequest, type IncomingHttpHeaders } from "node:http";
 import { request as httpsRequest } from "node:https";
 import type { ConnectionOptions } from "node:tls";
+import { exchangeHttp, type HttpEnd, type HttpFailure } from "../../interfaces/http-exchange.ts";
 import type { Address } from "../../interfaces/node-env.ts";
 
 /** One request as it goes over the wire. */
@@ -11,10 +12,7 @@ export type TextRequest = {
   readonly body: string | null;
 };
 
-/**
- * The outcome of a request. `not-sent`: no byte was sent, and none will be. `lost`: it may have arrived, and may still be
- * executed. Header names are in lower case.
- */
+/** The outcome of a request; `HttpFailure` defines `not-sent` and `lost`. Header names are in lower case. */
 export type TextOutcome =
   | {
       readonly kind: "answer";
@@ -33,11 +31,7 @@ export type TextOutcome =
 /** Clients stop reading a longer response, so its outcome is unknown. */
 export const answerBytesMax: number = 16 * 2 ** 20;
 
-/**
- * Sends a request once. Resolves within `timeoutMs`, or soon after the agent is destroyed; never rejects.
- *
- * Uses a timer, because an abort signal would make each request considerably slower.
- */
+/** Sends a request once. Resolves within `timeoutMs`, or soon after the agent is destroyed; never rejects. */
 export function exchangeText(options: {
   readonly agent: Agent;
   /** Null for plain HTTP. Otherwise `agent` must be a TLS agent. */
@@ -49,52 +43,28 @@ export function exchangeText(options: {
   const { agent, tls, address, timeoutMs } = options;
   const { method, path, headers, body } = options.request;
   return new Promise((resolve) => {
-    let isConnected = false;
-    let hasBegun = false;
     const where = { agent, ...address, method, path, headers };
     const sending = tls === null ? httpRequest(where) : httpsRequest({ ...where, ...tls });
-    // No part of a request is sent before the TLS handshake completes.
-    const connected = tls === null ? "connect" : "secureConnect";
-    const end = (outcome: TextOutcome): void => {
-      clearTimeout(timer);
-      resolve(outcome);
-    };
-    const fail = (error: string): void => {
-      const kind = isConnected ? "lost" : "not-sent";
-      end({ kind, error, ...(hasBegun ? { hasBegun } : {}) });
-      sending.destroy();
-    };
-    const expire = (): void => fail(hasBegun ? "timeout during the response" : "timeout");
-    const timer = setTimeout(expire, timeoutMs);
-    sending.on("socket", (socket) => {
-      if (socket.connecting) socket.once(connected, () => (isConnected = true));
-      else isConnected = !socket.destroyed;
-    });
-    sending.on("error", (error) => fail(reasonOf(error)));
-    sending.on("response", (response) => {
-      hasBegun = true;
-      const chunks: Buffer[] = [];
-      let bytes = 0;
-      response.on("data", (chunk: Buffer) => {
-        bytes += chunk.length;
-        chunks.push(chunk);
-        if (bytes > answerBytesMax) fail(`the response exceeds ${answerBytesMax} bytes`);
-      });
-      response.on("error", (error) => fail(reasonOf(error)));
-      response.on("end", () => {
-        const { statusCode: status = 0, headers } = response;
-        const text = Buffer.concat(chunks).toString("utf8");
-        end({ kind: "answer", status, headers, text });
-      });
-    });
-    if (body === null) sending.end();
-    else sending.end(body);
+    exchangeHttp(sending, { timeoutMs, bytesMax: answerBytesMax }, (end) =>
+      resolve(outcomeOf(end)),
+    );
+    sending.end(body ?? undefined);
   });
 }
 
-function reasonOf(error: NodeJS.ErrnoException & { readonly reason?: string }): string {
-  if (error.message === "socket hang up") return "closed";
-  const { code = error.message } = error;
+function outcomeOf(end: HttpEnd): TextOutcome {
+  if (end.kind === "response") {
+    const { statusCode: status = 0, headers } = end.response;
+    return { kind: "answer", status, headers, text: end.text };
+  }
+  return { kind: end.kind, error: reasonOf(end), ...(end.hasBegun && { hasBegun: true }) };
+}
+
+function reasonOf({ cause, hasBegun }: HttpFailure): string {
+  if (cause === "timeout") return hasBegun ? "timeout during the response" : "timeout";
+  if (cause === "too-long") return `the response exceeds ${answerBytesMax} bytes`;
+  const { message, code = message, reason } = cause as typeof cause & { readonly reason?: string };
+  if (message === "socket hang up") return "closed";
   // For a certificate error, the message has more detail: the expiry date or the owner.
-  return error.reason ?? (/CERT|SIGNATURE/.test(code) ? error.message : code);
+  return reason ?? (/CERT|SIGNATURE/.test(code) ? message : code);
 }
