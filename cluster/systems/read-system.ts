@@ -16,7 +16,7 @@ import {
   type YamlSource,
 } from "../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../interfaces/errors.ts";
-import { checkRequests } from "./check-requests.ts";
+import { checkRequests, warnAnswers } from "./check-requests.ts";
 import { checkCompose } from "./compose/check-compose.ts";
 import { type Compose, readCompose } from "./compose/read-compose.ts";
 import { convertSystem } from "./convert-system.ts";
@@ -27,7 +27,6 @@ import type { System, SystemPart } from "./system.ts";
 import { systemSchema } from "./system-schema.ts";
 import { textToKeep } from "./system-secrets.ts";
 import { checkTimeouts } from "./timeouts.ts";
-import { warnAnswers } from "./warn-answers.ts";
 import { warnCertificates } from "./warn-certificates.ts";
 import type { WrittenSystem } from "./written-system.ts";
 

@@ -11,14 +11,13 @@ import { typedCommand } from "../../run/repeat-command.ts";
 import { timestamp } from "../../run/run-id.ts";
 import type { RunRequest } from "../../run/run-request.ts";
 import { buildLab, describeLab } from "../lab/build-lab.ts";
-import { findClerkEnd } from "../lab/find-clerk-end.ts";
+import { findClerkEnd, stopAtClerkRestart } from "../lab/clerk-process.ts";
 import { findFlood } from "../lab/find-flood.ts";
 import { type Course, findLabs } from "../lab/find-labs.ts";
 import { findSnapshots } from "../lab/find-snapshots.ts";
 import { checkGo } from "../lab/go-tool.ts";
 import { type Lab, labs } from "../lab/labs.ts";
 import { findChangedFiles } from "../lab/replaced-files.ts";
-import { stopAtClerkRestart } from "../lab/stop-at-clerk-restart.ts";
 import { tryLab } from "../lab/try-lab.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
 import {

@@ -1,13 +1,12 @@
-import { closeSync, openSync } from "node:fs";
+import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { execa } from "execa";
 import type { LocalProgram } from "../../interfaces/container.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { type ProcessExit, processExit } from "../../interfaces/exits.ts";
 import { type NodeCommand, type NodeLaunch, nodeFiles } from "../../interfaces/node-launch.ts";
-import type { WatchOutput } from "../node-output.ts";
+import type { OutputSink, WatchOutput } from "../node-output.ts";
 import { readTail } from "../read-tail.ts";
 import { type RealNode, terminateWithinMs } from "../real-node.ts";
-import { followFile } from "./follow-file.ts";
 
 export type NodeProcess = RealNode & {
   /** Whether the node could respond now. */
@@ -152,4 +151,34 @@ function spawnNode(
   } finally {
     closeSync(log);
   }
+}
+
+const pollMs = 50;
+const chunkBytes = 2 ** 16;
+
+/** Passes on what is appended to a file from now on. The function that it returns reads the rest and ends the sink. */
+function followFile(path: string, sink: OutputSink): () => void {
+  const file = openSync(path, "a+");
+  let position = fstatSync(file).size;
+  let isEnded = false;
+  const drain = (): void => {
+    // Up to a fixed size, so that a node that prints without pause cannot keep this loop running.
+    const { size } = fstatSync(file);
+    while (position < size) {
+      const chunk = Buffer.allocUnsafe(chunkBytes);
+      const count = readSync(file, chunk, 0, chunkBytes, position);
+      if (count === 0) return;
+      position += count;
+      sink.write(chunk.subarray(0, count));
+    }
+  };
+  const timer = setInterval(drain, pollMs).unref();
+  return () => {
+    if (isEnded) return;
+    isEnded = true;
+    clearInterval(timer);
+    drain();
+    closeSync(file);
+    sink.end();
+  };
 }

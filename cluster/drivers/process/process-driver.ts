@@ -1,7 +1,9 @@
 import { mkdir, rm } from "node:fs/promises";
+import { connect } from "node:net";
 import { join } from "node:path";
 import type { BootOptions, Driver, KeptNode, Link, LinkState } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
+import { encodeFrame } from "../../interfaces/frame-stream.ts";
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
 import { nodeFiles } from "../../interfaces/node-launch.ts";
 import { startLinkProxy } from "../proxy/link-proxy.ts";
@@ -10,7 +12,6 @@ import { capabilities, memberOf } from "../real-control.ts";
 import { findFreePorts } from "./find-free-ports.ts";
 import { prepareSoftware } from "./local-software.ts";
 import { createNodeProcess, type NodeProcess } from "./node-process.ts";
-import { probeLink } from "./probe-link.ts";
 import { createWorkspace, keptSocket, removeDeadWorkspaces } from "./workspace.ts";
 
 /** The driver for a machine without Docker: nodes are child processes, links are proxies. */
@@ -137,4 +138,31 @@ function asClusterError(error: unknown): unknown {
     {},
     { cause: error },
   );
+}
+
+/** The outcome of a probe: an echo, silence, or a refused or closed connection. */
+type ProbeAnswer = "echo" | "silence" | "closed";
+
+const silenceMs = 1000;
+
+/**
+ * Sends a probe frame to a node's peer port and waits up to 1 s for its echo. A third-party program would not understand the
+ * frame, so the probe closes its side instead, and the link closing in return counts as the echo.
+ */
+function probeLink({ host, port }: Address, isOurs: boolean): Promise<ProbeAnswer> {
+  return new Promise((resolve) => {
+    const socket = connect({ host, port, noDelay: true });
+    const finish = (answer: ProbeAnswer): void => {
+      clearTimeout(timer);
+      socket.destroy();
+      resolve(answer);
+    };
+    const timer = setTimeout(() => finish("silence"), silenceMs);
+    if (isOurs) socket.write(encodeFrame({ probe: "link" }));
+    else socket.end().on("end", () => finish("echo"));
+    // Any data is the echo, because nothing else is ever sent to a probe.
+    socket.on("data", () => finish("echo"));
+    socket.on("error", () => finish("closed"));
+    socket.on("close", () => finish("closed"));
+  });
 }

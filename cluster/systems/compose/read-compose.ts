@@ -12,13 +12,12 @@ import type {
 } from "../../interfaces/container.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import type { System } from "../system.ts";
-import { chooseSideServices } from "./choose-services.ts";
 import { ComposeSource } from "./compose-source.ts";
 import { convertService, type Service } from "./convert-service.ts";
 import { healthOf, healthyWithinMs } from "./health.ts";
 import { readPlaces } from "./networks.ts";
 import { areNodesRestarted, sideRestarts } from "./restart.ts";
-import { readStartsAfter } from "./starts-after.ts";
+import { dependenciesOf, readStartsAfter } from "./starts-after.ts";
 
 /** The services of a Compose file: the system's nodes and the side services. */
 export type Compose = Pick<System, "parts" | "variables"> & {
@@ -164,4 +163,45 @@ function noteOverride(source: ComposeSource, file: string): void {
   const other = `${name}.override${ext}`;
   if (existsSync(join(dir, other)))
     source.note([], `${other} is ignored: Whitewater reads only this Compose file`);
+}
+
+/**
+ * The services that run next to the nodes: those without a profile, those with a profile of a node or of
+ * `COMPOSE_PROFILES`, and those that a running service requires.
+ */
+function chooseSideServices(
+  source: ComposeSource,
+  nodes: readonly Service[],
+  ignored: readonly string[],
+): Service[] {
+  const profilesOf = (name: string): string[] =>
+    listIn(source.read("services", name, "profiles")).map(String);
+  const active = [
+    ...(source.variable("COMPOSE_PROFILES") ?? "").split(",").map((name) => name.trim()),
+    ...nodes.flatMap(({ name }) => profilesOf(name)),
+  ];
+  const isEnabled = (name: string): boolean => {
+    const profiles = profilesOf(name);
+    return profiles.length === 0 || [...profiles, "*"].some((one) => active.includes(one));
+  };
+  const requiredBy = (service: Service): string[] =>
+    dependenciesOf(service).flatMap(({ name, isOptional }) => (isOptional ? [] : name));
+  const candidates = source
+    .names("services")
+    .filter((name) => !ignored.includes(name) && !nodes.some((node) => node.name === name));
+  const wanted = new Set([...candidates.filter(isEnabled), ...nodes.flatMap(requiredBy)]);
+  const chosen: Service[] = [];
+  // The loop also visits the names that it adds.
+  for (const name of wanted) {
+    if (!candidates.includes(name)) continue;
+    // The nodes may do without a service that cannot run as it is written.
+    const service = source.attempt(
+      () => convertService(source, name, ignored),
+      ({ message }) => source.note(["services", name], `${name} is ignored: ${message}`),
+    );
+    if (service === null) continue;
+    chosen.push(service);
+    for (const other of requiredBy(service)) wanted.add(other);
+  }
+  return chosen;
 }

@@ -1,4 +1,9 @@
-import { resolve } from "node:path";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join, normalize, resolve } from "node:path";
+import dockerignore from "@balena/dockerignore";
+import { decodeText } from "porcupine-ts";
+import { pack } from "tar-fs";
+import { pack as packEntries } from "tar-stream";
 import type { ImageBuild } from "../../../interfaces/image-build.ts";
 import { plainText } from "../../../interfaces/plain-text.ts";
 import { findLogins } from "../settings/find-login.ts";
@@ -7,7 +12,6 @@ import type { Engine } from "./engine.ts";
 import { reasonOf } from "./engine-error.ts";
 import { buildImage, requireBuilt } from "./image-store.ts";
 import type { Progress } from "./node-image.ts";
-import { packBuildFolder } from "./pack-build-folder.ts";
 
 type Job = Progress & { readonly name: string };
 
@@ -138,4 +142,39 @@ function causeIn(stderr: string): string {
           .map((line) => line.replace(/^#\d+ (?:[\d.]+ )?/, ""));
   const [first, ...rest] = relevant.filter((line) => !line.startsWith("sha256:"));
   return [first, ...rest.slice(-errorLinesMax)].join(" | ");
+}
+
+/**
+ * Packs a build context as `docker build` does, honoring `.dockerignore`. dockerode matches those patterns against absolute
+ * paths, where they match nothing. Passes on errors from listing a folder.
+ */
+function packBuildFolder(
+  folder: string,
+  dockerfile = "Dockerfile",
+  /** Added to the archive as `dockerfile`. */
+  dockerfileText?: string,
+): NodeJS.ReadableStream {
+  const file = join(folder, ".dockerignore");
+  const patterns = existsSync(file) ? decodeText(readFileSync(file)).split(/\r?\n/) : [];
+  // The engine needs these two files, and excludes them from the image itself.
+  patterns.push(`!${normalize(dockerfile)}`, "!.dockerignore");
+  const rules = dockerignore.default({ ignorecase: false }).add(patterns);
+  const exceptions = patterns.flatMap((pattern) => /^\s*!(?:\.?\/)?(.*)/.exec(pattern)?.[1] ?? []);
+  // Other ignored folders are not scanned, because they may be large or unreadable.
+  const mayHoldException = (path: string): boolean =>
+    exceptions.some((pattern) => pattern.startsWith(`${path}/`) || /[*?].*\//.test(pattern));
+
+  function* entriesOf(inside: string): Generator<string> {
+    for (const entry of readdirSync(join(folder, inside), { withFileTypes: true })) {
+      const path = join(inside, entry.name);
+      const isSent = !rules.ignores(path);
+      if (isSent) yield path;
+      if (entry.isDirectory() && (isSent || mayHoldException(path))) yield* entriesOf(path);
+    }
+  }
+  const entries = [...entriesOf(".")];
+  const archive = packEntries();
+  if (dockerfileText !== undefined) archive.entry({ name: dockerfile }, dockerfileText);
+  // Not strict: sockets and pipes are left out.
+  return pack(folder, { pack: archive, entries, ignore: () => true, strict: false });
 }

@@ -2,18 +2,22 @@ import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type Docker from "dockerode";
 import type { BootOptions } from "../../../interfaces/control.ts";
+import { ClusterError } from "../../../interfaces/errors.ts";
 import { theClients } from "../../../interfaces/planned-images.ts";
+import { bundleModule } from "../../bundle-program.ts";
+import type { ProxyProcess, StartProxy } from "../../proxy/proxy-process.ts";
 import type { ClientContainer } from "../../real-cluster.ts";
 import { memberOf } from "../../real-control.ts";
+import { askOverStream } from "../agent/agent-client.ts";
 import type { Engine } from "../engine/engine.ts";
 import { accepting, engineError, statusOf } from "../engine/engine-error.ts";
 import { runScript } from "../engine/run-script.ts";
 import type { SystemImages } from "../engine/system-image.ts";
+import { nodeLabel } from "../run-labels.ts";
 import { createDescribed } from "./create-described.ts";
 import { launchInContainer } from "./launch-in-container.ts";
-import { type Holder, type PodPlan, volumeOf } from "./pod.ts";
+import { confined, type Holder, type PodPlan, volumeOf } from "./pod.ts";
 import type { Container } from "./pod-software.ts";
-import { proxyInContainer } from "./proxy-container.ts";
 
 /**
  * Starts the container of client programs that have an image. It is on the run's network, so it reaches the nodes by
@@ -106,4 +110,43 @@ function* filesIn(folder: string, inside: string): Generator<string> {
     if (!entry.isDirectory() || entry.name === ".git") continue;
     if (!existsSync(join(folder, path, "history.jsonl"))) yield* filesIn(folder, path);
   }
+}
+
+/** Runs a proxy in the network namespace of the client programs, which reach it on their own 127.0.0.1. */
+function proxyInContainer(engine: Engine, plan: PodPlan, clientsId: string): StartProxy {
+  return async <Command extends { readonly kind: string }>(path: string, start: Command) => {
+    const { code } = await bundleModule(path);
+    let close = (): void => undefined;
+    try {
+      const container = await engine.createContainer({
+        name: volumeOf(plan, "clients-proxy"),
+        Image: plan.image,
+        // The label has it removed before the container whose namespace it uses.
+        Labels: { ...plan.labels, [nodeLabel]: "" },
+        Entrypoint: ["node"],
+        Cmd: ["-e", Buffer.from(code).toString("utf8")],
+        ...{ OpenStdin: true, StdinOnce: true },
+        ...{ AttachStdin: true, AttachStdout: true, AttachStderr: true },
+        HostConfig: {
+          ...confined,
+          LogConfig: { Type: "none", Config: {} },
+          NetworkMode: `container:${clientsId}`,
+        },
+      });
+      const all = { stdin: true, stdout: true, stderr: true };
+      const stream = await container.attach({ stream: true, hijack: true, ...all });
+      const proxy = askOverStream<Command>(
+        engine,
+        stream,
+        (what) => new ClusterError("E_PROXY", `the proxy container ${what}`),
+      );
+      close = proxy.close;
+      await container.start();
+      const addresses = (await proxy.ask(start)) as ProxyProcess<Command>["addresses"];
+      return { addresses, ask: proxy.ask, close: async () => proxy.close() };
+    } catch (error) {
+      close();
+      throw engineError("cannot start the proxy for the client programs", error);
+    }
+  };
 }

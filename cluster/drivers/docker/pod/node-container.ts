@@ -2,19 +2,19 @@ import { readFile } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { gunzip } from "node:zlib";
-import type { ProcessExit } from "../../../interfaces/exits.ts";
+import { endingOf, type ProcessExit, processExit } from "../../../interfaces/exits.ts";
 import { type NodeFile, nodeFiles } from "../../../interfaces/node-launch.ts";
 import { createTurns } from "../../in-turn.ts";
 import type { WatchOutput } from "../../node-output.ts";
 import { type RealNode, terminateWithinMs } from "../../real-node.ts";
 import { podFiles } from "../agent/agent-protocol.ts";
-import { engineError, statusOf } from "../engine/engine-error.ts";
+import { readContainerLog } from "../engine/container-log.ts";
+import { engineError, reasonOf, statusOf } from "../engine/engine-error.ts";
 import { createContainerClock } from "./container-clock.ts";
 import { followContainer } from "./follow-container.ts";
 import { freezeContainer } from "./freeze-container.ts";
 import type { Pod } from "./pod.ts";
 import { readLogs } from "./read-logs.ts";
-import { untilExit } from "./until-exit.ts";
 
 const readWithinMs = 120_000;
 const restartPauseMs = 500;
@@ -195,5 +195,33 @@ async function reach(
     if (isRefusal && aim((await container.inspect()).State)) return false;
     const details = { node, container: container.id };
     throw engineError(`${node} could not be ${what}`, error, { details });
+  }
+}
+
+/** A crash prints its cause before the stack traces of all threads. */
+const linesRead = 2000;
+
+/** Waits until a node's process exits, and returns how. Null if the exit was expected by then, or `signal` is aborted. */
+async function untilExit(
+  { node, container, originNs }: Pod,
+  { isExpected, signal }: { readonly isExpected: () => boolean; readonly signal: AbortSignal },
+): Promise<ProcessExit | null> {
+  const now = (): number => Number(process.hrtime.bigint()) - originNs;
+  try {
+    const { StatusCode } = (await container.wait({ abortSignal: signal })) as {
+      readonly StatusCode: number;
+    };
+    const atNs = now();
+    if (isExpected()) return null;
+    const { State } = await container.inspect();
+    const log = (await readContainerLog(container, { tail: linesRead })).toString("utf8");
+    const isOutOfMemory = State.OOMKilled;
+    return processExit({ node, atNs, ending: endingOf(StatusCode), isOutOfMemory, log });
+  } catch (error) {
+    if (signal.aborted) return null;
+    const reason = `Whitewater lost track of its container: ${reasonOf(error)}`;
+    const exit = { node, reason, atNs: now(), isFatal: false, isEnvironment: true, lastLines: [] };
+    // An engine that responds with an error is still reachable for the other nodes.
+    return statusOf(error) === null ? { ...exit, isOutOfReach: true } : exit;
   }
 }
