@@ -1,3 +1,4 @@
+import { messageOf } from "porcupine-ts";
 import type { BootOptions } from "../interfaces/control.ts";
 import type { Address, NodeName } from "../interfaces/node-env.ts";
 import { plainText } from "../interfaces/plain-text.ts";
@@ -31,7 +32,7 @@ export function createReadyCheck(
   const reported = new Map<NodeName, string>();
   return async (node) => {
     const found = await checkOnce(probe, node, means).catch((error: unknown) =>
-      notReady(error instanceof Error ? error.message : String(error)),
+      notReady(messageOf(error)),
     );
     const result = found.isReady
       ? found

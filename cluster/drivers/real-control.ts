@@ -68,34 +68,20 @@ export function createRealControl({
     loseMessages(node, loss, done) {
       const isNone = loss.requestsPermille === 0 && loss.repliesPermille === 0;
       if (proxy !== null) finish(proxy.lose(node, loss), done);
-      else if (isNone) process.nextTick(done, null);
       else
-        process.nextTick(
-          done,
-          new Error("the cluster was started without the proxy for message loss"),
-        );
+        process.nextTick(done, isNone ? null : new Error("the message loss proxy is not running"));
     },
     ...(count !== undefined && {
       clientTraffic: (node, done) => void count(node).then((traffic) => done(null, traffic), done),
     }),
-    probeLinks: (probed, done) =>
-      void links.probe(probed).then(
-        (states) => done(null, states),
-        (error: Error) => done(error, []),
-      ),
+    probeLinks: (probed, done) => deliver(links.probe(probed), [], done),
   };
 }
 
 function readClockOf(nodes: ReadonlyMap<NodeName, RealNode>): Pick<Control, "readClock"> {
   if ([...nodes.values()].some(({ readClock }) => readClock === undefined)) return {};
   return {
-    readClock: (node, done) =>
-      void memberOf(nodes, node)
-        .readClock?.()
-        .then(
-          (wallMs) => done(null, wallMs),
-          (error: Error) => done(error, null),
-        ),
+    readClock: (node, done) => deliver(memberOf(nodes, node).readClock?.(), null, done),
   };
 }
 
@@ -106,11 +92,7 @@ function shapingControl({
   return {
     capabilities: shapingCapabilities,
     shapeLinks: (links, shaped, done) => finish(shape(links, shaped), done),
-    counters: (node, done) =>
-      void counters(node).then(
-        (counted) => done(null, counted),
-        (error: Error) => done(error, noCounters),
-      ),
+    counters: (node, done) => deliver(counters(node), noCounters, done),
   };
 }
 
@@ -118,6 +100,18 @@ export function memberOf<Member>(members: ReadonlyMap<NodeName, Member>, node: N
   const member = members.get(node);
   if (member === undefined) throw new RangeError(`no node ${node} among ${[...members.keys()]}`);
   return member;
+}
+
+/** Calls `done` with the result of `work`, or with its error and `fallback`. */
+function deliver<Value>(
+  work: Promise<Value> | undefined,
+  fallback: Value,
+  done: (error: Error | null, value: Value) => void,
+): void {
+  work?.then(
+    (value) => done(null, value),
+    (error: Error) => done(error, fallback),
+  );
 }
 
 export function finish(work: Promise<unknown>, done: Done): void {

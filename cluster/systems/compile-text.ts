@@ -1,5 +1,6 @@
 import { compileFunction, createContext } from "node:vm";
 import { type Expression, type Node, parseExpressionAt } from "acorn";
+import { messageOf } from "porcupine-ts";
 import { addSecret, hideSecrets } from "../interfaces/secrets.ts";
 
 /**
@@ -80,8 +81,7 @@ function compileExpression(
   try {
     tree = parseExpressionAt(text, start, { ecmaVersion: 2022 });
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
-    throw new TextError(`expected JavaScript between \${ and }: ${message}`, start);
+    throw new TextError(`expected JavaScript between \${ and }: ${messageOf(error)}`, start);
   }
   const rest = /^\s*\}/.exec(text.slice(tree.end))?.[0];
   if (rest === undefined) {

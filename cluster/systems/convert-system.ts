@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
+import { messageOf } from "porcupine-ts";
 import { imageSource, type WrittenImage } from "../../workloads/reader/image.ts";
 import { nodesMax } from "../../workloads/reader/registries.ts";
 import type { Finding, Path } from "../../workloads/yaml/finding.ts";
@@ -53,30 +54,24 @@ const askNames = [...placeNames, "key", "value", "version", "token"] as const;
 /** The names available when a response is read. */
 const answerNames = [...askNames, "status", "headers", "body"] as const;
 
-/**
- * `tell` receives each mistake in a template, pattern or path. The result is usable only if there are none. `folderOf` returns
- * the base folder for a part's paths, because the part may come from a file that this one extends.
- */
+type Context = {
+  /** The base folder for a part's paths, because the part may come from a file that this one extends. */
+  readonly folderOf: (path: Path) => string;
+  readonly placeOf: System["placeOf"];
+  /** Receives each mistake in a template, pattern or path. */
+  readonly tell: (finding: Finding) => void;
+};
+
+/** The result is usable only if `tell` received no mistake. `compose` is null if the system file defines what the nodes run. */
 export function convertSystem(
   written: WrittenSystem,
   file: string,
-  {
-    folderOf,
-    placeOf,
-    tell,
-    compose,
-  }: {
-    readonly folderOf: (path: Path) => string;
-    readonly placeOf: System["placeOf"];
-    readonly tell: (finding: Finding) => void;
-    /** Null if the system file itself defines what the nodes run. */
-    readonly compose: Compose | null;
-  },
+  { compose, ...context }: Context & { readonly compose: Compose | null },
 ): Omit<
   System,
   "placeOf" | "text" | "needsFiles" | "sources" | "parts" | "programs" | "variables"
 > {
-  const convert = new Converter(folderOf, tell, placeOf);
+  const convert = new Converter(context);
   const { nodes = 3, fail = [], tryNextNode = [], leader, auth } = written;
   const places = runningPlaces(written);
   const models = [written.model].flat();
@@ -99,7 +94,7 @@ export function convertSystem(
     models,
     ...parseGuarantees(written),
     timeouts: parseTimeouts(written.timeouts, compose),
-    ready: convertReady(written, { software, tls, placeOf, tell, compile: convert }),
+    ready: convertReady(written, { ...context, software, tls, compile: convert }),
     client: convert.client(written),
     tls,
     fail: convert.patterns(fail, "fail"),
@@ -110,29 +105,23 @@ export function convertSystem(
 }
 
 class Converter {
-  readonly #folderOf: (path: Path) => string;
-  readonly #tell: (finding: Finding) => void;
-  readonly #placeOf: System["placeOf"];
+  readonly #context: Context;
 
-  constructor(
-    folderOf: (path: Path) => string,
-    tell: (finding: Finding) => void,
-    placeOf: System["placeOf"],
-  ) {
-    this.#folderOf = folderOf;
-    this.#tell = tell;
-    this.#placeOf = placeOf;
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  #report(path: Path, problem: string, name: Path[number] = path.join(".")): void {
+    this.#context.tell({ path, message: `${name}: ${problem}` });
   }
 
   text(source: string | number | boolean, names: readonly string[], path: Path): Text {
-    for (const problem of secretProblems(String(source))) {
-      this.#tell({ path, message: `${path.join(".")}: ${problem}` });
-    }
+    for (const problem of secretProblems(String(source))) this.#report(path, problem);
     try {
       return compileText(String(source), names);
     } catch (error) {
       if (!(error instanceof TextError)) throw error;
-      this.#tell({ path, message: `${path.join(".")}: ${error.message}` });
+      this.#report(path, error.message);
       return () => null;
     }
   }
@@ -174,7 +163,7 @@ class Converter {
       containerOf,
       setup: (place) =>
         steps.map((text, at) => ({
-          place: this.#placeOf(Array.isArray(written.setup) ? ["setup", at] : ["setup"]),
+          place: this.#context.placeOf(Array.isArray(written.setup) ? ["setup", at] : ["setup"]),
           script: String(text(placeValues(place, port))),
           withinMs: parseTimeouts(written.timeouts).setupMs,
         })),
@@ -192,7 +181,7 @@ class Converter {
     if (local === undefined) return {};
     const command = this.text(local, [...placeNames, "addresses", "folder"], ["local"]);
     const envTexts = this.texts(env, placeNames, ["env"]);
-    const workingFolder = this.#folderOf(["local"]);
+    const workingFolder = this.#context.folderOf(["local"]);
     return {
       localOf: (place) => {
         const values = localValues(place);
@@ -221,7 +210,7 @@ class Converter {
     const entries = Object.entries(sources ?? {}).map(([name, source]) => {
       const text = this.text(source, placeNames, [key, name]);
       const script = (target: Target): string => String(text(values(target)));
-      return [name, { place: this.#placeOf([key, name]), script }] as const;
+      return [name, { place: this.#context.placeOf([key, name]), script }] as const;
     });
     return Object.fromEntries(entries);
   }
@@ -231,14 +220,14 @@ class Converter {
     path: Path = ["image"],
   ): readonly ImageSource[] {
     const images = [written].flat() as readonly WrittenImage[];
-    return images.map((image) => imageSource(image, this.#folderOf(path)));
+    return images.map((image) => imageSource(image, this.#context.folderOf(path)));
   }
 
   /** Null: client programs run on this machine. */
   clientPlace({ client }: WrittenSystem): ContainerPlan["client"] {
     if (typeof client !== "object" || client.image === undefined) return null;
     const images = this.images(client.image, ["client", "image"]);
-    return { images, folder: this.#folderOf(["client", "command"]) };
+    return { images, folder: this.#context.folderOf(["client", "command"]) };
   }
 
   container({
@@ -297,13 +286,9 @@ class Converter {
     try {
       const end = findExpiry(pem);
       if (end === null) return pem;
-      this.#tell({ path, message: `${path.join(".")}: ${file} expired on ${end.toUTCString()}` });
+      this.#report(path, `${file} expired on ${end.toUTCString()}`);
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
-      this.#tell({
-        path,
-        message: `${path.join(".")}: ${file} is not a PEM certificate: ${reason}`,
-      });
+      this.#report(path, `${file} is not a PEM certificate: ${messageOf(error)}`);
     }
     return pem;
   }
@@ -311,10 +296,9 @@ class Converter {
   /** Reads a file relative to the file that names it. Reports a problem and returns no bytes if it is unreadable. */
   read(from: string, path: Path): Buffer {
     try {
-      return readFileSync(resolve(this.#folderOf(path), from));
+      return readFileSync(resolve(this.#context.folderOf(path), from));
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
-      this.#tell({ path, message: `${path[0]}: cannot read ${from}: ${reason}` });
+      this.#report(path, `cannot read ${from}: ${messageOf(error)}`, path[0]);
       return Buffer.alloc(0);
     }
   }
@@ -329,7 +313,9 @@ class Converter {
       return {
         kind: "program",
         command,
-        folder: this.#folderOf(typeof client === "string" ? ["client"] : ["client", "command"]),
+        folder: this.#context.folderOf(
+          typeof client === "string" ? ["client"] : ["client", "command"],
+        ),
         operations: operations as readonly string[],
         isShared: shared,
         outstanding,
@@ -389,11 +375,7 @@ class Converter {
       try {
         return [new RegExp(source)];
       } catch (error) {
-        const reason = error instanceof Error ? error.message : String(error);
-        this.#tell({
-          path: [key, at],
-          message: `${key}: expected a regular expression: ${reason}`,
-        });
+        this.#report([key, at], `expected a regular expression: ${messageOf(error)}`, key);
         return [];
       }
     });

@@ -1,7 +1,7 @@
 import { checksFor, type ModelName, models } from "../../workloads/models.ts";
 import { formatCheck } from "../../workloads/reader/convert-workload.ts";
 import { formatDuration } from "../../workloads/yaml/units.ts";
-import type { System } from "./system.ts";
+import { operationsOf, type System } from "./system.ts";
 
 export const defaultFaults: readonly string[] = [
   "kill",
@@ -56,9 +56,8 @@ export function defaultSchedules(
 
 /** The workload of `run SYSTEM.yaml`, with clients, faults and checks that suit the model. */
 export function defaultWorkload(system: System): Readonly<Record<string, unknown>> {
-  const { name, promise, checkOptions, client } = system;
+  const { name, promise, checkOptions } = system;
   const model = system.model as ModelName;
-  const known = client.kind === "http" ? Object.keys(client.operations) : client.operations;
   const { keys, operations } = models[model].load;
   const checks = checksFor(model, promise);
   const unpromised = unpromisedFaults(system);
@@ -67,7 +66,7 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
     subject: name,
     model,
     keys,
-    operations: operations.filter(({ f }) => known.includes(f)),
+    operations: operations.filter(({ f }) => operationsOf(system).includes(f)),
     nemesis: {
       sequential: true,
       faults: scheduleOf(system).filter(({ fault }) => !unpromised.includes(fault)),

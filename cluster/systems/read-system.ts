@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { basename, dirname, extname, resolve } from "node:path";
-import { decodeText } from "porcupine-ts";
+import { decodeText, messageOf } from "porcupine-ts";
 import { stringify } from "yaml";
 import { type ModelName, type Promised, models as specifications } from "../../workloads/models.ts";
 import { resolveAliases } from "../../workloads/yaml/aliases.ts";
@@ -172,8 +172,7 @@ function readText(path: string): string {
   try {
     return decodeText(readFileSync(path));
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new InputError(`cannot read ${path}: ${reason}`, { cause: error });
+    throw new InputError(`cannot read ${path}: ${messageOf(error)}`, { cause: error });
   }
 }
 

@@ -1,3 +1,4 @@
+import { messageOf } from "porcupine-ts";
 import type { Finding, Path } from "../../workloads/yaml/finding.ts";
 import { unexpected } from "../../workloads/yaml/finding.ts";
 import { parseDurationMs } from "../../workloads/yaml/units.ts";
@@ -6,7 +7,7 @@ import type { Readiness, ReadyProbe } from "../interfaces/ready.ts";
 import { durationText } from "../interfaces/timeouts.ts";
 import { Connections } from "./clients/connections.ts";
 import type { TextOutcome } from "./clients/exchange-text.ts";
-import { fillRequest, parseBody } from "./clients/http-messages.ts";
+import { fillRequest, isSuccess, responseValues } from "./clients/http-messages.ts";
 import { askedValues, type PlaceValues, placeValues } from "./place-values.ts";
 import { runningPlaces } from "./running-nodes.ts";
 import type { RequestOperation, System } from "./system.ts";
@@ -80,8 +81,7 @@ export function convertReady({ ready, port }: WrittenSystem, context: Context): 
     try {
       return { ...common, kind: "log", pattern: new RegExp(log) };
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
-      tell(unexpected(["ready", "log"], `a regular expression (${reason})`, log));
+      tell(unexpected(["ready", "log"], `a regular expression (${messageOf(error)})`, log));
       return null;
     }
   }
@@ -120,7 +120,7 @@ function httpCheck(
 
 function readinessOf(
   outcome: TextOutcome,
-  { ok }: RequestOperation,
+  request: RequestOperation,
   values: PlaceValues,
   withinMs: number,
 ): Readiness {
@@ -130,17 +130,12 @@ function readinessOf(
       : `the request failed: ${outcome.error}`;
     return { isReady: false, reason };
   }
-  const { status, headers, text } = outcome;
-  const response = `the response was ${status} ${text}`.trim();
-  if (ok === null) {
-    const isSuccess = status !== null && status >= 200 && status < 300;
-    return isSuccess ? { isReady: true } : { isReady: false, reason: response };
-  }
+  const response = `the response was ${outcome.status} ${outcome.text}`.trim();
   try {
-    const isReady = ok({ ...values, status, headers, body: parseBody(text) }) === true;
-    return isReady ? { isReady } : { isReady, reason: `ready.ok was not true; ${response}` };
+    if (isSuccess(request, responseValues(values, outcome))) return { isReady: true };
+    const why = request.ok === null ? "" : "ready.ok was not true; ";
+    return { isReady: false, reason: why + response };
   } catch (error) {
-    const thrown = error instanceof Error ? error.message : String(error);
-    return { isReady: false, reason: `ready.ok threw an error (${thrown}); ${response}` };
+    return { isReady: false, reason: `ready.ok threw an error (${messageOf(error)}); ${response}` };
   }
 }

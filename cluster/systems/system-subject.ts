@@ -16,12 +16,10 @@ import {
 } from "./first-check/check-first.ts";
 import { keepSystem } from "./kept/kept-system.ts";
 import { trustRun } from "./kept/trusted-runs.ts";
-import type { System } from "./system.ts";
+import { operationsOf, type System } from "./system.ts";
 
 /** Turns a system file into a subject. Anything that its nodes do not report stays unknown. */
 export function systemSubject(system: System): Subject {
-  const { client } = system;
-  const operations = client.kind === "http" ? Object.keys(client.operations) : client.operations;
   /** Keyed by a run's addresses, which all its clients share. */
   const runs = new Map<ClientEnv["addresses"], RunClients>();
   const clientsOf = (env: ClientEnv): RunClients => {
@@ -37,7 +35,7 @@ export function systemSubject(system: System): Subject {
     models: Object.fromEntries(
       system.models.map((name) => [
         name,
-        operations.filter((f) => f in models[name as ModelName].operations),
+        operationsOf(system).filter((f) => f in models[name as ModelName].operations),
       ]),
     ),
     readsWallClock: null,

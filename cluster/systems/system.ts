@@ -122,3 +122,8 @@ export type System = {
   /** Null: requests need no token. */
   readonly logIn: LogInQuestion | null;
 };
+
+/** The names of the operations that a system's clients support. */
+export function operationsOf({ client }: Pick<System, "client">): readonly string[] {
+  return client.kind === "http" ? Object.keys(client.operations) : client.operations;
+}

@@ -1,11 +1,10 @@
 import { statfs } from "node:fs/promises";
-import { extname } from "node:path";
-import { fileURLToPath } from "node:url";
 import type { Command } from "commander";
 import { dockerDriver } from "../../drivers/docker/docker-driver.ts";
 import { type Capacity, machineCapacity } from "../../drivers/machine-capacity.ts";
 import type { Capability, Driver } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
+import { moduleBeside } from "../../interfaces/project.ts";
 import { timestamp } from "../../run/run-id.ts";
 import { type Tried, tryFaults } from "../doctor/try-faults.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
@@ -108,14 +107,11 @@ async function lookAtFaults(driver: Driver, output: Output): Promise<Finding[]> 
     second: "still removing the nodes",
     further: "still removing the nodes",
   });
-  const own = fileURLToPath(import.meta.url);
   try {
     const cluster = await driver.boot({
       run: `doctor-${timestamp(new Date())}`,
       subject: "doctor",
-      programFile: fileURLToPath(
-        new URL(`../doctor/clock-program${extname(own)}`, import.meta.url),
-      ),
+      programFile: moduleBeside(import.meta.url, "../doctor/clock-program"),
       options: {},
       nodes: ["n1", "n2"],
       needs: driver.capabilities,

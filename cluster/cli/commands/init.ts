@@ -8,7 +8,7 @@ import { findByName } from "../../run/find-by-name.ts";
 import { typedCommand } from "../../run/repeat-command.ts";
 import { shellWord } from "../../run/shell-word.ts";
 import { nextForGitHub } from "../init/next-for-github.ts";
-import { kebabCase, type Template } from "../init/template.ts";
+import { nameAfterFile, type Template } from "../init/template.ts";
 import { unattendedTemplates } from "../init/unattended-templates.ts";
 import { createOutput, visiblePath } from "../terminal/output.ts";
 
@@ -18,20 +18,16 @@ const templates: ReadonlyMap<string, Template> = new Map<string, Template>([
     {
       sources: ["cluster/cli/templates/workload.yaml"],
       file: "workload.yaml",
-      fill: (text, file) =>
-        text
-          .replace("name: workload", `name: ${kebabCase(file)}`)
-          .replaceAll("workload.yaml", shellWord(file)),
+      fill: nameAfterFile("workload"),
       next: (file) => [typedCommand("run", file)],
     },
   ],
-  ["system", systemTemplate("etcd", [])],
+  ["system", systemTemplate("etcd")],
   [
     "ci",
     {
       sources: ["cluster/cli/templates/ci.yml"],
       file: ".github/workflows/whitewater.yml",
-      fill: (text) => text,
       next: (file) => nextForGitHub(file, "workload.yaml"),
     },
   ],
@@ -40,20 +36,20 @@ const templates: ReadonlyMap<string, Template> = new Map<string, Template>([
 
 /** The templates for system files. */
 const systems: ReadonlyMap<string, Template> = new Map([
-  ["etcd", systemTemplate("etcd", [])],
-  ["http", systemTemplate("http", [])],
-  ["redis", systemTemplate("redis", ["client.py"])],
-  ["postgres", systemTemplate("postgres", ["client.py"])],
-  ["postgres-isolation", systemTemplate("postgres-isolation", ["client.py"])],
-  ["zookeeper", systemTemplate("zookeeper", ["client.py"])],
-  ["nats", systemTemplate("nats", ["client.py"])],
-  ["mariadb", systemTemplate("mariadb", ["client.py"])],
-  ["rabbitmq", systemTemplate("rabbitmq", ["client.py"])],
-  ["program", systemTemplate("program", ["client.mjs"])],
+  ["etcd", systemTemplate("etcd")],
+  ["http", systemTemplate("http")],
+  ["redis", systemTemplate("redis", "client.py")],
+  ["postgres", systemTemplate("postgres", "client.py")],
+  ["postgres-isolation", systemTemplate("postgres-isolation", "client.py")],
+  ["zookeeper", systemTemplate("zookeeper", "client.py")],
+  ["nats", systemTemplate("nats", "client.py")],
+  ["mariadb", systemTemplate("mariadb", "client.py")],
+  ["rabbitmq", systemTemplate("rabbitmq", "client.py")],
+  ["program", systemTemplate("program", "client.mjs")],
   [
     "6.5840",
     {
-      ...systemTemplate("mit-6.5840", []),
+      ...systemTemplate("mit-6.5840"),
       next: (file) => [
         typedCommand("lab", "FOLDER", "--build", dirname(file)),
         typedCommand("run", join(dirname(file), "workload.yaml")),
@@ -62,14 +58,13 @@ const systems: ReadonlyMap<string, Template> = new Map([
   ],
 ]);
 
-/** `install` installs the client program's dependencies. */
-function systemTemplate(name: string, beside: readonly string[], ...install: string[]): Template {
+function systemTemplate(name: string, ...clients: readonly string[]): Template {
   const folder = `workloads/systems/${name}`;
   return {
-    sources: [`${folder}/system.yaml`, ...beside.map((file) => `${folder}/${file}`)],
+    sources: [`${folder}/system.yaml`, ...clients.map((file) => `${folder}/${file}`)],
     file: "system.yaml",
     fill: (text, file) => text.replaceAll("system.yaml", shellWord(file)),
-    next: (file) => [...install, typedCommand("try", file), typedCommand("run", file)],
+    next: (file) => [typedCommand("try", file), typedCommand("run", file)],
   };
 }
 
@@ -121,7 +116,9 @@ async function initCommand(template: Template, named?: string): Promise<void> {
   await mkdir(dirname(file), { recursive: true });
   for (const [at, source] of sources.entries()) {
     const text = await readFile(join(projectRoot, source), "utf8");
-    await writeFile(targets[at] ?? file, at === 0 ? fill(text, file) : text, { flag: "wx" });
+    await writeFile(targets[at] ?? file, at === 0 && fill ? fill(text, file) : text, {
+      flag: "wx",
+    });
   }
   output.say(`Wrote ${targets.map(visiblePath).join(" and ")}. Next:`);
   for (const line of next(file)) output.say(`  ${line}`);

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { messageOf } from "porcupine-ts";
 import {
   type Capability,
   type Cluster,
@@ -30,10 +31,7 @@ export async function tryFaults(cluster: Cluster): Promise<readonly Tried[]> {
   const tried: Tried[] = [];
   const attempt = async (fault: Capability, work: () => Promise<void>): Promise<void> => {
     if (!control.capabilities.has(fault)) return;
-    const problem = await work().then(
-      () => null,
-      (error: unknown) => (error instanceof Error ? error.message : String(error)),
-    );
+    const problem = await work().then(() => null, messageOf);
     tried.push({ fault, problem });
   };
   await Promise.all(["n1", "n2"].map((node) => untilWall(cluster, node, () => true)));

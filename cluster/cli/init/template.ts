@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { basename } from "node:path";
 import { typedCommand } from "../../run/repeat-command.ts";
+import { shellWord } from "../../run/shell-word.ts";
 
 /** A file that `init` writes. */
 export type Template = {
@@ -8,8 +9,8 @@ export type Template = {
   readonly sources: readonly [string, ...string[]];
   /** The default output file. */
   readonly file: string;
-  /** Adapts the template to its output file. */
-  fill(text: string, file: string): string;
+  /** Adapts the template to its output file. Absent: it is copied unchanged. */
+  fill?(text: string, file: string): string;
   /** The commands that the user should run next. */
   next(file: string): readonly string[];
 };
@@ -21,11 +22,14 @@ export function missing(files: readonly string[]): string[] {
     .map((file) => typedCommand("init", basename(file, ".yaml")));
 }
 
-/** Derives a workload name from a file name. */
-export function kebabCase(file: string): string {
-  const words = basename(file)
-    .replace(/\.ya?ml$/, "")
-    .toLowerCase()
-    .match(/[a-z0-9]+/g);
-  return words?.join("-") ?? "unnamed";
+/** Names a workload or a campaign after its file, and puts that file into the commands in its comments. */
+export function nameAfterFile(kind: string): NonNullable<Template["fill"]> {
+  return (text, file) => {
+    const words = basename(file)
+      .replace(/\.ya?ml$/, "")
+      .toLowerCase()
+      .match(/[a-z0-9]+/g);
+    const named = text.replace(`name: ${kind}`, `name: ${words?.join("-") ?? "unnamed"}`);
+    return named.replaceAll(`${kind}.yaml`, shellWord(file));
+  };
 }

@@ -5,7 +5,7 @@ import { projectRoot } from "../../interfaces/project.ts";
 import { typedCommand } from "../../run/repeat-command.ts";
 import { shellWord } from "../../run/shell-word.ts";
 import { nextForGitHub } from "./next-for-github.ts";
-import { kebabCase, missing, type Template } from "./template.ts";
+import { missing, nameAfterFile, type Template } from "./template.ts";
 
 const folder = "cluster/cli/templates";
 const installedCommand = "node_modules/.bin/whitewater";
@@ -17,10 +17,7 @@ export const unattendedTemplates: ReadonlyMap<string, Template> = new Map<string
     {
       sources: [`${folder}/campaign.yaml`],
       file: "campaign.yaml",
-      fill: (text, file) =>
-        text
-          .replace("name: campaign", `name: ${kebabCase(file)}`)
-          .replaceAll("campaign.yaml", shellWord(file)),
+      fill: nameAfterFile("campaign"),
       next: (file) => [
         ...missing(["workload.yaml"]),
         `${typedCommand("campaign", file)} --dry-run`,
@@ -32,7 +29,6 @@ export const unattendedTemplates: ReadonlyMap<string, Template> = new Map<string
     {
       sources: [`${folder}/nightly.yml`],
       file: ".github/workflows/whitewater-nightly.yml",
-      fill: (text) => text,
       next: (file) => nextForGitHub(file, "workload.yaml", "campaign.yaml"),
     },
   ],
@@ -85,7 +81,6 @@ export const unattendedTemplates: ReadonlyMap<string, Template> = new Map<string
     {
       sources: [`${folder}/devcontainer.json`],
       file: ".devcontainer/devcontainer.json",
-      fill: (text) => text,
       next: (file) => [
         `git add ${shellWord(file)}  # editors that support dev containers offer to reopen the folder in one`,
       ],

@@ -144,5 +144,5 @@ t.test("clients reach nodes directly when the schedule loses no messages", async
 
   t.equal(cluster.provenance["clients"], "127.0.0.1");
   const error = await new Promise((resolve) => cluster.control.loseMessages("n1", loss, resolve));
-  t.match(error, { message: /without the proxy/ });
+  t.match(error, { message: /proxy is not running/ });
 });

@@ -53,6 +53,10 @@ async function runNamed(
   await runCommand(node, name, command, withinMs);
 }
 
+function unsupported(faults: string): () => Promise<never> {
+  return () => Promise.reject(new Error(`${faults} are not supported on an existing cluster`));
+}
+
 type MendedNode = RealNode & {
   /** Heals any fault that is still active on the node. */
   mend(): Promise<void>;
@@ -62,9 +66,7 @@ function connect(
   { addresses, commands }: RunningCluster,
   nodes: RealCluster["nodes"],
 ): RealCluster {
-  const refuse = async (): Promise<never> => {
-    throw new Error("network faults are not supported on an existing cluster");
-  };
+  const refuse = unsupported("network faults");
   const keep = async (): Promise<KeptNode[]> =>
     Object.entries(addresses).map(([node, { host, port }]) => {
       const address = `${host}:${port}`;
@@ -107,11 +109,7 @@ function nodeThatRuns(
       await run("kill");
       isPaused = false;
     },
-    terminate: async () => {
-      throw new Error(
-        "SIGTERM is not supported on an existing cluster, whose nodes are killed with commands.kill",
-      );
-    },
+    terminate: unsupported("kills with SIGTERM"),
     start,
     async pause() {
       if (isPaused) return;
@@ -119,9 +117,7 @@ function nodeThatRuns(
       await run("pause");
     },
     resume,
-    setClock: async () => {
-      throw new Error("clock faults are not supported on an existing cluster");
-    },
+    setClock: unsupported("clock faults"),
     pid: () => null,
     read: async () => Buffer.alloc(0),
     async mend() {

@@ -3,7 +3,7 @@ import { plainText } from "../../interfaces/plain-text.ts";
 import type { StatusProbe } from "../../interfaces/subject.ts";
 import type { RequestText, System } from "../system.ts";
 import type { Connections } from "./connections.ts";
-import { fillRequest, parseBody, type Values } from "./http-messages.ts";
+import { fillRequest, responseValues, type Values } from "./http-messages.ts";
 import { probePort } from "./probe-port.ts";
 import { expired } from "./tls.ts";
 
@@ -49,8 +49,8 @@ export async function askWhoLeads(
     return { kind: "refused", ...why, isFinal: true, place: system.placeOf(["tls"]) };
   }
   if (leader === null) return { kind: "answers", status: {} };
-  const { status, headers, text } = outcome;
-  const seen = { ...values, status, headers, body: parseBody(text) };
+  const { status, text } = outcome;
+  const seen = responseValues(values, outcome);
   try {
     const role = leader.isLeader(seen) === true ? "leader" : "follower";
     const term = Number(leader.term?.(seen) ?? Number.NaN);

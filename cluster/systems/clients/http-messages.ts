@@ -1,6 +1,9 @@
 import type { Text } from "../compile-text.ts";
-import type { RequestText } from "../system.ts";
+import type { RequestOperation, RequestText } from "../system.ts";
 import type { Question } from "./connections.ts";
+import type { TextOutcome } from "./exchange-text.ts";
+
+export type Answer = Extract<TextOutcome, { readonly kind: "answer" }>;
 
 /** The values that templates can use. */
 export type Values = Readonly<Record<string, unknown>>;
@@ -33,6 +36,17 @@ function oneLine(text: string): string {
   const line = text.replace(/\n$/, "");
   if (line.includes("\n")) throw new Error(`tcp: expected one line, got ${JSON.stringify(line)}`);
   return line;
+}
+
+/** The values for the expressions that read a response. */
+export function responseValues(values: Values, { status, headers, text }: Answer): Values {
+  return { ...values, status, headers, body: parseBody(text) };
+}
+
+/** Whether a response confirms success. Without an `ok` expression, any status from 200 to 299 does. */
+export function isSuccess({ ok }: RequestOperation, seen: Values): boolean {
+  const status = Number(seen["status"]);
+  return ok === null ? status >= 200 && status < 300 : ok(seen) === true;
 }
 
 /** Parses the body as JSON if possible, and otherwise returns the text. */

@@ -3,7 +3,7 @@ import { addSecret, hideSecrets } from "../../interfaces/secrets.ts";
 import type { LogInQuestion } from "../system.ts";
 import type { Question } from "./connections.ts";
 import type { TextOutcome } from "./exchange-text.ts";
-import { fillRequest, parseBody, type Values } from "./http-messages.ts";
+import { fillRequest, responseValues, type Values } from "./http-messages.ts";
 
 /** A token, or the reason why the login failed. After a failure, nothing else was sent. */
 export type LoggedIn =
@@ -45,10 +45,10 @@ export class LogIn {
   async #logIn(values: Values, ask: Ask): Promise<LoggedIn> {
     const outcome = await ask(fillRequest(this.#question, {}, values));
     if (outcome.kind !== "answer") return refuse(outcome.error);
-    const { status, headers, text } = outcome;
+    const { status, text } = outcome;
     const said = `${status} ${plainText(text)}`.trim().slice(0, 200);
     if (status === null || status >= 300) return refuse(said);
-    const token = this.#question.token({ ...values, status, headers, body: parseBody(text) });
+    const token = this.#question.token(responseValues(values, outcome));
     if (typeof token !== "string" || token === "") {
       return refuse(`auth.token found no token in ${said}`);
     }

@@ -1,3 +1,4 @@
+import { messageOf } from "porcupine-ts";
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
 import { plainText } from "../../interfaces/plain-text.ts";
 import { hideSecrets } from "../../interfaces/secrets.ts";
@@ -6,10 +7,16 @@ import { askedValues } from "../place-values.ts";
 import type { RequestOperation, RequestText, System, SystemClient } from "../system.ts";
 import { Connections, type Question } from "./connections.ts";
 import type { TextOutcome } from "./exchange-text.ts";
-import { fillRequest, parseBody, type Values } from "./http-messages.ts";
+import {
+  type Answer,
+  fillRequest,
+  isSuccess,
+  responseValues,
+  type Values,
+} from "./http-messages.ts";
 import type { LogIn } from "./log-in.ts";
 import type { VersionNumbers } from "./version-numbers.ts";
-import { isVersioned, putByToken, type Versioned, withNumber } from "./versioned-operations.ts";
+import { perform } from "./versioned-operations.ts";
 
 export type HttpPlace = {
   readonly addresses: Readonly<Record<NodeName, Address>>;
@@ -27,7 +34,6 @@ export type HttpPlace = {
 };
 
 type HttpClient = Extract<SystemClient, { readonly kind: "http" }>;
-type Answer = Extract<TextOutcome, { readonly kind: "answer" }>;
 
 /** What one node's response, or lack of one, means for the operation. */
 type Reading =
@@ -96,17 +102,11 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
     return last;
   }
 
-  async function complete({ f, key, value }: Invocation): Promise<Completion> {
+  async function complete(invocation: Invocation): Promise<Completion> {
     const untilMs = performance.now() + timeoutMs;
-    const askWith = (name: string, values: Values) => ask(name, { key, ...values }, untilMs);
-    if (!isVersioned(system.model) || key === undefined) {
-      const completion = await askWith(f, { value });
-      return completion.type === "ok"
-        ? { ...completion, value: completion.value === undefined ? value : completion.value }
-        : completion;
-    }
-    if (f === "get") return withNumber(await askWith(f, {}), key, versions);
-    return putByToken({ key, put: value as Versioned, versions, ask: askWith });
+    const askWith = (name: string, values: Values) =>
+      ask(name, { key: invocation.key, ...values }, untilMs);
+    return perform(invocation, { model: system.model, versions, ask: askWith });
   }
 
   return {
@@ -161,7 +161,7 @@ function readOutcome(
   try {
     return readAnswer(system, operation, values, outcome);
   } catch (error) {
-    const reason = hideSecrets(error instanceof Error ? error.message : String(error));
+    const reason = hideSecrets(messageOf(error));
     return { type: "info", error: `cannot parse the response ${summaryOf(outcome)}: ${reason}` };
   }
 }
@@ -172,8 +172,8 @@ function readAnswer(
   values: Values,
   answer: Answer,
 ): Reading {
-  const { status, headers, text } = answer;
-  const seen = { ...values, status, headers, body: parseBody(text) };
+  const { status, text } = answer;
+  const seen = responseValues(values, answer);
   const word = operation.refused?.(seen) ?? null;
   if (word !== null) return { type: "fail", error: String(word) };
   const whole = status === null ? text : `${status} ${text}`;
@@ -183,17 +183,12 @@ function readAnswer(
   });
   if (fail.some((pattern) => pattern.test(whole))) return means("fail");
   if (tryNextNode.some((pattern) => pattern.test(whole))) return means("tryNextNode");
-  const isOk = operation.ok === null ? isSuccess(status) : operation.ok(seen);
-  if (isOk !== true) return means("info");
+  if (!isSuccess(operation, seen)) return means("info");
   // If the template yields nothing, the value read is null. Without a template, no value was read.
   return {
     type: "ok",
     value: operation.value === null ? undefined : (operation.value(seen) ?? null),
   };
-}
-
-function isSuccess(status: number | null): boolean {
-  return status !== null && status >= 200 && status < 300;
 }
 
 export function summaryOf({ status, text }: Answer): string {

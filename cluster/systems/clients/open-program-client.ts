@@ -1,7 +1,7 @@
 import type { Client, Completion, Invocation } from "../../interfaces/subject.ts";
 import type { ClientPrograms, ProgramUser } from "./client-programs.ts";
 import type { VersionNumbers } from "./version-numbers.ts";
-import { isVersioned, putByToken, type Versioned, withNumber } from "./versioned-operations.ts";
+import { perform } from "./versioned-operations.ts";
 
 /**
  * How long an operation waits for a replacement process before it fails unsent. The wait does not count toward the
@@ -20,23 +20,17 @@ export function openProgramClient(options: {
   const { programs, user, model, timeoutMs, versions } = options;
   let isClosed = false;
 
-  async function complete({ f, key, value }: Invocation): Promise<Completion> {
+  async function complete(invocation: Invocation): Promise<Completion> {
     const waiting = programs.untilReady(user, readyWithinMs);
     if (waiting !== null) await waiting;
     const untilMs = performance.now() + timeoutMs;
     const ask = (name: string, values: Readonly<Record<string, unknown>>): Promise<Completion> =>
       new Promise((resolve) => {
-        const call = { f: name, ...(key === undefined ? {} : { key }), ...values };
+        // JSON omits an undefined key or value.
+        const call = { f: name, key: invocation.key, ...values };
         programs.ask(user, call, Math.max(untilMs - performance.now(), 0), resolve);
       });
-    if (isVersioned(model) && key !== undefined) {
-      if (f === "get") return withNumber(await ask(f, {}), key, versions);
-      return putByToken({ key, put: value as Versioned, versions, ask });
-    }
-    const completion = await ask(f, value === undefined ? {} : { value });
-    return completion.type === "ok"
-      ? { ...completion, value: completion.value === undefined ? value : completion.value }
-      : completion;
+    return perform(invocation, { model, versions, ask });
   }
 
   return {

@@ -1,19 +1,28 @@
-import type { Completion } from "../../interfaces/subject.ts";
+import type { Completion, Invocation } from "../../interfaces/subject.ts";
 import type { VersionNumbers } from "./version-numbers.ts";
 
 /** The result of a `get` and the argument of a `put`. */
-export type Versioned = { readonly value: string | null; readonly version: number };
+type Versioned = { readonly value: string | null; readonly version: number };
 
-export function isVersioned(model: string): boolean {
-  return model === "versioned-kv";
+type Sender = {
+  readonly model: string;
+  readonly versions: VersionNumbers;
+  readonly ask: (f: string, values: Readonly<Record<string, unknown>>) => Promise<Completion>;
+};
+
+/** Performs an operation, and translates the versions of `versioned-kv`. A success without a value returns its argument. */
+export async function perform({ f, key, value }: Invocation, sender: Sender): Promise<Completion> {
+  if (sender.model === "versioned-kv" && key !== undefined) {
+    if (f === "get") return withNumber(await sender.ask(f, {}), key, sender.versions);
+    return putByToken(key, value as Versioned, sender);
+  }
+  const completion = await sender.ask(f, { value });
+  const isBare = completion.type === "ok" && completion.value === undefined;
+  return isBare ? { ...completion, value } : completion;
 }
 
 /** The completion of a `get`, its version numbered from 1. */
-export function withNumber(
-  completion: Completion,
-  key: string,
-  versions: VersionNumbers,
-): Completion {
+function withNumber(completion: Completion, key: string, versions: VersionNumbers): Completion {
   if (completion.type !== "ok") return completion;
   const { value = null, version } = (completion.value ?? {}) as Partial<Versioned>;
   return { ...completion, value: { value, version: versions.read(key, value, version) } };
@@ -23,13 +32,11 @@ export function withNumber(
  * A `put` that uses the store's own version token. If no read has returned that token yet, the key is read first. If the key
  * has another version by then, the put is rejected without being sent.
  */
-export async function putByToken(options: {
-  readonly key: string;
-  readonly put: Versioned;
-  readonly versions: VersionNumbers;
-  readonly ask: (f: string, values: Readonly<Record<string, unknown>>) => Promise<Completion>;
-}): Promise<Completion> {
-  const { key, put, versions, ask } = options;
+async function putByToken(
+  key: string,
+  put: Versioned,
+  { versions, ask }: Sender,
+): Promise<Completion> {
   if (versions.tokenOf(key, put.version) === undefined) {
     const read = withNumber(await ask("get", {}), key, versions);
     if (read.type !== "ok") return { ...read, type: "fail", error: `not sent: ${read.error}` };
@@ -37,7 +44,7 @@ export async function putByToken(options: {
       return {
         type: "fail",
         error: "ErrVersion",
-        ...(read.node === undefined ? {} : { node: read.node }),
+        ...(read.node !== undefined && { node: read.node }),
       };
     }
   }

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, join, resolve, sep } from "node:path";
+import { messageOf } from "porcupine-ts";
 import type { Path } from "../../../workloads/yaml/finding.ts";
 import type { Problem } from "../../../workloads/yaml/workload-error.ts";
 import { isMapping, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
@@ -149,10 +150,9 @@ export class ComposeSource {
     try {
       return readFileSync(this.resolve(name));
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
       this.refuse(
         path,
-        `${path.findLast((step) => typeof step === "string")}: cannot read ${name}: ${reason}`,
+        `${path.findLast((step) => typeof step === "string")}: cannot read ${name}: ${messageOf(error)}`,
       );
       return null;
     }

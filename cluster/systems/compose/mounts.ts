@@ -9,6 +9,7 @@ import {
   statSync,
 } from "node:fs";
 import { extname, join, posix, relative } from "node:path";
+import { messageOf } from "porcupine-ts";
 import type { Path } from "../../../workloads/yaml/finding.ts";
 import { listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import type { ContainerSettings, Disk, FileCopy } from "../../interfaces/container.ts";
@@ -219,7 +220,7 @@ function findCopyProblem(path: string, files: Iterable<string>): string | null {
     }
     return null;
   } catch (error) {
-    return `cannot be copied: ${error instanceof Error ? error.message : error}`;
+    return `cannot be copied: ${messageOf(error)}`;
   }
 }
 

@@ -6,7 +6,7 @@ import { ClusterError, InputError } from "../../interfaces/errors.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import type { Completion, Invocation } from "../../interfaces/subject.ts";
 import { durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
-import type { System } from "../system.ts";
+import { operationsOf, type System } from "../system.ts";
 import { type Step, scripts } from "./scripts.ts";
 
 /** Runs one operation through one node, with no concurrency. */
@@ -70,76 +70,62 @@ export async function checkFirst(options: FirstCheck): Promise<void> {
   }
 }
 
+/** A step of a script, with the write that precedes it on its key, and the nodes to try in order. */
+type PlannedStep = {
+  readonly question: string;
+  readonly key: string;
+  readonly step: Step;
+  readonly before: string;
+  readonly nodes: readonly NodeName[];
+};
+
 /** Null if everything matched the model. Otherwise the reason why the store did not serve. */
 async function playScript(options: FirstCheck, round: number): Promise<string | null> {
-  const { system, nodes } = options;
-  const operations =
-    system.client.kind === "http"
-      ? Object.keys(system.client.operations)
-      : system.client.operations;
-  const plays = ["a", "b"].map((name) => {
-    const key = `first-${name}${round}`;
-    const steps = scripts[system.model as ModelName]((number) => `${name}${round}-${number}`, key);
-    return { key, steps: steps.filter(({ f }) => operations.includes(f)) };
-  });
-  const longest = Math.max(...plays.map(({ steps }) => steps.length));
-  const before = plays.map(() => "nothing was written");
-  for (let at = 0; at < longest; at += 1) {
-    for (const [index, { key, steps }] of plays.entries()) {
-      const step = steps[at];
-      if (step === undefined) continue;
-      const start = (at + index) % nodes.length;
-      const inTurn = [...nodes.slice(start), ...nodes.slice(0, start)];
-      const reason = await doStep(options, {
-        question: `${index}:${at}`,
-        key,
-        step,
-        before: before[index] ?? "",
-        nodes: inTurn,
-      });
-      if (reason !== null) return reason;
-      if (!onlyLooks(step)) before[index] = `${step.f} ${JSON.stringify(step.value)}`;
-    }
-  }
-  for (const [index, { key, steps }] of plays.entries()) {
-    const last = steps.at(-1);
-    if (last === undefined || !("gives" in last)) continue;
-    for (const node of nodes) {
-      const reason = await doStep(options, {
-        question: `${index}:${node}`,
-        key,
-        step: last,
-        before: before[index] ?? "",
-        nodes: [node],
-      });
-      if (reason !== null) return reason;
-    }
+  for (const planned of planSteps(options, round)) {
+    const reason = await doStep(options, planned);
+    if (reason !== null) return reason;
   }
   return null;
 }
 
+function* planSteps({ system, nodes }: FirstCheck, round: number): Generator<PlannedStep> {
+  const operations = operationsOf(system);
+  const plays = ["a", "b"].map((name) => {
+    const key = `first-${name}${round}`;
+    const steps = scripts[system.model as ModelName]((number) => `${name}${round}-${number}`, key);
+    return {
+      key,
+      steps: steps.filter(({ f }) => operations.includes(f)),
+      before: "nothing was written",
+    };
+  });
+  const longest = Math.max(...plays.map(({ steps }) => steps.length));
+  for (let at = 0; at < longest; at += 1) {
+    for (const [index, play] of plays.entries()) {
+      const step = play.steps[at];
+      if (step === undefined) continue;
+      const start = (at + index) % nodes.length;
+      const inTurn = [...nodes.slice(start), ...nodes.slice(0, start)];
+      yield { ...play, question: `${index}:${at}`, step, nodes: inTurn };
+      if (!onlyLooks(step)) play.before = `${step.f} ${JSON.stringify(step.value)}`;
+    }
+  }
+  for (const [index, play] of plays.entries()) {
+    const step = play.steps.at(-1);
+    if (step === undefined || !("gives" in step)) continue;
+    for (const node of nodes) yield { ...play, question: `${index}:${node}`, step, nodes: [node] };
+  }
+}
+
 /** Tries the nodes in order until one executes the step. */
-async function doStep(
-  options: FirstCheck,
-  {
-    question,
-    key,
-    step,
-    before,
-    nodes,
-  }: {
-    readonly question: string;
-    readonly key: string;
-    readonly step: Step;
-    readonly before: string;
-    readonly nodes: readonly NodeName[];
-  },
-): Promise<string | null> {
+async function doStep(options: FirstCheck, planned: PlannedStep): Promise<string | null> {
+  const { question, key, step, before, nodes } = planned;
   const { ask, system, onStep, signal } = options;
   const { f, value, ends } = step;
   const model: ModelEntry = models[system.model as ModelName];
   const refusals = new Set(Object.keys(model.operations[f]?.refusals ?? {}));
   const invocation = { f, ...(f !== "txn" && { key }), ...(value !== undefined && { value }) };
+  const call = `after \`${before}\`, \`${f} ${JSON.stringify(value) ?? ""}\``;
   const lagMs = Math.max(showsWithinMs, system.timeouts.operationMs ?? 0);
   const untilMs = performance.now() + lagMs;
   let reason = "";
@@ -156,19 +142,13 @@ async function doStep(
       if (ends === "fail") {
         // ErrMaybe: the client resent the request, and that copy was rejected.
         if (type === "fail" || error === "ErrMaybe") return null;
-        throw mismatch(
-          system,
-          f,
-          `after \`${before}\`, \`${f} ${JSON.stringify(value) ?? ""}\` must be rejected`,
-          answered,
-        );
+        throw mismatch(system, f, `${call} must be rejected`, answered);
       }
       // An absent key may be reported as a rejection, if the model defines a value for absence.
       const isAbsent = error === "ErrNoKey" && isSame(system.model, model.absent, step.gives);
-      if (type === "fail" && refusals.has(error) && isAbsent) return null;
       if (type === "fail" && refusals.has(error)) {
-        const what = `after \`${before}\`, \`${f} ${JSON.stringify(value) ?? ""}\` was rejected with ${error}`;
-        throw mismatch(system, f, what, answered);
+        if (isAbsent) return null;
+        throw mismatch(system, f, `${call} was rejected with ${error}`, answered);
       }
       if (type !== "ok") break;
       if (!("gives" in step) || isSame(system.model, got, step.gives)) return null;

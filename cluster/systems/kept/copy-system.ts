@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, sep } from "node:path";
+import { messageOf } from "porcupine-ts";
 import { hideSecretBytes } from "../../interfaces/secrets.ts";
 import type { System, SystemPart } from "../system.ts";
 import { hideByName } from "./hide-by-name.ts";
@@ -51,10 +52,7 @@ export function copySystem({ file, parts, programs }: System): SystemCopy {
       }
     } catch (error) {
       // The run itself does not need the copy, so it continues.
-      copy.lacks.set(
-        relative(root, part.path),
-        error instanceof Error ? error.message : String(error),
-      );
+      copy.lacks.set(relative(root, part.path), messageOf(error));
     }
   }
   return copy;

@@ -1,5 +1,6 @@
-import { createHash, randomBytes } from "node:crypto";
-import { access, mkdir, writeFile } from "node:fs/promises";
+import { randomBytes } from "node:crypto";
+import { existsSync } from "node:fs";
+import { mkdir, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { projectVersion } from "../../../interfaces/project.ts";
@@ -10,6 +11,7 @@ import { bootLabel, ownerLabels, runLabel } from "../run-labels.ts";
 import { readContainerLog } from "./container-log.ts";
 import { type Engine, requireEngine } from "./engine.ts";
 import { engineError } from "./engine-error.ts";
+import { hashOf } from "./image-store.ts";
 import { ensureNodeImage, type ImageChoice, type Progress } from "./node-image.ts";
 
 type Trial = {
@@ -53,15 +55,9 @@ export async function findMachineProblem(
   const { name, question, needs } = trials[trial];
   const engine = await requireEngine();
   const { ID: id, KernelVersion: kernel } = await engine.info();
-  const known = join(
-    cacheFolder(),
-    `${name}-${hashOf([projectVersion, id, kernel, choice.image, choice.base])}`,
-  );
-  const isKnown = await access(known).then(
-    () => true,
-    () => false,
-  );
-  if (isKnown) return null;
+  const machine = JSON.stringify([projectVersion, id, kernel, choice.image, choice.base]);
+  const known = join(cacheFolder(), `${name}-${hashOf(machine)}`);
+  if (existsSync(known)) return null;
   progress.onProgress(`checking ${question} on this machine (first run only)`);
   const image = await ensureNodeImage(engine, choice, progress);
   const reason = await tryOut(engine, image.id, trials[trial]).catch((error: unknown) => {
@@ -96,10 +92,6 @@ async function tryOut(
   } finally {
     await container.remove({ force: true });
   }
-}
-
-function hashOf(facts: readonly unknown[]): string {
-  return createHash("sha256").update(JSON.stringify(facts)).digest("hex").slice(0, 12);
 }
 
 function cacheFolder(): string {

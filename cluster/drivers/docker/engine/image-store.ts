@@ -1,5 +1,7 @@
+import { createHash } from "node:crypto";
 import { stripVTControlCharacters } from "node:util";
 import type { ImageInspectInfo, RegistryConfig } from "dockerode";
+import { pack } from "tar-stream";
 import { findLogin } from "../settings/find-login.ts";
 import { findProxies } from "../settings/find-proxies.ts";
 import type { Engine } from "./engine.ts";
@@ -118,6 +120,19 @@ export async function buildImage(
   return requireBuilt(engine, name);
 }
 
+/** A build context that has only a Dockerfile. */
+export function packDockerfile(text: string): NodeJS.ReadableStream {
+  const context = pack();
+  context.entry({ name: "Dockerfile" }, text);
+  context.finalize();
+  return context;
+}
+
+/** A short, stable name for whatever `text` describes. */
+export function hashOf(text: string): string {
+  return createHash("sha256").update(text).digest("hex").slice(0, 12);
+}
+
 /** The id of an image whose build has succeeded. */
 export async function requireBuilt(engine: Engine, name: string): Promise<string> {
   const id = await findImage(engine, name);
@@ -125,7 +140,7 @@ export async function requireBuilt(engine: Engine, name: string): Promise<string
   return id;
 }
 
-/** Pulls the image with the user's credentials for its registry. */
+/** Pulls the image with the user's credentials for its registry, and returns its id. */
 export async function pullImage(
   engine: Engine,
   name: string,
@@ -138,7 +153,7 @@ export async function pullImage(
     readonly signal: AbortSignal;
     readonly onProgress: (line: string) => void;
   },
-): Promise<void> {
+): Promise<string> {
   onProgress(`pulling ${name}`);
   const login = await findLogin(name, onProgress);
   const options = {
@@ -147,4 +162,7 @@ export async function pullImage(
     ...(login === null ? {} : { authconfig: login }),
   };
   await untilFinished(engine, await engine.pull(name, options));
+  const id = await findImage(engine, name, asked.platform);
+  if (id === null) throw new Error("the registry returned no image");
+  return id;
 }

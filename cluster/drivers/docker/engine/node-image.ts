@@ -1,9 +1,8 @@
-import { createHash } from "node:crypto";
-import { pack } from "tar-stream";
+import { createTurns } from "../../in-turn.ts";
 import { assembleBase, type BaseRecipe, findRecipe } from "./base-image.ts";
 import type { Engine } from "./engine.ts";
 import { engineError, reasonOf } from "./engine-error.ts";
-import { buildImage, findImage, pullImage } from "./image-store.ts";
+import { buildImage, findImage, hashOf, packDockerfile, pullImage } from "./image-store.ts";
 
 const publicSuite = "bookworm";
 const publicBase = `node:22-${publicSuite}-slim`;
@@ -41,18 +40,18 @@ export type Progress = {
   readonly onProgress: (line: string) => void;
 };
 
-let before: Promise<unknown> = Promise.resolve();
+const inTurn = createTurns();
 
 /**
  * Returns the image that nodes run on, and builds it if it is missing. Parallel boots take turns, so that it is built once.
  * Throws E_IMAGE_MISSING, E_IMAGE_BUILD.
  */
 export function ensureNodeImage(
-  ...asked: Parameters<typeof findOrBuild>
-): ReturnType<typeof findOrBuild> {
-  const image = before.then(() => findOrBuild(...asked));
-  before = image.catch(() => undefined);
-  return image;
+  engine: Engine,
+  choice: ImageChoice,
+  progress: Progress,
+): Promise<NodeImage> {
+  return inTurn(() => findOrBuild(engine, choice, progress));
 }
 
 async function findOrBuild(
@@ -68,8 +67,7 @@ async function findOrBuild(
   const chosen =
     base === undefined ? await chooseBase(engine, progress) : { name: base, why: "--base" };
   const baseId = await requireImage(engine, chosen.name, progress);
-  const hash = createHash("sha256").update(`${dockerfile}\n${baseId}`).digest("hex");
-  const name = `whitewater-node:${hash.slice(0, 12)}`;
+  const name = `whitewater-node:${hashOf(`${dockerfile}\n${baseId}`)}`;
   const described = `${chosen.name} (${chosen.why})`;
 
   const existing = await findImage(engine, name);
@@ -78,7 +76,14 @@ async function findOrBuild(
     return { id: existing, name, base: described };
   }
   progress.onProgress(`building image ${name}, based on ${described}`);
-  const id = await build(engine, { name, base: chosen.name, signal: progress.signal });
+  const options = { name, args: { BASE: chosen.name }, signal: progress.signal };
+  const id = await buildImage(engine, packDockerfile(dockerfile), options).catch((error) => {
+    throw engineError(`cannot build the node image from ${chosen.name}`, error, {
+      code: "E_IMAGE_BUILD",
+      advice:
+        "the base image needs Node 18 or later. It also needs iptables and libfaketime, or apt-get to install them",
+    });
+  });
   return { id, name, base: described };
 }
 
@@ -121,36 +126,11 @@ async function requireImage(engine: Engine, name: string, progress: Progress): P
   const present = await findImage(engine, name);
   if (present !== null) return present;
   try {
-    await pullImage(engine, name, progress);
-    const pulled = await findImage(engine, name);
-    if (pulled !== null) return pulled;
-    throw new Error("the registry returned no image");
+    return await pullImage(engine, name, progress);
   } catch (error) {
     throw engineError(`the image ${name} is not available locally and cannot be pulled`, error, {
       code: "E_IMAGE_MISSING",
       advice: "check the name, or pull or load the image first",
-    });
-  }
-}
-
-async function build(
-  engine: Engine,
-  {
-    name,
-    base,
-    signal,
-  }: { readonly name: string; readonly base: string; readonly signal: AbortSignal },
-): Promise<string> {
-  const context = pack();
-  context.entry({ name: "Dockerfile" }, dockerfile);
-  context.finalize();
-  try {
-    return await buildImage(engine, context, { name, args: { BASE: base }, signal });
-  } catch (error) {
-    throw engineError(`cannot build the node image from ${base}`, error, {
-      code: "E_IMAGE_BUILD",
-      advice:
-        "the base image needs Node 18 or later. It also needs iptables and libfaketime, or apt-get to install them",
     });
   }
 }

@@ -1,13 +1,11 @@
-import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
-import { pack } from "tar-stream";
 import type { ContainerPlan, ImageSource } from "../../../interfaces/container.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
 import { plannedImages } from "../../../interfaces/planned-images.ts";
 import { buildFolder } from "./build-folder.ts";
 import type { Engine } from "./engine.ts";
 import { reasonOf } from "./engine-error.ts";
-import { buildImage, findImage, pullImage } from "./image-store.ts";
+import { buildImage, findImage, hashOf, packDockerfile, pullImage } from "./image-store.ts";
 import type { NodeImage, Progress } from "./node-image.ts";
 
 type SystemImage = {
@@ -113,9 +111,7 @@ async function ensureOne(
   const present = await findImage(engine, name, platform);
   if (present !== null) return { id: present, name };
   if (name.startsWith("sha256:")) throw new Error("Docker has no image with this id");
-  await pullImage(engine, name, { signal, onProgress, ...(platform && { platform }) });
-  const id = await findImage(engine, name, platform);
-  if (id === null) throw new Error("the registry returned no image");
+  const id = await pullImage(engine, name, { signal, onProgress, ...(platform && { platform }) });
   return { id, name };
 }
 
@@ -134,12 +130,5 @@ RUN apt-get update \\
   const present = await findImage(engine, name);
   if (present !== null) return { id: present, name };
   onProgress(`installing the Debian packages ${packages.join(", ")} (first run only)`);
-  const archive = pack();
-  archive.entry({ name: "Dockerfile" }, dockerfile);
-  archive.finalize();
-  return { id: await buildImage(engine, archive, { name, signal }), name };
-}
-
-function hashOf(text: string): string {
-  return createHash("sha256").update(text).digest("hex").slice(0, 12);
+  return { id: await buildImage(engine, packDockerfile(dockerfile), { name, signal }), name };
 }

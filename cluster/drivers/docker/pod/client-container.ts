@@ -16,7 +16,14 @@ import type { SystemImages } from "../engine/system-image.ts";
 import { nodeLabel } from "../run-labels.ts";
 import { createDescribed } from "./create-described.ts";
 import { launchInContainer } from "./launch-in-container.ts";
-import { confined, type Holder, type PodPlan, volumeOf } from "./pod.ts";
+import {
+  allStreams,
+  attachedProgram,
+  confined,
+  type Holder,
+  type PodPlan,
+  volumeOf,
+} from "./pod.ts";
 import type { Container } from "./pod-software.ts";
 
 /**
@@ -123,18 +130,14 @@ function proxyInContainer(engine: Engine, plan: PodPlan, clientsId: string): Sta
         Image: plan.image,
         // The label has it removed before the container whose namespace it uses.
         Labels: { ...plan.labels, [nodeLabel]: "" },
-        Entrypoint: ["node"],
-        Cmd: ["-e", Buffer.from(code).toString("utf8")],
-        ...{ OpenStdin: true, StdinOnce: true },
-        ...{ AttachStdin: true, AttachStdout: true, AttachStderr: true },
+        ...attachedProgram(code),
         HostConfig: {
           ...confined,
           LogConfig: { Type: "none", Config: {} },
           NetworkMode: `container:${clientsId}`,
         },
       });
-      const all = { stdin: true, stdout: true, stderr: true };
-      const stream = await container.attach({ stream: true, hijack: true, ...all });
+      const stream = await container.attach(allStreams);
       const proxy = askOverStream<Command>(
         engine,
         stream,

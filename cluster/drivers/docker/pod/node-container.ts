@@ -2,15 +2,17 @@ import { readFile } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { gunzip } from "node:zlib";
+import type { ClockSetting } from "../../../interfaces/control.ts";
+import { ClusterError } from "../../../interfaces/errors.ts";
 import { endingOf, type ProcessExit, processExit } from "../../../interfaces/exits.ts";
 import { type NodeFile, nodeFiles } from "../../../interfaces/node-launch.ts";
 import { createTurns } from "../../in-turn.ts";
 import type { WatchOutput } from "../../node-output.ts";
 import { type RealNode, terminateWithinMs } from "../../real-node.ts";
 import { podFiles } from "../agent/agent-protocol.ts";
+import type { ClockSkew } from "../agent/clock-file.ts";
 import { readContainerLog } from "../engine/container-log.ts";
 import { engineError, reasonOf, statusOf } from "../engine/engine-error.ts";
-import { createContainerClock } from "./container-clock.ts";
 import { followContainer } from "./follow-container.ts";
 import { freezeContainer } from "./freeze-container.ts";
 import type { Pod } from "./pod.ts";
@@ -224,4 +226,48 @@ async function untilExit(
     // An engine that responds with an error is still reachable for the other nodes.
     return statusOf(error) === null ? { ...exit, isOutOfReach: true } : exit;
   }
+}
+
+/** The skew of one node's wall clock, preserved across restarts. */
+type ContainerClock = {
+  set(setting: ClockSetting): Promise<void>;
+  /** Call the start hooks before and after each start, because a rate counts from the start of the process. */
+  beforeStart(): Promise<void>;
+  afterStart(): Promise<void>;
+};
+
+function createContainerClock(pod: Pod): ContainerClock {
+  const { container, agent, wantsClock, turnsClocks } = pod;
+  let skew: ClockSkew | null = null;
+
+  async function startedAtMs(): Promise<number | null> {
+    const { State: state } = await container.inspect();
+    return state.Running ? Date.parse(state.StartedAt) : null;
+  }
+
+  return {
+    async set(setting) {
+      if (!wantsClock && (setting.offsetMs !== 0 || setting.rate !== 1)) {
+        const message = 'the cluster was started without the "clock" capability';
+        throw new ClusterError("E_DOCKER", message);
+      }
+      if (turnsClocks) {
+        // The agent finds the new programs after each start.
+        await agent.ask("turn", setting);
+        return;
+      }
+      const args = { ...setting, sinceMs: null, startedAtMs: await startedAtMs() };
+      const { sinceMs } = await agent.ask("clock", args);
+      skew = { ...setting, sinceMs };
+    },
+    async beforeStart() {
+      if (skew === null || skew.rate === 1 || (await startedAtMs()) !== null) return;
+      // The process starts soon, so its clock is nearly right from the first reading.
+      await agent.ask("clock", { ...skew, startedAtMs: null });
+    },
+    async afterStart() {
+      if (skew === null || skew.rate === 1) return;
+      await agent.ask("clock", { ...skew, startedAtMs: await startedAtMs() });
+    },
+  };
 }

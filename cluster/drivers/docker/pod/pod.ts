@@ -13,6 +13,14 @@ import type { EngineClock } from "./engine-clock.ts";
 /** The user of built-in nodes. The holder's agent runs as root, with one capability. */
 export const nodeUid = 1000;
 
+export const allStreams: Docker.ContainerAttachOptions = {
+  stream: true,
+  hijack: true,
+  stdin: true,
+  stdout: true,
+  stderr: true,
+};
+
 /** What all pods of a boot have in common. */
 export type PodPlan = {
   /** Uniquely identifies this boot, and is part of all names. */
@@ -80,13 +88,7 @@ export async function startHolder(engine: Engine, plan: PodPlan, node: string): 
     if (plan.nodeCode !== null) {
       await holder.putArchive(packVolume(plan.nodeCode), { path: "/whitewater" });
     }
-    const stream = await holder.attach({
-      stream: true,
-      hijack: true,
-      stdin: true,
-      stdout: true,
-      stderr: true,
-    });
+    const stream = await holder.attach(allStreams);
     agent = openAgent(engine, { node, stream });
     await holder.start();
     const [{ NetworkSettings: settings }] = await Promise.all([
@@ -165,14 +167,8 @@ function createHolder(engine: Engine, plan: PodPlan, node: string) {
     Hostname: place?.hostname ?? node,
     Labels: plan.labels,
     User: "0:0",
-    Entrypoint: ["node"],
-    Cmd: ["-e", Buffer.from(plan.agentCode).toString("utf8")],
+    ...attachedProgram(plan.agentCode),
     Env: [`WHITEWATER_BOOT=${plan.boot}`],
-    OpenStdin: true,
-    StdinOnce: true,
-    AttachStdin: true,
-    AttachStdout: true,
-    AttachStderr: true,
     ExposedPorts: Object.fromEntries(ports.map((port) => [port, {}])),
     // Containers in this namespace find each other by node name.
     NetworkingConfig: { EndpointsConfig: { [plan.network]: endpoint } },
@@ -187,6 +183,19 @@ function createHolder(engine: Engine, plan: PodPlan, node: string) {
       PortBindings: Object.fromEntries(ports.map((port) => [port, toAnyPort])),
     },
   });
+}
+
+/** Runs a bundled program that takes its commands from standard input. */
+export function attachedProgram(code: Uint8Array): Docker.ContainerCreateOptions {
+  return {
+    Entrypoint: ["node"],
+    Cmd: ["-e", Buffer.from(code).toString("utf8")],
+    OpenStdin: true,
+    StdinOnce: true,
+    AttachStdin: true,
+    AttachStdout: true,
+    AttachStderr: true,
+  };
 }
 
 export function volumeOf({ boot }: PodPlan, node: string): string {
