@@ -2,27 +2,27 @@ import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
-const kept = fileURLToPath(new URL("../node_modules/.cache/typescript/", import.meta.url));
-mkdirSync(kept, { recursive: true });
+const cache = fileURLToPath(new URL("../node_modules/.cache/typescript/", import.meta.url));
+mkdirSync(cache, { recursive: true });
 
-/** What Node calls with each module that is imported. */
+/** Node calls this for each imported module. */
 export async function load(url, context, next) {
   if (!/^file:.*\.tsx?$/.test(url)) return await next(url, context);
   const text = readFileSync(fileURLToPath(url), "utf8");
-  const place = `${kept}${createHash("sha256").update(url).update(text).digest("hex")}.js`;
-  const source = read(place) ?? (await strip(url, text, place));
+  const file = `${cache}${createHash("sha256").update(url).update(text).digest("hex")}.js`;
+  const source = read(file) ?? (await strip(url, text, file));
   return { format: "module", source, shortCircuit: true };
 }
 
-function read(place) {
+function read(file) {
   try {
-    return readFileSync(place, "utf8");
+    return readFileSync(file, "utf8");
   } catch {
     return null;
   }
 }
 
-async function strip(url, text, place) {
+async function strip(url, text, file) {
   const { transform } = await import("esbuild");
   const { code } = await transform(text, {
     loader: url.endsWith("x") ? "tsx" : "ts",
@@ -32,8 +32,8 @@ async function strip(url, text, place) {
     sourcefile: fileURLToPath(url),
     sourcemap: "inline",
   });
-  // Tests run side by side: nobody reads half a file.
-  writeFileSync(`${place}.${process.pid}`, code);
-  renameSync(`${place}.${process.pid}`, place);
+  // Tests run in parallel, so write the file atomically.
+  writeFileSync(`${file}.${process.pid}`, code);
+  renameSync(`${file}.${process.pid}`, file);
   return code;
 }

@@ -1,6 +1,6 @@
-// Lets Node read TypeScript in tests (`node --import`): types are cut away, and what comes out is kept.
+// Lets Node load TypeScript in tests (`node --import`). It strips the types and caches the result.
 //
-// tsx does more, and takes half a second for each of some hundred test files.
+// tsx does more, and adds half a second to every test process.
 import { register } from "node:module";
 
 register("./typescript-hooks.mjs", import.meta.url);
