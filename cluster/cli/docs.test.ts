@@ -1,9 +1,10 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Command } from "commander";
 import t from "tap";
 import { projectRoot } from "../interfaces/project.ts";
 import { startCli } from "../testing/cli.ts";
+import { blocksOf, fence, runExamples, writeExamples } from "../testing/manual.ts";
 import { commands } from "./command-table.ts";
 
 const generated = /^(node_modules|dist|runs|\..*)$/;
@@ -18,15 +19,8 @@ function* pagesIn(folder: string): Generator<string> {
 
 const parts = ["cluster", "workloads", "nemesis", "checker", "reports", ".github"];
 const pages = ["README.md", ...parts.flatMap((part) => [...pagesIn(part)])];
-const fence = /^( *)```(\w*)(?: title="([^"]+)")?\n(.*?)^\1```$/gms;
 const read = (page: string): string => readFileSync(join(projectRoot, page), "utf8");
 const proseOf = (page: string): string => read(page).replace(fence, "");
-
-function blocksOf(page: string) {
-  return [...read(page).matchAll(fence)].map(([, indent = "", language, title, text = ""]) => {
-    return { language, title, text: text.replace(new RegExp(`^${indent}`, "gm"), "") };
-  });
-}
 
 /** The relative links of a page, as paths from the project's root. */
 function linksOf(page: string) {
@@ -103,14 +97,10 @@ t.test("the commands in the examples use only flags that exist", async (t) => {
 t.test("every example with a file name is valid", async (t) => {
   const folder = t.testdir();
   const files = pages.flatMap((page) =>
-    blocksOf(page).flatMap(({ title, text }) => {
-      if (title === undefined) return [];
-      const file = join(page, title);
-      mkdirSync(join(folder, dirname(file)), { recursive: true });
-      writeFileSync(join(folder, file), text);
+    writeExamples(page, join(folder, page))
       // Compose files, findings files and workflows are not for `validate`.
-      return /\.yaml$/.test(title) && !/compose|findings/.test(title) ? [file] : [];
-    }),
+      .filter((title) => /\.yaml$/.test(title) && !/compose|findings/.test(title))
+      .map((title) => join(page, title)),
   );
   t.ok(files.length > 0);
 
@@ -122,3 +112,20 @@ t.test("every example with a file name is valid", async (t) => {
     [],
   );
 });
+
+// docs.slow.test.ts runs the commands of more pages.
+for (const [page, expected] of Object.entries({
+  "README.md": [0, 0, 0, 0, 0],
+  "workloads/docs/first-workload.md": [0, 0, 1],
+  "checker/docs/isolation-levels.md": [1, 0],
+})) {
+  t.test(`the commands of ${page} exit as the page says`, async (t) => {
+    const ends = [];
+    for await (const end of runExamples(page, t.testdir())) ends.push(end);
+    t.has(
+      ends,
+      expected.map((code) => ({ code })),
+    );
+    t.equal(ends.length, expected.length);
+  });
+}

@@ -1,0 +1,33 @@
+import { join } from "node:path";
+import t from "tap";
+import { startCli } from "../testing/cli.ts";
+import { runExamples } from "../testing/manual.ts";
+
+const folder = t.testdir();
+const runFolder = join(folder, "run");
+const failing = "run quickstart --driver sim --bug M28 --seed 56 --out".split(" ");
+t.before(() => startCli([...failing, runFolder], folder).ended);
+
+for (const page of [
+  "cluster/docs/built-in-systems.md",
+  "cluster/docs/ci.md",
+  "cluster/docs/first-run.md",
+  "cluster/docs/reproduce.md",
+  "cluster/docs/simulator.md",
+  "nemesis/docs/schedules.md",
+  "reports/docs/run-report.md",
+  "workloads/docs/campaigns.md",
+]) {
+  t.test(`the commands of ${page} work`, async (t) => {
+    for await (const { command, code, stderr } of runExamples(
+      page,
+      join(folder, page),
+      runFolder,
+    )) {
+      // Whether a planted bug is found depends on the seed.
+      const expected = /--bug|RUN_DIR/.test(command) ? [0, 1] : [0];
+      t.ok(expected.includes(code ?? -1), command, { code, stderr });
+    }
+    t.ok(t.counts.total > 0, "the page has commands");
+  });
+}
