@@ -2,10 +2,8 @@ import { appendFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { formatOp, type Op } from "porcupine-ts";
 import t from "tap";
-import { runCli, startCli } from "../testing/cli.ts";
-
-// Build once if sources are newer.
-await runCli("--help");
+import { startCli } from "../testing/cli.ts";
+import { callCli } from "./testing/call-cli.ts";
 
 const header = '{"whitewater":1,"run":"r","seed":1,"subject":"kvsrv","model":"versioned-kv"}\n';
 
@@ -25,7 +23,7 @@ t.test("--follow reports a violation immediately and exits when the run ends", a
 
   await until(/1 operation so far/);
   appendFileSync(file, get(2, 1));
-  await until(/violation: phantom on key k at op 2/);
+  await until(/ on k at op 2/);
   t.equal(child.exitCode, null, "it goes on until the run is over");
   appendFileSync(file, get(4, 0));
   writeFileSync(join(dir, "result.json"), "{}");
@@ -34,7 +32,7 @@ t.test("--follow reports a violation immediately and exits when the run ends", a
   t.equal(code, 1);
   const followed = JSON.parse(stdout);
   t.match(followed, { verdict: "invalid", operationCount: 3, lines: 7, model: "versioned-kv" });
-  const checked = await runCli("check", file, "--json");
+  const checked = await callCli("check", file, "--json");
   t.same(
     Object.keys(followed),
     Object.keys(JSON.parse(checked.stdout)),
@@ -55,10 +53,10 @@ t.test("--follow exits with 130 on Ctrl-C", async (t) => {
 
 t.test("--follow rejects what it cannot check", async (t) => {
   const file = join(t.testdir({ "h.jsonl": `${header}${get(0, 0)}` }), "h.jsonl");
-  const stats = await runCli("check", file, "--follow", "--checker", "stats");
+  const stats = await callCli("check", file, "--follow", "--checker", "stats");
   t.equal(stats.code, 64);
-  t.match(stats.stderr, /--follow judges with linearizable only/);
-  const absent = await runCli("check", `${file}.absent`, "--follow");
+  t.match(stats.stderr, /--follow supports only the linearizable checker/);
+  const absent = await callCli("check", `${file}.absent`, "--follow");
   t.equal(absent.code, 64);
   t.match(absent.stderr, /cannot read .*absent/);
 });

@@ -4,9 +4,7 @@ import { gzipSync } from "node:zlib";
 import { execa } from "execa";
 import t from "tap";
 import { runCli, startCli } from "../testing/cli.ts";
-
-// Build once if sources are newer.
-await runCli("--help");
+import { callCli } from "./testing/call-cli.ts";
 
 const log = (...lines: readonly string[]): string =>
   lines.map((line) => `0\t${line.replaceAll(" ", "\t")}\n`).join("");
@@ -25,7 +23,7 @@ t.test("a history comes from a file, a pipe or standard input", async (t) => {
   const begun = [...register, "--initial", "42", "--json"];
 
   const [file, piped] = await Promise.all([
-    runCli("check", join(folder, "good"), ...begun),
+    callCli("check", join(folder, "good"), ...begun),
     runCli("check", pipe, ...begun),
     writeFile(pipe, good),
   ]);
@@ -51,7 +49,7 @@ t.test("a run's folder is checked with the model in its result", async (t) => {
     "result.json": JSON.stringify({ checks }),
   });
 
-  const { code, stdout, stderr } = await runCli("check", run, "--json");
+  const { code, stdout, stderr } = await callCli("check", run, "--json");
 
   t.equal(code, 0, stderr);
   t.match(JSON.parse(stdout), { verdict: "valid", model: "register", history: run });
@@ -76,13 +74,13 @@ t.test("a history with fewer operations than result.json records is never valid"
   });
   const names = ["whole", "cut", "cut/history.jsonl", "torn", "open", "empty", "stale"];
 
-  const all = await runCli(
+  const all = await callCli(
     "check",
     ...names.map((name) => join(runs, name)),
     ...register,
     "--json",
   );
-  const followed = await runCli("check", join(runs, "cut"), ...register, "--follow");
+  const followed = await callCli("check", join(runs, "cut"), ...register, "--follow");
 
   const missing = (missingLines: number) => ({ verdict: "unknown", stats: { missingLines } });
   t.match(JSON.parse(all.stdout).histories, [
@@ -104,13 +102,11 @@ t.test("clients with names are checked, and reported by name", async (t) => {
   ]);
   const file = join(t.testdir({ named: `${lines.join("\n")}\n` }), "named");
 
-  const [text, json] = await Promise.all([
-    runCli("check", file, "--model", "set", "--explain"),
-    runCli("check", file, "--checker", "stats", "--json"),
-  ]);
+  const text = await callCli("check", file, "--model", "set", "--explain");
+  const json = await callCli("check", file, "--checker", "stats", "--json");
 
   t.equal(text.code, 1);
-  t.match(text.stdout, "process api-1: read");
+  t.match(text.stdout, " api-1: read");
   const { operationCount, clientNames } = JSON.parse(json.stdout);
   t.same([operationCount, Object.values(clientNames)], [2, ["seeder", "api-1"]]);
 });
@@ -133,11 +129,11 @@ t.test(
         "duration: 5s\ncheck: [{ checker: transactions, consistency: snapshot-isolation }]",
     });
 
-    t.match(await runCli("check", run), {
+    t.match(await callCli("check", run), {
       code: 0,
-      stdout: /nothing that snapshot-isolation .*assume/,
+      stdout: /✓ transactions .*snapshot-isolation/,
     });
-    t.match(await runCli("check", run, "--consistency", "serializable"), {
+    t.match(await callCli("check", run, "--consistency", "serializable"), {
       code: 1,
       stdout: /G2-item/,
     });
@@ -148,18 +144,18 @@ t.test("several histories have a line each, a summary and the worst exit code", 
   const folder = t.testdir({ good, bad });
   const names = ["good", "absent", "bad"].map((name) => join(folder, name));
 
-  const told = await runCli("check", ...names, ...register, "--initial", "42");
+  const told = await callCli("check", ...names, ...register, "--initial", "42");
   t.equal(told.code, 1);
-  t.match(told.stdout, /^valid: .*good: 1 operation[\s\S]*\ninvalid: .*bad: no order/);
-  t.match(told.stdout, /\n3 histories: 1 invalid, 1 valid, 1 refused\n$/);
+  t.match(told.stdout, /^ {2}✓ linearizable .*good: .*\n {2}✗ linearizable .*bad: /);
+  t.match(told.stdout, /\n3 histories: 1 invalid, 1 valid, 1 unreadable\n$/);
   t.match(told.stderr, /cannot read .*absent/);
 
-  const { stdout } = await runCli("check", ...names, ...register, "--initial", "42", "--json");
+  const { stdout } = await callCli("check", ...names, ...register, "--initial", "42", "--json");
   t.match(JSON.parse(stdout), {
     verdict: "invalid",
     histories: [{ verdict: "valid" }, { history: names[1], error: String }, { verdict: "invalid" }],
   });
-  const refused = await runCli("check", ...names.slice(0, 2), ...register, "--initial", "42");
+  const refused = await callCli("check", ...names.slice(0, 2), ...register, "--initial", "42");
   t.equal(refused.code, 64, "what could not be read is not passed over");
 });
 
@@ -204,12 +200,10 @@ t.test(
     const folder = t.testdir({ packed, torn: packed.subarray(0, 40) });
     const file = join(folder, "packed");
 
-    const [strict, weak, other, torn] = await Promise.all([
-      runCli("check", file, "--json"),
-      runCli("check", file, "--consistency", "snapshot-isolation"),
-      runCli("check", file, "--model", "append-list"),
-      runCli("check", join(folder, "torn")),
-    ]);
+    const strict = await callCli("check", file, "--json");
+    const weak = await callCli("check", file, "--consistency", "snapshot-isolation");
+    const other = await callCli("check", file, "--model", "append-list");
+    const torn = await callCli("check", join(folder, "torn"));
 
     t.equal(strict.code, 1);
     t.match(JSON.parse(strict.stdout), {
@@ -221,8 +215,8 @@ t.test(
     });
     t.equal(weak.code, 0, weak.stderr);
     t.equal(other.code, 64);
-    t.match(other.stderr, /got a transaction: use checker transactions/);
+    t.match(other.stderr, /Use the transactions checker/);
     t.equal(torn.code, 64);
-    t.match(torn.stderr, /cannot unpack .*torn: expected a whole gzip file/);
+    t.match(torn.stderr, /cannot decompress .*torn: /);
   },
 );

@@ -9,6 +9,6 @@ t.test("Windows refuses local processes before anything starts", async (t) => {
   t.intercept(process, "platform", { value: "win32" });
 
   await t.rejects(choose("process"), { code: "E_DOCKER_UNAVAILABLE", message: /WSL 2/ });
-  await t.rejects(choose("auto"), { message: /^no Docker engine .* WSL 2/ });
+  await t.rejects(choose("auto"), { message: /^Docker is not available .* WSL 2/ });
   t.match(await choose("sim"), { name: "sim" });
 });

@@ -32,17 +32,20 @@ export async function chooseDriver(
   const reason = await docker.unavailable();
   if (choice === "auto") {
     if (reason !== null && isDockerOnly) {
-      throw new InputError(`--image and --base are for Docker, but ${reason}`);
+      throw new InputError(`--image and --base need Docker, but ${reason}`);
     }
     const driver = reason === null ? docker : await requireProcessDriver(reason);
-    if (reason === null) note("driver docker: a Docker engine answers");
-    else note(`driver process: ${reason}; nodes are local processes, faults come from proxies`);
+    if (reason === null) note("using the docker driver, because Docker is available");
+    else
+      note(
+        `using the process driver: ${reason}. Nodes run as local processes, and proxies inject the network faults.`,
+      );
     return driver;
   }
   if (reason !== null) {
     throw new ClusterError(
       "E_DOCKER_UNAVAILABLE",
-      `--driver docker needs a Docker engine: ${reason}; start one, or take --driver process`,
+      `--driver docker needs Docker: ${reason}. Start Docker, or use --driver process.`,
     );
   }
   return docker;
@@ -53,10 +56,10 @@ async function requireProcessDriver(noDocker?: string): Promise<Driver> {
   const driver = await loadProcessDriver();
   const reason = await driver.unavailable();
   if (reason === null) return driver;
-  const problems = [noDocker ?? [], `nodes cannot be local processes (${reason})`].flat();
+  const problems = [noDocker ?? [], `nodes cannot run as local processes (${reason})`].flat();
   throw new ClusterError(
     "E_DOCKER_UNAVAILABLE",
-    `${problems.join(", and ")}; run Whitewater in WSL 2, or use --driver docker or --driver sim`,
+    `${problems.join(", and ")}. Run Whitewater in WSL 2, or use --driver docker or --driver sim.`,
   );
 }
 
@@ -77,7 +80,7 @@ export async function driverOfRunning(
   { driver, image, base }: ImageChoice & { readonly driver: string },
 ): Promise<Driver> {
   if (driver !== "auto" || image !== undefined || base !== undefined) {
-    throw new InputError(`${name} runs already: leave out --driver, --image and --base`);
+    throw new InputError(`${name} is an existing cluster. Remove --driver, --image and --base.`);
   }
   return (await import("../drivers/running/running-driver.ts")).runningDriver(running);
 }
@@ -92,7 +95,7 @@ export async function driverElsewhere(name: DriverName): Promise<Driver> {
         : await loadDockerDriver();
   return {
     ...{ name, capabilities, unavailable: async () => null },
-    boot: () => Promise.reject(new Error("the runs of this campaign are played elsewhere")),
+    boot: () => Promise.reject(new Error("other machines execute the runs of this campaign")),
   };
 }
 

@@ -11,9 +11,12 @@ t.test("demo finds its planted bug, and writes a report in the user's folder", a
   const { code, stdout, stderr } = await startCli(["demo"], folder).ended;
 
   t.equal(code, 0, stderr);
-  t.match(stdout, /^planted {2}a leader serves reads without confirming/);
-  t.match(stdout, /\nfound {4}client \d+ read .* was a deposed leader/);
-  const [, page = ""] = /\npage {5}(whitewater-runs\/\S+)/.exec(stdout) ?? [];
+  t.match(stdout, /^Planted bug M28: /);
+  t.match(
+    stdout,
+    /✗ linearizable +Stale read on k2\n.*deposed leader.*Verdict +INVALID, as intended/s,
+  );
+  const [, page = ""] = /\n {2}Report +(whitewater-runs\/\S+)/.exec(stdout) ?? [];
   t.match(readFileSync(join(folder, page), "utf8"), /<h1>/);
-  t.match(stdout, /What to try next:\n {2}.* run quickstart /);
+  t.match(stdout, /What to try next:\n {2}# .*\n {2}.* run quickstart\n/);
 });

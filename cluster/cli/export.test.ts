@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { runCli } from "../testing/cli.ts";
+import { callCli } from "./testing/call-cli.ts";
 
 const lines = [
   { whitewater: 1, run: "r", seed: 1, subject: "raft-kv", model: "register" },
@@ -15,16 +15,16 @@ t.test("a history is exported as EDN, and check reads it", async (t) => {
   const folder = t.testdir({ "history.jsonl": `${history}{"index":3,"ti`, bad: "no history\n" });
   const at = (file: string): string => join(folder, file);
 
-  const exported = await runCli("export", at("history.jsonl"), "--out", at("h.edn"));
+  const exported = await callCli("export", at("history.jsonl"), "--out", at("h.edn"));
   t.equal(exported.code, 0, exported.stderr);
-  t.match(exported.stderr, /3 ops in .*h\.edn/);
+  t.match(exported.stderr, /3 history lines to .*h\.edn/);
   t.match(readFileSync(at("h.edn"), "utf8"), /:f :write, :value \["k" "a"\]\}\n.*:nemesis/);
-  const checked = await runCli("check", at("h.edn"), "--model", "register", "--json");
+  const checked = await callCli("check", at("h.edn"), "--model", "register", "--json");
   t.match(JSON.parse(checked.stdout), { verdict: "valid", operationCount: 1, format: "edn" });
 
-  const again = await runCli("export", at("history.jsonl"), "--out", at("h.edn"));
-  t.match(again, { code: 64, stderr: /h\.edn exists/ });
-  const refused = await runCli("export", at("bad"), "--out", at("b.edn"));
+  const again = await callCli("export", at("history.jsonl"), "--out", at("h.edn"));
+  t.match(again, { code: 64, stderr: /h\.edn already exists/ });
+  const refused = await callCli("export", at("bad"), "--out", at("b.edn"));
   t.match(refused, { code: 64, stderr: /line 1 is not JSON/ });
   t.notOk(existsSync(at("b.edn")), "no half of a file is left");
 });
@@ -32,10 +32,10 @@ t.test("a history is exported as EDN, and check reads it", async (t) => {
 t.test("a run is exported as a trace, from its folder or its history", async (t) => {
   const folder = t.testdir();
   const run = join(folder, "run");
-  const args = ["quickstart", "--driver", "sim", "--seed", "3", "--out", run];
-  await runCli("run", ...args);
+  const args = ["sim-default", "--duration", "3s", "--driver", "sim", "--seed", "3", "--out", run];
+  await callCli("run", ...args);
 
-  const exported = await runCli(
+  const exported = await callCli(
     "export",
     run,
     "--format",
@@ -46,7 +46,7 @@ t.test("a run is exported as a trace, from its folder or its history", async (t)
   t.equal(exported.code, 0, exported.stderr);
   const { traceEvents } = JSON.parse(readFileSync(join(folder, "t.json"), "utf8"));
   t.ok(traceEvents.some((event: { cat?: string }) => event.cat === "role"));
-  const same = await runCli(
+  const same = await callCli(
     "export",
     join(run, "history.jsonl"),
     "--format",
@@ -57,12 +57,12 @@ t.test("a run is exported as a trace, from its folder or its history", async (t)
   t.same(JSON.parse(same.stdout).traceEvents, traceEvents);
 
   const missing = join(folder, "missing");
-  const refused = await runCli("export", missing, "--format", "trace", "--out", join(folder, "x"));
+  const refused = await callCli("export", missing, "--format", "trace", "--out", join(folder, "x"));
   t.match(refused, { code: 64, stderr: /cannot export/ });
   t.notOk(existsSync(join(folder, "x")), "no empty file is left");
 
-  const toTrace = (out: string) => runCli("export", run, "--format", "trace", "--out", out);
-  t.match(await toTrace(join(folder, "t.json")), { code: 64, stderr: /t\.json exists/ });
+  const toTrace = (out: string) => callCli("export", run, "--format", "trace", "--out", out);
+  t.match(await toTrace(join(folder, "t.json")), { code: 64, stderr: /t\.json already exists/ });
   t.match(await toTrace(join(missing, "t.json")), { code: 64, stderr: /cannot export/ });
 });
 
@@ -75,13 +75,13 @@ t.test(
     ].map((line) => `${JSON.stringify(line)}\n`);
     const folder = t.testdir({ "history.jsonl": history + read.join("") });
     const at = (file: string): string => join(folder, file);
-    await runCli("export", at("history.jsonl"), "--out", at("own.edn"));
+    await callCli("export", at("history.jsonl"), "--out", at("own.edn"));
     const [first = "", ...rest] = readFileSync(at("own.edn"), "utf8").split("\n");
     t.match(first, /^; .*--nil absent/);
     writeFileSync(at("other.edn"), rest.join("\n"));
 
     const check = async (file: string, ...flags: string[]) => {
-      const { stdout, stderr } = await runCli(
+      const { stdout, stderr } = await callCli(
         ...["check", at(file), "--model", "register", "--json", ...flags],
       );
       return { verdict: JSON.parse(stdout).verdict, stderr };
@@ -89,6 +89,6 @@ t.test(
     t.match(await check("history.jsonl"), { verdict: "invalid" });
     t.match(await check("own.edn"), { verdict: "invalid" });
     t.match(await check("other.edn", "--nil", "absent"), { verdict: "invalid" });
-    t.match(await check("other.edn"), { verdict: "valid", stderr: /1 read of nil left out/ });
+    t.match(await check("other.edn"), { verdict: "valid", stderr: /ignored 1 read of nil/ });
   },
 );

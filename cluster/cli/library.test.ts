@@ -31,7 +31,7 @@ t.test("a signal ends a run early and gracefully", async (t) => {
   const outcome = await run("quickstart", {
     ...{ driver: "process", duration: "60s", out: join(t.testdir(), "run") },
     signal: early.signal,
-    onProgress: (line) => line.startsWith("partition-1") && early.abort(),
+    onProgress: (line) => line.includes("] kill ") && early.abort(),
   });
   t.match(outcome.verdict, /^(valid|vacuous|unknown)$/);
 });

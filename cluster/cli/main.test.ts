@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import t from "tap";
-import { runCli } from "../testing/cli.ts";
+import { callCli } from "./testing/call-cli.ts";
 
 // Bad input: exit code 64, a message that says what was expected, and nothing booted.
 
@@ -17,9 +17,6 @@ keys: { count: 2 }
 operations: [{ f: put, value: unique, version: last-seen }]
 check: [{ checker: linearizable, model: versioned-kv }]
 `;
-
-// Build once if sources are newer, so that the parallel cases do not.
-await runCli("--help");
 
 const header = '{"whitewater":1,"run":"r","seed":1,"subject":"raft-kv","model":"versioned-kv"}\n';
 
@@ -57,14 +54,14 @@ t.test("bad input is rejected with 64, and the error says what was expected", as
     },
     {
       args: ["run", at("tiny.yaml"), "--driver", "process", "--out", ""],
-      says: /--out takes .*empty text/,
+      says: /--out must be .*empty string/,
     },
     { args: ["validate", at("two.yaml")], says: /two\.yaml:\d+:1: expected one document/ },
     { args: ["validate", at("empty-list.yaml")], says: /list of checks, got an empty list/ },
     { args: ["validate", at("pipe")], says: /cannot read .*pipe: .*named pipe/ },
     { args: ["check", at("orphan.jsonl")], says: /line 2: process 0 completes/ },
     { args: ["check", at("value.jsonl")], says: /op 0: expected \{"value"/ },
-    { args: ["check", at("value.jsonl"), "--model", "mutex"], says: /mutex has no "get"/ },
+    { args: ["check", at("value.jsonl"), "--model", "mutex"], says: /mutex has no function "get"/ },
     { args: ["run", at("typo.yaml")], says: /typo\.yaml:6:1: .*cleints.*clients/ },
     { args: ["run", at("type.yaml")], says: /type\.yaml:6:10: .*many/ },
     { args: ["run", at("fault.yaml")], says: /fault\.yaml:11:.*partion.*partition/ },
@@ -79,21 +76,24 @@ t.test("bad input is rejected with 64, and the error says what was expected", as
       args: ["run", at("tiny.yaml"), "--driver", "process", "--out", at("full")],
       says: /something\.txt/,
     },
-    { args: ["run", at("tiny.yaml"), "--colour"], says: /unknown option '--colour'/ },
+    {
+      args: ["run", at("tiny.yaml"), "--colour"],
+      says: /unknown option '--colour'\nRun `whitewater run --help` for usage/,
+    },
     { args: ["runn"], says: /unknown command 'runn'[\s\S]*run/ },
     {
       args: ["check", at("full")],
-      says: /full: expected the folder of a run, but it has no history\.jsonl/,
+      says: /full: expected a run folder, but it has no history\.jsonl/,
     },
     { args: ["check", at("tiny.yaml"), "-", "--follow"], says: /--follow takes one file/ },
     {
       args: ["check", at("log.txt"), "--model", "mutex", "--initial", "4"],
-      says: /always begins alike/,
+      says: /does not accept an initial value/,
     },
     { args: ["check", at("tiny.yaml")], says: /expected one of these formats[\s\S]*jepsen-log/ },
-    { args: ["check", at("log.txt")], says: /jepsen-log names no model: .*cas-register/ },
-    { args: ["check", at("log.txt"), "--model", "kv"], says: /model kv has no "read"/ },
-    { args: ["check", at("log.txt"), "--map", "read"], says: /--map takes two functions, e\.g\./ },
+    { args: ["check", at("log.txt")], says: /jepsen-log file does not name a model.*cas-register/ },
+    { args: ["check", at("log.txt"), "--model", "kv"], says: /model kv has no function "read"/ },
+    { args: ["check", at("log.txt"), "--map", "read"], says: /--map takes two operation names/ },
     {
       args: ["check", at("log.txt"), "--model", "kv", "--map", "read=append"],
       says: /expected a string, got undefined/,
@@ -108,40 +108,36 @@ t.test("bad input is rejected with 64, and the error says what was expected", as
     { args: ["campaign", "nigthly"], says: /cannot read nigthly/ },
     {
       args: ["campaign", at("all-left-out.yaml"), "--driver", "process"],
-      says: /none of the campaign's runs can be played: /,
+      says: /the campaign has no run that can start: /,
     },
     { args: ["campaign", "smoke", "--seeds", "3.."], says: /--seeds: .*such as 1\.\.20.*"3\.\."/ },
     {
       args: ["campaign", "smoke", "--driver", "process", "--jobs", "2"],
-      says: /--jobs takes 1 with local processes, got 2/,
+      says: /--jobs must be 1 with the process driver, got 2/,
     },
   ];
-  // Two at a time, because each case is a separate process.
-  const queue = [...cases];
-  const worker = async (): Promise<void> => {
-    for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
-      const { code, stdout, stderr } = await runCli(...next.args);
-      const name = next.args.map((arg) => arg.replace(folder, "")).join(" ");
-      t.equal(code, 64, `${name}: ${stderr.slice(0, 300)}`);
-      t.match(stderr, next.says, name);
-      t.equal(stdout, "", `${name}: stdout is for results`);
-    }
-  };
-  await Promise.all([worker(), worker()]);
+  for (const { args, says } of cases) {
+    const { code, stdout, stderr } = await callCli(...args);
+    const name = args.map((arg) => arg.replace(folder, "")).join(" ");
+    t.equal(code, 64, `${name}: ${stderr.slice(0, 300)}`);
+    t.match(stderr, says, name);
+    t.match(stderr, /^error: /m, name);
+    t.equal(stdout, "", `${name}: stdout is for results`);
+  }
 });
 
 t.test("a history without operations is vacuous, exit 3", async (t) => {
   const folder = t.testdir({ "empty.jsonl": header });
 
-  const { code, stdout } = await runCli("check", join(folder, "empty.jsonl"), "--json");
+  const { code, stdout } = await callCli("check", join(folder, "empty.jsonl"), "--json");
 
   t.equal(code, 3);
   const { verdict, reason } = JSON.parse(stdout);
-  t.same({ verdict, reason }, { verdict: "vacuous", reason: "no operation to judge" });
+  t.same({ verdict, reason }, { verdict: "vacuous", reason: "no operations to check" });
 });
 
 t.test("help is no error, and every command has an example", async (t) => {
-  const top = await runCli("--help");
+  const top = await callCli("--help");
   t.equal(top.code, 0);
   t.match(top.stdout, /Exit codes:/);
   for (const command of [
@@ -155,7 +151,7 @@ t.test("help is no error, and every command has an example", async (t) => {
     "validate",
   ]) {
     t.match(top.stdout, new RegExp(`\\n  ${command} `));
-    const { code, stdout } = await runCli(command, "--help");
+    const { code, stdout } = await callCli(command, "--help");
     t.equal(code, 0);
     t.match(stdout, /Example:\n {2}whitewater /, command);
     t.match(stdout, /\nManual: \S.*docs.[a-z-]+\.md\n$/, command);
@@ -166,31 +162,40 @@ t.test("--version is the package's", async (t) => {
   const { version } = JSON.parse(
     readFileSync(new URL("../../package.json", import.meta.url), "utf8"),
   );
-  const { code, stdout } = await runCli("--version");
+  const { code, stdout } = await callCli("--version");
   t.same({ code, stdout }, { code: 0, stdout: `${version}\n` });
 });
 
 t.test("--json lists are exactly one value", async (t) => {
-  const faults = await runCli("list", "faults", "--json");
+  const faults = await callCli("list", "faults", "--json");
   const names = JSON.parse(faults.stdout).map(({ name }: { name: string }) => name);
   const folder = new URL("../../nemesis/faults/", import.meta.url);
   const files = readdirSync(folder).filter((file) => /^[a-z-]+\.ts$/.test(file));
   t.same(names, files.map((file) => file.replace(".ts", "")).sort());
 });
 
+t.test("list bugs groups the bugs, and --json keeps its fields", async (t) => {
+  t.match(
+    (await callCli("list", "bugs", "M28")).stdout,
+    /^raft-kv nodes: .*\n {2}M28 {2}\S.*\n {7}effect: /,
+  );
+  const bug = JSON.parse((await callCli("list", "bugs", "M28", "--json")).stdout);
+  t.same(Object.keys(bug).join(" "), "name subject family plantedIn guided equivalent summary");
+});
+
 t.test("list faults NAME shows parameters, defaults, drivers and an example", async (t) => {
-  const { stdout } = await runCli("list", "faults", "kill");
+  const { stdout } = await callCli("list", "faults", "kill");
   t.match(stdout, /^ {2}signal \(.*default: `SIGKILL`\)$/m);
   t.match(stdout, /^ {2}restartAfter \(.*required\)$/m);
   t.match(stdout, /^ {2}Existing cluster +with `commands`$/m);
   t.match(stdout, /^ {2}- \{ fault: kill, /m);
 
-  const json = await runCli("list", "faults", "wipe", "--json");
+  const json = await callCli("list", "faults", "wipe", "--json");
   t.match(JSON.parse(json.stdout), {
     name: "wipe",
     drivers: { Simulator: "yes", "Docker, system file": "no" },
   });
-  const model = await runCli("list", "models", "queue", "--json");
+  const model = await callCli("list", "models", "queue", "--json");
   t.equal(JSON.parse(model.stdout).name, "queue");
 });
 
@@ -217,7 +222,7 @@ t.test("a recorded anomaly is found again by check, with exit code 1", async (t)
   const file = join(folder, "history.jsonl");
   writeFileSync(file, lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
 
-  const { code, stdout } = await runCli("check", file, "--json");
+  const { code, stdout } = await callCli("check", file, "--json");
 
   t.equal(code, 1);
   const result = JSON.parse(stdout);

@@ -14,24 +14,6 @@ const manualHelp = (page: string): string => `\nManual: ${join(projectRoot, page
 
 /** Runs the command line; sets `process.exitCode`, never throws. */
 export async function main(args: readonly string[]): Promise<void> {
-  const program = new Command("whitewater")
-    .description("Test distributed systems by injecting faults and checking their consistency")
-    .version(projectVersion)
-    .configureOutput({ writeErr: (text) => process.stderr.write(visible(text)) })
-    .configureHelp({ subcommandTerm: (command) => `${command.name()} ${command.usage()}` })
-    .showSuggestionAfterError()
-    .showHelpAfterError("(--help shows what there is)")
-    .addHelpText("after", exitCodeHelp)
-    .addHelpText("after", manualHelp("cluster/docs/cli-reference.md"))
-    .exitOverride();
-  for (const { call, description, manual, load } of commands) {
-    const [name = "", ...usage] = call.split(" ");
-    const command = program.command(name).description(description);
-    command.usage(["[options]", ...usage].join(" "));
-    // Load only the named command. Loading all of them takes ten times as long as starting Node.
-    if (args.includes(name)) (await load())(command);
-    command.addHelpText("after", manualHelp(manual));
-  }
   // A log file on a full disk must not crash the command, which would exit with the code for an anomaly.
   let isOutputLost = false;
   process.once("exit", (code) => {
@@ -43,6 +25,30 @@ export async function main(args: readonly string[]): Promise<void> {
       if (error.code === "ENOSPC" || error.code === "EDQUOT") isOutputLost = true;
       else if (error.code !== "EPIPE") throw error;
     });
+  }
+  await runArguments(args);
+}
+
+/** Like `main`, but installs no process-wide handlers, so that it can be called repeatedly. */
+export async function runArguments(args: readonly string[]): Promise<void> {
+  const program = new Command("whitewater")
+    .description("Test distributed systems by injecting faults and checking their consistency")
+    .version(projectVersion)
+    .configureOutput({ writeErr: (text) => process.stderr.write(visible(text)) })
+    .configureHelp({ subcommandTerm: (command) => `${command.name()} ${command.usage()}` })
+    .showSuggestionAfterError()
+    .showHelpAfterError("Run `whitewater --help` for usage.")
+    .addHelpText("after", exitCodeHelp)
+    .addHelpText("after", manualHelp("cluster/docs/cli-reference.md"))
+    .exitOverride();
+  for (const { call, description, manual, load } of commands) {
+    const [name = "", ...usage] = call.split(" ");
+    const command = program.command(name).description(description);
+    command.showHelpAfterError(`Run \`whitewater ${name} --help\` for usage.`);
+    command.usage(["[options]", ...usage].join(" "));
+    // Load only the named command. Loading all of them takes ten times as long as starting Node.
+    if (args.includes(name)) (await load())(command);
+    command.addHelpText("after", manualHelp(manual));
   }
   try {
     await program.parseAsync(args, { from: "user" });

@@ -3,7 +3,6 @@ import { openNow } from "../../reports/campaign/files/now.ts";
 import type { RunResult } from "../../reports/result.ts";
 import { writtenPage } from "../../reports/store/run-folder.ts";
 import type { KeptNode } from "../interfaces/control.ts";
-import { findingInPrefix, isDiskFull } from "../run/campaign/salvage-finding.ts";
 import type { RunRequest } from "../run/run-request.ts";
 import { runWatched } from "../run/run-watched.ts";
 import { shellWord } from "../run/shell-word.ts";
@@ -27,20 +26,12 @@ export async function playRun(
   };
   const cell = { workload: workload.name, schedule: nemesis, subject: workload.subject };
   const now = openNow(runDir, { kind: "run", name: run, total: 1 });
-  const startedAt = new Date();
   const result = await runWatched(watched, {
     now,
     name: { ...cell, bug: bug?.id ?? null },
-  })
-    .catch(async (error: unknown) => {
-      // A failure of the environment never hides a violation.
-      const found =
-        isDiskFull(error) &&
-        (await findingInPrefix(request, runDir, { startedAt, reason: error.message }));
-      if (!found) throw error;
-      return found;
-    })
-    .finally(now.close);
+    // The result lists the error under `environment`.
+    onSalvaged: () => undefined,
+  }).finally(now.close);
   return { result, outcome: outcomeOf(request, result, kept) };
 }
 

@@ -16,8 +16,6 @@ import { isStoredRun, readStoredRun } from "./read-stored-run.ts";
 import { parseInteger, readNamed, seedMax } from "./terminal/inputs.ts";
 import { addSystem, type WithSystems, withSystem } from "./with-system.ts";
 
-const violationsMax = 5;
-
 /** The flags of a run, as the user typed them. */
 export type RunFlags = PlanFlags & {
   readonly driver: string;
@@ -55,7 +53,7 @@ export async function prepareRun(
         );
   const plan = planRun({ workload, source: name, flags, registries, driver, seed });
   if (driver.name === "sim" && plan.keep !== "never") {
-    onNote("--keep: a simulated run has no nodes that could be left running");
+    onNote("warning: --keep has no effect, because a simulated run has no real nodes");
   }
   const needsMs = tooShortForFailover(plan.workload);
   if (needsMs !== null) onNote(tooShortNote(needsMs));
@@ -64,18 +62,16 @@ export async function prepareRun(
     ...plan,
     runDir: await createRunDir({ run: folderOf(plan), ...where }),
     ...{ soft, hard, onProgress },
-    onViolation: firstViolations(onNote),
+    onViolation: driver.name === "sim" ? () => undefined : warnOnce(onNote),
   };
 }
 
-/** Limits the output, because a store that has lost its data has a violation on each of hundreds of keys. */
-function firstViolations(onNote: RunWatcher["onNote"]): RunRequest["onViolation"] {
-  let count = 0;
-  return (line) => {
-    count += 1;
-    if (count <= violationsMax) onNote(line);
-    else if (count === violationsMax + 1)
-      onNote("more keys have violations; they are not told one by one");
+/** The summary explains the anomaly. Until then, the user only needs to know that waiting is optional. */
+function warnOnce(onNote: RunWatcher["onNote"]): RunRequest["onViolation"] {
+  let isWarned = false;
+  return () => {
+    if (!isWarned) onNote("the live check found an anomaly; the run continues");
+    isWarned = true;
   };
 }
 
@@ -92,7 +88,7 @@ async function readPlayed(name: string, flags: RunFlags, onNote: RunWatcher["onN
         flags.subject ?? "",
       );
       throw new InputError(
-        `${name} is a run, and has its system; to play its workload on another one: ${other}`,
+        `${name} is a stored run, which includes its system. To run its workload on another system: ${other}`,
       );
     }
     const stored = await readStoredRun(name, loaded, onNote);

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import t from "tap";
-import { runCli } from "../testing/cli.ts";
+import { callCli } from "./testing/call-cli.ts";
 
 const campaign = "name: one\nworkloads: [sim-busy]\nseeds: [1]\nduration: 5s\n";
 
@@ -14,7 +14,7 @@ t.test("-q prints only the verdict line", async (t) => {
     ["campaign", join(folder, "one.yaml"), ...simulated, join(folder, "campaign")],
     ["sim", "sim-busy", "--seeds", "1..2"],
   ]) {
-    const { stdout, stderr } = await runCli(...args, "-q");
+    const { stdout, stderr } = await callCli(...args, "-q");
     t.match(stdout, /^(valid|invalid|unknown|vacuous): [^\n]+\n$/, args.join(" "));
     t.equal(stderr, "", args.join(" "));
   }

@@ -39,7 +39,9 @@ export async function readStoredRun(
   const { system, otherImage } = readKeptSystem(runDir, registries.models);
   for (const { path } of system.parts) {
     if (path.startsWith(resolve(runDir) + sep)) continue;
-    onNote(`${path} is named by its absolute path, and read as it is today`);
+    onNote(
+      `warning: the run refers to ${path} by its absolute path, so Whitewater reads its current contents`,
+    );
   }
   let subject = systemSubject(system);
   if ("containers" in subject) {

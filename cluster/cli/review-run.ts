@@ -9,8 +9,8 @@ import { isStoredRun } from "./read-stored-run.ts";
 
 /** Keys that start nothing unless they hold an expression. Every other key is shown, including any added later. */
 const inertKeys: ReadonlySet<string> = new Set(
-  `system summary port model consistency promise delivery order survives failover restartAll timeouts
-   headers operations leader fail elsewhere`.split(/\s+/),
+  `system summary port model consistency delivery order survives failover restartAll timeouts
+   headers operations leader fail tryNextNode`.split(/\s+/),
 );
 
 type Reviewer = {
@@ -40,7 +40,7 @@ export async function reviewRun(name: string, { warn, ask }: Reviewer): Promise<
       `warning: ${name} was not written on this machine, or was moved or changed since.`,
       `Running it executes these commands and JavaScript expressions from ${file}:`,
       ...lines,
-      "They run with your rights, and can use any file in that folder. Pass --trust to skip this warning.",
+      "They run with your permissions, and can use any file in that folder. Pass --trust to skip this warning.",
     ].join("\n"),
   );
   if (ask === undefined) return;

@@ -4,6 +4,7 @@ import { Ajv } from "ajv";
 import t from "tap";
 import { resultSchema } from "../../reports/exports/result-schema.ts";
 import { runCli, startCli } from "../testing/cli.ts";
+import { callCli } from "./testing/call-cli.ts";
 
 // Whole runs on local processes, as users start them.
 
@@ -64,8 +65,6 @@ function nodeOf(orchestrator: number | undefined, node: string): number {
   return Number(pid);
 }
 
-await runCli("--help");
-
 t.test("a run prints one JSON value, and writes its documented files", async (t) => {
   const folder = t.testdir({ "tiny.yaml": workload.replace("DURATION", "7s") });
 
@@ -90,7 +89,7 @@ t.test("a run prints one JSON value, and writes its documented files", async (t)
   t.ok(ajv.validate(resultSchema, written), ajv.errorsText());
   t.same(readdirSync(join(folder, "out", "trace")).sort(), ["n1.jsonl", "n2.jsonl", "n3.jsonl"]);
 
-  const again = await runCli("check", join(folder, "out", "history.jsonl"), "--json");
+  const again = await callCli("check", join(folder, "out", "history.jsonl"), "--json");
   t.equal(again.code, 0, "the recorded history is judged the same");
   t.equal(JSON.parse(again.stdout).verdict, "valid");
 });
@@ -106,7 +105,7 @@ t.test(
     ] as const) {
       const out = join(folder, signal);
       const run = startCli([...runArgs(folder), "--out", out, "--json"]);
-      await run.until(/pause-1: (?!healed)/);
+      await run.until(/\] pause n/);
       process.kill(nodeOf(run.child.pid, "n2"), signal);
       const ended = await run.ended;
       const { checks, environment } = JSON.parse(readFileSync(join(out, "result.json"), "utf8"));
@@ -114,12 +113,12 @@ t.test(
       const exits = checks.filter(({ checker }: { checker: string }) => checker === "exits");
       if (signal === "SIGKILL") {
         t.same(exits, []);
-        t.match(environment, [/^n2 was ended by the machine, not by a fault: ended by SIGKILL/]);
+        t.match(environment, [/^n2 was killed by the host.*SIGKILL/]);
         continue;
       }
       t.match(exits, [{ verdict: "invalid", anomalies: [{ kind: "gave-up", nodes: ["n2"] }] }]);
-      t.match(JSON.parse(ended.stdout).sentence, /n2 ended by itself: ended by SIGABRT/);
-      t.match(readFileSync(join(out, "report.md"), "utf8"), "## The last that n2 logged");
+      t.match(JSON.parse(ended.stdout).sentence, /n2 crashed: .*SIGABRT/);
+      t.match(readFileSync(join(out, "report.md"), "utf8"), /^## .*\bn2\b/m);
       t.same(environment, []);
     }
   },
@@ -129,7 +128,7 @@ t.test("Ctrl-C ends a run gracefully: 130, history checked, nothing left running
   const folder = t.testdir({ "tiny.yaml": workload.replace("DURATION", "60s") });
   const run = startCli([...runArgs(folder), "--json"]);
 
-  await run.until(/pause-1: (?!healed)/);
+  await run.until(/\] pause n/);
   run.child.kill("SIGINT");
   const { code, stdout, stderr } = await run.ended;
 
@@ -143,7 +142,7 @@ t.test("a second signal skips everything except cleanup", async (t) => {
   const folder = t.testdir({ "tiny.yaml": workload.replace("DURATION", "60s") });
   const run = startCli([...runArgs(folder), "--json"]);
 
-  await run.until(/pause-1: (?!healed)/);
+  await run.until(/\] pause n/);
   run.child.kill("SIGINT");
   await run.until(/interrupted/);
   run.child.kill("SIGTERM");
@@ -152,7 +151,7 @@ t.test("a second signal skips everything except cleanup", async (t) => {
   t.equal(code, 130, stderr);
   t.match(stderr, /interrupted again/);
   t.same(processesNaming("whitewater-process-"), []);
-  const check = await runCli("check", join(folder, "out", "history.jsonl"));
+  const check = await callCli("check", join(folder, "out", "history.jsonl"));
   t.equal(check.code, 0, "the history is whole");
 });
 
@@ -160,11 +159,11 @@ t.test("a killed orchestrator leaves a readable history, and no node", async (t)
   const folder = t.testdir({ "tiny.yaml": workload.replace("DURATION", "60s") });
   const run = startCli(runArgs(folder));
 
-  await run.until(/pause-1: healed/);
+  await run.until(/\] resume n/);
   run.child.kill("SIGKILL");
   await run.ended;
 
-  const check = await runCli("check", join(folder, "out", "history.jsonl"), "--json");
+  const check = await callCli("check", join(folder, "out", "history.jsonl"), "--json");
   t.equal(check.code, 0, check.stderr);
   for (let waits = 0; processesNaming("whitewater-process-").length > 0 && waits < 300; waits++) {
     await new Promise((resolve) => setTimeout(resolve, 100));
@@ -211,7 +210,7 @@ t.test("--keep leaves nodes running until `clean` is given the name of their run
   const { stdout, stderr } = await runCli(command, "--json", "--keep", ...rest);
   const { nodes, remove } = JSON.parse(stdout).kept;
   const name = remove.replace("npx whitewater clean ", "");
-  t.teardown(() => runCli("clean", name));
+  t.teardown(() => callCli("clean", name));
   t.match(stderr, remove);
   const isUp = (): Promise<boolean> =>
     fetch(`http://${nodes[0].address}/status`).then(
@@ -219,24 +218,24 @@ t.test("--keep leaves nodes running until `clean` is given the name of their run
       () => false,
     );
   t.ok(await isUp());
-  t.match((await runCli("clean")).stdout, `left running: ${name}`);
+  t.match((await callCli("clean")).stdout, `left running: ${name}`);
   t.ok(await isUp(), "not without its name");
 
-  t.match((await runCli("clean", name)).stdout, `removed ${name}`);
+  t.match((await callCli("clean", name)).stdout, `removed ${name}`);
   t.notOk(await isUp());
-  t.match((await runCli("clean", name)).stdout, `nothing is left of ${name}`);
+  t.match((await callCli("clean", name)).stdout, `nothing to remove for ${name}`);
 });
 
 t.test(
   "--keep reports its valid values, and that a simulated run has nothing to keep",
   async (t) => {
     const folder = t.testdir({ "tiny.yaml": calm });
-    const wrong = await runCli(...runArgs(folder), "--keep", "sometimes");
+    const wrong = await callCli(...runArgs(folder), "--keep", "sometimes");
     t.equal(wrong.code, 64);
     t.match(wrong.stderr, '--keep takes "failed" or nothing, got sometimes');
-    t.equal((await runCli("run", "--keep")).code, 64, "a workload is missing");
+    t.equal((await callCli("run", "--keep")).code, 64, "a workload is missing");
 
     const simulated = await runCli(...runArgs(folder), "--driver", "sim", "--keep");
-    t.match(simulated.stderr, "--keep: a simulated run has no nodes that could be left running");
+    t.match(simulated.stderr, "--keep has no effect");
   },
 );

@@ -61,7 +61,7 @@ t.test("Ctrl-C during the first check is an interruption", async (t) => {
     child.kill("SIGINT");
     const { code, stdout, stderr } = await ended;
     t.equal(code, 130, stderr);
-    t.match(stderr, /\nwhitewater: interrupted during the first check\nlogs {4}out\/logs\n$/);
+    t.match(stderr, /\nerror: interrupted during the preflight check\nlogs {4}out\/logs\n$/);
     t.notMatch(stdout, "n1 |");
   }
 });

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import t from "tap";
 import { projectRoot } from "../interfaces/project.ts";
-import { runCli } from "../testing/cli.ts";
+import { callCli } from "./testing/call-cli.ts";
 
 const files = {
   "workload.yaml": `name: workload
@@ -20,13 +20,11 @@ check: [{ checker: linearizable, model: versioned-kv }]
   "compose.yaml": "services: {}\n",
 };
 
-await runCli("--help");
-
 t.test("validate recognizes every kind of file by its keys", async (t) => {
   const folder = t.testdir(files);
   const names = ["workload", "campaign", "schedule", "script"];
 
-  const { code, stdout, stderr } = await runCli(
+  const { code, stdout, stderr } = await callCli(
     ...["validate", ...names.map((name) => join(folder, `${name}.yaml`)), "nightly", "partitions"],
   );
 
@@ -46,14 +44,17 @@ t.test("each of several files gets a line, and the worst decides the exit code",
   const folder = t.testdir(files);
   const names = ["typo", "workload", "bug", "compose"].map((name) => join(folder, `${name}.yaml`));
 
-  const { code, stdout, stderr } = await runCli("validate", ...names);
+  const { code, stdout, stderr } = await callCli("validate", ...names);
   t.equal(code, 64);
   t.match(stdout, /^\S+workload\.yaml: valid workload, [^\n]*\n$/);
   t.match(stderr, /typo\.yaml:1:33: .*laeder.*did you mean leader/);
   t.match(stderr, /expected a planted bug.*M999/);
-  t.match(stderr, /compose\.yaml:1:1: this is a Compose file: write a system file beside it/);
+  t.match(
+    stderr,
+    /compose\.yaml:1:1: this is a Compose file: write a system file that sets compose/,
+  );
 
-  const json = JSON.parse((await runCli("validate", ...names, "--json")).stdout);
+  const json = JSON.parse((await callCli("validate", ...names, "--json")).stdout);
   t.match(json, [{ problem: /laeder/ }, { kind: "workload", value: { nodes: 5 } }, {}, {}]);
 });
 
@@ -70,14 +71,14 @@ t.test("the error for a file of another kind names that kind and its command", a
       /expected a schedule, got a workload/,
     ],
   ] as const) {
-    const { code, stderr } = await runCli(...args);
+    const { code, stderr } = await callCli(...args);
     t.equal(code, 64, stderr);
     t.match(stderr, says);
   }
 });
 
 t.test("system files are validated, and workloads that name one", async (t) => {
-  const { code, stdout, stderr } = await runCli(
+  const { code, stdout, stderr } = await callCli(
     "validate",
     ...["etcd/system", "etcd/serializable", "http/system", "redis/known/lost-writes"].map((name) =>
       join(projectRoot, "workloads/systems", `${name}.yaml`),
@@ -91,5 +92,5 @@ t.test("system files are validated, and workloads that name one", async (t) => {
   t.match(stdout, /valid workload, redis-7.0.15 with 3 nodes/);
 
   const file = join(t.testdir({ "s.yaml": "system: s\nimage: s\nport: 99999\n" }), "s.yaml");
-  t.match(await runCli("validate", file), { code: 64, stderr: /s\.yaml:3:7: port/ });
+  t.match(await callCli("validate", file), { code: 64, stderr: /s\.yaml:3:7: port/ });
 });

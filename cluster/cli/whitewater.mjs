@@ -6,7 +6,7 @@ import * as util from "node:util";
 
 if (util.styleText === undefined) {
   process.stderr.write(
-    `whitewater: Node 20.12, 21.7 or newer is needed; this is ${process.version}\n`,
+    `error: Whitewater needs Node 20.12, 21.7 or newer, but this is ${process.version}\n`,
   );
   process.exit(69);
 }
@@ -15,7 +15,7 @@ if (existsSync(new URL("./build.mjs", import.meta.url))) {
   try {
     if (isStale()) await build();
   } catch (error) {
-    process.stderr.write(`whitewater: the build failed: ${error.message}\n`);
+    process.stderr.write(`error: the build failed: ${error.message}\n`);
     process.exit(70);
   }
 }

@@ -23,12 +23,18 @@ function told(probe: StatusProbe, isOurs: boolean): Promise<string> {
 t.test(
   "the error for nodes that never become healthy names the system file keys to check",
   async (t) => {
-    t.match(await told({ kind: "refused" }, false), /n1 refuses .*; nobody listens on the `port`/);
+    t.match(
+      await told({ kind: "refused" }, false),
+      /n1 refuses .*\n {2}Nothing listens on the `port`/,
+    );
     const follower = { kind: "answers", status: { role: "follower" } } as const;
-    t.match(await told(follower, false), /n2 is follower; `leads` .* was true for none of them/);
+    t.match(
+      await told(follower, false),
+      /n2 is follower\n {2}`isLeader` .* was false for every node/,
+    );
     t.match(
       await told({ kind: "silent" }, false),
-      /n2 does not answer\n.*raise timeouts.start \(now 0s\)\.\n.*500ms .*raise timeouts.operation/,
+      /n2 does not respond\n.*raise timeouts.start \(now 0s\)\.\n.*500ms .*raise timeouts.operation/,
     );
     t.match(
       await told({ kind: "refused" }, true),

@@ -79,7 +79,7 @@ export async function untilHealthy(options: {
     const exit = exits.find(isOfMachine) ?? exits.find(({ isStartedAgain }) => !isStartedAgain);
     if (exit !== undefined) return exitedAtStart(exit);
     if (!signal.aborted) return null;
-    return new ClusterError("E_INTERRUPTED", "interrupted while nodes started");
+    return new ClusterError("E_INTERRUPTED", "interrupted while the nodes were starting");
   };
   const { nodes } = cluster.control;
   const health = { nodes, subject, env, withinMs, probeMs, giveUp, isOurs: timeouts === null };
@@ -105,8 +105,8 @@ function isOfMachine({ isEnvironment }: ProcessExit): boolean {
 }
 
 function exitedAtStart({ node, reason, lastLines }: ProcessExit): ClusterError {
-  const said = lastLines.length === 0 ? "" : `; its last line: ${lastLines.at(-1)}`;
-  const message = `${node} could not be started or was ended by the machine while it started: ${reason}${said}`;
+  const said = lastLines.length === 0 ? "" : `. Its last log line: ${lastLines.at(-1)}`;
+  const message = `${node} failed to start, or the host killed it during startup: ${reason}${said}`;
   return new ClusterError("E_NODE_EXITED", message, { node });
 }
 
@@ -156,7 +156,7 @@ function unhealthy(
     .map((probe) => (probe.kind === "answers" ? undefined : probe.place))
     .find(Boolean);
   const within = probes.some(isFinal) ? "" : ` within ${durationText(withinMs)}`;
-  const message = `expected all nodes to answer and a leader${within}, but ${seen.join(", ")}${remedy}`;
+  const message = `the cluster did not become healthy${within}. All nodes must respond and one must be the leader, but ${seen.join(", ")}${remedy}`;
   return new ClusterError(
     "E_NODE_UNHEALTHY",
     place === undefined ? message : `${place}: ${message}`,
@@ -172,10 +172,10 @@ function isFinal(probe: StatusProbe): boolean {
 function remedyOf(probes: readonly StatusProbe[]): string {
   if (probes.some(isFinal)) return "";
   if (probes.every(({ kind }) => kind === "refused")) {
-    return "; nobody listens on the `port` of the system file: the store must do so on all addresses (0.0.0.0), not on 127.0.0.1 alone";
+    return "\n  Nothing listens on the `port` in the system file. The system must listen on all addresses (0.0.0.0), not only on 127.0.0.1.";
   }
   if (probes.every((probe) => probe.kind === "answers")) {
-    return "; `leads` of the system file was true for none of them: either they elect nobody, or it reads their answer wrongly";
+    return "\n  `isLeader` in the system file was false for every node. Either the nodes elected no leader, or the expression misreads their response.";
   }
   return "";
 }
@@ -190,14 +190,14 @@ function limitsOf(probes: readonly StatusProbe[], withinMs: number, probeMs: num
 }
 
 function describe(probe: StatusProbe | undefined): string {
-  if (probe === undefined) return "does not answer";
+  if (probe === undefined) return "does not respond";
   if (probe.kind === "silent" && probe.unread !== undefined)
-    return `answers what \`leader\` cannot read (${probe.unread})`;
+    return `sends a response that \`leader\` cannot parse (${probe.unread})`;
   if (probe.kind !== "answers") {
-    const said = probe.kind === "silent" ? "does not answer" : "refuses connections";
+    const said = probe.kind === "silent" ? "does not respond" : "refuses connections";
     return probe.error === undefined ? said : `${said} (${probe.error})`;
   }
   const { role, term } = probe.status;
-  if (role === undefined) return "answers";
+  if (role === undefined) return "responds";
   return `is ${role}${term === undefined ? "" : ` in term ${term}`}`;
 }

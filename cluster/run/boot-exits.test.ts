@@ -56,21 +56,18 @@ t.test("a program that throws while it starts is a finding", async (t) => {
   t.match(result, { verdict: "invalid", environment: [], operations: { ok: 0 } });
   t.match(
     result.sentence,
-    /n2 ended by itself before the cluster was up: RangeError: the snapshot ends before the log begins/,
+    /n2 crashed during startup: RangeError: the snapshot ends before the log begins/,
   );
   const [exits] = result.checks.filter(({ checker }) => checker === "exits");
   t.match(exits?.anomalies, [{ kind: "gave-up", nodes: ["n2"] }]);
-  t.match(readFileSync(join(runDir, "report.md"), "utf8"), "## The last that n2 logged");
+  t.match(readFileSync(join(runDir, "report.md"), "utf8"), /^## .*\bn2\b/m);
   t.match(readFileSync(join(runDir, "logs", "n2.log"), "utf8"), "RangeError");
 });
 
 t.test("a program that calls `fatal` while it starts is a finding", async (t) => {
   const { result } = await runOf(t, `env.fatal("the log has a hole at index 7")`);
   t.equal(result.verdict, "invalid");
-  t.match(
-    result.sentence,
-    /ended by itself before the cluster was up: the log has a hole at index 7/,
-  );
+  t.match(result.sentence, /crashed during startup: the log has a hole at index 7/);
 });
 
 t.test("a node that the host kills during startup fails the run", async (t) => {
@@ -83,7 +80,7 @@ t.test("a node that the host kills during startup fails the run", async (t) => {
   for (const [name, start] of Object.entries(cases)) {
     await t.rejects(
       runOf(t, start),
-      { code: "E_NODE_EXITED", message: /^n\d could not be started or was ended by the machine/ },
+      { code: "E_NODE_EXITED", message: /^n\d failed to start/ },
       name,
     );
   }

@@ -119,9 +119,17 @@ export function createClientsAndNemesis(options: {
       },
     },
     record: ({ f, value }) => recorder.record(nemesisLine(f, value)),
-    onProgress: play.onProgress,
+    onProgress: play.onProgress && withTimestamps(env.clock, play.onProgress),
   });
   return { interpreter, nemesis, recorder, recoveryMs, failure };
+}
+
+/** Starts each line with the run's time, which is the time in the history and in the report: `[10.9s] kill n1`. */
+export function withTimestamps(
+  clock: ClientEnv["clock"],
+  print: (line: string) => void,
+): (line: string) => void {
+  return (line) => print(`[${(clock.now() / 1e9).toFixed(1)}s] ${line}`);
 }
 
 function requestsOf(subject: Play["subject"], env: ClientEnv, runOrder?: RunOrder): Requests {
@@ -129,7 +137,7 @@ function requestsOf(subject: Play["subject"], env: ClientEnv, runOrder?: RunOrde
     status: (node, done) => subject.status(env, node, probeTimeoutMs, done),
     order: (node, order, done) => {
       if (subject.order !== null) subject.order(env, node, order, orderTimeoutMs, done);
-      else done({ kind: "refused", reason: "the subject takes no orders" });
+      else done({ kind: "refused", reason: "the system does not support admin commands" });
     },
     runOrder: (subject.protocol === undefined && runOrder) || postOrders(env),
   };
@@ -153,12 +161,12 @@ function postOrders({ requester }: ClientEnv): RunOrder {
       orderTimeoutMs,
       (outcome) => {
         if (outcome.kind !== "response")
-          done(new Error(`${node} did not answer: ${outcome.error}`));
+          done(new Error(`${node} did not respond: ${outcome.error}`));
         else
           done(
             outcome.status === 200
               ? null
-              : new Error(`${node} answered ${JSON.stringify(outcome.body)}`),
+              : new Error(`${node} responded with ${JSON.stringify(outcome.body)}`),
           );
       },
     );

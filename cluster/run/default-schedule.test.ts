@@ -110,7 +110,7 @@ t.test("a long duration repeats the schedule", async (t) => {
 t.test("faults that had no turn are one reason, and are listed as skipped", async (t) => {
   const { vacuous, exercised } = runVirtualSystem({}, {}, { duration: "7s" });
 
-  t.match(vacuous[0], /^the load ended before any lose-messages or slow-links began/);
+  t.match(vacuous[0], /^the load ended before any lose-messages or slow-links fault started/);
   t.match(exercised?.skipped[0], {
     fault: "lose-messages",
     reason: "the run ended before it began",
@@ -129,7 +129,7 @@ t.test("a slow restart delays the next fault, and does not count against recover
 t.test("a restart that takes too long names its key", async (t) => {
   const { environment } = runVirtualSystem({ readyAfterMs: 70_000 });
 
-  t.match(environment[0], /^kill-1 .*not ready again within timeouts.restart \(60s\)/);
+  t.match(environment[0], /^kill-1 .*not ready within timeouts.restart \(60s\)/);
 });
 
 t.test("in a timed schedule, a slow restart holds up only faults that need the node", async (t) => {
@@ -155,7 +155,7 @@ t.test("in a timed schedule, a slow restart holds up only faults that need the n
 t.test("advice starts with errors that occur without any fault", async (t) => {
   const { vacuous } = runVirtualSystem({ hangs: () => true });
 
-  t.match(vacuous[0], /^only 0 mutations were acknowledged.*"timeout"/);
+  t.match(vacuous[0], /^too few writes were acknowledged: 0 .*"timeout"/);
 });
 
 t.test("lost messages do not count if the clients bypass the proxy", async (t) => {

@@ -69,14 +69,14 @@ t.test("the check does not wait for unrelated blocked operations", async (t) => 
 
 t.test("the check waits for a missing condition, and reports it on timeout", async (t) => {
   const cases: readonly [Says, string][] = [
-    [() => ({}), "no node led"],
+    [() => ({}), "there was no leader"],
     [
       (node) => (node === "n1" ? leads : { lastApplied: node === "n2" ? 7 : 9 }),
       "n2 had applied 7 of 9 committed entries",
     ],
     [
       (node) => (node === "n1" ? leads : { term: node === "n3" ? 4 : 3 }),
-      "n3 was in term 4, the leader in 3",
+      "n3 was in term 4, but the leader was in term 3",
     ],
   ];
   for (const [says, missing] of cases) {

@@ -123,9 +123,9 @@ function statusesOf(probes: readonly StatusProbe[]): Statuses {
 function whatIsMissing(nodes: readonly NodeName[], probes: readonly StatusProbe[]): string | null {
   const statuses = statusesOf(probes);
   const silent = nodes.filter((_, at) => statuses[at] === null);
-  if (silent.length > 0) return `${silent.join(", ")} did not answer`;
+  if (silent.length > 0) return `${silent.join(", ")} did not respond`;
   const leader = leaderAmong(statuses);
-  if (leader === null) return tellRoles(statuses) ? "no node led" : null;
+  if (leader === null) return tellRoles(statuses) ? "there was no leader" : null;
   const { commitIndex = 0 } = leader;
   const behind = nodes.flatMap((node, at) => {
     const applied = statuses[at]?.lastApplied;
@@ -136,7 +136,9 @@ function whatIsMissing(nodes: readonly NodeName[], probes: readonly StatusProbe[
     const term = statuses[at]?.term ?? 0;
     return term === leader.term ? [] : [`${node} was in term ${term}`];
   });
-  return elsewhere.length === 0 ? null : `${elsewhere.join(", ")}, the leader in ${leader.term}`;
+  return elsewhere.length === 0
+    ? null
+    : `${elsewhere.join(", ")}, but the leader was in term ${leader.term}`;
 }
 
 /** Whether any node reports its role. */

@@ -19,7 +19,7 @@ t.test(
       new Promise((resolve) => signal.addEventListener("abort", () => resolve()));
     await t.rejects(whileAllLive({ unexpectedExits: () => [exit] }, never, work), {
       code: "E_NODE_EXITED",
-      message: /^n2 ended .*exit status 2.*\n {2}unknown flag --nmae\n/,
+      message: /^n2 exited .*exit status 2.*\n {2}unknown flag --nmae\n/,
     });
   },
 );

@@ -10,8 +10,8 @@ const lookEveryMs = 100;
  * a finding.
  */
 export function endedEarly({ node, reason, lastLines }: ProcessExit): ClusterError {
-  const log = lastLines.length === 0 ? "it logged nothing" : "the last lines of its log:";
-  const message = `${node} ended before each operation had worked once (${reason}); ${log}`;
+  const log = lastLines.length === 0 ? "It logged nothing." : "Its last log lines:";
+  const message = `${node} exited before the preflight check finished (${reason}). ${log}`;
   return new ClusterError("E_NODE_EXITED", [message, ...lastLines].join("\n  "), { node });
 }
 
@@ -34,7 +34,9 @@ export async function whileAllLive(
     }
   })();
   try {
-    await interruptible(signal, "during the first check", () => Promise.race([working, watching]));
+    await interruptible(signal, "during the preflight check", () =>
+      Promise.race([working, watching]),
+    );
   } finally {
     over.abort();
     await Promise.allSettled([working, watching]);

@@ -16,7 +16,7 @@ export function findByName<T>(kind: string, name: string, items: ReadonlyMap<str
 /** Finds a planted bug of a subject, ignoring case. */
 export function findBug(subject: Subject, id: string): BugInfo {
   if (subject.bugs.length === 0) {
-    throw new InputError(`${subject.name} has no planted bugs, got --bug ${id}`);
+    throw new InputError(`cannot use --bug ${id}: ${subject.name} has no planted bugs`);
   }
   const bugs = new Map(subject.bugs.map((bug) => [bug.id, bug]));
   return findByName(`planted bug of ${subject.name}`, id.toUpperCase(), bugs);

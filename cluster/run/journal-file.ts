@@ -1,5 +1,5 @@
 import { closeSync, ftruncateSync, openSync, writeSync } from "node:fs";
-import { formatHeader, formatOp, type HistoryHeader } from "porcupine-ts";
+import { formatHeader, formatOp, type HistoryHeader, messageOf } from "porcupine-ts";
 import type { Journal } from "../../workloads/clients/recorder.ts";
 import { ClusterError } from "../interfaces/errors.ts";
 
@@ -49,7 +49,6 @@ function openNew(file: string): number {
 }
 
 function diskError(file: string, size: number, cause: unknown): ClusterError {
-  const reason = cause instanceof Error ? cause.message : String(cause);
-  const message = `expected to write the history to ${file}, got ${reason}; ${size} bytes are safe`;
+  const message = `cannot write the history to ${file}: ${messageOf(cause)}. The first ${size} bytes were saved.`;
   return new ClusterError("E_DISK", message, {}, { cause });
 }

@@ -1,4 +1,6 @@
 import { type Anomaly, HistoryStream, type Model, models, OpFeed } from "porcupine-ts";
+import { classes, classOfKind, headlineOf } from "../../reports/explanation/anomaly-classes.ts";
+import { withClients } from "../../reports/wording/describe.ts";
 import type { Journal } from "../../workloads/clients/recorder.ts";
 import type { Workload } from "../../workloads/workload.ts";
 
@@ -60,9 +62,9 @@ function modelOf({ check }: Workload): Model | undefined {
 
 /** A one-line description for the live output. */
 export function describeAnomaly(anomaly: Anomaly): string {
-  const { kind, key, operation, related, expected, observed } = anomaly;
-  const where = key === undefined ? "" : ` on key ${key}`;
+  const { kind, key = null, operation, related, expected, observed } = anomaly;
+  const name = headlineOf(classes[classOfKind(kind)].title, key);
   const others = related.length === 0 ? "" : ` (see op ${related.join(", ")})`;
   const wanted = expected === undefined ? "" : `; expected ${expected}`;
-  return `violation: ${kind}${where} at op ${operation}: ${observed}${wanted}${others}`;
+  return `${name} at op ${operation}: ${withClients(`${observed}${wanted}`)}${others}`;
 }

@@ -3,13 +3,19 @@ import type { HistoryHeader } from "porcupine-ts";
 import { readHistory } from "porcupine-ts/node";
 import { formatSchedule } from "../../nemesis/plan/format-schedule.ts";
 import { faultRecords } from "../../nemesis/verdict/fault-records.ts";
+import type { RunResult } from "../../reports/result.ts";
+import { formatCount } from "../../reports/wording/describe.ts";
 import { checkOption } from "../../workloads/check-option.ts";
 import { nemesisLine } from "../../workloads/clients/recorder.ts";
 import type { Cluster } from "../interfaces/control.ts";
 import type { ProcessExit } from "../interfaces/exits.ts";
 import type { ClientEnv } from "../interfaces/node-env.ts";
 import { isShipped } from "../interfaces/subject.ts";
-import { type ClientsAndNemesis, createClientsAndNemesis } from "./clients-and-nemesis.ts";
+import {
+  type ClientsAndNemesis,
+  createClientsAndNemesis,
+  withTimestamps,
+} from "./clients-and-nemesis.ts";
 import { demandLiveness } from "./demand-liveness.ts";
 import { openJournalFile } from "./journal-file.ts";
 import { describeAnomaly, watchJournal } from "./live-check.ts";
@@ -95,7 +101,7 @@ export function emptyLoad(
   openJournalFile(join(request.runDir, "history.jsonl"), header).close();
   const { nodes } = cluster.control;
   for (const { node, reason } of exits) {
-    request.onProgress(`${node} ended by itself while it started: ${reason}`);
+    request.onProgress(`${node} crashed during startup: ${reason}`);
   }
   return {
     ops: [],
@@ -124,19 +130,25 @@ async function runUntilEnd(
   actors: ClientsAndNemesis,
   exits: ProcessExit[],
 ): Promise<void> {
-  const { workload, subject, soft, onProgress } = request;
+  const { workload, subject, soft } = request;
+  const onProgress = withTimestamps(env.clock, request.onProgress);
   const { interpreter, recorder } = actors;
   let isDeserted = false;
   const isOver = (): boolean =>
     soft.aborted || isDeserted || exits.some(({ isEnvironment }) => isEnvironment);
-  const ticker = showProgress(request, interpreter.counts);
+  const length =
+    workload.endsWithSchedule === true ? "" : ` (load ends at ${workload.durationMs / 1000}s)`;
+  const ticker = setInterval(
+    () => onProgress(describeOutcomes(interpreter.counts()) + length),
+    process.stderr.isTTY === true ? 500 : 10_000,
+  );
   let end = (): void => undefined;
   let areOutOfReach = false;
   const watcher = setInterval(() => {
     const seen = cluster.unexpectedExits();
     exits.push(...seen);
     for (const { node, reason, isOutOfReach } of seen) {
-      if (isOutOfReach !== true) onProgress(`${node} ended: ${reason}`);
+      if (isOutOfReach !== true) onProgress(`${node} exited: ${reason}`);
       // If one node is unreachable, all are, so report it once.
       else if (!areOutOfReach) onProgress(`${node}: ${reason}`);
       areOutOfReach ||= isOutOfReach === true;
@@ -144,7 +156,7 @@ async function runUntilEnd(
     if (areOutOfReach) actors.nemesis.giveUpHealing();
     if (!isOver() && areAllGone(cluster, exits)) {
       isDeserted = true;
-      onProgress("no node is left: the load ends");
+      onProgress("all nodes have exited; stopping the load");
     }
     if (isOver()) end();
   }, 500);
@@ -169,7 +181,7 @@ async function runUntilEnd(
               done,
             ),
           isOver,
-          onProgress,
+          onProgress: request.onProgress,
         },
         resolve,
       );
@@ -184,19 +196,6 @@ async function runUntilEnd(
   }
 }
 
-function showProgress(
-  { workload, onProgress }: RunRequest,
-  counts: () => { ok: number; fail: number; info: number },
-): NodeJS.Timeout {
-  const startMs = performance.now();
-  const everyMs = process.stderr.isTTY === true ? 500 : 10_000;
-  return setInterval(() => {
-    const { ok, fail, info } = counts();
-    const seconds = Math.round((performance.now() - startMs) / 1000);
-    const total = Math.round(workload.durationMs / 1000);
-    const ofTotal =
-      seconds > total ? `${seconds - total} s after the load` : `${seconds} s of ${total} s`;
-    const time = workload.endsWithSchedule === true ? `${seconds} s` : ofTotal;
-    onProgress(`${time}: ${ok} ok, ${fail} fail, ${info} info`);
-  }, everyMs);
+function describeOutcomes({ ok, fail, info }: RunResult["operations"]): string {
+  return `${formatCount(ok)} ok, ${formatCount(fail)} failed, ${formatCount(info)} unknown`;
 }

@@ -62,9 +62,9 @@ t.test("the load ends with a finding when all nodes have crashed", async (t) => 
   const driver = signalling(runDir, ["n1", "n2", "n3"], "SIGUSR2");
   const result = await play(text, driver, runDir, (line) => said.push(line));
 
-  t.match(result, { verdict: "invalid", sentence: /ended by itself/ });
+  t.match(result, { verdict: "invalid", sentence: /n\d crashed/ });
   t.strictSame(result.environment, []);
-  t.equal(said.filter((line) => line.includes("no node is left")).length, 1);
+  t.equal(said.filter((line) => line.includes("all nodes have exited")).length, 1);
 });
 
 t.test(
@@ -73,7 +73,7 @@ t.test(
     const runDir = t.testdir({});
     const result = await play(text, signalling(runDir, ["n1"], "SIGKILL"), runDir);
 
-    t.match(result.environment, [/n1 was ended by the machine/]);
+    t.match(result.environment, [/n1 was killed by the host/]);
     t.not(result.verdict, "invalid");
   },
 );

@@ -1,8 +1,8 @@
 import t from "tap";
+import { createVirtualClock } from "../../nemesis/testing/virtual-clock.ts";
 import type { Outcome, Request } from "../interfaces/node-env.ts";
 import type { ClientContext, Completion } from "../interfaces/subject.ts";
 import { openKvClient } from "../subjects/kv-client.ts";
-import { createVirtualClock } from "../subjects/testing/virtual-clock.ts";
 import { openObserved } from "./observe-client.ts";
 
 /** The completion of one operation whose request copies have these outcomes. */
@@ -34,7 +34,7 @@ function completionOf(
   const completions: Completion[] = [];
   const client = openObserved(openKvClient, model, context);
   client.invoke({ key: "k", ...operation }, (completion) => completions.push(completion));
-  clock.run();
+  clock.run(60_000);
   t.equal(completions.length, 1);
   return completions[0];
 }

@@ -41,18 +41,18 @@ t.test(
   "a run that the driver or subject does not support is rejected before anything boots",
   async (t) => {
     const cases: readonly [string, string, AnyDriver, RegExp][] = [
-      ["raft-kv", reset, processDriver(), /asks for reset, which the process driver cannot do;/],
+      ["raft-kv", reset, processDriver(), /reset: not supported by the process driver$/],
       [
         "kvsrv",
         `${transfer}, ${membership}, ${kill}`,
         simDriver(),
-        /asks for transfer, membership, for which kvsrv takes no orders; take another subject, or --skip-/,
+        /Use another subject, or --skip-.*\n {2}transfer, membership: kvsrv does not support admin/,
       ],
       [
         "kvsrv",
         `${transfer}, ${reset}`,
         processDriver(),
-        /asks for transfer, for which kvsrv takes no orders, and for reset, which the process driver cannot do;/,
+        /transfer: kvsrv does not support admin commands\n {2}reset: not supported by the process driver$/,
       ],
     ];
     for (const [subject, faults, driver, message] of cases) {
@@ -70,8 +70,7 @@ const incapable: AnyDriver = {
 t.test("a fault that does not work on this machine is reported with the reason", async (t) => {
   t.throws(() => plan("raft-kv", `${kill}, { fault: slow-links, for: 1s }`, incapable), {
     constructor: InputError,
-    message:
-      /asks for slow-links, which does not work on this machine \(the kernel has no queue; load one\); take/,
+    message: /slow-links: not supported on this machine \(the kernel has no queue; load one\)/,
   });
 });
 
@@ -86,7 +85,7 @@ t.test(
     t.same(plan("raft-kv", clock, driver, {}, known).skippedFaults, []);
     const missing = new Map([["foreign-clock", "its processor is arm64"]]);
     t.throws(() => plan("raft-kv", clock, { ...driver, missing }, {}, known), {
-      message: /clock, which does not work on this machine \(its processor is arm64\); take --skip/,
+      message: /Use --skip.*\n {2}clock: not supported on this machine \(its processor is arm64\)/,
     });
     t.same(plan("raft-kv", clock, { ...driver, missing }).skippedFaults, [], "ours are preloaded");
   },
@@ -122,7 +121,7 @@ t.test("the same applies to the faults of a script", async (t) => {
     `{ at: 1s, action: inject, id: ${fault}, fault: ${fault}, instance: { targets: [n1] } }`;
   const script = `${step("reset")}, ${step("kill")}, { at: 2s, action: heal, id: reset }`;
 
-  const message = /asks for reset, which the process driver cannot do/;
+  const message = /reset: not supported by the process driver/;
   t.throws(() => plan("raft-kv", script, processDriver()), { constructor: InputError, message });
   const left = plan("raft-kv", script, processDriver(), { skipUnsupported: true });
   t.same([left.skippedFaults, [...left.needs]], [["reset"], ["kill"]]);

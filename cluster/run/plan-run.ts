@@ -44,7 +44,7 @@ export function planRun(options: {
   if ("containers" in subject && driver.name !== "docker") checkLocal(subject, driver, flags);
   if ("running" in subject && driver.name !== "running") {
     throw new InputError(
-      `${subject.name} runs already, outside of this campaign: \`whitewater run\` plays on it`,
+      `${subject.name} is an existing cluster, which a campaign cannot test. Use \`whitewater run\`.`,
     );
   }
   const { needs, unsupported } = splitFaults(workload, { driver, subject, faults });
@@ -81,12 +81,12 @@ function checkLocal(
 ): void {
   if (driver.name !== "process" || containers.localOf === undefined) {
     throw new InputError(
-      `${name} runs in containers: it needs a Docker engine, not --driver ${driver.name}`,
+      `${name} runs in containers, so it needs Docker and cannot use --driver ${driver.name}`,
     );
   }
   if (keep || image !== undefined) {
     throw new InputError(
-      `the nodes of ${name} are local processes here: --keep and --image need Docker`,
+      `--keep and --image need Docker, but the nodes of ${name} run as local processes`,
     );
   }
 }
@@ -98,28 +98,28 @@ export function whyNot(
 ): string | null {
   const need = fault?.needs;
   if (need === "orders") {
-    return subject.order === null ? `for which ${subject.name} takes no orders` : null;
+    return subject.order === null ? `${subject.name} does not support admin commands` : null;
   }
   if (need === "written-orders") {
     return (isShipped(subject) ? subject.writtenOrders : (subject.protocol?.orders ?? [])).length >
       0
       ? null
-      : `for which ${subject.name} has no orders in a system file`;
+      : `${subject.name} has no admin commands in a system file`;
   }
   if (need === "crash-step" && subject.protocol === undefined)
-    return `for which ${subject.name} names no steps`;
+    return `${subject.name} defines no crash steps`;
   if (need === "clock" && "containers" in subject) {
-    if (driver.name === "process") return "which needs Docker for a program that is not ours";
+    if (driver.name === "process") return "a third-party system needs Docker for clock faults";
     const problem = driver.missing?.get("foreign-clock");
-    return problem === undefined ? null : `which does not work on this machine (${problem})`;
+    return problem === undefined ? null : `not supported on this machine (${problem})`;
   }
   if ("running" in subject && !driver.capabilities.has(need ?? "kill")) {
-    return `which takes commands for nodes that run already, and ${subject.name} has none for it`;
+    return `${subject.name} is an existing cluster, and its \`commands\` do not cover this fault`;
   }
   const missing = driver.missing?.get(need ?? "");
-  if (missing !== undefined) return `which does not work on this machine (${missing})`;
+  if (missing !== undefined) return `not supported on this machine (${missing})`;
   const isPossible = isCapability(need) && driver.capabilities.has(need);
-  return isPossible ? null : `which the ${driver.name} driver cannot do`;
+  return isPossible ? null : `not supported by the ${driver.name} driver`;
 }
 
 function whyUnsupported(
@@ -136,9 +136,9 @@ function whyUnsupported(
       instead.add("another subject");
     else if (!isShipped(run.subject)) instead.add("another driver");
   }
-  const told = [...asked].map(([why, them]) => `${them.join(", ")}, ${why}`);
-  const ways = [...instead, "--skip-unsupported to run without"];
-  return `${run.source} asks for ${told.join(", and for ")}; take ${ways.join(", or ")}`;
+  const told = [...asked].map(([why, them]) => `${them.join(", ")}: ${why}`);
+  const ways = [...instead, "--skip-unsupported to run without these faults"];
+  return `${run.source} uses unsupported faults. Use ${ways.join(", or ")}.\n  ${told.join("\n  ")}`;
 }
 
 /** The driver capabilities that the schedule needs, and the fault kinds that the driver or subject does not support. */

@@ -21,11 +21,12 @@ export async function resultOf(
   },
 ): Promise<RunResult> {
   const { workload, subject, clockErrorNs: errorNs } = { ...played, ...of };
+  const { vacuousCodes: _, ...judged } = of.judged;
   return {
     whitewater: 1,
     run: played.run,
-    ...of.judged,
-    ...(of.judged.exercised && { exercised: withPlannedSkips(of.judged.exercised, played) }),
+    ...judged,
+    ...(judged.exercised && { exercised: withPlannedSkips(judged.exercised, played) }),
     workload: workload.name,
     subject: subject.name,
     driver: played.driver.name,
@@ -43,7 +44,7 @@ export async function resultOf(
       ...(await hostProvenance()),
       ...of.provenance,
       ...(errorNs > 0 && {
-        "clock of the nodes": `not the history's; their times are exact to ${(errorNs / 1e6).toFixed(1)} ms`,
+        "clock of the nodes": `differs from the history's clock; node times are accurate to ${(errorNs / 1e6).toFixed(1)} ms`,
       }),
       "reads the wall clock": wallClockWords(subject.readsWallClock),
     },
@@ -55,7 +56,7 @@ function withPlannedSkips(exercised: Exercised, played: Played): Exercised {
   const { subject, workload, faults, skippedFaults } = played;
   const skipped = skippedFaults.map((fault) => ({
     fault,
-    reason: `a fault ${whyNot(faults.get(fault), played)}`,
+    reason: whyNot(faults.get(fault), played) ?? "",
   }));
   const isOptedOut = isShipped(subject) && !subject.allowsRestartAll && workload.nodes > 1;
   if (isOptedOut && workload.nemesis.sequential === true && exercised.fullRestarts === 0) {
@@ -65,6 +66,6 @@ function withPlannedSkips(exercised: Exercised, played: Played): Exercised {
 }
 
 function wallClockWords(readsWallClock: boolean | null): string {
-  if (readsWallClock === null) return "not known";
-  return readsWallClock ? "yes" : "no, nothing it decides";
+  if (readsWallClock === null) return "unknown";
+  return readsWallClock ? "yes" : "no";
 }

@@ -1,13 +1,14 @@
 import { once } from "node:events";
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { Op } from "porcupine-ts";
+import { messageOf, type Op } from "porcupine-ts";
 import { runChecks } from "porcupine-ts/node";
 import { type Lives, livesOf } from "../../reports/nodes/fault-holds.ts";
 import { linesOf, readTraces } from "../../reports/nodes/read-recordings.ts";
 import type { CheckerResult, RunResult } from "../../reports/result.ts";
 import type { RunFiles } from "../../reports/run-files.ts";
 import { writeReport, writeResult } from "../../reports/store/run-folder.ts";
+import { plural } from "../../reports/wording/describe.ts";
 import { formatWorkload } from "../../workloads/reader/convert-workload.ts";
 import type { BootOptions, Cluster, Driver, Software } from "../interfaces/control.ts";
 import { ClusterError } from "../interfaces/errors.ts";
@@ -55,7 +56,7 @@ export async function runLifecycle(request: RunRequest): Promise<RunResult> {
       : await driver.drive(request);
   const { load } = driven;
 
-  onProgress(`checking ${load.ops.length} lines of history`);
+  onProgress(`checking ${plural(load.ops.length, "history line")}`);
   const durationMs = driven.durationMs ?? Math.round(performance.now() - startedMs);
   const { checks, environment } = await checkAndRelease(request, driven);
   const traces = await tracesToTell(runDir, checks);
@@ -191,8 +192,7 @@ async function writeAll(runDir: string, schedule: string, result: RunResult): Pr
     await writeReport(runDir, result);
     return [];
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    return [`the report could not be written to ${runDir} (${reason}); the history is there`];
+    return [`cannot write the report to ${runDir} (${messageOf(error)}). The history was saved.`];
   }
 }
 
@@ -215,11 +215,11 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<Driven>
   const logFolder = join(request.runDir, "logs");
   const env = { clock: createHostClock(originNs), requester, addresses, clientLauncher, logFolder };
   try {
-    onProgress("waiting until every node answers and one leads");
+    onProgress("waiting for all nodes to respond and elect a leader");
     const signal = request.soft;
     const exits = await untilHealthy({ cluster, subject, env, signal });
     if (exits.length === 0 && subject.checkFirst !== undefined) {
-      onProgress("doing each operation once, before the first fault");
+      onProgress("preflight check: running each operation once");
       const { checkFirst } = subject;
       await whileAllLive(cluster, signal, (live) => checkFirst(env, cluster.control.nodes, live));
       await whileAllLive(cluster, signal, async (live) => {
@@ -305,13 +305,9 @@ async function endCluster(
       errors.push(`the cluster could not be left running: ${messageOf(error)}`);
     }
   }
-  onProgress("taking the cluster down");
+  onProgress("removing the cluster");
   await cluster.down().catch((error: unknown) => {
-    errors.push(`clean-up failed: ${messageOf(error)}`);
+    errors.push(`cleanup failed: ${messageOf(error)}`);
   });
   return errors;
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -2,7 +2,7 @@ import type { FinalReadsOutcome } from "../../workloads/clients/final-reads.ts";
 import { nemesisLine } from "../../workloads/clients/recorder.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import type { Clock, Timer } from "../interfaces/node-env.ts";
-import type { ClientsAndNemesis } from "./clients-and-nemesis.ts";
+import { type ClientsAndNemesis, withTimestamps } from "./clients-and-nemesis.ts";
 import { type EndOfRun, owesService } from "./verdict/availability.ts";
 
 export type PhasesOptions = {
@@ -27,7 +27,8 @@ export type Phases = {
  * `done` once, when nothing is in flight. The caller closes the actors.
  */
 export function runPhases(options: PhasesOptions, done: () => void): Phases {
-  const { actors, workload, clock, onProgress } = options;
+  const { actors, workload, clock } = options;
+  const onProgress = options.onProgress && withTimestamps(clock, options.onProgress);
   const { interpreter, nemesis, recorder, recoveryMs } = actors;
   const checksLiveness = workload.check.some(({ checker }) => checker === "liveness");
   let settling: Timer | null = null;
@@ -40,7 +41,7 @@ export function runPhases(options: PhasesOptions, done: () => void): Phases {
   }
 
   function heal(): void {
-    onProgress?.("healing");
+    onProgress?.("healing all faults");
     nemesis.stop(awaitService);
   }
 
@@ -74,7 +75,7 @@ export function runPhases(options: PhasesOptions, done: () => void): Phases {
     if (isOver()) done();
     else if (!checksLiveness) readEveryKey();
     else {
-      onProgress?.("waiting until the healed core serves");
+      onProgress?.("checking liveness");
       options.demandLiveness(readEveryKey);
     }
   }
@@ -84,7 +85,7 @@ export function runPhases(options: PhasesOptions, done: () => void): Phases {
       finish(null);
       return;
     }
-    onProgress?.("reading every key");
+    onProgress?.("running the final reads");
     // A system that has already missed the limit gets one more try, not the whole limit again.
     const withinMs = isServing === false ? Math.min(workload.timeoutMs, recoveryMs) : recoveryMs;
     interpreter.runFinalReads(withinMs, finish);

@@ -1,14 +1,22 @@
 import type { CellName } from "../../reports/campaign/campaign.ts";
 import type { NowWriter } from "../../reports/campaign/files/now.ts";
 import type { RunResult } from "../../reports/result.ts";
+import { findingInPrefix, isDiskFull } from "./campaign/salvage-finding.ts";
 import { runLifecycle } from "./run-lifecycle.ts";
 import type { RunRequest } from "./run-request.ts";
 
 /** Executes the run and publishes its progress in its folder, for `whitewater serve`. */
 export function runWatched(
   request: RunRequest,
-  { now, name }: { readonly now: NowWriter; readonly name: CellName },
+  options: {
+    readonly now: NowWriter;
+    readonly name: CellName;
+    /** If present, a full disk does not hide an anomaly that was already recorded. Receives the disk error in that case. */
+    readonly onSalvaged?: (error: Error) => void;
+  },
 ): Promise<RunResult> {
+  const { now, name, onSalvaged } = options;
+  const startedAt = new Date();
   const { workload, driver, seed } = request;
   const watch = now.begin({ ...name, seed, driver: driver.name, loadMs: workload.durationMs });
   return runLifecycle({
@@ -21,5 +29,16 @@ export function runWatched(
       watch.violation(line);
       request.onViolation(line);
     },
-  }).finally(watch.end);
+  })
+    .finally(watch.end)
+    .catch(async (error: unknown) => {
+      if (onSalvaged === undefined || !isDiskFull(error)) throw error;
+      const found = await findingInPrefix(request, request.runDir, {
+        startedAt,
+        reason: error.message,
+      });
+      if (found === null) throw error;
+      onSalvaged(error);
+      return found;
+    });
 }

@@ -41,7 +41,7 @@ t.test("only the frame faults that the driver supports are recorded", async (t) 
     ).finish();
   t.match(ofLoss(200)[0], { effective: true, detail: { lossPermille: 200 } });
   t.notOk(ofLoss(200).some(({ detail }) => "duplicatePermille" in detail));
-  t.match(ofLoss(0)[0], { skipped: "frames cannot be doubled here" });
+  t.match(ofLoss(0)[0], { skipped: "this driver cannot duplicate messages" });
 });
 
 t.test("the same seed gives the same lines", async (t) => {

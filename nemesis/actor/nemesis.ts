@@ -213,7 +213,7 @@ class Actor implements Nemesis {
 
   #faultCalled(name: string): Fault {
     const fault = this.#options.faults.get(name);
-    if (fault === undefined) throw new Error(`no fault ${name}`);
+    if (fault === undefined) throw new Error(`unknown fault ${name}`);
     return fault;
   }
 
@@ -234,7 +234,7 @@ class Actor implements Nemesis {
   #complete(fault: Fault, instance: Instance): Instance | string {
     const effect = fault.effectOf?.(instance, this.#known) ?? instance.effect;
     if (typeof effect === "string") return effect;
-    // A run's schedule.yaml does not record `atlas`, so the limits apply only if a script sets `within` explicitly.
+    // A run's schedule.yaml does not record `faultLimits`, so the limits apply only if a script sets `within` explicitly.
     const whyNot =
       this.#spec.atlas === "within"
         ? this.#whyNot(effect)
@@ -374,7 +374,7 @@ class Actor implements Nemesis {
     this.#lines.push(line);
     this.#options.record(line);
     const { onProgress } = this.#options;
-    const text = onProgress === null ? null : progressText(line);
+    const text = onProgress === null ? null : progressText(line, this.#lines);
     if (text !== null) onProgress?.(text);
   }
 

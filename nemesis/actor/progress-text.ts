@@ -1,18 +1,36 @@
 import type { NemesisLine } from "../verdict/fault-records.ts";
 
-/** The progress message for a nemesis line, or null if the line is not worth showing. */
-export function progressText({ f, value }: NemesisLine): string | null {
-  const { id, targets, detail, reason, evidence } = value;
-  switch (f) {
-    case "inject":
-      return `${id}: ${String(targets)} ${JSON.stringify(detail)}`;
-    case "healed":
-      return `${id}: healed`;
-    case "judge":
-      return value["healed"] === false ? `${id} outlived its heal: ${evidence}` : null;
-    case "skip":
-      return `${id}: skipped, ${reason}`;
-    default:
-      return null;
+/** What healing these faults does to a node. */
+const healVerbs = new Map([
+  ["kill", "restart"],
+  ["power-loss", "restart"],
+  ["pause", "resume"],
+]);
+
+/** The progress message for a nemesis line, or null if the line is not worth showing. `lines` holds the fault's injection. */
+export function progressText(
+  { f, value }: NemesisLine,
+  lines: readonly NemesisLine[],
+): string | null {
+  if (f === "skip") return `skip ${value["fault"]}: ${value["reason"]}`;
+  const injected = lines.findLast(
+    (line) => line.f === "inject" && line.value["id"] === value["id"],
+  );
+  const { fault, targets = [], detail = {} } = injected?.value ?? {};
+  const nodes = [targets].flat().join(", ");
+  if (f === "inject") return [fault, nodes, ...settings(detail)].filter(Boolean).join(" ");
+  if (f === "judge" && value["healed"] === false) {
+    return `${fault} ${nodes} is still in effect after it was healed: ${value["evidence"]}`;
   }
+  if (f !== "healed") return null;
+  if (value["error"] !== undefined) return `cannot heal ${fault} ${nodes}: ${value["error"]}`;
+  return `${healVerbs.get(String(fault)) ?? `heal ${fault}`} ${nodes}`;
+}
+
+/** `shape=halves`, `n1.offsetMs=-80`. */
+function settings(value: unknown, path: readonly string[] = []): string[] {
+  if (typeof value !== "object" || value === null || Array.isArray(value)) {
+    return [`${path.join(".")}=${value}`];
+  }
+  return Object.entries(value).flatMap(([key, part]) => settings(part, [...path, key]));
 }

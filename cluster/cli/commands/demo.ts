@@ -10,11 +10,12 @@ import { typedCommand } from "../../run/repeat-command.ts";
 import { timestamp } from "../../run/run-id.ts";
 import { runLifecycle } from "../../run/run-lifecycle.ts";
 import { chooseDriver } from "../choose-driver.ts";
+import { announceRun } from "../terminal/announce-run.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
 import { readNamed } from "../terminal/inputs.ts";
 import { watchInterrupts } from "../terminal/interrupt.ts";
 import { openInBrowser } from "../terminal/open-browser.ts";
-import { createOutput, visiblePath } from "../terminal/output.ts";
+import { createOutput } from "../terminal/output.ts";
 
 type DemoFlags = { readonly open?: boolean; readonly json?: boolean };
 
@@ -50,9 +51,10 @@ async function demoCommand(open: boolean, json: boolean): Promise<number> {
   const plan = planRun({ workload, source: workloadName, flags, registries, driver, seed });
   const runDir = await createRunDir({ run: `demo-${timestamp(new Date())}` });
   const bug = findBug(plan.subject, flags.bug);
-  output.say(`planted  ${bug.breaks} (bug ${bug.id} of ${workload.subject})`);
-  output.say(`harm     a client may see ${bug.clientMaySee}`);
-  output.progress("playing: five nodes, eight clients, and what breaks");
+  output.paragraph(`${bug.breaks}.`, `Planted bug ${bug.id}: `);
+  output.paragraph(`${bug.clientMaySee}.`, "Possible effect: ");
+  output.say("");
+  output.progress("simulating 5 nodes and 8 clients under faults");
 
   const { soft, hard, dispose } = watchInterrupts(output.warn);
   const silent = (): void => undefined;
@@ -62,10 +64,12 @@ async function demoCommand(open: boolean, json: boolean): Promise<number> {
   assert.equal(result.verdict, "invalid", "the planted bug is found");
 
   const page = join(runDir, "report.html");
-  output.say(`found    ${result.sentence}`);
-  output.say(`page     ${visiblePath(page)}`);
-  output.say(`\nWhat to try next:`);
-  for (const [words, what] of next) output.say(`  ${typedCommand(...words)}  # ${what}`);
+  await announceRun(output, runDir, result, {
+    label: "Verdict",
+    text: "INVALID, as intended: Whitewater found the planted bug",
+  });
+  output.say("\nWhat to try next:");
+  for (const [words, what] of next) output.say(`  # ${what}\n  ${typedCommand(...words)}`);
   const { sentence } = result;
   output.json({ planted: bug.breaks, sentence, report: relative(".", page) });
   if (open) await openInBrowser(resolve(page), output.note);
@@ -73,7 +77,7 @@ async function demoCommand(open: boolean, json: boolean): Promise<number> {
 }
 
 const next: readonly (readonly [words: readonly string[], what: string])[] = [
-  [["run", workloadName], "the store as it should be, on real nodes: about a minute"],
-  [["run", workloadName, "--bug", flags.bug], "the bug on real nodes"],
-  [["init", "workload"], "a workload of your own"],
+  [["run", workloadName], "Test the store without the bug, on real nodes (about a minute)"],
+  [["run", workloadName, "--bug", flags.bug], "Find the bug on real nodes"],
+  [["init", "workload"], "Write your own workload"],
 ];

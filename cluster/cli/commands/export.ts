@@ -10,6 +10,7 @@ import { chromeTrace } from "../../../reports/exports/chrome-trace.ts";
 import { readRun } from "../../../reports/store/run-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { viewModel } from "../../../reports/view-model.ts";
+import { plural } from "../../../reports/wording/describe.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { createOutput, visiblePath } from "../terminal/output.ts";
 
@@ -52,7 +53,7 @@ async function exportCommand(input: string, flags: ExportFlags): Promise<void> {
   const { out, json } = flags;
   const output = createOutput({ json: json === true, ...process });
   if (out === "-" && json === true) {
-    throw new InputError("--json and --out - both want stdout: expected one of them");
+    throw new InputError("--json and --out - both write to stdout. Use only one of them.");
   }
   if (out === "-") {
     await ofNamed(input, out, () => write(input, process.stdout, flags));
@@ -63,7 +64,9 @@ async function exportCommand(input: string, flags: ExportFlags): Promise<void> {
   await ofNamed(input, out, () => once(stream, "open"));
   try {
     const count = await ofNamed(input, out, () => write(input, stream, flags));
-    output.note(`${count} ${flags.format === "edn" ? "ops" : "operations"} in ${visiblePath(out)}`);
+    output.note(
+      `wrote ${plural(count, flags.format === "edn" ? "history line" : "operation")} to ${visiblePath(out)}`,
+    );
     output.json({ [flags.format === "edn" ? "ops" : "operations"]: count, out });
   } catch (error) {
     rmSync(out, { force: true });
@@ -90,10 +93,12 @@ async function ofNamed<T>(input: string, out: string, task: () => Promise<T>): P
     return await task();
   } catch (error) {
     if (error instanceof Error && "code" in error && error.code === "EEXIST") {
-      throw new InputError(`${out} exists: expected a name for a fresh file`, { cause: error });
+      throw new InputError(`${out} already exists. Choose another name for --out.`, {
+        cause: error,
+      });
     }
     if (error instanceof Error && "syscall" in error) {
-      const message = `cannot export ${input} to ${out}: expected a history.jsonl and a file to write`;
+      const message = `cannot export ${input} to ${out}: expected a readable history.jsonl and a writable output file`;
       throw new InputError(message, { cause: error });
     }
     throw error;

@@ -5,13 +5,14 @@ import type { ModelOperation } from "../../../workloads/models.ts";
 import { projectRoot } from "../../interfaces/project.ts";
 import type { Subject } from "../../interfaces/subject.ts";
 import { findByName } from "../../run/find-by-name.ts";
-import { createOutput } from "../terminal/output.ts";
+import { createOutput, type Output } from "../terminal/output.ts";
 
 type Entry = {
   readonly name: string;
   readonly summary: string;
   /** Lines to print below the entry. */
   readonly details?: readonly string[];
+  readonly group?: string;
 };
 
 /** Each list loads only its own items, because shell completion reads lists while the user types. */
@@ -50,14 +51,28 @@ export function declareList(command: Command): void {
         output.json(fault);
         return;
       }
-      const width = Math.max(0, ...entries.map(({ name }) => name.length));
-      for (const { name, summary, details = [] } of entries) {
-        output.say(`${name.padEnd(width)}  ${summary}`);
-        for (const line of details) output.say(`${" ".repeat(width)}  ${line}`);
-      }
-      const values = entries.map(({ details: _, ...entry }) => entry);
+      if (what === "bugs") printBugs(output, entries);
+      else printEntries(output, entries);
+      const values = entries.map(({ details: _, group: __, ...entry }) => entry);
       output.json(only === undefined ? values : values[0]);
     });
+}
+
+function printEntries(output: Output, entries: readonly Entry[]): void {
+  const width = Math.max(0, ...entries.map(({ name }) => name.length));
+  for (const { name, summary, details = [] } of entries) {
+    output.paragraph([summary, ...details].join("\n"), `${name.padEnd(width)}  `);
+  }
+}
+
+/** Prints a heading for each group. `--json` has a one-line summary of each bug instead. */
+function printBugs(output: Output, bugs: readonly Entry[]): void {
+  for (const [at, group] of [...new Set(bugs.map((bug) => bug.group))].entries()) {
+    output.say(`${at === 0 ? "" : "\n"}${group}`);
+    for (const { name, details = [] } of bugs.filter((bug) => bug.group === group)) {
+      output.paragraph(details.join("\n"), `  ${name.padEnd(4)} `);
+    }
+  }
 }
 
 function summaries(items: readonly Entry[]): Entry[] {
@@ -73,7 +88,7 @@ async function listModels(): Promise<Entry[]> {
     summary: known[name]?.summary ?? "",
     ...model,
     details: [
-      `choose it when ${model.chooseWhen}`.replaceAll("`", ""),
+      `choose this model when ${model.chooseWhen}`.replaceAll("`", ""),
       ...Object.entries(model.operations).map(describeModelOperation),
     ],
   }));
@@ -87,7 +102,7 @@ function describeModelOperation([f, { given, answers, refusals }]: [
   return [
     given === "" ? f : `${f}: ${given}`,
     answers === "" ? "" : ` -> ${answers}`,
-    words.length === 0 ? "" : `; refused: ${words.join(", ")}`,
+    words.length === 0 ? "" : `; rejections: ${words.join(", ")}`,
   ]
     .join("")
     .replaceAll("`", "");
@@ -123,7 +138,9 @@ async function bugs(): Promise<Entry[]> {
         plantedIn,
         guided,
         equivalent,
-        summary: `${subject.name} ${plantedIn}, ${family}: ${breaks}; a client may see: ${clientMaySee}`,
+        summary: `${subject.name} ${plantedIn}, ${family}: ${breaks}; effect: ${clientMaySee}`,
+        group: `${subject.name} ${plantedIn}: ${family}`,
+        details: [breaks, `effect: ${clientMaySee}`],
       };
     }),
   );

@@ -1,9 +1,10 @@
 import { relative, resolve } from "node:path";
 import type { Command } from "commander";
-import { writeReport } from "../../../reports/store/run-folder.ts";
+import { readResult, writeReport } from "../../../reports/store/run-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
+import { announceRun } from "../terminal/announce-run.ts";
 import { openInBrowser } from "../terminal/open-browser.ts";
-import { createOutput, visiblePath } from "../terminal/output.ts";
+import { createOutput } from "../terminal/output.ts";
 
 type ReportFlags = { readonly json?: boolean; readonly open?: boolean };
 
@@ -17,7 +18,12 @@ export function declareReport(command: Command): void {
       const output = createOutput({ json: flags.json === true, ...process });
       const page = await writeReport(runDir);
       const report = relative(".", page);
-      output.say(`report  ${visiblePath(page)}`);
+      const result = await readResult(runDir);
+      // The run's exit code is not this command's.
+      await announceRun(output, runDir, result, {
+        label: "Verdict",
+        text: result.verdict.toUpperCase(),
+      });
       output.json({ report });
       if (flags.open === true) await openInBrowser(resolve(page), output.note);
     });

@@ -1,17 +1,21 @@
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
 import type { Command } from "commander";
+import { suiteOfRun } from "../../../reports/exports/suite.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import type { Driver, KeptNode } from "../../interfaces/control.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { RunRequest } from "../../run/run-request.ts";
-import { findSavedLogs } from "../../run/saved-logs.ts";
 import { playRun, removalOf } from "../play-run.ts";
 import { prepareRun, type RunFlags } from "../prepare-run.ts";
 import { reviewRun } from "../review-run.ts";
 import { announceRun } from "../terminal/announce-run.ts";
 import { confirm } from "../terminal/confirm.ts";
-import { formatError, logsLine } from "../terminal/errors.ts";
+import { formatError } from "../terminal/errors.ts";
 import { exitCodes, runExitCode } from "../terminal/exit-code.ts";
+import { tellGitHub } from "../terminal/github.ts";
 import { watchInterrupts } from "../terminal/interrupt.ts";
+import { verdictRow } from "../terminal/layout.ts";
 import {
   createOutput,
   type Output,
@@ -123,16 +127,19 @@ export async function runCommand(
       ...{ onProgress: output.progress, onNote: output.note },
     });
     const request = withDetails(amend(prepared), output);
-    output.note(`seed ${request.seed}, run ${visiblePath(request.runDir)}`);
+    output.note(`running with seed ${request.seed} in ${visiblePath(request.runDir)}`);
     const { result, outcome } = await playRun(request, flags, (nodes) =>
       tellKept(output, request.run, nodes),
     );
-    announceRun(output, request, result, outcome);
-    const logs = findSavedLogs(request.runDir);
-    if (logs !== null) output.say(logsLine(logs));
+    const exitCode = runExitCode(result);
+    for (const problem of result.environment) output.warn(`error: environment failure: ${problem}`);
+    await announceRun(output, request.runDir, result, verdictRow(result.verdict, exitCode));
+    output.json(outcome);
+    const summary = await readFile(join(request.runDir, "report.md"), "utf8").catch(() => "");
+    tellGitHub(suiteOfRun(result), summary, output);
     // An abandoned checker is still running in its thread, so exit without waiting for it.
-    if (interrupt.hard.aborted) process.exit(runExitCode(result));
-    return runExitCode(result);
+    if (interrupt.hard.aborted) process.exit(exitCode);
+    return exitCode;
   } catch (error) {
     if (!interrupt.soft.aborted) throw error;
     // Exit code 130 takes precedence over errors during shutdown.
@@ -152,8 +159,8 @@ function withDetails(request: RunRequest, { detail: onDetail }: Output): RunRequ
 }
 
 function tellKept(output: Output, run: string, nodes: readonly KeptNode[]): void {
-  output.warn(`left running, until ${removalOf(run)}`);
+  output.warn(`The cluster is still running. To remove it, run: ${removalOf(run)}`);
   for (const { node, address, look } of nodes) {
-    output.warn(`  ${node}  ${address ?? "has ended"}  ${look}`);
+    output.warn(`  ${node}  ${address ?? "exited"}  ${look}`);
   }
 }

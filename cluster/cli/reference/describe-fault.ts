@@ -60,7 +60,7 @@ async function driverSupport(
     return works(runningDriver(running as RunningCluster), { running }, names);
   };
   const containers = { containers: {} };
-  const withOrders = works(docker, containers, ["promote"]) ? "with `orders`" : "no";
+  const withOrders = works(docker, containers, ["promote"]) ? "with `admin`" : "no";
   const withCommands = worksOnExisting("kill", "start", "pause", "resume", "promote")
     ? "with `commands`"
     : "no";

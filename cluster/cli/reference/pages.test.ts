@@ -71,7 +71,7 @@ t.test("driver support depends on the driver and on the system", async (t) => {
     "`gfs`",
     "`gfs`",
     "no",
-    "with `orders`",
+    "with `admin`",
     "with `commands`",
   ]);
 });

@@ -1,40 +1,167 @@
-import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { headlineOf } from "../../../reports/explanation/anomaly-classes.ts";
+import { type Focus, focuses } from "../../../reports/explanation/anomaly-view.ts";
+import { endOf, fromNode } from "../../../reports/explanation/finding.ts";
 import { lastWords } from "../../../reports/explanation/nodes/last-words.ts";
-import { suiteOfRun } from "../../../reports/exports/suite.ts";
-import type { RunResult } from "../../../reports/result.ts";
+import { keysClause, lostWritesClause } from "../../../reports/explanation/totals.ts";
+import { outcomes } from "../../../reports/operations/operation.ts";
+import { readTable } from "../../../reports/operations/read-table.ts";
+import type { CheckerResult, RunResult } from "../../../reports/result.ts";
+import { readRun, writtenPage } from "../../../reports/store/run-folder.ts";
+import { factsOf } from "../../../reports/view-model.ts";
+import {
+  capitalized,
+  formatCount,
+  formatMoment,
+  plural,
+  printable,
+  withClients,
+} from "../../../reports/wording/describe.ts";
 import { exercisedLines } from "../../../reports/wording/exercised.ts";
-import type { RunRequest } from "../../run/run-request.ts";
-import type { RunOutcome } from "../run-outcome.ts";
-import { tellGitHub } from "./github.ts";
-import { type Output, visible, visiblePath } from "./output.ts";
+import { models } from "../../../workloads/models.ts";
+import { findSavedLogs } from "../../run/saved-logs.ts";
+import { marks, type Row, verbatimRow } from "./layout.ts";
+import { type Output, visiblePath } from "./output.ts";
 
-/** Prints the summary of a finished run. */
-export function announceRun(
+/** The report shows the rest of a larger anomaly. */
+export const operationsShownMax = 3;
+
+/** Prints a finished run: its checks, its first anomaly, and the totals, which start with the `verdict` row. */
+export async function announceRun(
   output: Output,
-  request: RunRequest,
+  runDir: string,
   result: RunResult,
-  outcome: RunOutcome,
-): void {
-  for (const problem of result.environment) output.warn(`environment: ${problem}`);
-  output.verdict(result.verdict, result.sentence);
-  for (const line of lastWords(result.checks)[0]?.lines ?? []) output.say(`  ${visible(line)}`);
+  verdict: Row,
+): Promise<void> {
+  if (output.isTerse) return output.verdict(result.verdict, result.sentence);
+  const { workload, subject, bug, nodes, driver, seed, checks } = result;
+  const system = bug === null ? subject : `${subject} with planted bug ${bug}`;
+  output.paragraph(
+    [workload, system, plural(nodes.length, "node"), `${driver} driver`, `seed ${seed}`].join(
+      " · ",
+    ),
+  );
+  // After a disk error the files may be incomplete, and that must not hide the verdict.
+  const focus = await firstAnomaly(runDir, result).catch(() => undefined);
+  const rejections = await expectedRejections(runDir, result).catch(() => "");
+  output.say("");
+  output.rows(checks.map((check) => checkRow(check, focus)));
+  if (focus !== undefined) printAnomaly(output, focus, checks);
+  else printCaveats(output, runDir, result);
+  for (const { node, lines } of lastWords(checks).slice(0, 1)) {
+    output.say([`\n  Last log lines of ${node}`, ...lines].join("\n    "));
+  }
+  const [page, logs] = [writtenPage(runDir), findSavedLogs(runDir)];
+  output.say("");
+  output.rows([
+    verdict,
+    { label: "Operations", text: describeOperations(result, rejections) },
+    { label: "Faults", text: describeFaults(result) },
+    ...exercisedLines(result).map(([label, text]) => ({ label, text })),
+    ...(result.notJudged ?? []).map((text) => ({ label: "Not checked", text })),
+    ...(logs === null ? [] : [verbatimRow("Logs", visiblePath(logs))]),
+    // If there is no report, `environment` gives the reason.
+    ...(page === null ? [] : [verbatimRow("Report", visiblePath(page))]),
+    verbatimRow("Reproduce", printable(result.repeat)),
+  ]);
+}
+
+async function firstAnomaly(runDir: string, result: RunResult): Promise<Focus | undefined> {
+  if (result.verdict !== "invalid") return undefined;
+  return focuses(result.checks, factsOf(await readRun(runDir, result)))[0];
+}
+
+/** The summary of a transaction check stays, because it lists the isolation levels that still hold. */
+function checkRow({ checker, verdict, summary, anomalies }: CheckerResult, focus?: Focus): Row {
+  const isExplained = focus?.checker === checker && anomalies[0]?.isolation === undefined;
+  const text = isExplained ? headlineOf(focus.title, focus.key) : withClients(summary);
+  return { mark: verdict, label: checker, text };
+}
+
+/** `Stale read on k2 (anomalies were found on 5 keys)`. */
+export function anomalyHeading(headline: string, checks: Parameters<typeof keysClause>[0]): string {
+  const totals = [lostWritesClause(checks), keysClause(checks)].filter((total) => total !== "");
+  return totals.length === 0 ? headline : `${headline} (${totals.join("; ")})`;
+}
+
+function printAnomaly(output: Output, focus: Focus, checks: readonly CheckerResult[]): void {
+  const { title, key, comparison, rule } = focus;
+  const named = focus.operations.filter(({ part }) => part !== "context");
+  const pair = named.filter(({ index }) => index === focus.operation || index === focus.rival);
+  const shown = named.length <= operationsShownMax ? named : pair;
+  output.say("");
+  output.paragraph(anomalyHeading(headlineOf(title, key), checks), "  ");
+  output.rows(
+    shown.map((one) => {
+      const name = one.f === "txn" ? `  T${one.index}` : "";
+      const label = `  ${formatMoment(endOf(one), 3)}  client ${one.process}${name}`;
+      return { label, text: `${one.asked} → ${one.answered}${fromNode(one)}` };
+    }),
+  );
+  const { title: lead, pieces = [], by } = comparison?.expected ?? {};
+  const expected = `${lead} ${pieces.map(({ text }) => text).join(" ")} (${by}).`;
+  // The sentence repeats the operations, so it is only for anomalies that a comparison cannot show.
+  const lines = comparison === null ? [focus.sentence] : [expected, focus.cause ?? ""];
+  const certainty = rule?.certainty === "proven" ? "Violated" : "Likely violated";
+  if (comparison !== null && rule !== null) lines.push(`${certainty} rule: ${rule.text}.`);
+  for (const line of lines.filter(Boolean)) output.paragraph(line, "    ");
+}
+
+/** Prints what limits the verdict, if no check row says it. */
+function printCaveats(output: Output, runDir: string, result: RunResult): void {
+  const { verdict, vacuous, checks, faults } = result;
   // A run with a finding needs no advice on how to find more.
-  if (result.vacuous.length > 0 && result.verdict !== "invalid") {
-    for (const reason of result.vacuous) output.say(`  vacuous: ${reason}`);
-    const file = visiblePath(join(request.runDir, "workload.yaml"));
-    output.say(`  to change a key of the workload, edit ${file} and run that file`);
+  if (vacuous.length > 0 && verdict !== "invalid") {
+    const file = visiblePath(join(runDir, "workload.yaml"));
+    output.say("\n  The run did not test enough to count as a pass");
+    for (const reason of vacuous)
+      output.paragraph(`${capitalized(reason)}.`, `    ${marks.vacuous} `);
+    output.paragraph(`To change a setting, edit \`${file}\` and run that file.`, "    ");
+  } else if (
+    verdict === "invalid" ||
+    checks.length === 0 ||
+    faults.some(({ effect }) => effect?.forgets?.length)
+  ) {
+    output.say("");
+    output.paragraph(result.sentence, "  ");
   }
-  for (const { checker, verdict, summary } of result.checks) {
-    output.say(`  ${checker}: ${verdict}, ${visible(summary)}`);
-  }
-  for (const [label, text] of exercisedLines(result)) {
-    output.say(`  ${label.toLowerCase()}: ${visible(text)}`);
-  }
-  // If there is no report, `environment` gives the reason.
-  if (outcome.report !== null) output.say(`report  ${visiblePath(outcome.report)}`);
-  output.say(`repeat  ${result.repeat}`);
-  output.json(outcome);
-  const summary = join(request.runDir, "report.md");
-  tellGitHub(suiteOfRun(result), existsSync(summary) ? readFileSync(summary, "utf8") : "", output);
+}
+
+/** For a pass: how many failures are results that a model defines, such as version conflicts. */
+async function expectedRejections(
+  runDir: string,
+  { verdict, operations }: RunResult,
+): Promise<string> {
+  if (verdict !== "valid" || operations.fail === 0) return "";
+  const defined = Object.values(models).flatMap((model) => Object.values(model.operations));
+  const names = new Set(defined.flatMap(({ refusals }) => Object.keys(refusals)));
+  const table = await readTable(join(runDir, "history.jsonl"));
+  const rejected = table.error.filter(
+    (code, row) =>
+      table.outcome[row] === outcomes.indexOf("fail") && names.has(table.word(code) ?? ""),
+  );
+  if (rejected.length === 0) return "";
+  return ` (${plural(rejected.length, "expected rejection")}: ${table.words(rejected).join(", ")})`;
+}
+
+function describeOperations(result: RunResult, rejections: string): string {
+  const { ok, fail, info } = result.operations;
+  const total = `${formatCount(ok + fail + info)} in ${Math.round(result.durationMs / 1000)} s`;
+  const dropped =
+    result.droppedArrivals > 0
+      ? `. ${formatCount(result.droppedArrivals)} more were not sent, because all clients were busy.`
+      : "";
+  return `${total}: ${formatCount(ok)} ok, ${formatCount(fail)} failed${rejections}, ${formatCount(info)} unknown${dropped}`;
+}
+
+/** `9 of 9 took effect: 3 partition, 3 pause, 2 kill, 1 clock`. */
+function describeFaults({ faults }: RunResult): string {
+  const injected = faults.filter(({ injectedAt }) => injectedAt !== null);
+  if (injected.length === 0) return "none injected";
+  const kinds = injected.flatMap(({ fault, effective }) => (effective === true ? [fault] : []));
+  const count = (kind: string): number => kinds.filter((other) => other === kind).length;
+  const counts = [...new Set(kinds)]
+    .sort((a, b) => count(b) - count(a))
+    .map((kind) => `${count(kind)} ${kind}`);
+  return `${kinds.length} of ${injected.length} took effect${kinds.length === 0 ? "" : ": "}${counts.join(", ")}`;
 }

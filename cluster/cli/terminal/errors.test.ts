@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { Worker } from "node:worker_threads";
 import t from "tap";
+import { WorkloadError } from "../../../workloads/yaml/workload-error.ts";
 import { ClusterError, InputError } from "../../interfaces/errors.ts";
 import { errorExitCode, formatError } from "./errors.ts";
 
@@ -24,7 +25,7 @@ t.test(
     const told = new ClusterError("E_DISK", "the history cannot be written", {}, { cause });
     for (const error of [cause, told]) {
       t.equal(errorExitCode(error), environment);
-      t.match(formatError(error), /no space left on device.*\n.*make room/);
+      t.match(formatError(error), /no space left on device.*\n.*Free some disk space/);
     }
     t.end();
   },
@@ -35,10 +36,7 @@ t.test("the first of several errors decides the exit code, and all are printed",
   const several = new AggregateError([full, new Error("boot 1 was not removed")], "both");
 
   t.equal(errorExitCode(several), environment);
-  t.equal(
-    formatError(several),
-    "whitewater: no space left on device\n  then: boot 1 was not removed",
-  );
+  t.equal(formatError(several), "error: no space left on device\nerror: boot 1 was not removed");
   t.end();
 });
 
@@ -57,4 +55,17 @@ t.test("an unexpected error is an internal error", (t) => {
   t.equal(errorExitCode(new TypeError("undefined is no function")), 70);
   t.equal(errorExitCode(new InputError("--seed takes a number")), 64);
   t.end();
+});
+
+t.test("each problem of a file has the error prefix", async (t) => {
+  const problems = [1, 2].map((line) => ({
+    file: "w.yaml",
+    line,
+    column: 3,
+    message: "a\n  hint",
+  }));
+  t.equal(
+    formatError(new WorkloadError(problems)),
+    "error: w.yaml:1:3: a\n  hint\nerror: w.yaml:2:3: a\n  hint",
+  );
 });

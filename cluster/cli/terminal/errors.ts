@@ -1,3 +1,4 @@
+import { messageOf } from "porcupine-ts";
 import { exitCodes } from "./exit-code.ts";
 import { visible, visiblePath } from "./output.ts";
 
@@ -12,17 +13,20 @@ const exitCodeOfName: ReadonlyMap<string, number> = new Map([
 
 /** Operating system errors that no change to Whitewater can fix. */
 const ofTheMachine: ReadonlyMap<string, string> = new Map([
-  ["ENOSPC", "make room on that disk, or name a folder on another one with --out"],
-  ["EDQUOT", "your quota on that disk is used up: make room, or name another folder with --out"],
-  ["EROFS", "that disk can only be read: name a folder on another one with --out"],
-  ["EACCES", "your user may not do that: change the rights, or name another folder with --out"],
-  ["EIO", "the disk is failing"],
-  ["EMFILE", "this process may open no more files: see ulimit -n"],
-  ["ENFILE", "this machine has too many open files"],
-  ["ENOMEM", "this machine has no memory left"],
+  ["ENOSPC", "Free some disk space, or use --out with a folder on another disk."],
+  [
+    "EDQUOT",
+    "Your disk quota is used up. Free some space, or use --out with a folder on another disk.",
+  ],
+  ["EROFS", "The disk is read-only. Use --out with a folder on another disk."],
+  ["EACCES", "Permission was denied. Change the permissions, or use --out with another folder."],
+  ["EIO", "The disk reported an I/O error, and may be failing."],
+  ["EMFILE", "This process has too many open files. Raise the limit with `ulimit -n`."],
+  ["ENFILE", "This machine has too many open files."],
+  ["ENOMEM", "This machine is out of memory."],
   [
     "ERR_WORKER_OUT_OF_MEMORY",
-    "use a shorter run, or raise Node's heap limit with NODE_OPTIONS=--max-old-space-size=8192",
+    "Use a shorter run, or raise Node's heap limit with NODE_OPTIONS=--max-old-space-size=8192",
   ],
 ]);
 
@@ -42,7 +46,7 @@ export function formatError(error: unknown): string {
   return visible(textOf(error)) + (typeof folder === "string" ? `\n${logsLine(folder)}` : "");
 }
 
-/** Aligned with the `report` and `repeat` lines of a run. */
+/** Where the nodes' logs are, for a command that ends without a run's summary. */
 export function logsLine(folder: string): string {
   return `logs    ${visiblePath(folder)}`;
 }
@@ -50,24 +54,23 @@ export function logsLine(folder: string): string {
 function textOf(error: unknown): string {
   if (error instanceof AggregateError) {
     const [first, ...others] = error.errors;
-    return [textOf(first), ...others.map((other) => `  then: ${messageOf(other)}`)].join("\n");
+    return [textOf(first), ...others.map((other) => `error: ${messageOf(other)}`)].join("\n");
   }
   if (errorExitCode(error) !== exitCodes.ourBug) {
-    return [`whitewater: ${messageOf(error)}`, ...causes(error), ...remedy(error)].join("\n  ");
+    // A file can have several problems, and each is an error of its own.
+    const isList = error instanceof Error && error.name === "WorkloadError";
+    const message = isList ? messageOf(error).replace(/\n(?=\S)/g, "\nerror: ") : messageOf(error);
+    return [`error: ${message}`, ...causes(error), ...remedy(error)].join("\n  ");
   }
   const stack = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  return `whitewater: this is a bug of Whitewater, please report it\n${stack}`;
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  return `error: internal error. Please report it with this stack trace.\n${stack}`;
 }
 
 /** The causes whose message is not already part of the error that they caused. */
 function causes(error: unknown): string[] {
   const lines: string[] = [];
   for (let at = error; at instanceof Error && at.cause instanceof Error; at = at.cause) {
-    if (!at.message.includes(at.cause.message)) lines.push(`because: ${at.cause.message}`);
+    if (!at.message.includes(at.cause.message)) lines.push(`caused by: ${at.cause.message}`);
   }
   return lines;
 }

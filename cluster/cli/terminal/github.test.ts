@@ -35,6 +35,6 @@ t.test(
   async (t) => {
     t.same(tell({ GITHUB_STEP_SUMMARY: join(t.testdir(), "summary.md") }), []);
     const lines = tell({ GITHUB_ACTIONS: "true", GITHUB_STEP_SUMMARY: t.testdir() });
-    t.match(lines.at(-1), "cannot write the summary");
+    t.match(lines.at(-1), "cannot write the GitHub step summary");
   },
 );

@@ -1,4 +1,5 @@
 import { appendFileSync, statSync } from "node:fs";
+import { messageOf } from "porcupine-ts";
 import { annotations, stepSummaryBytesMax } from "../../../reports/exports/github-annotations.ts";
 import type { Suite } from "../../../reports/exports/suite.ts";
 import type { Output } from "./output.ts";
@@ -21,9 +22,8 @@ export function tellGitHub(
     const used = statSync(file, { throwIfNoEntry: false })?.size ?? 0;
     const added = `${markdown}\n`;
     if (used + Buffer.byteLength(added) <= stepSummaryBytesMax) appendFileSync(file, added);
-    else output.warn("the summary of this step is full: report.md has what is missing there");
+    else output.warn("warning: the GitHub step summary is full. See report.md for the rest.");
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    output.warn(`cannot write the summary of this step: ${reason}`);
+    output.warn(`warning: cannot write the GitHub step summary: ${messageOf(error)}`);
   }
 }

@@ -48,7 +48,7 @@ export async function readNamed(name: string, folder: string): Promise<NamedFile
     const guess = nearestName(basename(name, ".yaml"), shippedNames);
     const hint = guess === undefined ? "" : `; did you mean ${guess}?`;
     throw new InputError(
-      `cannot read ${file}: expected a YAML file, or the name of one in ${folder}/${hint}`,
+      `cannot read ${file}: expected a YAML file, or the name of a built-in file in ${folder}/${hint}`,
       { cause: error },
     );
   }
@@ -60,7 +60,7 @@ export const seedMax = 0xffff_ffff;
 /** Parses a duration flag into milliseconds. */
 export function parseTime(flag: string, text: string, example: string): number {
   if (new RegExp(durationPattern).test(text)) return parseDurationMs(text);
-  throw new InputError(`${flag} takes a time with its unit, e.g. ${example}, got ${text}`);
+  throw new InputError(`${flag} takes a duration with a unit, such as ${example}, got ${text}`);
 }
 
 /** Parses an integer flag in `from..to`. */

@@ -2,7 +2,8 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import t from "tap";
-import { runCli, startCli } from "../../testing/cli.ts";
+import { startCli } from "../../testing/cli.ts";
+import { callCli } from "../testing/call-cli.ts";
 
 // Tests Ctrl-C during a simulation, which runs in virtual time and never waits.
 
@@ -22,15 +23,13 @@ check:
 /** So much virtual time that a run does not end within a test. */
 const endless = workload.replace("DURATION", "24h");
 
-await runCli("--help");
-
 t.test("Ctrl-C ends a simulated run gracefully, with 130 and the partial result", async (t) => {
   const folder = t.testdir({ "long.yaml": endless });
   const out = join(folder, "out");
   const args = ["run", join(folder, "long.yaml"), "--driver", "sim", "--seed", "5", "--out", out];
   const run = startCli([...args, "--json"]);
 
-  await run.until(/partition-3: healed/);
+  await run.until(/(heal partition.*){3}/s);
   run.child.kill("SIGINT");
   // npm forwards the signal that the terminal has already sent to this process.
   await setTimeout(20);
@@ -42,7 +41,7 @@ t.test("Ctrl-C ends a simulated run gracefully, with 130 and the partial result"
   t.ok(JSON.parse(stdout).operations.ok > 0);
   t.match(JSON.parse(readFileSync(join(out, "result.json"), "utf8")), { interrupted: true });
   t.ok(existsSync(join(out, "report.html")));
-  const check = await runCli("check", join(out, "history.jsonl"));
+  const check = await callCli("check", join(out, "history.jsonl"));
   t.equal(check.code, 0, "the history is whole");
 });
 
@@ -51,7 +50,7 @@ t.test("a second Ctrl-C abandons a simulated run", async (t) => {
   const args = ["run", join(folder, "long.yaml"), "--driver", "sim", "--out", join(folder, "out")];
   const run = startCli(args);
 
-  await run.until(/partition-1: healed/);
+  await run.until(/heal partition/);
   run.child.kill("SIGINT");
   run.child.kill("SIGTERM");
   const { code, stderr } = await run.ended;
@@ -69,7 +68,7 @@ t.test("Ctrl-C ends a sweep with 130, and reports how much has run", async (t) =
 
   t.equal(code, 130, stderr);
   t.match(stdout, /: \d+ runs of 9999999, interrupted/);
-  t.match(stderr, "interrupted: ending the runs");
+  t.match(stderr, "interrupted: finishing the runs");
 });
 
 t.test("Ctrl-C ends a scorecard with 130, and says that it is partial", async (t) => {
@@ -85,5 +84,5 @@ t.test("Ctrl-C ends a scorecard with 130, and says that it is partial", async (t
   const card = JSON.parse(stdout);
   t.match(card, { interrupted: true, totalBugs: 7, correct: { runs: 0 } });
   t.ok(card.bugs.length < 7, "the last one was not begun");
-  t.match(readFileSync(join(out, "scorecard.md"), "utf8"), /only a part: \d of 7 bugs/);
+  t.match(readFileSync(join(out, "scorecard.md"), "utf8"), /It covers \d of 7 bugs/);
 });

@@ -18,25 +18,26 @@ export type InterruptWords = {
 };
 
 export const wordsOfRun: InterruptWords = {
-  first: "interrupted: healing, checking what was recorded and cleaning up (again to skip checks)",
-  second: "interrupted again: cleaning up, nothing else",
-  further: "still cleaning up: containers and processes of this run are being removed",
+  first:
+    "interrupted: healing faults, checking the history and cleaning up. Press Ctrl-C again to skip the checks.",
+  second: "interrupted again: skipping the checks and cleaning up",
+  further: "still cleaning up: removing this run's containers and processes",
 };
 
 /** For a sweep of simulated runs, which has nothing to clean up. */
 export const wordsOfSweep: InterruptWords = {
   first:
-    "interrupted: ending the runs that have begun; any that need more than a second are dropped",
-  second: "interrupted again: giving up the runs that have begun",
-  further: "still ending",
+    "interrupted: finishing the runs in progress. Runs that need more than a second are dropped.",
+  second: "interrupted again: abandoning the runs in progress",
+  further: "still shutting down",
 };
 
 /** For a campaign whose runs are executed by workers. */
 export const wordsOfQueue: InterruptWords = {
   first:
-    "interrupted: taking back the runs that wait, and waiting for those that are being played (again to leave them to --resume)",
-  second: "interrupted again: --resume collects what the workers still play",
-  further: "still ending",
+    "interrupted: removing the queued runs and waiting for the runs in progress. Press Ctrl-C again to leave them for --resume.",
+  second: "interrupted again: use --resume to collect the runs that are still in progress",
+  further: "still shutting down",
 };
 
 /**

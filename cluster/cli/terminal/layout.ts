@@ -17,8 +17,8 @@ export type Row = {
   readonly verbatim?: boolean;
 };
 
-/** A word, where a command in backticks counts as one word, with the spaces before it. */
-const words = / *(?:`[^`]*`|[^ ])+/g;
+/** A word with the spaces before it. A command in backticks is one word, and so is a time with its unit. */
+const words = / *(?:`[^`]*`|\d m?s\b|[^ ])+/g;
 /** In a narrower column, wrapped text is harder to read than text that overflows. */
 const columnMin = 20;
 

@@ -37,7 +37,7 @@ t.test("without a display or an opener, the address is printed", { skip }, async
   for (const script of ["exit 3", null]) {
     const { notes } = await openWith(t, script);
     t.equal(notes.length, 1);
-    t.match(notes[0], /no browser could be opened here .*xdg-open.*: http:\/\/127\.0\.0\.1:8090\//);
+    t.match(notes[0], /cannot open a browser .*xdg-open.*: http:\/\/127\.0\.0\.1:8090\//);
   }
 });
 

@@ -25,6 +25,6 @@ export async function openInBrowser(address: string, note: (line: string) => voi
   ]);
   controller.abort();
   if (ended?.failed !== true) return;
-  const why = ended.code === "ENOENT" ? `there is no ${opener}` : `${opener} found none`;
-  note(`no browser could be opened here (${why}); open it yourself: ${address}`);
+  const why = ended.code === "ENOENT" ? `${opener} is not installed` : `${opener} failed`;
+  note(`cannot open a browser (${why}). Open this address yourself: ${address}`);
 }

@@ -88,10 +88,10 @@ t.test("no printed line becomes a GitHub workflow command", async (t) => {
   const shown =
     /^a\\u000a::error::b\\u000a \\u000d ::warning::c\\u000a##\[error\]d\n {2}because: e$/;
   t.match(visible(text), shown);
-  t.match(formatError(new InputError(text)), /^whitewater: a\\u000a::error::b/);
+  t.match(formatError(new InputError(text)), /^error: a\\u000a::error::b/);
   const stdout = sink(false);
-  createOutput({ json: false, stdout, stderr: sink(false) }).say("a\n::error::b");
-  t.equal(stdout.text, "a\\u000a::error::b\n");
+  createOutput({ json: false, stdout, stderr: sink(false) }).say("::error::a\n::error::b");
+  t.equal(stdout.text, "\\u000a::error::a\\u000a::error::b\n");
 });
 
 t.test("no way of printing passes an escape code to the terminal", async (t) => {
@@ -100,7 +100,8 @@ t.test("no way of printing passes an escape code to the terminal", async (t) => 
     const stream = sink(false);
     const output = createOutput({ json, stdout: stream, stderr: stream });
 
-    for (const print of [output.say, output.note, output.warn, output.progress]) print(hostile);
+    for (const print of [output.say, output.paragraph, output.note, output.warn, output.progress])
+      print(hostile);
     output.verdict("valid", hostile);
     output.json(hostile);
 

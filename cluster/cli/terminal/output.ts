@@ -1,6 +1,7 @@
 import { relative } from "node:path";
 import { styleText } from "node:util";
 import type { Verdict } from "porcupine-ts";
+import { unprintable } from "../../../reports/wording/describe.ts";
 import { hideSecrets } from "../../interfaces/secrets.ts";
 import { alignRows, marks, type Row, wrap } from "./layout.ts";
 
@@ -14,6 +15,8 @@ export type Output = {
   note(line: string): void;
   /** Like `note`, for errors and interruptions. Also printed with `--quiet`. */
   warn(line: string): void;
+  /** With `--quiet` or `--json`, which print no details, so that a command need not compute any. */
+  readonly isTerse: boolean;
   /** The verdict line on stdout, which is all that `--quiet` leaves. Silent with `--json`. */
   verdict(verdict: Verdict, sentence: string): void;
   /** Further result lines on stdout. Silent with `--json`. */
@@ -36,7 +39,7 @@ const clearLine = "\r\u001b[K";
  * line breaks, unless GitHub would read the next line as a command.
  */
 export function visible(text: string): string {
-  return hideSecrets(text).replace(commandLine, lineEnd).replace(hidden, writtenOut);
+  return hideSecrets(text).replace(commandLine, lineEnd).replace(unprintable, unlessLineEnd);
 }
 
 /** A path relative to the working directory, on one line whatever characters it contains. */
@@ -48,10 +51,13 @@ function writtenOut(character: string): string {
   return `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
 }
 
+function unlessLineEnd(character: string): string {
+  return character === "\n" ? character : writtenOut(character);
+}
+
 const lineEnd = writtenOut("\n");
 /** A line end before a workflow command of GitHub Actions (`::error::...`, `##[error]...`). */
 const commandLine = /\n(?=\s*(?:::|##\[))/g;
-const hidden = /(?!\n)[\p{Cc}\u200e\u200f\u202a-\u202e\u2066-\u2069]/gu;
 
 function paint(stream: Stream, verdict: Verdict, text: string): string {
   const isPlain = stream.isTTY !== true || process.env["NO_COLOR"] !== undefined;
@@ -61,13 +67,12 @@ function paint(stream: Stream, verdict: Verdict, text: string): string {
 export function createOutput(options: {
   readonly json: boolean;
   readonly quiet?: boolean;
-  /** Keeps every progress line, with the time since the start. */
+  /** Keeps every progress line, with the time of day, which cannot be mistaken for a run's own time. */
   readonly verbose?: boolean;
   readonly stdout: Stream;
   readonly stderr: Stream;
 }): Output {
   const { quiet = false, verbose = false, stdout, stderr } = options;
-  const startMs = performance.now();
   let isLineOpen = false;
   // A pipe is not wrapped, so that grep finds whole phrases.
   const width = (): number => (stdout.isTTY && stdout.columns) || Number.POSITIVE_INFINITY;
@@ -83,7 +88,7 @@ export function createOutput(options: {
   }
 
   function detail(line: string): void {
-    warn(`[${((performance.now() - startMs) / 1000).toFixed(1)}s] ${line}`);
+    warn(`[${new Date().toISOString().slice(11)}] ${line}`);
   }
 
   function print(line: string): void {
@@ -92,12 +97,13 @@ export function createOutput(options: {
   }
 
   function say(lines: readonly string[], style = (text: string) => text): void {
-    // Wrapping can move a workflow command to the start of a line, so escape the lines as a whole.
-    if (!quiet) print(style(visible(lines.join("\n"))));
+    // Wrapping can move a workflow command to the start of a line, so escape the start of every line.
+    if (!quiet) print(style(visible(["", ...lines].join("\n")).replace(/^\n/, "")));
   }
 
   return {
     ...(verbose && { detail }),
+    isTerse: quiet || options.json,
     progress: (line) => {
       if (verbose) return detail(line);
       if (quiet) return;
@@ -132,7 +138,8 @@ export function createOutput(options: {
     json: (value) => {
       closeLine();
       // JSON.stringify leaves DEL and the C1 controls as they are, and terminals obey those too.
-      if (options.json) stdout.write(`${JSON.stringify(value).replace(hidden, writtenOut)}\n`);
+      if (options.json)
+        stdout.write(`${JSON.stringify(value).replace(unprintable, unlessLineEnd)}\n`);
     },
   };
 }

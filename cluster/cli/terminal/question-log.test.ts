@@ -25,7 +25,7 @@ t.test("a repeated request is printed once", async (t) => {
   t.equal(said[0], "n1 read k1\n    ok 1");
   t.match(
     said[1],
-    /^n1 write k1 "v"\n {4}info 503 no leader\n {4}\(the last of 120 answers in \d+\.\d s\)$/,
+    /^n1 write k1 "v"\n {4}info 503 no leader\n {4}\(the last of 120 responses in \d+\.\d s\)$/,
   );
 });
 
@@ -35,5 +35,8 @@ t.test("the last response is the one that is printed", async (t) => {
     log.hear("write", "n1", { f: "write", key: "k2" }, served as never);
     log.hear("read", "n2", { f: "read", key: "k2" }, served as never);
   });
-  t.match(said, [/^n1 write k1\n {4}ok 1\n {4}\(the last of 2 answers/, /^n2 read k2\n {4}ok 1$/]);
+  t.match(said, [
+    /^n1 write k1\n {4}ok 1\n {4}\(the last of 2 responses/,
+    /^n2 read k2\n {4}ok 1$/,
+  ]);
 });

@@ -43,7 +43,7 @@ export class QuestionLog {
     const { question, shown, answer } = this.#last;
     const { text = "", count = 1, sinceMs = 0 } = this.#asked.get(question) ?? {};
     const seconds = ((performance.now() - sinceMs) / 1000).toFixed(1);
-    const repeated = count === 1 ? "" : `    (the last of ${count} answers in ${seconds} s)`;
+    const repeated = count === 1 ? "" : `    (the last of ${count} responses in ${seconds} s)`;
     this.#say([text, `    ${answer}`, ...(repeated === "" ? [] : [repeated])].join("\n"));
     this.#told.add(shown);
     this.#last = null;

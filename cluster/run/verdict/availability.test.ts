@@ -14,10 +14,7 @@ t.test("a system that stops responding is unavailable, also without faults", asy
   const { verdict, sentence } = run({ hangs: (_, nowMs) => nowMs > 10_000 });
 
   t.equal(verdict, "invalid");
-  t.match(
-    sentence,
-    /^Unavailable: the system served no requests for 10s.*0 of 4 final reads succeeded/,
-  );
+  t.match(sentence, /the system served no requests for 10s.*0 of 4 final reads succeeded/);
 });
 
 t.test(

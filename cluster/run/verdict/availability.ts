@@ -36,7 +36,7 @@ export function checkAvailability(workload: Workload, load: Load): CheckerResult
   const line = load.ops.findLast(({ process, f }) => process === "nemesis" && f === "availability");
   if (line === undefined) {
     if (!load.exits.some(({ isEnvironment }) => isEnvironment)) return [];
-    return [result("unknown", "the environment ended the run before the final reads")];
+    return [result("unknown", "an environment failure ended the run before the final reads")];
   }
   const end = line.value as EndOfRun;
   const stats = { withinMs: end.withinMs, finalReads: end.reads };
@@ -48,7 +48,7 @@ export function checkAvailability(workload: Workload, load: Load): CheckerResult
   const excuse = excuseOf(load, end);
   if (excuse !== null) return [{ ...result("unknown", `${problem}, but ${excuse}`), stats }];
   const last = `the last successful response came at ${formatMoment(served.time)}`;
-  const summary = `Unavailable: ${problem}; ${last}${adviceOf(workload, load)}`;
+  const summary = `${problem}; ${last}${adviceOf(workload, load)}`;
   const anomaly: Anomaly = {
     kind: "stuck",
     since: end.healedAt,
@@ -82,7 +82,8 @@ function successOf({ reads }: EndOfRun): string {
 
 /** Why the system may not be to blame. */
 function excuseOf({ ops, records }: Load, { healedAt }: EndOfRun): string | null {
-  if (stallsIn(ops).some(({ toNs }) => toNs >= healedAt)) return "this machine stalled meanwhile";
+  if (stallsIn(ops).some(({ toNs }) => toNs >= healedAt))
+    return "this machine stalled during that time";
   const unhealed = records.find(
     ({ injectedAt, healedAt, healed, effect }) =>
       injectedAt !== null && (healedAt === null || (healed === false && effect.cut !== undefined)),

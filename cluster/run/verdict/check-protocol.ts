@@ -17,7 +17,7 @@ export async function checkProtocol(
     (line) => watcher.observe(line.node, line, line.mono),
     () => undefined,
   );
-  const summary = `not all of the traces is there (${problem})`;
+  const summary = `the traces are incomplete (${problem})`;
   const result =
     problem === null
       ? watcher.judge(ops)

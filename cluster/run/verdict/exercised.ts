@@ -33,11 +33,11 @@ export function exercisedIn(
   if (limitMs === null || nodes.length === 1 || needsMs !== null) return { exercised, vacuous: [] };
   const problem = missedFailover(leadership, load, limitMs);
   const advice =
-    `if the system needs more time, raise \`timeouts.failover\` in the system file (now ${formatDuration(limitMs)}); ` +
-    "if it has no automatic failover, set `failover: false`";
+    `If the system needs more time, raise \`timeouts.failover\` in the system file (now ${formatDuration(limitMs)}). ` +
+    "If it has no automatic failover, set `failover: false`";
   return {
     exercised,
-    vacuous: problem === null ? [] : [`no failover happened: ${problem}; ${advice}`],
+    vacuous: problem === null ? [] : [`no failover happened: ${problem}. ${advice}`],
   };
 }
 
@@ -56,7 +56,7 @@ function missedFailover(leadership: Leadership, load: Load, limitMs: number): st
   if (first === undefined || leadership.source === "several") return null;
   if (leadership.knowsLeader) {
     if (leadership.failovers.length > 0) return null;
-    return `no other node took over and served writes during ${held.map(describe).join(", ")}`;
+    return `no other node became the leader and served writes during ${held.map(describe).join(", ")}`;
   }
   // Without a known leader, a missing failover only shows as an outage that lasts as long as the fault.
   const outage = held.find((record) => !wasWritten(load, record));
@@ -76,5 +76,5 @@ function wasWritten({ ops, nodes }: Load, record: FaultRecord): boolean {
 }
 
 function describe({ id, targets }: FaultRecord): string {
-  return `${id} of ${targets.join(" and ")}`;
+  return `${id} on ${targets.join(" and ")}`;
 }

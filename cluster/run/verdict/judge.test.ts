@@ -40,7 +40,7 @@ t.test(
 
     t.strictSame(environmentOf(["refused", "timeout"]), []);
     t.strictSame(environmentOf(["refused", "refused", expired, expired]), [
-      "a certificate had run out by 2.00 s: give the nodes new ones",
+      "a certificate had expired by 2.00 s. Give the nodes new certificates.",
     ]);
   },
 );

@@ -18,8 +18,13 @@ import { voterNames } from "../node-names.ts";
 import type { Load } from "../run-request.ts";
 import { exercisedIn } from "./exercised.ts";
 import type { Judged } from "./judged.ts";
-import { vacuousReasons } from "./vacuous-reasons.ts";
+import { type VacuousReason, vacuousReasons } from "./vacuous-reasons.ts";
 import { sayWhichCameFirst } from "./which-came-first.ts";
+
+const interrupted = {
+  code: "interrupted",
+  text: "the run was interrupted before it had tested enough",
+};
 
 /** Computes the verdict of a recorded run from the checkers' results and from whether the run proved anything. */
 export function judge(options: {
@@ -62,7 +67,7 @@ export function judge(options: {
   });
   const causes = reasons.length > 0 ? reasons : checks.flatMap(provedNothing);
   const isCutShort = options.isInterrupted === true && causes.length > 0;
-  const vacuous = isCutShort ? ["the run was interrupted before it had tested enough"] : causes;
+  const vacuous = isCutShort ? [interrupted] : causes;
   const played = faultKinds(workload.nemesis);
   const unpromisedFaults = (options.unpromisedFaults ?? []).filter(
     (kind) => !played.includes(kind),
@@ -82,7 +87,8 @@ export function judge(options: {
         ? checks
         : classified(checks, lookupOf(known.table), options.traces, known.copies),
     faults: records.map(faultResult),
-    vacuous,
+    vacuous: vacuous.map(({ text }) => text),
+    vacuousCodes: vacuous.map(({ code }) => code),
     ...(unpromisedFaults.length > 0 && { unpromisedFaults }),
     ...(notJudged.length > 0 && { notJudged }),
     operations: countOutcomes(ops),
@@ -95,14 +101,14 @@ export function judge(options: {
       ...options.environment,
     ],
   };
-  const { durationMs, traces = {}, lives = {} } = options;
+  const { durationMs, traces = {}, lives = {}, clockErrorNs = 0 } = options;
   const told = {
     ...pieces,
     ops,
     durationMs,
     traces,
     lives,
-    clockErrorNs: options.clockErrorNs ?? 0,
+    clockErrorNs,
     nodes: load.nodes,
     ...known,
   };
@@ -115,11 +121,9 @@ export function judge(options: {
   return { ...pieces, exercised: { ...exercised, skipped }, sentence: sentenceFor(told) };
 }
 
-function provedNothing({ checker, verdict, summary }: CheckerResult): string[] {
-  if (verdict !== "vacuous") return [];
-  return [
-    `${checker}: ${summary}; a longer \`duration\`, or more \`clients\`, give it more to judge`,
-  ];
+function provedNothing({ checker, verdict, summary }: CheckerResult): VacuousReason[] {
+  const text = `${checker}: ${summary}. Set a longer \`duration\`, or add \`clients\``;
+  return verdict === "vacuous" ? [{ code: `check:${checker}`, text }] : [];
 }
 
 /** For a random swarm, only the kinds that this run chose. Every instance leaves a record, even if skipped. */
@@ -137,9 +141,7 @@ function endedByMachine({ exits }: Load): string[] {
   const lost = exits.filter(({ isOutOfReach }) => isOutOfReach);
   const ended = exits.filter((exit) => exit.isEnvironment && !lost.includes(exit));
   return [
-    ...ended.map(
-      ({ node, reason }) => `${node} was ended by the machine, not by a fault: ${reason}`,
-    ),
+    ...ended.map(({ node, reason }) => `${node} was killed by the host, not by a fault: ${reason}`),
     // The reason is the same for all nodes, so report it once.
     ...lost.slice(0, 1).map(({ node, reason }) => `${node}: ${reason}`),
   ];
@@ -150,21 +152,23 @@ function outlivedHeal({ records, exits }: Load): string[] {
   const ended = new Set(exits.map(({ node }) => node));
   return records
     .filter(({ healed, targets }) => healed === false && !targets.some((node) => ended.has(node)))
-    .map((record) => `${record.id} was not gone after heal: ${record.evidence}`);
+    .map((record) => `${record.id} was still in effect after it was healed: ${record.evidence}`);
 }
 
 /** A failed promotion is a setup mistake, which a longer run would not fix. */
 function failedOrders({ records }: Load): string[] {
   return records
     .filter(({ fault, failure }) => fault === "order" && typeof failure === "string")
-    .map(({ id, failure }) => `${id} could not be carried out: ${failure}`);
+    .map(({ id, failure }) => `${id} could not be injected: ${failure}`);
 }
 
 /** After a certificate expires, no request can succeed, whatever the store does. */
 function ranOut({ ops }: Load): string[] {
   const first = ops.find(({ error }) => error?.includes("certificate has expired"));
   if (first === undefined) return [];
-  return [`a certificate had run out by ${formatMoment(first.time)}: give the nodes new ones`];
+  return [
+    `a certificate had expired by ${formatMoment(first.time)}. Give the nodes new certificates.`,
+  ];
 }
 
 function faultResult(record: FaultRecord): FaultResult {

@@ -15,4 +15,7 @@ export type Judged = Pick<
   | "notJudged"
   | "checks"
   | "environment"
->;
+> & {
+  /** A stable code for each reason in `vacuous`, in the same order. Sweeps group runs by it. */
+  readonly vacuousCodes?: readonly string[];
+};

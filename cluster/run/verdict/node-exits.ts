@@ -5,10 +5,10 @@ import type { Exit, ProcessExit } from "../../interfaces/exits.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 
 /** Raft relies on this: see figure 2, State. */
-const goesOn = "a node goes on from what it has on disk";
+const goesOn = "a node recovers from its state on disk";
 
 /** During startup there is not even a fault to recover from. */
-const comesUp = "a node comes up";
+const comesUp = "a node starts successfully";
 
 /** Reports node crashes. A node that fails the same way on every start is reported once, at the first. */
 export function exitsResult(
@@ -18,10 +18,10 @@ export function exitsResult(
   const first = new Map<string, Anomaly>();
   const lastLines: Record<NodeName, readonly string[]> = {};
   for (const { node, reason, atNs, isFatal, lastLines: lines } of exits) {
-    const when = isUp ? "" : " before the cluster was up";
-    const observed = `${node} ended by itself${when}: ${firstLine(reason)}`;
+    const when = isUp ? "" : " during startup";
+    const observed = `${node} crashed${when}: ${firstLine(reason)}`;
     if (first.has(observed)) continue;
-    const expected = isFatal ? (isUp ? goesOn : comesUp) : "no error in a node's code ends it";
+    const expected = isFatal ? (isUp ? goesOn : comesUp) : "a node does not crash";
     const where = { time: atNs, nodes: [node] };
     const detail = exitDetail(firstLine(reason));
     first.set(observed, { kind: "gave-up", related: [], ...where, expected, observed, detail });

@@ -91,16 +91,12 @@ const cases: readonly {
       { from: 20, until: 30, type: "info" },
       { from: 30, until: 40, f: "get" },
     ],
-    reasons: [
-      /^only 99 mutations were acknowledged, 100 are asked for; a longer `duration` gives more/,
-    ],
+    reasons: [/^too-few-writes .* 99 \(minimum 100\).*`duration`/],
   },
   {
     name: "reads that all failed",
     stretches: [...busy, { from: 0, until: 5, f: "get", type: "info" }],
-    reasons: [
-      /^no read succeeded; 50 of 50 ended with "timeout": a longer `timeout` waits for them$/,
-    ],
+    reasons: [/^no-reads .*50 of 50 ended with "timeout".*`timeout`/],
   },
   {
     name: "one read that succeeded",
@@ -116,15 +112,13 @@ const cases: readonly {
     name: "a kind that never came",
     records: [{}],
     kinds: ["kill", "pause"],
-    reasons: [/^the load ended before any pause began; set a longer `duration`$/],
+    reasons: [/^not-started .* pause .*`duration`/],
   },
   {
     name: "a kind that was always skipped",
     records: [{ fault: "pause", skipped: "no leader known" }],
     kinds: ["pause"],
-    reasons: [
-      /^no pause took an effect that was seen \(skipped: no leader known\); a longer `duration` gives it more chances, unless that stays so$/,
-    ],
+    reasons: [/^no-effect:pause .*\(skipped: no leader known\).*`duration`.*unless/],
   },
   {
     name: "a skipped instance counts against nothing when its kind took effect elsewhere",
@@ -136,15 +130,13 @@ const cases: readonly {
     name: "an instance without effect, though another one of its kind had one",
     records: [{}, { from: 20, to: 22, effective: false }],
     kinds: ["kill"],
-    reasons: [
-      /^kill-2 was injected without effect: what was seen; a longer `restartAfter` gives it/,
-    ],
+    reasons: [/^no-effect:kill kill-2 .*what was seen.*`restartAfter`/],
   },
   {
     name: "a kind whose injection failed: what went wrong is told once, and no remedy for something else",
     records: [{ fault: "order", effective: false, failure: "promote of n2 ended with 1" }],
     kinds: ["order"],
-    reasons: [/^order-1 could not be carried out: promote of n2 ended with 1$/],
+    reasons: [/^not-injected:order order-1 .*promote of n2 ended with 1$/],
   },
   {
     name: "a pause unseen because the node was killed meanwhile",
@@ -163,7 +155,7 @@ const cases: readonly {
       { from: 30, to: 32 },
       { fault: "pause", from: 21, to: 24, effect: { paused: ["n1"] }, effective: false },
     ],
-    reasons: [/^pause-3 was injected without effect/],
+    reasons: [/^no-effect:pause pause-3 /],
   },
   {
     name: "a cut unseen because another partition had cut the link",
@@ -199,7 +191,7 @@ const cases: readonly {
       { fault: "pause", effect: { paused: ["n1"] }, effective: false },
       { fault: "partition", effect: { cut: isolate(nodes, "n1") }, effective: false },
     ],
-    reasons: [/^partition-3 was injected without effect/],
+    reasons: [/^no-effect:partition partition-3 /],
   },
   {
     name: "nobody asked for a second",
@@ -208,7 +200,7 @@ const cases: readonly {
       { from: 11, until: 60 },
     ],
     records: [{ from: 9.95, to: 10.95, effect: majority }],
-    reasons: [/^no operation was invoked during kill-1, which lasted 1.0 s; more `clients`, or/],
+    reasons: [/^no-operations:kill .*kill-1, which lasted 1.0 s.*`clients`/],
   },
   {
     name: "nobody asked, for less than a second",
@@ -238,7 +230,7 @@ const cases: readonly {
       { from: 12.1, until: 60 },
     ],
     records: [{ from: 9.95, to: 12 }],
-    reasons: [/^only 9 operations invoked while a kill left .* `restartAfter: 7s`$/],
+    reasons: [/^too-few-ok:kill .*: 9 \(minimum 10\).* `restartAfter: 7s`$/],
   },
   {
     name: "ten in all windows of the kind together",
@@ -282,7 +274,7 @@ const cases: readonly {
       { from: 19.95, to: 24 },
       { fault: "pause", from: 19.95, to: 24, effect: { paused: ["n2"] }, targets: ["n2"] },
     ],
-    reasons: [/^only 0 operations invoked while a kill/],
+    reasons: [/^too-few-ok:kill .*: 0 \(/],
   },
   {
     name: "windows shorter than a second are not asked",
@@ -302,9 +294,7 @@ const cases: readonly {
       { from: 22.1, until: 60 },
     ],
     records: [{ effect: majority }, { from: 22, to: 23, effect: majority }],
-    reasons: [
-      /^no operation succeeded in the 10.0 s after a majority was connected again at 12.0 s; the check `recovery` judges/,
-    ],
+    reasons: [/^no-recovery .* 10.0 s .* 12.0 s/],
   },
   {
     name: "the majority was back for less than 10 s",
@@ -335,9 +325,7 @@ const cases: readonly {
       { from: 20, until: 40, type: "info" },
     ],
     records: [{ from: 20, to: 22, effect: majority }],
-    reasons: [
-      /^no operation succeeded in the 17.9 s after a majority was connected again at 22.0 s; the check `recovery` judges/,
-    ],
+    reasons: [/^no-recovery .* 17.9 s .* 22.0 s/],
   },
   {
     name: "two faults that take a majority only together, one healed at the same moment",
@@ -350,9 +338,7 @@ const cases: readonly {
       { fault: "pause", from: 20, to: 22, effect: { paused: ["n2"] }, targets: ["n2"] },
       { fault: "pause", from: 22, to: 23, effect: { paused: ["n3"] }, targets: ["n3"] },
     ],
-    reasons: [
-      /^no operation succeeded in the 16.9 s after a majority was connected again at 23.0 s; the check `recovery` judges/,
-    ],
+    reasons: [/^no-recovery .* 16.9 s .* 23.0 s/],
   },
   {
     name: "what nothing came by is not called without effect",
@@ -391,7 +377,7 @@ for (const { name, stretches = busy, records = [], kinds = [], reasons } of case
       okAtLeast: 100,
       withinMs: 10_000,
     };
-    const found = vacuousReasons(options);
+    const found = vacuousReasons(options).map(({ code, text }) => `${code} ${text}`);
     t.equal(found.length, reasons.length, found.join("; "));
     for (const [at, reason] of reasons.entries()) t.match(found[at], reason);
   });

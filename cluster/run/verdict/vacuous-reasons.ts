@@ -2,6 +2,7 @@ import type { Op } from "porcupine-ts";
 import { hasConnectedMajority } from "../../../nemesis/verdict/connected-majority.ts";
 import { type FaultRecord, tooLate } from "../../../nemesis/verdict/fault-records.ts";
 import { lastingOf } from "../../../nemesis/verdict/survivable.ts";
+import { formatCount } from "../../../reports/wording/describe.ts";
 import { lastingKey } from "../../../workloads/reader/nemesis-schema.ts";
 import { formatDuration } from "../../../workloads/yaml/units.ts";
 import { linkKey } from "../../interfaces/control.ts";
@@ -28,15 +29,22 @@ const reads: ReadonlySet<string> = new Set(["get", "read"]);
 const askedFromNs = 1e9;
 const okPerKindMin = 10;
 
-/** Why the run is vacuous and what to change in its workload, one sentence each. Empty if it is not vacuous. */
-export function vacuousReasons(options: VacuousOptions): string[] {
+/** `text` says why a run is vacuous and what to change. `code` is the same for all runs with that cause. */
+export type VacuousReason = { readonly code: string; readonly text: string };
+
+function reason(code: string, text: string): VacuousReason {
+  return { code, text };
+}
+
+/** Why the run is vacuous. Empty if it is not vacuous. */
+export function vacuousReasons(options: VacuousOptions): VacuousReason[] {
   const windows = windowsOf(options);
   const outages = outagesOf(options, windows);
   const run = { ...options, windows, outages, calls: pairCalls(options.ops) };
   // The first reason is printed with the verdict, so causes go before their consequences.
   const reasons = [
     ...(failedWithoutFaults(run) ? tooFewOk(run) : []),
-    ...(options.noFailover ?? []),
+    ...(options.noFailover ?? []).map((text) => reason("no-failover", text)),
     ...neverBegun(run),
     ...neverEffective(run),
     ...notSeen(run),
@@ -45,7 +53,7 @@ export function vacuousReasons(options: VacuousOptions): string[] {
     ...noneAfterOutage(run),
     ...tooFewOk(run),
   ];
-  return [...new Set(reasons)];
+  return [...new Map(reasons.map((one) => [one.text, one])).values()];
 }
 
 type Window = { readonly record: FaultRecord; readonly from: number; readonly to: number };
@@ -74,23 +82,30 @@ function kindsNeverBegun({ kinds, records }: Run): string[] {
   );
 }
 
-function neverBegun(run: Run): string[] {
+function neverBegun(run: Run): VacuousReason[] {
   const kinds = kindsNeverBegun(run);
   if (kinds.length === 0) return [];
-  return [`the load ended before any ${kinds.join(" or ")} began; set a longer \`duration\``];
+  return [
+    reason(
+      "not-started",
+      `the load ended before any ${kinds.join(" or ")} fault started. Set a longer \`duration\``,
+    ),
+  ];
 }
 
 /** Fewer writes succeeded than the workload requires, or the workload reads and no read succeeded. */
-function tooFewOk({ calls, okAtLeast }: Run): string[] {
+function tooFewOk({ calls, okAtLeast }: Run): VacuousReason[] {
   const ok = calls.filter(({ okAt }) => okAt !== null);
   const mutations = ok.filter(({ f }) => !reads.has(f)).length;
   const asksReads = calls.some(({ f }) => reads.has(f));
   const readCount = ok.length - mutations;
-  const few = `only ${mutations} mutations were acknowledged, ${okAtLeast} are asked for`;
+  const few = `too few writes were acknowledged: ${formatCount(mutations)} (minimum ${formatCount(okAtLeast)})`;
   return [
-    ...(mutations < okAtLeast ? [`${few}; ${moreOk(calls.filter(({ f }) => !reads.has(f)))}`] : []),
+    ...(mutations < okAtLeast
+      ? [reason("too-few-writes", `${few}. ${moreOk(calls.filter(({ f }) => !reads.has(f)))}`)]
+      : []),
     ...(asksReads && readCount === 0
-      ? [`no read succeeded; ${moreOk(calls.filter(({ f }) => reads.has(f)))}`]
+      ? [reason("no-reads", `no read succeeded. ${moreOk(calls.filter(({ f }) => reads.has(f)))}`)]
       : []),
   ];
 }
@@ -105,14 +120,14 @@ function moreOk(calls: readonly Call[]): string {
   }
   const [error = "", count = 0] = [...counts].sort(([, a], [, b]) => b - a)[0] ?? [];
   if (count * 2 <= calls.length) {
-    return "a longer `duration` gives more, and `okAtLeast` of the check `stats` asks for fewer";
+    return "Set a longer `duration`, or lower `okAtLeast` in the `stats` check";
   }
-  const said = `${count} of ${calls.length} ended with "${error.slice(0, errorLengthMax)}"`;
-  return error === "timeout" ? `${said}: a longer \`timeout\` waits for them` : said;
+  const said = `${formatCount(count)} of ${formatCount(calls.length)} ended with "${error.slice(0, errorLengthMax)}"`;
+  return error === "timeout" ? `${said}. Set a longer \`timeout\`` : said;
 }
 
 /** A fault kind in the schedule never had an effect that its probe observed. */
-function neverEffective(run: Run): string[] {
+function neverEffective(run: Run): VacuousReason[] {
   const { kinds, records } = run;
   return kinds.flatMap((kind) => {
     if (kindsNeverBegun(run).includes(kind)) return [];
@@ -124,32 +139,43 @@ function neverEffective(run: Run): string[] {
     if (failed !== undefined) return [notInjected(failed)];
     const armed = kind === "crash" ? own.find(({ skipped }) => skipped === null) : undefined;
     if (armed !== undefined) {
-      const missed = `${armed.targets.join(", ")} never came to ${armed.detail["point"]}`;
+      const missed = `${armed.targets.join(", ")} never reached ${armed.detail["point"]}`;
       return [
-        `no crash took an effect: ${missed}; choose \`nodes\` whose role has that step, or a longer \`for\``,
+        reason(
+          "no-effect:crash",
+          `no crash took effect: ${missed}. Choose \`nodes\` whose role has that step, or set a longer \`for\``,
+        ),
       ];
     }
     const skipped = [...new Set(own.flatMap(({ skipped }) => skipped ?? []))];
     const why = skipped.length > 0 ? ` (skipped: ${skipped.join("; ")})` : "";
     const isUnseen = own.some(({ effective }) => effective === false);
     const remedy = isUnseen
-      ? "`npx whitewater doctor` tells which faults work on this machine"
-      : `a longer \`duration\` gives it more chances${skipped.length > 0 ? ", unless that stays so" : ""}`;
-    return [`no ${kind} took an effect that was seen${why}; ${remedy}`];
+      ? "Run `npx whitewater doctor` to see which faults work on this machine"
+      : `Set a longer \`duration\` for more attempts${skipped.length > 0 ? ", unless the reason for skipping is permanent" : ""}`;
+    return [
+      reason(`no-effect:${kind}`, `no ${kind} fault had an observable effect${why}. ${remedy}`),
+    ];
   });
 }
 
 /** A sequential schedule adapts to the system, so it lists such a fault as skipped if another one took effect. */
-function missedTraffic({ records, isSequential }: Run, { fault, missed }: FaultRecord): string[] {
+function missedTraffic(
+  { records, isSequential }: Run,
+  { fault, missed }: FaultRecord,
+): VacuousReason[] {
   if (isSequential === true && records.some(({ effective }) => effective === true)) return [];
   return [
-    `${fault} had no effect: ${missed}; aim it at nodes that the clients use, ` +
-      "and connect a client program to `ADDRESS` or `ADDRESSES`, not to nodes that its driver discovers",
+    reason(
+      `no-effect:${fault}`,
+      `${fault} had no effect: ${missed}. Target nodes that the clients use. ` +
+        "A client program must connect to `ADDRESS` or `ADDRESSES`, not to nodes that its driver discovers",
+    ),
   ];
 }
 
 /** A fault was injected, its probe saw nothing, and no other fault at the time explains that. */
-function notSeen({ windows }: Run): string[] {
+function notSeen({ windows }: Run): VacuousReason[] {
   return windows.flatMap((window) => {
     const { record } = window;
     if (record.effective !== false) return [];
@@ -162,13 +188,18 @@ function notSeen({ windows }: Run): string[] {
     );
     if (isExplained) return [];
     if (record.failure !== undefined) return [notInjected(record)];
-    const longer = `a longer \`${lastingKey(record.fault)}\` gives it more time to show`;
-    return [`${record.id} was injected without effect: ${record.evidence}; ${longer}`];
+    const longer = `Set a longer \`${lastingKey(record.fault)}\` to give it more time`;
+    return [
+      reason(
+        `no-effect:${record.fault}`,
+        `${record.id} was injected without effect: ${record.evidence}. ${longer}`,
+      ),
+    ];
   });
 }
 
-function notInjected({ id, failure }: FaultRecord): string {
-  return `${id} could not be carried out: ${failure}`;
+function notInjected({ id, fault, failure }: FaultRecord): VacuousReason {
+  return reason(`not-injected:${fault}`, `${id} could not be injected: ${failure}`);
 }
 
 /** Whether the effect of `other` can keep that of `record` from being seen. */
@@ -190,14 +221,15 @@ function hides(other: FaultRecord, record: FaultRecord): boolean {
 }
 
 /** No operation was invoked during a fault that lasted at least a second. */
-function nobodyAsked({ windows, calls }: Run): string[] {
+function nobodyAsked({ windows, calls }: Run): VacuousReason[] {
   return windows
     .filter(({ from, to }) => to - from >= askedFromNs)
     .filter((window) => !calls.some(({ at }) => isWithin(at, window)))
     .map(({ record, from, to }) => {
-      return (
-        `no operation was invoked during ${record.id}, which lasted ${seconds(to - from)}; ` +
-        "more `clients`, or a shorter `timeout`, leave some of them free to ask"
+      return reason(
+        `no-operations:${record.fault}`,
+        `no operation was invoked during ${record.id}, which lasted ${seconds(to - from)}. ` +
+          "Add `clients` or set a shorter `timeout`, so that a client is free to send requests",
       );
     });
 }
@@ -206,7 +238,7 @@ function nobodyAsked({ windows, calls }: Run): string[] {
  * Too few operations succeeded under a fault kind. Checked only if some window kept a majority throughout. Successes in other
  * windows also count while those had a majority.
  */
-function tooFewUnderKind({ windows, outages, calls, isSequential }: Run): string[] {
+function tooFewUnderKind({ windows, outages, calls, isSequential }: Run): VacuousReason[] {
   // No fault is to blame if nothing ever succeeded.
   if (calls.every(({ okAt }) => okAt === null)) return [];
   return [...new Set(windows.map(({ record }) => record.fault))].flatMap((kind) => {
@@ -225,10 +257,13 @@ function tooFewUnderKind({ windows, outages, calls, isSequential }: Run): string
     );
     if (okCount >= okPerKindMin) return [];
     const isEnoughAsked = countIn(calls, own, outages) >= okPerKindMin;
-    const remedy = isEnoughAsked ? longerFault(kind, own) : "more `clients` ask for more";
+    const remedy = isEnoughAsked ? longerFault(kind, own) : "Add `clients` to send more requests";
     return [
-      `only ${okCount} operations invoked while a ${kind} left a connected majority succeeded, ` +
-        `${okPerKindMin} are asked for; ${remedy}`,
+      reason(
+        `too-few-ok:${kind}`,
+        `too few operations succeeded during ${kind} faults that left a connected majority: ` +
+          `${okCount} (minimum ${okPerKindMin}). ${remedy}`,
+      ),
     ];
   });
 }
@@ -238,8 +273,8 @@ function longerFault(kind: string, windows: readonly Window[]): string {
   const longestNs = Math.max(...windows.map(({ from, to }) => to - from));
   const longer = formatDuration(Math.ceil((3 * longestNs) / 1e9) * 1000);
   return (
-    `it lasted ${seconds(longestNs)} at most, and the store may need longer to go on: ` +
-    `let it last, with \`${lastingKey(kind)}: ${longer}\``
+    `The longest fault lasted ${seconds(longestNs)}, and the system may need longer to recover. ` +
+    `Try \`${lastingKey(kind)}: ${longer}\``
   );
 }
 
@@ -259,15 +294,18 @@ function countIn(
 }
 
 /** A majority was connected again for long enough, and still nothing succeeded. */
-function noneAfterOutage(run: Run): string[] {
+function noneAfterOutage(run: Run): VacuousReason[] {
   const { outages } = run;
   return outages.flatMap(({ to }, at) => {
     const next = outages[at + 1]?.from ?? endOf(run.ops);
     const isAnswered = run.calls.some(({ okAt }) => okAt !== null && okAt >= to && okAt <= next);
     if (isAnswered || next - to < run.withinMs * 1e6) return [];
     return [
-      `no operation succeeded in the ${seconds(next - to)} after a majority was connected ` +
-        `again at ${seconds(to)}; the check \`recovery\` judges whether that is too long`,
+      reason(
+        "no-recovery",
+        `no operation succeeded in the ${seconds(next - to)} after a majority was connected ` +
+          `again at ${seconds(to)}. The \`recovery\` check decides whether that is too long`,
+      ),
     ];
   });
 }

@@ -27,20 +27,23 @@ t.test(
       const inside = check(traceChecker, { kind: "broken-invariant", related: [], time });
       return sayWhichCameFirst(inside, [inside, clients], ops).summary;
     };
-    t.equal(said(6e8), "broken; before the wrong answer that the checks name (client 43, 7.631 s)");
-    t.equal(said(8e9), "broken; after the wrong answer that the checks name (client 43, 7.631 s)");
+    t.equal(
+      said(6e8),
+      "broken; this happened before the wrong response that the checks found (client 43, 7.631 s)",
+    );
+    t.equal(
+      said(8e9),
+      "broken; this happened after the wrong response that the checks found (client 43, 7.631 s)",
+    );
     const far = sayWhichCameFirst(
       check(traceChecker, { kind: "broken-invariant", related: [], time: 7.63e9 }),
       [clients],
       ops,
       2e6,
     ).summary;
-    t.match(
-      far,
-      /; before or after \(the nodes' clock is known to 2\.0 ms, which does not tell\) the/,
-    );
+    t.match(far, / before or after \(the nodes' clock is only accurate to 2\.0 ms\) the/);
     const alone = check(traceChecker, { kind: "broken-invariant", related: [], time: 1 });
-    const silent = "broken; no client was told anything wrong";
+    const silent = "broken; no client received a wrong response";
     t.equal(sayWhichCameFirst(alone, [alone], ops).summary, silent);
     const stuck = check("recovery", { kind: "stuck", operation: 1, related: [] });
     t.equal(sayWhichCameFirst(alone, [alone, stuck], ops).summary, silent, "nobody answered");

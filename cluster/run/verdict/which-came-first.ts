@@ -20,8 +20,8 @@ export function sayWhichCameFirst(
   // Other clients may have received the same response earlier: checkers name an invalid one, not the first.
   const order =
     named === undefined
-      ? "no client was told anything wrong"
-      : `${orderOf(brokenNs - named.time, clockErrorNs)} the wrong answer that the checks name ` +
+      ? "no client received a wrong response"
+      : `this happened ${orderOf(brokenNs - named.time, clockErrorNs)} the wrong response that the checks found ` +
         `(client ${named.process}, ${(named.time / 1e9).toFixed(3)} s)`;
   return { ...check, summary: `${check.summary}; ${order}` };
 }
@@ -29,7 +29,7 @@ export function sayWhichCameFirst(
 function orderOf(laterNs: number, clockErrorNs: number): string {
   if (clockErrorNs > 0 && Math.abs(laterNs) <= clockErrorNs) {
     const error = (clockErrorNs / 1e6).toFixed(1);
-    return `before or after (the nodes' clock is known to ${error} ms, which does not tell)`;
+    return `before or after (the nodes' clock is only accurate to ${error} ms)`;
   }
   return laterNs <= 0 ? "before" : "after";
 }

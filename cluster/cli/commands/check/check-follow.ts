@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { beginWith, type FunctionMap, formats, models } from "porcupine-ts";
-import { streamHistory, withClientNames } from "porcupine-ts/node";
+import { streamHistory } from "porcupine-ts/node";
 import { plural } from "../../../../reports/wording/describe.ts";
 import { findByName } from "../../../run/find-by-name.ts";
 import { describeAnomaly } from "../../../run/live-check.ts";
@@ -9,14 +9,15 @@ import { formatError } from "../../terminal/errors.ts";
 import { exitCodes, worstExitCode } from "../../terminal/exit-code.ts";
 import { type InterruptWords, watchInterrupts } from "../../terminal/interrupt.ts";
 import { createOutput } from "../../terminal/output.ts";
+import { announceCheck } from "./announce-check.ts";
 import { checkJson } from "./check-json.ts";
 import { notesOnReading } from "./describe-reading.ts";
 import { accountForTruncation } from "./incomplete-history.ts";
 
 const words: InterruptWords = {
-  first: "interrupted: judging what was read",
-  second: "interrupted again: still judging what was read",
-  further: "still judging what was read",
+  first: "interrupted: checking the operations read so far",
+  second: "interrupted again: still checking the operations read so far",
+  further: "still checking the operations read so far",
 };
 
 /**
@@ -70,18 +71,22 @@ export async function followHistory(options: {
     const isEarly = interrupt.soft.aborted;
     const read = { file, checker: "linearizable", facts: isEarly ? null : facts };
     const result = accountForTruncation(streamed, read);
-    const { verdict, summary, anomalies, stats } = result;
-    output.verdict(verdict, withClientNames(summary, facts.clientNames));
-    const operationCount = Number(stats?.["operations"] ?? 0);
-    output.json(
-      checkJson({
-        ...{ file, checker: "linearizable", result, core: anomalies[0]?.core ?? [] },
-        // Reading and checking are interleaved and mostly wait, so they have no meaningful timings.
-        ...{ checkMs: null, facts: { ...facts, operationCount, parseMs: null } },
-        peakRssBytes: Math.max(0, process.resourceUsage().maxRSS * 1024 - rssBytes),
-      }),
-    );
-    return worstExitCode([exitCodes[verdict], ...(isEarly ? [exitCodes.interrupted] : [])]);
+    const operationCount = Number(result.stats?.["operations"] ?? 0);
+    const exitCode = worstExitCode([
+      exitCodes[result.verdict],
+      ...(isEarly ? [exitCodes.interrupted] : []),
+    ]);
+    // Reading and checking are interleaved and mostly wait, so they have no meaningful timings.
+    const checked = {
+      ...read,
+      result,
+      checkMs: null,
+      facts: { ...facts, operationCount, parseMs: null },
+    };
+    announceCheck(output, { ...checked, name: file, exitCode });
+    const peakRssBytes = Math.max(0, process.resourceUsage().maxRSS * 1024 - rssBytes);
+    output.json(checkJson({ ...checked, core: result.anomalies[0]?.core ?? [], peakRssBytes }));
+    return exitCode;
   } catch (error) {
     if (!interrupt.soft.aborted) throw error;
     output.warn(formatError(error));

@@ -172,10 +172,12 @@ async function follow(names: readonly string[], flags: CheckFlags): Promise<numb
   const [name = "", ...others] = names;
   const functions = functionsOf(flags);
   if (checker !== "linearizable") {
-    throw new InputError(`--follow judges with linearizable only, got --checker ${checker}`);
+    throw new InputError(
+      `--follow supports only the linearizable checker, got --checker ${checker}`,
+    );
   }
   if (others.length > 0 || name === "-") {
-    const got = name === "-" ? "standard input" : `${names.length} of them`;
+    const got = name === "-" ? "standard input" : `${names.length} files`;
     throw new InputError(`--follow takes one file that a run is writing, got ${got}`);
   }
   return await ofNamed(name, async () => {
@@ -213,7 +215,7 @@ function functionsOf({ map = [], ignore = [] }: CheckFlags): Map<string, string 
   for (const pair of map) {
     const [, f, known] = /^(.+)=(.+)$/.exec(pair) ?? [];
     if (f === undefined || known === undefined) {
-      throw new InputError(`--map takes two functions, e.g. write-set=add, got ${pair}`);
+      throw new InputError(`--map takes two operation names, such as write-set=add, got ${pair}`);
     }
     functions.set(f, known);
   }
@@ -223,7 +225,7 @@ function functionsOf({ map = [], ignore = [] }: CheckFlags): Map<string, string 
 function parseMemory(text: string): number {
   const [, digits, unit] = /^(\d+)(MB|GB)$/.exec(text) ?? [];
   if (digits === undefined) {
-    throw new InputError(`--memory takes a size with its unit, e.g. 2GB or 512MB, got ${text}`);
+    throw new InputError(`--memory takes a size with a unit, such as 2GB or 512MB, got ${text}`);
   }
   return Number(digits) * (unit === "GB" ? 2 ** 30 : 2 ** 20);
 }

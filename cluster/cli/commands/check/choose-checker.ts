@@ -30,7 +30,7 @@ export function chooseChecker(flags: CheckerFlags): ChosenChecker | null {
   const named =
     isElle || flags.checker === undefined ? undefined : findByName("checker", flags.checker, known);
   if (isolation && named !== undefined && named !== transactions) {
-    throw new InputError(`--consistency and --assume are for --checker transactions, got ${named}`);
+    throw new InputError(`--consistency and --assume need --checker transactions, got ${named}`);
   }
   if (isElle || isolation || named === transactions) {
     return { checker: transactions, options: isolationOptions(flags) };

@@ -8,13 +8,11 @@ export function notesOnReading({
 }: Pick<FileFacts, "nilReads" | "truncatedAtLine">): string[] {
   const notes: string[] = [];
   if (truncatedAtLine !== null) {
-    notes.push(
-      `line ${truncatedAtLine} is torn: the file ends in the middle of it, so it is left out`,
-    );
+    notes.push(`ignored line ${truncatedAtLine}, because the file ends in the middle of it`);
   }
   if (nilReads > 0) {
-    const left = `${plural(nilReads, "read")} of nil left out, because nil means an unknown value there`;
-    notes.push(`${left}; if it means that nothing was found, pass --nil absent`);
+    const left = `ignored ${plural(nilReads, "read")} of nil, because nil means an unknown value in this format`;
+    notes.push(`${left}. If nil means that the key did not exist, pass --nil absent.`);
   }
   return notes;
 }

@@ -23,22 +23,19 @@ t.test("an invalid history shows the reason, then each operation of the core", a
       { process: 1, type: "invoke", f: "read" },
       { process: 1, type: "ok", f: "read", value: null },
     ]),
+    true,
   );
-  t.same(lines, [
-    "",
-    '  read at index 2 saw null, but "a" had been set by process 0 (index 0) before the read was called ' +
-      "(0 returned before 2 was called), and nothing sets null again.",
-    "",
-    "  minimal core: 2 operations without an order, even if every other read is left out and every other",
-    "  mutation takes effect at any time after its call, or never",
-    "",
-    "  index 0, from position 0 to 1",
-    '    observed  process 0: write "a" -> ok',
-    "    expected  one order of the others has state null there",
-    "",
-    "  index 2, from position 2 to 3",
-    "    observed  process 1: read -> null",
-    '    expected  process 0: write "a" -> ok, or something written after it began',
+  t.match(lines, [
+    /^$/,
+    /^ {2}Stale read on k$/,
+    /^ {4}read .* null, but "a" /,
+    /^ {4}Minimal core: 2 operations .* at any time after it is invoked, or never\.$/,
+    "    op 0, from position 0 to 1",
+    /^ {6}observed .* 0: write "a" -> ok$/,
+    /^ {6}expected .*null/,
+    "    op 2, from position 2 to 3",
+    /^ {6}observed .* 1: read -> null$/,
+    /^ {6}expected .* 0: write "a" -> ok/,
   ]);
 });
 
@@ -58,16 +55,33 @@ t.test(
     ];
     const result = check(ops, true);
     t.equal(result.verdict, "unknown");
-    t.same(explanationOf(result), [
-      "",
-      "  next by return  op 3 (process 3: read -> 0)",
-      "  open there      op 0 (process 0: write 0 -> ok)",
-      "  open there      op 1 (process 1: write 1 -> open)",
-      "  open there      op 2 (process 2: write 0 -> ok)",
+    t.match(explanationOf(result, true), [
+      /^$/,
+      /stopped at op 3 \(\w+ 3: read -> 0\)$/,
+      /in flight: op 0 \(\w+ 0: write 0 -> ok\)$/,
+      /in flight: op 1 \(\w+ 1: write 1 -> /,
+      /in flight: op 2 \(\w+ 2: write 0 -> ok\)$/,
     ]);
+    t.same(explanationOf(result, false), []);
   },
 );
 
 t.test("a valid history has no explanation", async (t) => {
-  t.same(explanationOf(check([])), []);
+  t.same(explanationOf(check([]), true), []);
 });
+
+t.test(
+  "without --explain, an anomaly on several keys is shown once, with its operations",
+  async (t) => {
+    const stale = (key: string): Partial<Op>[] => [
+      { key, process: 0, type: "invoke", f: "write", value: "a" },
+      { key, process: 0, type: "ok", f: "write" },
+      { key, process: 1, type: "invoke", f: "read" },
+      { key, process: 1, type: "ok", f: "read", value: null },
+    ];
+    const one = check(stale("k"));
+    const two = { ...one, anomalies: [...one.anomalies, ...check(stale("j")).anomalies] };
+    const text = explanationOf(two, false).join("\n");
+    t.match(text, /^\n {2}Stale read on k\n {4}op 0 .*\n {4}op 2 .*\n.*\n\n.*1 more anomaly\.$/);
+  },
+);

@@ -1,76 +1,84 @@
-import type {
-  Anomaly,
-  CheckResult,
-  IsolationAnomaly,
-  NamedTransaction,
-  OpenOperation,
-  Progress,
-} from "porcupine-ts";
-import { plural } from "../../../../reports/wording/describe.ts";
+import type { Anomaly, CheckResult, NamedTransaction, OpenOperation, Progress } from "porcupine-ts";
+import { classOfKind, headlineOf } from "../../../../reports/explanation/anomaly-classes.ts";
+import { headOf } from "../../../../reports/explanation/by-checker/explain-by-checker.ts";
+import { classOfIsolation } from "../../../../reports/explanation/by-checker/isolation-class.ts";
+import { formatValue, plural } from "../../../../reports/wording/describe.ts";
+import { anomalyHeading, operationsShownMax } from "../../terminal/announce-run.ts";
 
-/** The lines that `check --explain` prints below the verdict. */
-export function explanationOf({ anomalies, progress }: CheckResult): string[] {
-  if (progress !== undefined) return progressLines(progress);
-  return anomalies.flatMap((anomaly) => anomalyLines(anomaly));
+/** The lines that `check` prints below the checker's result. Without `--explain`, only the first anomaly of each name. */
+export function explanationOf(result: CheckResult, isExplained: boolean): string[] {
+  const { anomalies, progress } = result;
+  if (progress !== undefined) return isExplained ? progressLines(progress) : [];
+  const titles = anomalies.map(titleOf);
+  const shown = anomalies.filter((one, at) => isExplained || titles.indexOf(titleOf(one)) === at);
+  const hidden = anomalies.length - shown.length;
+  return [
+    ...shown.flatMap((anomaly, at) => [
+      "",
+      `  ${anomalyHeading(headlineOf(titleOf(anomaly), anomaly.key ?? null), at === 0 ? [result] : [])}`,
+      ...anomalyLines(anomaly, isExplained).map((line) => `    ${line}`),
+    ]),
+    ...(hidden > 0
+      ? ["", `  Pass --explain to see ${plural(hidden, "more anomaly", "more anomalies")}.`]
+      : []),
+  ];
 }
 
-/** The lines that `check` prints without `--explain`. */
-export function briefly({ isolation, reason, observed }: Anomaly): string[] {
-  return isolation === undefined ? [`  ${reason ?? observed}`] : isolationLines(isolation, reason);
-}
-
-/** One line per edge of a cycle, with the operations that prove it. */
-function isolationLines(
-  { name, title, effect, cycle }: IsolationAnomaly,
-  reason: string | undefined,
-): string[] {
-  const why = cycle.length === 0 ? [reason ?? ""] : cycle.map((one) => one.reason);
-  return [`  ${name} (${title}): ${effect}`, ...why.map((line) => `    ${line}`)];
+function titleOf({ isolation, kind }: Anomaly): string {
+  const name = isolation === undefined ? classOfKind(kind) : classOfIsolation(isolation);
+  return headOf(name, isolation).title;
 }
 
 function transactionLine({ index, process, outcome, operations }: NamedTransaction): string {
-  return `    T${index}  process ${process}, ${outcome}  ${JSON.stringify(operations)}`;
+  return `T${index}  client ${process}, ${outcome === "info" ? "unknown" : outcome}: ${operations.map((step) => step.map(formatValue).join(" ")).join(", ")}`;
 }
 
-function anomalyLines(anomaly: Anomaly): string[] {
-  const { isolation } = anomaly;
+function anomalyLines(anomaly: Anomaly, isExplained: boolean): string[] {
+  const { isolation, reason, core = [], isMinimal, areOthersTimely, expected, observed } = anomaly;
+  const why = reason === undefined ? [] : [`${reason}.`];
   if (isolation !== undefined) {
-    return ["", ...briefly(anomaly), ...isolation.transactions.map(transactionLine)];
+    const { transactions, cycle, effect } = isolation;
+    const isListed = isExplained || transactions.length <= operationsShownMax;
+    const listed = isListed ? transactions : [];
+    const long = `A cycle of ${plural(cycle.length, "transaction")}. Pass --explain to list them.`;
+    const steps = isListed ? cycle.map((edge) => `${edge.reason}.`) : [long];
+    const edges = cycle.length === 0 ? why : steps;
+    return [...listed.map(transactionLine), ...edges, `Typical effect: ${effect}.`];
   }
-  const { reason, core = [], isMinimal, areOthersTimely, expected, observed } = anomaly;
-  const why = reason === undefined ? [] : ["", `  ${reason}.`];
-  if (core.length === 0) {
+  if (core.length === 0)
     return [...why, ...labelled("expected", expected), ...labelled("observed", observed)];
+  if (!isExplained) {
+    const listed =
+      core.length <= operationsShownMax
+        ? core
+        : core.filter(({ index }) => index === anomaly.operation);
+    return [...listed.map((one) => `op ${one.index}  ${one.observed}`), ...why];
   }
-  const title = isMinimal === true ? "minimal core" : "core, perhaps not minimal";
-  const count = plural(core.length, "operation");
-  const until = areOthersTimely === true ? "before its return" : "at any time after its call";
+  const title = isMinimal === true ? "Minimal core" : "Core (possibly not minimal)";
+  const until = areOthersTimely === true ? "before it returns" : "at any time after it is invoked";
   return [
     ...why,
-    "",
-    `  ${title}: ${count} without an order, even if every other read is left out and every other`,
-    `  mutation takes effect ${until}, or never`,
+    `${title}: ${plural(core.length, "operation")} with no valid order. This holds even if all other reads are ignored, and each other write takes effect ${until}, or never.`,
     ...core.flatMap(({ index, call, return: end, observed: seen, expected: due }) => [
-      "",
-      `  index ${index}, from position ${call} to ${end ?? "the end"}`,
-      ...labelled("observed", seen),
-      ...labelled("expected", due),
+      `op ${index}, from position ${call} to ${end ?? "the end"}`,
+      ...labelled("  observed", seen),
+      ...labelled("  expected", due),
     ]),
   ];
 }
 
 function labelled(label: string, text: string | undefined): string[] {
-  return text === undefined ? [] : [`    ${label}  ${text}`];
+  return text === undefined ? [] : [`${label}  ${text}`];
 }
 
 function progressLines({ due, open, openCount }: Progress): string[] {
   if (due === null) return [];
   const more = openCount - open.length;
-  const tell = ({ index, text }: OpenOperation): string => `op ${index} (${text})`;
+  const describe = ({ index, text }: OpenOperation): string => `op ${index} (${text})`;
   return [
     "",
-    `  next by return  ${tell(due)}`,
-    ...open.map((operation) => `  open there      ${tell(operation)}`),
-    ...(more > 0 ? [`  and ${more} more`] : []),
+    `  The search stopped at ${describe(due)}`,
+    ...open.map((operation) => `    in flight: ${describe(operation)}`),
+    ...(more > 0 ? [`    and ${more} more`] : []),
   ];
 }

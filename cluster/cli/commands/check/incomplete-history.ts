@@ -25,7 +25,7 @@ export function accountForTruncation(
   if (result.verdict === "invalid" && soundOnPrefix.has(checker)) {
     return { ...result, stats, summary: `${result.summary}; ${gap}` };
   }
-  const summary = `${gap}. Restore the complete file, or repeat the run`;
+  const summary = `${gap}. Restore the complete file, or reproduce the run`;
   return { verdict: "unknown", summary, anomalies: [], stats };
 }
 

@@ -4,16 +4,14 @@ import {
   checkFile,
   type FileFacts,
   type ReadingProgress,
-  withClientNames,
 } from "porcupine-ts/node";
-import { keysClause, lostWritesClause } from "../../../../reports/explanation/totals.ts";
 import { plural } from "../../../../reports/wording/describe.ts";
 import { InputError } from "../../../interfaces/errors.ts";
-import { type Output, visible } from "../../terminal/output.ts";
+import type { Output } from "../../terminal/output.ts";
+import { announceCheck } from "./announce-check.ts";
 import { checkJson } from "./check-json.ts";
 import { type ChosenChecker, checkerOf } from "./choose-checker.ts";
 import { notesOnReading } from "./describe-reading.ts";
-import { briefly, explanationOf } from "./explanation.ts";
 import { accountForTruncation } from "./incomplete-history.ts";
 import { openHistory } from "./open-history.ts";
 import { optionsOfRun } from "./options-of-run.ts";
@@ -59,14 +57,15 @@ export async function judgeHistory(
       close();
     }
   });
-  const named = (text: string): string => withClientNames(text, checked.facts?.clientNames);
-  const tell = (text: string): void => output.say(visible(named(text)));
-  output.verdict(result.verdict, `${prefix}${named(result.summary)} (${Math.round(checkMs)} ms)`);
-  for (const total of [lostWritesClause([result]), keysClause([result])]) {
-    if (total !== "") tell(`  ${total}`);
-  }
-  if (isExplained) explanationOf(result).forEach(tell);
-  else result.anomalies.flatMap(briefly).forEach(tell);
+  announceCheck(output, {
+    name,
+    checker,
+    result,
+    facts: checked.facts,
+    checkMs,
+    isExplained,
+    isNamed,
+  });
   const json = checkJson({ file: name, checker, result, checkMs, ...checked });
   return { verdict: result.verdict, json };
 }
@@ -77,7 +76,7 @@ export async function ofNamed<T>(name: string, read: () => Promise<T>): Promise<
     return await read();
   } catch (error) {
     if (error instanceof Error && "syscall" in error) {
-      throw new InputError(`cannot read ${name}: expected a history`, { cause: error });
+      throw new InputError(`cannot read ${name}: expected a history file`, { cause: error });
     }
     throw error;
   }
@@ -95,9 +94,8 @@ function tellReading(
 function tellFacts(output: Output, prefix: string, facts: FileFacts, checker: string): void {
   const { operationCount, lines, skipped, format } = facts;
   for (const note of notesOnReading(facts)) output.note(`${prefix}${note}`);
-  const others =
-    skipped === 0 ? "" : ` (${skipped} ${skipped === 1 ? "tells" : "tell"} of no operation)`;
+  const others = skipped === 0 ? "" : ` (${plural(skipped, "line")} without an operation)`;
   const all = lines === null ? "the first lines" : plural(lines, "line");
-  const read = `${plural(operationCount, "operation")} in ${all} of ${format}${others}`;
-  output.progress(`${prefix}${read}, checking with ${checker}`);
+  const read = `read ${plural(operationCount, "operation")} from ${all} of ${format}${others}`;
+  output.progress(`${prefix}${read}; running the ${checker} checker`);
 }

@@ -23,8 +23,8 @@ export async function judgeMany(
       histories.push(json);
     } catch (error) {
       if (errorExitCode(error) !== exitCodes.badInput || !(error instanceof Error)) throw error;
-      const text = formatError(error).replace(/^whitewater: /, "");
-      output.warn(text.includes(name) ? text : `${name}: ${text}`);
+      const text = formatError(error);
+      output.warn(text.includes(name) ? text : text.replace(" ", () => ` ${name}: `));
       histories.push({ history: name, error: error.message });
     }
   }
@@ -32,8 +32,8 @@ export async function judgeMany(
   const counts = [...new Set(verdicts)].sort().map((verdict) => {
     return `${verdicts.filter((one) => one === verdict).length} ${verdict}`;
   });
-  const told = [...counts, ...(refused > 0 ? [`${refused} refused`] : [])].join(", ");
-  output.say(`${plural(names.length, "history", "histories")}: ${told}`);
+  const told = [...counts, ...(refused > 0 ? [`${refused} unreadable`] : [])].join(", ");
+  output.say(`\n${plural(names.length, "history", "histories")}: ${told}`);
   output.json({ verdict: verdicts.length === 0 ? null : mergeVerdicts(verdicts), histories });
   const codes = verdicts.map((verdict) => exitCodes[verdict]);
   return worstExitCode([...codes, ...(refused > 0 ? [exitCodes.badInput] : [])]);

@@ -46,7 +46,7 @@ export async function openHistory(name: string): Promise<OpenHistory> {
   if (stat?.isDirectory() !== true) return { file: name, close: () => {} };
   const file = historyNames.map((one) => join(name, one)).find((one) => existsSync(one));
   if (file === undefined) {
-    const expected = `expected the folder of a run, but it has no ${historyNames.join(" and no ")}`;
+    const expected = `expected a run folder, but it has no ${historyNames.join(" and no ")}`;
     throw new InputError(`cannot read ${name}: ${expected}`);
   }
   return { file, folder: name, close: () => {} };
@@ -58,7 +58,9 @@ async function unpack(name: string): Promise<OpenHistory> {
   } catch (error) {
     const isTorn = error instanceof Error && "code" in error && /^Z_/.test(String(error.code));
     if (!isTorn) throw error;
-    throw new InputError(`cannot unpack ${name}: expected a whole gzip file`, { cause: error });
+    throw new InputError(`cannot decompress ${name}: the gzip file is truncated or corrupt`, {
+      cause: error,
+    });
   }
 }
 

@@ -1,0 +1,47 @@
+import type { CheckResult } from "porcupine-ts";
+import { type FileFacts, withClientNames } from "porcupine-ts/node";
+import { formatCount, withClients } from "../../../../reports/wording/describe.ts";
+import { exitCodes } from "../../terminal/exit-code.ts";
+import { verdictRow } from "../../terminal/layout.ts";
+import type { Output } from "../../terminal/output.ts";
+import { explanationOf } from "./explanation.ts";
+
+type Checked = {
+  readonly name: string;
+  readonly checker: string;
+  readonly result: CheckResult;
+  readonly facts: Pick<FileFacts, "format" | "model" | "operationCount" | "clientNames"> | null;
+  /** Null with `--follow`, which mostly waits. */
+  readonly checkMs: number | null;
+  readonly exitCode?: number;
+  readonly isExplained?: boolean;
+  /** One of several histories gets no header and no totals. */
+  readonly isNamed?: boolean;
+};
+
+/** Prints the result for one history, in the layout of a run. */
+export function announceCheck(output: Output, checked: Checked): void {
+  const { name, checker, result, facts, checkMs, isExplained = false, isNamed = false } = checked;
+  const { verdict } = result;
+  const named = (text: string): string => withClients(withClientNames(text, facts?.clientNames));
+  const summary = `${isNamed ? `${name}: ` : ""}${named(result.summary)}`;
+  if (output.isTerse) {
+    output.verdict(verdict, summary);
+    return;
+  }
+  const header = [name, facts?.format, facts?.model && `${facts.model} model`];
+  if (!isNamed) output.say(`${header.filter(Boolean).join(" · ")}\n`);
+  output.rows([{ mark: verdict, label: checker, text: summary }]);
+  for (const line of explanationOf(result, isExplained)) {
+    output.paragraph(named(line.trimStart()), " ".repeat(line.search(/\S|$/)));
+  }
+  if (isNamed) return;
+  const took = checkMs === null ? "" : `, checked in ${formatCount(Math.round(checkMs))} ms`;
+  output.say("");
+  output.rows([
+    verdictRow(verdict, checked.exitCode ?? exitCodes[verdict]),
+    ...(facts === null
+      ? []
+      : [{ label: "Operations", text: formatCount(facts.operationCount) + took }]),
+  ]);
+}
