@@ -1,3 +1,4 @@
+import type { Draws, ModelGenerator } from "./clients/generators/model-generator.ts";
 import type { CheckSpec, OperationSpec, Workload } from "./workload.ts";
 
 /** The consistency levels that a system can guarantee, strongest first. */
@@ -12,6 +13,19 @@ export type ModelOperation = {
   /** The `fail` errors that reveal the system's state, each with its meaning. */
   readonly refusals: Readonly<Record<string, string>>;
 };
+
+/** One operation of a preflight script, and the result that the model expects. */
+export type PreflightStep = {
+  readonly f: string;
+  readonly value?: unknown;
+  /** The expected outcome. An `ok` step may also expect a value. */
+  readonly ends: "ok" | "fail";
+  readonly gives?: unknown;
+};
+
+export const ok = (f: string, value?: unknown): PreflightStep => ({ f, value, ends: "ok" });
+export const fails = (f: string, value?: unknown): PreflightStep => ({ f, value, ends: "fail" });
+export const returns = (f: string, gives: unknown): PreflightStep => ({ f, ends: "ok", gives });
 
 /** A data model: the operations that clients run, and the checks that apply to the responses. */
 export type ModelEntry = {
@@ -28,6 +42,15 @@ export type ModelEntry = {
   readonly drain?: string;
   /** The default load, used when no workload defines one. */
   readonly load: Pick<Workload, "keys"> & { readonly operations: readonly OperationSpec[] };
+  /** Adds the arguments to each operation. Default: every write gets a unique value. */
+  readonly generator?: (draws: Draws) => ModelGenerator;
+  /**
+   * The steps that test a system file on an unused key before the load: reads of the missing key, writes and rejections. They
+   * end with the read that every node must serve. A step is skipped if the system lacks its operation. `v` makes unique values.
+   */
+  readonly preflight: (v: (number: number) => string, key: string) => readonly PreflightStep[];
+  /** Whether a preflight step returned the expected value. Default: deep equality. */
+  readonly matches?: (got: unknown, expected: unknown) => boolean;
   /** The checks for each consistency level, or the reason why the level cannot be checked. */
   readonly promises: Readonly<Record<Promised, readonly CheckSpec[] | string>>;
 };

@@ -1,4 +1,10 @@
-import type { ModelEntry, Promised } from "./model-entry.ts";
+import { isDeepStrictEqual } from "node:util";
+import { createCasRegister } from "./clients/generators/cas-register.ts";
+import { createCounter } from "./clients/generators/counter.ts";
+import { createFencedLock } from "./clients/generators/fenced-lock.ts";
+import { createMutex } from "./clients/generators/mutex.ts";
+import { createVersionedKv } from "./clients/generators/versioned-kv.ts";
+import { fails, type ModelEntry, ok, type Promised, returns } from "./model-entry.ts";
 import { type ServiceModelName, serviceModels } from "./service-models.ts";
 import { type TransactionModelName, transactionModels } from "./transaction-models.ts";
 import type { CheckSpec, Workload } from "./workload.ts";
@@ -61,6 +67,16 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
         { f: "put", weight: 5, value: "unique", version: "last-seen" },
       ],
     },
+    generator: createVersionedKv,
+    preflight: (v) => [
+      returns("get", { value: null, version: 0 }),
+      ok("put", { value: v(1), version: 0 }),
+      returns("get", { value: v(1), version: 1 }),
+      fails("put", { value: v(2), version: 0 }),
+      ok("put", { value: v(3), version: 1 }),
+      fails("put", { value: v(4), version: 1 }),
+      returns("get", { value: v(3), version: 2 }),
+    ],
     promises: {
       linearizable: linearizable("versioned-kv"),
       session: [sessions, conditions, converges],
@@ -83,6 +99,14 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
         { f: "put", weight: 1 },
       ],
     },
+    preflight: (v) => [
+      returns("get", ""),
+      ok("put", v(1)),
+      returns("get", v(1)),
+      ok("append", v(2)),
+      ok("put", v(3)),
+      returns("get", v(3)),
+    ],
     promises: {
       linearizable: linearizable("kv"),
       session: [sessions, converges],
@@ -105,6 +129,12 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
         { f: "write", weight: 1 },
       ],
     },
+    preflight: (v) => [
+      returns("read", null),
+      ok("write", v(1)),
+      ok("write", v(2)),
+      returns("read", v(2)),
+    ],
     promises: {
       linearizable: linearizable("register"),
       session: [sessions, converges],
@@ -132,6 +162,14 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
         { f: "cas", weight: 2 },
       ],
     },
+    generator: createCasRegister,
+    preflight: (v) => [
+      returns("read", null),
+      ok("write", v(1)),
+      ok("cas", [v(1), v(2)]),
+      fails("cas", [v(1), v(3)]),
+      returns("read", v(2)),
+    ],
     promises: {
       linearizable: linearizable("cas-register"),
       session: [sessions, conditions, converges],
@@ -154,6 +192,12 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
         { f: "read", weight: 4 },
       ],
     },
+    preflight: (v) => [
+      returns("read", []),
+      ok("append", v(1)),
+      ok("append", v(2)),
+      returns("read", [v(1), v(2)]),
+    ],
     promises: {
       linearizable: linearizable("append-list"),
       session: [sessions, keptAtEnd],
@@ -175,6 +219,13 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
         { f: "read", weight: 1 },
       ],
     },
+    preflight: (v) => [
+      returns("read", []),
+      ok("add", v(1)),
+      ok("add", v(2)),
+      returns("read", [v(1), v(2)]),
+    ],
+    matches: (got, expected) => Array.isArray(got) && isDeepStrictEqual([...got].sort(), expected),
     promises: {
       linearizable: linearizable("set"),
       session: [sessions, keptAtEnd],
@@ -196,6 +247,8 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
         { f: "read", weight: 1 },
       ],
     },
+    generator: createCounter,
+    preflight: () => [returns("read", 0), ok("add", 2), ok("add", 3), returns("read", 5)],
     promises: {
       linearizable: linearizable("counter"),
       session: "a sum does not show which clients' increments it includes",
@@ -217,6 +270,13 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
         { f: "dequeue", weight: 1 },
       ],
     },
+    preflight: (v) => [
+      ok("enqueue", v(1)),
+      ok("enqueue", v(2)),
+      returns("dequeue", v(1)),
+      returns("dequeue", v(2)),
+      fails("dequeue"),
+    ],
     promises: {
       linearizable: [{ checker: "queue", options: {} }],
       session: "session guarantees apply to reads, and a queue has none",
@@ -234,6 +294,8 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
       },
     },
     load: { keys: keys(8, 10), operations: [{ f: "acquire", weight: 1 }] },
+    generator: createMutex,
+    preflight: () => [ok("acquire"), ok("release"), ok("acquire"), ok("release")],
     promises: {
       linearizable: linearizable("mutex"),
       session: onlyOneHolder,
@@ -265,6 +327,8 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
         { f: "read", weight: 1 },
       ],
     },
+    generator: createFencedLock,
+    preflight: () => [ok("acquire"), ok("release")],
     promises: {
       linearizable: linearizable("fenced-lock"),
       session: onlyOneHolder,

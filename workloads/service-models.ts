@@ -1,4 +1,7 @@
-import type { ModelEntry } from "./model-entry.ts";
+import { isDeepStrictEqual } from "node:util";
+import { createRecords } from "./clients/generators/records.ts";
+import { createZnodes } from "./clients/generators/znodes.ts";
+import { fails, type ModelEntry, ok, returns } from "./model-entry.ts";
 
 export type ServiceModelName = "znodes" | "records";
 
@@ -36,6 +39,18 @@ export const serviceModels: Readonly<Record<ServiceModelName, ModelEntry>> = {
         ...{ "create-ephemeral": 15, "create-sequential": 6, "move-session": 4, "drop-session": 1 },
       }).map(([f, weight]) => ({ f, weight })),
     },
+    generator: createZnodes,
+    preflight: (v) => [
+      returns("get", { value: null }),
+      ok("create", { value: v(1) }),
+      fails("create", { value: v(2) }),
+      ok("set", { value: v(3), ifVersion: 0 }),
+      fails("set", { value: v(4), ifVersion: 0 }),
+      returns("get", { value: v(3), version: 1 }),
+    ],
+    // Sessions and zxids are unpredictable.
+    matches: (got, expected) =>
+      isDeepStrictEqual(got, { ...(got as object), ...(expected as object) }),
     promises: {
       linearizable: [{ checker: "znodes", options: { fresh: "all" } }],
       session: [{ checker: "znodes", options: {} }],
@@ -68,6 +83,12 @@ export const serviceModels: Readonly<Record<ServiceModelName, ModelEntry>> = {
         stat: 1,
       }).map(([f, weight]) => ({ f, weight })),
     },
+    generator: createRecords,
+    preflight: (v) => [
+      { ...returns("append", { offset: 0 }), value: v(1) },
+      ok("append", v(2)),
+      ok("read"),
+    ],
     promises: {
       linearizable: [{ checker: "records", options: {} }],
       session: everywhere,

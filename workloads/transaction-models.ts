@@ -1,4 +1,8 @@
-import type { ModelEntry } from "./model-entry.ts";
+import { isDeepStrictEqual } from "node:util";
+import type { MicroOperation } from "porcupine-ts";
+import { createBank } from "./clients/generators/bank.ts";
+import { createTransactions } from "./clients/generators/transactions.ts";
+import { fails, type ModelEntry, ok, type PreflightStep, returns } from "./model-entry.ts";
 import type { CheckSpec } from "./workload.ts";
 
 export type TransactionModelName = "list-append" | "rw-register" | "bank" | "predicate";
@@ -28,6 +32,16 @@ export const transactionModels: Readonly<Record<TransactionModelName, ModelEntry
       keys: { count: 10, choose: "uniform", rotateAfterOps: 60 },
       operations: [{ f: "txn", weight: 1, length: "1..4" }],
     },
+    generator: (draws) => createTransactions("append", draws),
+    preflight: (v, key) =>
+      writeTwice(`${key}-list`, "append", [v(1), v(2)], [[], [v(1)], [v(1), v(2)]]),
+    // A client may read a missing list as null.
+    matches: (got, expected) =>
+      Array.isArray(got) &&
+      isDeepStrictEqual(
+        got.map((step) => (step?.[2] === null ? [step[0], step[1], []] : step)),
+        expected,
+      ),
     promises: checkedBy("transactions"),
   },
   "rw-register": {
@@ -43,6 +57,8 @@ export const transactionModels: Readonly<Record<TransactionModelName, ModelEntry
         { f: "txn", weight: 1, length: "1..4" },
       ],
     },
+    generator: (draws) => createTransactions("w", draws),
+    preflight: (v, key) => writeTwice(`${key}-register`, "w", [v(1), v(2)], [null, v(1), v(2)]),
     promises: checkedBy("transactions", { assume: ["wfr-keys"] }),
   },
   bank: {
@@ -66,6 +82,13 @@ export const transactionModels: Readonly<Record<TransactionModelName, ModelEntry
         { f: "read", weight: 1 },
       ],
     },
+    generator: createBank,
+    preflight: () => [
+      returns("read", {}),
+      ok("transfer", { from: "a", to: "b", amount: 5 }),
+      ok("transfer", { from: "b", to: "c", amount: 2 }),
+      returns("read", { a: -5, b: 3, c: 2 }),
+    ],
     promises: checkedBy("bank", { total: 0 }),
   },
   predicate: {
@@ -83,6 +106,32 @@ export const transactionModels: Readonly<Record<TransactionModelName, ModelEntry
       keys: { count: 1, choose: "uniform", rotateAfterOps: 2 },
       operations: [{ f: "insert", weight: 1 }],
     },
+    preflight: (v) => [ok("insert", v(1)), fails("insert", v(2))],
     promises: checkedBy("predicate"),
   },
 };
+
+/** Two writes of a key, with reads before, between and after them. Another key must stay unchanged. */
+function writeTwice(
+  key: string,
+  write: string,
+  [first, second]: readonly string[],
+  [before, between, after]: readonly unknown[],
+): PreflightStep[] {
+  const steps: (readonly MicroOperation[])[] = [
+    [
+      ["r", key, before],
+      [write, key, first],
+    ],
+    [["r", key, between]],
+    [[write, key, second]],
+    [
+      ["r", key, after],
+      ["r", `${key}-other`, before],
+    ],
+  ];
+  return steps.map((answer) => ({
+    ...returns("txn", answer),
+    value: answer.map(([f, own, value]) => [f, own, f === "r" ? null : value]),
+  }));
+}

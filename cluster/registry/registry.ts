@@ -1,7 +1,8 @@
-import { readdir, readFile } from "node:fs/promises";
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import { type Checker, checkers, type Model, models } from "porcupine-ts";
 import type { Fault } from "../../nemesis/fault.ts";
+import { models as workloadModels } from "../../workloads/models.ts";
+import { readWorkloads } from "../../workloads/reader/read-workloads.ts";
 import { projectRoot } from "../interfaces/project.ts";
 import type { OwnSubject } from "../interfaces/subject.ts";
 import { loadFaults } from "./faults.ts";
@@ -18,26 +19,19 @@ export type FullRegistries = {
 };
 
 /** These models have no specification of single operations. Each has its own checker instead. */
-const checkedModels = Object.entries({
-  "list-append": "transactions",
-  "rw-register": "transactions",
-  bank: "bank",
-  predicate: "predicate",
-  znodes: "znodes",
-  records: "records",
-}).map(([name, checker]) => ({ name, functions: checkers[checker]?.functions ?? [] }));
+const checkedModels = Object.entries(workloadModels).flatMap(([name, { promises }]) => {
+  const [check] = promises.linearizable;
+  if (name in models || typeof check !== "object") return [];
+  return { name, functions: checkers[check.checker]?.functions ?? [] };
+});
 
 /** Everything that a workload can name. */
 export async function loadRegistries(): Promise<FullRegistries> {
-  const [faults, subjects, schedules] = await Promise.all([
-    loadFaults(),
-    loadSubjects(),
-    loadSchedules(),
-  ]);
+  const [faults, subjects] = await Promise.all([loadFaults(), loadSubjects()]);
   return {
     faults: byName(faults),
     subjects: byName(subjects),
-    schedules,
+    schedules: readWorkloads(join(projectRoot, "nemesis", "schedules")),
     checkers: new Map(Object.entries(checkers)),
     models: byName([...Object.values(models), ...checkedModels]),
   };
@@ -47,12 +41,4 @@ type Named = { readonly name: string };
 
 function byName<Item extends Named>(items: readonly Item[]): Map<string, Item> {
   return new Map(items.map((item) => [item.name, item]));
-}
-
-/** The contents of `nemesis/schedules/*.yaml`, by name. */
-async function loadSchedules(): Promise<Map<string, string>> {
-  const folder = join(projectRoot, "nemesis", "schedules");
-  const files = (await readdir(folder)).filter((file) => file.endsWith(".yaml")).sort();
-  const texts = await Promise.all(files.map((file) => readFile(join(folder, file), "utf8")));
-  return new Map(files.map((file, at) => [basename(file, ".yaml"), texts[at] ?? ""]));
 }

@@ -1,20 +1,11 @@
 import assert from "node:assert/strict";
+import { onlyLooks } from "porcupine-ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Completion, Invocation } from "../../cluster/interfaces/subject.ts";
-import type { ModelName } from "../models.ts";
+import { type ModelName, models } from "../models.ts";
 import type { OperationSpec, Workload } from "../workload.ts";
 import { finalFunctionOf } from "../workload-model.ts";
-import { createBank } from "./generators/bank.ts";
-import { createCasRegister } from "./generators/cas-register.ts";
-import { createCounter } from "./generators/counter.ts";
-import { createFencedLock } from "./generators/fenced-lock.ts";
 import type { Caller, Draws, ModelGenerator } from "./generators/model-generator.ts";
-import { createMutex } from "./generators/mutex.ts";
-import { createRecords } from "./generators/records.ts";
-import { createTransactions } from "./generators/transactions.ts";
-import { createUniqueValues } from "./generators/unique-values.ts";
-import { createVersionedKv } from "./generators/versioned-kv.ts";
-import { createZnodes } from "./generators/znodes.ts";
 import { createKeyChooser, createWeightedChooser } from "./key-chooser.ts";
 
 /**
@@ -38,25 +29,6 @@ export type Generator = {
 /** Limits the final reads, so that they finish within seconds. */
 const finalReadsMax = 1000;
 
-const modelGenerators: Readonly<Record<ModelName, (draws: Draws) => ModelGenerator>> = {
-  "versioned-kv": createVersionedKv,
-  "cas-register": createCasRegister,
-  "append-list": createUniqueValues,
-  kv: createUniqueValues,
-  register: createUniqueValues,
-  set: createUniqueValues,
-  queue: createUniqueValues,
-  counter: createCounter,
-  mutex: createMutex,
-  "fenced-lock": createFencedLock,
-  "list-append": (draws) => createTransactions("append", draws),
-  "rw-register": (draws) => createTransactions("w", draws),
-  bank: createBank,
-  records: createRecords,
-  znodes: createZnodes,
-  predicate: createUniqueValues,
-};
-
 /** A slot holds one key at a time, and rotation replaces it: `k3`, then `k3-1`, `k3-2` and so on. */
 type Slot = { generation: number; operations: number; key: string };
 
@@ -65,8 +37,8 @@ export function createGenerator(
   model: string,
   rng: Rng,
 ): Generator {
-  assert(model in modelGenerators, `model ${model} has a generator`);
-  const createModel = modelGenerators[model as ModelName];
+  assert(model in models, `model ${model} exists`);
+  const createModel = models[model as ModelName].generator ?? createUniqueValues;
   let valueCount = 0;
   const uniqueValue = (): string => {
     valueCount += 1;
@@ -115,7 +87,7 @@ export function createGenerator(
       const operation = operations[chooseOperation()] as OperationSpec;
       return modelGenerator.build(operation, drawKey(operation), caller);
     },
-    observe: modelGenerator.observe,
+    observe: modelGenerator.observe ?? (() => undefined),
     replaceBlocked: () => {
       if (modelGenerator.blocksKeys === true) slots.forEach(rotate);
     },
@@ -127,4 +99,10 @@ export function createGenerator(
         .flatMap((key) => modelGenerator.finalReads?.(key) ?? { f, key });
     },
   };
+}
+
+/** The default generator: every write uses a new value. */
+function createUniqueValues({ uniqueValue }: Draws): ModelGenerator {
+  const isRead = (f: string): boolean => onlyLooks({ f }) || f === "dequeue";
+  return { build: ({ f }, key) => (isRead(f) ? { f, key } : { f, key, value: uniqueValue() }) };
 }

@@ -12,6 +12,5 @@ export function createBank({ rng }: Draws): ModelGenerator {
       const [from, to] = rng.shuffle(accounts);
       return { f, key, value: { from, to, amount: rng.int(1, amountMax) } };
     },
-    observe: () => undefined,
   };
 }

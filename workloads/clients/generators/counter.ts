@@ -7,6 +7,5 @@ const amountMax = 5;
 export function createCounter({ rng }: Draws): ModelGenerator {
   return {
     build: ({ f }, key) => (f === "add" ? { f, key, value: rng.int(1, amountMax) } : { f, key }),
-    observe: () => undefined,
   };
 }

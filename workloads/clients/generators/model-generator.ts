@@ -19,7 +19,7 @@ export type ModelGenerator = {
   owed?(caller: Caller): Invocation | undefined;
   build(operation: OperationSpec, key: string, caller: Caller): Invocation;
   /** Records the outcome of this caller's invocation. */
-  observe(caller: Caller, invocation: Invocation, completion: Completion): void;
+  observe?(caller: Caller, invocation: Invocation, completion: Completion): void;
   /** The operations that reveal a key's final contents, if a single operation on the key does not. */
   finalReads?(key: string): Invocation[];
   /** Whether a retired process may block a key for all other processes permanently. */

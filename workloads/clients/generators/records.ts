@@ -24,7 +24,6 @@ export function createRecords({ rng, uniqueValue }: Draws): ModelGenerator {
         value: { offset: writtenAround + rng.int(-24, 8), value: record() },
       };
     },
-    observe: () => undefined,
     finalReads: (key) =>
       [key, ...(written.has(key) ? [`${key}-blocks`] : [])].map((file) => ({
         f: "read",

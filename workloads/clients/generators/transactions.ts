@@ -33,7 +33,6 @@ export function createTransactions(
       for (let left = rng.int(...length); left > 1; left--) keys.push(drawKey(operation));
       return { f: "txn", value: stepsOn(keys, operation) };
     },
-    observe: () => undefined,
     finalReads: (key) => [{ f: "txn", value: [read(key)] }],
   };
 }
