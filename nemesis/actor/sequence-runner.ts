@@ -1,6 +1,7 @@
 import type { Clock, NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { FaultSpec, NemesisSpec, Range } from "../plan/nemesis-spec.ts";
+import { drawMs } from "../plan/plan-faults.ts";
 import { countOneMore } from "../plan/retry-planner.ts";
 import { hasRoomForFailover, namesLeader, quietOf } from "../plan/sequence.ts";
 import { tooLate } from "../verdict/fault-records.ts";
@@ -94,7 +95,8 @@ export class SequenceRunner {
     const { spec, durationMs, onEnd } = this.#options;
     const isTimed = Number.isFinite(durationMs);
     const shortMs = this.#startMs + loadMsMin - this.#nowMs();
-    if (spec.faults.length > 0 && (isTimed || shortMs > 0)) this.#startPass(this.#draw(gapMs));
+    if (spec.faults.length > 0 && (isTimed || shortMs > 0))
+      this.#startPass(drawMs(gapMs, this.#options.rng));
     // Clients keep working while the system recovers, so that the `recovery` check sees how long it takes.
     else if (!isTimed) {
       this.#untilRecovered(0, () => this.#after(Math.max(shortMs, quietOf(spec).lastMs), onEnd));
@@ -134,7 +136,7 @@ export class SequenceRunner {
     const limitMs = this.#limitMs(first.entry);
     const turn = this.#turns.shift() ?? first;
     const run = begin(this.#idOf(turn.entry), turn.entry, { target: turn.node ?? leader, leader });
-    const next = (): void => this.#next(this.#draw(gapMs));
+    const next = (): void => this.#next(drawMs(gapMs, this.#options.rng));
     if (run === null) {
       this.#after(pollMs, next);
       return;
@@ -162,7 +164,7 @@ export class SequenceRunner {
     const isOver = (): boolean =>
       run.phase !== "active" || this.#nowMs() >= sinceNs / 1e6 + limitMs || hasTakenOver();
     this.#until(isOver, () => {
-      const longerMs = Math.min(this.#draw(overlapMs), this.#shareMs() / 2);
+      const longerMs = Math.min(drawMs(overlapMs, this.#options.rng), this.#shareMs() / 2);
       this.#after(hasTakenOver() ? longerMs : 0, () => {
         run.end();
         this.#until(() => run.phase === "finished", done);
@@ -189,7 +191,7 @@ export class SequenceRunner {
   /** The first failover gets all the time that it needs. Otherwise the faults share what is left of the load. */
   #limitMs(entry: FaultSpec): number {
     const { spec, durationMs, leadership } = this.#options;
-    const wantedMs = Math.min(this.#draw(entry.forMs), this.#endMs - this.#nowMs());
+    const wantedMs = Math.min(drawMs(entry.forMs, this.#options.rng), this.#endMs - this.#nowMs());
     const isFirstFailover =
       entry.until === "failover" &&
       leadership.knowsLeader &&
@@ -219,10 +221,6 @@ export class SequenceRunner {
 
   #after(delayMs: number, call: () => void): void {
     this.#timer = this.#options.clock.setTimer(delayMs, call);
-  }
-
-  #draw({ from, to }: Range): number {
-    return this.#options.rng.int(Math.round(from), Math.round(to));
   }
 
   #nowMs(): number {

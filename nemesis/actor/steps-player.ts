@@ -1,7 +1,8 @@
 import type { Clock, NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Observation } from "../fault.ts";
-import type { Act, NemesisSpec, Range, Step } from "../plan/nemesis-spec.ts";
+import type { Act, NemesisSpec, Step } from "../plan/nemesis-spec.ts";
+import { drawMs } from "../plan/plan-faults.ts";
 import { castRoles, withCast } from "../targets/roles.ts";
 import type { FaultRun } from "./fault-run.ts";
 
@@ -76,7 +77,9 @@ export class StepsPlayer {
       return;
     }
     const act = (): void =>
-      this.#after(this.#draw(step.afterMs), () => this.#act(step.act, () => this.#play(at + 1)));
+      this.#after(drawMs(step.afterMs, this.#options.rng), () =>
+        this.#act(step.act, () => this.#play(at + 1)),
+      );
     if (step.until === undefined) {
       act();
       return;
@@ -116,7 +119,7 @@ export class StepsPlayer {
     const { everyMs, endMs } = this.#options;
     if (everyMs === undefined) return;
     const lastedMs = this.#nowMs() - this.#startedMs;
-    const dueMs = this.#startedMs + this.#draw(everyMs);
+    const dueMs = this.#startedMs + drawMs(everyMs, this.#options.rng);
     this.#after(Math.max(0, dueMs - this.#nowMs()), () => {
       for (const run of this.#runs.values()) run.end();
       this.#untilFinished(() => {
@@ -137,10 +140,6 @@ export class StepsPlayer {
       if (leader !== null) done(leader);
       else this.#after(askAgainMs, () => this.#untilLeader(but, done));
     });
-  }
-
-  #draw({ from, to }: Range): number {
-    return this.#options.rng.int(Math.round(from), Math.round(to));
   }
 
   #nowMs(): number {

@@ -19,7 +19,7 @@ export const fault: Fault = {
     order: {
       ...orListOf("the name of an admin command, or a list of names to choose from", nameSchema),
       description:
-        "The name of an admin command under `orders` in the system file, or under `commands` for an existing cluster.",
+        "The name of an admin command under `admin` in the system file, or under `commands` for an existing cluster.",
     },
     nodes: nodesSchema,
   },

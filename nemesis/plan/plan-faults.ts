@@ -86,6 +86,6 @@ function nameFaults(drafts: readonly Draft[], rng: Rng): PlannedFault[] {
   });
 }
 
-function drawMs({ from, to }: Range, rng: Rng): number {
+export function drawMs({ from, to }: Range, rng: Rng): number {
   return rng.int(Math.round(from), Math.round(to));
 }

@@ -1,15 +1,8 @@
 import { operationsMax } from "../workload.ts";
 import { type Finding, type Path, unexpected } from "../yaml/finding.ts";
 import { withDefaults } from "../yaml/schema.ts";
-import {
-  durationRangePattern,
-  formatDuration,
-  parseDurationRange,
-  parseRate,
-  ratePattern,
-} from "../yaml/units.ts";
+import { durationIn, durationRangeIn, formatDuration, rateIn } from "../yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
-import { durationIn } from "./nemesis-context.ts";
 import { lastingKey } from "./nemesis-schema.ts";
 import type { Registries } from "./registries.ts";
 import { loadKeys } from "./workload-schema.ts";
@@ -49,7 +42,7 @@ export function* checkLoadLimits(
   const durationMs = durationIn(duration) ?? defaultDurationMs;
   if (durationMs === 0 || durationMs > dayMs) return;
   const seconds = durationMs / 1000;
-  const perSecond = matches(rate, ratePattern) ? parseRate(rate) : null;
+  const perSecond = rateIn(rate) ?? null;
   const fastest = Math.max(rateMax, Math.floor(arrivalsMax / Math.max(1, seconds)));
   if (perSecond !== null && perSecond > fastest) {
     const expected = `at most ${fastest}/s for a duration of ${spoken(durationMs)}`;
@@ -111,20 +104,14 @@ function* checkEvery(
 
 function* checkLengths(entry: Mapping, path: Path): Generator<Finding> {
   for (const [key, value] of Object.entries(entry)) {
-    if (!matches(value, durationRangePattern)) continue;
-    if (parseDurationRange(value).to <= durationHoursMax * 3_600_000) continue;
+    if ((durationRangeIn(value)?.to ?? 0) <= durationHoursMax * 3_600_000) continue;
     yield unexpected([...path, key], `at most ${durationHoursMax}h`, value);
   }
 }
 
 function meanMs(value: unknown): number | undefined {
-  if (!matches(value, durationRangePattern)) return undefined;
-  const { from, to } = parseDurationRange(value);
-  return (from + to) / 2;
-}
-
-function matches(value: unknown, pattern: string): value is string {
-  return typeof value === "string" && new RegExp(pattern).test(value);
+  const range = durationRangeIn(value);
+  return range && (range.from + range.to) / 2;
 }
 
 /** Formats a duration in the largest suitable unit, rounded down. */

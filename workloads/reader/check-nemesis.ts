@@ -1,15 +1,14 @@
 import type { Observation } from "../../nemesis/fault.ts";
-import type { Range } from "../../nemesis/plan/nemesis-spec.ts";
 import { namesLeader } from "../../nemesis/plan/sequence.ts";
 import { nodeParameters, roles } from "../../nemesis/targets/roles.ts";
 import { leaderNames, selectors } from "../../nemesis/targets/select-nodes.ts";
 import { type Finding, type Path, unexpected } from "../yaml/finding.ts";
-import { durationRangePattern, parseDurationRange } from "../yaml/units.ts";
+import { durationIn, durationRangeIn, parseDurationRange } from "../yaml/units.ts";
 import { isMapping, listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
 import { checkScheduleLimits } from "./check-limits.ts";
 import { checkScript } from "./check-script.ts";
 import { checkSteps } from "./check-steps.ts";
-import { durationIn, type NemesisContext } from "./nemesis-context.ts";
+import type { NemesisContext } from "./nemesis-context.ts";
 import { lastingKey } from "./nemesis-schema.ts";
 
 /** Checks the nemesis rules that a schema cannot express. Takes the unvalidated value, as `checkWorkload` does. */
@@ -98,9 +97,10 @@ function* checkFault(
     }
   }
   const { every } = fault;
-  if (rangeIn(every)?.from === 0) yield unexpected([...path, "every"], "more than 0s", every);
+  if (durationRangeIn(every)?.from === 0)
+    yield unexpected([...path, "every"], "more than 0s", every);
   const lasting = lastingKey(fault["fault"]);
-  if (fault["fault"] !== "kill" && rangeIn(fault[lasting])?.to === 0) {
+  if (fault["fault"] !== "kill" && durationRangeIn(fault[lasting])?.to === 0) {
     yield unexpected([...path, lasting], "more than 0s", fault[lasting]);
   }
   if (fault["fault"] === "partition") {
@@ -143,9 +143,4 @@ function* checkNodes(
   ) {
     yield unexpected(path, `one of ${known.join(", ")}`, value, known);
   }
-}
-
-function rangeIn(value: unknown): Range | undefined {
-  const isRange = typeof value === "string" && new RegExp(durationRangePattern).test(value);
-  return isRange ? parseDurationRange(value) : undefined;
 }

@@ -1,9 +1,11 @@
+import type { Mark } from "../../nemesis/effect.ts";
+import type { Fault } from "../../nemesis/fault.ts";
 import { type Finding, unexpected } from "../yaml/finding.ts";
+import { type KeySchemas, mapping, oneOf, type Schema } from "../yaml/schema.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
 import { formatDuration, parseExactMs } from "../yaml/units.ts";
 import { isMapping, type Mapping } from "../yaml/yaml-source.ts";
 import type { NemesisContext } from "./nemesis-context.ts";
-import { scriptSchema } from "./script-schema.ts";
 
 /** The cluster and run that a script is validated against. */
 export type ScriptContext = NemesisContext & { readonly nodes: readonly string[] };
@@ -53,4 +55,64 @@ function* checkIds(script: readonly unknown[]): Generator<Finding> {
 /** The step's time in milliseconds since the start of the run, or NaN if it is not a valid time. */
 function momentOf({ at }: Mapping): number {
   return typeof at === "string" ? parseExactMs(at) : Number.NaN;
+}
+
+/**
+ * The schema of script steps for each fault type, in a cluster of these nodes. It applies to a `nemesis:` mapping in addition
+ * to `nemesisSchema`, which does not know the nodes.
+ */
+function scriptSchema(faults: Iterable<Fault>, nodes: readonly string[]): Schema {
+  const effect = effectSchema(nodes);
+  const instances = [...faults].map((fault) => ({
+    if: { required: ["fault"], properties: { fault: { const: fault.name } } },
+    // biome-ignore lint/suspicious/noThenProperty: a keyword of JSON Schema
+    then: { properties: { instance: instanceSchema(fault, nodes, effect) } },
+  }));
+  return { properties: { script: { items: { allOf: instances } } } };
+}
+
+function instanceSchema(fault: Fault, nodes: readonly string[], effect: Schema): Schema {
+  const detail = fault.detail?.(nodes);
+  const names = Object.keys(detail ?? {}).join(", ");
+  const keys = {
+    targets: { ...listOf("nodes", oneOf(nodes)), minItems: 1 },
+    detail:
+      detail === undefined
+        ? { title: "a mapping", type: "object" }
+        : mapping(
+            names === "" ? "an empty mapping" : `a mapping with ${names}`,
+            detail as KeySchemas,
+          ),
+    effect,
+  };
+  return mapping("a mapping with targets, detail and effect", keys, "targets");
+}
+
+function effectSchema(nodes: readonly string[]): Schema {
+  const node = oneOf(nodes);
+  const some = listOf("nodes", node);
+  const link = mapping("a mapping with from and to", { from: node, to: node }, "from", "to");
+  const links = listOf("links", link);
+  const setting = { title: "a mapping with offsetMs and rate", type: "object" };
+  const skew = mapping("a mapping with node and setting", { node, setting }, "node", "setting");
+  const marks: Readonly<Record<Mark, Schema>> = {
+    down: some,
+    paused: some,
+    cut: links,
+    skewed: listOf("clocks", skew),
+    slow: links,
+    lossy: links,
+    reset: links,
+    disks: some,
+    away: some,
+    leads: some,
+    ordered: some,
+    retired: some,
+    forgets: some,
+  };
+  return mapping("a mapping of the fault's effects", marks);
+}
+
+function listOf(what: string, items: Schema): Schema {
+  return { title: `a list of ${what}`, type: "array", items };
 }

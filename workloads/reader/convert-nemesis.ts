@@ -147,7 +147,7 @@ function formatParameters(
 ): Observation {
   const written = Object.entries(parameters).map(([name, value]) => [
     name,
-    formatParameter(value, schemas[name] ?? {}),
+    formatParameter(value, schemas[name] ?? true),
   ]);
   return Object.fromEntries(written);
 }
@@ -158,9 +158,13 @@ const numberForms: readonly ((value: number) => Json)[] = [
   (permille) => `${permille / 10}%`,
 ];
 
+/** Shared, because it caches the compiled schemas. */
+let ajv: Ajv | undefined;
+
 /** A parsed number has lost its unit, so use the unit that the fault's schema accepts. */
-function formatParameter(value: Json, schema: object): Json {
-  const isAccepted = new Ajv({ strict: false, meta: false, validateSchema: false }).compile(schema);
+function formatParameter(value: Json, schema: object | true): Json {
+  ajv ??= new Ajv({ strict: false, meta: false, validateSchema: false });
+  const isAccepted = ajv.compile(schema);
   const forms = numberForms.map((form) => withUnits(value, form));
   return forms.find((form) => isAccepted(form)) ?? value;
 }

@@ -1,5 +1,5 @@
 import type { Fault } from "../../nemesis/fault.ts";
-import { durationPattern, parseDurationMs } from "../yaml/units.ts";
+import { durationIn } from "../yaml/units.ts";
 import { mappingIn } from "../yaml/yaml-source.ts";
 import { nodesMax, type Registries } from "./registries.ts";
 
@@ -35,10 +35,4 @@ export function nemesisContext(written: unknown, { subjects, faults }: Registrie
 
 function nodeNames(count: number): string[] {
   return Array.from({ length: Math.min(count, nodesMax) }, (_, at) => `n${at + 1}`);
-}
-
-/** Returns milliseconds if the value is a duration. */
-export function durationIn(value: unknown): number | undefined {
-  const isDuration = typeof value === "string" && new RegExp(durationPattern).test(value);
-  return isDuration ? parseDurationMs(value) : undefined;
 }

@@ -37,6 +37,18 @@ export function parseRate(text: string): number {
   return Number.parseInt(text, 10);
 }
 
+/** Parses an unvalidated value. Returns undefined unless it is a string that matches the pattern. */
+function ifValid<Result>(pattern: string, parse: (text: string) => Result) {
+  const valid = new RegExp(pattern);
+  return (value: unknown) =>
+    typeof value === "string" && valid.test(value) ? parse(value) : undefined;
+}
+
+type Parser<Result> = (value: unknown) => Result | undefined;
+export const durationIn: Parser<number> = ifValid(durationPattern, parseDurationMs);
+export const durationRangeIn: Parser<Range> = ifValid(durationRangePattern, parseDurationRange);
+export const rateIn: Parser<number> = ifValid(ratePattern, parseRate);
+
 /**
  * Converts a fault parameter for the fault's code. Strings with a unit become numbers, `a..b` becomes a `Range`, and lists and
  * mappings are converted recursively. Other values are unchanged.

@@ -1,3 +1,4 @@
+import { messageOf } from "porcupine-ts";
 import {
   type Document,
   type ErrorCode,
@@ -71,7 +72,7 @@ export function parseYamlSource(
   const problems =
     odd === null
       ? document.errors.map(({ code, pos, message }) =>
-          problem(pos[0], messageOf(code, text, pos[0]) ?? message),
+          problem(pos[0], parserMessage(code, text, pos[0]) ?? message),
         )
       : [problem(odd.offset, odd.message)];
   let value: unknown;
@@ -79,8 +80,9 @@ export function parseYamlSource(
     if (problems.length === 0) value = document.toJS();
   } catch (error) {
     // Aliases without an anchor, and aliases of aliases that would fill the memory.
-    const reason = error instanceof Error ? error.message : String(error);
-    problems.push(problem(firstAlias(document), `cannot resolve a YAML alias: ${reason}`));
+    problems.push(
+      problem(firstAlias(document), `cannot resolve a YAML alias: ${messageOf(error)}`),
+    );
   }
   return {
     value,
@@ -110,7 +112,7 @@ function isEmptyScalar(node: unknown): boolean {
 }
 
 /** Replaces the parser's messages that refer to its API. */
-function messageOf(code: ErrorCode, text: string, offset: number): string | null {
+function parserMessage(code: ErrorCode, text: string, offset: number): string | null {
   if (code === "MULTIPLE_DOCS") return "expected one document in the file, got another after ---";
   return code === "DUPLICATE_KEY" ? duplicateKeyMessage(text, offset) : null;
 }

@@ -113,9 +113,8 @@ function drawEnds(view: ClusterView, written: Observation, rng: Rng): Ends | str
   }
   const direction = from === undefined ? "to" : "from";
   const targets = select(direction, "all");
-  if (typeof targets === "string" || from === undefined || to === undefined) {
-    return typeof targets === "string" ? targets : { targets, direction };
-  }
+  if (typeof targets === "string") return targets;
+  if (from === undefined || to === undefined) return { targets, direction };
   const others = select("to", "all");
   return typeof others === "string" ? others : { targets, direction, others };
 }
