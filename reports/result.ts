@@ -1,16 +1,31 @@
 import type { Anomaly, Progress, Verdict } from "porcupine-ts";
 import type { AnomalyClass } from "./explanation/anomaly-classes.ts";
 
+// `npm run schemas` turns these types and their doc comments into result.schema.json, which validates every stored run. A new
+// field must be optional, or the runs of earlier versions no longer open.
+
+/**
+ * @asType integer
+ * @minimum 0
+ */
+type Count = number;
+
+/** @minimum 0 */
+type Duration = number;
+
 /** One direction between two nodes. */
 export type LinkResult = { readonly from: string; readonly to: string };
 
-/** The outcome of one instance of a fault (the report's view of `nemesis/verdict/fault-records.ts`). */
+/** The outcome of one injection of a fault. */
 export type FaultResult = {
+  /** The kind and a number, unique within the run. */
   readonly id: string;
   readonly fault: string;
   readonly targets: readonly string[];
+  /** The parameters that were chosen for this injection. They depend on the kind. */
   readonly detail: Readonly<Record<string, unknown>>;
-  /** The effect on the cluster (`Effect` in `nemesis/fault.ts`), which the node lanes show. */
+  // The part of `Effect` in nemesis/effect.ts that reports use. They may not import the nemesis.
+  /** The affected nodes and links. */
   readonly effect?: {
     readonly down?: readonly string[];
     readonly paused?: readonly string[];
@@ -29,11 +44,14 @@ export type FaultResult = {
   };
   /** The leader when the targets were chosen, if known. */
   readonly leader?: string;
-  /** Nanoseconds since the run began. */
+  /** Nanoseconds since the run began, or null if it did not happen. */
   readonly injectedAt: number | null;
   readonly healedAt: number | null;
+  /** Whether a probe saw the effect. Null if the fault was not verified. */
   readonly effective: boolean | null;
+  /** What the probes saw before, during and after the fault. */
   readonly evidence: string;
+  /** Why the fault was not injected. Null if it was. */
   readonly skipped: string | null;
 };
 
@@ -42,12 +60,12 @@ export type CheckerResult = {
   readonly verdict: Verdict;
   readonly summary: string;
   readonly anomalies: readonly Anomaly[];
-  /** The class of the first anomaly, as on the page. Absent without an anomaly, and in older files. */
+  /** The class of the first anomaly, as in the report. Absent without an anomaly, and in older files. */
   readonly class?: AnomalyClass;
   /** For an `unknown` verdict caused by a limit: how far the check got, and what was still open. */
   readonly progress?: Progress;
   readonly stats?: Readonly<Record<string, unknown>>;
-  readonly tookMs: number;
+  readonly tookMs: Duration;
 };
 
 /** What a run put the system through. */
@@ -60,47 +78,50 @@ export type Exercised = {
     readonly to: string;
     readonly at: number;
   }[];
-  /** Present if the duration left no room to wait for a failover: the shortest duration that does. */
-  readonly failoverNeedsMs?: number;
+  /** Present if the run was too short to wait for a failover: the minimum duration. */
+  readonly failoverNeedsMs?: Count;
   /** How often a node was stopped and came back, and how often all nodes were at once. */
-  readonly restarts: number;
-  readonly fullRestarts: number;
+  readonly restarts: Count;
+  readonly fullRestarts: Count;
   readonly skipped: readonly { readonly fault: string; readonly reason: string }[];
 };
 
-/** The contract between a run and everything that shows it: `result.json`. */
+/** The contents of `result.json`. The file is written last and atomically, so a folder that has it holds a finished run. */
 export type RunResult = {
+  /** The version of this format. */
   readonly whitewater: 1;
+  /** The name of the run. Identical simulated runs have the same name. */
   readonly run: string;
   readonly verdict: Verdict;
-  /** The one-sentence summary. */
+  /** The one-line summary. */
   readonly sentence: string;
   readonly workload: string;
   readonly subject: string;
-  readonly driver: string;
+  readonly driver: "docker" | "process" | "sim" | "running";
   readonly nodes: readonly string[];
   /** The subject's options, including all defaults. */
   readonly options: Readonly<Record<string, number | boolean>>;
-  readonly seed: number;
+  readonly seed: Count;
+  /** The id of the planted bug. Null for the correct build. */
   readonly bug: string | null;
   /** ISO 8601. */
   readonly startedAt: string;
-  readonly durationMs: number;
-  /** The command that repeats the run. */
+  readonly durationMs: Duration;
+  /** The command that reproduces the run. */
   readonly repeat: string;
-  readonly operations: { readonly ok: number; readonly fail: number; readonly info: number };
+  readonly operations: { readonly ok: Count; readonly fail: Count; readonly info: Count };
   /** Arrivals that the open loop could not start because all clients were busy. */
-  readonly droppedArrivals: number;
+  readonly droppedArrivals: Count;
   /** All arrivals that the rate called for. Absent in the closed loop and in older files. */
-  readonly arrivals?: number;
+  readonly arrivals?: Count;
   readonly faults: readonly FaultResult[];
   /** Absent in older files. */
   readonly exercised?: Exercised;
   /** The reasons why the run is vacuous, one sentence each. Empty if it is not vacuous. */
   readonly vacuous: readonly string[];
-  /** Faults that the driver cannot do and `--skip-unsupported` left out. */
+  /** Faults that the driver does not support and `--skip-unsupported` left out. */
   readonly skippedFaults: readonly string[];
-  /** Faults left out because the subject does not promise to survive them; absent: none. */
+  /** Faults left out because the subject does not claim to survive them. Absent if there are none. */
   readonly unpromisedFaults?: readonly string[];
   /** What the verdict might seem to cover but does not, such as an unfinished lab. Absent if there is nothing. */
   readonly notJudged?: readonly string[];
@@ -109,8 +130,8 @@ export type RunResult = {
   readonly environment: readonly string[];
   readonly interrupted: boolean;
   /** The maximum offset between the nodes' times and the history's. Absent if both use the same clock. */
-  readonly clockErrorNs?: number;
-  /** git commit, image digest, kernel, engine, node, versions, event-loop delay, CPU steal, ... */
+  readonly clockErrorNs?: Count;
+  /** Facts about the environment, such as the Git commit, image digest, kernel, versions and event-loop delay. */
   readonly provenance: Readonly<Record<string, string>>;
 };
 

@@ -9,7 +9,7 @@ const drivers: Record<DriverName, true> = { docker: true, process: true, sim: tr
 t.test("the result of every driver can be written and read again", async (t) => {
   const folder = t.testdir({});
   const { result } = syntheticRun({ verdict: "valid", operations: 20 });
-  for (const driver of Object.keys(drivers)) {
+  for (const driver of Object.keys(drivers) as DriverName[]) {
     await writeResult(folder, { ...result, driver });
     t.equal((await readResult(folder)).driver, driver);
   }

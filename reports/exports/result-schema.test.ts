@@ -1,10 +1,8 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { Ajv } from "ajv";
 import t from "tap";
-import { projectRoot } from "../html/project-root.ts";
 import { hostileRun } from "../testing/hostile-run.ts";
 import { syntheticRun } from "../testing/synthetic-run.ts";
+import { generateResultSchema } from "./generate-result-schema.ts";
 import { resultSchema } from "./result-schema.ts";
 
 const ajv = new Ajv({ strict: true, allowUnionTypes: true });
@@ -12,8 +10,7 @@ const validate = ajv.compile(resultSchema);
 const { result } = syntheticRun({ verdict: "invalid", operations: 400 });
 
 t.test("the published schema is current (run npm run schemas to update it)", async (t) => {
-  const text = readFileSync(join(projectRoot(), "reports", "result.schema.json"), "utf8");
-  t.same(JSON.parse(text), JSON.parse(JSON.stringify(resultSchema)));
+  t.same(resultSchema, generateResultSchema());
 });
 
 t.test("results match the schema, and wrongly typed or missing fields do not", async (t) => {
@@ -23,6 +20,8 @@ t.test("results match the schema, and wrongly typed or missing fields do not", a
   for (const spoilt of [
     { ...result, verdict: "green" },
     { ...result, seed: "7" },
+    { ...result, seed: -1 },
+    { ...result, driver: "cloud" },
     { ...result, checks: [{ checker: "linearizable" }] },
     { ...result, whitewater: 2 },
   ]) {
