@@ -1,7 +1,7 @@
 // Lines are handled as bytes, because most are skipped and need no decoding. The page imports this too.
 
 /** Receives one line, from `from` up to but excluding `end`, without its line break. Valid only during the call. */
-export type TakeLine = (bytes: Buffer, from: number, end: number) => void;
+export type TakeLine = (bytes: Buffer, from: number, end: number, isUnterminated?: boolean) => void;
 
 const newline = 0x0a;
 
@@ -13,6 +13,15 @@ export function eachLineOf(text: string, take: TakeLine): void {
     const end = next < 0 ? bytes.length : next;
     take(bytes, from, end);
     from = end + 1;
+  }
+}
+
+/** Parses a line of JSON. Returns null for an invalid line, such as the torn last line of a killed process. */
+export function parseJsonLine<T>(line: string): T | null {
+  try {
+    return JSON.parse(line) as T;
+  } catch {
+    return null;
   }
 }
 

@@ -2,15 +2,19 @@ import { open } from "node:fs/promises";
 import type { TakeLine } from "./byte-lines.ts";
 
 const chunkBytes = 2 ** 20;
-/** A longer line cannot come from a node, and is skipped. */
-const lineBytesMax = 16 * 2 ** 20;
+/** A longer line cannot come from a node. */
+const nodeLineBytesMax = 16 * 2 ** 20;
 const newline = 0x0a;
 
 /**
  * Passes each line of a file to `take`, including a last line without LF. Holds at most one chunk and one line in memory, so
- * the file can have any size. Throws file system errors.
+ * the file can have any size. Skips lines above `lineBytesMax`. Throws file system errors.
  */
-export async function eachLine(file: string, take: TakeLine): Promise<void> {
+export async function eachLine(
+  file: string,
+  take: TakeLine,
+  lineBytesMax: number = nodeLineBytesMax,
+): Promise<void> {
   const handle = await open(file);
   try {
     let buffer = Buffer.allocUnsafe(chunkBytes);
@@ -37,7 +41,7 @@ export async function eachLine(file: string, take: TakeLine): Promise<void> {
         filled = 0;
       }
     }
-    if (filled > 0 && !isTooLong) take(buffer, 0, filled);
+    if (filled > 0 && !isTooLong) take(buffer, 0, filled, true);
   } finally {
     await handle.close();
   }

@@ -1,5 +1,12 @@
 import { isWithin, type TimeWindow } from "./anomaly-windows.ts";
-import { behind, bytesOf, eachLineOf, numberAt, type TakeLine } from "./byte-lines.ts";
+import {
+  behind,
+  bytesOf,
+  eachLineOf,
+  numberAt,
+  parseJsonLine,
+  type TakeLine,
+} from "./byte-lines.ts";
 
 /** The messages between nodes around the anomaly, one per row, in send order. Strings are positions in `dictionary`. */
 export type Messages = {
@@ -114,15 +121,10 @@ export function joinMessages(
 }
 
 function parseLine(text: string): Line | null {
-  try {
-    const { mono, kind, peer, id, ...fields } = JSON.parse(text) as Partial<Line>;
-    const isWhole = typeof mono === "number" && typeof peer === "string" && typeof id === "string";
-    if (!isWhole || (kind !== "send" && kind !== "recv")) return null;
-    return { ...fields, mono, kind, peer, id };
-  } catch {
-    // A killed node leaves a torn line.
-    return null;
-  }
+  const { mono, kind, peer, id, ...fields } = parseJsonLine<Partial<Line>>(text) ?? {};
+  const isWhole = typeof mono === "number" && typeof peer === "string" && typeof id === "string";
+  if (!isWhole || (kind !== "send" && kind !== "recv")) return null;
+  return { ...fields, mono, kind, peer, id };
 }
 
 function rowsOf(nodes: ReadonlyMap<string, NodeLines>, windows: readonly TimeWindow[]): Row[] {

@@ -1,6 +1,13 @@
 import type { TraceLine } from "../result.ts";
 import { isWithin, type TimeWindow } from "./anomaly-windows.ts";
-import { behind, bytesOf, eachLineOf, numberAt, type TakeLine } from "./byte-lines.ts";
+import {
+  behind,
+  bytesOf,
+  eachLineOf,
+  numberAt,
+  parseJsonLine,
+  type TakeLine,
+} from "./byte-lines.ts";
 
 /** A value over time: `value[i]` holds from `at[i]` (nanoseconds, ascending) to the next one. */
 export type Steps = { readonly at: readonly number[]; readonly value: readonly number[] };
@@ -208,12 +215,6 @@ function kindAt(bytes: Buffer, start: number): string {
 }
 
 function parseLine(text: string): TraceLine | null {
-  try {
-    const line = JSON.parse(text) as Partial<TraceLine> | null;
-    if (typeof line?.mono !== "number" || typeof line.kind !== "string") return null;
-    return line as TraceLine;
-  } catch {
-    // A killed node leaves a torn line.
-    return null;
-  }
+  const line = parseJsonLine<TraceLine>(text);
+  return typeof line?.mono === "number" && typeof line.kind === "string" ? line : null;
 }

@@ -1,5 +1,7 @@
 import { createReadStream } from "node:fs";
 import { formats, HistoryError, parseHeader, parseOp } from "porcupine-ts";
+import { parseJsonLine, type TakeLine } from "../nodes/byte-lines.ts";
+import { eachLine } from "../nodes/file-lines.ts";
 import type { OperationTable } from "./operation-table.ts";
 import { TableBuilder } from "./table-builder.ts";
 
@@ -37,28 +39,12 @@ async function readWellFormed(file: string): Promise<OperationTable | null> {
 async function readLineByLine(file: string): Promise<OperationTable> {
   const builder = new TableBuilder();
   let line = 0;
-  let rest = "";
-  const take = (text: string): void => {
-    line++;
-    if (line === 1) parseHeader(text);
+  const take: TakeLine = (bytes, from, end, isUnterminated) => {
+    const text = bytes.toString("utf8", from, end);
+    if (++line === 1) parseHeader(text);
+    else if (isUnterminated && parseJsonLine(text) === null) return;
     else if (text.trim() !== "") builder.add(parseOp(text, line));
   };
-  for await (const chunk of createReadStream(file, { encoding: "utf8" })) {
-    const lines = (rest + chunk).split("\n");
-    rest = lines.pop() ?? "";
-    for (const text of lines) take(text);
-  }
-  // An empty file is a history without operations, as it is for the checker.
-  if (isJson(rest) || (line === 0 && rest !== "")) take(rest);
+  await eachLine(file, take, Infinity);
   return builder.finish();
-}
-
-function isJson(text: string): boolean {
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    // The line is empty, or a killed recorder left it incomplete.
-    return false;
-  }
 }

@@ -1,5 +1,6 @@
-import { createReadStream } from "node:fs";
 import type { Op } from "porcupine-ts";
+import { parseJsonLine } from "../nodes/byte-lines.ts";
+import { eachLine } from "../nodes/file-lines.ts";
 
 /** One attempt of a request: its target, its times and its response. */
 export type Copy = {
@@ -70,28 +71,13 @@ export async function readCopies(file: string, keys: ReadonlySet<string>): Promi
     const isCall = line.includes('"type":"invoke"');
     if (!isCall && !line.includes(mark)) return;
     if (!needles.some((needle) => line.includes(needle))) return;
-    const op = parsed(line);
+    const op = parseJsonLine<Op>(line);
     if (op === null) return;
     if (isCall) calls.set(op.process, op.time);
     else note(found, op, calls.get(op.process), keys);
   };
-  let rest = "";
-  for await (const chunk of createReadStream(file, { encoding: "utf8" })) {
-    const lines = (rest + chunk).split("\n");
-    rest = lines.pop() ?? "";
-    for (const line of lines) take(line);
-  }
-  take(rest);
+  await eachLine(file, (bytes, from, end) => take(bytes.toString("utf8", from, end)), Infinity);
   return found;
-}
-
-function parsed(line: string): Op | null {
-  try {
-    return JSON.parse(line) as Op;
-  } catch {
-    // A killed recorder leaves an incomplete last line.
-    return null;
-  }
 }
 
 function note(
