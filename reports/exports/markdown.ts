@@ -7,7 +7,7 @@ import type {
 } from "mdast";
 import { gfmTableToMarkdown } from "mdast-util-gfm-table";
 import { toMarkdown } from "mdast-util-to-markdown";
-import { unprintable } from "../wording/describe.ts";
+import { truncated, unprintable } from "../wording/describe.ts";
 import { pasteable } from "../wording/pasteable.ts";
 
 // The Markdown building blocks of the exports. Text from a history goes through `text` or `code`, and the library escapes it.
@@ -115,7 +115,7 @@ const wordsMax = 400;
 
 /** Truncates a string to fit a line of a report. */
 export function short(words: string, charactersMax: number = wordsMax): string {
-  return words.length > charactersMax ? `${words.slice(0, charactersMax - 1)}…` : words;
+  return truncated(words, charactersMax);
 }
 
 const unprintableRun = new RegExp(`${unprintable.source}+`, unprintable.flags);

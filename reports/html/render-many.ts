@@ -20,7 +20,7 @@ export async function renderMany(page: {
   const { script, styles } = await bundlePage(ofMany);
   const packed = deflateRawSync(JSON.stringify(page.data)).toString("base64");
   const body = `<div id="head">${page.header}</div>
-<div id="page"><noscript>The rest of this page is drawn by a script.</noscript></div>
+<div id="page"><noscript>Enable JavaScript to see the rest of this page.</noscript></div>
 <script type="application/json" id="data">${embedJson({ packed })}</script>
 <script type="module">${script}</script>`;
   const html = pageFrame({ title: page.title, styles, body });

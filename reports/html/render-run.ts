@@ -1,6 +1,11 @@
+import { promisify } from "node:util";
+import { deflateRaw } from "node:zlib";
 import { headlineOf } from "../explanation/anomaly-classes.ts";
 import { describeCrash } from "../explanation/nodes/crashes.ts";
+import { findOrders } from "../explanation/orders/find-orders.ts";
 import { otherCrashes } from "../explanation/run-sentence.ts";
+import { insideOf, packInside } from "../nodes/recordings.ts";
+import { packTable } from "../operations/packed-table.ts";
 import type { RunResult } from "../result.ts";
 import type { RunFiles } from "../run-files.ts";
 import { type ViewModel, viewModel } from "../view-model.ts";
@@ -8,7 +13,6 @@ import { formatCount, plural, printable } from "../wording/describe.ts";
 import { embedJson, escapeHtml } from "../wording/escape-html.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";
 import { bundlePage } from "./bundle-page.ts";
-import { embedParts, partsOf } from "./embedded-parts.ts";
 import { pageFrame } from "./page-frame.ts";
 import { plainPage } from "./plain-page.ts";
 
@@ -28,8 +32,23 @@ export async function renderReport(
 <div id="page"><noscript><main>${plainPage(view)}</main></noscript></div>
 <script type="application/json" id="data">${embedJson(view)}</script>
 <script>${script}</script>
-${await embedParts(partsOf(files))}`;
+${await embedParts(files)}`;
   return pageFrame({ title: titleOf(view), styles, body });
+}
+
+/** Embeds the large data, deflated and base64-encoded. The page loads it with `part(name)` after its first paint. */
+async function embedParts(files: RunFiles): Promise<string> {
+  const parts = {
+    operations: packTable(files.table),
+    inside: packInside(insideOf(files)),
+    orders: JSON.stringify(findOrders(files.result, files.table)),
+    logs: JSON.stringify(files.logs),
+  };
+  const elements = Object.entries(parts).map(async ([name, content]) => {
+    const packed = await promisify(deflateRaw)(content);
+    return `<script type="application/octet-stream" data-part="${name}">${packed.toString("base64")}</script>`;
+  });
+  return (await Promise.all(elements)).join("\n");
 }
 
 /** Distinguishes browser tabs: `invalid: Stale read on k3 · kv-contended, seed 7`. */

@@ -1,15 +1,21 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import type { BugScore, Scorecard } from "../campaign/scorecard.ts";
 import { formatCount, plural } from "../wording/describe.ts";
 import { escapeHtml } from "../wording/escape-html.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";
-import { renderDocument } from "./document.ts";
+import { pageFrame } from "./page-frame.ts";
+import { projectRoot } from "./project-root.ts";
 
 /** The scorecard as a page: how many bugs are caught, then each bug by family, then the correct build. */
 export function renderScorecardPage(card: Scorecard): string {
   const verdict = card.correct.falseAlarms === 0 ? "valid" : "invalid";
-  return renderDocument({
+  const styles = ["theme.css", "common.css", "scorecard.css"].map((file) =>
+    readFileSync(join(projectRoot(), "reports", "page", "styles", file), "utf8"),
+  );
+  return pageFrame({
     title: `${card.caughtBugs} of ${card.totalBugs}: scorecard`,
-    styles: ["styles/theme.css", "styles/common.css", "styles/scorecard.css"],
+    styles: styles.join("\n"),
     body: `<header class="verdict ${verdict}">
 <p class="badge">
 <span class="mark" aria-hidden="true">${verdictMarks[verdict]}</span> scorecard</p>

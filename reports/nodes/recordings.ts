@@ -3,6 +3,7 @@ import { median } from "../median.ts";
 import { differences, sums } from "../operations/differences.ts";
 import type { TraceLine } from "../result.ts";
 import type { RunFiles } from "../run-files.ts";
+import { truncated } from "../wording/describe.ts";
 import type { TimeWindow } from "./anomaly-windows.ts";
 import type { NodeLog } from "./log-lines.ts";
 import type { Messages } from "./messages.ts";
@@ -74,8 +75,7 @@ function eventOf(line: TraceLine): NodeEvent {
 }
 
 function shown(value: unknown): string {
-  const text = typeof value === "string" ? value : JSON.stringify(value);
-  return text.length <= fieldCharsMax ? text : `${text.slice(0, fieldCharsMax - 1)}…`;
+  return truncated(typeof value === "string" ? value : JSON.stringify(value), fieldCharsMax);
 }
 
 function round(ms: number): number {

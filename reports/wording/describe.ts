@@ -69,7 +69,7 @@ export function formatValue(value: unknown): string {
   const text =
     typeof value === "string" && /^[\w.:/-]+$/.test(value) ? value : JSON.stringify(value);
   if (text === undefined) return "nothing";
-  return shortened(printable(text));
+  return truncated(printable(text), valueCharactersMax);
 }
 
 /** Parses a value written under a lock with tokens (`{"value":"v7","token":3}`), or returns null. */
@@ -166,11 +166,12 @@ export function describeState(output: unknown): string {
 
 /** A key in a few characters, in one line. */
 export function formatKey(key: string): string {
-  return shortened(printable(key));
+  return truncated(printable(key), valueCharactersMax);
 }
 
-function shortened(text: string): string {
-  return text.length > valueCharactersMax ? `${text.slice(0, valueCharactersMax - 1)}…` : text;
+/** Shortens a string to at most `charactersMax` characters, including the ellipsis. */
+export function truncated(text: string, charactersMax: number): string {
+  return text.length > charactersMax ? `${text.slice(0, charactersMax - 1)}…` : text;
 }
 
 export function capitalized(text: string): string {

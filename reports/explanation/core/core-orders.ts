@@ -1,6 +1,12 @@
 import type { Anomaly, DeadEnd } from "porcupine-ts";
 import type { PairedOperation } from "../../operations/operation.ts";
-import { asVersioned, formatCount, formatValue, isRead } from "../../wording/describe.ts";
+import {
+  asVersioned,
+  formatCount,
+  formatValue,
+  isRead,
+  withClients,
+} from "../../wording/describe.ts";
 import { inWords as inPageWords } from "../explain-any.ts";
 import { isBefore, isOverBefore, seenBy } from "../finding.ts";
 
@@ -158,7 +164,5 @@ function needOf(operation: PairedOperation): string {
 
 /** A state as the checker describes it, with "process" replaced by "client". */
 function inWords(state: string): string {
-  return state
-    .replace(/\bprocess (\d+)/g, "client $1")
-    .replace(/^"([\w.:/-]+)" at version (\d+)$/, "$1 (version $2)");
+  return withClients(state).replace(/^"([\w.:/-]+)" at version (\d+)$/, "$1 (version $2)");
 }

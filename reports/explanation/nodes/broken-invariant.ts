@@ -1,7 +1,7 @@
 import type { Anomaly } from "porcupine-ts";
 import type { PairedOperation } from "../../operations/operation.ts";
 import type { CheckerResult } from "../../result.ts";
-import { capitalized, formatMoment, plural } from "../../wording/describe.ts";
+import { capitalized, formatMoment, plural, truncated } from "../../wording/describe.ts";
 import { detailOf } from "../anomaly-detail.ts";
 import { endOf } from "../finding.ts";
 import { contextRecords, recordOf, type TraceRecord } from "./context-records.ts";
@@ -84,8 +84,7 @@ export function recordClause({ brokenBy, observed = "" }: InsideAnomaly): string
     .filter(({ name }) => !digests.has(name))
     .map(({ text }) => text)
     .join(", ");
-  const record = told.length <= recordMax ? told : `${told.slice(0, recordMax - 1)}…`;
-  return `${node} recorded at ${formatMoment(at, 6)}: ${kind}, ${record}`;
+  return `${node} recorded at ${formatMoment(at, 6)}: ${kind}, ${truncated(told, recordMax)}`;
 }
 
 /** Whether a check examined what the nodes recorded instead of what clients saw. */

@@ -1,7 +1,7 @@
 import type { Anomaly, AnomalyDetail } from "porcupine-ts";
 import type { FaultBand } from "../../nodes/fault-bands.ts";
 import type { CheckerResult, TraceLine } from "../../result.ts";
-import { formatValue } from "../../wording/describe.ts";
+import { formatValue, truncated } from "../../wording/describe.ts";
 import type { AnomalyClass } from "../anomaly-classes.ts";
 import { detailOf } from "../anomaly-detail.ts";
 import type { Piece } from "../core/comparison.ts";
@@ -291,14 +291,9 @@ function told(record: Readonly<Record<string, unknown>>): Field[] {
       !stamps.has(name),
   );
   return fields.map(([name, field]) => {
-    const value = field === null ? "none" : shortened(field);
+    const value = field === null ? "none" : truncated(formatValue(field), fieldMax);
     return { name, value, text: `${name} ${value}` };
   });
-}
-
-function shortened(value: unknown): string {
-  const text = formatValue(value);
-  return text.length <= fieldMax ? text : `${text.slice(0, fieldMax - 1)}…`;
 }
 
 function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {

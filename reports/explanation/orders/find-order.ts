@@ -1,5 +1,6 @@
 import { certify, type Model, type Op, operationsOf, pairOperations } from "porcupine-ts";
 import type { PairedOperation } from "../../operations/operation.ts";
+import { truncated } from "../../wording/describe.ts";
 
 /** The step limit of each search. */
 const stepsMax = 200_000;
@@ -121,7 +122,7 @@ function withStates(
     const isEnd = place === order.length - 1;
     if (place > 0 && next === state && !isEnd) return null;
     state = next;
-    const text = cut(
+    const text = truncated(
       model.describeState(state),
       isEnd ? stateCharactersMax.atEnd : stateCharactersMax.within,
     );
@@ -130,8 +131,4 @@ function withStates(
     return text;
   });
   return { order, states };
-}
-
-function cut(text: string, charactersMax: number): string {
-  return text.length <= charactersMax ? text : `${text.slice(0, charactersMax - 1)}…`;
 }

@@ -1,3 +1,5 @@
+import type { OperationTable } from "../../operations/operation-table.ts";
+
 /** What the table of operations can be sorted by; `op` is the order of the calls. */
 const sortColumns = ["op", "client", "f", "key", "node", "outcome", "error", "took"] as const;
 export type SortColumn = (typeof sortColumns)[number];
@@ -7,17 +9,10 @@ export function isSortColumn(text: string): text is SortColumn {
 }
 
 /** The table columns that sorting uses. */
-export type OrderSource = {
-  readonly size: number;
-  readonly process: Int32Array;
-  readonly outcome: Uint8Array;
-  readonly f: Int32Array;
-  readonly key: Int32Array;
-  readonly node: Int32Array;
-  readonly error: Int32Array;
-  readonly took: Float64Array;
-  readonly dictionary: readonly string[];
-};
+export type OrderSource = Pick<
+  OperationTable,
+  "size" | "process" | "outcome" | "f" | "key" | "node" | "error" | "took" | "dictionary"
+>;
 
 /**
  * Radix-sorts rows that are in call order, in place. Equal rows stay in call order, even if `isDescending`. Rows without a

@@ -73,7 +73,7 @@ export function FilterBar({ timeline, moves, search }: Props): VNode {
   );
 }
 
-/** With more options than this, a text field replaces the list. */
+/** With more options than this, an input field replaces the list. */
 const optionsMax = 60;
 
 function Choice(props: {

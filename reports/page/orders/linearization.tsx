@@ -10,6 +10,7 @@ import {
   formatMoment,
   plural,
 } from "../../wording/describe.ts";
+import { percent } from "../core/core-place.ts";
 import type { PageData } from "../shared/page-data.ts";
 import { type Point, pageOf, pointsOf, underWay } from "./order-points.ts";
 import { partialOrders } from "./order-prefixes.ts";
@@ -171,12 +172,11 @@ function Drawing(props: {
     ...all.map((one) => one.return ?? one.call),
     from + 1e6,
   );
-  const percent = (at: number) =>
-    `${((100 * (Math.min(at, to) - from)) / (to - from)).toFixed(3)}%`;
-  const bar = ({ call, return: end }: PairedOperation) => {
-    const width = (100 * ((end ?? to) - call)) / (to - from);
-    return { left: percent(call), width: `${Math.max(0, width).toFixed(3)}%` };
-  };
+  const left = (at: number) => percent((Math.min(at, to) - from) / (to - from));
+  const bar = ({ call, return: end }: PairedOperation) => ({
+    left: left(call),
+    width: percent(Math.max(0, (end ?? to) - call) / (to - from)),
+  });
   return (
     <ol class="linear">
       {points.map(({ operation, at, state }) => (
@@ -191,7 +191,7 @@ function Drawing(props: {
             </span>
             <span class="track">
               <i class={`op ${operation.outcome}`} style={bar(operation)} />
-              <i class="point" style={{ left: percent(at) }} title={formatMoment(at, 6)} />
+              <i class="point" style={{ left: left(at) }} title={formatMoment(at, 6)} />
             </span>
             <span class="op-line state">{state}</span>
           </button>

@@ -1,11 +1,18 @@
 import type { VNode } from "preact";
+import { type NodeLane, roleName } from "../../nodes/node-lanes.ts";
+import { type Inside, insideLines } from "../../nodes/recordings.ts";
 import type { LaidOperation } from "../../operations/operation.ts";
-import { describeCall, describeResult, formatMoment, formatTook } from "../../wording/describe.ts";
+import {
+  describeCall,
+  describeResult,
+  formatMoment,
+  formatTook,
+  truncated,
+} from "../../wording/describe.ts";
 import { messageAt } from "./draw/draw-messages.ts";
 import { firstEndingAt } from "./lanes/lane-summary.ts";
 import { type Row, toTime, toX } from "./model/layout.ts";
 import type { Scene } from "./model/scene.ts";
-import { nodeLines } from "./pointing-nodes.ts";
 
 /** What is under the pointer. */
 export type Pointed = {
@@ -99,7 +106,7 @@ function operationLines(operation: LaidOperation): string[] {
     `→ ${describeResult(operation)}`,
     `op ${index} · client ${process}${node === null ? "" : ` · ${node}`} · ${outcome}`,
     `${formatMoment(call, 6)}${until}, ${took}`,
-    ...(error === null ? [] : [`error ${cut(error)}`]),
+    ...(error === null ? [] : [`error ${truncated(error, valueCharactersMax)}`]),
     ...value("argument", operation.input),
     ...value("result", operation.output),
   ];
@@ -107,11 +114,7 @@ function operationLines(operation: LaidOperation): string[] {
 
 function value(name: string, content: unknown): string[] {
   if (content === undefined || content === null) return [];
-  return [`${name} ${cut(JSON.stringify(content))}`];
-}
-
-function cut(text: string): string {
-  return text.length > valueCharactersMax ? `${text.slice(0, valueCharactersMax - 1)}…` : text;
+  return [`${name} ${truncated(JSON.stringify(content), valueCharactersMax)}`];
 }
 
 const tooltipWidth = 300;
@@ -125,4 +128,16 @@ export function Tooltip({ pointed, width }: { pointed: Pointed; width: number })
       ))}
     </div>
   );
+}
+
+/** Tooltip lines for a node's state at a time. */
+function nodeLines(lane: NodeLane, inside: Inside | null, at: number): string[] {
+  const role = lane.roles.findLast(({ from, to }) => from <= at && at <= to);
+  const states = lane.states.filter(({ from, to }) => from <= at && at <= to);
+  const now =
+    role === undefined
+      ? []
+      : [`${roleName(role)}${role.term === null ? "" : `, term ${role.term}`}`];
+  const during = states.map(({ state, fault }) => (fault === "" ? state : `${state} (${fault})`));
+  return [lane.node, ...now, ...insideLines(inside, lane.node, at), ...during, formatMoment(at, 3)];
 }

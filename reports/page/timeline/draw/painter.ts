@@ -1,11 +1,18 @@
 import type { Observable } from "../../shared/observable.ts";
 import { isOnPaper, paperWidth } from "../../shared/print-mode.ts";
+import { gutter } from "../model/layout.ts";
 import type { Highlights, Scene } from "../model/scene.ts";
 import { letteredNow, markedNow, momentNow, type Timeline } from "../model/timeline-model.ts";
 import { onPaletteChange, readPalette } from "../palette.ts";
+import { drawAxis, drawGutter } from "./draw-axis.ts";
+import type { OperationPainter } from "./draw-client-lanes.ts";
 import { operationPainter } from "./draw-client-lanes.ts";
+import { drawCommits } from "./draw-commit.ts";
+import { drawFaults } from "./draw-faults.ts";
 import { drawHighlights } from "./draw-highlights.ts";
-import { drawScene } from "./draw-scene.ts";
+import { drawLeaderLabels, drawLeaderLines } from "./draw-leaders.ts";
+import { drawMessages } from "./draw-messages.ts";
+import { drawNodes, drawNodeWords } from "./draw-node-lanes.ts";
 
 /** What the pointer is on. */
 export type Pointer = Observable<Highlights["pointer"]>;
@@ -93,4 +100,33 @@ function highlightsOf(timeline: Timeline, pointer: Pointer): Highlights {
     marked: markedNow(timeline),
     moment: momentNow(timeline),
   };
+}
+
+function drawScene(
+  context: CanvasRenderingContext2D,
+  scene: Scene,
+  operations: OperationPainter,
+): void {
+  const { width, layout, palette } = scene;
+  context.fillStyle = palette.panel;
+  context.fillRect(0, 0, width, layout.height);
+  context.font = "11px system-ui, sans-serif";
+  context.textBaseline = "middle";
+  drawAxis(context, scene);
+  context.save();
+  context.beginPath();
+  context.rect(gutter, 0, width - gutter, layout.height);
+  context.clip();
+  drawFaults(context, scene);
+  drawNodes(context, scene);
+  drawCommits(context, scene);
+  drawMessages(context, scene);
+  drawNodeWords(context, scene);
+  operations(context, scene);
+  drawLeaderLines(context, scene);
+  drawLeaderLabels(context, scene);
+  context.restore();
+  drawGutter(context, scene);
+  context.fillStyle = palette.line;
+  context.fillRect(gutter - 1, 0, 1, layout.height);
 }
