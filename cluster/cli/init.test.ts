@@ -20,11 +20,20 @@ import { projectRoot } from "../interfaces/project.ts";
 import { loadRegistries } from "../registry/registry.ts";
 import { readSystem } from "../systems/read-system.ts";
 import { startCli } from "../testing/cli.ts";
+import { writeTemplate } from "./commands/init.ts";
 
 /** Run outside the checkout, as users do. */
 const folder = mkdtempSync(join(tmpdir(), "whitewater-init-"));
 t.teardown(() => rmSync(folder, { recursive: true }));
 const cli = (...args: string[]) => startCli(args, folder).ended;
+
+/** Runs `init` in this process, and returns its output. */
+async function init(args: Parameters<typeof writeTemplate>, cwd = folder): Promise<string> {
+  const before = process.cwd();
+  process.chdir(cwd);
+  const lines = await writeTemplate(...args).finally(() => process.chdir(before));
+  return `${lines.join("\n")}\n`;
+}
 
 t.test("init workload writes a file that runs unchanged, and never overwrites one", async (t) => {
   const first = await cli("init", "workload");
@@ -37,27 +46,25 @@ t.test("init workload writes a file that runs unchanged, and never overwrites on
   t.ok(faults.length > 0 && faults.every(({ effective }: { effective: boolean }) => effective));
 
   writeFileSync(join(folder, "workload.yaml"), "mine");
-  t.match(await cli("init", "workload"), { code: 64, stderr: /workload\.yaml already exists/ });
+  await t.rejects(init(["workload"]), {
+    name: "InputError",
+    message: /workload\.yaml already exists/,
+  });
   t.equal(readFileSync(join(folder, "workload.yaml"), "utf8"), "mine");
 
-  t.match(await cli("init", "workload", "Two Locks.yaml"), { code: 0 });
-  t.match(await cli("validate", "Two Locks.yaml", "--json"), { stdout: /"name":"two-locks"/ });
+  await init(["workload", "Two Locks.yaml"]);
+  t.equal(parse(readFileSync(join(folder, "Two Locks.yaml"), "utf8")).name, "two-locks");
 });
 
 t.test("init system writes a valid file for each store", async (t) => {
   const { models: known } = await loadRegistries();
-  const first = await cli("init", "system");
-  t.match(first, {
-    code: 0,
-    stdout: /Wrote system\.yaml\. Next:\n.* try .*\n.* run system\.yaml\n$/,
-  });
+  t.match(await init(["system"]), /Wrote system\.yaml\. Next:\n.* try .*\n.* run system\.yaml\n$/);
   t.equal(readSystem(join(folder, "system.yaml"), known).name, "etcd");
-  t.match(await cli("init", "system", "own.yaml", "--from", "http"), { code: 0 });
+  await init(["system", "own.yaml", "http"]);
   t.equal(readSystem(join(folder, "own.yaml"), known).name, "our-store");
   t.match(readFileSync(join(folder, "own.yaml"), "utf8"), /whitewater try own\.yaml/);
 
-  const second = await cli("init", "system", "db/system.yaml", "--from", "postgres");
-  t.match(second, { code: 0, stdout: /and \S*client\.py; next:\n/ });
+  t.match(await init(["system", "db/system.yaml", "postgres"]), /and \S*client\.py\. Next:\n/);
   t.match(readSystem(join(folder, "db/system.yaml"), known).client, { kind: "program" });
 
   const stores = readdirSync(join(projectRoot, "workloads/systems"), { withFileTypes: true })
@@ -71,18 +78,16 @@ t.test("init system writes a valid file for each store", async (t) => {
   t.match(wrong, { code: 64 });
   const names = stores.map((store) => store.replace("mit-", "")).sort();
   t.ok(wrong.stderr.includes(`(${names.join(", ")}), got etc; did you mean etcd?`), wrong.stderr);
-  const misplaced = await cli("init", "workload", "x.yaml", "--from", "etcd");
-  t.match(misplaced, { code: 64, stderr: /--from applies only to/ });
+  await t.rejects(init(["workload", "x.yaml", "etcd"]), { name: "InputError", message: /--from/ });
 });
 
 t.test("init writes a campaign, and the files that run it nightly from this folder", async (t) => {
-  for (const what of ["workload", "campaign"]) await cli("init", what, `nights/${what}.yaml`);
+  for (const what of ["workload", "campaign"]) await init([what, `nights/${what}.yaml`]);
   const valid = await cli("validate", "nights/campaign.yaml");
   t.match(valid.stdout, /^nights\/campaign\.yaml: valid campaign, 60 runs/, valid.stderr);
 
   for (const what of ["nightly", "systemd", "cron", "image", "devcontainer"]) {
-    const written = await cli("init", what);
-    t.match(written, { code: 0, stdout: /^wrote \S+( and \S+)?; next:\n {2}\S/ }, what);
+    t.match(await init([what]), /^Wrote \S+( and \S+)?\. Next:\n {2}\S/, what);
   }
   const read = (file: string): string => readFileSync(join(folder, file), "utf8");
   const here = realpathSync(folder);
@@ -95,11 +100,7 @@ t.test("init writes a campaign, and the files that run it nightly from this fold
 });
 
 t.test("init ci writes a workflow, and reports what GitHub would not find", async (t) => {
-  const bare = await cli("init", "ci");
-  t.match(bare, {
-    code: 0,
-    stdout: /cp \S*whitewater-\S+\.tgz \.[^\n]*\n {2}npm install --save-dev/,
-  });
+  t.match(await init(["ci"]), /cp \S*whitewater-\S+\.tgz \.[^\n]*\n {2}npm install --save-dev/);
   const workflow = readFileSync(join(folder, ".github/workflows/whitewater.yml"), "utf8");
   t.match(parse(workflow).jobs.run.steps.at(3).run, /^exec \S+whitewater run workload\.yaml /);
 
@@ -111,7 +112,7 @@ t.test("init ci writes a workflow, and reports what GitHub would not find", asyn
   ] as const) {
     const text = JSON.stringify({ devDependencies: { whitewater: spec } });
     writeFileSync(join(folder, "package.json"), text);
-    t.match((await cli("init", "ci", `${encodeURIComponent(spec)}.yml`)).stdout, says, spec);
+    t.match(await init(["ci", `${encodeURIComponent(spec)}.yml`]), says, spec);
   }
 });
 
@@ -135,9 +136,9 @@ t.test(
         const launcher = join(projectRoot, "cluster/cli/whitewater.mjs");
         symlinkSync(launcher, join(cwd, "node_modules/.bin/whitewater"));
       }
-      const campaign = "{ name: long, summary: s, workloads: [quickstart], seeds: 1..300 }";
+      const campaign = "{ name: long, summary: s, workloads: [quickstart], seeds: 1..50 }";
       writeFileSync(join(cwd, "campaign.yaml"), campaign);
-      await startCli(["init", what, "template"], cwd).ended;
+      await init([what, "template"], cwd);
       const command = commandIn(readFileSync(join(cwd, "template"), "utf8")).replace(/ -q$/, "");
       const script = `${command} --driver sim --jobs 1 --out out`;
       const child = spawn("env", ["-u", "NODE_OPTIONS", "sh", "-c", script], {

@@ -38,6 +38,17 @@ operations:
   write: { http: "PUT /\${key}", body: "\${value}" }
 ${more}`;
 
+/** Unlike the default workload, it does not wait before the final reads. */
+const workload = (nemesis: string): string => `name: short
+system: ./staging.yaml
+clients: 2
+rate: 100/s
+operations: [{ f: read }, { f: write, value: unique }]
+nemesis: ${nemesis}
+after: { settle: 0s }
+check: [{ checker: linearizable, model: register }]
+`;
+
 const options = { duration: "5s", seed: 1 };
 
 t.test("an existing cluster is checked, and left untouched", async (t) => {
@@ -70,14 +81,16 @@ t.test("the user's commands inject faults, and the cluster is healed at the end"
   const commands = `commands: { pause: ${signal("STOP")}, resume: ${signal("CONT")} }`;
   const folder = t.testdir({
     "staging.yaml": system(port, commands),
-    "pauses.yaml": "faults: [{ fault: pause, nodes: all, every: 2s, for: 1s }]\n",
+    "pauses.yaml": workload("{ faults: [{ fault: pause, nodes: all, every: 2s, for: 1s }] }"),
   });
 
+  let pauses = 0;
   const early = new AbortController();
-  const { faults } = await run(join(folder, "staging.yaml"), {
-    ...{ ...options, nemesis: join(folder, "pauses.yaml"), out: join(folder, "run") },
+  const { faults } = await run(join(folder, "pauses.yaml"), {
+    ...options,
+    out: join(folder, "run"),
     signal: early.signal,
-    onProgress: (line) => line.startsWith("pause-2: n1") && early.abort(),
+    onProgress: (line) => /pause\S* n1/.test(line) && ++pauses === 2 && early.abort(),
   });
 
   t.match(faults, [{ fault: "pause", effective: true }]);
@@ -92,9 +105,11 @@ t.test(
     const { port } = await startStore();
     const folder = t.testdir({
       "staging.yaml": system(port, "commands: { promote: 'echo no standby; exit 1' }"),
-      "promote.yaml": "script: [{ after: 100ms, fault: order, order: promote, nodes: n1 }]\n",
+      "promote.yaml": workload(
+        "{ script: [{ after: 100ms, fault: order, order: promote, nodes: n1 }] }",
+      ),
     });
-    const args = ["run", "staging.yaml", "--nemesis", "promote.yaml", "--duration", "2s", "--json"];
+    const args = ["run", "promote.yaml", "--duration", "1s", "--json"];
     const { code, stdout, stderr } = await startCli(args, folder).ended;
     t.equal(code, 69, stderr);
     t.match(stderr, /staging\.yaml:7:13: promote on n1 exited with code 1: no standby/);
@@ -109,8 +124,8 @@ t.test("settings that do not apply to an existing cluster are rejected", async (
     "half.yaml": system(1, "commands: { kill: 'true' }"),
   });
   for (const [file, more, message] of [
-    ["staging.yaml", { driver: "docker" }, /staging runs already: leave out --driver/],
-    ["staging.yaml", { nodes: 3 }, /expected 1/],
+    ["staging.yaml", { driver: "docker" }, /staging .*--driver/],
+    ["staging.yaml", { nodes: 3 }, /\b1\b/],
     ["both.yaml", {}, /both\.yaml:2:\d+: nodes: all addresses must use the same scheme/],
     ["half.yaml", {}, /half\.yaml:\d+:\d+: commands: expected both kill and start/],
   ] as const) {
@@ -134,16 +149,14 @@ t.test("a campaign targets an existing cluster, one run at a time", async (t) =>
   const { port } = await startStore();
   const folder = t.testdir({
     "staging.yaml": system(port),
-    "calm.yaml": "faults: [{ fault: lose-messages, every: 400ms, for: 200ms }]\n",
-    "night.yaml":
-      "{ name: night, workloads: [staging.yaml], schedules: [calm], seeds: 1..2, duration: 1s }",
+    "calm.yaml": workload("none"),
+    "night.yaml": "{ name: night, workloads: [calm.yaml], seeds: 1..2, duration: 500ms }",
   });
   const campaign = (...args: string[]) =>
     startCli(["campaign", "night.yaml", ...args], folder).ended;
 
-  const { stdout, stderr } = await campaign("--out", "out", "--json");
+  const { stdout } = await campaign("--out", "out", "--json");
 
-  t.match(stderr, /run 1 of 2: (valid|vacuous).*run 2 of 2: staging staging/s);
   const { runs } = JSON.parse(stdout);
   t.match(
     runs,

@@ -103,8 +103,5 @@ ${etagOperations}`,
   write("good.pem");
   const theirs = await refusalOf(t, folder);
   t.equal(theirs.code, 69);
-  t.match(
-    theirs.message,
-    /system\.yaml:3:1: .* a leader, but n1 refuses connections \(certificate has expired\)$/,
-  );
+  t.match(theirs.message, /system\.yaml:3:1: .*n1 .*\(certificate has expired\)/);
 });

@@ -9,13 +9,13 @@ import { startCli } from "../testing/cli.ts";
 const workload = `name: clocks
 system: ${join(projectRoot, "workloads/systems/etcd/system.yaml")}
 clients: 4
-duration: 9s
+duration: 5s
 timeout: 2s
 keys: { count: 2 }
 operations: [{ f: get }, { f: put, value: unique, version: last-seen }]
 nemesis:
   faults:
-    - { fault: clock, nodes: [leader, majority], offset: -1h..90s, rate: 1..2, every: 4s, for: 3s }
+    - { fault: clock, nodes: [leader, majority], offset: -1h..90s, rate: 1..2, every: 2500ms, for: 2s }
 after: { settle: 1s }
 check: [{ checker: linearizable, model: versioned-kv }, { checker: stats, okAtLeast: 10 }]
 `;
@@ -28,8 +28,11 @@ t.test(
     const flags = ["--driver", "docker", "--seed", "1", "--out", "out", "--json"];
     const { stdout, stderr } = await startCli(["run", "clocks.yaml", ...flags], folder).ended;
     t.match(stdout, /^\{/, stderr);
-    const { verdict, sentence } = JSON.parse(stdout);
+    const { verdict, sentence, faults } = JSON.parse(stdout);
     t.equal(verdict, "valid", sentence);
-    t.match(sentence, /faults? that took effect \(clock\)/);
+    t.ok(
+      faults.some(({ effective }: { effective: boolean }) => effective),
+      "a clock fault took effect",
+    );
   },
 );

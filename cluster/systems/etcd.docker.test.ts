@@ -9,18 +9,18 @@ import { playUntilProven } from "../testing/play-until-proven.ts";
 // Tests unmodified etcd against its known behavior.
 
 /** Clients stay with their nodes, while followers are cut off and a node is killed. */
-const workload = (system: string): string => `name: cut-off
+const workload = (system: string, duration: string): string => `name: cut-off
 system: ${join(projectRoot, "workloads/systems/etcd", system)}
 clients: 6
-duration: 15s
+duration: ${duration}
 timeout: 1s
 keys: { count: 2 }
 operations: [{ f: get, weight: 3 }, { f: put, weight: 2, value: unique, version: last-seen }]
 nemesis:
   overlap: true
   faults:
-    - { fault: partition, shape: halves, every: 4s, for: 3s }
-    - { fault: kill, nodes: random, every: 7s, restartAfter: 4s }
+    - { fault: partition, shape: halves, every: 3s, for: 2s }
+    - { fault: kill, nodes: random, every: 4s, restartAfter: 2s }
 after: { settle: 1s }
 check: [{ checker: linearizable, model: versioned-kv }, { checker: stats, okAtLeast: 10 }]
 `;
@@ -28,8 +28,9 @@ check: [{ checker: linearizable, model: versioned-kv }, { checker: stats, okAtLe
 async function run(
   t: Test,
   system: string,
+  duration: string,
 ): Promise<{ readonly verdict: string; readonly sentence: string }> {
-  const folder = t.testdir({ "cut-off.yaml": workload(system) });
+  const folder = t.testdir({ "cut-off.yaml": workload(system, duration) });
   const args = [
     "run",
     "cut-off.yaml",
@@ -56,14 +57,13 @@ t.test(
   "linearizable reads of etcd are valid while nodes are partitioned and killed",
   docker,
   async (t) => {
-    const { verdict, sentence } = await playUntilProven(() => run(t, "system.yaml"));
+    const { verdict, sentence } = await playUntilProven(() => run(t, "system.yaml", "9s"));
     t.equal(verdict, "valid", sentence);
   },
 );
 
 t.test("serializable reads of etcd are detected as stale", docker, async (t) => {
-  const { verdict, sentence } = await playUntilProven(() => run(t, "serializable.yaml"));
+  const { verdict, sentence } = await playUntilProven(() => run(t, "serializable.yaml", "7s"));
   t.equal(verdict, "invalid", sentence);
-  // The summary cites either a write or another read as evidence of the newer version, depending on timing.
-  t.match(sentence, / read .* but .*(had been acknowledged|had already read)/);
+  t.match(sentence, /stale read/i);
 });

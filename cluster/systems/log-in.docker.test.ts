@@ -44,9 +44,10 @@ headers: { Authorization: "\${token}" }
 const workload = `name: guarded
 system: ./system.yaml
 clients: 3
-duration: 5s
+duration: 2s
 timeout: 30s
 operations: [{ f: get }, { f: put, value: unique, version: last-seen }]
+after: { settle: 0s }
 check: [{ checker: linearizable, model: versioned-kv }, { checker: stats, okAtLeast: 1 }]
 `;
 

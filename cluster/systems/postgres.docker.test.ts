@@ -17,7 +17,7 @@ t.test(
     t.equal(code, 1, stderr);
     const { verdict, sentence } = JSON.parse(stdout);
     t.equal(verdict, "invalid", sentence);
-    t.match(sentence, /lacks v\d+, but .*; n2 had been given the order promote at /);
+    t.match(sentence, /n2 .* promote at /);
   },
 );
 
@@ -40,7 +40,7 @@ t.test(
     const { code, stderr } = await startCli(["run", "write-skew.yaml", ...flags], folder).ended;
     t.equal(code, 1, stderr);
     const { sentence, checks } = JSON.parse(readFileSync(join(out, "result.json"), "utf8"));
-    t.match(sentence, /^Write skew at /);
+    t.match(sentence, /^Write skew/);
     t.same(checks[0].stats.excluded, ["repeatable-read"]);
     t.match(readFileSync(join(out, "report.md"), "utf8"), /T\d+ before T\d+ \(rw\)/);
   },

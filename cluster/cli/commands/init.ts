@@ -89,22 +89,24 @@ Examples:
   whitewater init workload && whitewater run workload.yaml
   whitewater init system --from etcd && whitewater run system.yaml`,
     )
-    .action(
-      async (what: string, file: string | undefined, { from }: { readonly from?: string }) => {
-        const template = findByName("template", what, templates);
-        if (from !== undefined && what !== "system") {
-          throw new InputError(`--from applies only to \`init system\`, not to \`init ${what}\``);
-        }
-        const chosen =
-          from === undefined ? template : findByName("example for --from", from, systems);
-        await initCommand(chosen, file);
-      },
-    );
+    .action(async (what: string, file: string | undefined, flags: { readonly from?: string }) => {
+      const output = createOutput({ json: false, ...process });
+      for (const line of await writeTemplate(what, file, flags.from)) output.say(line);
+    });
 }
 
-async function initCommand(template: Template, named?: string): Promise<void> {
-  const output = createOutput({ json: false, ...process });
-  const { sources, fill, next, file: usual } = template;
+/** Writes a template's files, and returns the lines to print. */
+export async function writeTemplate(
+  what: string,
+  named?: string,
+  from?: string,
+): Promise<string[]> {
+  const template = findByName("template", what, templates);
+  if (from !== undefined && what !== "system") {
+    throw new InputError(`--from applies only to \`init system\`, not to \`init ${what}\``);
+  }
+  const chosen = from === undefined ? template : findByName("example for --from", from, systems);
+  const { sources, fill, next, file: usual } = chosen;
   const file = named ?? usual;
   const targets = sources.map((source, at) =>
     at === 0 ? file : join(dirname(file), basename(source)),
@@ -120,6 +122,6 @@ async function initCommand(template: Template, named?: string): Promise<void> {
       flag: "wx",
     });
   }
-  output.say(`Wrote ${targets.map(visiblePath).join(" and ")}. Next:`);
-  for (const line of next(file)) output.say(`  ${line}`);
+  const written = targets.map(visiblePath).join(" and ");
+  return [`Wrote ${written}. Next:`, ...next(file).map((line) => `  ${line}`)];
 }

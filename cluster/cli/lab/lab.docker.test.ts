@@ -1,5 +1,5 @@
-import { existsSync, readFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import t from "tap";
 import { requireDocker } from "../../drivers/docker/testing/require-docker.ts";
 import { startCli } from "../../testing/cli.ts";
@@ -13,10 +13,18 @@ const kills = `name: kills
 summary: all servers at once
 faults: [{ fault: kill, nodes: all, every: 2s, restartAfter: 300ms }]
 `;
+/** The load lasts until another leader has acknowledged a write, however long this machine needs for that. */
 const cuts = `name: cuts
-summary: the leader alone
-quiet: { first: 500ms }
-faults: [{ fault: partition, shape: deafen-leader, for: 4s }]
+system: ./system.yaml
+clients: 4
+timeout: 2s
+operations: [{ f: get }, { f: put, value: unique, version: last-seen }]
+nemesis:
+  sequential: true
+  quiet: { first: 500ms, last: 500ms }
+  faults: [{ fault: partition, shape: deafen-leader, until: failover, for: 60s }]
+after: { settle: 500ms }
+check: [{ checker: linearizable, model: versioned-kv }, { checker: stats, okAtLeast: 1 }]
 `;
 
 t.test(
@@ -47,21 +55,15 @@ t.test(
     const folder = t.testdir({ student: {}, cache: {}, "cuts.yaml": cuts });
     useOwnCache(join(folder, "cache"));
     writeLab(join(folder, "student"));
-    const { verdict, sentence, runDir } = await playUntilProven(async () => {
-      const flags = [
-        "--driver",
-        "process",
-        "--nemesis",
-        "./cuts.yaml",
-        "--duration",
-        "6s",
-        "--json",
-      ];
-      const { stdout, stderr } = await startCli(["lab", "student", ...flags], folder).ended;
+    const built = await startCli(["lab", "student", "--build", "."], folder).ended;
+    t.equal(built.code, 0, built.stderr);
+    const { verdict, sentence, faults } = await playUntilProven(async () => {
+      const args = ["run", "cuts.yaml", "--driver", "process", "--json"];
+      const { stdout, stderr } = await startCli(args, folder).ended;
       if (stdout === "") throw new Error(stderr);
       return JSON.parse(stdout);
     });
     t.equal(verdict, "valid", sentence);
-    t.match(readFileSync(resolve(folder, runDir, "report.md"), "utf8"), /partition/);
+    t.match(faults, [{ fault: "partition", effective: true }]);
   },
 );

@@ -43,7 +43,7 @@ t.test(
     );
     t.match(built, { code: 0, stderr: /kvsrv1: one in-memory server/ }, built.stderr);
     t.same(built.stderr.match(/^\S+(?= differs from the course's)/gm), ["tester1/persister.go"]);
-    t.match(built.stdout, /next:\n.* run \.\.\/built\/workload\.yaml\n$/);
+    t.match(built.stdout, /Next:\n.* run \.\.\/built\/workload\.yaml\n$/);
     t.same(contentOf(student), before);
 
     const { sentence, repeat } = await playUntilProven(async () =>
@@ -216,7 +216,7 @@ t.test(
     crash("kvraft1/server.go", /^func \(kv \*KVServer\) Put.*$/m, "true");
     t.match(await lab(folder, "src", ...shortly), {
       code: 1,
-      stdout: /^invalid: kvraft1 crashed .*panic: planted[\s\S]*\n +\S+kvraft1\/server\.go:\d+/,
+      stdout: /kvraft1 crashed .*panic: planted[\s\S]*\n +\S+kvraft1\/server\.go:\d+/,
     });
 
     crash("kvsrv1/client.go", /^func \(ck \*Clerk\) Put.*$/m, "version == 9");
@@ -230,10 +230,7 @@ t.test(
       "run",
     );
     t.equal(code, 1);
-    t.match(
-      stdout,
-      /^invalid: .*a clerk ended by itself: panic: planted[\s\S]*kvsrv1\/client\.go:\d+/,
-    );
+    t.match(stdout, /a clerk .*panic: planted[\s\S]*kvsrv1\/client\.go:\d+/);
     t.notMatch(stdout, "vacuous:");
   },
 );

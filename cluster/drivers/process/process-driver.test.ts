@@ -21,6 +21,8 @@ const options: BootOptions = {
   onProgress: () => undefined,
   signal: new AbortController().signal,
 };
+/** One node without a proxy for its clients, where the size of the cluster does not matter. */
+const minimal: BootOptions = { ...options, nodes: ["n1"], needs: new Set() };
 const withoutProc = existsSync("/proc/self/stat") ? false : "needs /proc";
 
 t.test("the process driver satisfies the contract of Control", (t) =>
@@ -80,7 +82,7 @@ t.test(
     });
     t.teardown(() => orchestrator.kill("SIGKILL"));
     await new Promise((resolve) => orchestrator.stdout?.once("data", resolve));
-    const living = await processDriver().boot(options);
+    const living = await processDriver().boot(minimal);
     t.teardown(() => living.down());
     const children = childrenOf(orchestrator.pid);
     t.ok(children.length >= 5, `nodes and proxies: ${children}`);
@@ -89,7 +91,7 @@ t.test(
     orchestrator.kill("SIGKILL");
     await until(() => !children.some(isAlive));
 
-    const next = await processDriver().boot(options);
+    const next = await processDriver().boot(minimal);
     t.teardown(() => next.down());
     t.same(workspacesOf(orchestrator.pid), []);
     t.equal(workspacesOf(process.pid).length, 2, "the folders of the living stay");
@@ -138,7 +140,7 @@ t.test("an unwritable folder is an environment error", async (t) => {
 });
 
 t.test("clients reach nodes directly when the schedule loses no messages", async (t) => {
-  const cluster = await processDriver().boot({ ...options, needs: new Set() });
+  const cluster = await processDriver().boot(minimal);
   t.teardown(() => cluster.down());
   const loss = { requestsPermille: 1, repliesPermille: 0 };
 

@@ -169,7 +169,7 @@ t.test("a program exits with the run, even if the run is killed", async (t) => {
       const hear = (text: string) => console.log(text.trim());
       new ProgramProcess({ command, folder: ".", env: {}, log: hear, onStray: hear });`,
   });
-  const run = spawn(process.execPath, ["--import=tsx", join(folder, "run.ts")], {
+  const run = spawn(process.execPath, [...process.execArgv, join(folder, "run.ts")], {
     stdio: ["ignore", "pipe", "inherit"],
   });
 

@@ -92,9 +92,21 @@ t.test("a wrong mapping is reported with its location and the actual response", 
       /:10:3: put: after `put .*` was rejected with ErrVersion .*The response was 412/,
     ],
   ];
+  // A wrong read is retried for 5 s, in case the node lags. Each retry moves the clock that far ahead.
+  const now = performance.now.bind(performance);
+  let skippedMs = 0;
+  t.capture(performance, "now", () => now() + skippedMs);
   for (const [from, to, message] of mistakes) {
+    const store = etagStore();
+    let last = "";
+    const answer: Answer = (request, ...rest) => {
+      const line = `${request.method} ${request.url}`;
+      if (line === last) skippedMs += 5_000;
+      last = line;
+      store(request, ...rest);
+    };
     await t.rejects(
-      check(t, etagOperations.replace(from, to)),
+      check(t, etagOperations.replace(from, to), answer),
       { name: "InputError", message },
       to,
     );

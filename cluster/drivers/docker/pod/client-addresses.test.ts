@@ -47,7 +47,7 @@ t.test("a boot with unreachable nodes fails, and lists the addresses that it tri
   await t.rejects(findClientAddresses(pods, { boot, port: 7000, engine }), {
     code: "E_DOCKER",
     message: new RegExp(
-      `cannot reach them at 127\\.0\\.0\\.99:\\d+ or 127\\.0\\.0\\.1:${agent}: run`,
+      `cannot reach them at 127\\.0\\.0\\.99:\\d+ or 127\\.0\\.0\\.1:${agent}\\. Run`,
     ),
   });
 });

@@ -5,10 +5,6 @@ const ofDocker =
 
 /** Sets these variables, and clears all others that configure Docker, until the test ends. */
 export function setEnvironment(t: Test, variables: Readonly<Record<string, string>>): void {
-  const before = { ...process.env };
-  t.teardown(() => {
-    process.env = before;
-  });
-  const others = Object.entries(before).filter(([name]) => !ofDocker.test(name));
-  process.env = { ...Object.fromEntries(others), ...variables };
+  const others = Object.entries(process.env).filter(([name]) => !ofDocker.test(name));
+  t.intercept(process, "env", { value: { ...Object.fromEntries(others), ...variables } });
 }
