@@ -45,7 +45,7 @@ t.test("links follow from the targets where a script names none", async (t) => {
 
 t.test("a step that would have no effect is skipped with a reason", async (t) => {
   const [record] = beginRun({ script: [inject(2000, "partition", ["n1", "n2"])] }).finish();
-  t.match(record, { skipped: "its effect names no links to cut", injectedAt: null });
+  t.match(record, { skipped: "effect.cut lists no links", injectedAt: null });
 });
 
 t.test("a node that has lost its data is never started again", async (t) => {

@@ -12,7 +12,7 @@ t.test("late-answers is the same schedule as delayed-messages", async (t) => {
   t.same(load("late-answers"), load("delayed-messages"));
 });
 
-t.test("every named schedule loads, by the name of its file", async (t) => {
+t.test("every named schedule loads without a warning, by the name of its file", async (t) => {
   t.ok(registries.schedules.has("none") && registries.schedules.has("everything"));
   for (const [name, text] of registries.schedules) {
     t.match(text, `name: ${name}\n`);
@@ -26,6 +26,7 @@ check: [{ checker: linearizable, model: versioned-kv }]
 nemesis: ${name}
 `,
       registries,
+      onWarning: (warning) => t.fail(warning),
     });
     t.equal(faultKinds(nemesis).length > 0, name !== "none", name);
   }

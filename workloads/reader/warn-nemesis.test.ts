@@ -1,8 +1,6 @@
-import { fileURLToPath } from "node:url";
 import t from "tap";
 import { loadRegistries } from "../../cluster/registry/registry.ts";
 import { loadWorkload } from "./load-workload.ts";
-import { readWorkloads } from "./read-workloads.ts";
 
 const registries = await loadRegistries();
 const small = `name: small
@@ -59,16 +57,3 @@ t.test(
     }
   },
 );
-
-t.test("the built-in files produce no warnings", async (t) => {
-  const warnings: string[] = [];
-  const onWarning = (warning: string): unknown => warnings.push(warning);
-  for (const [name, text] of readWorkloads(fileURLToPath(new URL("..", import.meta.url)))) {
-    loadWorkload({ file: name, text, registries, onWarning });
-  }
-  for (const nemesis of registries.schedules.keys()) {
-    const overrides = { nemesis, duration: "60s" };
-    loadWorkload({ file: "w.yaml", text: small, registries, overrides, onWarning });
-  }
-  t.same(warnings, []);
-});

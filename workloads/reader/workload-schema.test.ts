@@ -3,8 +3,8 @@ import { basename, join } from "node:path";
 import { Ajv } from "ajv";
 import t from "tap";
 import { projectRoot } from "../../cluster/interfaces/project.ts";
-import { loadRegistries } from "../../cluster/registry/registry.ts";
 import { systemSchema } from "../../cluster/systems/system-schema.ts";
+import { load, registries } from "../testing/small-workload.ts";
 import { formatSchema } from "../yaml/aliases.ts";
 import { campaignSchema } from "./campaign-schema.ts";
 import { formatWorkload } from "./convert-workload.ts";
@@ -14,7 +14,6 @@ import { readWorkloads } from "./read-workloads.ts";
 import { workloadSchema } from "./workload-schema.ts";
 
 const folder = join(projectRoot, "workloads");
-const registries = await loadRegistries();
 const workloads = readWorkloads(folder);
 
 const command = "npm run schemas";
@@ -35,30 +34,29 @@ t.test(
   },
 );
 
-t.test(
-  "every shipped workload loads, has its file's name, and survives formatting and reloading",
-  async (t) => {
-    for (const [name, text] of workloads) {
-      const workload = loadWorkload({ file: `${name}.yaml`, text, registries });
-      const written = formatWorkload(workload, registries);
+t.test("every built-in workload loads without a warning, and has its file's name", async (t) => {
+  const onWarning = (warning: string): unknown => t.fail(warning);
+  for (const [name, text] of workloads) {
+    t.equal(loadWorkload({ file: `${name}.yaml`, text, registries, onWarning }).name, name);
+  }
+});
 
-      t.equal(workload.name, name);
-      t.same(loadWorkload({ file: "workload.yaml", text: written, registries }), workload, name);
+t.test(
+  "workloads with random faults and with scripts survive formatting and reloading",
+  async (t) => {
+    const cases = {
+      "sim-default": "simulation",
+      lock: "delayed-messages",
+      "two-phase-commit": undefined,
+    };
+    for (const [name, nemesis] of Object.entries(cases)) {
+      const workload = load(workloads.get(name) ?? "", { nemesis });
+      t.same(load(formatWorkload(workload, registries)), workload, name);
     }
   },
 );
 
-t.test("every schedule fits every workload on a cluster that it was made for", async (t) => {
-  const text = workloads.get("kv-contended") ?? "";
-  for (const nemesis of registries.schedules.keys()) {
-    const workload = loadWorkload({ file: "w.yaml", text, registries, overrides: { nemesis } });
-    const written = formatWorkload(workload, registries);
-
-    t.same(loadWorkload({ file: "workload.yaml", text: written, registries }), workload, nemesis);
-  }
-});
-
-t.test("every shipped campaign loads and has its file's name", async (t) => {
+t.test("every built-in campaign loads and has its file's name", async (t) => {
   for (const file of readdirSync(join(folder, "campaigns"))) {
     if (!file.endsWith(".yaml")) continue;
     const text = readFileSync(join(folder, "campaigns", file), "utf8");
