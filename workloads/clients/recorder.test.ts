@@ -119,6 +119,6 @@ t.test(
       lines.map((line, at) => parseOp(line, at + 2).index),
       lines.map((_, at) => at),
     );
-    t.match(stdout, /^E_DISK expected to write the history to .*history.jsonl, got EFBIG.* safe/);
+    t.match(stdout, /^E_DISK cannot write the history to .*history.jsonl: EFBIG.* saved/);
   },
 );
