@@ -13,14 +13,26 @@ import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import t, { type Test } from "tap";
 import type { CampaignRun } from "../../reports/campaign/campaign.ts";
-import { type CliEnd, startCli } from "../testing/cli.ts";
+import { startCli } from "../testing/cli.ts";
 import { putsWorkload } from "../testing/puts-workload.ts";
+import { runCampaignCommand } from "./commands/testing/run-campaign-command.ts";
 
 // Tests for simulated campaigns that are killed and resumed.
 
-const workload = putsWorkload("10s");
+/** Without faults, the verdict does not depend on the seed. */
+const calm = putsWorkload("2s").replace("nemesis: partitions\n", "");
 
-function folderOf(t: Test, campaign: string): string {
+type Flags = Parameters<typeof runCampaignCommand>[2];
+
+async function start(folder: string, flags: Flags) {
+  const { code, stdout, stderr } = await runCampaignCommand(folder, "night.yaml", {
+    ...flags,
+    json: true,
+  });
+  return { code, stderr, ...JSON.parse(stdout || "{}") };
+}
+
+function folderOf(t: Test, campaign: string, workload = calm): string {
   const folder = mkdtempSync(join(tmpdir(), "whitewater resume "));
   t.teardown(() => rmSync(folder, { recursive: true, force: true }));
   writeFileSync(join(folder, "puts.yaml"), workload);
@@ -44,9 +56,9 @@ const seedsOf = (runs: readonly CampaignRun[]): number[] =>
 const all = Array.from({ length: 12 }, (_, at) => at + 1);
 
 t.test("a campaign that is killed twice and resumed ends with each run exactly once", async (t) => {
-  const folder = folderOf(t, twelve);
+  const folder = folderOf(t, twelve, putsWorkload("10s"));
   const flags = ["--out", "out", "--resume", "--budget", "10m"];
-  for (const until of [/run 3 of 12/, /run 7 of 12/]) {
+  for (const until of [/ 2\/12\]/, / 6\/12\]/]) {
     const { child, ended, until: seen } = startCli([...typed, ...flags], folder);
     // The campaign may finish while this test is stalled, which leaves less to resume.
     await seen(until).catch(() => undefined);
@@ -56,9 +68,12 @@ t.test("a campaign that is killed twice and resumed ends with each run exactly o
   const killed = ledgerIn(folder);
   t.ok(killed.length >= 6, "only the run in progress is lost");
 
-  const { code, stdout, stderr } = await startCli([...typed, ...flags, "--json"], folder).ended;
+  const { code, stderr, counts, runs, nothingRan } = await start(folder, {
+    out: "out",
+    resume: true,
+    budget: "10m",
+  });
 
-  const { counts, runs, nothingRan } = JSON.parse(stdout);
   t.equal(code, nothingRan === "finished" ? 3 : 0, stderr);
   t.match(counts, { planned: 12, played: 12, notRun: 0, valid: 12 });
   t.same(seedsOf(runs), all);
@@ -74,52 +89,41 @@ t.test(
   "runs beyond the budget are reported as not run, and run with a larger budget",
   async (t) => {
     const folder = folderOf(t, twelve);
-    const flags = ["--out", "out", "--json"];
-    const start = (...more: string[]): Promise<CliEnd> =>
-      startCli([...typed, ...flags, ...more], folder).ended;
 
-    const first = await start("--budget", "1ms");
-    const again = await start("--budget", "1ms", "--resume");
-    const rest = await start("--resume", "--budget", "1h");
+    const first = await start(folder, { out: "out", budget: "1ms" });
+    const again = await start(folder, { out: "out", budget: "1ms", resume: true });
+    const rest = await start(folder, { out: "out", budget: "1h", resume: true });
 
-    t.equal(first.code, 3, "nothing was proven");
-    t.match(JSON.parse(first.stdout).counts, { planned: 12, played: 0, notRun: 12 });
-    t.match(
-      JSON.parse(again.stdout).counts,
-      { played: 0, notRun: 12 },
-      "all starts count together",
-    );
-    t.equal(JSON.parse(again.stdout).nothingRan, "finished", "a spent budget ends a campaign");
-    t.equal(rest.code, 0, rest.stderr);
-    t.match(JSON.parse(rest.stdout).counts, { planned: 12, played: 12, notRun: 0 });
+    t.match(first, { code: 3, counts: { planned: 12, played: 0, notRun: 12 } });
+    t.match(again.counts, { played: 0, notRun: 12 }, "all starts count together");
+    t.equal(again.nothingRan, "finished", "a spent budget ends a campaign");
+    t.match(rest, { code: 0, counts: { planned: 12, played: 12, notRun: 0 } });
   },
 );
 
 t.test("nothing is overwritten if a campaign cannot start or resume", async (t) => {
   const folder = folderOf(t, "{ name: night, workloads: [puts], seeds: [1] }\n");
-  const start = (...more: string[]): Promise<CliEnd> => startCli([...typed, ...more], folder).ended;
-  t.equal((await start("--out", "out", "-q")).code, 0);
+  const quiet = await runCampaignCommand(folder, "night.yaml", { out: "out", quiet: true });
+  t.same(quiet, { code: 0, stdout: "valid: 1 of 1 run valid.\n", stderr: "" });
   const file = join(folder, "out/campaign.json");
   const before = readFileSync(file, "utf8");
-  const refused = async (message: RegExp, ...more: string[]): Promise<void> => {
-    const { code, stderr } = await start(...more);
-    t.equal(code, 64, `${more}`);
-    t.match(stderr, message);
+  const refused = async (stderr: RegExp, flags: Flags): Promise<void> => {
+    t.match(await start(folder, flags), { code: 64, stderr });
   };
 
-  await refused(/must be new or empty/, "--out", "out");
-  await refused(/different matrix/, "--out", "out", "--resume", "--seeds", "1..2");
-  await refused(/--budget must be greater than zero/, "--out", "new", "--budget", "0s");
+  await refused(/must be new or empty/, { out: "out" });
+  await refused(/different matrix/, { out: "out", resume: true, seeds: "1..2" });
+  await refused(/--budget must be greater than zero/, { out: "new", budget: "0s" });
   t.equal(readFileSync(file, "utf8"), before);
   t.notOk(existsSync(join(folder, "new")));
 
   const newer = before.replace('"whitewater": 1', '"whitewater": 2');
   writeFileSync(file, newer);
-  await refused(/newer version/, "--out", "out", "--resume");
+  await refused(/newer version/, { out: "out", resume: true });
   t.equal(readFileSync(file, "utf8"), newer);
   const nights = join(folder, "nights.jsonl");
   writeFileSync(nights, '{ "whitewater": 9 }\n');
-  await refused(/newer version/, "--out", "beside");
+  await refused(/newer version/, { out: "beside" });
   t.equal(readFileSync(nights, "utf8"), '{ "whitewater": 9 }\n');
   rmSync(nights);
 
@@ -138,16 +142,16 @@ t.test("nothing is overwritten if a campaign cannot start or resume", async (t) 
     join(folder, "out/now.json"),
     JSON.stringify({ ...now, done: 0, total: 1, runs: [] }),
   );
-  await refused(/is in use: process \d+/, "--out", "out", "--resume");
+  await refused(/is in use: process \d+/, { out: "out", resume: true });
   t.equal(readFileSync(file, "utf8"), before);
 });
 
 t.test("--resume finds a campaign that began in the same second as another one", async (t) => {
   const folder = folderOf(t, "{ name: night, workloads: [puts], seeds: 1..1 }\n");
   const out = "whitewater-runs/night-20260101-000000-2";
-  await startCli([...typed, "--out", out, "--budget", "1ms"], folder).ended;
+  await start(folder, { out, budget: "1ms" });
 
-  const { code, stderr } = await startCli([...typed, "--resume", "--budget", "1h"], folder).ended;
+  const { code, stderr } = await start(folder, { resume: true, budget: "1h" });
 
   t.equal(code, 0, stderr);
   t.match(readFileSync(join(folder, out, "progress.jsonl"), "utf8"), '"seed":1');
@@ -169,16 +173,11 @@ async function webhooks(t: Test) {
   return { keys: `ping: "${base}/ping", notify: { json: "${base}/json" }`, take };
 }
 
-async function resume(folder: string, ...more: string[]) {
-  const { code, stdout } = await startCli([...typed, "--resume", "--json", ...more], folder).ended;
-  return { code, ...JSON.parse(stdout || "{}") };
-}
+const resume = (folder: string, flags: Flags = {}) => start(folder, { ...flags, resume: true });
 
 t.test("--resume never presents a finished campaign as a new pass", async (t) => {
   const { keys, take } = await webhooks(t);
   const folder = folderOf(t, `{ name: night, workloads: [puts], seeds: { count: 2 }, ${keys} }`);
-  // Without faults, the verdict does not depend on the random seeds.
-  writeFileSync(join(folder, "puts.yaml"), putsWorkload("5s").replace("nemesis: partitions\n", ""));
 
   const first = await resume(folder);
   t.match(first, { code: 0, counts: { valid: 2 } }, "with nothing to resume, a campaign starts");
@@ -186,7 +185,7 @@ t.test("--resume never presents a finished campaign as a new pass", async (t) =>
   t.equal(take().length, 2);
 
   const out = join(folder, first.index, "..");
-  t.match(await resume(folder, "--out", out), {
+  t.match(await resume(folder, { out }), {
     code: 3,
     verdict: "vacuous",
     nothingRan: "finished",
@@ -211,12 +210,13 @@ t.test("a finding wins over files that cannot be written, and --resume writes th
   const folder = folderOf(
     t,
     `{ name: night, workloads: [puts], bugs: [M16], seeds: [2], ${keys} }`,
+    putsWorkload("10s"),
   );
   // A directory in the place of the temporary file makes every write fail, as a full disk does.
   const obstacle = join(folder, "out/campaign.json.part");
   for (const path of [obstacle, join(folder, "out/runs")]) mkdirSync(path, { recursive: true });
 
-  const full = await resume(folder, "--out", "out");
+  const full = await resume(folder, { out: "out" });
 
   t.match(full, { code: 1, counts: { invalid: 1 }, index: null });
   const body = {
@@ -229,7 +229,7 @@ t.test("a finding wins over files that cannot be written, and --resume writes th
   rmSync(obstacle, { recursive: true });
   const { report } = full.findings?.[0] ?? {};
   rmSync(join(folder, report));
-  const rebuilt = await resume(folder, "--out", "out");
+  const rebuilt = await resume(folder, { out: "out" });
   t.match(rebuilt, {
     code: 1,
     nothingRan: "rebuilt",
@@ -243,7 +243,7 @@ t.test("an interrupted campaign does not pass or ping", async (t) => {
   const { keys, take } = await webhooks(t);
   const folder = folderOf(t, `{ name: night, workloads: [puts], seeds: 1..2000, ${keys} }`);
   const { child, ended, until } = startCli(typed, folder);
-  await until(/run 2 of 2000: /);
+  await until(/ 1\/2000\]/);
   child.kill("SIGINT");
 
   t.equal((await ended).code, 130);

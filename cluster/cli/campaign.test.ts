@@ -18,6 +18,7 @@ import type { CampaignRun } from "../../reports/campaign/campaign.ts";
 import { projectRoot } from "../interfaces/project.ts";
 import { startCli } from "../testing/cli.ts";
 import { putsWorkload } from "../testing/puts-workload.ts";
+import { runCampaignCommand } from "./commands/testing/run-campaign-command.ts";
 
 // Runs whole campaigns in the simulator as users do, from a folder outside the checkout.
 
@@ -32,12 +33,9 @@ function write(files: Readonly<Record<string, string>>): void {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
 }
 
-async function campaign(...args: readonly string[]) {
-  const { code, stdout, stderr } = await startCli(
-    ["campaign", ...args, "--driver", "sim", "--json"],
-    folder,
-  ).ended;
-  return { code, stderr, result: JSON.parse(stdout) };
+async function campaign(file: string, flags: Parameters<typeof runCampaignCommand>[2]) {
+  const { code, stdout, stderr } = await runCampaignCommand(folder, file, { ...flags, json: true });
+  return { code, stderr, result: JSON.parse(stdout || "{}") };
 }
 
 t.test("a run's reproduce command repeats it, whatever the campaign set", async (t) => {
@@ -51,11 +49,13 @@ workloads: [mine/puts.yaml]
 schedules: [own, partitions]
 bugs: [m28]
 seeds: [15]
-duration: 20s
+duration: 10s
 `,
   });
 
-  const { result, stderr } = await campaign("matrix.yaml", "--out", "out");
+  const flags = ["--driver", "sim", "--jobs", "1", "--out", "out", "--json"];
+  const { stdout, stderr } = await startCli(["campaign", "matrix.yaml", ...flags], folder).ended;
+  const result = JSON.parse(stdout);
 
   const runs: CampaignRun[] = result.runs;
   t.equal(runs.length, 2, stderr);
@@ -80,29 +80,38 @@ duration: 20s
 });
 
 t.test("with a baseline, a campaign fails only for new findings and regressions", async (t) => {
+  const finding = "raft-kv with M28, stale read";
+  const mended = { [finding]: "mended in v2.3" };
   write({
     "puts.yaml": workload,
-    "known.yaml": "{ name: known, workloads: [puts], bugs: [M16], seeds: [1], duration: 20s }",
+    "known.yaml": "{ name: known, workloads: [puts], bugs: [M28], seeds: [15], duration: 10s }",
+    "old.yaml": "raft-kv with M28, contradiction between clients, old answers: ticket 7\n",
   });
-  const first = await campaign("known.yaml", "--out", "nights/1");
-  t.equal(first.code, 1, first.stderr);
+
+  const first = await runCampaignCommand(folder, "known.yaml", {
+    out: "nights/1",
+    baseline: "old.yaml",
+  });
+  t.equal(first.code, 0, first.stderr);
+  t.match(first.stderr, /✗ \[1\/1\] puts .* seed=15 +bug=M28 +stale read on k\d\n/);
+  t.match(first.stdout, /Finding 1 +raft-kv with M28, stale read \(1 run\): ticket 7\n/);
+  t.match(first.stdout, /Reproduce .* --seed 15.*Baseline .*Verdict +INVALID \(exit code 0\)/s);
   const found = join("nights", "1", "findings.yaml");
-  const names = Object.keys(parse(readFileSync(join(folder, found), "utf8")));
-  const [{ finding }] = first.result.findings;
-  t.ok(names.includes(finding), `${finding} is in ${names}`);
+  t.same(parse(readFileSync(join(folder, found), "utf8")), { [finding]: "ticket 7" });
 
-  const second = await campaign("known.yaml", "--out", "nights/2", "--baseline", found);
-  t.equal(second.code, 0, second.stderr);
-  t.match(second.result.findings, [{ finding, state: "known", isInBaseline: true }]);
+  // Resuming a finished campaign applies another baseline to the stored runs.
+  const stored = { out: "nights/1", resume: true };
+  const isKnown = { result: { findings: [{ finding, isInBaseline: true }] } };
+  t.match(await campaign("known.yaml", { ...stored, baseline: found }), isKnown);
+  write({ "other.yaml": "raft-kv with M28, contradiction between clients, done twice: known\n" });
+  t.match(await campaign("known.yaml", { ...stored, baseline: "other.yaml" }), { code: 1 });
 
-  const mended = Object.fromEntries(names.map((name) => [name, "mended in v2.3"]));
-  write({ "whitewater-findings.yaml": stringify(mended) });
-  const third = await campaign(
-    ...["known.yaml", "--out", "nights/3", "--baseline", "whitewater-findings.yaml"],
-  );
-  t.equal(third.code, 1, third.stderr);
-  t.match(third.result.findings, [{ finding, state: "back", isInBaseline: false }]);
-  const page = readFileSync(join(folder, "nights", "3", "campaign.json"), "utf8");
+  const notes = "whitewater-findings.yaml";
+  write({ [notes]: stringify(mended) });
+  const second = await campaign("known.yaml", { out: "nights/2", baseline: notes });
+  t.equal(second.code, 1, second.stderr);
+  t.match(second.result.findings, [{ finding, state: "back", isInBaseline: false }]);
+  const page = readFileSync(join(folder, "nights", "2", "campaign.json"), "utf8");
   t.match(JSON.parse(page).notes, mended);
 });
 
@@ -116,8 +125,7 @@ t.test("an invalid baseline is rejected before anything runs", async (t) => {
     ["odd.yaml", /odd\.yaml:1:\d+.*expected a note/],
     ["none.yaml", /cannot read none\.yaml/],
   ] as const) {
-    const flags = ["one.yaml", "--driver", "sim", "--out", "refused", "--baseline", file];
-    const { code, stderr } = await startCli(["campaign", ...flags], folder).ended;
+    const { code, stderr } = await campaign("one.yaml", { out: "refused", baseline: file });
     t.equal(code, 64);
     t.match(stderr, says);
     t.notOk(existsSync(join(folder, "refused")));
@@ -131,11 +139,17 @@ t.test("a dry run prints the matrix and its estimated time, and writes nothing",
   });
   const before = readdirSync(folder);
 
-  const { code, result } = await campaign("dry.yaml", "--seeds", "4..9", "--dry-run");
+  const { code, result } = await campaign("dry.yaml", { seeds: "4..9", dryRun: true });
+  const { stdout } = await runCampaignCommand(folder, "dry.yaml", {
+    seeds: "4..9",
+    dryRun: true,
+    budget: "5h",
+  });
 
   t.equal(code, 0);
   t.match(result, { planned: 6, played: 6, estimatedMs: Number });
   t.match(result.cells, [{ workload: "puts", schedule: "own", runs: 6, loadMs: 20_000 }]);
+  t.match(stdout, /^All 6 runs fit the 5 h budget\. Estimated time: .* \(sim driver, 1 job\)\.\n/);
   t.same(readdirSync(folder), before);
 });
 
@@ -148,7 +162,7 @@ t.test(
 workloads: [puts]
 bugs: [none, m28]
 seeds: [15]
-duration: 20s
+duration: 10s
 expect: { m28: invalid }
 ping: \${secret.BASE}/ping-secret
 notify: { json: "\${secret.BASE}/json-secret" }
@@ -165,9 +179,10 @@ notify: { json: "\${secret.BASE}/json-secret" }
     t.teardown(() => server.close());
     process.env["BASE"] = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 
-    const { code, result, stderr } = await campaign("told.yaml", "--out", "told");
+    const { code, result, stderr } = await campaign("told.yaml", { out: "told" });
 
     t.equal(code, 0, stderr);
+    t.match(stderr, "✓ canary m28 was detected");
     t.match(result.canaries, [{ name: "m28", runs: [{ verdict: "invalid" }] }]);
     t.match(heard.get("/ping-secret"), { campaign: "told", verdict: "valid" });
     t.match(heard.get("/json-secret"), { sentence: "1 of 1 run valid", findings: [] });
@@ -188,7 +203,7 @@ t.test("a campaign that misses its canary proves nothing", async (t) => {
     "blind.yaml": "{ name: blind, workloads: [calm, weak], seeds: [1], expect: { weak: invalid } }",
   });
 
-  const { code, result, stderr } = await campaign("blind.yaml", "--out", "blind");
+  const { code, result, stderr } = await campaign("blind.yaml", { out: "blind" });
 
   t.match(result, { verdict: "vacuous", runs: [{ verdict: "valid" }] }, stderr);
   t.equal(code, 3);
@@ -212,7 +227,7 @@ t.test("each workload runs on each system, including the system's default worklo
     "lost.yaml": "{ name: lost, systems: [./none.yaml], workloads: [default], seeds: [1] }",
   });
 
-  const { result, stderr } = await campaign("systems.yaml", "--dry-run");
+  const { result, stderr } = await campaign("systems.yaml", { dryRun: true });
 
   t.match(
     result.cells,
@@ -224,7 +239,7 @@ t.test("each workload runs on each system, including the system's default worklo
     stderr,
   );
   t.match(result.canaries, [{ name: "./stale.yaml" }]);
-  const refused = (file: string) => startCli(["campaign", file, "--dry-run"], folder).ended;
+  const refused = (file: string) => campaign(file, { dryRun: true });
   t.match(await refused("twins.yaml"), { code: 64, stderr: /are both named stale/ });
   const lost = /lost\.yaml:1:\d+: systems: expected the path of a system file, got/;
   t.match(await refused("lost.yaml"), { code: 64, stderr: lost });
@@ -241,9 +256,9 @@ t.test("a system file next to a campaign acts as a workload that suits its model
     "both.yaml": "name: both\nworkloads: [./own.yaml, on-keys]\nseeds: [1]\n",
   });
 
-  const { result } = await campaign("both.yaml", "--dry-run");
+  const { result } = await campaign("both.yaml", { dryRun: true });
 
-  const skipped = /own runs in containers: it needs a Docker engine/;
+  const skipped = /^own .*Docker/;
   t.match(result.cells, [
     { workload: "own", subject: "own", skipped },
     { workload: "own", subject: "own", schedule: "late-answers", skipped },

@@ -30,9 +30,9 @@ t.test(
   async (t) => {
     const folder = folderOf(t);
     const queue = ["--queue", `redis://127.0.0.1:${await startRedis(t)}`];
-    const workers = [1, 2, 3].map(() =>
+    const workers = [1, 2].map(() =>
       startCli(
-        ["worker", ...queue, "--driver", "sim", "--jobs", "1", "--gone-after", "3s"],
+        ["worker", ...queue, "--driver", "sim", "--jobs", "1", "--gone-after", "2s"],
         folder,
       ),
     );
@@ -42,12 +42,12 @@ t.test(
     const first = startCli(typed, folder);
 
     const taking = workers.map(async (worker) => {
-      await worker.until(/^puts raft-kv own .*\d$/m);
+      await worker.until(/seed=\d+.*: started$/m);
       return worker;
     });
     const killed = await Promise.any(taking);
     killed.child.kill("SIGKILL");
-    await first.until(/run \d of 6: valid/);
+    await first.until(/✓ \[\d\/6\]/);
     first.child.kill("SIGKILL");
     await first.ended;
     const { code, stdout, stderr } = await startCli(typed, folder).ended;

@@ -68,7 +68,7 @@ t.test(
       /images\[1\]: expected the name of an image, .*got a list/,
     );
     await t.rejects(read(t, "workloads: [kv-contended]\nimages: [a, b]"), {
-      message: /night\.yaml:4:1: images: expected systems that could run in them/,
+      message: /night\.yaml:4:1: images: applies only to system files/,
     });
   },
 );

@@ -94,6 +94,9 @@ export type CampaignRun = {
   readonly digest?: RunDigest;
 };
 
+/** Reasons for skipping a run that are not about the run itself. Stored in run logs, so they must not change. */
+export const skipReasons = { interrupted: "interrupted", budget: "the budget was spent" } as const;
+
 /** A planted bug or weak system that a campaign must detect, with the runs that it took. */
 export type CanaryResult = {
   /** The name in the campaign's `expect`. */

@@ -1,6 +1,6 @@
-import { plural } from "../wording/describe.ts";
-import { type CampaignResult, type CampaignRun, vacuousRuns } from "./campaign.ts";
-import { cellName, subjectName } from "./cells.ts";
+import { formatCount, plural } from "../wording/describe.ts";
+import { type CampaignResult, type CampaignRun, skipReasons, vacuousRuns } from "./campaign.ts";
+import { cellName, cellsOf, subjectName } from "./cells.ts";
 
 // Sentences about the evidence that a campaign lacks, for the terminal, reports and notifications.
 
@@ -17,6 +17,22 @@ export function incompleteInWords({
     ...(stopped === undefined ? [] : [`The campaign stopped early: ${stopped}.`]),
     ...(missing.length === 0 ? [] : [`Missing shards: ${shards(missing)}.`]),
     ...(unfinished.length === 0 ? [] : [`Unfinished shards: ${shards(unfinished)}.`]),
+  ];
+}
+
+/** A spent budget does not change the verdict, so a pass may rest on a small part of the matrix. */
+export function budgetInWords({ runs }: Pick<CampaignResult, "runs">): string[] {
+  const isCut = ({ skipped }: CampaignRun): boolean => skipped === skipReasons.budget;
+  if (!runs.some(isCut)) return [];
+  const ran = runs.filter(({ skipped }) => skipped === undefined).length;
+  const cells = cellsOf(runs);
+  const untested = cells.filter((cell) => cell.runs.every(isCut)).length;
+  return [
+    `The time budget ran out after ${formatCount(ran)} of ${plural(runs.length, "run")}. The verdict covers only the runs that finished.${
+      untested === 0
+        ? ""
+        : ` ${formatCount(untested)} of ${plural(cells.length, "cell")} had no run.`
+    }`,
   ];
 }
 

@@ -1,7 +1,7 @@
 import { plural } from "../wording/describe.ts";
 import { type CampaignResult, campaignVerdict, type Evidence, isCaught } from "./campaign.ts";
 import { canaryInWords } from "./canary-in-words.ts";
-import { incompleteInWords, vacuousInWords } from "./evidence-gaps.ts";
+import { budgetInWords, incompleteInWords, vacuousInWords } from "./evidence-gaps.ts";
 import { missingNights } from "./missing-nights.ts";
 import type { Night } from "./night.ts";
 
@@ -15,7 +15,7 @@ export type NightNews = {
 const datesMax = 4;
 
 /**
- * Whether this campaign and the earlier ones are reliable: missing shards, missed canaries, vacuous runs, and campaigns that
+ * Whether this campaign and the earlier ones are reliable: a spent budget, missing shards, missed canaries, vacuous runs, and campaigns that
  * are missing or proved nothing. Otherwise, how many passed in a row. `earlier` is in time order.
  */
 export function nightNews(
@@ -27,7 +27,8 @@ export function nightNews(
     ...missedCanaries(result),
     ...lostNights(result, earlier),
   ];
-  const news = [...alarms.map((text) => ({ text, isAlarm: true })), ...vacuousInWords(result)];
+  const warnings = [...budgetInWords(result), ...alarms].map((text) => ({ text, isAlarm: true }));
+  const news = [...warnings, ...vacuousInWords(result)];
   if (alarms.length > 0 || campaignVerdict(result) !== "valid") return news;
   const green = 1 + countLatest(earlier, isGreen);
   return green < 2

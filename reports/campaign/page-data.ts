@@ -1,3 +1,4 @@
+import type { AnomalyClass } from "../explanation/anomaly-classes.ts";
 import type { CampaignResult, CampaignRun, Outcome } from "./campaign.ts";
 import type { Now } from "./files/now.ts";
 import type { Night } from "./night.ts";
@@ -57,6 +58,7 @@ export type ListedRun = {
   readonly path: string;
   readonly href: string;
   readonly outcome: Outcome;
+  readonly anomaly: AnomalyClass | null;
   readonly sentence: string;
   readonly workload: string;
   readonly subject: string;

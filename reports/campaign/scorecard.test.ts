@@ -89,7 +89,7 @@ t.test("the page and the table show all results and escape markup", async (t) =>
   };
   const page = renderScorecardPage(card);
 
-  t.match(page, "1 of 2 planted bugs caught; no false alarm in 1 run of the correct build.");
+  t.match(page, "1 of 2 planted bugs caught; no false alarms in 1 run of the correct build.");
   t.match(page, "50.0 %, between 9.5 % and 90.5 %");
   t.match(page, "cheapest: w, seed 7, 2 kill");
   t.match(page, "needs a chain of leaders");
@@ -110,7 +110,7 @@ t.test("vacuous runs of the correct build do not rule out false alarms", async (
     measuredAt: "2026-01-02T03:04:05.678Z",
     commit: "abc",
   };
-  t.match(renderScorecardPage(card), /is not shown: 1 run, all vacuous/);
+  t.match(renderScorecardPage(card), /false alarms were not tested/);
   t.notMatch(scorecardMarkdown(card), "no false alarm");
 });
 
@@ -138,7 +138,7 @@ t.test("an interrupted scorecard is marked as partial", async (t) => {
     measuredAt: "2026-01-02T03:04:05.678Z",
     commit: "abc",
   };
-  const says = /Interrupted, so only a part: 1 of 52 bugs were played/;
+  const says = /It covers 1 of 52 bugs/;
   t.match(renderScorecardPage({ ...card, interrupted: true }), says);
   t.match(scorecardMarkdown({ ...card, interrupted: true }), says);
   t.notMatch(renderScorecardPage(card), /Interrupted/);

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
+import { symptomsOf } from "../campaign/files/digest.ts";
 import { folderStamp } from "../campaign/files/folder-stamp.ts";
 import { type RememberedNight, readNights } from "../campaign/files/nights.ts";
 import { type Now, nowFile } from "../campaign/files/now.ts";
@@ -140,6 +141,7 @@ function listRun(names: readonly string[], result: RunResult): ListedRun {
     path: names.join("/"),
     href: storeHref(...names, "report.html"),
     outcome: isFailed ? "environment" : verdict,
+    anomaly: symptomsOf(result)[0]?.class ?? null,
     ...{ sentence, workload, subject, bug, driver, seed },
     startedAt: result.startedAt,
     durationMs: result.durationMs,

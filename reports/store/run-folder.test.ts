@@ -49,7 +49,7 @@ t.test(
 
     const page = await writeReport(folder);
     const { result } = await readRun(folder);
-    t.match(result.sentence, /^client \d+ read /);
+    t.match(result.sentence, /^Stale read on \S+: client \d+ read /);
     t.match(await readFile(page, "utf8"), result.sentence);
     t.match(await readFile(join(folder, "report.md"), "utf8"), result.sentence);
   },

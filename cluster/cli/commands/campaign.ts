@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import { messageOf } from "porcupine-ts";
 import { subjectName } from "../../../reports/campaign/cells.ts";
 import { readEarlierNights } from "../../../reports/campaign/files/read-campaign.ts";
 import { formatDuration } from "../../../reports/page/campaigns/format.ts";
@@ -20,19 +21,18 @@ import {
   type CampaignPlan,
   planCampaign,
 } from "../../run/campaign/plan-campaign.ts";
-import { messageOf } from "../../run/campaign/play-cell.ts";
 import { lacksReports } from "../../run/campaign/rebuild-reports.ts";
 import { type CampaignEnd, runCampaign } from "../../run/campaign/run-campaign.ts";
 import { shardOf } from "../../run/campaign/shards.ts";
 import { fillAddresses } from "../../run/tell/fill-addresses.ts";
 import { tellOthers } from "../../run/tell/tell-others.ts";
 import { campaignDrivers } from "../campaign-drivers.ts";
-import { campaignExitCode } from "../campaign-exit-code.ts";
 import { onThisMachine } from "../choose-driver.ts";
 import type { CampaignQueue } from "../join-queue.ts";
 import { readCampaign } from "../read-campaign.ts";
 import { notesFile, readNotes } from "../read-notes.ts";
 import { announceCampaign } from "../terminal/announce-campaign.ts";
+import { campaignProgress } from "../terminal/campaign-progress.ts";
 import { errorExitCode, formatError } from "../terminal/errors.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
 import { parseInteger, parseTime, readNamed } from "../terminal/inputs.ts";
@@ -58,7 +58,7 @@ type CampaignFlags = {
   readonly json?: boolean;
 };
 
-type Asked = Pick<CampaignMeans, "budgetMs"> & {
+type Asked = Pick<CampaignMeans, "budgetMs" | "driver" | "existing" | "jobs"> & {
   readonly campaign: FolderCampaign;
   readonly registries: WithSystems;
   readonly addresses: ReturnType<typeof fillAddresses>;
@@ -127,16 +127,22 @@ Example:
   whitewater campaign smoke --seeds 1..5 --dry-run`,
     )
     .action(async (file: string, flags: CampaignFlags) => {
-      process.exitCode = await campaignCommand(file, flags);
+      const { json = false, quiet = false } = flags;
+      process.exitCode = await campaignCommand(
+        createOutput({ json, quiet, ...process }),
+        file,
+        flags,
+      );
     });
 }
 
-async function campaignCommand(name: string, flags: CampaignFlags): Promise<number> {
-  const output = createOutput({
-    json: flags.json === true,
-    quiet: flags.quiet === true,
-    ...process,
-  });
+/** Returns the exit code. Tests replace `chooseDrivers`. */
+export async function campaignCommand(
+  output: Output,
+  name: string,
+  flags: CampaignFlags,
+  chooseDrivers: typeof campaignDrivers = campaignDrivers,
+): Promise<number> {
   const named = await readNamed(name, "workloads/campaigns");
   const overrides = flags.seeds === undefined ? {} : { seeds: seedsOf(flags.seeds) };
   const shipped = await loadRegistries();
@@ -150,12 +156,16 @@ async function campaignCommand(name: string, flags: CampaignFlags): Promise<numb
   const asked = { campaign, registries, budgetMs, addresses };
   // A dry run is always planned for this machine.
   if (flags.queue === undefined || flags.dryRun === true) {
-    return playCampaign(output, flags, { ...asked, queue: null });
+    const drivers = await chooseDrivers(campaign, registries, flags, output.note);
+    const jobs = await jobsOf(flags.jobs, drivers, campaign);
+    return playCampaign(output, flags, { ...asked, ...drivers, jobs, queue: null });
   }
   const { joinQueue } = await import("../join-queue.ts");
   const queue = await joinQueue(flags.queue, flags, { ...asked, onNote: output.warn });
   try {
-    return await playCampaign(output, flags, { ...asked, queue });
+    const jobs =
+      flags.jobs === undefined ? queuedDefault : parseInteger("--jobs", flags.jobs, 1, 256);
+    return await playCampaign(output, flags, { ...asked, driver: queue.driver, jobs, queue });
   } finally {
     queue.close();
   }
@@ -164,14 +174,10 @@ async function campaignCommand(name: string, flags: CampaignFlags): Promise<numb
 async function playCampaign(
   output: Output,
   flags: CampaignFlags,
-  { campaign, registries, budgetMs, addresses, queue }: Asked,
+  { campaign, addresses, queue, ...asked }: Asked,
 ): Promise<number> {
-  const drivers =
-    queue === null
-      ? await campaignDrivers(campaign, registries, flags, output.note)
-      : { driver: queue.driver };
-  const jobs = queue === null ? await jobsOf(flags.jobs, drivers, campaign) : queuedOf(flags.jobs);
-  const means = { ...drivers, registries, flags, jobs, budgetMs };
+  const { registries, budgetMs } = asked;
+  const means = { ...asked, flags };
   if (flags.dryRun === true) {
     announcePlan(output, planCampaign(campaign, means), means);
     return exitCodes.valid;
@@ -186,32 +192,36 @@ async function playCampaign(
   if (finished !== undefined) {
     const result = { ...finished, ...known };
     const earlier = await readEarlierNights(folder, result);
-    announceCampaign(output, folder, { result, earlier, nothingRan: "finished" });
     output.warn("to start a new campaign, omit --out or choose a new folder");
-    return campaignExitCode(result, [exitCodes.vacuous]);
+    return announceCampaign(output, folder, { result, earlier, nothingRan: "finished", codes: [] });
   }
-  if (opened.campaign.seeds !== undefined) output.note(`seeds ${opened.campaign.seeds}`);
+  output.note(`${heading(opened.campaign, means)}\n`);
 
   const elsewhere = await queue?.open(folder);
   const interrupt = watchInterrupts(output.warn, queue === null ? wordsOfRun : wordsOfQueue);
   const { soft, hard } = interrupt;
   const workloads = campaign.runs.map(({ workload }) => workload);
   const onError = (error: unknown): void => output.warn(formatError(error));
+  const progress = campaignProgress(output, { ...opened, budgetMs });
   try {
     const played = await runCampaign({
-      ...{ ...means, ...opened, ...known, soft, hard, onError },
+      ...{ ...means, ...opened, ...known, ...progress, soft, hard, onError },
       ...(elsewhere !== undefined && { elsewhere }),
       driver: await onThisMachine(means.driver, workloads, {
         ...{ ...registries, signal: soft, onProgress: output.progress },
       }),
       onNote: output.note,
-      onProgress: output.progress,
-    });
+    }).finally(progress.close);
     const { result, ranNow } = played;
     const isIdle = before !== null && ranNow.length === 0 && result.stopped === undefined;
     const nothingRan = opened.isRebuilding ? "rebuilt" : "finished";
     if (lacksAnyReport(folder, result)) output.warn(reportsMissing);
-    announceCampaign(output, folder, { ...played, ...(isIdle && { nothingRan }) });
+    const codes = errorCodesOf(played, soft.aborted);
+    const code = announceCampaign(output, folder, {
+      ...played,
+      codes,
+      ...(isIdle && { nothingRan }),
+    });
     const problems = problemsOf(folder, played);
     // The start that ran the campaign has already sent its result.
     if (!isIdle) {
@@ -221,12 +231,17 @@ async function playCampaign(
         { signal: hard, onWarning: output.warn },
       );
     }
-    const code = exitCodeOf(played, soft.aborted);
-    return isIdle && nothingRan === "finished" ? worstExitCode([code, exitCodes.vacuous]) : code;
+    return soft.aborted ? worstExitCode([code, exitCodes.interrupted]) : code;
   } finally {
     await elsewhere?.close().catch(onError);
     interrupt.dispose();
   }
+}
+
+/** `nightly · 60 runs · sim driver · 2 jobs · seeds 4..23`. */
+function heading({ name, runs, seeds }: FolderCampaign, { driver, jobs }: CampaignMeans): string {
+  const parts = [name, plural(runs.length, "run"), `${driver.name} driver`, plural(jobs, "job")];
+  return [...parts, ...(seeds === undefined ? [] : [`seeds ${seeds}`])].join(" · ");
 }
 
 /** Rejects a matrix in which the driver supports no run, before anything is written. */
@@ -266,10 +281,6 @@ async function jobsOf(
   throw new InputError(
     `--jobs must be 1 with the process driver, got ${text}: a run could take the port of another run's stopped node`,
   );
-}
-
-function queuedOf(text: string | undefined): number {
-  return text === undefined ? queuedDefault : parseInteger("--jobs", text, 1, 256);
 }
 
 function announcePlan(output: Output, plan: CampaignPlan, means: CampaignMeans): void {
@@ -312,10 +323,7 @@ function problemsOf(folder: string, { result, errors }: CampaignEnd): string[] {
 }
 
 /** Errors after an interruption are treated as its consequence. */
-function exitCodeOf({ result, ends, errors }: CampaignEnd, isInterrupted: boolean): number {
+function errorCodesOf({ ends, errors }: CampaignEnd, isInterrupted: boolean): number[] {
   const thrown = [...errors, ...ends.flatMap((end) => ("error" in end ? [end.error] : []))];
-  return campaignExitCode(
-    result,
-    isInterrupted ? [exitCodes.interrupted] : thrown.map(errorExitCode),
-  );
+  return isInterrupted ? [exitCodes.interrupted] : thrown.map(errorExitCode);
 }

@@ -1,6 +1,5 @@
 import type { Command } from "commander";
 import { mergeCampaigns } from "../../run/campaign/merge-campaigns.ts";
-import { campaignExitCode } from "../campaign-exit-code.ts";
 import { readNotes } from "../read-notes.ts";
 import { announceCampaign } from "../terminal/announce-campaign.ts";
 import { errorExitCode, formatError } from "../terminal/errors.ts";
@@ -45,6 +44,5 @@ async function mergeCommand(folders: readonly string[], flags: MergeFlags): Prom
   if (result.merged === undefined) {
     output.warn("these folders record no shard, so Whitewater cannot check that none is missing");
   }
-  announceCampaign(output, merged.folder, merged);
-  return campaignExitCode(result, errors.map(errorExitCode));
+  return announceCampaign(output, merged.folder, { ...merged, codes: errors.map(errorExitCode) });
 }

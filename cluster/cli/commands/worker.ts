@@ -11,6 +11,7 @@ import type { QueuedRun } from "../../run/queue/queued-run.ts";
 import { takeRuns } from "../../run/queue/take-runs.ts";
 import { chooseDriver, onThisMachine } from "../choose-driver.ts";
 import { withSentSystem } from "../send-system.ts";
+import { runLine } from "../terminal/campaign-progress.ts";
 import { formatError } from "../terminal/errors.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
 import { parseInteger, parseTime } from "../terminal/inputs.ts";
@@ -97,6 +98,7 @@ async function workerCommand(flags: WorkerFlags): Promise<number> {
     const played = await takeRuns(redis, {
       ...{ driver: driver.name, jobs, goneAfterMs, meansOf, soft, hard },
       ...{ onProgress: output.progress, onNote: output.note },
+      onRun: (run) => output.note(runLine(run)),
       onError: (error) => output.warn(formatError(error)),
     });
     output.say(`${plural(played, "run")} completed`);

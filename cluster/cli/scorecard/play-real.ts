@@ -1,5 +1,6 @@
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
+import { messageOf } from "porcupine-ts";
 import type { Trial } from "../../../reports/campaign/scorecard.ts";
 import type { RunResult } from "../../../reports/result.ts";
 import type { FullRegistries } from "../../registry/registry.ts";
@@ -31,7 +32,7 @@ export function playReal(context: {
         const result = await playOne(context, { workload, bug, seed });
         trials.push(trialOf(result, workload.name, (performance.now() - beganMs) / 1000));
       } catch (error) {
-        limits.onError(seed, error instanceof Error ? error.message : String(error));
+        limits.onError(seed, messageOf(error));
       }
       if (limits.stopsWhenCaught === true && trials.at(-1)?.verdict === "invalid") break;
     }

@@ -88,7 +88,7 @@ t.test("an interrupted scorecard exits with 130, and says that it is partial", a
   const { code, said, card, page } = await score(t, play, interrupt);
 
   t.equal(code, 130, "before the error of ours");
-  const says = /only a part: \d of 3 bugs were played/;
+  const says = /It covers \d of 3 bugs/;
   t.match(said, says);
   t.match(page, says);
   t.match(card, { interrupted: true, correct: { runs: 0 } });

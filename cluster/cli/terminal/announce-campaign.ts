@@ -4,9 +4,11 @@ import { compareBuilds } from "../../../reports/campaign/builds/compare-builds.t
 import { buildsInWords } from "../../../reports/campaign/builds/comparison-in-words.ts";
 import {
   type CampaignResult,
+  type CampaignRun,
   campaignVerdict,
   vacuousRuns,
 } from "../../../reports/campaign/campaign.ts";
+import { canaryInWords } from "../../../reports/campaign/canary-in-words.ts";
 import { cellName, findingsIn } from "../../../reports/campaign/cells.ts";
 import { countRuns, countsInWords } from "../../../reports/campaign/count-runs.ts";
 import { runTitle } from "../../../reports/campaign/evidence-gaps.ts";
@@ -17,47 +19,70 @@ import type { Night } from "../../../reports/campaign/night.ts";
 import { nightNews } from "../../../reports/campaign/night-news.ts";
 import { formatCampaignMarkdown } from "../../../reports/exports/campaign-markdown.ts";
 import { suiteOfCampaign } from "../../../reports/exports/suite.ts";
+import { formatDuration } from "../../../reports/page/campaigns/format.ts";
 import { plural } from "../../../reports/wording/describe.ts";
+import { exitCodes, worstExitCode } from "./exit-code.ts";
 import { tellGitHub } from "./github.ts";
+import { type Row, verbatimRow, verdictRow } from "./layout.ts";
 import { type Output, visiblePath } from "./output.ts";
 
 const findingsShownMax = 20;
 const vacuousShownMax = 10;
 
-/** Treats runs that show only known findings as valid. */
-export function withoutKnown(result: CampaignResult): CampaignResult {
-  return {
-    ...result,
-    runs: result.runs.map((run) =>
-      isKnown(findingsIn(run)[0], result.baseline) ? { ...run, verdict: "valid" } : run,
-    ),
-  };
-}
-
-export type ToldCampaign = {
+type EndedCampaign = {
   readonly result: CampaignResult;
   readonly earlier: readonly Night[];
   /** Set if `--resume` started no run: it rebuilt reports, or it had nothing to do. */
   readonly nothingRan?: "rebuilt" | "finished";
+  /** The exit codes of errors that the result does not record. */
+  readonly codes: readonly number[];
 };
 
-/** Prints a campaign's verdict, its findings with their reproduce commands, and the path of its report. */
-export function announceCampaign(output: Output, folder: string, told: ToldCampaign): void {
-  const { result, earlier, nothingRan } = told;
+const nothingRanInWords = {
+  rebuilt: "Nothing ran. Whitewater only rebuilt the reports of the stored result.",
+  finished: "Nothing ran, because this campaign has already finished. This is its stored result.",
+};
+
+/** Prints the summary of `campaign` or `merge`, and returns the exit code. */
+export function announceCampaign(output: Output, folder: string, ended: EndedCampaign): number {
+  const { result, earlier, nothingRan } = ended;
   const stored = campaignVerdict(result);
   // An old pass says nothing about the system today.
   const verdict = nothingRan === "finished" && stored === "valid" ? "vacuous" : stored;
+  const code = exitCodeOf(ended);
   const written = (file: string): string | null =>
     existsSync(join(folder, file)) ? relative(".", join(folder, file)) : null;
-  const news = nightNews(result, earlier).map(({ text }) => text);
-  const suite = suiteOfCampaign(result);
+  const [index, junit] = [written("index.html"), written("junit.xml")];
+  const news = nightNews(result, earlier);
+  if (nothingRan) news.unshift({ text: nothingRanInWords[nothingRan], isAlarm: true });
   const all = campaignFindings(result, earlier);
-  const named = all.filter(({ runsNow }) => runsNow > 0);
+  const { runs, canaries, seeds, shard, merged, stopped, durationMs } = result;
+  const counts = countsInWords(result) || "no runs";
+  if (output.isTerse) {
+    output.verdict(verdict, `${counts}. ${news.map(({ text }) => text).join(" ")}`.trimEnd());
+  }
+  const rows: Row[] = [
+    ...findingRows(result, all),
+    ...vacuousRows(vacuousRuns(result).runs),
+    ...buildsInWords(result).map((text) => ({ label: "Builds", text })),
+    // Warnings are next to the verdict that they qualify, where a long list of findings cannot push them off the screen.
+    ...news.map(({ text, isAlarm }) => ({ label: isAlarm ? "WARNING" : "Note", text })),
+    verdictRow(verdict, code),
+    { label: "Runs", text: `${counts}, in ${formatDuration(durationMs)}` },
+    ...(canaries ?? []).map((canary) => ({ label: "Canary", text: canaryInWords(canary, "") })),
+    ...(seeds === undefined ? [] : [verbatimRow("Seeds", seeds)]),
+    ...(index === null ? [] : [verbatimRow("Report", visiblePath(index))]),
+    ...(junit === null ? [] : [verbatimRow("JUnit", visiblePath(junit))]),
+  ];
+  output.say("");
+  output.rows(rows);
+
+  const suite = suiteOfCampaign(result);
   const findings = suite.cases.flatMap((one) => {
     const { group, name, outcome, message, properties, report } = one;
     if (outcome !== "invalid") return [];
     const { finding: own = "", isKnown: isInBaseline = false } = one;
-    const finding = named.find((other) => mayBe(own, other.name));
+    const finding = all.find((other) => other.runsNow > 0 && mayBe(own, other.name));
     const page = report === null ? null : written(report);
     return {
       run: `${group}, ${name}`,
@@ -66,62 +91,71 @@ export function announceCampaign(output: Output, folder: string, told: ToldCampa
       ...{ sentence: message, repeat: properties["repeat"], report: page },
     };
   });
-  const [index, junit] = [written("index.html"), written("junit.xml")];
-  const counts = `${nothingRan ? nothingRanInWords[nothingRan] : ""}${countsInWords(result)}`;
-  output.verdict(verdict, news.length === 0 ? counts : `${counts}. ${news.join(" ")}`);
-  for (const finding of named.slice(0, findingsShownMax)) {
-    output.say(`  ${inWords(finding)}`);
-    const example = findings.find((one) => one.finding === finding.name);
-    if (example === undefined) continue;
-    output.say(`    ${example.run}: ${example.sentence.split("\n", 1)[0]}`);
-    output.say(`    ${example.repeat}`);
-  }
-  const more = named.length - findingsShownMax;
-  if (more > 0) output.say(`  and ${more} more: the index has them`);
-  for (const { name, runs, goneSince } of all) {
-    if (runs > 0 && goneSince === result.startedAt) output.say(`  gone: ${name}`);
-  }
-  const known = findings.filter(({ isInBaseline }) => isInBaseline).length;
-  if (known > 0) {
-    output.say(
-      `  in the baseline, and no reason to fail: ${known} of ${plural(findings.length, "run")}`,
-    );
-  }
-  for (const sentence of buildsInWords(result)) output.say(`  ${sentence}`);
-  const vacuous = announceVacuous(output, result);
-  const { runs, canaries, seeds, shard, merged, stopped } = result;
-  if (seeds !== undefined) output.say(`seeds  ${seeds}`);
-  if (index !== null) output.say(`index  ${visiblePath(index)}`);
-  if (junit !== null) output.say(`junit  ${visiblePath(junit)}`);
   const summary = { verdict, counts: countRuns(result), findings, builds: compareBuilds(result) };
-  const details = { vacuous, seeds, shard, merged, stopped, nothingRan };
+  const details = { vacuous: vacuousJson(result), seeds, shard, merged, stopped, nothingRan };
   output.json({ ...summary, ...details, index, junit, canaries, runs });
-  if (nothingRan === "finished") return;
-  tellGitHub(suite, formatCampaignMarkdown(result, undefined, earlier), output);
+  if (nothingRan !== "finished") {
+    tellGitHub(suite, formatCampaignMarkdown(result, undefined, earlier), output);
+  }
+  return code;
 }
 
-const nothingRanInWords = {
-  rebuilt: "Nothing ran. Whitewater only rebuilt the reports of the stored result: ",
-  finished: "Nothing ran, because this campaign has already finished. Its stored result: ",
-};
+/** Runs that show only findings in the baseline count as valid. Any other finding wins over all errors. */
+function exitCodeOf({ result, codes, nothingRan }: EndedCampaign): number {
+  const runs = result.runs.map(
+    (run): CampaignRun => (isInBaseline(run, result) ? { ...run, verdict: "valid" } : run),
+  );
+  return worstExitCode([
+    exitCodes[campaignVerdict({ ...result, runs })],
+    ...(runs.some(({ environment }) => environment !== undefined) ? [exitCodes.environment] : []),
+    ...(nothingRan === "finished" ? [exitCodes.vacuous] : []),
+    ...codes,
+  ]);
+}
 
-/** Lists the vacuous runs with their reasons, and returns them for `--json`. */
-function announceVacuous(output: Output, result: CampaignResult): object {
+function isInBaseline(run: CampaignRun, { baseline }: CampaignResult): boolean {
+  return isKnown(findingsIn(run)[0], baseline);
+}
+
+function findingRows(result: CampaignResult, all: readonly NotedFinding[]): Row[] {
+  const invalid = result.runs.filter(({ verdict }) => verdict === "invalid");
+  const found = all.filter(({ runsNow }) => runsNow > 0);
+  const rows = found.slice(0, findingsShownMax).flatMap(({ name, state, runsNow, note }, at) => {
+    const change = state === "new" ? ", new" : state === "back" ? ", regression" : "";
+    const text = `${name} (${plural(runsNow, "run")}${change})${note ? `: ${note}` : ""}`;
+    const example = invalid.find((run) => mayBe(findingsIn(run)[0] ?? "", name));
+    return [{ label: `Finding ${at + 1}`, text }, ...(example ? runRows("Example", example) : [])];
+  });
+  const more = found.length - findingsShownMax;
+  if (more > 0) rows.push({ label: "", text: `The report has ${plural(more, "more finding")}.` });
+  for (const { name, runs, goneSince } of all) {
+    if (runs > 0 && goneSince === result.startedAt) rows.push({ label: "Gone", text: name });
+  }
+  const known = invalid.filter((run) => isInBaseline(run, result)).length;
+  const text = `covers ${known} of ${plural(invalid.length, "invalid run")}. Known findings do not affect the exit code.`;
+  return known === 0 ? rows : [...rows, { label: "Baseline", text }];
+}
+
+function vacuousRows(runs: readonly CampaignRun[]): Row[] {
+  const rows = runs.slice(0, vacuousShownMax).flatMap((run) => runRows("Vacuous", run));
+  const more = runs.length - vacuousShownMax;
+  const text = `The report has ${plural(more, "more vacuous run")}.`;
+  return more > 0 ? [...rows, { label: "", text }] : rows;
+}
+
+/** Ends with a blank row. */
+function runRows(label: string, run: CampaignRun): Row[] {
+  return [
+    { label, text: `${run.workload}, seed ${run.seed}: ${run.sentence.split("\n", 1)[0]}` },
+    ...(run.digest === undefined ? [] : [verbatimRow("Reproduce", run.digest.repeat)]),
+    { label: "", text: "" },
+  ];
+}
+
+function vacuousJson(result: CampaignResult): object {
   const { runs, cells, maxPercent, isTolerated } = vacuousRuns(result);
   const listed = runs.map((run) => {
     return { run: runTitle(run), sentence: run.sentence, repeat: run.digest?.repeat ?? null };
   });
-  for (const { run, sentence, repeat } of listed.slice(0, vacuousShownMax)) {
-    output.say(`  vacuous: ${run}: ${sentence.split("\n", 1)[0]}`);
-    if (repeat !== null) output.say(`    ${repeat}`);
-  }
-  const more = listed.length - vacuousShownMax;
-  if (more > 0) output.say(`  and ${plural(more, "more vacuous run")}: see the index`);
   return { maxPercent, isTolerated, cells: cells.map(cellName), runs: listed };
-}
-
-/** `new: raft-kv, liveness, in 3 runs (known, ticket 123)`. */
-function inWords({ name, state, runsNow, note }: NotedFinding): string {
-  const news = state === "new" ? "new: " : state === "back" ? "came back: " : "";
-  return `${news}${name}, in ${plural(runsNow, "run")}${note ? ` (${note})` : ""}`;
 }

@@ -14,9 +14,6 @@ export function finishedRun(cell: Cell, driver: string, result: RunResult): Camp
   };
 }
 
-/** Reasons for skipping a run that are not about the run itself. Stored in run logs, so they must not change. */
-export const skipReasons = { interrupted: "interrupted", budget: "the budget was spent" } as const;
-
 /** The record of a run that never started, with the reason. */
 export function skippedRun(cell: Cell, driver: string, reason: string): CampaignRun {
   return { ...emptyRun(cell, driver), skipped: reason };
@@ -59,7 +56,19 @@ export function pairKey(cell: Cell): string {
   return JSON.stringify([workload, schedule, subject, cell.seed]);
 }
 
-/** The display name of a run. */
+/** Identifies a run in the terminal: `kv  subject=raft-kv  schedule=own  seed=1  bug=M28`. */
+export function runLabel(
+  { workload, subject, schedule, bug, image }: CellName,
+  seed: number,
+): string {
+  const fields = Object.entries({ subject, schedule, seed, bug, image });
+  return [
+    workload,
+    ...fields.flatMap(([name, value]) => (value == null ? [] : `${name}=${value}`)),
+  ].join("  ");
+}
+
+/** The name of a run's folder and job. */
 export function titleOf({ name, workload, schedule, bug, image, seed }: Cell): string {
   const builds = [bug ?? [], image?.name ?? []].flat();
   return [name, workload.subject, schedule, ...builds, seed].join(" ");

@@ -4,6 +4,7 @@ import {
   type CampaignRun,
   type CanaryResult,
   outcomeOf,
+  skipReasons,
 } from "../../../reports/campaign/campaign.ts";
 import { cellKey, cellName } from "../../../reports/campaign/cells.ts";
 import { readLedger } from "../../../reports/campaign/files/ledger.ts";
@@ -12,7 +13,7 @@ import { readLastNow, readNow } from "../../../reports/campaign/files/read-now.t
 import { hasCampaignReports } from "../../../reports/store/campaign-folder.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { cellNameOf, plannedCells, skipReasons } from "./campaign-records.ts";
+import { cellNameOf, plannedCells } from "./campaign-records.ts";
 import type { FolderCampaign } from "./fresh-seeds.ts";
 import { type CampaignMeans, canRunAny, driverOf } from "./plan-campaign.ts";
 import { areTried } from "./play-canaries.ts";

@@ -25,8 +25,8 @@ const { canaries } = loadCampaign({
 /** Runs the canary. `verdicts` gives the verdicts by start order; all other runs are valid. */
 async function played(verdicts: Readonly<Record<number, CampaignRun["verdict"] | "skipped">>) {
   const seen: string[] = [];
-  const [result] = await playCanaries(canaries, async (cell, name) => {
-    seen.push(`${name} ${cell.name} ${cell.seed}`);
+  const [result] = await playCanaries(canaries, async (cell) => {
+    seen.push(`${cell.bug?.toLowerCase()} ${cell.name} ${cell.seed}`);
     const verdict = verdicts[seen.length] ?? "valid";
     if (verdict === "skipped") return skippedRun(cell, "sim", "no such bug");
     return { ...failedRun(cell, "sim", { reason: "", durationMs: 1 }), verdict };

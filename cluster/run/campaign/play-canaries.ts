@@ -18,19 +18,22 @@ export function areTried(canaries: readonly CanaryResult[] | undefined): boolean
  */
 export async function playCanaries(
   canaries: readonly Canary[],
-  play: (cell: Cell, canary: string) => Promise<CampaignRun>,
+  play: (cell: Cell) => Promise<CampaignRun>,
+  onCanary?: (canary: CanaryResult) => void,
 ): Promise<CanaryResult[]> {
   const results: CanaryResult[] = [];
   for (const { name, runs: cells } of canaries) {
     const runs: CampaignRun[] = [];
     let skipped: CampaignRun | null = null;
     for (const cell of cells) {
-      const run = await play(cell, name);
+      const run = await play(cell);
       if (run.skipped === undefined) runs.push(run);
       else skipped = run;
       if (isCaught({ name, runs }) || runs.length === triesMax) break;
     }
-    results.push({ name, runs: runs.length === 0 && skipped !== null ? [skipped] : runs });
+    const result = { name, runs: runs.length === 0 && skipped !== null ? [skipped] : runs };
+    results.push(result);
+    onCanary?.(result);
   }
   return results;
 }

@@ -1,7 +1,8 @@
 import { rm } from "node:fs/promises";
 import { relative } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type CampaignRun, outcomeOf } from "../../../reports/campaign/campaign.ts";
+import { messageOf } from "porcupine-ts";
+import { type CampaignRun, outcomeOf, skipReasons } from "../../../reports/campaign/campaign.ts";
 import { digestOf } from "../../../reports/campaign/files/digest.ts";
 import type { NowWriter } from "../../../reports/campaign/files/now.ts";
 import { readDigest } from "../../../reports/campaign/files/read-digest.ts";
@@ -13,9 +14,9 @@ import type { RunPlan } from "../plan-run.ts";
 import { resultOf } from "../result-of.ts";
 import type { AnyDriver, RunRequest, SimulatorThread } from "../run-request.ts";
 import { runWatched } from "../run-watched.ts";
-import { cellNameOf, failedRun, finishedRun, skippedRun, skipReasons } from "./campaign-records.ts";
+import { cellNameOf, failedRun, finishedRun, skippedRun } from "./campaign-records.ts";
 import { type CampaignMeans, planCell } from "./plan-campaign.ts";
-import { findingInPrefix, isDiskFull, keepResult } from "./salvage-finding.ts";
+import { isDiskFull, keepResult } from "./salvage-finding.ts";
 
 export type CellRequest = CampaignMeans &
   Pick<RunRequest, "runDir" | "soft" | "hard" | "onProgress"> & {
@@ -113,10 +114,6 @@ function isInterruption(error: unknown): boolean {
   return error instanceof ClusterError && error.code === "E_INTERRUPTED";
 }
 
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}
-
 /** A simulated run that found nothing needs only its line in the run log. */
 function isWorthFolder({ verdict }: CampaignRun): boolean {
   return verdict === "invalid" || verdict === "unknown";
@@ -144,26 +141,22 @@ async function playUnwritten(
 }
 
 async function playWritten(request: CellRequest, cell: Cell, plan: RunPlan): Promise<PlayedCell> {
-  const { folder, runDir, now, soft, hard, onProgress, onNote } = request;
+  const { folder, runDir, now, soft, hard, onProgress } = request;
   // Reuse the warm thread, because code runs slowly on a new one.
   const driver = { ...request.driver, ...(request.thread && { drive: request.thread.drive }) };
   // Remove the leftovers of a killed run or an environment failure.
   await rm(runDir, { recursive: true, force: true });
   await createRunDir({ run: plan.run, out: runDir });
-  const startedAt = new Date();
   let isCutShort = false;
-  const result = await runWatched(
-    { ...plan, driver, runDir, soft, hard, onProgress, onViolation: onNote },
-    { now, name: cellNameOf(cell) },
-  ).catch(async (error: unknown) => {
-    // The verdict of a simulated run is already known.
-    if (request.thread !== null || !isDiskFull(error)) throw error;
-    const found = await findingInPrefix(plan, runDir, { startedAt, reason: messageOf(error) });
-    if (found === null) throw error;
+  const onSalvaged = (error: Error): void => {
     request.onError(error);
     isCutShort = true;
-    return found;
-  });
+  };
+  const result = await runWatched(
+    { ...plan, driver, runDir, soft, hard, onProgress, onViolation: onProgress },
+    // The verdict of a simulated run is already known.
+    { now, name: cellNameOf(cell), ...(request.thread === null && { onSalvaged }) },
+  );
   if (result.verdict === "invalid") {
     // A complete run without result.json lists the failed write last. That no longer holds once the file is kept.
     const environment = isCutShort ? result.environment : result.environment.slice(0, -1);

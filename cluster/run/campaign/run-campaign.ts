@@ -1,24 +1,25 @@
 import { join } from "node:path";
-import type { CampaignResult, CampaignRun, Notes } from "../../../reports/campaign/campaign.ts";
+import { messageOf } from "porcupine-ts";
+import {
+  type CampaignResult,
+  type CampaignRun,
+  type CanaryResult,
+  type Notes,
+  skipReasons,
+} from "../../../reports/campaign/campaign.ts";
 import type { Night } from "../../../reports/campaign/night.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
 import type { Elsewhere } from "../queue/play-elsewhere.ts";
 import type { SimulatorThread } from "../run-request.ts";
 import { byWorth } from "./by-worth.ts";
-import { runFolders, skippedRun, skipReasons, titleOf } from "./campaign-records.ts";
+import { cellNameOf, runFolders, runLabel, skippedRun } from "./campaign-records.ts";
 import { type EarlierStarts, runKey } from "./earlier-starts.ts";
 import type { FolderCampaign } from "./fresh-seeds.ts";
 import { type CampaignRecord, openRecord } from "./open-record.ts";
 import { type CampaignMeans, driverOf } from "./plan-campaign.ts";
 import { areTried, playCanaries } from "./play-canaries.ts";
-import {
-  type CellEnd,
-  type CellRequest,
-  messageOf,
-  type PlayedCell,
-  playCell,
-} from "./play-cell.ts";
+import { type CellEnd, type CellRequest, type PlayedCell, playCell } from "./play-cell.ts";
 import { lacksReports, rebuildReports } from "./rebuild-reports.ts";
 import { removeOldRuns } from "./remove-old-runs.ts";
 
@@ -34,6 +35,9 @@ export type CampaignRequest = {
   readonly baseline?: Notes;
   /** Remote workers that execute the runs instead of this machine. */
   readonly elsewhere?: Elsewhere;
+  /** Called with the final record of each run, including skipped runs and excluding canaries. */
+  readonly onRun?: (run: CampaignRun) => void;
+  readonly onCanary?: (canary: CanaryResult) => void;
 } & CampaignMeans &
   Pick<CellRequest, "soft" | "hard" | "onProgress" | "onNote" | "onError">;
 
@@ -72,11 +76,8 @@ export async function runCampaign(request: CampaignRequest): Promise<CampaignEnd
     return played;
   };
   const tryCanaries = async (thread: SimulatorThread | null): Promise<void> => {
-    const tried = await playCanaries(canaries, async (cell, canary) => {
-      const how = { label: `canary ${canary}`, thread, isSample: false };
-      return (await play(cell, how)).run;
-    });
-    await record.addCanaries(tried);
+    const attempt = async (cell: Cell) => (await play(cell, { thread, isSample: false })).run;
+    await record.addCanaries(await playCanaries(canaries, attempt, request.onCanary));
   };
   const ends: CellEnd[] = [];
   const errors: unknown[] = [];
@@ -113,7 +114,7 @@ async function rebuildRuns(
     for (const run of lacking) {
       const cell = cells.get(runKey(run));
       if (cell === undefined || soft.aborted) continue;
-      const spoken = labelled(titleOf(cell), request);
+      const spoken = labelled(cell, request);
       spoken.onNote("rebuilding its report");
       const replay = async (): Promise<CampaignRun | null> => {
         const runDir = folders.get(cell);
@@ -138,15 +139,14 @@ async function playCells(
   play: PlayCell,
   ends: CellEnd[],
 ): Promise<void> {
-  const { campaign, jobs, elsewhere } = request;
+  const { jobs, elsewhere } = request;
   const left = cellsLeft(request, record.earlierNights);
-  const playOne = ({ cell, at }: CellLeft, thread: SimulatorThread | null): Promise<PlayedCell> => {
-    const label = `run ${at + 1} of ${campaign.runs.length}`;
-    return play(cell, { label, thread, isSample: at % sampledOf === 0 });
-  };
+  const playOne = ({ cell, at }: CellLeft, thread: SimulatorThread | null): Promise<PlayedCell> =>
+    play(cell, { thread, isSample: at % sampledOf === 0 });
   const keep = async ({ run, end }: PlayedCell): Promise<void> => {
     if (end !== null) ends.push(end);
     await record.add(run);
+    request.onRun?.(run);
   };
   const disturbed: { readonly one: CellLeft; readonly first: PlayedCell }[] = [];
   const hasNeighbours = jobs > 1 && elsewhere === undefined;
@@ -190,40 +190,33 @@ async function withThread(
   await play(thread).finally(() => thread?.close());
 }
 
-type How = Pick<CellRequest, "thread" | "isSample"> & { readonly label: string };
+type How = Pick<CellRequest, "thread" | "isSample">;
 type PlayCell = (cell: Cell, how: How) => Promise<PlayedCell>;
 
-/** Returns a function that runs a cell, or skips it if the campaign is stopping, and logs its progress. */
+/** Returns a function that runs a cell, or skips it if the campaign is stopping. */
 function cellPlayer(request: CampaignRequest, record: CampaignRecord): PlayCell {
   const { folder, budgetMs, soft, elsewhere } = request;
   const folders = foldersOf(request);
   let broken: string | null = null;
-  let lastReason: string | null = null;
   const whyNot = (): string | null => {
     if (soft.aborted) return skipReasons.interrupted;
     return record.spentMs() > budgetMs ? skipReasons.budget : broken;
   };
-  return async (cell, { label, ...how }) => {
+  return async (cell, how) => {
     const reason = whyNot();
-    // One line is enough for thousands of runs that are skipped for the same reason.
-    const isRepeated = reason !== null && reason === lastReason;
-    lastReason = reason;
-    const spoken = labelled(label, isRepeated ? { ...request, onNote: () => undefined } : request);
+    const spoken = labelled(cell, request);
     const runDir = folders.get(cell) ?? folder;
     const driver = driverOf(cell, request);
     const asked = { ...request, ...spoken, ...how, driver, runDir, now: record.now, whyNot };
-    // A queued run starts only when a worker takes it.
-    if (elsewhere === undefined || reason !== null) spoken.onNote(titleOf(cell));
     const played =
       reason === null
         ? await (elsewhere?.play(asked, cell) ?? playCell(asked, cell))
         : { run: skippedRun(cell, driver.name, reason), end: null };
-    const { skipped, verdict, sentence, environment } = played.run;
+    const { skipped, environment } = played.run;
     if (environment !== undefined && "boot" in driver) broken = await driver.unavailable();
     const isCutShort = skipped !== undefined || played.run.interrupted || environment !== undefined;
     if (soft.aborted && isCutShort) record.stop("it was interrupted");
     else if (broken !== null && skipped === broken) record.stop(broken);
-    spoken.onNote(skipped ?? `${verdict}: ${sentence}`);
     return played;
   };
 }
@@ -262,11 +255,12 @@ async function makeRoom({
 
 /** Labels the output, because parallel runs print at the same time. */
 function labelled(
-  label: string,
+  cell: Cell,
   { onProgress, onNote }: CampaignRequest,
 ): Pick<CampaignRequest, "onProgress" | "onNote"> {
   return {
-    onProgress: (line) => onProgress(`${label}: ${line}`),
-    onNote: (line) => onNote(`${label}: ${line}`),
+    // The progress line has little space.
+    onProgress: (line) => onProgress(`${cell.name} seed=${cell.seed}: ${line}`),
+    onNote: (line) => onNote(`    ${runLabel(cellNameOf(cell), cell.seed)}: ${line}`),
   };
 }

@@ -1,9 +1,13 @@
 import { createHash } from "node:crypto";
-import type { CampaignResult, MergedShards } from "../../../reports/campaign/campaign.ts";
+import {
+  type CampaignResult,
+  type MergedShards,
+  skipReasons,
+} from "../../../reports/campaign/campaign.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import type { Campaign } from "../../../workloads/reader/load-campaign.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { cellNameOf, pairKey, skipReasons } from "./campaign-records.ts";
+import { cellNameOf, pairKey } from "./campaign-records.ts";
 import type { FolderCampaign } from "./fresh-seeds.ts";
 
 /** A folder given to `merge`. */

@@ -2,12 +2,12 @@ import { mkdtemp, rename, rm, writeFile } from "node:fs/promises";
 import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Job } from "bullmq";
-import { outcomeOf } from "../../../reports/campaign/campaign.ts";
+import { type CampaignRun, outcomeOf } from "../../../reports/campaign/campaign.ts";
 import type { NowWriter } from "../../../reports/campaign/files/now.ts";
 import type { DriverName } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { hideSecrets } from "../../interfaces/secrets.ts";
-import { titleOf } from "../campaign/campaign-records.ts";
+import { cellNameOf, runLabel } from "../campaign/campaign-records.ts";
 import type { CampaignMeans } from "../campaign/plan-campaign.ts";
 import { type PlayedCell, playCell } from "../campaign/play-cell.ts";
 import type { SimulatorThread } from "../run-request.ts";
@@ -37,6 +37,7 @@ export type WorkerRequest = {
   readonly hard: AbortSignal;
   readonly onProgress: (line: string) => void;
   readonly onNote: (line: string) => void;
+  readonly onRun: (run: CampaignRun) => void;
   readonly onError: (error: unknown) => void;
   /** After this many milliseconds without a heartbeat, the worker's runs go to other workers. */
   readonly goneAfterMs: number;
@@ -135,7 +136,7 @@ class Player {
     }
     const means = await meansOf(job.data, files).catch(this.#end);
     if (means === undefined) return null;
-    onNote(titleOf(cell));
+    onNote(`    ${runLabel(cellNameOf(cell), cell.seed)}: started`);
     const { driver } = means;
     const thread =
       "openThread" in driver ? (this.#idle.pop() ?? driver.openThread(this.#request.hard)) : null;
@@ -150,7 +151,7 @@ class Player {
     );
     if (thread !== null) this.#idle.push(thread);
     const { run } = played;
-    onNote(run.skipped ?? `${run.verdict}: ${run.sentence}`);
+    this.#request.onRun(run);
     if (stop.aborted && run.verdict !== "invalid") return null;
     const broken =
       outcomeOf(run) === "environment" && "boot" in driver ? await driver.unavailable() : null;

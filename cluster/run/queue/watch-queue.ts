@@ -2,7 +2,7 @@ import type { RunWatch } from "../../../reports/campaign/files/now.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
 import type { DriverName } from "../../interfaces/control.ts";
 import { projectVersion } from "../../interfaces/project.ts";
-import { cellNameOf, titleOf } from "../campaign/campaign-records.ts";
+import { cellNameOf } from "../campaign/campaign-records.ts";
 import type { CellRequest } from "../campaign/play-cell.ts";
 import { findPeers, otherVersions, type Peers } from "./find-peers.ts";
 import type { Redis } from "./open-redis.ts";
@@ -104,7 +104,7 @@ function watchRun(
     },
     tell: (told) => {
       if ("begun" in told) {
-        onNote(`${titleOf(cell)}, on ${told.begun}`);
+        onNote(`started on ${told.begun}`);
         watch?.end();
         const { seed, workload } = cell;
         watch = now.begin({ ...cellNameOf(cell), seed, driver, loadMs: workload.durationMs });
@@ -113,7 +113,7 @@ function watchRun(
         onProgress(told.progress);
       } else {
         watch?.violation(told.violation);
-        onNote(told.violation);
+        onProgress(told.violation);
       }
     },
     end: () => watch?.end(),

@@ -14,6 +14,8 @@ export type RunDigest = HistoryFigures & {
   readonly nodes: readonly string[];
   /** One per check that found something, with the leading check first. */
   readonly symptoms: readonly Symptom[];
+  /** The key of the leading anomaly. Absent if it has none, and in files of earlier versions. */
+  readonly key?: string;
   /** By kind of fault. */
   readonly faults: Readonly<Record<string, FaultCounts>>;
   readonly coverage: readonly CoverageCount[];
@@ -42,8 +44,11 @@ export function digestOf(of: {
   readonly turns: RoleTurns;
 }): RunDigest {
   const { result, figures, turns } = of;
+  const leading = leadingCheck(result.checks);
+  const key = leading && leadingAnomaly(leading)?.key;
   return {
     ...figures,
+    ...(key !== undefined && { key }),
     run: result.run,
     nodes: result.nodes,
     symptoms: symptomsOf(result),

@@ -12,6 +12,14 @@ export function formatDuration(ms: number): string {
   return `${rounded(ms / 3_600_000)} h`;
 }
 
+/** The simulator records virtual time. */
+export function formatRunDuration(run: {
+  readonly durationMs: number;
+  readonly driver?: string;
+}): string {
+  return `${formatDuration(run.durationMs)}${run.driver === "sim" ? " simulated" : ""}`;
+}
+
 /** `12 %`. */
 export function formatShare(share: number): string {
   const percent = share * 100;

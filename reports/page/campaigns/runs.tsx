@@ -10,9 +10,9 @@ import {
   subjectName,
 } from "../../campaign/cells.ts";
 import { mayBe } from "../../campaign/findings/name-finding.ts";
-import { classes } from "../../explanation/anomaly-classes.ts";
+import { type AnomalyClass, classes, withAnomalyName } from "../../explanation/anomaly-classes.ts";
 import { formatCount, plural } from "../../wording/describe.ts";
-import { fileHref, formatDuration } from "./format.ts";
+import { fileHref, formatRunDuration } from "./format.ts";
 import type { HashState } from "./hash-state.ts";
 import { OutcomeChip, outcomeMarks } from "./marks.tsx";
 import { type Column, SortedTable, sortRows } from "./sorted-table.tsx";
@@ -260,7 +260,7 @@ function columnsOf(options: {
       title: "Duration",
       isNumber: true,
       by: ({ run }) => run.durationMs,
-      show: ({ run }) => formatDuration(run.durationMs),
+      show: ({ run }) => formatRunDuration(run),
     },
   ];
 }
@@ -268,14 +268,11 @@ function columnsOf(options: {
 /** Shows two lines of the summary, with the full text as a tooltip. For a finding, adds the reproduce command. */
 function WhatHappened({ run }: { run: CampaignRun }): VNode {
   const found = anomalyClassOf(run);
-  const text = found === null ? (run.skipped ?? run.environment ?? run.sentence) : run.sentence;
+  const reason = found === null ? (run.skipped ?? run.environment) : undefined;
   const { failedBefore, disturbedBefore } = run;
   return (
     <>
-      <span class="sentence" title={text}>
-        {found !== null && <b>{classes[found].title}: </b>}
-        {text}
-      </span>
+      <Summary anomaly={found} sentence={reason ?? run.sentence} />
       {failedBefore !== undefined && (
         <small title={failedBefore}>retried after an environment failure</small>
       )}
@@ -284,10 +281,25 @@ function WhatHappened({ run }: { run: CampaignRun }): VNode {
       )}
       {outcomeOf(run) === "invalid" && run.digest !== undefined && (
         <code class="repeat" title="reproduces this run">
-          {run.digest.repeat}
+          {/* A browser would also break the line at the hyphens of a flag. */}
+          {run.digest.repeat.split(/(?<= )/).map((word, at) => (
+            <span key={at}>{word}</span>
+          ))}
         </code>
       )}
     </>
+  );
+}
+
+/** Starts with the anomaly's name in bold. */
+export function Summary(props: { anomaly: AnomalyClass | null; sentence: string }): VNode {
+  const text = withAnomalyName(props.anomaly, props.sentence);
+  const title = props.anomaly === null ? "" : classes[props.anomaly].title;
+  return (
+    <span class="sentence" title={text}>
+      <b>{title}</b>
+      {text.slice(title.length)}
+    </span>
   );
 }
 

@@ -6,12 +6,12 @@ import type { HomeData, ListedCampaign, ListedRun, Listing } from "../../../camp
 import { nightsByPath, trendsOf } from "../../../campaign/trend-over-nights.ts";
 import { classes } from "../../../explanation/anomaly-classes.ts";
 import { formatCount, plural } from "../../../wording/describe.ts";
-import { formatDay, formatDuration } from "../format.ts";
+import { formatDay, formatRunDuration } from "../format.ts";
 import { type HashState, useHashState } from "../hash-state.ts";
 import { ConnectionMark, NowPanel } from "../live.tsx";
 import { OutcomeChip } from "../marks.tsx";
 import { useNews } from "../news.ts";
-import { OutcomeFilter } from "../runs.tsx";
+import { OutcomeFilter, Summary } from "../runs.tsx";
 import { type Column, SortedTable, sortRows } from "../sorted-table.tsx";
 import { CampaignList, TrendList } from "./campaign-list.tsx";
 import { Overdue } from "./overdue.tsx";
@@ -209,11 +209,7 @@ function runColumns(
     {
       id: "sentence",
       title: "What happened",
-      show: ({ sentence }) => (
-        <span class="sentence" title={sentence}>
-          {sentence}
-        </span>
-      ),
+      show: Summary,
     },
     {
       id: "started",
@@ -226,7 +222,7 @@ function runColumns(
       title: "Duration",
       isNumber: true,
       by: ({ durationMs }) => durationMs,
-      show: ({ durationMs }) => formatDuration(durationMs),
+      show: formatRunDuration,
     },
   ];
 }
