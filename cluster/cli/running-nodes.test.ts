@@ -90,9 +90,10 @@ t.test("the user's commands inject faults, and the cluster is healed at the end"
     ...options,
     out: join(folder, "run"),
     signal: early.signal,
-    onProgress: (line) => /pause\S* n1/.test(line) && ++pauses === 2 && early.abort(),
+    onProgress: (line) => /^(\[.*\] )?pause n1$/.test(line) && ++pauses === 2 && early.abort(),
   });
 
+  t.ok(early.signal.aborted, "the run was stopped during a pause");
   t.match(faults, [{ fault: "pause", effective: true }]);
   t.match(readFileSync(log, "utf8"), `STOP n1 127.0.0.1:${port}\nCONT n1`);
   const { stdout } = await execa("ps", ["-o", "state=", "-p", `${child.pid}`]);

@@ -82,7 +82,7 @@ t.test("nodes of a system that crash", await requireDocker(), async (t) => {
       t.equal(code, 69, stderr);
       t.match(
         stderr,
-        /n1 ended before each operation had worked once \(exit status 3\).*\n.*out of ideas, \*\*\*/,
+        /n1 exited before the preflight check finished \(exit status 3\).*\n.*out of ideas, \*\*\*/,
       );
     },
   );
@@ -90,7 +90,7 @@ t.test("nodes of a system that crash", await requireDocker(), async (t) => {
   await t.test("a crash under load is a finding", async (t) => {
     const { code, stdout, stderr } = await run(t, 150);
     t.equal(code, 1, stderr);
-    t.match(stdout, /n1 ended by itself: exit status 3/);
+    t.match(stdout, /n1 crashed: exit status 3/);
   });
 
   await t.test("with `restart: always`, a crashed node is restarted and counted", async (t) => {

@@ -51,12 +51,12 @@ export function* checkRunningNodes(written: WrittenSystem): Generator<Finding> {
     if (seen.has(name)) yield unexpected(["nodes", at], "each node once", place);
     seen.add(name);
   }
-  for (const [breaks, mends] of [
+  for (const [inject, heal] of [
     ["kill", "start"],
     ["pause", "resume"],
   ] as const) {
-    if ((commands[breaks] === undefined) === (commands[mends] === undefined)) continue;
-    const message = `commands: expected both ${breaks} and ${mends}, so that Whitewater can heal the fault`;
+    if ((commands[inject] === undefined) === (commands[heal] === undefined)) continue;
+    const message = `commands: expected both ${inject} and ${heal}, so that Whitewater can heal the fault`;
     yield { path: ["commands"], message, at: "key" };
   }
   if (typeof client === "object" && client.image !== undefined) {

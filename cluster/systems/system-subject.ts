@@ -96,7 +96,7 @@ function refuseOnWindows({ client, software, placeOf }: System): void {
   throw new InputError(`${placeOf(["client"])}: client: ${problem}. ${advice}`);
 }
 
-/** Runs the first check once a system's nodes respond. Each operation uses a new client. */
+/** Runs the preflight check once a system's nodes respond. Each operation uses a new client. */
 export async function checkSystem(options: {
   readonly system: System;
   readonly env: ClientEnv;

@@ -12,7 +12,7 @@ export type WrittenTimeouts = Readonly<
 const keys = {
   start: key(
     duration,
-    "The limit for each wait during startup, separately: a Compose dependency, the ports during `setup`, the `ready` probe, responses and a leader, and the first check. " +
+    "The limit for each wait during startup, separately: a Compose dependency, the ports during `setup`, the `ready` probe, responses and a leader, and the preflight check. " +
       `Default: ${durationText(defaultStartMs.plain)}, or ${durationText(defaultStartMs.compose)} with Compose (longer if a health check allows it).`,
   ),
   setup: key(

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import t from "tap";
 import { type CliEnd, startCli } from "../../testing/cli.ts";
 import { playUntilProven } from "../../testing/play-until-proven.ts";
+import { callCli } from "../testing/call-cli.ts";
 import { buildLab, describeLab } from "./build-lab.ts";
 import { findLabs } from "./find-labs.ts";
 import { findSnapshots } from "./find-snapshots.ts";
@@ -36,20 +37,20 @@ t.test(
     mkdirSync(join(student, "tester1"));
     writeFileSync(join(student, "tester1/persister.go"), "package tester\nfunc Mine() {}\n");
     const before = contentOf(student);
-    const built = await lab(student, ".", "--build", "../built");
+    const built = await callCli("lab", student, "--build", join(folder, "built"));
     t.match(
       built.stderr,
       /kvraft1 is not implemented yet: a clerk's first put failed: .* returned ""/,
     );
     t.match(built, { code: 0, stderr: /kvsrv1: one in-memory server/ }, built.stderr);
     t.same(built.stderr.match(/^\S+(?= differs from the course's)/gm), ["tester1/persister.go"]);
-    t.match(built.stdout, /Next:\n.* run \.\.\/built\/workload\.yaml\n$/);
+    t.match(built.stdout, /Next:\n.* run .*\/built\/workload\.yaml\n$/);
     t.same(contentOf(student), before);
 
     const { sentence, repeat } = await playUntilProven(async () =>
       JSON.parse((await lab(student, ".", ...shortly, "--seed", "7", "--json")).stdout),
     );
-    t.match(sentence, /only kvsrv1 was tested, because kvraft1 is not implemented yet/);
+    t.match(sentence, /Only kvsrv1 was tested, because kvraft1 is not implemented yet/);
     t.match(sentence, /your changes to tester1\/persister\.go were not tested/i);
     t.match(repeat, / lab \. --lab kvsrv1 --driver process --nemesis none --duration 1s --seed 7$/);
 
@@ -74,7 +75,9 @@ t.test("a lab that prints endlessly is reported, before or after the run", requi
   const printing = (when: string) => {
     const prints = `for at := 0; os.Args[1] == "${when}" && at < 1e4; at++ { fmt.Println(strings.Repeat("x", 1e5)) }`;
     writeFileSync(server, code.replace(/^func StartKVServer.*$/m, `$&\n${prints}`));
-    return lab(folder, "src", "--lab", "kvsrv1", ...shortly);
+    const args = [join(folder, "src"), "--lab", "kvsrv1", ...shortly];
+    // Without a run, the command is cheaper in this process.
+    return when === "try" ? callCli("lab", ...args) : lab(folder, ...args);
   };
   t.match(await printing("try"), { code: 64, stderr: /kvsrv1 printed more than 50 MB.*Debug/ });
   t.match(await printing("serve"), {
@@ -214,7 +217,7 @@ t.test(
       writeFileSync(join(student, file), code.replace(after, planted));
     };
     crash("kvraft1/server.go", /^func \(kv \*KVServer\) Put.*$/m, "true");
-    t.match(await lab(folder, "src", ...shortly), {
+    t.match(await callCli("lab", student, ...shortly), {
       code: 1,
       stdout: /kvraft1 crashed .*panic: planted[\s\S]*\n +\S+kvraft1\/server\.go:\d+/,
     });
@@ -230,7 +233,7 @@ t.test(
       "run",
     );
     t.equal(code, 1);
-    t.match(stdout, /a clerk .*panic: planted[\s\S]*kvsrv1\/client\.go:\d+/);
-    t.notMatch(stdout, "vacuous:");
+    t.match(stdout, /a clerk crashed: panic: planted[\s\S]*kvsrv1\/client\.go:\d+/);
+    t.notMatch(stdout, "did not test enough");
   },
 );

@@ -15,7 +15,7 @@ t.test(
     writeLab(join(folder, "src"));
     const flags = ["--lab", "kvsrv1", "--race", "--nemesis", "none", "--duration", "3s"];
     const play = () => startCli(["lab", "src", ...flags], folder).ended;
-    t.notMatch((await play()).stdout, /^invalid|^$/);
+    t.notMatch((await play()).stdout, /INVALID|^$/);
 
     const server = join(folder, "src/kvsrv1/server.go");
     const code = readFileSync(server, "utf8").replace(
@@ -25,7 +25,7 @@ t.test(
     writeFileSync(server, `${code}\nvar gets int\n`);
     t.match(await play(), {
       code: 1,
-      stdout: /^invalid: .*DATA RACE[\s\S]*kvsrv1\/server\.go:\d+/,
+      stdout: /DATA RACE[\s\S]*kvsrv1\/server\.go:\d+/,
     });
   },
 );

@@ -155,24 +155,27 @@ t.test("a program that exits on status is used without a warm-up", async (t) => 
   t.match(await read("pid"), { type: "ok" });
 });
 
-t.test("a shared process serves the first check and the load, with distinct numbers", async (t) => {
-  const { firstCheck, start, read, pid, requests, lines } = setUp(t, { shared: true });
-  await firstCheck();
-  await start(3);
-  await pid();
-  const numbers = requests().flatMap(({ f, client }) => (f === "close" ? [] : [client]));
-  t.equal(new Set(numbers).size, numbers.length);
+t.test(
+  "a shared process serves the preflight check and the load, with distinct numbers",
+  async (t) => {
+    const { firstCheck, start, read, pid, requests, lines } = setUp(t, { shared: true });
+    await firstCheck();
+    await start(3);
+    await pid();
+    const numbers = requests().flatMap(({ f, client }) => (f === "close" ? [] : [client]));
+    t.equal(new Set(numbers).size, numbers.length);
 
-  const probes = () => requests().filter(({ f }) => f === "status").length;
-  const before = probes();
-  t.match(await read("block", { timeoutMs: 20 }), { type: "info", error: "timeout" });
-  while (probes() === before) await sleep(10);
-  await pid();
-  skipTime(t, 60_000);
-  await read("block", { timeoutMs: 20 });
-  await pid();
-  t.equal(lines("started").length, 1, "blocked operations do not replace it");
-});
+    const probes = () => requests().filter(({ f }) => f === "status").length;
+    const before = probes();
+    t.match(await read("block", { timeoutMs: 20 }), { type: "info", error: "timeout" });
+    while (probes() === before) await sleep(10);
+    await pid();
+    skipTime(t, 60_000);
+    await read("block", { timeoutMs: 20 });
+    await pid();
+    t.equal(lines("started").length, 1, "blocked operations do not replace it");
+  },
+);
 
 t.test("a shared process that responds to nothing is replaced", async (t) => {
   const { start, read, pid } = setUp(t, { shared: true });

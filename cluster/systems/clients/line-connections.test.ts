@@ -70,7 +70,7 @@ async function open(
   return { ask, sockets };
 }
 
-t.test("a store with a line protocol passes the first check", async (t) => {
+t.test("a store with a line protocol passes the preflight check", async (t) => {
   const { system, addresses } = await serve(t, lineStore());
   const env = {
     clock: createHostClock(0),

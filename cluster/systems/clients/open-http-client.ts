@@ -115,7 +115,7 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
         (completion) => {
           if (!isClosed) done(completion);
         },
-        // A template threw before anything was sent. The first check reports this mistake.
+        // A template threw before anything was sent. The preflight check reports this mistake.
         (error: Error) => done({ type: "fail", error: `not sent: ${hideSecrets(error.message)}` }),
       );
     },

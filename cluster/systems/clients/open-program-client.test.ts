@@ -229,7 +229,7 @@ t.test("a shared process serves all clients, in any order", async (t) => {
   t.notOk(existsSync(join(folder, "logs", "client-0.log")));
 });
 
-t.test("the first check reports what is wrong with a program", async (t) => {
+t.test("the preflight check reports what is wrong with a program", async (t) => {
   const mistakes: readonly (readonly [string, RegExp, string?])[] = [
     [
       "node client.mjs",

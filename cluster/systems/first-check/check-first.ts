@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { onlyLooks } from "porcupine-ts";
+import type { PreflightStep } from "../../../workloads/model-entry.ts";
 import { type ModelEntry, type ModelName, models } from "../../../workloads/models.ts";
 import { ClusterError, InputError } from "../../interfaces/errors.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import type { Completion, Invocation } from "../../interfaces/subject.ts";
 import { durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
 import { operationsOf, type System } from "../system.ts";
-import { type Step, scripts } from "./scripts.ts";
 
 /** Runs one operation through one node, with no concurrency. */
 export type AskNode = (node: NodeName, invocation: Invocation) => Promise<Answered>;
@@ -74,7 +74,7 @@ export async function checkFirst(options: FirstCheck): Promise<void> {
 type PlannedStep = {
   readonly question: string;
   readonly key: string;
-  readonly step: Step;
+  readonly step: PreflightStep;
   readonly before: string;
   readonly nodes: readonly NodeName[];
 };
@@ -92,7 +92,10 @@ function* planSteps({ system, nodes }: FirstCheck, round: number): Generator<Pla
   const operations = operationsOf(system);
   const plays = ["a", "b"].map((name) => {
     const key = `first-${name}${round}`;
-    const steps = scripts[system.model as ModelName]((number) => `${name}${round}-${number}`, key);
+    const steps = models[system.model as ModelName].preflight(
+      (number) => `${name}${round}-${number}`,
+      key,
+    );
     return {
       key,
       steps: steps.filter(({ f }) => operations.includes(f)),
@@ -123,6 +126,7 @@ async function doStep(options: FirstCheck, planned: PlannedStep): Promise<string
   const { ask, system, onStep, signal } = options;
   const { f, value, ends } = step;
   const model: ModelEntry = models[system.model as ModelName];
+  const { matches = isDeepStrictEqual } = model;
   const refusals = new Set(Object.keys(model.operations[f]?.refusals ?? {}));
   const invocation = { f, ...(f !== "txn" && { key }), ...(value !== undefined && { value }) };
   const call = `after \`${before}\`, \`${f} ${JSON.stringify(value) ?? ""}\``;
@@ -145,13 +149,13 @@ async function doStep(options: FirstCheck, planned: PlannedStep): Promise<string
         throw mismatch(system, f, `${call} must be rejected`, answered);
       }
       // An absent key may be reported as a rejection, if the model defines a value for absence.
-      const isAbsent = error === "ErrNoKey" && isSame(system.model, model.absent, step.gives);
+      const isAbsent = error === "ErrNoKey" && matches(model.absent, step.gives);
       if (type === "fail" && refusals.has(error)) {
         if (isAbsent) return null;
         throw mismatch(system, f, `${call} was rejected with ${error}`, answered);
       }
       if (type !== "ok") break;
-      if (!("gives" in step) || isSame(system.model, got, step.gives)) return null;
+      if (!("gives" in step) || matches(got, step.gives)) return null;
       // A replica may lag slightly, so reads are retried. A write must not run twice.
       if (performance.now() > untilMs || (value !== undefined && !onlyLooks(step))) {
         const expected = `after \`${before}\`, it returned ${JSON.stringify(got)}, expected ${JSON.stringify(step.gives)}`;
@@ -161,18 +165,6 @@ async function doStep(options: FirstCheck, planned: PlannedStep): Promise<string
     }
   }
   return reason;
-}
-
-function isSame(model: string, got: unknown, expected: unknown): boolean {
-  // Sessions and zxids are unpredictable.
-  if (model === "znodes")
-    return isDeepStrictEqual(got, { ...(got as object), ...(expected as object) });
-  if (model === "list-append" && Array.isArray(got)) {
-    const withLists = got.map((step) => (step?.[2] === null ? [step[0], step[1], []] : step));
-    return isDeepStrictEqual(withLists, expected);
-  }
-  if (model !== "set" || !Array.isArray(got)) return isDeepStrictEqual(got, expected);
-  return isDeepStrictEqual([...got].sort(), expected);
 }
 
 function mismatch(

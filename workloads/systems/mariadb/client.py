@@ -1,14 +1,14 @@
-"""Does operations on MariaDB for Whitewater: a JSON line in, a JSON line out, one at a time.
+"""A MariaDB client for Whitewater. It reads one JSON request per line and writes one JSON response per line.
 
     -> {"id": 7, "f": "put", "key": "k1", "value": "v42", "version": 3}     version 0 creates the key
     <- {"id": 7, "type": "ok"}
     -> {"id": 8, "f": "get", "key": "k1"}
     <- {"id": 8, "type": "ok", "value": {"value": "v42", "version": 4}}
 
-  "ok"    it happened: the server said so.
-  "fail"  it did not, and never will.
-  "info"  nobody knows: no answer, or a lost connection. When in doubt, this one.
-Never send a write twice. Standard output is for answers; standard error is kept in logs/client-N.log of the run.
+  "ok"    the server confirmed that the operation took effect.
+  "fail"  the operation had no effect, and never will.
+  "info"  the outcome is unknown, as after a timeout or a lost connection. Use this when in doubt.
+Never retry a write. Standard output is for responses. Standard error is saved in the run's logs/client-N.log.
 """
 
 import json
@@ -19,13 +19,13 @@ import pymysql
 
 HOST, PORT = os.environ["ADDRESS"].rsplit(":", 1)
 LOCK = "" if "unlocked" in sys.argv else " FOR UPDATE"
-# Nothing of the transaction is left after these: a deadlock, which is also told when another node was first; a key that
-# is there; and a node that has lost the others.
+# Errors that roll the transaction back: a deadlock, which also reports a conflict with another node; a duplicate key; and
+# a node that has lost its quorum.
 UNDONE = (1213, 1062, 1047)
 
 
 class Refused(Exception):
-    """It did nothing."""
+    """The operation had no effect."""
 
 
 db = None
@@ -53,7 +53,7 @@ def get(key):
 
 
 def put(key, value, version):
-    """In one transaction: looks whether the version is the one that is to be replaced, and replaces it."""
+    """Checks the row's version and replaces it, in one transaction."""
     if read(key, LOCK)[1] != version:
         db.rollback()
         raise Refused("ErrVersion")
@@ -72,8 +72,8 @@ for line in sys.stdin:
         answer = {"type": "ok", "value": {"get": get, "put": put}[f](**call)}
     except Refused as error:
         answer = {"type": "fail", "error": str(error)}
-    except Exception as error:  # Of all but UNDONE nobody knows what became of it.
+    except Exception as error:  # After an error that is not in UNDONE, the outcome is unknown.
         is_undone = isinstance(error, pymysql.Error) and error.args[0] in UNDONE
         answer = {"type": "fail" if is_undone else "info", "error": str(error)}
-        db = None  # Its server rolls back what the connection leaves.
+        db = None  # The server rolls back the open transaction of a closed connection.
     print(json.dumps({"id": number, **answer}), flush=True)

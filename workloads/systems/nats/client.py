@@ -1,14 +1,14 @@
-"""Does operations on a key-value bucket of NATS for Whitewater: a JSON line in, a JSON line out, one at a time.
+"""A NATS key-value client for Whitewater. It reads one JSON request per line and writes one JSON response per line.
 
     -> {"id": 7, "f": "put", "key": "k1", "value": "v42", "version": 3}     version 0 creates the key
     <- {"id": 7, "type": "ok"}
     -> {"id": 8, "f": "get", "key": "k1"}
     <- {"id": 8, "type": "ok", "value": {"value": "v42", "version": 4}}
 
-  "ok"    it happened: the server said so.
-  "fail"  it did not, and never will.
-  "info"  nobody knows: no answer, or a lost connection. When in doubt, this one.
-Never send a write twice. Standard output is for answers; standard error is kept in logs/client-N.log of the run.
+  "ok"    the server confirmed that the operation took effect.
+  "fail"  the operation had no effect, and never will.
+  "info"  the outcome is unknown, as after a timeout or a lost connection. Use this when in doubt.
+Never retry a write. Standard output is for responses. Standard error is saved in the run's logs/client-N.log.
 """
 
 import base64
@@ -19,7 +19,7 @@ import sys
 
 HOST, PORT = os.environ["ADDRESS"].rsplit(":", 1)
 IS_DIRECT = "direct" in sys.argv
-# Less than a client has for an operation (1 s).
+# Below Whitewater's operation timeout of 1 s.
 TIMEOUT_S = 0.8
 BUCKET = {
     "name": "KV_own",
@@ -30,12 +30,12 @@ BUCKET = {
     "discard": "new",
     "allow_direct": True,
 }
-# Codes of its errors: the key was never written; it has another version. After any other a write may have happened.
+# Error codes: the key does not exist, or has another version. After any other error, a write may have taken effect.
 NO_KEY, WRONG_VERSION = 10037, 10071
 
 
 class Refused(Exception):
-    """It did nothing."""
+    """The operation had no effect."""
 
 
 link = None
@@ -44,7 +44,7 @@ is_made = False
 
 
 def connect():
-    """A connection to the client's own node. Every client makes the bucket, once: the first one does."""
+    """Connects to the client's node. Each client tries once to create the bucket, and the first one succeeds."""
     global link, is_made
     try:
         sock = socket.create_connection((HOST, int(PORT)), TIMEOUT_S)
@@ -63,7 +63,7 @@ def connect():
 
 
 def ask(subject, body="", headers=""):
-    """Sends one request, once, and gives the headers and the body of its answer."""
+    """Sends one request without retries, and returns the headers and the body of the response."""
     global inbox
     inbox += 1
     sock, reader = link
@@ -84,7 +84,7 @@ def ask(subject, body="", headers=""):
         size = int(line[-1])
         content = reader.read(size + 2)[:size].decode()
         if line[1] != reply:
-            continue  # The late answer to a request that was given up.
+            continue  # A late response to an abandoned request.
         head = int(line[-2]) if line[0] == "HMSG" else 0
         return content[:head], content[head:]
 
@@ -116,8 +116,8 @@ def put(key, value, version):
         raise Refused("ErrVersion") if error["err_code"] == WRONG_VERSION else RuntimeError(body)
 
 
-def status():  # Not needed: it shows in the report who leads, and lets faults choose the leader.
-    cluster = json.loads(ask("$JS.API.STREAM.INFO.KV_own")[1]).get("cluster")  # None: it is the only server.
+def status():  # Optional: it shows the leader in the report, and lets faults target the leader.
+    cluster = json.loads(ask("$JS.API.STREAM.INFO.KV_own")[1]).get("cluster")  # None on a single server.
     return {"leader": cluster is None or cluster.get("leader") == os.environ["NODE"]}
 
 
@@ -130,7 +130,7 @@ for line in sys.stdin:
         answer = {"type": "ok", "value": {"get": get, "put": put, "status": status}[f](**call)}
     except Refused as error:
         answer = {"type": "fail", "error": str(error)}
-    except Exception as error:  # It was sent, and nobody knows what became of it.
+    except Exception as error:  # The request was sent, so its outcome is unknown.
         answer = {"type": "info", "error": str(error) or type(error).__name__}
         link = None
     print(json.dumps({"id": number, **answer}), flush=True)

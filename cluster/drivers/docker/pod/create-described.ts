@@ -138,7 +138,7 @@ async function healthOptions(engine: Engine, health: HealthCheck): Promise<Docke
   if (startPeriodMs > 0 && (await hasStartInterval(engine))) {
     return { ...options, StartInterval: nanoseconds(startEveryMs) };
   }
-  // The engine would ignore the start interval, and run the first check only after a whole interval.
+  // The engine would ignore the start interval, and run the preflight check only after a whole interval.
   return { ...options, Interval: nanoseconds(Math.min(startEveryMs, everyMs || startEveryMs)) };
 }
 

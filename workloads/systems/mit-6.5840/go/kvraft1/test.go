@@ -1,4 +1,4 @@
 package kvraft
 
-// Gid is the group of the servers; labs of 2026 use it.
+// Gid is the servers' group id, which the 2026 labs use.
 const Gid = 0

@@ -1,4 +1,4 @@
-// Package kvtest offers what labs use of the course's tests of key-value stores.
+// Package kvtest provides the parts of the course's key-value tests that labs use.
 package kvtest
 
 import (
@@ -7,13 +7,13 @@ import (
 	"6.5840/kvsrv1/rpc"
 )
 
-// IKVClerk is what a clerk does.
+// IKVClerk is the interface of a clerk.
 type IKVClerk interface {
 	Get(key string) (string, rpc.Tversion, rpc.Err)
 	Put(key string, value string, version rpc.Tversion) rpc.Err
 }
 
-// RandValue is a text of so many letters.
+// RandValue returns a random string of this many letters.
 func RandValue(length int) string {
 	letters := make([]byte, length)
 	for at := range letters {

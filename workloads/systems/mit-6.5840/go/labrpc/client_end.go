@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// A ClientEnd is one server, as another process sees it. Any number of goroutines may call it at once.
+// A ClientEnd is a connection to one server. It is safe for concurrent use.
 type ClientEnd struct {
 	// IsLost, if set before the first call, decides for each request whether the network loses it. It may block.
 	IsLost func() bool
@@ -18,13 +18,13 @@ type ClientEnd struct {
 	isClosed bool
 }
 
-// MakeEnd is for a server at HOST:PORT, which need not run yet.
+// MakeEnd returns an end for the server at HOST:PORT, which need not be running yet.
 func MakeEnd(address string) *ClientEnd {
 	return &ClientEnd{address: address}
 }
 
-// Call is false when no answer came: the server may have done what it was asked for, or not, and may still do it.
-// It returns as soon as the server has answered, however long that takes, or a second after it was last heard.
+// Call returns false if there was no response. The request may have been executed, and may still be.
+// It returns when the server responds, however long that takes, or a second after the server's last heartbeat.
 func (end *ClientEnd) Call(method string, args interface{}, reply interface{}) bool {
 	request := encode(method, "request", args)
 	if end.IsLost != nil && end.IsLost() {
@@ -32,14 +32,14 @@ func (end *ClientEnd) Call(method string, args interface{}, reply interface{}) b
 	}
 	connection, err := end.connect()
 	if err != nil {
-		// Without a pause, whoever calls again and again would do nothing else.
+		// Without a pause, a caller that retries would spin.
 		time.Sleep(time.Duration(rand.Int63n(int64(100 * time.Millisecond))))
 		return false
 	}
 	kind, body, err := ask(connection, method, request)
 	if err != nil {
 		connection.Close()
-		// Where one connection is broken, the others most often are too.
+		// If one connection is broken, the others usually are too.
 		end.closeIdle()
 		return false
 	}

@@ -1,7 +1,7 @@
 // Package labrpc carries the calls of a lab between processes, over TCP.
 //
-// A connection has one call at a time. While the other side works on it, it sends a beat every 200 ms: who hears
-// nothing for a second takes the call for lost, as it is when links are cut or a process is frozen or gone.
+// A connection carries one call at a time. While the server handles it, the server sends a heartbeat every 200 ms. After a
+// second of silence, the caller treats the call as lost: the link is cut, or the process is paused or dead.
 package labrpc
 
 import (
@@ -23,11 +23,11 @@ const (
 	frameMax      = 1 << 30
 )
 
-// What a frame of an answer is.
+// The kinds of response frame.
 const (
 	beat = iota
 	answered
-	// Nobody here knows the service, or not yet.
+	// The service is unknown, or not registered yet.
 	unknown
 )
 
@@ -57,7 +57,7 @@ func readFrame(from io.Reader) (kind byte, body []byte, err error) {
 	return head[4], body, err
 }
 
-// What cannot be sent is a mistake in the lab, such as a type that was not registered.
+// An encoding error is a bug in the lab, such as an unregistered type.
 func encode(method string, what string, value interface{}) []byte {
 	var buffer bytes.Buffer
 	if err := labgob.NewEncoder(&buffer).Encode(value); err != nil {

@@ -7,8 +7,8 @@ import (
 	"math/rand"
 )
 
-// Before Go 1.20 every process draws the same numbers: servers would give different requests the same id, and time out
-// together. The course's tester has them all in one process. This package is set up before any of the lab.
+// Before Go 1.20, every process generates the same random numbers, so servers would reuse request ids and time out together.
+// The course's tester avoids that by using one process. This package is initialized before any code of the lab.
 func init() {
 	var seed int64
 	if err := binary.Read(secure.Reader, binary.LittleEndian, &seed); err != nil {

@@ -9,15 +9,15 @@ import (
 	"time"
 )
 
-// A Server answers calls for the services that it was given.
+// A Server handles calls to its registered services.
 type Server struct {
-	// Address is where it listens: HOST:PORT.
+	// Address is its HOST:PORT.
 	Address  string
 	mu       sync.Mutex
 	services map[string]reflect.Value
 }
 
-// Listen answers on this address, until the process ends. With port 0 it finds one that is free.
+// Listen serves this address until the process exits. Port 0 selects a free port.
 func Listen(address string) (*Server, error) {
 	listener, err := net.Listen("tcp", address)
 	if err != nil {
@@ -36,7 +36,7 @@ func Listen(address string) (*Server, error) {
 	return server, nil
 }
 
-// Add lets others call the methods of a service, by the name of its type: "KVServer.Get".
+// Add registers the methods of a service under the name of its type, such as "KVServer.Get".
 func (server *Server) Add(service interface{}) {
 	value := reflect.ValueOf(service)
 	server.mu.Lock()

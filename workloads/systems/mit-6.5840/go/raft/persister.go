@@ -2,10 +2,10 @@ package raft
 
 import "6.5840/tester1"
 
-// Persister belongs to this package until 2024.
+// Persister is part of this package in the labs up to 2024.
 type Persister = tester.Persister
 
-// MakePersister keeps nothing once the process has ended.
+// MakePersister returns an in-memory persister.
 func MakePersister() *Persister {
 	return tester.MakePersister()
 }

@@ -12,10 +12,10 @@ import (
 	"6.5840/whitewater/prints"
 )
 
-// A Persister keeps the state and the snapshot of a server, which outlive its process. Both change together.
+// A Persister stores a server's state and snapshot across restarts, and updates both atomically.
 //
-// The file `state` begins with the number of the snapshot that belongs to it, and is replaced by renaming: a process
-// that is killed leaves the old pair or the new one. Nothing is flushed, as a kill takes nothing from the kernel.
+// The file `state` starts with the number of its snapshot, and is replaced by a rename. A killed process therefore leaves
+// either the old pair or the new one. There is no fsync, because the page cache survives a kill.
 type Persister struct {
 	mu       sync.Mutex
 	folder   string
@@ -24,12 +24,12 @@ type Persister struct {
 	snapshot []byte
 }
 
-// MakePersister keeps nothing once the process has ended.
+// MakePersister returns an in-memory persister.
 func MakePersister() *Persister {
 	return &Persister{}
 }
 
-// Open goes on with what a former process has left in the folder, and keeps all from now on there.
+// Open loads what an earlier process saved in the folder, and saves there from now on.
 func (ps *Persister) Open(folder string) error {
 	if err := os.MkdirAll(folder, 0o700); err != nil {
 		return err
@@ -50,7 +50,7 @@ func (ps *Persister) Open(folder string) error {
 	return err
 }
 
-// Save replaces both.
+// Save replaces the state and the snapshot.
 func (ps *Persister) Save(state []byte, snapshot []byte) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
@@ -89,12 +89,12 @@ func (ps *Persister) write(file string, parts ...[]byte) {
 	}
 }
 
-// SaveRaftState replaces the state alone, as labs until 2022 did.
+// SaveRaftState replaces only the state, as in the labs up to 2022.
 func (ps *Persister) SaveRaftState(state []byte) {
 	ps.Save(state, ps.ReadSnapshot())
 }
 
-// SaveStateAndSnapshot is Save, as it was called until 2022.
+// SaveStateAndSnapshot is the name of Save in the labs up to 2022.
 func (ps *Persister) SaveStateAndSnapshot(state []byte, snapshot []byte) {
 	ps.Save(state, snapshot)
 }

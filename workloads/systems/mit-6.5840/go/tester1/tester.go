@@ -1,4 +1,4 @@
-// Package tester offers what labs use of the course's tester, for processes of their own.
+// Package tester provides the parts of the course's tester that labs use, for servers in separate processes.
 package tester
 
 import (
@@ -8,7 +8,7 @@ import (
 	"6.5840/labrpc"
 )
 
-// Tgid is the number of a group of servers; there is one.
+// Tgid identifies a group of servers. There is only one group.
 type Tgid int
 
 // GRP0 is that group.
@@ -19,19 +19,19 @@ func ServerName(group Tgid, index int) string {
 	return fmt.Sprintf("server-%d-%d", group, index)
 }
 
-// IService is something that others may call.
+// IService is an RPC service.
 type IService interface{}
 
-// TesterClnt reaches the course's tester; here is none.
+// TesterClnt is a stub, because the course's tester is not running.
 type TesterClnt struct{}
 
-// UseRaftStateMachine is true where the course puts a Raft of its own beneath the lab.
+// UseRaftStateMachine is true if the course's Raft replaces the student's.
 var UseRaftStateMachine = false
 
-// MaxRaftState is from which size of its log on a server should make a snapshot; -1: never.
+// MaxRaftState is the log size at which a server should take a snapshot; -1 disables snapshots.
 var MaxRaftState = -1
 
-// Annotate has nowhere to write to.
+// Annotate does nothing.
 func Annotate(details ...interface{}) {}
 
 // A Clnt calls servers by their names.
@@ -40,12 +40,12 @@ type Clnt struct {
 	ends map[string]*labrpc.ClientEnd
 }
 
-// MakeClnt is for one clerk: its connections are its own.
+// MakeClnt returns a client with separate connections for one clerk.
 func MakeClnt(ends map[string]*labrpc.ClientEnd) *Clnt {
 	return &Clnt{ends: ends}
 }
 
-// Call is that of the server's ClientEnd.
+// Call forwards to the server's ClientEnd.
 func (clnt *Clnt) Call(server string, method string, args interface{}, reply interface{}) bool {
 	clnt.mu.Lock()
 	end := clnt.ends[server]

@@ -10,7 +10,7 @@ import (
 	"6.5840/tester1"
 )
 
-// A clerk of the lab. Each has connections of its own.
+// A clerk of the lab. Clerks do not share connections.
 type clerk struct{ methods reflect.Value }
 
 // MakeClerk runs for one clerk at a time, because it may take an id from a counter that has no lock.
@@ -59,7 +59,7 @@ func shuffled(ends []*labrpc.ClientEnd, seed int) []*labrpc.ClientEnd {
 	return others
 }
 
-// An answer is a line for the client of a system file.
+// An answer is a response line of the client program protocol.
 type answer struct {
 	ID    int         `json:"id"`
 	Type  string      `json:"type"`
@@ -88,7 +88,7 @@ func (ck clerk) do(asked question) answer {
 func (ck clerk) get(key string) answer {
 	results := ck.call("Get", key)
 	value := results[0].String()
-	// Until 2024 a clerk tells the value alone.
+	// Up to 2024, a clerk returns only the value.
 	if len(results) == 1 {
 		return answer{Type: "ok", Value: value}
 	}
@@ -119,7 +119,7 @@ func (ck clerk) write(method string, key string, value string, version uint64) a
 	}
 }
 
-// A word that a clerk never says: nobody knows what it means.
+// The course defines no such result, so the outcome is unknown.
 func strange(method string, word string) answer {
 	return answer{Type: "info", Error: fmt.Sprintf("the clerk's %s returned %q", method, word)}
 }

@@ -1,5 +1,5 @@
-// Package lab runs a server of a lab, or its clerks, as a process. One source serves all editions of the course:
-// functions of the lab are called by the types of their parameters.
+// Package lab runs a lab's server or its clerks as a process. It supports all editions of the course, because it calls
+// the lab's functions by reflection on their parameter types.
 package lab
 
 import (
@@ -14,18 +14,18 @@ import (
 	"6.5840/whitewater/prints"
 )
 
-// Where answers go.
+// The destination of responses.
 var answers = prints.Discounted{Writer: os.Stdout}
 
 const usage = `serve INDEX ADDRESSES FOLDER   run one server; INDEX starts at 1, and ADDRESSES is comma-separated
 clerks                         run the clerks, with requests on standard input and ADDRESSES in the environment
 try COUNT                      run all servers and one clerk in this process, to check that they work`
 
-// Main does what the command line says. MAXRAFTSTATE is from how many bytes on a server makes a snapshot.
+// Main runs the command in os.Args. MAXRAFTSTATE is the size in bytes at which a server takes a snapshot.
 func Main(startServer interface{}, makeClerk interface{}) {
-	// With the date the page can place the lines among the operations.
+	// Timestamps let the report place log lines among the operations.
 	log.SetFlags(log.LstdFlags | log.Lmicroseconds)
-	// What the lab prints must not stand among the answers.
+	// The lab's output must not mix with the responses.
 	prints.Watch()
 	if size, err := strconv.Atoi(os.Getenv("MAXRAFTSTATE")); err == nil {
 		tester.MaxRaftState = size

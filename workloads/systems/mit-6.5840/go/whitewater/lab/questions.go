@@ -11,7 +11,7 @@ import (
 	"6.5840/labrpc"
 )
 
-// A question is a line from a client of a system file, as `cluster/docs/client-programs.md` describes them.
+// A question is a request line, as `cluster/docs/client-programs.md` describes.
 type question struct {
 	ID      int    `json:"id"`
 	Client  int    `json:"client"`
@@ -67,7 +67,7 @@ func answerQuestions(makeClerk interface{}, addresses []string) {
 				own = newSession(makeClerk, addresses)
 				sessions[asked.Client] = own
 			}
-			// The check before the load has one client at a time, and must not fail because a clerk is slow.
+			// The preflight check has one client at a time, and must not fail because a clerk is slow.
 			isPatient := len(sessions) == 1 || len(addresses) == 1 || asked.Address != addresses[len(addresses)-1]
 			go func() { tell(asked, own.do(asked, isPatient)) }()
 		}

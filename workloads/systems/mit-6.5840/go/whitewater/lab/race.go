@@ -8,8 +8,8 @@ import (
 	"syscall"
 )
 
-// A data race ends the process, as a panic does, and so becomes a finding. The detector takes that from the
-// environment alone, and has read it by now: so the program begins again.
+// A data race should crash the process, so that it becomes a finding. The race detector reads that setting only from the
+// environment, and only at startup, so the program executes itself again.
 func init() {
 	if os.Getenv("GORACE") != "" {
 		return

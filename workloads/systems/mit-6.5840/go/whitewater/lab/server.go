@@ -9,7 +9,7 @@ import (
 	"6.5840/tester1"
 )
 
-// Starts a server of the lab, and lets others call what it gives back.
+// Starts a server of the lab, and registers the services that it returns.
 func start(
 	startServer interface{},
 	server *labrpc.Server,
@@ -59,7 +59,7 @@ func start(
 	}
 }
 
-// Calls a function with what `give` has for each of its parameters.
+// Calls a function with the arguments that `give` supplies for its parameter types.
 func callByType(function interface{}, give func(wanted reflect.Type) interface{}) reflect.Value {
 	value := reflect.ValueOf(function)
 	var arguments []reflect.Value
@@ -78,7 +78,7 @@ type raftPeer interface {
 	GetState() (term int, isLeader bool)
 }
 
-// Until 2024 the Raft of a server is known to the server alone, in a field that is not exported.
+// Up to 2024, a server's Raft instance is available only in an unexported field.
 func raftWithin(service interface{}) raftPeer {
 	server := reflect.Indirect(reflect.ValueOf(service))
 	if server.Kind() != reflect.Struct || !server.CanAddr() {
@@ -97,16 +97,16 @@ func raftWithin(service interface{}) raftPeer {
 	return nil
 }
 
-// Whitewater is the service that tells who leads.
+// Whitewater is the service that reports whether a server is the leader.
 type Whitewater struct{ raft raftPeer }
 
-// Status is what a server says of itself.
+// Status is a server's report on itself.
 type Status struct {
 	Leads bool
 	Term  int
 }
 
-// Status answers at once, unless the lab's GetState does not.
+// Status returns immediately, unless the lab's GetState blocks.
 func (service *Whitewater) Status(_ int, status *Status) {
 	status.Term, status.Leads = service.raft.GetState()
 }

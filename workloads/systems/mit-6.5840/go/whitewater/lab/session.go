@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// A leader that is cut off lets its clerks wait until the others hear it again. Most clients do wait, and find out what
-// became of what they asked it for. Those whose home is the last node go on elsewhere, through new clerks.
+// An isolated leader blocks its clerks until the partition heals. Most clients wait, and so learn the outcome of their
+// requests. Clients whose home is the last node continue on other servers, with new clerks.
 const impatientAfter = 800 * time.Millisecond
 
 // While this many clerks are working on an operation, every client waits, so that an outage does not pile up clerks.

@@ -11,13 +11,13 @@ import (
 
 const triedFor = 15 * time.Second
 
-// How far a lab came: it had no leader, or an operation did not return, or returned this.
+// How far a lab got: it had no leader, or an operation did not return, or it returned this result.
 type progress struct {
 	Stage string `json:"stage"`
 	Said  string `json:"said,omitempty"`
 }
 
-// Prints how far the lab comes when nothing is broken. Nothing of it reaches the disk.
+// Prints how far the lab gets without faults. Nothing is written to disk.
 func try(startServer interface{}, makeClerk interface{}, count int) {
 	servers := make([]*labrpc.Server, count)
 	addresses := make([]string, count)

@@ -1,6 +1,6 @@
-// Package prints notices a lab that prints so much that it does little else.
+// Package prints detects a lab that spends most of its time printing.
 //
-// What it prints goes out unbuffered, so that the last line before a crash is there. So the kernel does the counting.
+// Output is unbuffered, so that the last line before a crash is saved. The kernel therefore counts the bytes.
 package prints
 
 import (
@@ -20,10 +20,10 @@ const (
 
 var discounted int64
 
-// Stays open: a panic is written there.
+// Stays open, because a panic is written there.
 var stderr = os.Stderr
 
-// Discount tells of bytes that are about to be written and are no print: a call, or what is persisted.
+// Discount excludes bytes that are about to be written but are not debug output: RPCs and persisted state.
 func Discount(bytes int) {
 	atomic.AddInt64(&discounted, int64(bytes))
 }
@@ -36,7 +36,7 @@ func (to Discounted) Write(bytes []byte) (int, error) {
 	return to.Writer.Write(bytes)
 }
 
-// Watch sends all that the lab prints to standard error. When that is too much, it says so and lets no more through.
+// Watch redirects the lab's output to standard error. Above the limit, it prints a warning and discards the rest.
 func Watch() {
 	descriptor, err := syscall.Dup(int(stderr.Fd()))
 	if err != nil {
@@ -58,7 +58,7 @@ func Watch() {
 	}()
 }
 
-// Never grows where the kernel does not tell it, as outside of Linux.
+// Stays constant if the kernel does not report it, as on systems other than Linux.
 func printed() int64 {
 	var read, written int64
 	figures, _ := os.ReadFile("/proc/self/io")
