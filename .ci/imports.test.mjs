@@ -19,7 +19,7 @@ const layers = [
   [/^cluster\/raft\//, "checker interfaces"],
   [/^cluster\/subjects\//, "checker interfaces raft"],
   [/^cluster\/node-runtime\//, "node checker interfaces"],
-  [/^cluster\/registry\//, "node checker interfaces nemesis subjects"],
+  [/^cluster\/registry\//, "node checker interfaces nemesis workloads subjects"],
   // The testbed knows no built-in system and no simulator. The command line passes them in.
   [/^cluster\/drivers\/docker\//, "node checker interfaces registry dockerode"],
   [/^cluster\/drivers\//, "node checker interfaces registry"],

@@ -1,8 +1,9 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { resultSchema } from "../../reports/exports/result-schema.ts";
+import { generateResultSchema } from "../../reports/exports/generate-result-schema.ts";
 import { campaignSchema } from "../../workloads/reader/campaign-schema.ts";
 import { workloadSchema } from "../../workloads/reader/workload-schema.ts";
+import { formatSchema } from "../../workloads/yaml/aliases.ts";
 import { projectRoot } from "../interfaces/project.ts";
 import { loadRegistries } from "../registry/registry.ts";
 import { systemSchema } from "../systems/system-schema.ts";
@@ -16,9 +17,9 @@ const schemas = {
   "workloads/campaigns/campaign.schema.json": campaignSchema(registries),
   // No key is required, because a file can inherit any key. `validate` reports missing keys.
   "workloads/systems/system.schema.json": systemSchema(registries.models.keys(), "part"),
-  "reports/result.schema.json": resultSchema,
+  "reports/result.schema.json": generateResultSchema(),
 };
 for (const [file, schema] of Object.entries(schemas)) {
-  writeFileSync(join(projectRoot, file), `${JSON.stringify(schema, null, 2)}\n`);
+  writeFileSync(join(projectRoot, file), formatSchema(schema));
 }
 for (const [page, text] of await generatePages()) writeFileSync(join(projectRoot, page), text);
