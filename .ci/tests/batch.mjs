@@ -16,3 +16,10 @@ for (const file of files) {
   for (const name of Object.keys(process.env)) if (!(name in env)) delete process.env[name];
   Object.assign(process.env, env);
 }
+
+// This timer fires only if something else keeps the process alive.
+setTimeout(() => {
+  const open = process.getActiveResourcesInfo().join(", ");
+  process.stderr.write(`error: ${files.at(-1)} or a file before it left open: ${open}\n`);
+  process.exit(1);
+}, 30_000).unref();
