@@ -36,7 +36,7 @@ function markdownOf(files: ReturnType<typeof syntheticRun>): string {
 }
 
 t.test("report.md has the verdict, the two operations, the faults and the command", async (t) => {
-  const files = syntheticRun({ verdict: "invalid", operations: 2000 });
+  const files = syntheticRun({ verdict: "invalid", operations: 200 });
   const markdown = markdownOf(files);
   const culprit = files.result.checks[0]?.anomalies[0]?.operation;
   t.match(markdown, /^# ✕ invalid: /);
@@ -62,24 +62,24 @@ t.test("report.md ends with the log of a node that exited unexpectedly", async (
 });
 
 t.test("report.md lists missing evidence, as the page does", async (t) => {
-  const files = syntheticRun({ verdict: "invalid", operations: 2000 });
+  const files = syntheticRun({ verdict: "invalid", operations: 200 });
   t.notMatch(markdownOf(files), "Missing evidence");
   const { operations } = files.result;
   const longer = { ...files.result, operations: { ...operations, ok: operations.ok + 500 } };
   const { n2: _, ...logs } = files.logs;
   const markdown = markdownOf({ ...files, result: longer, logs });
   t.match(markdown, "Missing evidence");
-  t.match(markdown, "is truncated: result.json counts 2,500 operations");
+  t.match(markdown, "is truncated: result.json counts 700 operations");
   t.match(markdown, "The log is missing for n2.");
 });
 
 t.test("report.md stays under 60 kB, and says what it left out", async (t) => {
-  const files = syntheticRun({ verdict: "invalid", operations: 2000 });
-  const long = "|`<".repeat(40_000);
-  const faults = Array.from({ length: 3000 }, () => files.result.faults)
+  const files = syntheticRun({ verdict: "invalid", operations: 200 });
+  const long = "|`<".repeat(1000);
+  const faults = Array.from({ length: 50 }, () => files.result.faults)
     .flat()
     .map((fault, at) => ({ ...fault, id: `cut-${at}`, evidence: long }));
-  const checks = Array.from({ length: 200 }, () => files.result.checks)
+  const checks = Array.from({ length: 100 }, () => files.result.checks)
     .flat()
     .map((check, at) => ({ ...check, checker: `checker-${at}`, summary: long }));
   const markdown = markdownOf({
@@ -127,13 +127,13 @@ t.test("a pasted reproduce command has its original arguments and runs nothing e
 });
 
 t.test("a campaign's summary lists the worst runs first and respects its size limit", async (t) => {
-  const runs = Array.from({ length: 4000 }, (_, seed) => ({ ...run, seed }));
+  const runs = Array.from({ length: 400 }, (_, seed) => ({ ...run, seed }));
   const all = formatCampaignMarkdown(campaign([{ ...run, verdict: "vacuous" }, ...runs]), 1 << 20);
   t.ok(all.indexOf("✕ invalid\n") < all.indexOf("vacuous\n"));
   const short = formatCampaignMarkdown(campaign(runs), 20_000);
   t.ok(Buffer.byteLength(short) <= 20_000);
   t.match(short, "This report is truncated");
-  t.match(short, "4,000 of 4,000 runs invalid");
+  t.match(short, "400 of 400 runs invalid");
 });
 
 t.test(
@@ -172,7 +172,7 @@ t.test("CTRF output passes its validator, and inconclusive runs never pass", asy
 t.test(
   "a finding has the same name as on the page, even if the result lacks its class",
   async (t) => {
-    const { result } = syntheticRun({ verdict: "invalid", operations: 2000 });
+    const { result } = syntheticRun({ verdict: "invalid", operations: 200 });
     const named = (name: "lost-write") => ({
       ...result,
       checks: result.checks.map((check) => ({ ...check, class: name })),

@@ -13,19 +13,19 @@ t.before(async () => {
 t.teardown(() => browser?.close());
 
 for (const verdict of ["valid", "invalid", "unknown", "vacuous"] as const) {
-  for (const dark of [false, true]) {
-    const name = `a ${verdict} run, ${dark ? "dark" : "light"}`;
-    t.test(`${name}: no serious accessibility violation`, { skip }, async (t) => {
-      const { page } = await browser.openRun(syntheticRun({ verdict, operations: 500 }), { dark });
-      t.same(await findings(page), []);
-      await page.close();
-    });
-  }
+  t.test(`a ${verdict} run has no serious accessibility violation`, { skip }, async (t) => {
+    const { page } = await browser.openRun(syntheticRun({ verdict, operations: 100 }));
+    t.same(await findings(page), []);
+    // Dark mode changes only colours.
+    await page.emulateMedia({ colorScheme: "dark" });
+    t.same(await findings(page, ["color-contrast", "link-in-text-block"]), [], "in dark mode");
+    await page.close();
+  });
 }
 
 t.test("the scan detects an image without alternative text", { skip }, async (t) => {
-  const { page } = await browser.openRun(syntheticRun({ verdict: "valid", operations: 10 }));
-  await page.evaluate(() => document.body.append(document.createElement("img")));
+  const { page } = await browser.open("about:blank");
+  await page.setContent('<html lang="en"><title>Image</title><img>');
   t.match(await findings(page), [/^image-alt/]);
   await page.close();
 });

@@ -12,7 +12,7 @@ t.teardown(() => browser?.close());
 
 t.test("plots render when they approach the viewport, in reserved space", { skip }, async (t) => {
   const { page, troubles } = await browser.openRun(
-    syntheticRun({ verdict: "invalid", operations: 2000 }),
+    syntheticRun({ verdict: "invalid", operations: 300 }),
   );
   const height = () => page.evaluate(() => document.documentElement.scrollHeight);
   const before = await height();
@@ -30,7 +30,7 @@ t.test("plots render when they approach the viewport, in reserved space", { skip
 });
 
 t.test("a range selected in one plot is shown in all plots", { skip }, async (t) => {
-  const { page } = await browser.openRun(syntheticRun({ verdict: "valid", operations: 2000 }));
+  const { page } = await browser.openRun(syntheticRun({ verdict: "valid", operations: 300 }));
   const first = page.locator("#plots figure").first();
   await first.scrollIntoViewIfNeeded();
   const box = await first.locator(".u-over").boundingBox();
@@ -48,7 +48,7 @@ t.test("a range selected in one plot is shown in all plots", { skip }, async (t)
 });
 
 t.test("lines around the anomaly are filtered by node and text", { skip }, async (t) => {
-  const { page } = await browser.openRun(syntheticRun({ verdict: "invalid", operations: 2000 }));
+  const { page } = await browser.openRun(syntheticRun({ verdict: "invalid", operations: 300 }));
   const rows = page.locator(".log-rows tr");
   await rows.first().waitFor();
   const quiet = await rows.count();

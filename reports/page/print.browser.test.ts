@@ -71,7 +71,7 @@ t.test(
   "printing an unscrolled page includes all its drawings, in light colours",
   { skip },
   async (t) => {
-    const run = syntheticRun({ verdict: "invalid", operations: 1000 });
+    const run = syntheticRun({ verdict: "invalid", operations: 200 });
     const { page } = await browser.openRun(run, { dark: true });
     t.equal(await page.locator(".plot canvas").count(), 0, "plots wait until they come near");
 

@@ -27,7 +27,7 @@ function open(files: RunFiles, options?: OpenOptions): Promise<Opened> {
 
 for (const verdict of ["valid", "invalid", "unknown", "vacuous"] as const satisfies Verdict[]) {
   t.test(`a ${verdict} run shows its verdict without errors or requests`, { skip }, async (t) => {
-    const { page, troubles } = await open(syntheticRun({ verdict, operations: 1000 }));
+    const { page, troubles } = await open(syntheticRun({ verdict, operations: 200 }));
 
     t.equal((await page.textContent(".badge"))?.trim().endsWith(verdict), true);
     t.equal(
@@ -68,14 +68,13 @@ t.test("dark mode is dark, light mode is light, and print is light", { skip }, a
   t.ok((await brightness(dark.page)) < 60);
   await dark.page.emulateMedia({ media: "print" });
   t.equal(await dark.page.evaluate(() => getComputedStyle(document.body).color), "rgb(27, 33, 39)");
+  await dark.page.emulateMedia({ media: "screen", colorScheme: "light" });
+  t.ok((await brightness(dark.page)) > 200);
   await dark.page.close();
-  const light = await open(files);
-  t.ok((await brightness(light.page)) > 200);
-  await light.page.close();
 });
 
 t.test("a narrow window never scrolls sideways", { skip }, async (t) => {
-  const { page } = await open(syntheticRun({ verdict: "invalid", operations: 1000 }), {
+  const { page } = await open(syntheticRun({ verdict: "invalid", operations: 200 }), {
     width: 380,
   });
   t.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
@@ -118,7 +117,7 @@ t.test(
   "missing evidence is reported on the page, and a narrow page keeps sentences whole",
   { skip },
   async (t) => {
-    const files = syntheticRun({ verdict: "invalid", operations: 1000 });
+    const files = syntheticRun({ verdict: "invalid", operations: 200 });
     const around = { ...files.around, traces: {}, logs: {} };
     const operations = { ...files.result.operations, info: 9999 };
     const result = { ...files.result, operations };

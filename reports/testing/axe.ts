@@ -6,10 +6,13 @@ import type { Page } from "playwright-core";
 
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 
-/** A page's serious and critical violations, one line each with the rule, the location and the fix. */
-export async function findings(page: Page): Promise<string[]> {
-  await page.evaluate(axe);
-  const violations = (await page.evaluate("axe.run().then(({ violations }) => violations)")) as {
+/** A page's serious and critical violations, one line each with the rule, the location and the fix. `rules` limits the scan. */
+export async function findings(page: Page, rules?: readonly string[]): Promise<string[]> {
+  if (!(await page.evaluate("'axe' in window"))) await page.evaluate(axe);
+  // Describing the elements that pass would take most of the time.
+  const options = JSON.stringify({ resultTypes: ["violations"], runOnly: rules });
+  const scan = `axe.run(${options}).then(({ violations }) => violations)`;
+  const violations = (await page.evaluate(scan)) as {
     readonly id: string;
     readonly impact: string;
     readonly nodes: readonly { readonly target: unknown; readonly failureSummary: string }[];

@@ -57,9 +57,10 @@ t.test("a node's exit is shown with its stack, as text", { skip }, async (t) => 
   await page.close();
 });
 
-for (const width of [390, 700, 1024]) {
-  t.test(`at ${width} pixels no labels of the core overlap`, { skip }, async (t) => {
-    const { page } = await browser.openRun(checkedRun(), { width });
+t.test("no labels of the core overlap, at any width", { skip }, async (t) => {
+  const { page } = await browser.openRun(checkedRun());
+  for (const width of [390, 700, 1024]) {
+    await page.setViewportSize({ width, height: 900 });
     const overlaps = await page.evaluate(() => {
       const words = ".client, .op-line, .part, .core-line, .answered, .name, .times";
       const all = [...document.querySelectorAll(".core")].flatMap((core) => [
@@ -74,10 +75,10 @@ for (const width of [390, 700, 1024]) {
           .map(({ element: two }) => `${one.textContent} | ${two.textContent}`),
       );
     });
-    t.same(overlaps, []);
-    await page.close();
-  });
-}
+    t.same(overlaps, [], `${width} pixels`);
+  }
+  await page.close();
+});
 
 t.test(
   "a key's order is shown on request and names the operation that does not fit",
