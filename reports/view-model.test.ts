@@ -11,7 +11,7 @@ t.test("the anomaly is shown with what contradicts it and what overlaps on its k
 
   t.match(focus, { title: "Stale read", key: anomaly?.key, operation: anomaly?.operation });
   const labels = focus?.operations.map(({ label }) => label) ?? [];
-  t.equal(labels.filter((label) => label.endsWith(", already overwritten")).length, 1);
+  t.equal(labels.filter((label) => label.endsWith(", overwritten")).length, 1);
   t.ok(labels.includes("wrote the value that was read"));
   t.ok(labels.some((label) => /^created version \d+ earlier$/.test(label)));
   t.ok(focus?.operations.every(({ key }) => key === anomaly?.key));

@@ -5,6 +5,7 @@ import { letterOf } from "../explanation/core/core-orders.ts";
 import { aboutRecords, isToldByRule } from "../explanation/nodes/context-records.ts";
 import { type FaultBand, formatTimes } from "../nodes/fault-bands.ts";
 import {
+  asSentence,
   formatMoment,
   formatPlace,
   formatResent,
@@ -47,7 +48,7 @@ export function anomalyBlocks(focus: Focus, { bands, headline, again }: Context)
     paragraph(text(focus.meaning)),
     ...(headline.includes(focus.sentence.slice(0, -1))
       ? []
-      : [paragraph(text(short(focus.sentence, sentenceMax)))]),
+      : [paragraph(text(short(asSentence(focus.sentence), sentenceMax)))]),
     ...(again === "" ? [] : [paragraph(text(again))]),
     ...(facts.length === 0 ? [] : [list(facts)]),
     ...story(focus),

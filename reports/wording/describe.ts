@@ -178,6 +178,11 @@ export function capitalized(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
+/** Capitalizes a clause that stands alone, unless it starts with a name such as `n2`. */
+export function asSentence(clause: string): string {
+  return /^[a-z]+ /.test(clause) ? capitalized(clause) : clause;
+}
+
 /** `sent 3 times`. Empty for a request that was sent once, and for locks, whose requests differ. */
 export function formatResent(copies: readonly Copy[]): string {
   const isOneRequest = copies[0]?.request === undefined;

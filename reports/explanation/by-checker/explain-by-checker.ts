@@ -51,8 +51,9 @@ export function headOf(
   isolation: IsolationAnomaly | undefined,
 ): { readonly title: string; readonly meaning: string } {
   if (isolation === undefined) return classes[name];
-  const { title } = classes[name];
   const variant = capitalized(isolation.title);
+  // The catch-all class says less than the checker's title does.
+  const title = name === "unordered" ? variant : classes[name].title;
   const levels = `It violates ${isolation.excludes.join(", ")} and every stronger level.`;
   return {
     title: isolation.name === name ? title : `${title} (${isolation.name})`,

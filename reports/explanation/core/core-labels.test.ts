@@ -37,7 +37,7 @@ t.test("the labels of the two contradicting operations say what each did", async
   const cases: readonly (readonly [string[], string[]])[] = [
     [
       labels("stale-read", get(5, 2), put(1, 2)),
-      ["created version 3 earlier", "saw version 2, already overwritten"],
+      ["created version 3 earlier", "saw version 2, overwritten"],
     ],
     [
       labels("split-brain", put(5, 2), put(1, 2)),
@@ -58,11 +58,11 @@ t.test("the labels of the two contradicting operations say what each did", async
     [labels("stale-write", get(5, 3), put(1, 2)), ["created version 3", "saw version 3"]],
     [
       labels("torn-read", get(5, 4), put(1, 2)),
-      ["created version 3 earlier", "saw version 4, with another write's value"],
+      ["created version 3 earlier", "saw version 4, mismatched value"],
     ],
     [
       labels("lost-write", get(5, 2), put(1, 2)),
-      ["created version 3, later lost", "saw version 2, without the write"],
+      ["created version 3, later lost", "saw version 2, write missing"],
     ],
     [
       labels("phantom", op(5, "get", { output: { value: "v1", version: 0 } }), put(1, 0)),
@@ -70,7 +70,7 @@ t.test("the labels of the two contradicting operations say what each did", async
     ],
     [
       labels("non-monotonic-read", get(5, 2), get(1, 3)),
-      ["saw version 3 earlier", "saw version 2, older than before"],
+      ["saw version 3 earlier", "saw version 2, went backward"],
     ],
     [
       labels("duplicate", list, op(1, "append", { input: "a" })),
@@ -102,7 +102,7 @@ t.test("the labels of the two contradicting operations say what each did", async
     ],
     [
       labels("unordered", op(5, "write", { input: 7 }), op(5.5, "read", { output: 3 })),
-      ["saw 3", "wrote 7, impossible in any order"],
+      ["saw 3", "wrote 7, impossible"],
     ],
   ];
   for (const [found, wanted] of cases) t.same(found, wanted);

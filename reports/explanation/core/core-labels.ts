@@ -48,23 +48,23 @@ function culpritLabel(
         ? own
         : "accepted on an old version";
     case "stale-read":
-      return isRead(operation) ? `${own}, already overwritten` : own;
+      return isRead(operation) ? `${own}, overwritten` : own;
     case "non-monotonic-read":
-      return `${own}, older than before`;
+      return `${own}, went backward`;
     case "duplicate-version":
       return isRead(operation) ? "read the other value" : `${own} as well`;
     case "split-brain":
-      return isRead(operation) ? `${own}, with a different value` : `${own} as well`;
+      return isRead(operation) ? `${own}, different value` : `${own} as well`;
     case "duplicate":
       return "contains the duplicate";
     case "lost-write":
-      return isRead(operation) ? `${own}, without the write` : "accepted on an old version";
+      return isRead(operation) ? `${own}, write missing` : "accepted on an old version";
     case "wrong-error":
       return rival === null || isRead(rival)
         ? "contradicts its responses"
         : "rejected at the current version";
     case "torn-read":
-      return `${own}, with another write's value`;
+      return `${own}, mismatched value`;
     case "dirty-read":
       return "read the failed write";
     case "phantom":
@@ -74,7 +74,7 @@ function culpritLabel(
     case "stuck":
       return "first request of the stall";
     default:
-      return `${own}, impossible in any order`;
+      return `${own}, impossible`;
   }
 }
 

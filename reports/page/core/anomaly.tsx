@@ -5,7 +5,7 @@ import type { StruckOrders } from "../../explanation/core/core-orders.ts";
 import { aboutRecords, isToldByRule } from "../../explanation/nodes/context-records.ts";
 import type { FaultBand } from "../../nodes/fault-bands.ts";
 import type { NodeLane } from "../../nodes/node-lanes.ts";
-import { formatKey, formatMoment, plural } from "../../wording/describe.ts";
+import { asSentence, formatKey, formatMoment, plural } from "../../wording/describe.ts";
 import { Cycle } from "../transactions/cycle.tsx";
 import { CoreDrawing } from "./core-drawing.tsx";
 import { Pager } from "./pager.tsx";
@@ -46,7 +46,7 @@ export function AnomalySection(props: Props): VNode | null {
         )}
       </div>
       <p class="meaning">{focus.meaning}</p>
-      {position > 0 && <p>{focus.sentence}</p>}
+      {position > 0 && <p>{asSentence(focus.sentence)}</p>}
       <RuleLine rule={focus.rule} />
       {focus.gap !== null && (
         <p class="rule gap">

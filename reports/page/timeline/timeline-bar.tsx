@@ -40,7 +40,7 @@ export function TimelineBar({ timeline, moves }: { timeline: Timeline; moves: Mo
 
 /** Legend entries for the labels and symbols on node lanes that are not self-explanatory. */
 const stateWords = [
-  ["partly-cut", "dotted upper edge: cut off from fewer than half of the nodes"],
+  ["partly-cut", "dotted upper edge: cut off from a minority"],
   ["retired", "retired: permanently down, because its data is unreliable"],
   ["exited", "exited: crashed without a fault"],
 ] as const;

@@ -2,7 +2,7 @@ import { checkers, type Op, storyOf } from "porcupine-ts";
 import t from "tap";
 import { tableOf } from "../../operations/table-builder.ts";
 import { findings } from "../../testing/axe.ts";
-import { launchBrowser, skip } from "../../testing/browser.ts";
+import { launchBrowser, skip, type TestBrowser } from "../../testing/browser.ts";
 import { syntheticRun } from "../../testing/synthetic-run.ts";
 
 const hostile = "<img src=x>";
@@ -33,12 +33,17 @@ const story = storyOf("Over its sites", [
   { who: "site A", time: 3, text: "aborted", mark: "wrong" },
 ]);
 
+let browser: TestBrowser;
+
+t.before(async () => {
+  if (skip === false) browser = await launchBrowser();
+});
+t.teardown(() => browser?.close());
+
 t.test(
   "a cycle shows its reasons, and a story shows who waits and who is wrong",
   { skip },
   async (t) => {
-    const browser = await launchBrowser();
-    t.teardown(browser.close);
     const anomalies =
       checkers["transactions"]
         ?.check(ops, {}, budget)
@@ -61,5 +66,66 @@ t.test(
     t.same(await page.locator(".story .waits").allTextContents(), ["in doubt", ""]);
     t.same(await page.locator(".story .wrong").allTextContents(), ["◆ aborted"]);
     t.same([...troubles, ...(await findings(page))], []);
+  },
+);
+
+t.test(
+  "a long cycle is abridged from its closing edge, and the picker groups by name",
+  { skip },
+  async (t) => {
+    // Each of nine concurrent transactions reads the key that the next one writes.
+    const size = 9;
+    const ring = Array.from({ length: 2 * size }, (_, index): Op => {
+      const process = index % size;
+      const value = [
+        ["r", `k${(process + 1) % size}`, null],
+        ["w", `k${process}`, 1],
+      ];
+      return {
+        index,
+        time: index * 1e6,
+        process,
+        type: index < size ? "invoke" : "ok",
+        f: "txn",
+        value,
+      };
+    });
+    const cycles = checkers["transactions"]?.check(ring, {}, budget).anomalies ?? [];
+    const violations = [1, 2].map(
+      (at) => ({ kind: "broken-invariant", related: [], time: at * 1e9 }) as const,
+    );
+    const failed = { verdict: "invalid", summary: "", tookMs: 0 } as const;
+    const checks = [
+      { ...failed, checker: "transactions", anomalies: cycles },
+      { ...failed, checker: "atomic-commit", anomalies: violations },
+    ];
+    const run = syntheticRun({ verdict: "invalid", operations: 100 });
+    const { page, troubles } = await browser.openRun({
+      ...run,
+      table: tableOf(ring),
+      result: { ...run.result, checks },
+    });
+
+    t.equal(await page.locator(".core").count(), 0, "no time axis");
+    t.same(await page.locator(".cycle .name").allTextContents(), [
+      "T8",
+      "T0",
+      "T1",
+      "T2",
+      "4 more",
+      "T7",
+    ]);
+    const shown = page.locator(".cycle li:visible");
+    t.match(await shown.allTextContents(), [/^T8 before T0/, /^T0 before T1/]);
+    t.equal(await shown.count(), 2);
+    await page.click(".cycle summary");
+    t.equal(await shown.count(), size);
+
+    t.equal(await page.getAttribute(".pages optgroup", "label"), "Invariant violation (2)");
+    t.same(await page.locator(".pages optgroup option").allTextContents(), [
+      "2 of 3 · Invariant violation at 1.0000 s",
+      "3 of 3 · Invariant violation at 2.0000 s",
+    ]);
+    t.same(troubles, []);
   },
 );
