@@ -3,6 +3,11 @@ import { useEffect, useState } from "preact/hooks";
 /** The reader's choices, stored in the URL hash so that a link shows the same view. */
 export type HashState = Readonly<Record<string, string>>;
 
+export type HashProps = {
+  readonly state: HashState;
+  readonly onChange: (change: HashState) => void;
+};
+
 /** Returns the fields of `#a=1&b=2` and a function to update them. An empty string removes a field. */
 export function useHashState(): [HashState, (change: HashState) => void] {
   const [state, setState] = useState(readHash);

@@ -1,7 +1,8 @@
 import type { VNode } from "preact";
 import { type Outcome, outcomes } from "../../campaign/campaign.ts";
 import type { OutcomeCounts } from "../../campaign/cells.ts";
-import { formatCount } from "../../wording/describe.ts";
+import type { Finding } from "../../campaign/findings/findings-over.ts";
+import { capitalized, formatCount } from "../../wording/describe.ts";
 import { verdictMarks } from "../../wording/verdict-mark.ts";
 
 /** A symbol for each outcome, so that none is identified by colour alone. */
@@ -38,11 +39,44 @@ export function Counts({ counts }: { counts: OutcomeCounts }): VNode {
 export function ShareBar({ counts }: { counts: OutcomeCounts }): VNode {
   return (
     <span class="share-bar" aria-hidden="true">
-      {present(counts).map((outcome) => (
-        <span key={outcome} class={`share ${outcome}`} style={{ flexGrow: counts[outcome] ?? 0 }} />
-      ))}
+      {shares(counts)}
     </span>
   );
+}
+
+/** The outcomes of one campaign as a column, whose full height is `most` runs. */
+export function CampaignBar({ counts, most }: { counts: OutcomeCounts; most: number }): VNode {
+  return (
+    <span class="night-bar" style={{ height: `${(total(counts) / most) * 100}%` }}>
+      {shares(counts)}
+    </span>
+  );
+}
+
+function shares(counts: OutcomeCounts): VNode[] {
+  return present(counts).map((outcome) => (
+    <span key={outcome} class={`share ${outcome}`} style={{ flexGrow: counts[outcome] ?? 0 }} />
+  ));
+}
+
+/** A finding's name without its subject. */
+export function titleOfFinding({ name }: Finding): string {
+  return capitalized(name.slice(name.indexOf(", ") + 2));
+}
+
+const tags = {
+  new: ["tag", "new"],
+  back: ["tag", "regression"],
+  worse: ["tag", "more frequent"],
+  known: null,
+  missing: ["tag quiet", "not seen, too few runs to rule out"],
+  gone: ["tag quiet", "gone"],
+} as const;
+
+/** A finding's state in the latest campaign. Renders nothing if it is unchanged. */
+export function StateTag({ finding }: { finding: Finding }): VNode | null {
+  const tag = tags[finding.state];
+  return tag === null ? null : <span class={tag[0]}>{tag[1]}</span>;
 }
 
 export function present(counts: OutcomeCounts): Outcome[] {

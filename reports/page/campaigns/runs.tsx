@@ -13,7 +13,7 @@ import { mayBe } from "../../campaign/findings/name-finding.ts";
 import { type AnomalyClass, classes, withAnomalyName } from "../../explanation/anomaly-classes.ts";
 import { formatCount, plural } from "../../wording/describe.ts";
 import { fileHref, formatRunDuration } from "./format.ts";
-import type { HashState } from "./hash-state.ts";
+import type { HashProps, HashState } from "./hash-state.ts";
 import { OutcomeChip, outcomeMarks } from "./marks.tsx";
 import { type Column, SortedTable, sortRows } from "./sorted-table.tsx";
 
@@ -23,11 +23,7 @@ export type PlacedRun = { readonly run: CampaignRun; readonly at: number };
 const shownFirst = 25;
 
 /** All runs of the campaign: filtered, searched, sorted, and two of them chosen for comparison. */
-export function RunsSection(props: {
-  readonly runs: readonly CampaignRun[];
-  readonly state: HashState;
-  readonly onChange: (change: HashState) => void;
-}): VNode {
+export function RunsSection(props: HashProps & { readonly runs: readonly CampaignRun[] }): VNode {
   const { runs, state, onChange } = props;
   const [shownMax, setShownMax] = useState(shownFirst);
   const compared = comparedRuns(state);
@@ -42,12 +38,7 @@ export function RunsSection(props: {
     <section id="runs" aria-labelledby="runs-title">
       <div class="bar">
         <h2 id="runs-title">
-          Runs{" "}
-          <small>
-            {found.length === runs.length
-              ? formatCount(runs.length)
-              : `${formatCount(found.length)} of ${formatCount(runs.length)}`}
-          </small>
+          Runs <small>{countOf(found.length, runs.length)}</small>
         </h2>
         <Filters runs={runs} state={state} onChange={onChange} />
       </div>
@@ -81,14 +72,23 @@ export function comparedRuns(state: HashState): number[] {
   return places.map(Number).slice(-2);
 }
 
-function toggled(compared: readonly number[], at: number): number[] {
-  if (compared.includes(at)) return compared.filter((one) => one !== at);
-  return [...compared, at].slice(-2);
+/** Selects or deselects an item. At most two stay selected. */
+export function toggled<Item>(chosen: readonly Item[], item: Item): Item[] {
+  return chosen.includes(item) ? chosen.filter((one) => one !== item) : [...chosen, item].slice(-2);
+}
+
+export function countOf(found: number, all: number): string {
+  return found === all ? formatCount(all) : `${formatCount(found)} of ${formatCount(all)}`;
+}
+
+/** Whether the text contains every word in the search box. */
+export function hasWords(text: string, state: HashState): boolean {
+  const words = (state["q"] ?? "").toLowerCase().split(/\s+/);
+  return words.every((word) => text.toLowerCase().includes(word));
 }
 
 export function findRuns(runs: readonly CampaignRun[], state: HashState): PlacedRun[] {
   const { outcome, cell, finding } = state as Partial<Record<string, string>>;
-  const words = (state["q"] ?? "").toLowerCase().split(/\s+/).filter(Boolean);
   return runs
     .map((run, at) => ({ run, at }))
     .filter(({ run }) => outcome === undefined || outcomeOf(run) === outcome)
@@ -96,10 +96,7 @@ export function findRuns(runs: readonly CampaignRun[], state: HashState): Placed
     .filter(
       ({ run }) => finding === undefined || findingsIn(run).some((name) => mayBe(name, finding)),
     )
-    .filter(({ run }) => {
-      const text = textOf(run);
-      return words.every((word) => text.includes(word));
-    });
+    .filter(({ run }) => hasWords(textOf(run), state));
 }
 
 function textOf(run: CampaignRun): string {
@@ -107,38 +104,30 @@ function textOf(run: CampaignRun): string {
   const shown = run.digest?.symptoms.map((one) => classes[one.class].title) ?? [];
   return [workload, schedule, subjectName(cellName(run)), seed, sentence, skipped, environment]
     .concat(scheduleName(schedule), shown, findingsIn(run))
-    .join(" ")
-    .toLowerCase();
+    .join(" ");
 }
 
-function Filters(props: {
-  readonly runs: readonly CampaignRun[];
-  readonly state: HashState;
-  readonly onChange: (change: HashState) => void;
-}): VNode {
+function Filters(props: HashProps & { readonly runs: readonly CampaignRun[] }): VNode {
   const { runs, state, onChange } = props;
   const occurring = outcomes.filter((outcome) => runs.some((run) => outcomeOf(run) === outcome));
-  const chosenCell = state["cell"];
-  const chosenFinding = state["finding"];
+  const active = { cell: state["cell"] && describeCell(state["cell"]), finding: state["finding"] };
   return (
     <div class="tools">
-      {chosenCell !== undefined && (
-        <button type="button" class="active" onClick={() => onChange({ cell: "" })}>
-          {describeCell(chosenCell)} <span aria-hidden="true">✕</span>
-          <span class="unseen">remove this filter</span>
-        </button>
+      {Object.entries(active).map(
+        ([name, text]) =>
+          text && (
+            <button
+              key={name}
+              type="button"
+              class="active"
+              onClick={() => onChange({ [name]: "" })}
+            >
+              {text} <span aria-hidden="true">✕</span>
+              <span class="unseen">remove this filter</span>
+            </button>
+          ),
       )}
-      {chosenFinding !== undefined && (
-        <button type="button" class="active" onClick={() => onChange({ finding: "" })}>
-          {chosenFinding} <span aria-hidden="true">✕</span>
-          <span class="unseen">remove this filter</span>
-        </button>
-      )}
-      <OutcomeFilter
-        outcomes={occurring}
-        chosen={state["outcome"]}
-        onChoose={(outcome) => onChange({ outcome })}
-      />
+      <OutcomeFilter outcomes={occurring} state={state} onChange={onChange} />
       <input
         type="search"
         placeholder="Search runs"
@@ -151,22 +140,18 @@ function Filters(props: {
 }
 
 /** One button per outcome. Pressing it again clears the filter. */
-export function OutcomeFilter(props: {
-  readonly outcomes: readonly Outcome[];
-  readonly chosen: string | undefined;
-  readonly onChoose: (outcome: string) => void;
-}): VNode {
+export function OutcomeFilter(props: HashProps & { readonly outcomes: readonly Outcome[] }): VNode {
   return (
     <>
       {props.outcomes.map((outcome) => {
-        const isChosen = props.chosen === outcome;
+        const isChosen = props.state["outcome"] === outcome;
         return (
           <button
             key={outcome}
             type="button"
             class={`outcome ${outcome}`}
             aria-pressed={isChosen}
-            onClick={() => props.onChoose(isChosen ? "" : outcome)}
+            onClick={() => props.onChange({ outcome: isChosen ? "" : outcome })}
           >
             <span aria-hidden="true">{outcomeMarks[outcome]}</span> {outcome}
           </button>
@@ -217,25 +202,9 @@ function columnsOf(options: {
       by: ({ run }) => run.workload,
       show: ({ run }) => runLink(run),
     },
-    {
-      id: "subject",
-      title: "Subject",
-      by: ({ run }) => subjectName(cellName(run)),
-      show: ({ run }) => subjectName(cellName(run)),
-    },
-    {
-      id: "schedule",
-      title: "Schedule",
-      by: ({ run }) => run.schedule,
-      show: ({ run }) => scheduleName(run.schedule),
-    },
-    {
-      id: "seed",
-      title: "Seed",
-      isNumber: true,
-      by: ({ run }) => run.seed,
-      show: ({ run }) => run.seed,
-    },
+    { id: "subject", title: "Subject", by: ({ run }) => subjectName(cellName(run)) },
+    { id: "schedule", title: "Schedule", by: ({ run }) => scheduleName(run.schedule) },
+    { id: "seed", title: "Seed", isNumber: true, by: ({ run }) => run.seed },
     {
       id: "sentence",
       title: "What happened",

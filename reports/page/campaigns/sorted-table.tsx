@@ -1,4 +1,5 @@
 import type { ComponentChildren, VNode } from "preact";
+import { Table } from "./table.tsx";
 
 /** A column that can be sorted by. */
 export type Column<Row> = {
@@ -7,9 +8,10 @@ export type Column<Row> = {
   readonly isNumber?: boolean;
   /** The sort key. If absent, the column is not sortable. */
   readonly by?: (row: Row) => string | number;
-  readonly show: (row: Row) => ComponentChildren;
+  /** Default: the sort key. */
+  readonly show?: (row: Row) => ComponentChildren;
   /** Whether this column holds the row headers. */
-  readonly isHead?: boolean;
+  readonly isHead?: true;
 };
 
 /** `column` for ascending order, or `-column` for descending. */
@@ -40,37 +42,28 @@ export function SortedTable<Row>(props: {
 }): VNode {
   const { rows, columns, order } = props;
   return (
-    <div class="scroll">
-      <table class="sorted">
-        <thead>
-          <tr>
-            {columns.map((column) => (
-              <Head key={column.id} column={column} order={order} onOrder={props.onOrder} />
-            ))}
-          </tr>
-        </thead>
-        <tbody>
-          {rows.map((row) => (
-            <tr key={props.keyOf(row)} class={props.classOf?.(row)}>
-              {columns.map((column) => {
-                const style = column.isNumber === true ? "number" : undefined;
-                // On a phone, a row becomes a card whose cells show their column titles.
-                const names = { "data-column": column.id, "data-title": column.title };
-                return column.isHead === true ? (
-                  <th key={column.id} scope="row" class={style} {...names}>
-                    {column.show(row)}
-                  </th>
-                ) : (
-                  <td key={column.id} class={style} {...names}>
-                    {column.show(row)}
-                  </td>
-                );
-              })}
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </div>
+    <Table
+      class="sorted"
+      head={columns.map((column) => (
+        <Head key={column.id} column={column} order={order} onOrder={props.onOrder} />
+      ))}
+    >
+      {rows.map((row) => (
+        <tr key={props.keyOf(row)} class={props.classOf?.(row)}>
+          {columns.map((column) => {
+            const style = column.isNumber === true ? "number" : undefined;
+            // On a phone, a row becomes a card whose cells show their column titles.
+            const names = { "data-column": column.id, "data-title": column.title };
+            const Cell = column.isHead === true ? "th" : "td";
+            return (
+              <Cell key={column.id} scope={column.isHead && "row"} class={style} {...names}>
+                {(column.show ?? column.by)?.(row)}
+              </Cell>
+            );
+          })}
+        </tr>
+      ))}
+    </Table>
   );
 }
 

@@ -3,7 +3,8 @@ import { cellKey, scheduleName, subjectName } from "../../campaign/cells.ts";
 import { cellsOverNights, type Night } from "../../campaign/night.ts";
 import { formatCount, plural } from "../../wording/describe.ts";
 import { formatDay, formatDuration } from "./format.ts";
-import { Counts, countsInWords, outcomeMarks, present, total } from "./marks.tsx";
+import { CampaignBar, Counts, countsInWords, outcomeMarks, present, total } from "./marks.tsx";
+import { numeric, Section, Table } from "./table.tsx";
 
 const barsMax = 30;
 const columnsMax = 14;
@@ -11,10 +12,7 @@ const columnsMax = 14;
 /** The campaigns with this name: their run counts by outcome, and each cell's worst outcome. */
 export function TrendSection({ nights }: { nights: readonly Night[] }): VNode {
   return (
-    <section id="trend" aria-labelledby="trend-title">
-      <h2 id="trend-title">
-        Trend <small>{plural(nights.length, "campaign")}</small>
-      </h2>
+    <Section id="trend" title="Trend" note={plural(nights.length, "campaign")}>
       {nights.length < 2 ? (
         <p class="hint">
           No earlier campaign has this name. To see a trend, write each campaign to a new folder in
@@ -26,7 +24,7 @@ export function TrendSection({ nights }: { nights: readonly Night[] }): VNode {
           <CellHistory nights={nights.slice(-columnsMax)} />
         </>
       )}
-    </section>
+    </Section>
   );
 }
 
@@ -41,15 +39,7 @@ function Bars({ nights }: { nights: readonly Night[] }): VNode {
             aria-current={night.base === "" ? "page" : undefined}
             title={nightInWords(night)}
           >
-            <span class="night-bar" style={{ height: `${(total(night.counts) / most) * 100}%` }}>
-              {present(night.counts).map((outcome) => (
-                <span
-                  key={outcome}
-                  class={`share ${outcome}`}
-                  style={{ flexGrow: night.counts[outcome] ?? 0 }}
-                />
-              ))}
-            </span>
+            <CampaignBar counts={night.counts} most={most} />
             <Counts counts={night.counts} />
             <small>{formatDay(night.startedAt).slice(5)}</small>
           </a>
@@ -75,50 +65,35 @@ function CellHistory({ nights }: { nights: readonly Night[] }): VNode {
   const byNight = nights.map(
     ({ cells }) => new Map(cells.map(({ name, counts }) => [cellKey(name), counts])),
   );
+  const days = nights.map(({ startedAt }) => numeric(formatDay(startedAt).slice(5, 10)));
   return (
     <details>
       <summary>History of each cell</summary>
-      <div class="scroll">
-        <table class="history">
-          <thead>
-            <tr>
-              <th>Workload</th>
-              <th>Schedule</th>
-              <th>Subject</th>
-              {nights.map(({ startedAt }) => (
-                <th key={startedAt} class="number">
-                  {formatDay(startedAt).slice(5, 10)}
-                </th>
-              ))}
-            </tr>
-          </thead>
-          <tbody>
-            {[...cellsOverNights(nights).values()].map(({ name, key }) => (
-              <tr key={key}>
-                <th scope="row">{name.workload}</th>
-                <td>{scheduleName(name.schedule)}</td>
-                <td>{subjectName(name)}</td>
-                {byNight.map((cells, at) => {
-                  const counts = cells.get(key) ?? {};
-                  const worst = present(counts)[0];
-                  return (
-                    <td key={nights[at]?.startedAt} class="number" title={countsInWords(counts)}>
-                      {worst === undefined ? (
-                        <span class="hint">·</span>
-                      ) : (
-                        <span class={`tone ${worst}`}>
-                          <span aria-hidden="true">{outcomeMarks[worst]}</span>
-                          <span class="unseen">{worst}</span> {counts[worst]}/{total(counts)}
-                        </span>
-                      )}
-                    </td>
-                  );
-                })}
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      </div>
+      <Table class="history" head={["Workload", "Schedule", "Subject", ...days]}>
+        {[...cellsOverNights(nights).values()].map(({ name, key }) => (
+          <tr key={key}>
+            <th scope="row">{name.workload}</th>
+            <td>{scheduleName(name.schedule)}</td>
+            <td>{subjectName(name)}</td>
+            {byNight.map((cells, at) => {
+              const counts = cells.get(key) ?? {};
+              const worst = present(counts)[0];
+              return (
+                <td key={nights[at]?.startedAt} class="number" title={countsInWords(counts)}>
+                  {worst === undefined ? (
+                    <span class="hint">·</span>
+                  ) : (
+                    <span class={`tone ${worst}`}>
+                      <span aria-hidden="true">{outcomeMarks[worst]}</span>
+                      <span class="unseen">{worst}</span> {counts[worst]}/{total(counts)}
+                    </span>
+                  )}
+                </td>
+              );
+            })}
+          </tr>
+        ))}
+      </Table>
       <p class="hint">
         Each entry shows the cell's worst outcome, and how many of its runs had that outcome.
       </p>

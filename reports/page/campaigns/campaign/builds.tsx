@@ -11,6 +11,7 @@ import {
   formatShareOf,
 } from "../../../campaign/builds/comparison-in-words.ts";
 import { plural } from "../../../wording/describe.ts";
+import { numeric, Section, Table } from "../table.tsx";
 
 /** Compares a system's images, or a subject with and without a planted bug. Renders nothing for a single build. */
 export function BuildsSection(props: {
@@ -19,8 +20,7 @@ export function BuildsSection(props: {
   const { comparisons } = props;
   if (comparisons.length === 0) return null;
   return (
-    <section id="builds" aria-labelledby="builds-title">
-      <h2 id="builds-title">Build comparison</h2>
+    <Section id="builds" title="Build comparison">
       {comparisons.map((comparison) => (
         <details key={`${comparison.old} ${comparison.next}`} open={comparisons.length === 1}>
           <summary>{comparisonInWords(comparison)}</summary>
@@ -31,49 +31,37 @@ export function BuildsSection(props: {
           </p>
         </details>
       ))}
-    </section>
+    </Section>
   );
 }
 
 function ComparisonTable({ comparison }: { comparison: BuildComparison }): VNode {
   const { old, next, figures, findings } = comparison;
   return (
-    <div class="scroll">
-      <table class="builds">
-        <thead>
-          <tr>
-            <th />
-            <th class="number">{old}</th>
-            <th class="number">{next}</th>
-            <th>Significance</th>
-          </tr>
-        </thead>
-        <tbody>
-          {findings.map((finding) => (
-            <tr key={finding.name}>
-              <th scope="row">{finding.name}</th>
-              <td class="number">{formatShareOf(finding.old)}</td>
-              <td class="number">{formatShareOf(finding.next)}</td>
-              <td>
-                <FindingMark finding={finding} comparison={comparison} />
-              </td>
-            </tr>
-          ))}
-          {figures.map((figure) => (
-            <tr key={figure.name}>
-              <th scope="row">
-                {figure.label} <small>median across {plural(figure.pairs, "run")}</small>
-              </th>
-              <FigureCell figure={figure} side="old" />
-              <FigureCell figure={figure} side="next" />
-              <td>
-                <WorthMark worth={figure.worth} />: <small>{directionOf(figure)}</small>
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </div>
+    <Table class="builds" head={["", numeric(old), numeric(next), "Significance"]}>
+      {findings.map((finding) => (
+        <tr key={finding.name}>
+          <th scope="row">{finding.name}</th>
+          <td class="number">{formatShareOf(finding.old)}</td>
+          <td class="number">{formatShareOf(finding.next)}</td>
+          <td>
+            <FindingMark finding={finding} comparison={comparison} />
+          </td>
+        </tr>
+      ))}
+      {figures.map((figure) => (
+        <tr key={figure.name}>
+          <th scope="row">
+            {figure.label} <small>median across {plural(figure.pairs, "run")}</small>
+          </th>
+          <FigureCell figure={figure} side="old" />
+          <FigureCell figure={figure} side="next" />
+          <td>
+            <WorthMark worth={figure.worth} />: <small>{directionOf(figure)}</small>
+          </td>
+        </tr>
+      ))}
+    </Table>
   );
 }
 

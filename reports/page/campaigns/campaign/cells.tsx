@@ -5,6 +5,7 @@ import type { OverNights } from "../../../campaign/night.ts";
 import { plural } from "../../../wording/describe.ts";
 import { formatDuration, formatShare } from "../format.ts";
 import { Counts } from "../marks.tsx";
+import { numeric, Section, Table } from "../table.tsx";
 
 const rowsMax = 12;
 
@@ -17,36 +18,30 @@ export function FlakySection(props: {
   const shown = all.filter(({ kind }) => kind !== "steady").slice(0, rowsMax);
   const steady = all.filter(({ kind }) => kind === "steady").length;
   return (
-    <section id="flaky" aria-labelledby="flaky-title">
-      <h2 id="flaky-title">Flakiest cells</h2>
+    <Section id="flaky" title="Flakiest cells">
       {shown.length === 0 ? (
         <p class="hint">In every cell, all runs had the same verdict.</p>
       ) : (
         <>
-          <div class="scroll">
-            <table>
-              <thead>
-                <tr>
-                  <th>Cell</th>
-                  <th class="number">Invalid</th>
-                  <th class="wide-column">Rate (95 % confidence interval)</th>
-                  <th>Inconclusive</th>
-                </tr>
-              </thead>
-              <tbody>
-                {shown.map((cell) => (
-                  <FlakyRow key={cell.key} cell={cell} onChoose={props.onChoose} />
-                ))}
-              </tbody>
-            </table>
-          </div>
+          <Table
+            head={[
+              "Cell",
+              numeric("Invalid"),
+              <th class="wide-column">Rate (95 % confidence interval)</th>,
+              "Inconclusive",
+            ]}
+          >
+            {shown.map((cell) => (
+              <FlakyRow key={cell.key} cell={cell} onChoose={props.onChoose} />
+            ))}
+          </Table>
           <p class="hint">
             {steady > 0 && `${plural(steady, "cell")} always had the same verdict. `}
             The rate covers all seeds and campaigns, and excludes inconclusive runs.
           </p>
         </>
       )}
-    </section>
+    </Section>
   );
 }
 
@@ -93,33 +88,22 @@ export function SlowSection(props: {
     .sort((a, b) => (b.medianMs ?? 0) - (a.medianMs ?? 0) || (b.maxMs ?? 0) - (a.maxMs ?? 0))
     .slice(0, rowsMax);
   return (
-    <section id="slow" aria-labelledby="slow-title">
-      <h2 id="slow-title">Slowest cells {isSimulated && <small>in simulated time</small>}</h2>
-      <div class="scroll">
-        <table>
-          <thead>
-            <tr>
-              <th>Cell</th>
-              <th class="number">Runs</th>
-              <th class="number">Median duration</th>
-              <th class="number">Longest duration</th>
-            </tr>
-          </thead>
-          <tbody>
-            {shown.map((cell) => (
-              <tr key={cell.key}>
-                <th scope="row">
-                  <CellLink cell={cell} onChoose={props.onChoose} />
-                </th>
-                <td class="number">{cell.runs.length}</td>
-                <td class="number">{formatDuration(cell.medianMs ?? 0)}</td>
-                <td class="number">{formatDuration(cell.maxMs ?? 0)}</td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      </div>
-    </section>
+    <Section id="slow" title="Slowest cells" note={isSimulated ? "in simulated time" : ""}>
+      <Table
+        head={["Cell", numeric("Runs"), numeric("Median duration"), numeric("Longest duration")]}
+      >
+        {shown.map((cell) => (
+          <tr key={cell.key}>
+            <th scope="row">
+              <CellLink cell={cell} onChoose={props.onChoose} />
+            </th>
+            <td class="number">{cell.runs.length}</td>
+            <td class="number">{formatDuration(cell.medianMs ?? 0)}</td>
+            <td class="number">{formatDuration(cell.maxMs ?? 0)}</td>
+          </tr>
+        ))}
+      </Table>
+    </Section>
   );
 }
 

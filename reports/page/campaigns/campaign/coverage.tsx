@@ -2,6 +2,7 @@ import type { VNode } from "preact";
 import { phases } from "../../../campaign/coverage.ts";
 import type { CoverageCell, CoverageGrid } from "../../../campaign/coverage-grid.ts";
 import { formatCount } from "../../../wording/describe.ts";
+import { Section } from "../table.tsx";
 
 const phaseTitles = { steady: "steady", election: "election", overlap: "other fault" } as const;
 
@@ -9,15 +10,15 @@ const phaseTitles = { steady: "steady", election: "election", overlap: "other fa
 export function CoverageSection({ grid }: { grid: CoverageGrid }): VNode | null {
   if (grid.rows.length === 0) return null;
   return (
-    <section id="coverage" aria-labelledby="coverage-title">
-      <h2 id="coverage-title">
-        Coverage{" "}
-        <small>
-          {grid.never === 0
-            ? "every fault hit every role in every phase"
-            : `${grid.never} of ${grid.reachable} combinations never occurred`}
-        </small>
-      </h2>
+    <Section
+      id="coverage"
+      title="Coverage"
+      note={
+        grid.never === 0
+          ? "every fault hit every role in every phase"
+          : `${grid.never} of ${grid.reachable} combinations never occurred`
+      }
+    >
       <div class="scroll">
         <table class="coverage">
           <thead>
@@ -68,7 +69,7 @@ export function CoverageSection({ grid }: { grid: CoverageGrid }): VNode | null 
         Election: the newest term had no leader. Other fault: another fault was active. An injection
         can count in both.
       </p>
-    </section>
+    </Section>
   );
 }
 

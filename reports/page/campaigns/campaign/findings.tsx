@@ -3,8 +3,9 @@ import { isSeen, rateOf, type SeenAt } from "../../../campaign/findings/findings
 import type { NotedFinding } from "../../../campaign/findings/notes.ts";
 import { type AnomalyClass, classes } from "../../../explanation/anomaly-classes.ts";
 import { formatCount, plural } from "../../../wording/describe.ts";
-import { StateTag, titleOfFinding } from "../finding-marks.tsx";
 import { fileHref, formatDay } from "../format.ts";
+import { StateTag, titleOfFinding } from "../marks.tsx";
+import { numeric, Section, Table } from "../table.tsx";
 
 /** The main findings of runs, across all campaigns that the page knows. */
 export function FindingsSection(props: {
@@ -16,63 +17,50 @@ export function FindingsSection(props: {
   const { findings, nights, chosen, onChoose } = props;
   if (findings.length === 0) return null;
   return (
-    <section id="findings" aria-labelledby="findings-title">
-      <h2 id="findings-title">
-        {findings.some(isSeen) ? "Findings" : "Earlier findings"}{" "}
-        <small>{formatCount(findings.length)}</small>
-      </h2>
-      <div class="scroll">
-        <table>
-          <thead>
-            <tr>
-              <th>Finding</th>
-              <th>Subject</th>
-              <th class="number">
-                Runs
-                <br />
-                <small>in this campaign</small>
-              </th>
-              <th class="number">
-                Rate
-                <br />
-                <small>where it occurs</small>
-              </th>
-              <th class="number">Campaigns</th>
-              <th>First seen</th>
-              <th>Last seen</th>
-            </tr>
-          </thead>
-          <tbody>
-            {findings.map((finding) => (
-              <tr key={finding.name} class={isSeen(finding) ? undefined : "past"}>
-                <th scope="row">
-                  <FindingCell finding={finding} chosen={chosen} onChoose={onChoose} />
-                </th>
-                <td>{finding.name.split(", ", 1)[0]}</td>
-                <td class="number">{formatCount(finding.runsNow)}</td>
-                <td class="number">
-                  <Rate finding={finding} />
-                </td>
-                <td class="number">
-                  {formatCount(finding.nights)} of {formatCount(nights)}
-                </td>
-                <td>
-                  <Seen seen={finding.first} />
-                </td>
-                <td>
-                  <Seen seen={finding.last} />
-                </td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      </div>
+    <Section
+      id="findings"
+      title={findings.some(isSeen) ? "Findings" : "Earlier findings"}
+      note={formatCount(findings.length)}
+    >
+      <Table
+        head={[
+          "Finding",
+          "Subject",
+          numeric("Runs", "in this campaign"),
+          numeric("Rate", "where it occurs"),
+          numeric("Campaigns"),
+          "First seen",
+          "Last seen",
+        ]}
+      >
+        {findings.map((finding) => (
+          <tr key={finding.name} class={isSeen(finding) ? undefined : "past"}>
+            <th scope="row">
+              <FindingCell finding={finding} chosen={chosen} onChoose={onChoose} />
+            </th>
+            <td>{finding.name.split(", ", 1)[0]}</td>
+            <td class="number">{formatCount(finding.runsNow)}</td>
+            <td class="number">
+              <Rate finding={finding} />
+            </td>
+            <td class="number">
+              {formatCount(finding.nights)} of {formatCount(nights)}
+            </td>
+            <td>
+              <Seen seen={finding.first} />
+            </td>
+            <td>
+              <Seen seen={finding.last} />
+            </td>
+          </tr>
+        ))}
+      </Table>
       <p class="hint">
         The rate counts only the cells (workload, schedule and build) in which the finding has
         occurred, over all campaigns since then. It excludes inconclusive runs and runs with other
         findings.
       </p>
-    </section>
+    </Section>
   );
 }
 

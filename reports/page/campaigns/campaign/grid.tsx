@@ -3,6 +3,7 @@ import { type Grid, type GridCell, scheduleName, subjectName } from "../../../ca
 import { classes } from "../../../explanation/anomaly-classes.ts";
 import { plural } from "../../../wording/describe.ts";
 import { Counts, countsInWords, present, ShareBar } from "../marks.tsx";
+import { Section, Table } from "../table.tsx";
 
 /** Workloads and subjects by schedules. Selecting a cell filters the runs listed below. */
 export function GridSection(props: {
@@ -12,43 +13,28 @@ export function GridSection(props: {
 }): VNode {
   const { grid, chosen, onChoose } = props;
   return (
-    <section id="grid" aria-labelledby="grid-title">
-      <h2 id="grid-title">Workloads, subjects and schedules</h2>
-      <div class="scroll">
-        <table class="matrix">
-          <thead>
-            <tr>
-              <th scope="col">Workload</th>
-              {grid.schedules.map((schedule) => (
-                <th key={schedule} scope="col">
-                  {scheduleName(schedule)}
-                </th>
-              ))}
-            </tr>
-          </thead>
-          <tbody>
-            {grid.rows.map((row) => (
-              <tr key={`${row.workload} ${row.subject} ${row.bug}`}>
-                <th scope="row">
-                  {row.workload} <small>{subjectName(row)}</small>
-                </th>
-                {row.cells.map((cell, at) => (
-                  <td key={grid.schedules[at]} class="cell">
-                    {cell === null ? (
-                      <span class="hint" title="not part of this campaign">
-                        ·
-                      </span>
-                    ) : (
-                      <CellButton cell={cell} chosen={chosen} onChoose={onChoose} />
-                    )}
-                  </td>
-                ))}
-              </tr>
+    <Section id="grid" title="Workloads, subjects and schedules">
+      <Table class="matrix" head={["Workload", ...grid.schedules.map(scheduleName)]}>
+        {grid.rows.map((row) => (
+          <tr key={`${row.workload} ${row.subject} ${row.bug}`}>
+            <th scope="row">
+              {row.workload} <small>{subjectName(row)}</small>
+            </th>
+            {row.cells.map((cell, at) => (
+              <td key={grid.schedules[at]} class="cell">
+                {cell === null ? (
+                  <span class="hint" title="not part of this campaign">
+                    ·
+                  </span>
+                ) : (
+                  <CellButton cell={cell} chosen={chosen} onChoose={onChoose} />
+                )}
+              </td>
             ))}
-          </tbody>
-        </table>
-      </div>
-    </section>
+          </tr>
+        ))}
+      </Table>
+    </Section>
   );
 }
 

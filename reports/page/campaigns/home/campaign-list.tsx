@@ -3,10 +3,18 @@ import type { Finding } from "../../../campaign/findings/findings-over.ts";
 import type { ListedCampaign } from "../../../campaign/page-data.ts";
 import type { Trend, TrendNight } from "../../../campaign/trend-over-nights.ts";
 import { formatCount, plural } from "../../../wording/describe.ts";
-import { StateTag, titleOfFinding } from "../finding-marks.tsx";
 import { formatDay, formatDuration } from "../format.ts";
-import { Counts, countsInWords, present, ShareBar, total } from "../marks.tsx";
+import {
+  CampaignBar,
+  Counts,
+  countsInWords,
+  ShareBar,
+  StateTag,
+  titleOfFinding,
+  total,
+} from "../marks.tsx";
 import { type Column, SortedTable, sortRows } from "../sorted-table.tsx";
+import { numeric, Section, Table } from "../table.tsx";
 
 const barsMax = 20;
 
@@ -25,10 +33,7 @@ export function CampaignList(props: {
     night: props.nights.get(campaign.path),
   }));
   return (
-    <section id="campaigns" aria-labelledby="campaigns-title">
-      <h2 id="campaigns-title">
-        Campaigns <small>{props.count}</small>
-      </h2>
+    <Section id="campaigns" title="Campaigns" note={props.count}>
       <SortedTable
         rows={sortRows(rows, columns, props.order)}
         columns={columns}
@@ -36,7 +41,7 @@ export function CampaignList(props: {
         onOrder={props.onOrder}
         keyOf={({ campaign }) => campaign.path}
       />
-    </section>
+    </Section>
   );
 }
 
@@ -158,29 +163,15 @@ export function TrendList(props: {
   const repeated = props.trends.filter(({ nights }) => nights.length > 1);
   if (repeated.length === 0) return null;
   return (
-    <section id="trends" aria-labelledby="trends-title">
-      <h2 id="trends-title">
-        Trends <small>{plural(repeated.length, "recurring campaign")}</small>
-      </h2>
-      <div class="scroll">
-        <table>
-          <thead>
-            <tr>
-              <th>Name</th>
-              <th class="number">Campaigns</th>
-              <th>Runs by outcome (oldest first)</th>
-              <th>Latest</th>
-              <th>Changes</th>
-            </tr>
-          </thead>
-          <tbody>
-            {repeated.map((trend) => (
-              <TrendRow key={`${trend.folder}/${trend.name}`} {...props} trend={trend} />
-            ))}
-          </tbody>
-        </table>
-      </div>
-    </section>
+    <Section id="trends" title="Trends" note={plural(repeated.length, "recurring campaign")}>
+      <Table
+        head={["Name", numeric("Campaigns"), "Runs by outcome (oldest first)", "Latest", "Changes"]}
+      >
+        {repeated.map((trend) => (
+          <TrendRow key={`${trend.folder}/${trend.name}`} {...props} trend={trend} />
+        ))}
+      </Table>
+    </Section>
   );
 }
 
@@ -235,15 +226,7 @@ function NightBar(props: { readonly campaign: ListedCampaign; readonly most: num
     <li>
       <a href={campaign.href} title={`${words}, ${formatDuration(campaign.durationMs)}`}>
         <span class="unseen">{words}</span>
-        <span class="night-bar" style={{ height: `${(total(campaign.counts) / most) * 100}%` }}>
-          {present(campaign.counts).map((outcome) => (
-            <span
-              key={outcome}
-              class={`share ${outcome}`}
-              style={{ flexGrow: campaign.counts[outcome] ?? 0 }}
-            />
-          ))}
-        </span>
+        <CampaignBar counts={campaign.counts} most={most} />
       </a>
     </li>
   );

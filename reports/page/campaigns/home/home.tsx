@@ -2,19 +2,20 @@ import type { VNode } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { outcomes } from "../../../campaign/campaign.ts";
 import { namesIn, subjectName } from "../../../campaign/cells.ts";
+import { nightsOverdue } from "../../../campaign/missing-nights.ts";
+import { missingInWords } from "../../../campaign/night-news.ts";
 import type { HomeData, ListedCampaign, ListedRun, Listing } from "../../../campaign/page-data.ts";
-import { nightsByPath, trendsOf } from "../../../campaign/trend-over-nights.ts";
+import { nightsByPath, type Trend, trendsOf } from "../../../campaign/trend-over-nights.ts";
 import { classes } from "../../../explanation/anomaly-classes.ts";
-import { formatCount, plural } from "../../../wording/describe.ts";
+import { plural } from "../../../wording/describe.ts";
 import { formatDay, formatRunDuration } from "../format.ts";
-import { type HashState, useHashState } from "../hash-state.ts";
+import { type HashProps, type HashState, useHashState } from "../hash-state.ts";
 import { ConnectionMark, NowPanel } from "../live.tsx";
 import { OutcomeChip } from "../marks.tsx";
 import { useNews } from "../news.ts";
-import { OutcomeFilter, Summary } from "../runs.tsx";
+import { countOf, hasWords, OutcomeFilter, Summary, toggled } from "../runs.tsx";
 import { type Column, SortedTable, sortRows } from "../sorted-table.tsx";
 import { CampaignList, TrendList } from "./campaign-list.tsx";
-import { Overdue } from "./overdue.tsx";
 
 const unreadableMax = 5;
 
@@ -31,7 +32,9 @@ export function HomeApp({ data }: { data: HomeData }): VNode {
   const isEmpty = Object.values(listing).every(({ length }) => length === 0);
   return (
     <main>
-      <Overdue trends={trends} />
+      {trends.map((trend) => (
+        <Overdue key={`${trend.folder}/${trend.name}`} {...trend} />
+      ))}
       <div class="bar home-bar">
         <HomeFilters listing={listing} state={state} onChange={change} />
         <ConnectionMark connection={connection} />
@@ -72,11 +75,14 @@ export function HomeApp({ data }: { data: HomeData }): VNode {
   );
 }
 
-function HomeFilters(props: {
-  readonly listing: Listing;
-  readonly state: HashState;
-  readonly onChange: (change: HashState) => void;
-}): VNode {
+/** An overdue campaign has no page that could report this. */
+function Overdue({ name, nights }: Trend): VNode | null {
+  const starts = nights.map(({ campaign }) => campaign.startedAt);
+  const missing = nightsOverdue(starts, Date.now());
+  return missing.length === 0 ? null : <p class="alarm">{`${name}: ${missingInWords(missing)}`}</p>;
+}
+
+function HomeFilters(props: HashProps & { readonly listing: Listing }): VNode {
   const { listing, state, onChange } = props;
   const { campaigns, runs } = listing;
   const occurring = outcomes.filter(
@@ -92,11 +98,7 @@ function HomeFilters(props: {
   };
   return (
     <>
-      <OutcomeFilter
-        outcomes={occurring}
-        chosen={state["outcome"]}
-        onChoose={(outcome) => onChange({ outcome })}
-      />
+      <OutcomeFilter outcomes={occurring} state={state} onChange={onChange} />
       {Object.entries(names).map(([name, values]) => (
         <select
           key={name}
@@ -125,20 +127,13 @@ function HomeFilters(props: {
 
 const runsMax = 500;
 
-function RunList(props: {
-  readonly runs: readonly ListedRun[];
-  readonly all: number;
-  readonly state: HashState;
-  readonly onChange: (change: HashState) => void;
-}): VNode | null {
+function RunList(
+  props: HashProps & { readonly runs: readonly ListedRun[]; readonly all: number },
+): VNode | null {
   const { runs, state, onChange } = props;
   const [chosen, setChosen] = useState<readonly string[]>([]);
   if (props.all === 0) return null;
-  const toggle = (path: string) =>
-    setChosen((before) =>
-      before.includes(path) ? before.filter((one) => one !== path) : [...before, path].slice(-2),
-    );
-  const columns = runColumns(chosen, toggle);
+  const columns = runColumns(chosen, (path) => setChosen((before) => toggled(before, path)));
   const order = state["sort"] ?? "-started";
   const [a, b] = chosen;
   return (
@@ -198,19 +193,10 @@ function runColumns(
       by: ({ workload }) => workload,
       show: ({ workload, href }) => <a href={href}>{workload}</a>,
     },
-    {
-      id: "subject",
-      title: "Subject",
-      by: subjectName,
-      show: subjectName,
-    },
-    { id: "driver", title: "Driver", by: ({ driver }) => driver, show: ({ driver }) => driver },
-    { id: "seed", title: "Seed", isNumber: true, by: ({ seed }) => seed, show: ({ seed }) => seed },
-    {
-      id: "sentence",
-      title: "What happened",
-      show: Summary,
-    },
+    { id: "subject", title: "Subject", by: subjectName },
+    { id: "driver", title: "Driver", by: ({ driver }) => driver },
+    { id: "seed", title: "Seed", isNumber: true, by: ({ seed }) => seed },
+    { id: "sentence", title: "What happened", show: Summary },
     {
       id: "started",
       title: "Started",
@@ -225,10 +211,6 @@ function runColumns(
       show: formatRunDuration,
     },
   ];
-}
-
-function countOf(found: number, all: number): string {
-  return found === all ? formatCount(all) : `${formatCount(found)} of ${formatCount(all)}`;
 }
 
 function matchesCampaign(campaign: ListedCampaign, state: HashState): boolean {
@@ -258,9 +240,4 @@ function matchesRun(run: ListedRun, state: HashState): boolean {
     (bug === undefined || run.bug === bug) &&
     hasWords([run.path, run.sentence, run.workload, subjectName(run), run.seed].join(" "), state)
   );
-}
-
-function hasWords(text: string, state: HashState): boolean {
-  const words = (state["q"] ?? "").toLowerCase().split(/\s+/).filter(Boolean);
-  return words.every((word) => text.toLowerCase().includes(word));
 }

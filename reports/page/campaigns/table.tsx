@@ -1,0 +1,47 @@
+import type { ComponentChildren, VNode } from "preact";
+
+/** A section of a page, which its heading labels for screen readers. */
+export function Section(props: {
+  readonly id: string;
+  readonly title: string;
+  readonly note?: string;
+  readonly children: ComponentChildren;
+}): VNode {
+  const { id, title, note, children } = props;
+  return (
+    <section id={id} aria-labelledby={`${id}-title`}>
+      <h2 id={`${id}-title`}>
+        {title} {note && <small>{note}</small>}
+      </h2>
+      {children}
+    </section>
+  );
+}
+
+/** A table that scrolls sideways. A string in `head` is a plain column heading, and `children` are the rows. */
+export function Table(props: {
+  readonly class?: string;
+  readonly head: readonly (string | VNode)[];
+  readonly children: ComponentChildren;
+}): VNode {
+  return (
+    <div class="scroll">
+      <table class={props.class}>
+        <thead>
+          <tr>{props.head.map((one) => (typeof one === "string" ? <th>{one}</th> : one))}</tr>
+        </thead>
+        <tbody>{props.children}</tbody>
+      </table>
+    </div>
+  );
+}
+
+/** The heading of a column of numbers. */
+export function numeric(title: string, note?: string): VNode {
+  return (
+    <th class="number">
+      {title}
+      {note && [<br />, <small>{note}</small>]}
+    </th>
+  );
+}
