@@ -3,11 +3,21 @@ import type { Driver } from "../interfaces/control.ts";
 import { InputError } from "../interfaces/errors.ts";
 import type { CampaignMeans } from "../run/campaign/plan-campaign.ts";
 import { chooseDriver, driverOfRunning } from "./choose-driver.ts";
+import { parseInteger } from "./terminal/inputs.ts";
 
 type DriverFlags = Parameters<typeof driverOfRunning>[1] & {
   readonly jobs?: string;
   readonly shard?: string;
 };
+
+/** Parses `--jobs` for runs on this machine. */
+export function parseJobs(text: string | undefined, driver: string): number | undefined {
+  const jobs = text === undefined ? undefined : parseInteger("--jobs", text, 1, 256);
+  if ((jobs ?? 1) === 1 || driver !== "process") return jobs;
+  throw new InputError(
+    `--jobs must be 1 with the process driver, got ${text}: a run could take the port of another run's stopped node`,
+  );
+}
 
 /**
  * The driver that starts a campaign's clusters, and one for each existing cluster that it targets. An explicit

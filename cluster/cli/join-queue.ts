@@ -5,8 +5,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Campaign } from "../../workloads/reader/load-campaign.ts";
 import type { Driver, DriverName } from "../interfaces/control.ts";
 import { projectVersion } from "../interfaces/project.ts";
-import { findPeers, otherVersions } from "../run/queue/find-peers.ts";
-import { openRedis, queueError, type Redis } from "../run/queue/open-redis.ts";
+import { findPeers, rejectOtherVersions } from "../run/queue/find-peers.ts";
+import { openRedis, type Redis } from "../run/queue/open-redis.ts";
 import { type Elsewhere, openElsewhere } from "../run/queue/play-elsewhere.ts";
 import type { QueuedRun } from "../run/queue/queued-run.ts";
 import { whyNoWorker } from "../run/queue/watch-queue.ts";
@@ -75,12 +75,7 @@ async function driverOfWorkers(
   const driver = asked === "auto" ? null : (asked as DriverName);
   for (let isTold = false; ; await sleep(1000)) {
     const peers = await findPeers(redis.client);
-    const versions = otherVersions(peers?.workers ?? []);
-    if (versions !== null) {
-      throw queueError(
-        `the workers at ${redis.address.shown} use Whitewater ${versions}, but this campaign uses ${projectVersion}. Install the same version on all machines`,
-      );
-    }
+    rejectOtherVersions(redis, peers, "workers");
     if (driver !== null || peers === null) return driver ?? "docker";
     const own = peers.workers.filter(({ version }) => version === projectVersion);
     const found = (["docker", "process", "sim"] as const).find((name) =>
@@ -97,12 +92,8 @@ async function driverOfWorkers(
 function workerCommand({ address }: Redis, driver: DriverName): string {
   const { shown, hasPassword } = address;
   const url = hasPassword ? shown.replace("//", "//:PASSWORD@") : shown;
-  return typedCommand(
-    "worker",
-    "--queue",
-    url,
-    ...(driver === "docker" ? [] : ["--driver", driver]),
-  );
+  const flags = driver === "docker" ? [] : ["--driver", driver];
+  return typedCommand("worker", "--queue", url, ...flags);
 }
 
 /** The id is stored, so that a resumed campaign finds the results that arrived meanwhile. */

@@ -93,6 +93,6 @@ t.test(
     ).ended;
 
     t.equal(code, 69);
-    t.match(stderr, /Whitewater 9\.8\.7, but this campaign uses \d/);
+    t.match(stderr, /Whitewater 9\.8\.7, but this machine has \d/);
   },
 );

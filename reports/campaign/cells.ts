@@ -36,13 +36,8 @@ export function cellName(run: CampaignRun): CellName {
 
 /** Two cells have the same key only if all their name fields are equal. */
 export function cellKey({ workload, schedule, subject, bug, image }: CellName): string {
-  return JSON.stringify([
-    workload,
-    schedule,
-    subject,
-    bug,
-    ...(image === undefined ? [] : [image]),
-  ]);
+  const fields = [workload, schedule, subject, bug];
+  return JSON.stringify(image === undefined ? fields : [...fields, image]);
 }
 
 type Tested = Pick<CellName, "subject" | "bug" | "image">;
@@ -106,23 +101,32 @@ export function countClasses(runs: readonly CampaignRun[]): ClassCount[] {
     .sort((a, b) => b.count - a.count || (a.class < b.class ? -1 : 1));
 }
 
+/** Groups the items that have the same key, in the order of their first occurrence. */
+export function groupBy<Item>(
+  items: readonly Item[],
+  keyOf: (item: Item) => string,
+): [Item, ...Item[]][] {
+  const groups = new Map<string, [Item, ...Item[]]>();
+  for (const item of items) {
+    const key = keyOf(item);
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [item]);
+    else group.push(item);
+  }
+  return [...groups.values()];
+}
+
 /** The cells, in the order of their first runs. */
 export function cellsOf(runs: readonly CampaignRun[]): Cell[] {
-  const byKey = new Map<string, CampaignRun[]>();
-  for (const run of runs) {
-    const key = cellKey(cellName(run));
-    const before = byKey.get(key);
-    if (before === undefined) byKey.set(key, [run]);
-    else before.push(run);
-  }
-  return [...byKey].map(([key, ofCell]) => {
+  return groupBy(runs, (run) => cellKey(cellName(run))).map((ofCell) => {
+    const name = cellName(ofCell[0]);
     const tookMs = ofCell
       .filter((run) => run.skipped === undefined)
       .map(({ durationMs }) => durationMs)
       .sort((a, b) => a - b);
     return {
-      name: cellName(ofCell[0] as CampaignRun),
-      key,
+      name,
+      key: cellKey(name),
       runs: ofCell,
       counts: countOutcomes(ofCell),
       medianMs: tookMs[(tookMs.length - 1) >> 1] ?? null,

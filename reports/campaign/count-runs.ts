@@ -21,14 +21,10 @@ export function countRuns({ planned = [], runs }: Counted): RunCounts {
   return { planned: all, played, notRun: all - played, ...counts };
 }
 
-const words = {
-  invalid: "invalid",
+const words: Partial<Record<Outcome, string>> = {
   environment: "hit an environment failure",
-  unknown: "unknown",
-  vacuous: "vacuous",
-  valid: "valid",
   skipped: "not run",
-} satisfies Record<Outcome, string>;
+};
 
 /** `1 of 16 runs invalid, 15 valid`; `12 of 300 runs valid, 288 not run`. */
 export function countsInWords(of: Counted): string {
@@ -37,7 +33,7 @@ export function countsInWords(of: Counted): string {
   const occurring = outcomes.filter((outcome) => (ends[outcome] ?? 0) > 0);
   const parts = occurring.map((outcome, place) => {
     const count = formatCount(ends[outcome] ?? 0);
-    return `${count}${place === 0 ? ` of ${plural(planned, "run")}` : ""} ${words[outcome]}`;
+    return `${count}${place === 0 ? ` of ${plural(planned, "run")}` : ""} ${words[outcome] ?? outcome}`;
   });
   return parts.join(", ");
 }

@@ -4,8 +4,6 @@ import { cellName, cellsOf, subjectName } from "./cells.ts";
 
 // Sentences about the evidence that a campaign lacks, for the terminal, reports and notifications.
 
-const namedMax = 5;
-
 /** Why the campaign did not run to its end, one sentence for each reason. */
 export function incompleteInWords({
   stopped,
@@ -62,7 +60,8 @@ function cellTitle(run: CampaignRun): string {
   return `${cell.workload}, ${cell.schedule}, ${subjectName(cell)}`;
 }
 
-function some(titles: readonly string[]): string {
-  const more = titles.length > namedMax ? [`and ${titles.length - namedMax} more`] : [];
-  return [...titles.slice(0, namedMax), ...more].join("; ");
+/** `a; b; and 3 more`. */
+export function some(titles: readonly string[], max = 5): string {
+  const more = titles.length > max ? [`and ${formatCount(titles.length - max)} more`] : [];
+  return [...titles.slice(0, max), ...more].join("; ");
 }

@@ -28,18 +28,12 @@ export function flakinessOf(cells: Iterable<OverNights>): Flakiness[] {
 const order = { mixed: 0, undecided: 1, steady: 2 } as const;
 
 function judge(cell: OverNights): Flakiness {
-  const { valid = 0, invalid = 0, unknown = 0, vacuous = 0, environment = 0 } = cell.counts;
+  const { valid = 0, invalid = 0, skipped: _, ...rest } = cell.counts;
   const decided = valid + invalid;
-  const rest = unknown + vacuous + environment;
-  const kind =
-    valid > 0 && invalid > 0 ? "mixed" : rest > 0 && decided > 0 ? "undecided" : "steady";
-  const undecidedCounts = {
-    ...(unknown > 0 ? { unknown } : {}),
-    ...(vacuous > 0 ? { vacuous } : {}),
-    ...(environment > 0 ? { environment } : {}),
-  };
+  const isPartlyDecided = undecided(cell) > 0 && decided > 0;
+  const kind = valid > 0 && invalid > 0 ? "mixed" : isPartlyDecided ? "undecided" : "steady";
   const interval = wilsonInterval(invalid, decided);
-  return { ...cell, invalid, decided, interval, undecided: undecidedCounts, kind };
+  return { ...cell, invalid, decided, interval, undecided: rest, kind };
 }
 
 /** 0 if all runs agree, and 0.5 if they are split evenly. */
@@ -47,6 +41,6 @@ function evenness({ invalid, decided }: Flakiness): number {
   return decided === 0 ? 0 : Math.min(invalid, decided - invalid) / decided;
 }
 
-function undecided({ counts }: Flakiness): number {
+function undecided({ counts }: OverNights): number {
   return (counts.unknown ?? 0) + (counts.vacuous ?? 0) + (counts.environment ?? 0);
 }

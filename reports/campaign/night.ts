@@ -13,6 +13,7 @@ import {
   cellName,
   cellsOf,
   countOutcomes,
+  groupBy,
   type OutcomeCounts,
 } from "./cells.ts";
 import type { RunDigest } from "./files/digest.ts";
@@ -94,20 +95,14 @@ function versionOf(digest: RunDigest | undefined): string | null {
 
 /** The counts of each cell across all campaigns, by `cellKey`. */
 export function cellsOverNights(nights: readonly Night[]): Map<string, OverNights> {
-  const sums = new Map<string, OverNights>();
-  for (const { cells } of nights) {
-    for (const { name, counts } of cells) {
-      const key = cellKey(name);
-      const before = sums.get(key);
-      sums.set(key, {
-        name,
-        key,
-        counts: addCounts(before?.counts ?? {}, counts),
-        nights: (before?.nights ?? 0) + 1,
-      });
-    }
-  }
-  return sums;
+  const all = nights.flatMap(({ cells }) => cells);
+  return new Map(
+    groupBy(all, ({ name }) => cellKey(name)).map((same) => {
+      const [{ name }] = same;
+      const counts = same.map((cell) => cell.counts).reduce(addCounts, {});
+      return [cellKey(name), { name, key: cellKey(name), counts, nights: same.length }];
+    }),
+  );
 }
 
 export type OverNights = {

@@ -123,7 +123,9 @@ export function scoreBug(
     interval: wilsonInterval(catches.length, trials.length),
     medianSecondsToCatch: median(secondsBetweenCatches(trials)),
     caughtBy,
-    cheapest: cheapest === undefined ? null : pickSchedule(cheapest),
+    cheapest: cheapest
+      ? { seed: cheapest.seed, workload: cheapest.workload, faults: cheapest.faults }
+      : null,
   };
 }
 
@@ -136,10 +138,6 @@ export function scoreCorrect(trials: readonly Trial[]): CorrectScore {
     unknown: trials.filter(({ verdict }) => verdict === "unknown").length,
     alarms: falseAlarms.map(({ seed, workload }) => ({ seed, workload })),
   };
-}
-
-function pickSchedule({ seed, workload, faults }: Trial): BugScore["cheapest"] {
-  return { seed, workload, faults };
 }
 
 function isCaught({ verdict }: Trial): boolean {

@@ -1,5 +1,6 @@
 import { median } from "../median.ts";
 import { subjectName } from "./cells.ts";
+import { some } from "./evidence-gaps.ts";
 import type { Night } from "./night.ts";
 import { type Figure, figures } from "./run-figures.ts";
 
@@ -52,15 +53,11 @@ export function slowdownsInWords(found: readonly Slowdown[]): string[] {
   if (found.length === 0) return [];
   const shown = [...found]
     .sort((a, b) => b.ratio - a.ratio)
-    .slice(0, shownMax)
     .map(
       (one) =>
         `${one.subject}, ${one.figure} (median across runs ${one.ratio.toFixed(1)} times as long)`,
     );
-  const more = found.length - shown.length;
-  return [
-    `Slower than in earlier campaigns: ${shown.join("; ")}${more > 0 ? `; and ${more} more` : ""}.`,
-  ];
+  return [`Slower than in earlier campaigns: ${some(shown, shownMax)}.`];
 }
 
 /** Logarithms of times by cell, so that a doubling counts equally in fast and slow cells. */

@@ -1,3 +1,4 @@
+import { groupBy } from "./cells.ts";
 import { type Finding, findingsByNight } from "./findings/findings-over.ts";
 import type { ListedCampaign } from "./page-data.ts";
 
@@ -22,12 +23,8 @@ export type TrendNight = {
 
 /** Groups sibling campaigns with the same name into trends, most recent first. */
 export function trendsOf(campaigns: readonly ListedCampaign[]): Trend[] {
-  const groups = new Map<string, ListedCampaign[]>();
-  for (const campaign of campaigns) {
-    const key = JSON.stringify([folderOf(campaign), campaign.name]);
-    groups.set(key, [...(groups.get(key) ?? []), campaign]);
-  }
-  return [...groups.values()].map(trendOf).sort((a, b) => (startOf(a) < startOf(b) ? 1 : -1));
+  const groups = groupBy(campaigns, (one) => JSON.stringify([folderOf(one), one.name]));
+  return groups.map(trendOf).sort((a, b) => (startOf(a) < startOf(b) ? 1 : -1));
 }
 
 /** Each campaign's entry in its trend, by the campaign's path. */
@@ -45,8 +42,8 @@ function startOf({ nights }: Trend): string {
   return nights.at(-1)?.campaign.startedAt ?? "";
 }
 
-function trendOf(campaigns: readonly ListedCampaign[]): Trend {
-  const [first] = campaigns as readonly [ListedCampaign, ...ListedCampaign[]];
+function trendOf(campaigns: readonly [ListedCampaign, ...ListedCampaign[]]): Trend {
+  const [first] = campaigns;
   const inOrder = [...campaigns].sort((a, b) => (a.startedAt < b.startedAt ? -1 : 1));
   const known = findingsByNight(inOrder.map((campaign) => ({ ...campaign, base: null })));
   const nights = inOrder.map((campaign, place) => {

@@ -3,9 +3,9 @@ import { type CampaignResult, campaignVerdict, vacuousRuns } from "../campaign/c
 import { subjectName } from "../campaign/cells.ts";
 import { countsInWords } from "../campaign/count-runs.ts";
 import { runTitle } from "../campaign/evidence-gaps.ts";
-import { findingsOver } from "../campaign/findings/findings-over.ts";
-import { type NotedFinding, withNotes } from "../campaign/findings/notes.ts";
-import { type Night, nightOf } from "../campaign/night.ts";
+import { campaignFindings } from "../campaign/findings/campaign-findings.ts";
+import type { NotedFinding } from "../campaign/findings/notes.ts";
+import type { Night } from "../campaign/night.ts";
 import { nightNews } from "../campaign/night-news.ts";
 import { plural } from "../wording/describe.ts";
 import { pasteable } from "../wording/pasteable.ts";
@@ -57,10 +57,9 @@ export function campaignMessage(
 }
 
 function newFindings(result: CampaignResult, earlier: readonly Night[]): NewFinding[] {
-  const all = findingsOver([...earlier, nightOf(result, "")]);
   // Runs are not keyed by folder, because a run has no folder after a full disk.
   const repeats = new Map(result.runs.map((run) => [runTitle(run), run.digest?.repeat]));
-  return withNotes(all, result.notes ?? {}).flatMap((finding) => {
+  return campaignFindings(result, earlier).flatMap((finding) => {
     const state = newsOf(finding, earlier.length === 0);
     if (state === null) return [];
     const { cell, seed, sentence } = finding.last.run;

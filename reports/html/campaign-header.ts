@@ -1,10 +1,11 @@
-import { type CampaignResult, campaignVerdict } from "../campaign/campaign.ts";
+import { type CampaignResult, campaignVerdict, isCaught } from "../campaign/campaign.ts";
+import { countsInWords } from "../campaign/count-runs.ts";
 import { campaignFindings, changesInWords } from "../campaign/findings/campaign-findings.ts";
 import { type FirstLook, firstLook } from "../campaign/first-look.ts";
-import { facts, headline } from "../campaign/headline.ts";
 import type { Night } from "../campaign/night.ts";
 import { nightNews } from "../campaign/night-news.ts";
-import { fileHref } from "../page/campaigns/format.ts";
+import { fileHref, formatDuration } from "../page/campaigns/format.ts";
+import { formatCount, plural } from "../wording/describe.ts";
 import { escapeHtml } from "../wording/escape-html.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";
 
@@ -40,4 +41,29 @@ function firstLookHtml(first: FirstLook | null): string {
       ? name
       : `<a href="${escapeHtml(fileHref("", runDir, "report.html"))}">${name}</a>`;
   return `<p class="first">Start with ${page}: ${escapeHtml(sentence)}</p>\n`;
+}
+
+/** `Campaign nightly: 2 of 12 runs invalid, 10 valid.` */
+function headline(campaign: CampaignResult): string {
+  const { name, runs } = campaign;
+  if (runs.length === 0) return `Campaign ${name} has no finished runs.`;
+  return `Campaign ${name}: ${countsInWords(campaign)}.`;
+}
+
+/** The facts next to the headline, one line each. For a running campaign, `durationMs` is the time so far. */
+function facts({ runs, durationMs, startedAt, canaries = [] }: CampaignResult): string[] {
+  const operations = runs.reduce((sum, { operations: { ok, fail, info } }) => {
+    return sum + ok + fail + info;
+  }, 0);
+  const drivers = [...new Set(runs.flatMap(({ driver }) => driver ?? []))];
+  const caught = canaries.filter(isCaught).length;
+  return [
+    ...(canaries.length === 0
+      ? []
+      : [`${caught} of ${plural(canaries.length, "canary", "canaries")} detected`]),
+    `${formatCount(operations)} operations`,
+    formatDuration(durationMs),
+    ...(drivers.length === 0 ? [] : [`driver ${drivers.join(", ")}`]),
+    startedAt.replace("T", " ").replace(/\.\d+Z$/, " UTC"),
+  ];
 }

@@ -1,5 +1,6 @@
 import type { ServerResponse } from "node:http";
-import { commonHeaders, inertPolicy } from "./headers.ts";
+import type { ManyPage } from "../html/render-many.ts";
+import { commonHeaders, inertPolicy, ownPagePolicy } from "./headers.ts";
 
 /** HEAD requests need no special handling, because Node omits the body. */
 export function answerText(response: ServerResponse, status: number, text: string): void {
@@ -17,10 +18,10 @@ export function answerJson(response: ServerResponse, value: unknown): void {
   });
 }
 
-export function answerHtml(response: ServerResponse, html: string, policy: string): void {
+export function answerPage(response: ServerResponse, { html, scriptHashes }: ManyPage): void {
   answer(response, 200, html, {
     "Content-Type": "text/html; charset=utf-8",
-    "Content-Security-Policy": policy,
+    "Content-Security-Policy": ownPagePolicy(scriptHashes),
   });
 }
 

@@ -1,17 +1,12 @@
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import { once } from "node:events";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { readLedger } from "../campaign/files/ledger.ts";
 import { readNow } from "../campaign/files/read-now.ts";
 import type { CampaignNews } from "../campaign/page-data.ts";
 import { writeReport } from "../store/run-folder.ts";
-import { answerHtml, answerJson, answerText } from "./answer.ts";
-import {
-  commonHeaders,
-  contentTypeOf,
-  inertPolicy,
-  ownPagePolicy,
-  storedPagePolicy,
-} from "./headers.ts";
+import { answerJson, answerPage, answerText } from "./answer.ts";
+import { commonHeaders, contentTypeOf, inertPolicy, storedPagePolicy } from "./headers.ts";
 import { isAllowedHost, isForeign } from "./host.ts";
 import { StoreScanner } from "./listing.ts";
 import { renderCompare, renderHome, renderLiveCampaign } from "./pages.ts";
@@ -55,7 +50,7 @@ export async function serveStore(options: {
       else response.destroy();
     });
   });
-  await listen(server, options);
+  await once(server.listen({ host: options.host, port: options.port }), "listening");
   const { port } = server.address() as AddressInfo;
   const name = options.host.includes(":") ? `[${options.host}]` : options.host;
   return {
@@ -76,16 +71,6 @@ type Context = {
   readonly writing: Map<string, Promise<string>>;
 };
 
-function listen(server: Server, { host, port }: { host: string; port: number }): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once("error", reject);
-    server.listen({ host, port }, () => {
-      server.off("error", reject);
-      resolve();
-    });
-  });
-}
-
 async function handle(
   context: Context,
   request: IncomingMessage,
@@ -100,24 +85,15 @@ async function handle(
   if (request.method !== "GET" && request.method !== "HEAD") {
     return answerText(response, 405, "This server is read-only: use GET or HEAD");
   }
-  const [path = "", search = ""] = splitOnce(request.url ?? "", "?");
+  const [path = "", search = ""] = (request.url ?? "").split(/\?(.*)/s);
   const query = new URLSearchParams(search);
-  if (path === "/") return home(context, response);
+  if (path === "/")
+    return answerPage(response, await renderHome(context.store, await context.scanner.scan()));
   if (path === "/listing.json") return answerJson(response, await context.scanner.scan());
   if (path === "/compare") return compare(context, response, query);
   if (path === "/news.json") return campaignNews(context, response, query);
   if (path.startsWith("/store/")) return storeFile(context, response, path.slice("/store/".length));
   return answerText(response, 404, notThere);
-}
-
-function splitOnce(text: string, separator: string): string[] {
-  const at = text.indexOf(separator);
-  return at < 0 ? [text] : [text.slice(0, at), text.slice(at + 1)];
-}
-
-async function home(context: Context, response: ServerResponse): Promise<void> {
-  const page = await renderHome(context.store, await context.scanner.scan());
-  answerHtml(response, page.html, ownPagePolicy(page.scriptHashes));
 }
 
 async function compare(
@@ -135,7 +111,7 @@ async function compare(
   const page = left && right ? await renderCompare(left, right) : null;
   if (page === null)
     return answerText(response, 404, "The parameters a and b must name two finished runs");
-  return answerHtml(response, page.html, ownPagePolicy(page.scriptHashes));
+  return answerPage(response, page);
 }
 
 async function storeFile(context: Context, response: ServerResponse, path: string): Promise<void> {
@@ -147,7 +123,7 @@ async function storeFile(context: Context, response: ServerResponse, path: strin
   const folder = await resolveInStore(context.store, names.slice(0, -1));
   if (folder !== null && file === "index.html") {
     const page = await renderLiveCampaign(folder, names.slice(0, -1));
-    if (page !== null) return answerHtml(response, page.html, ownPagePolicy(page.scriptHashes));
+    if (page !== null) return answerPage(response, page);
   }
   let found = await openStoreFile(context.store, names);
   if (found === null && folder !== null && file === "report.html") {

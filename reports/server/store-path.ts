@@ -5,13 +5,12 @@ const segmentCharactersMax = 255;
  * and names with separators, NUL or other control characters.
  */
 export function parseUrlPath(path: string): string[] | null {
-  const names: string[] = [];
-  for (const part of path.split("/")) {
-    const name = decoded(part);
-    if (name === null || !isName(name)) return null;
-    names.push(name);
+  try {
+    const names = path.split("/").map(decodeURIComponent);
+    return names.every(isName) ? names : null;
+  } catch {
+    return null; // a malformed escape
   }
-  return names;
 }
 
 /** Like `parseUrlPath`, for a path that is already decoded. The empty string is the store itself. */
@@ -24,14 +23,6 @@ export function parseStorePath(path: string): string[] | null {
 /** The URL of a folder or file of the store. */
 export function storeHref(...names: readonly string[]): string {
   return `/store/${names.map(encodeURIComponent).join("/")}`;
-}
-
-function decoded(part: string): string | null {
-  try {
-    return decodeURIComponent(part);
-  } catch {
-    return null;
-  }
 }
 
 /** Whether a file or folder with this name may be served. */

@@ -1,6 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import { mkdir, readdir, readFile, stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
+import { messageOf } from "porcupine-ts";
 import { misfit } from "../campaign/files/parse-result.ts";
 import { isRecord } from "../campaign/files/shapes.ts";
 import { hasCode, ReportError } from "../errors.ts";
@@ -62,8 +63,7 @@ async function makeEmpty(folder: string): Promise<string | null> {
     return entries.length === 0 ? null : `contains ${entries.slice(0, 3).join(", ")}`;
   } catch (error) {
     if (hasCode(error, "EEXIST") || hasCode(error, "ENOTDIR")) return "is a file";
-    const reason = error instanceof Error ? error.message : String(error);
-    return `cannot be created: ${reason}`;
+    return `cannot be created: ${messageOf(error)}`;
   }
 }
 

@@ -26,7 +26,7 @@ import { type CampaignEnd, runCampaign } from "../../run/campaign/run-campaign.t
 import { shardOf } from "../../run/campaign/shards.ts";
 import { fillAddresses } from "../../run/tell/fill-addresses.ts";
 import { tellOthers } from "../../run/tell/tell-others.ts";
-import { campaignDrivers } from "../campaign-drivers.ts";
+import { campaignDrivers, parseJobs } from "../campaign-drivers.ts";
 import { onThisMachine } from "../choose-driver.ts";
 import type { CampaignQueue } from "../join-queue.ts";
 import { readCampaign } from "../read-campaign.ts";
@@ -157,7 +157,8 @@ export async function campaignCommand(
   // A dry run is always planned for this machine.
   if (flags.queue === undefined || flags.dryRun === true) {
     const drivers = await chooseDrivers(campaign, registries, flags, output.note);
-    const jobs = await jobsOf(flags.jobs, drivers, campaign);
+    const jobs =
+      parseJobs(flags.jobs, drivers.driver.name) ?? (await defaultJobs(drivers, campaign));
     return playCampaign(output, flags, { ...asked, ...drivers, jobs, queue: null });
   }
   const { joinQueue } = await import("../join-queue.ts");
@@ -264,23 +265,15 @@ function budgetOf(text: string | undefined): number | undefined {
   throw new InputError(`--budget must be greater than zero, such as 8h, got ${text}`);
 }
 
-async function jobsOf(
-  text: string | undefined,
+async function defaultJobs(
   { driver: { name }, existing }: Pick<CampaignMeans, "driver" | "existing">,
   { runs }: Campaign,
 ): Promise<number> {
-  if (text === undefined) {
-    if (existing?.size) return 1;
-    const machine = await machineCapacity(name);
-    if (name === "sim") return machine.cores;
-    const nodes = Math.max(...new Set(runs.map(({ workload }) => workload.nodes)));
-    return name === "docker" ? jobsByMachine(nodes, machine) : 1;
-  }
-  const jobs = parseInteger("--jobs", text, 1, 256);
-  if (jobs === 1 || name !== "process") return jobs;
-  throw new InputError(
-    `--jobs must be 1 with the process driver, got ${text}: a run could take the port of another run's stopped node`,
-  );
+  if (existing?.size) return 1;
+  const machine = await machineCapacity(name);
+  if (name === "sim") return machine.cores;
+  const nodes = Math.max(...new Set(runs.map(({ workload }) => workload.nodes)));
+  return name === "docker" ? jobsByMachine(nodes, machine) : 1;
 }
 
 function announcePlan(output: Output, plan: CampaignPlan, means: CampaignMeans): void {

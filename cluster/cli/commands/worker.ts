@@ -1,20 +1,19 @@
 import { availableParallelism } from "node:os";
 import type { Command } from "commander";
 import { plural } from "../../../reports/wording/describe.ts";
-import { InputError } from "../../interfaces/errors.ts";
-import { projectVersion } from "../../interfaces/project.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import type { CampaignMeans } from "../../run/campaign/plan-campaign.ts";
-import { findPeers, otherVersions } from "../../run/queue/find-peers.ts";
-import { openRedis, queueError, type Redis } from "../../run/queue/open-redis.ts";
+import { findPeers, rejectOtherVersions } from "../../run/queue/find-peers.ts";
+import { openRedis } from "../../run/queue/open-redis.ts";
 import type { QueuedRun } from "../../run/queue/queued-run.ts";
 import { takeRuns } from "../../run/queue/take-runs.ts";
+import { parseJobs } from "../campaign-drivers.ts";
 import { chooseDriver, onThisMachine } from "../choose-driver.ts";
 import { withSentSystem } from "../send-system.ts";
 import { runLine } from "../terminal/campaign-progress.ts";
 import { formatError } from "../terminal/errors.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
-import { parseInteger, parseTime } from "../terminal/inputs.ts";
+import { parseTime } from "../terminal/inputs.ts";
 import { type InterruptWords, onStopSignal, watchInterrupts } from "../terminal/interrupt.ts";
 import { createOutput, quietFlag } from "../terminal/output.ts";
 
@@ -72,7 +71,8 @@ async function workerCommand(flags: WorkerFlags): Promise<number> {
   const { json = false, quiet = false } = flags;
   const output = createOutput({ json, quiet, ...process });
   const driver = await chooseDriver(flags.driver, {}, output.note);
-  const jobs = jobsOf(flags.jobs, driver);
+  const jobs =
+    parseJobs(flags.jobs, driver.name) ?? (driver.name === "sim" ? availableParallelism() : 1);
   // With a lower limit, a brief stall on a busy machine would look like a dead worker.
   const goneAfterMs = Math.max(1000, parseTime("--gone-after", flags.goneAfter, "30s"));
   const registries = await loadRegistries();
@@ -91,7 +91,7 @@ async function workerCommand(flags: WorkerFlags): Promise<number> {
     return { driver: able, registries: known, flags: run.flags, jobs, budgetMs: Infinity };
   };
   try {
-    await rejectOtherVersions(redis);
+    rejectOtherVersions(redis, await findPeers(redis.client), "campaigns");
     output.note(
       `waiting for runs from ${redis.address.shown} (${driver.name} driver, ${plural(jobs, "job")})`,
     );
@@ -109,23 +109,4 @@ async function workerCommand(flags: WorkerFlags): Promise<number> {
     interrupt.dispose();
     forget();
   }
-}
-
-/** A campaign of another version would wait forever. */
-async function rejectOtherVersions({ client, address }: Redis): Promise<void> {
-  const peers = await findPeers(client);
-  const versions = otherVersions(peers?.campaigns ?? []);
-  if (versions === null) return;
-  throw queueError(
-    `the campaigns at ${address.shown} use Whitewater ${versions}, but this worker uses ${projectVersion}. Install the same version on all machines`,
-  );
-}
-
-function jobsOf(text: string | undefined, { name }: { readonly name: string }): number {
-  if (text === undefined) return name === "sim" ? availableParallelism() : 1;
-  const jobs = parseInteger("--jobs", text, 1, 256);
-  if (jobs === 1 || name !== "process") return jobs;
-  throw new InputError(
-    `--jobs must be 1 with the process driver, got ${text}: a run could take the port of another run's stopped node`,
-  );
 }

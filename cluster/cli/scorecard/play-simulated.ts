@@ -21,41 +21,36 @@ export const playSimulated: PlayTrials = trialsBy(({ isStepwise, ...options }) =
 
 /** Simulated trials that `play` executes. */
 export function trialsBy(play: PlaySpec): PlayTrials {
-  return ({ workloads, bug }, seeds, limits) => playTrials(play, { workloads, bug }, seeds, limits);
-}
-
-async function playTrials(
-  play: PlaySpec,
-  ...[{ workloads, bug }, seeds, limits]: Parameters<PlayTrials>
-): Promise<Trial[]> {
-  const { budgetSeconds, runsMax = Number.POSITIVE_INFINITY, soft, hard } = limits;
-  const trials: Trial[] = [];
-  let spent = 0;
-  let started = 0;
-  let isCaught = false;
-  const next = (): number | undefined => {
-    if (isCaught && limits.stopsWhenCaught === true) return undefined;
-    if (soft.aborted || spent >= budgetSeconds || started >= runsMax) return undefined;
-    return seeds.first + seeds.step * started++;
+  return async ({ workloads, bug }, seeds, limits) => {
+    const { budgetSeconds, runsMax = Number.POSITIVE_INFINITY, soft, hard } = limits;
+    const trials: Trial[] = [];
+    let spent = 0;
+    let started = 0;
+    let isCaught = false;
+    const next = (): number | undefined => {
+      if (isCaught && limits.stopsWhenCaught === true) return undefined;
+      if (soft.aborted || spent >= budgetSeconds || started >= runsMax) return undefined;
+      return seeds.first + seeds.step * started++;
+    };
+    let resultMs = performance.now();
+    const onResult = (result: SeedResult): void => {
+      const sinceMs = performance.now() - resultMs;
+      resultMs += sinceMs;
+      if ("error" in result) {
+        // Errors also use up the budget, so that the loop ends even if every run fails.
+        spent += sinceMs / 1000;
+        limits.onError(result.seed, result.error);
+        return;
+      }
+      const trial = trialOf(result, workloads);
+      spent += trial.seconds;
+      isCaught ||= trial.verdict === "invalid";
+      trials.push(trial);
+    };
+    const spec = { workloads, bug, repeats: "none" } as const;
+    await play({ spec, next, onResult, isStepwise: limits.stopsWhenCaught === true, hard });
+    return trials;
   };
-  let resultMs = performance.now();
-  const onResult = (result: SeedResult): void => {
-    const sinceMs = performance.now() - resultMs;
-    resultMs += sinceMs;
-    if ("error" in result) {
-      // Errors also use up the budget, so that the loop ends even if every run fails.
-      spent += sinceMs / 1000;
-      limits.onError(result.seed, result.error);
-      return;
-    }
-    const trial = trialOf(result, workloads);
-    spent += trial.seconds;
-    isCaught ||= trial.verdict === "invalid";
-    trials.push(trial);
-  };
-  const spec = { workloads, bug, repeats: "none" } as const;
-  await play({ spec, next, onResult, isStepwise: limits.stopsWhenCaught === true, hard });
-  return trials;
 }
 
 function trialOf(

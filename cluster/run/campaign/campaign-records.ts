@@ -1,5 +1,5 @@
 import type { CampaignRun, CellName, PlannedCell } from "../../../reports/campaign/campaign.ts";
-import { cellKey } from "../../../reports/campaign/cells.ts";
+import { cellKey, groupBy } from "../../../reports/campaign/cells.ts";
 import type { RunResult } from "../../../reports/result.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
 
@@ -89,11 +89,5 @@ export function runFolders(cells: readonly Cell[]): string[] {
 }
 
 export function plannedCells(cells: readonly Cell[]): PlannedCell[] {
-  const planned = new Map<string, PlannedCell>();
-  for (const cell of cells) {
-    const name = cellNameOf(cell);
-    const key = cellKey(name);
-    planned.set(key, { ...name, runs: (planned.get(key)?.runs ?? 0) + 1 });
-  }
-  return [...planned.values()];
+  return groupBy(cells.map(cellNameOf), cellKey).map((same) => ({ ...same[0], runs: same.length }));
 }

@@ -10,6 +10,7 @@ import { cellKey, cellName } from "../../../reports/campaign/cells.ts";
 import { readLedger } from "../../../reports/campaign/files/ledger.ts";
 import { inspectCampaign } from "../../../reports/campaign/files/read-campaign.ts";
 import { readLastNow, readNow } from "../../../reports/campaign/files/read-now.ts";
+import { isPlayed as isComplete } from "../../../reports/campaign/run-figures.ts";
 import { hasCampaignReports } from "../../../reports/store/campaign-folder.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
 import { InputError } from "../../interfaces/errors.ts";
@@ -138,8 +139,7 @@ export function hasRunsLeft(
   return canRunAny(left, means);
 }
 
+/** An anomaly counts even if its run was interrupted. */
 function isPlayed(run: CampaignRun): boolean {
-  const outcome = outcomeOf(run);
-  if (outcome === "invalid") return true;
-  return outcome !== "skipped" && outcome !== "environment" && run.interrupted !== true;
+  return outcomeOf(run) === "invalid" || isComplete(run);
 }

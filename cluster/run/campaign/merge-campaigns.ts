@@ -8,7 +8,7 @@ import type {
   Notes,
   PlannedCell,
 } from "../../../reports/campaign/campaign.ts";
-import { cellKey } from "../../../reports/campaign/cells.ts";
+import { cellKey, groupBy } from "../../../reports/campaign/cells.ts";
 import { writeHeader } from "../../../reports/campaign/files/header.ts";
 import { rewriteLedger } from "../../../reports/campaign/files/ledger.ts";
 import { readCampaign, readEarlierNights } from "../../../reports/campaign/files/read-campaign.ts";
@@ -119,21 +119,18 @@ function rejectCommonRuns(parts: readonly Part[]): void {
 }
 
 function mergePlanned(results: readonly CampaignResult[]): PlannedCell[] {
-  const planned = new Map<string, PlannedCell>();
-  for (const cell of results.flatMap((result) => result.planned ?? [])) {
-    const { runs = 0 } = planned.get(cellKey(cell)) ?? {};
-    planned.set(cellKey(cell), { ...cell, runs: runs + cell.runs });
-  }
-  return [...planned.values()];
+  const all = results.flatMap(({ planned = [] }) => planned);
+  return groupBy(all, cellKey).map((cells) => {
+    return { ...cells[0], runs: cells.reduce((sum, { runs }) => sum + runs, 0) };
+  });
 }
 
 /** Every machine ran the canaries, and all of those attempts count. */
 function mergeCanaries(results: readonly CampaignResult[]): CanaryResult[] {
-  const runs = new Map<string, CampaignRun[]>();
-  for (const canary of results.flatMap((result) => result.canaries ?? [])) {
-    runs.set(canary.name, [...(runs.get(canary.name) ?? []), ...canary.runs]);
-  }
-  return [...runs].map(([name, own]) => ({ name, runs: own }));
+  const all = results.flatMap(({ canaries = [] }) => canaries);
+  return groupBy(all, ({ name }) => name).map((same) => {
+    return { name: same[0].name, runs: same.flatMap(({ runs }) => runs) };
+  });
 }
 
 /** Copies the run folders into the merged campaign, and returns the runs with their new paths. */

@@ -1,5 +1,6 @@
 import type { Redis as Client } from "ioredis";
 import { projectVersion } from "../../interfaces/project.ts";
+import { queueError, type Redis } from "./open-redis.ts";
 import { type Kind, prefix } from "./queued-run.ts";
 
 export type Peers = { readonly workers: readonly Kind[]; readonly campaigns: readonly Kind[] };
@@ -30,6 +31,19 @@ function readPeers(list: string, database: number): Peers {
     else if (role === "qe") campaigns.push(kind);
   }
   return { workers, campaigns };
+}
+
+/** Throws if all `others` have another version, because both sides would wait forever. */
+export function rejectOtherVersions(
+  { address }: Redis,
+  peers: Peers | null,
+  others: keyof Peers,
+): void {
+  const versions = otherVersions(peers?.[others] ?? []);
+  if (versions === null) return;
+  throw queueError(
+    `the ${others} at ${address.shown} use Whitewater ${versions}, but this machine has ${projectVersion}. Install the same version on all machines`,
+  );
 }
 
 /** The versions of `peers` if none matches this version. Null if one matches or there are no peers. */

@@ -1,3 +1,4 @@
+import { messageOf } from "porcupine-ts";
 import {
   type CampaignResult,
   type CampaignRun,
@@ -55,8 +56,9 @@ export async function tellOthers(
       try {
         await postJson(address, bodies[name], options);
       } catch (error) {
-        const reason = error instanceof Error ? error.message : String(error);
-        options.onWarning(`${labels[name]} failed: ${reason}. This does not affect the verdict`);
+        options.onWarning(
+          `${labels[name]} failed: ${messageOf(error)}. This does not affect the verdict`,
+        );
       }
     }),
   );

@@ -1,5 +1,6 @@
 import { appendFileSync, statSync, truncateSync } from "node:fs";
 import { join } from "node:path";
+import { parseJsonLine } from "../../nodes/byte-lines.ts";
 import { writeWhole } from "../../store/write-whole.ts";
 import type { CampaignRun } from "../campaign.ts";
 import { parseRun } from "./parse-run.ts";
@@ -41,11 +42,5 @@ export async function readLedger(folder: string): Promise<CampaignRun[]> {
 
 /** Parses the run log. A torn last line and damaged lines are skipped. */
 export function parseLedger(text: string): CampaignRun[] {
-  return text.split("\n").flatMap((line) => {
-    try {
-      return parseRun(JSON.parse(line)) ?? [];
-    } catch {
-      return [];
-    }
-  });
+  return text.split("\n").flatMap((line) => parseRun(parseJsonLine(line)) ?? []);
 }

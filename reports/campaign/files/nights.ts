@@ -1,6 +1,7 @@
 import { appendFile } from "node:fs/promises";
 import { join } from "node:path";
 import { hasCode, ReportError } from "../../errors.ts";
+import { parseJsonLine } from "../../nodes/byte-lines.ts";
 import type { Night } from "../night.ts";
 import { readPlain } from "./read-plain-file.ts";
 import { isNumber, isRecord, isText } from "./shapes.ts";
@@ -57,14 +58,10 @@ export async function appendNights(
 
 async function readLines(parent: string): Promise<Record<string, unknown>[]> {
   const text = (await readPlain(join(parent, nightsFile), bytesMax)) ?? "";
-  return text.split("\n").flatMap((line) => {
-    try {
-      const value: unknown = JSON.parse(line);
-      return isRecord(value) ? [value] : [];
-    } catch {
-      return [];
-    }
-  });
+  return text
+    .split("\n")
+    .map(parseJsonLine<unknown>)
+    .filter(isRecord);
 }
 
 function isRemembered(

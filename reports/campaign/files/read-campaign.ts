@@ -7,7 +7,7 @@ import { headerFile } from "./header.ts";
 import { readLedger } from "./ledger.ts";
 import { appendNights, type RememberedNight, readNights } from "./nights.ts";
 import { parseRun } from "./parse-run.ts";
-import { readPlain } from "./read-plain-file.ts";
+import { readJson } from "./read-plain-file.ts";
 import { isListOf, isNumber, isRecord, isText } from "./shapes.ts";
 
 /** Enough for about fifty thousand runs. */
@@ -26,28 +26,19 @@ export async function inspectCampaign(folder: string): Promise<{
   readonly result: CampaignResult | null;
   readonly file: "current" | "behind" | "damaged" | "foreign";
 }> {
-  const value = await readJson(join(folder, "campaign.json"));
+  const value = await readJson(join(folder, "campaign.json"), bytesMax);
   const stored = parseCampaign(value);
-  if (value !== undefined && stored === null) return { result: null, file: "foreign" };
+  if (value !== null && stored === null) return { result: null, file: "foreign" };
   const runs = await readLedger(folder);
   if (stored !== null && runs.length <= stored.runs.length) {
     return { result: stored, file: "current" };
   }
-  const header = parseCampaign(await readJson(join(folder, headerFile))) ?? stored;
+  const header = parseCampaign(await readJson(join(folder, headerFile), bytesMax)) ?? stored;
   const durationMs = Math.max(header?.durationMs ?? 0, stored?.durationMs ?? 0);
   return {
     result: header && { ...header, durationMs, runs },
     file: stored === null ? "damaged" : "behind",
   };
-}
-
-/** Undefined for a file that is missing or is not complete JSON. */
-async function readJson(file: string): Promise<unknown> {
-  try {
-    return JSON.parse((await readPlain(file, bytesMax)) ?? "");
-  } catch {
-    return undefined;
-  }
 }
 
 /** Returns the earlier campaigns with this name in sibling folders, in time order. Their `base` is relative to the folder. */
@@ -148,15 +139,10 @@ function canariesIn({ canaries }: Unread): Pick<CampaignResult, "canaries"> {
 type Unread = Omit<CampaignResult, "runs"> & { readonly runs: readonly unknown[] };
 
 function isCampaign(value: unknown): value is Unread {
-  if (typeof value !== "object" || value === null) return false;
-  const { whitewater, name, startedAt, durationMs, runs } = value as Record<string, unknown>;
-  return (
-    whitewater === 1 &&
-    typeof name === "string" &&
-    typeof startedAt === "string" &&
-    typeof durationMs === "number" &&
-    Array.isArray(runs)
-  );
+  if (!isRecord(value)) return false;
+  const { whitewater, name, startedAt, durationMs, runs } = value;
+  const hasFields = [name, startedAt].every(isText) && isNumber(durationMs);
+  return whitewater === 1 && hasFields && Array.isArray(runs);
 }
 
 function notesIn(notes: unknown): Notes | null {
@@ -168,7 +154,7 @@ function plannedIn({ planned }: Unread): PlannedCell[] {
   return planned.filter(
     (cell: Partial<PlannedCell> | null) =>
       cell !== null &&
-      [cell.workload, cell.schedule, cell.subject].every((name) => typeof name === "string") &&
+      [cell.workload, cell.schedule, cell.subject].every(isText) &&
       typeof cell.runs === "number",
   );
 }

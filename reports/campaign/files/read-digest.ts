@@ -1,13 +1,14 @@
 import { readdir } from "node:fs/promises";
 import { basename, join } from "node:path";
 import type { Op } from "porcupine-ts";
+import { parseJsonLine } from "../../nodes/byte-lines.ts";
 import { eachLine } from "../../nodes/file-lines.ts";
 import type { RunResult } from "../../result.ts";
 import type { RoleTurn } from "../coverage.ts";
 import { createFigureReader } from "../history-figures.ts";
 import { digestOf, type RunDigest } from "./digest.ts";
 import { parseResult } from "./parse-result.ts";
-import { readPlain } from "./read-plain-file.ts";
+import { readJson } from "./read-plain-file.ts";
 
 /**
  * Reads the data for multi-run pages from a RUN_DIR, line by line. Damaged or missing files give fewer figures instead of an
@@ -16,7 +17,7 @@ import { readPlain } from "./read-plain-file.ts";
 export async function readDigest(runDir: string, result: RunResult): Promise<RunDigest> {
   const reader = createFigureReader();
   await eachText(join(runDir, "history.jsonl"), (line) => {
-    const op = parse(line);
+    const op = parseJsonLine(line);
     if (isOp(op)) reader.push(op);
   });
   const turns = await readTurns(join(runDir, "trace"));
@@ -28,7 +29,7 @@ const resultBytesMax = 64 * 2 ** 20;
 
 /** Returns null if the file is missing, truncated, from another version, or not a regular file. */
 export async function readResultFile(file: string): Promise<RunResult | null> {
-  return parseResult(parse((await readPlain(file, resultBytesMax)) ?? ""));
+  return parseResult(await readJson(file, resultBytesMax));
 }
 
 async function readTurns(folder: string): Promise<Record<string, RoleTurn[]>> {
@@ -39,7 +40,7 @@ async function readTurns(folder: string): Promise<Record<string, RoleTurn[]>> {
     await eachText(join(folder, file), (line) => {
       // Most lines are log entries, so parse only the relevant lines.
       if (!line.includes('"kind":"role"') && !line.includes('"kind":"start"')) return;
-      const turn = turnOf(parse(line));
+      const turn = turnOf(parseJsonLine(line));
       if (turn !== null) ofNode.push(turn);
     });
     if (ofNode.length > 0) turns[basename(file, ".jsonl")] = ofNode;
@@ -59,14 +60,6 @@ async function eachText(file: string, take: (line: string) => void): Promise<voi
   await eachLine(file, (bytes, from, end) => take(bytes.toString("utf8", from, end))).catch(
     () => undefined,
   );
-}
-
-function parse(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
 }
 
 function isOp(value: unknown): value is Op {

@@ -1,7 +1,8 @@
 import { hostname } from "node:os";
 import { join } from "node:path";
+import { hasCode } from "../../errors.ts";
 import { type Now, nowFile } from "./now.ts";
-import { readPlain } from "./read-plain-file.ts";
+import { readJson } from "./read-plain-file.ts";
 import { isListOf, isNumber, isRecord, isText } from "./shapes.ts";
 
 const bytesMax = 2 ** 20;
@@ -14,13 +15,8 @@ export async function readNow(folder: string): Promise<Now | null> {
 
 /** Like `readNow`, but also returns the last status of a process that was killed. */
 export async function readLastNow(folder: string): Promise<Now | null> {
-  const text = await readPlain(join(folder, nowFile), bytesMax);
-  try {
-    const now: unknown = JSON.parse(text ?? "null");
-    return isNow(now) ? now : null;
-  } catch {
-    return null;
-  }
+  const now = await readJson(join(folder, nowFile), bytesMax);
+  return isNow(now) ? now : null;
 }
 
 const silentMsMax = 3_600_000;
@@ -32,8 +28,7 @@ function isAlive({ pid, host, updatedAt }: Now): boolean {
   try {
     process.kill(pid, 0);
   } catch (error) {
-    const isForeign = error instanceof Error && "code" in error && error.code === "EPERM";
-    if (!isForeign) return false;
+    if (!hasCode(error, "EPERM")) return false;
   }
   return silentMs < silentMsMax;
 }

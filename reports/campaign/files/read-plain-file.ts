@@ -1,5 +1,11 @@
 import { constants } from "node:fs";
 import { open } from "node:fs/promises";
+import { parseJsonLine } from "../../nodes/byte-lines.ts";
+
+/** Like `readPlain`, and also returns null for anything but complete JSON. */
+export async function readJson(file: string, bytesMax: number): Promise<unknown> {
+  return parseJsonLine((await readPlain(file, bytesMax)) ?? "");
+}
 
 /**
  * Reads a regular file of at most `bytesMax` bytes. Returns null for a missing or larger file, a symlink (which may lead out

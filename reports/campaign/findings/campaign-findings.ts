@@ -1,5 +1,6 @@
-import { formatCount, plural } from "../../wording/describe.ts";
+import { plural } from "../../wording/describe.ts";
 import type { CampaignResult } from "../campaign.ts";
+import { some } from "../evidence-gaps.ts";
 import { type Night, nightOf } from "../night.ts";
 import { slowdowns, slowdownsInWords } from "../slower-night.ts";
 import { type Finding, findingsOver } from "./findings-over.ts";
@@ -52,9 +53,8 @@ export function changesInWords(
 
 function listed(title: string, findings: readonly NotedFinding[]): string[] {
   if (findings.length === 0) return [];
-  const shown = findings.slice(0, shownMax).map(({ name, runsNow }) => {
+  const shown = findings.map(({ name, runsNow }) => {
     return runsNow === 0 ? name : `${name} (${plural(runsNow, "run")})`;
   });
-  const more = findings.length - shown.length;
-  return [`${title}: ${shown.join("; ")}${more > 0 ? `; and ${formatCount(more)} more` : ""}.`];
+  return [`${title}: ${some(shown, shownMax)}.`];
 }
