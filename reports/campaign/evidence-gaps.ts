@@ -41,7 +41,7 @@ export function vacuousInWords(
   const { runs, cells, total, maxPercent, isOverShare } = vacuousRuns(result);
   if (runs.length === 0) return [];
   const count = `${runs.length} of ${plural(total, "run")} proved nothing`;
-  const limit = `the limit of ${maxPercent} % (maxVacuous)`;
+  const limit = `the limit of ${maxPercent}% (maxVacuous)`;
   const alarms = [
     ...(cells.length === 0 ? [] : [`Every run was vacuous in ${some(cells.map(cellTitle))}.`]),
     ...(isOverShare ? [`${count}, which exceeds ${limit}.`] : []),

@@ -90,7 +90,7 @@ t.test("the page and the table show all results and escape markup", async (t) =>
   const page = renderScorecardPage(card);
 
   t.match(page, "1 of 2 planted bugs caught; no false alarms in 1 run of the correct build.");
-  t.match(page, "50.0 %, between 9.5 % and 90.5 %");
+  t.match(page, "50.0%, between 9.5% and 90.5%");
   t.match(page, "cheapest: w, seed 7, 2 kill");
   t.match(page, "needs a chain of leaders");
   t.match(page, "No longer caught");

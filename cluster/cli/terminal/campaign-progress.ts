@@ -93,7 +93,7 @@ function resultOf(run: CampaignRun): string {
   const found = anomalyClassOf(run);
   if (found !== null) return headlineOf(classes[found].title.toLowerCase(), digest?.key ?? null);
   const outcome = outcomeOf(run);
-  if (outcome === "skipped") return `skipped: ${run.skipped}`;
+  if (outcome === "skipped") return `skipped: ${run.skipped?.replaceAll(/\n */g, " ")}`;
   if (outcome === "environment") return `environment failure: ${run.environment}`;
   if (outcome !== "valid") return run.sentence;
   return plural(operations.ok + operations.fail + operations.info, "op");

@@ -73,7 +73,7 @@ t.test("a negligible difference is neither better nor worse", async (t) => {
   const [comparison] = compareBuilds({ runs });
 
   t.match(comparison?.figures, [{ worth: "slight" }, { worth: "worse" }]);
-  t.match(comparison && comparisonInWords(comparison), /No other difference of 1 % or more/);
+  t.match(comparison && comparisonInWords(comparison), /No other difference of 1% or more/);
 });
 
 t.test("three runs never show that a build is better or worse", async (t) => {

@@ -37,7 +37,7 @@ export function comparisonInWords(comparison: BuildComparison): string {
   const other = figures.some(({ worth }) => worth === "worse" || worth === "better")
     ? "other "
     : "";
-  const size = figures.some(({ worth }) => worth === "slight") ? " of 1 % or more" : "";
+  const size = figures.some(({ worth }) => worth === "slight") ? " of 1% or more" : "";
   return [
     `${next} compared with ${old}: ${plural(pairs, "pair")} of runs in ${plural(cells, "cell")}.`,
     ...listed("Worse", "worse"),

@@ -133,9 +133,9 @@ function Row({ row }: { row: ComparedRow }): VNode {
   );
 }
 
-/** `+24 %`, or `×12` for ratios of 2 and above. */
+/** `+24%`, or `×12` for ratios of 2 and above. */
 function formatRatio(ratio: number): string {
   if (ratio >= 2) return `×${ratio.toFixed(ratio < 10 ? 1 : 0)}`;
   const percent = (ratio - 1) * 100;
-  return `${percent > 0 ? "+" : "−"}${Math.abs(percent).toFixed(0)} %`;
+  return `${percent > 0 ? "+" : "−"}${Math.abs(percent).toFixed(0)}%`;
 }

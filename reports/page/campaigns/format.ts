@@ -20,10 +20,10 @@ export function formatRunDuration(run: {
   return `${formatDuration(run.durationMs)}${run.driver === "sim" ? " simulated" : ""}`;
 }
 
-/** `12 %`. */
+/** `12%`. */
 export function formatShare(share: number): string {
   const percent = share * 100;
-  return `${percent > 0 && percent < 1 ? percent.toFixed(1) : percent.toFixed(0)} %`;
+  return `${percent > 0 && percent < 1 ? percent.toFixed(1) : percent.toFixed(0)}%`;
 }
 
 /** The URL of a file in a folder. Each part of the path is encoded as one segment, whatever it contains. */

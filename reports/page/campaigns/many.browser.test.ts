@@ -227,7 +227,7 @@ t.test("a served trend is sorted and selected, and the URL records it", { skip }
   await page.waitForSelector("#page[data-ready]");
   const trend = page.locator("#trends tbody tr");
   t.equal(await trend.count(), 1, "what came once has no trend");
-  t.match(await trend.textContent(), /nightly.*2.*1 new finding.*\+100 %/);
+  t.match(await trend.textContent(), /nightly.*2.*1 new finding.*\+100%/);
   t.equal(await trend.locator(".night-strip a").count(), 2);
   const rows = page.locator("#campaigns tbody tr");
   t.match(await rows.last().textContent(), "night-2", "the longest at the end");

@@ -68,7 +68,7 @@ function ComparisonTable({ comparison }: { comparison: BuildComparison }): VNode
 const worths: Readonly<Record<Worth, { readonly words: string; readonly tone: string }>> = {
   worse: { words: "worse", tone: "tone invalid" },
   better: { words: "better", tone: "tone valid" },
-  slight: { words: "below 1 %", tone: "hint" },
+  slight: { words: "below 1%", tone: "hint" },
   chance: { words: "not significant", tone: "hint" },
   few: { words: "too few pairs", tone: "hint" },
 };

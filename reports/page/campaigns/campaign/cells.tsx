@@ -27,7 +27,7 @@ export function FlakySection(props: {
             head={[
               "Cell",
               numeric("Invalid"),
-              <th class="wide-column">Rate (95 % confidence interval)</th>,
+              <th class="wide-column">Rate (95% confidence interval)</th>,
               "Inconclusive",
             ]}
           >

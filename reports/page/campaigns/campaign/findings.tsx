@@ -110,7 +110,7 @@ function Rate({ finding }: { finding: NotedFinding }): VNode {
   const { seen, runs } = rateOf(finding);
   return (
     <span>
-      {Math.round((100 * seen) / Math.max(1, runs))} %<br />
+      {Math.round((100 * seen) / Math.max(1, runs))}%<br />
       <small>
         {formatCount(seen)} of {plural(runs, "run")}
         <br />

@@ -149,7 +149,7 @@ function DurationChange({ night }: { night: TrendNight | undefined }): VNode | n
     <small title="compared with the previous campaign">
       {" "}
       {percent > 0 ? "+" : "−"}
-      {formatCount(Math.abs(percent))} %
+      {formatCount(Math.abs(percent))}%
     </small>
   );
 }
