@@ -32,7 +32,19 @@ t.test("a history is exported as EDN, and check reads it", async (t) => {
 t.test("a run is exported as a trace, from its folder or its history", async (t) => {
   const folder = t.testdir();
   const run = join(folder, "run");
-  const args = ["sim-default", "--duration", "3s", "--driver", "sim", "--seed", "3", "--out", run];
+  const args = [
+    "sim-default",
+    "--nemesis",
+    "none",
+    "--duration",
+    "500ms",
+    "--driver",
+    "sim",
+    "--seed",
+    "3",
+    "--out",
+    run,
+  ];
   await callCli("run", ...args);
 
   const exported = await callCli(

@@ -11,11 +11,11 @@ t.test("a run's folder is run again with its driver, seed and bug", async (t) =>
     const { bug } = JSON.parse(readFileSync(join(folder, out, "result.json"), "utf8"));
     return { bug, history: operations.join("\n") };
   };
-  const first = await play("sim-default", "first", {
+  const first = await play("kvsrv-unreliable", "first", {
     driver: "sim",
     seed: 3,
-    bug: "M28",
-    duration: "3s",
+    bug: "K1",
+    duration: "500ms",
   });
   const stored = join(folder, "first");
   t.same(await play(stored, "again"), first);

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Ajv } from "ajv";
-import t from "tap";
+import t, { type Test } from "tap";
 import { resultSchema } from "../../reports/exports/result-schema.ts";
 import { runCli, startCli } from "../testing/cli.ts";
 import { callCli } from "./testing/call-cli.ts";
@@ -33,18 +33,27 @@ function runArgs(folder: string): string[] {
   return ["run", join(folder, "tiny.yaml"), "--driver", "process", "--out", out, "--seed", "5"];
 }
 
-/** Command lines of all processes that mention the folder of a run. */
-function processesNaming(text: string): string[] {
-  return readdirSync("/proc")
-    .filter((name) => /^\d+$/.test(name))
-    .flatMap((pid) => {
-      try {
-        return [readFileSync(`/proc/${pid}/environ`, "utf8")];
-      } catch {
-        return []; // it exited, or belongs to another user
-      }
-    })
-    .filter((environ) => environ.includes(text));
+/** The same workload, with a fault that begins at once, for tests that only need the load to have started. */
+const prompt = workload
+  .replace("first: 1s, last: 3s", "first: 0s, last: 1s")
+  .replace("every: 3s, for: 1500ms", "every: 500ms, for: 1s");
+
+/** A zombie's environment is empty, so it does not count. */
+function isRunning(pid: number): boolean {
+  try {
+    return readFileSync(`/proc/${pid}/environ`).length > 0;
+  } catch {
+    return false;
+  }
+}
+
+/** Starts a long run, and returns it with its nodes' processes once a node is paused. */
+async function startLongRun(t: Test) {
+  const folder = t.testdir({ "tiny.yaml": prompt.replace("DURATION", "60s") });
+  const run = startCli([...runArgs(folder), "--json"]);
+  await run.until(/\] pause n/);
+  const nodes = ["n1", "n2", "n3"].map((node) => nodeOf(run.child.pid, node));
+  return { ...run, nodes, out: join(folder, "out") };
 }
 
 /** The process of one node that the orchestrator has started. */
@@ -66,7 +75,11 @@ function nodeOf(orchestrator: number | undefined, node: string): number {
 }
 
 t.test("a run prints one JSON value, and writes its documented files", async (t) => {
-  const folder = t.testdir({ "tiny.yaml": workload.replace("DURATION", "7s") });
+  const folder = t.testdir({
+    "tiny.yaml": workload
+      .replace("first: 1s, last: 3s", "first: 500ms, last: 1s")
+      .replace("DURATION", "5s"),
+  });
 
   const { code, stdout, stderr } = await runCli(...runArgs(folder), "--json");
 
@@ -97,14 +110,14 @@ t.test("a run prints one JSON value, and writes its documented files", async (t)
 t.test(
   "a node that crashes is a finding, but a node that is killed from outside is not",
   async (t) => {
-    const elsewhere = workload.replace("nodes: leader", "nodes: [[n1]]");
-    const folder = t.testdir({ "tiny.yaml": elsewhere.replace("DURATION", "5s") });
+    const elsewhere = prompt.replace("nodes: leader", "nodes: [[n1]]");
+    const folder = t.testdir({ "tiny.yaml": elsewhere.replace("DURATION", "3s") });
     for (const [signal, code] of [
       ["SIGABRT", 1],
       ["SIGKILL", 69],
     ] as const) {
       const out = join(folder, signal);
-      const run = startCli([...runArgs(folder), "--out", out, "--json"]);
+      const run = startCli([...runArgs(folder), "--out", out]);
       await run.until(/\] pause n/);
       process.kill(nodeOf(run.child.pid, "n2"), signal);
       const ended = await run.ended;
@@ -113,11 +126,12 @@ t.test(
       const exits = checks.filter(({ checker }: { checker: string }) => checker === "exits");
       if (signal === "SIGKILL") {
         t.same(exits, []);
+        t.match(ended.stderr, /^error: environment failure: n2 /m);
         t.match(environment, [/^n2 was killed by the host.*SIGKILL/]);
         continue;
       }
       t.match(exits, [{ verdict: "invalid", anomalies: [{ kind: "gave-up", nodes: ["n2"] }] }]);
-      t.match(JSON.parse(ended.stdout).sentence, /n2 crashed: .*SIGABRT/);
+      t.match(ended.stdout, /✗ exits .*n2 crashed: [^\n]*SIGABRT.*Last log lines of n2/s);
       t.match(readFileSync(join(out, "report.md"), "utf8"), /^## .*\bn2\b/m);
       t.same(environment, []);
     }
@@ -125,24 +139,22 @@ t.test(
 );
 
 t.test("Ctrl-C ends a run gracefully: 130, history checked, nothing left running", async (t) => {
-  const folder = t.testdir({ "tiny.yaml": workload.replace("DURATION", "60s") });
-  const run = startCli([...runArgs(folder), "--json"]);
+  const run = await startLongRun(t);
 
-  await run.until(/\] pause n/);
+  await run.until(/\] resume n/);
   run.child.kill("SIGINT");
   const { code, stdout, stderr } = await run.ended;
 
   t.equal(code, 130, stderr);
   t.ok(JSON.parse(stdout).operations.ok > 0);
-  t.ok(existsSync(join(folder, "out", "report.html")));
-  t.same(processesNaming("whitewater-process-"), [], "no node is left");
+  t.ok(existsSync(join(run.out, "report.html")));
+  t.same(run.nodes.filter(isRunning), [], "no node is left");
 });
 
 t.test("a second signal skips everything except cleanup", async (t) => {
-  const folder = t.testdir({ "tiny.yaml": workload.replace("DURATION", "60s") });
-  const run = startCli([...runArgs(folder), "--json"]);
+  const run = await startLongRun(t);
 
-  await run.until(/\] pause n/);
+  await run.until(/\] resume n/);
   run.child.kill("SIGINT");
   await run.until(/interrupted/);
   run.child.kill("SIGTERM");
@@ -150,25 +162,25 @@ t.test("a second signal skips everything except cleanup", async (t) => {
 
   t.equal(code, 130, stderr);
   t.match(stderr, /interrupted again/);
-  t.same(processesNaming("whitewater-process-"), []);
-  const check = await callCli("check", join(folder, "out", "history.jsonl"));
+  t.same(run.nodes.filter(isRunning), []);
+  const check = await callCli("check", join(run.out, "history.jsonl"));
   t.equal(check.code, 0, "the history is whole");
 });
 
 t.test("a killed orchestrator leaves a readable history, and no node", async (t) => {
-  const folder = t.testdir({ "tiny.yaml": workload.replace("DURATION", "60s") });
-  const run = startCli(runArgs(folder));
+  const run = await startLongRun(t);
+  t.same(run.nodes.filter(isRunning), run.nodes);
 
   await run.until(/\] resume n/);
   run.child.kill("SIGKILL");
   await run.ended;
 
-  const check = await callCli("check", join(folder, "out", "history.jsonl"), "--json");
+  const check = await callCli("check", join(run.out, "history.jsonl"), "--json");
   t.equal(check.code, 0, check.stderr);
-  for (let waits = 0; processesNaming("whitewater-process-").length > 0 && waits < 300; waits++) {
+  for (let waits = 0; run.nodes.some(isRunning) && waits < 300; waits++) {
     await new Promise((resolve) => setTimeout(resolve, 100));
   }
-  t.same(processesNaming("whitewater-process-"), []);
+  t.same(run.nodes.filter(isRunning), []);
 });
 
 t.test("a campaign writes an index and JUnit, and exits by its worst verdict", async (t) => {
@@ -196,7 +208,10 @@ t.test("a campaign writes an index and JUnit, and exits by its worst verdict", a
 });
 
 /** A second without faults. */
-const calm = workload.replace(/nemesis:[\s\S]*?after:/, "after:").replace("DURATION", "1s");
+const calm = workload
+  .replace(/nemesis:[\s\S]*?after:/, "after:")
+  .replace("DURATION", "200ms")
+  .replace("raft-kv\nnodes: 3", "kvsrv\nnodes: 1");
 
 t.test("--keep leaves nodes running until `clean` is given the name of their run", async (t) => {
   const folder = t.testdir({ "tiny.yaml": calm });

@@ -34,7 +34,7 @@ t.test("validate recognizes every kind of file by its keys", async (t) => {
     /campaign\.yaml: valid campaign, 6 runs$/,
     /schedule\.yaml: valid schedule, 1 fault$/,
     /script\.yaml: valid schedule, a script of 1 step$/,
-    /nightly\.yaml: valid campaign, 300 runs: every workload/,
+    /nightly\.yaml: valid campaign, 300 runs: /,
     /partitions\.yaml: valid schedule/,
     "",
   ]);

@@ -107,7 +107,8 @@ t.test("unreachable nodes are reported once, and a failed heal is not retried", 
       };
     },
   };
-  const nemesis = "nemesis: { faults: [{ fault: pause, nodes: random, every: 2s, for: 30m }] }\n";
+  const nemesis =
+    "nemesis: { faults: [{ fault: pause, nodes: random, every: 200ms, for: 30m }], quiet: { first: 0s } }\n";
 
   const said: string[] = [];
   const result = await play(text + nemesis, driver, runDir, (line) => said.push(line));

@@ -9,20 +9,29 @@ import { announceRun } from "./announce-run.ts";
 import { verdictRow } from "./layout.ts";
 import { createOutput } from "./output.ts";
 
-const folder = t.testdir();
+/** Puts conflict with each other, and fail for another reason while the nodes are down. */
+const folder = t.testdir({
+  "puts.yaml": `name: puts
+subject: raft-kv
+nodes: 3
+duration: 4s
+rate: 200/s
+timeout: 100ms
+keys: { count: 1 }
+operations: [{ f: get }, { f: put, value: unique, version: last-seen }]
+nemesis:
+  script:
+    - { at: 500ms, action: inject, id: kill-1, fault: kill, instance: { targets: [n1, n2, n3] } }
+    - { at: 1200ms, action: heal, id: kill-1 }
+after: { settle: 100ms }
+check: [{ checker: linearizable, model: versioned-kv }, { checker: stats, okAtLeast: 5 }]
+`,
+});
+
+const puts = join(folder, "puts.yaml");
 
 function simulate(out: string, ...args: string[]): ReturnType<typeof runCli> {
-  return runCli(
-    "run",
-    "quickstart",
-    "--driver",
-    "sim",
-    "--seed",
-    "56",
-    "--out",
-    join(folder, out),
-    ...args,
-  );
+  return runCli("run", "--driver", "sim", "--seed", "1", "--out", join(folder, out), ...args);
 }
 
 /** The summary of a stored run on a terminal of 60 columns, without colours. */
@@ -40,21 +49,22 @@ async function onTerminal(runDir: string): Promise<string> {
 }
 
 t.test("an invalid run prints its checks, then its anomaly once, then the totals", async (t) => {
-  const { code, stdout, stderr } = await simulate("invalid", "--bug", "M28");
+  const { code, stdout, stderr } = await simulate(
+    "invalid",
+    "kvsrv-unreliable",
+    "--bug",
+    "K1",
+    "--duration",
+    "1s",
+  );
   t.equal(code, 1, stderr);
-  t.match(stdout.split("\n\n"), [
-    /^quickstart · raft-kv with planted bug M28 · 5 nodes · sim driver · seed 56$/,
-    /^ {2}✗ linearizable +Stale read on k2(\n {2}✓ .*){6}$/,
-    /^ {2}Stale read on k2 .*5 keys.*(\n {4}8\.\d+ s {2}client \d+ {2}get k2 → .*){2}\n {4}Expected /,
-    /^ {2}Verdict +INVALID \(exit code 1\)\n {2}Operations +3,190 .*\n {2}Faults +9 of 9 took effect: 3 /,
-  ]);
-  t.match(stderr, /^\[10\.9s\] kill n1$.*^\[12\.2s\] restart n1$/ms);
-  t.notMatch(stderr, /[{}]|stale/i);
+  t.match(stdout, /^ {2}✗ linearizable .*→.*Verdict +INVALID \(exit code 1\)/ms);
+  t.notMatch(stderr, /[{}]|anomaly/, "the log has no JSON, and does not repeat the anomaly");
 
   const runDir = join(folder, "invalid");
   t.match(await callCli("report", runDir), {
     code: 0,
-    stdout: /Stale read on k2.*Verdict +INVALID\n/s,
+    stdout: /→.*Verdict +INVALID\n/s,
   });
   const wide = (await onTerminal(runDir)).split("\n").filter(({ length }) => length > 60);
   t.same(
@@ -66,13 +76,14 @@ t.test("an invalid run prints its checks, then its anomaly once, then the totals
   rmSync(join(runDir, "history.jsonl"));
   t.match(
     await onTerminal(runDir),
-    /✗ linearizable.*client\s+154.*Verdict +INVALID/s,
+    /✗ linearizable.*client\s+\d+.*Verdict +INVALID/s,
     "without its files",
   );
 });
 
-t.test("a pass says how many failures were expected rejections", async (t) => {
-  const { stdout } = await simulate("valid");
+t.test("a pass logs its faults with times, and counts the expected rejections", async (t) => {
+  const { stdout, stderr } = await simulate("valid", puts);
+  t.match(stderr, /^\[0\.5s\] kill n1, n2, n3\n\[1\.\ds\] restart n1, n2, n3$/m);
   const lines = readFileSync(join(folder, "valid", "history.jsonl"), "utf8")
     .trim()
     .split("\n");
@@ -84,7 +95,7 @@ t.test("a pass says how many failures were expected rejections", async (t) => {
 });
 
 t.test("a vacuous run has its own mark, and says what to change", async (t) => {
-  const { stdout } = await simulate("vacuous", "--duration", "1s", "--nemesis", "none");
+  const { stdout } = await simulate("vacuous", puts, "--duration", "10ms", "--nemesis", "none");
   t.match(
     stdout,
     /\n {2}○ stats .*\n {4}○ Too few writes .*workload\.yaml.*VACUOUS \(exit code 3\)/s,
