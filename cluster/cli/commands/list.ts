@@ -12,6 +12,7 @@ type Entry = {
   readonly summary: string;
   /** Lines to print below the entry. */
   readonly details?: readonly string[];
+  /** A heading. Its entries are printed with their details only. */
   readonly group?: string;
 };
 
@@ -51,8 +52,7 @@ export function declareList(command: Command): void {
         output.json(fault);
         return;
       }
-      if (what === "bugs") printBugs(output, entries);
-      else printEntries(output, entries);
+      printEntries(output, entries);
       const values = entries.map(({ details: _, group: __, ...entry }) => entry);
       output.json(only === undefined ? values : values[0]);
     });
@@ -60,17 +60,12 @@ export function declareList(command: Command): void {
 
 function printEntries(output: Output, entries: readonly Entry[]): void {
   const width = Math.max(0, ...entries.map(({ name }) => name.length));
-  for (const { name, summary, details = [] } of entries) {
-    output.paragraph([summary, ...details].join("\n"), `${name.padEnd(width)}  `);
-  }
-}
-
-/** Prints a heading for each group. `--json` has a one-line summary of each bug instead. */
-function printBugs(output: Output, bugs: readonly Entry[]): void {
-  for (const [at, group] of [...new Set(bugs.map((bug) => bug.group))].entries()) {
-    output.say(`${at === 0 ? "" : "\n"}${group}`);
-    for (const { name, details = [] } of bugs.filter((bug) => bug.group === group)) {
-      output.paragraph(details.join("\n"), `  ${name.padEnd(4)} `);
+  for (const [at, group] of [...new Set(entries.map((entry) => entry.group))].entries()) {
+    if (group !== undefined) output.say(`${at === 0 ? "" : "\n"}${group}`);
+    for (const { name, summary, details = [] } of entries.filter((one) => one.group === group)) {
+      if (group === undefined)
+        output.paragraph([summary, ...details].join("\n"), `${name.padEnd(width)}  `);
+      else output.paragraph(details.join("\n"), `  ${name.padEnd(width)}  `);
     }
   }
 }

@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { createInterface } from "node:readline";
 import type { Command } from "commander";
 import { suiteOfRun } from "../../../reports/exports/suite.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
@@ -10,7 +11,6 @@ import { playRun, removalOf } from "../play-run.ts";
 import { prepareRun, type RunFlags } from "../prepare-run.ts";
 import { reviewRun } from "../review-run.ts";
 import { announceRun } from "../terminal/announce-run.ts";
-import { confirm } from "../terminal/confirm.ts";
 import { formatError } from "../terminal/errors.ts";
 import { exitCodes, runExitCode } from "../terminal/exit-code.ts";
 import { tellGitHub } from "../terminal/github.ts";
@@ -109,12 +109,7 @@ export async function runCommand(
   flags: SpokenFlags,
   amend: (request: RunRequest) => RunRequest = (request) => request,
 ): Promise<number> {
-  const output = createOutput({
-    json: flags.json === true,
-    quiet: flags.quiet === true,
-    verbose: flags.verbose === true,
-    ...process,
-  });
+  const output = createOutput({ ...flags, ...process });
   const interrupt = watchInterrupts(output.warn);
   try {
     if (flags.trust !== true) {
@@ -162,5 +157,18 @@ function tellKept(output: Output, run: string, nodes: readonly KeptNode[]): void
   output.warn(`The cluster is still running. To remove it, run: ${removalOf(run)}`);
   for (const { node, address, look } of nodes) {
     output.warn(`  ${node}  ${address ?? "exited"}  ${look}`);
+  }
+}
+
+/** Asks a yes-or-no question on the terminal. The end of the input, or an aborted signal, means no. */
+async function confirm(question: string, signal: AbortSignal): Promise<boolean> {
+  process.stderr.write(`${question} [y/N] `);
+  // Not in raw mode, so that Ctrl-C stays a signal.
+  const lines = createInterface({ input: process.stdin, terminal: false, signal });
+  try {
+    for await (const line of lines) return /^y(es)?$/i.test(line.trim());
+    return false;
+  } finally {
+    lines.close();
   }
 }

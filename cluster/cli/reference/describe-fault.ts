@@ -7,6 +7,7 @@ import { loadRegistries } from "../../registry/registry.ts";
 import { findByName } from "../../run/find-by-name.ts";
 import { whyNot } from "../../run/plan-run.ts";
 import { driverElsewhere } from "../choose-driver.ts";
+import { wrap } from "../terminal/layout.ts";
 import { type KeyRow, keyRows } from "./key-rows.ts";
 
 /** A fault, as the manual and `whitewater list faults NAME` show it. */
@@ -79,16 +80,16 @@ export function faultText(
   { name, summary, parameters, drivers, examples }: FaultDescription,
   columns = 100,
 ): string {
-  const line = new RegExp(`\\S.{0,${Math.max(40, columns) - 7}}(?=\\s|$)|\\S+`, "g");
-  const indented = (text: string): string[] =>
-    (text.match(line) ?? []).map((part) => `      ${part}`);
   const lines = [
     `${name}: ${summary}`,
     "\nParameters:",
     ...parameters.flatMap((row) => {
       const isValue = row.default !== "" && row.default !== "required";
       const notes = [row.type, isValue ? `default: ${row.default}` : row.default].filter(Boolean);
-      return [`  ${row.name} (${notes.join("; ")})`, ...indented(row.description)];
+      return [
+        `  ${row.name} (${notes.join("; ")})`,
+        ...(row.description === "" ? [] : wrap("      ", row.description, columns)),
+      ];
     }),
     "\nDrivers:",
     ...Object.entries(drivers).map(([driver, support]) => `  ${driver.padEnd(26)}${support}`),

@@ -65,14 +65,14 @@ function paint(stream: Stream, verdict: Verdict, text: string): string {
 }
 
 export function createOutput(options: {
-  readonly json: boolean;
+  readonly json?: boolean;
   readonly quiet?: boolean;
   /** Keeps every progress line, with the time of day, which cannot be mistaken for a run's own time. */
   readonly verbose?: boolean;
   readonly stdout: Stream;
   readonly stderr: Stream;
 }): Output {
-  const { quiet = false, verbose = false, stdout, stderr } = options;
+  const { json = false, quiet = false, verbose = false, stdout, stderr } = options;
   let isLineOpen = false;
   // A pipe is not wrapped, so that grep finds whole phrases.
   const width = (): number => (stdout.isTTY && stdout.columns) || Number.POSITIVE_INFINITY;
@@ -93,7 +93,7 @@ export function createOutput(options: {
 
   function print(line: string): void {
     closeLine();
-    if (!options.json) stdout.write(`${line}\n`);
+    if (!json) stdout.write(`${line}\n`);
   }
 
   function say(lines: readonly string[], style = (text: string) => text): void {
@@ -103,7 +103,7 @@ export function createOutput(options: {
 
   return {
     ...(verbose && { detail }),
-    isTerse: quiet || options.json,
+    isTerse: quiet || json,
     progress: (line) => {
       if (verbose) return detail(line);
       if (quiet) return;
@@ -138,8 +138,7 @@ export function createOutput(options: {
     json: (value) => {
       closeLine();
       // JSON.stringify leaves DEL and the C1 controls as they are, and terminals obey those too.
-      if (options.json)
-        stdout.write(`${JSON.stringify(value).replace(unprintable, unlessLineEnd)}\n`);
+      if (json) stdout.write(`${JSON.stringify(value).replace(unprintable, unlessLineEnd)}\n`);
     },
   };
 }

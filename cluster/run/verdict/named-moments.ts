@@ -5,15 +5,11 @@ import type { Moment } from "../../interfaces/trace-check.ts";
 /** The operations named by the first anomaly of each check, if a node responded to them. */
 export function namedMoments(checks: readonly CheckerResult[], ops: readonly Op[]): Moment[] {
   const named = new Set(
-    checks.flatMap(({ anomalies: [first] }) =>
-      first === undefined
-        ? []
-        : [
-            ...(first.operation === undefined ? [] : [first.operation]),
-            ...first.related,
-            ...(first.core ?? []).map(({ index }) => index),
-          ],
-    ),
+    checks
+      .flatMap(({ anomalies }) => anomalies.slice(0, 1))
+      .flatMap(({ operation, related, core = [] }) =>
+        [operation ?? [], related, core.map(({ index }) => index)].flat(),
+      ),
   );
   if (named.size === 0) return [];
   const called = new Map<Op["process"], number>();

@@ -2,7 +2,7 @@ import type { Op } from "porcupine-ts";
 import { hasConnectedMajority } from "../../../nemesis/verdict/connected-majority.ts";
 import { type FaultRecord, tooLate } from "../../../nemesis/verdict/fault-records.ts";
 import { lastingOf } from "../../../nemesis/verdict/survivable.ts";
-import { formatCount } from "../../../reports/wording/describe.ts";
+import { formatCount, formatMoment } from "../../../reports/wording/describe.ts";
 import { lastingKey } from "../../../workloads/reader/nemesis-schema.ts";
 import { formatDuration } from "../../../workloads/yaml/units.ts";
 import { linkKey } from "../../interfaces/control.ts";
@@ -228,7 +228,7 @@ function nobodyAsked({ windows, calls }: Run): VacuousReason[] {
     .map(({ record, from, to }) => {
       return reason(
         `no-operations:${record.fault}`,
-        `no operation was invoked during ${record.id}, which lasted ${seconds(to - from)}. ` +
+        `no operation was invoked during ${record.id}, which lasted ${formatMoment(to - from, 1)}. ` +
           "Add `clients` or set a shorter `timeout`, so that a client is free to send requests",
       );
     });
@@ -273,7 +273,7 @@ function longerFault(kind: string, windows: readonly Window[]): string {
   const longestNs = Math.max(...windows.map(({ from, to }) => to - from));
   const longer = formatDuration(Math.ceil((3 * longestNs) / 1e9) * 1000);
   return (
-    `The longest fault lasted ${seconds(longestNs)}, and the system may need longer to recover. ` +
+    `The longest fault lasted ${formatMoment(longestNs, 1)}, and the system may need longer to recover. ` +
     `Try \`${lastingKey(kind)}: ${longer}\``
   );
 }
@@ -303,8 +303,8 @@ function noneAfterOutage(run: Run): VacuousReason[] {
     return [
       reason(
         "no-recovery",
-        `no operation succeeded in the ${seconds(next - to)} after a majority was connected ` +
-          `again at ${seconds(to)}. The \`recovery\` check decides whether that is too long`,
+        `no operation succeeded in the ${formatMoment(next - to, 1)} after a majority was connected ` +
+          `again at ${formatMoment(to, 1)}. The \`recovery\` check decides whether that is too long`,
       ),
     ];
   });
@@ -361,8 +361,4 @@ function isWithin(at: number, { from, to }: Outage): boolean {
 
 function endOf(ops: readonly Op[]): number {
   return ops.at(-1)?.time ?? 0;
-}
-
-function seconds(ns: number): string {
-  return `${(ns / 1e9).toFixed(1)} s`;
 }

@@ -35,8 +35,8 @@ export async function followHistory(options: {
   readonly nil: "unknown" | "absent";
   /** See `beginWith`. */
   readonly initial: unknown;
-  readonly quiet: boolean;
-  readonly json: boolean;
+  readonly quiet?: boolean;
+  readonly json?: boolean;
 }): Promise<number> {
   const { file } = options;
   const isAuto = options.format === "auto";

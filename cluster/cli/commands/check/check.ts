@@ -134,11 +134,7 @@ Example:
 
 async function checkCommand(names: readonly string[], flags: CheckFlags): Promise<number> {
   if (flags.follow === true) return await follow(names, flags);
-  const output = createOutput({
-    json: flags.json === true,
-    quiet: flags.quiet === true,
-    ...process,
-  });
+  const output = createOutput({ ...flags, ...process });
   const request = requestOf(flags, names.length > 1);
   const [only = ""] = names;
   if (names.length > 1) return await judgeMany(names, request, output);
@@ -168,7 +164,7 @@ function requestOf(flags: CheckFlags, isNamed: boolean): CheckRequest {
 }
 
 async function follow(names: readonly string[], flags: CheckFlags): Promise<number> {
-  const { model, checker = "linearizable", format, nil, json, quiet } = flags;
+  const { checker = "linearizable" } = flags;
   const [name = "", ...others] = names;
   const functions = functionsOf(flags);
   if (checker !== "linearizable") {
@@ -183,12 +179,7 @@ async function follow(names: readonly string[], flags: CheckFlags): Promise<numb
   return await ofNamed(name, async () => {
     const { file, close } = await openHistory(name);
     try {
-      return await followHistory({
-        ...{ file, format, nil, functions, initial: initialOf(flags) },
-        json: json === true,
-        quiet: quiet === true,
-        ...(model === undefined ? {} : { model }),
-      });
+      return await followHistory({ ...flags, file, functions, initial: initialOf(flags) });
     } finally {
       close();
     }
