@@ -43,12 +43,13 @@ t.test("a pipe gets one line for each run, and one for all runs beyond the budge
   for (const cell of campaign.runs.slice(0, 1)) {
     onRun(failedRun(cell, "sim", { reason: "no disk\ndetails", durationMs: 1 }));
   }
-  for (const run of runs.slice(1)) onRun(run);
+  // A parallel run can finish after the others were skipped.
+  for (const run of runs.slice(1).reverse()) onRun(run);
 
   t.same(seen.lines, [
     "  ! [  1/300] puts  subject=raft-kv  schedule=own  seed=1    environment failure: no disk",
-    "  ✓ [  2/300] puts  subject=raft-kv  schedule=own  seed=2    1,005 ops",
     "  – skipping the remaining runs: the budget was spent",
+    "  ✓ [  2/300] puts  subject=raft-kv  schedule=own  seed=2    1,005 ops",
   ]);
   t.same(seen.bars, []);
 });

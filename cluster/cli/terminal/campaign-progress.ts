@@ -55,15 +55,18 @@ export function campaignProgress(
   const timer = setInterval(draw, 1000).unref();
   return {
     onRun: (run) => {
-      const place = `[${String(++done).padStart(String(total).length)}/${total}] `;
-      if (run.skipped === undefined) pace = { ...pace, toMs: now(), runs: pace.runs + 1 };
+      const reason = run.skipped;
       // One line is enough for thousands of runs that are skipped for the same reason.
-      if (run.skipped === undefined || !skipped.has(run.skipped)) {
-        const isLast = Object.values<string | undefined>(skipReasons).includes(run.skipped);
-        const rest = `  – skipping the remaining runs: ${run.skipped}`;
-        output.note(isLast ? rest : runLine(run, place, width));
+      const isRepeated = reason !== undefined && skipped.has(reason);
+      if (reason === undefined) pace = { ...pace, toMs: now(), runs: pace.runs + 1 };
+      else skipped.add(reason);
+      if (reason === skipReasons.budget || reason === skipReasons.interrupted) {
+        // These runs are not progress, and runs that are still active keep their numbers.
+        if (!isRepeated) output.note(`  – skipping the remaining runs: ${reason}`);
+        return;
       }
-      if (run.skipped !== undefined) skipped.add(run.skipped);
+      const place = `[${String(++done).padStart(String(total).length)}/${total}] `;
+      if (!isRepeated) output.note(runLine(run, place, width));
       status = "";
       draw();
     },

@@ -54,14 +54,32 @@ const shapes: { readonly [name in AnomalyClass]?: string } = {
   "long-fork": "long fork",
   "write-skew": "write skew",
 };
-const otherShape = "lost or mixed-up writes";
+const mixedUpWrites: readonly AnomalyClass[] = [
+  "lost-write",
+  "stale-write",
+  "duplicate-version",
+  "phantom",
+  "torn-read",
+  "dirty-read",
+  "split-brain",
+  "wrong-error",
+  "dirty-write",
+  "circular-flow",
+  "stuck",
+  "gave-up",
+];
+
+/** A class that neither table lists is a finding of its own, so a new class needs no entry here. */
+function shapeOf(found: AnomalyClass): string {
+  return shapes[found] ?? (mixedUpWrites.includes(found) ? "lost or mixed-up writes" : found);
+}
 
 const idsByTitle: ReadonlyMap<string, string> = new Map(
   (Object.keys(classes) as AnomalyClass[]).map((found) => [
     titleOf(found),
     found === "broken-invariant"
       ? "broken invariant"
-      : withDetail("contradiction between clients", shapes[found] ?? otherShape),
+      : withDetail("contradiction between clients", shapeOf(found)),
   ]),
 );
 

@@ -17,6 +17,7 @@ export function formatRunDuration(run: {
   readonly durationMs: number;
   readonly driver?: string;
 }): string {
+  if (run.durationMs === 0) return "–";
   return `${formatDuration(run.durationMs)}${run.driver === "sim" ? " simulated" : ""}`;
 }
 
