@@ -8,9 +8,8 @@ import { nightOf } from "../../reports/campaign/night.ts";
 import type { RunResult } from "../../reports/result.ts";
 import { chooseEntrants } from "../cli/scorecard/entrants.ts";
 import { loadRegistries } from "../registry/registry.ts";
-import { checkSimulated, judgeSimulated } from "../simulator/check-simulated.ts";
-import { createPlans, drawSimulation, type SimPlan } from "../simulator/sim-plan.ts";
-import { simulate } from "../simulator/simulate.ts";
+import { simulateAndCheck } from "../simulator/check-simulated.ts";
+import { createPlans, type SimPlan } from "../simulator/sim-plan.ts";
 
 // Checks that one defect gets one name. Each planted bug runs in two campaigns with different seeds, as if it were unknown.
 // For each bug, prints the names of its findings, and those that the second campaign wrongly calls new or gone.
@@ -76,8 +75,7 @@ function playOnce(plan: SimPlan, bug: string, seed: number): CampaignRun {
   const known = played.get(keyOf({ bug, seed }));
   if (known !== undefined) return known;
   const { workload } = plan;
-  const simulated = simulate(drawSimulation(plan, seed, { onProgress: null }));
-  const judged = judgeSimulated(workload, simulated, checkSimulated(plan, simulated));
+  const { judged } = simulateAndCheck(plan, seed);
   const result = {
     ...{ ...judged, run: "", nodes: [], options: {}, provenance: {}, repeat: "" },
     skippedFaults: [],

@@ -10,13 +10,24 @@ import { judge } from "../run/verdict/judge.ts";
 import type { Judged } from "../run/verdict/judged.ts";
 import { namedMoments } from "../run/verdict/named-moments.ts";
 import { exitsResult } from "../run/verdict/node-exits.ts";
-import type { SimPlan } from "./sim-plan.ts";
-import type { Simulated } from "./simulate.ts";
+import { drawSimulation, type SimPlan } from "./sim-plan.ts";
+import { type Simulated, simulate } from "./simulate.ts";
 
 /** The budget counts steps, never time, because a verdict must be the same on every machine. */
 const budget = { stepsMax: 20_000_000, configurationsMax: 4_000_000, shouldStop: () => false };
 
 const needsLiveness: ReadonlySet<string> = new Set(["liveness", "recovery", "service"]);
+
+/** Simulates one seed in memory, and computes its verdict. Calls `onSimulated` between the two steps. */
+export function simulateAndCheck(
+  plan: SimPlan,
+  seed: number,
+  onSimulated?: () => void,
+): { readonly simulated: Simulated; readonly judged: Judged } {
+  const simulated = simulate(drawSimulation(plan, seed, { onProgress: null }));
+  onSimulated?.();
+  return { simulated, judged: judgeSimulated(plan, simulated) };
+}
 
 /** Runs all checks on a simulated run: the workload's checkers, Raft's invariants and unexpected node exits. */
 export function checkSimulated(
@@ -57,11 +68,9 @@ export function judgedOps(workload: Workload, { load }: Simulated): readonly Op[
 }
 
 /** Computes the verdict of a simulated run, by the same rules as for any other run. */
-export function judgeSimulated(
-  workload: Workload,
-  simulated: Simulated,
-  checks: readonly CheckerResult[],
-): Judged {
+export function judgeSimulated(plan: SimPlan, simulated: Simulated): Judged {
+  const { workload } = plan;
+  const checks = checkSimulated(plan, simulated);
   const { load, stats, unhealthy, lives } = simulated;
   const durationMs = Math.round(stats.virtualNs / 1e6);
   const judged = judge({ workload, load, checks, durationMs, environment: [], lives });

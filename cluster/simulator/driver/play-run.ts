@@ -1,11 +1,12 @@
 import { type Anomaly, formatHeader, formatOp, type HistoryHeader, type Op } from "porcupine-ts";
 import { faultRecords } from "../../../nemesis/verdict/fault-records.ts";
 import { expectationsOf } from "../../../nemesis/verdict/survivable.ts";
+import { createFigureReader } from "../../../reports/campaign/history-figures.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { type LiveCheck, watchJournal } from "../../run/live-check.ts";
 import { voterNames } from "../../run/node-names.ts";
-import type { Driven } from "../../run/run-request.ts";
-import { checkSimulated } from "../check-simulated.ts";
+import type { Driven, UnwrittenRun } from "../../run/run-request.ts";
+import { checkSimulated, simulateAndCheck } from "../check-simulated.ts";
 import { type ComparedRun, Comparison, repeat } from "../compare-runs.ts";
 import type { NodeOutput } from "../observe-nodes.ts";
 import { drawSimulation, type SimPlan } from "../sim-plan.ts";
@@ -50,10 +51,17 @@ export function playRun(plan: SimPlan, order: RunOrder): Driven {
   };
 }
 
+/** Simulates and checks one run once, without writing any files. Its seed reproduces the run when needed. */
+export function playUnwritten(plan: SimPlan, seed: number): UnwrittenRun {
+  const { simulated, judged } = simulateAndCheck(plan, seed);
+  const { load, turns } = simulated;
+  const reader = createFigureReader();
+  for (const op of load.ops) reader.push(op);
+  return { judged, nodes: load.nodes, ...figuresOf(simulated), figures: reader.figures(), turns };
+}
+
 /** Returns the run's duration in virtual time, and its provenance. */
-export function figuresOf({
-  stats,
-}: Simulated): Required<Pick<Driven, "durationMs" | "provenance">> {
+function figuresOf({ stats }: Simulated): Required<Pick<Driven, "durationMs" | "provenance">> {
   const { virtualNs, events, elections } = stats;
   return {
     durationMs: Math.round(virtualNs / 1e6),

@@ -3,9 +3,8 @@ import { fileURLToPath } from "node:url";
 import t from "tap";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import { loadRegistries } from "../../registry/registry.ts";
-import { checkSimulated, judgedOps, judgeSimulated } from "../check-simulated.ts";
-import { createPlan, drawSimulation, type SimPlan } from "../sim-plan.ts";
-import { simulate } from "../simulate.ts";
+import { judgedOps, simulateAndCheck } from "../check-simulated.ts";
+import { createPlan, type SimPlan } from "../sim-plan.ts";
 import { runSeed } from "./run-seed.ts";
 
 // Under the schedule `beyond`, nodes silently lose durable data, after which no response counts as wrong. Under `safety-only`,
@@ -23,9 +22,8 @@ async function planOf(nemesis: string): Promise<SimPlan> {
 const plan = await planOf("beyond");
 
 function play(seed: number, of: SimPlan = plan) {
-  const simulated = simulate(drawSimulation(of, seed, { onProgress: null }));
-  const checks = checkSimulated(of, simulated);
-  return { simulated, checks, judged: judgeSimulated(of.workload, simulated, checks) };
+  const { simulated, judged } = simulateAndCheck(of, seed);
+  return { simulated, checks: judged.checks, judged };
 }
 
 t.test("a run checks only responses from before a data loss, and reports that", async (t) => {

@@ -1,6 +1,5 @@
-import { setMaxListeners } from "node:events";
 import type { SimTask } from "../sim-plan.ts";
-import { playOnThread } from "../worker/play-on-thread.ts";
+import { isLong, startThread, type Thread } from "../worker/start-thread.ts";
 import { stopOnSignals } from "../worker/stopping.ts";
 import type { Repeats, SeedResult } from "./run-seed.ts";
 
@@ -10,7 +9,7 @@ export type SweepSpec = SimTask & { readonly repeats: Repeats };
 export async function playInWorkers(options: {
   readonly spec: SweepSpec;
   readonly jobs: number;
-  /** The number of seeds queued per thread. Use 1 if the next seed depends on the result of the previous seed. */
+  /** The number of seeds queued per thread. With 2, the default, a thread never waits. Use 1 if the next seed depends on the previous result. */
   readonly seedsAtATime?: number;
   /** Returns the next seed, or `undefined` if there is none left. */
   readonly next: () => number | undefined;
@@ -21,26 +20,27 @@ export async function playInWorkers(options: {
   readonly soft?: AbortSignal;
 }): Promise<void> {
   const { spec, jobs, seedsAtATime = 2, next, onResult } = options;
-  const { repeats, ...task } = spec;
-  const stop = new AbortController();
-  setMaxListeners(jobs, stop.signal);
-  const cancelStop = stopOnSignals(options, () => stop.abort());
-  const play = (): Promise<void> =>
-    playOnThread({
-      task,
-      ordersMax: seedsAtATime,
-      next: () => {
-        const seed = next();
-        return seed === undefined ? null : { seed, repeats };
-      },
-      onResult,
-      hard: stop.signal,
-    });
+  const threads = Array.from({ length: jobs }, () => startThread(isLong(spec)));
+  let isStopped = false;
+  const stop = (): Promise<unknown> => {
+    isStopped = true;
+    return Promise.all(threads.map((thread) => thread.close()));
+  };
+  const feed = async (thread: Thread): Promise<void> => {
+    for (let seed = next(); seed !== undefined; seed = next()) {
+      onResult(await thread.run(spec, { kind: "sweep", seed, repeats: spec.repeats }));
+    }
+  };
+  const cancelStop = stopOnSignals(options, stop);
   try {
-    await Promise.all(Array.from({ length: jobs }, play));
+    await Promise.all(
+      threads.flatMap((one) => Array.from({ length: seedsAtATime }, () => feed(one))),
+    );
+  } catch (error) {
+    if (!isStopped) throw error;
   } finally {
     cancelStop();
     // When one thread has failed, the others must not keep the process alive.
-    stop.abort();
+    await stop();
   }
 }

@@ -4,9 +4,8 @@ import t from "tap";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import { projectRoot } from "../../interfaces/project.ts";
 import { loadRegistries } from "../../registry/registry.ts";
-import { checkSimulated, judgeSimulated } from "../check-simulated.ts";
-import { createPlan, drawSimulation } from "../sim-plan.ts";
-import { simulate } from "../simulate.ts";
+import { simulateAndCheck } from "../check-simulated.ts";
+import { createPlan } from "../sim-plan.ts";
 
 const registries = await loadRegistries();
 
@@ -17,8 +16,7 @@ function load(name: string, edit = (text: string) => text) {
 
 function play(name: string, bug: string | null) {
   const plan = createPlan({ workload: load(name), bug }, registries);
-  const simulated = simulate(drawSimulation(plan, 1, { onProgress: null }));
-  return judgeSimulated(plan.workload, simulated, checkSimulated(plan, simulated));
+  return simulateAndCheck(plan, 1).judged;
 }
 
 const sentences: Record<string, Record<string, RegExp>> = {

@@ -1,10 +1,10 @@
 import { formatOp, type Verdict } from "porcupine-ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { countOutcomes } from "../../run/verdict/judge.ts";
-import { checkSimulated, judgedOps, judgeSimulated } from "../check-simulated.ts";
+import { judgedOps, simulateAndCheck } from "../check-simulated.ts";
 import { Comparison, repeat } from "../compare-runs.ts";
-import { drawSimulation, type SimPlan } from "../sim-plan.ts";
-import { type Simulated, type SimulatedStats, simulate } from "../simulate.ts";
+import type { SimPlan } from "../sim-plan.ts";
+import type { Simulated, SimulatedStats } from "../simulate.ts";
 
 /** The result that a sweep keeps for one run, as plain JSON. */
 export type SeedOutcome = {
@@ -20,7 +20,7 @@ export type SeedOutcome = {
   readonly opsChecked: number;
   /** For each kind of fault, how many instances were injected and how many had an observed effect. */
   readonly faults: Readonly<Record<string, FaultCount>>;
-  /** Wall-clock milliseconds for the simulation with its invariant checks, and for the setup and history checks. */
+  /** Wall-clock milliseconds for the simulation with its invariant checks, and for the history checks. */
   readonly simulationMs: number;
   readonly checkMs: number;
 };
@@ -49,14 +49,12 @@ export function playSeed(plan: SimPlan, seed: number, repeats: Repeats): SeedRes
 /** Runs and checks one seed. Throws a `DivergenceError` if its repetitions differ. */
 export function runSeed(plan: SimPlan, seed: number, repeats: Repeats): SeedOutcome {
   const startMs = performance.now();
-  const simulation = drawSimulation(plan, seed, { onProgress: null });
-  const drawnMs = performance.now();
-  const simulated = simulate(simulation);
-  const playedMs = performance.now();
-  const checks = checkSimulated(plan, simulated);
-  const judged = judgeSimulated(plan.workload, simulated, checks);
-  const { verdict, sentence, vacuous } = judged;
-  const checkedMs = performance.now();
+  let simulationMs = 0;
+  const { simulated, judged } = simulateAndCheck(plan, seed, () => {
+    simulationMs = performance.now() - startMs;
+  });
+  const checkMs = performance.now() - startMs - simulationMs;
+  const { verdict, sentence, vacuous, checks } = judged;
   const isFailure = verdict === "invalid" || verdict === "unknown";
   if (repeats === "all" || (repeats === "failures" && isFailure)) verify(plan, seed, simulated);
   const { ok, fail, info } = countOutcomes(judgedOps(plan.workload, simulated));
@@ -69,8 +67,8 @@ export function runSeed(plan: SimPlan, seed: number, repeats: Repeats): SeedOutc
     stats: simulated.stats,
     opsChecked: ok + fail + info,
     faults: countFaults(simulated),
-    simulationMs: playedMs - drawnMs,
-    checkMs: drawnMs - startMs + (checkedMs - playedMs),
+    simulationMs,
+    checkMs,
   };
 }
 

@@ -24,7 +24,7 @@ export type SweepSummary = {
   readonly wallSeconds: number;
   /** Virtual seconds per wall-clock second on one core. */
   readonly speedup: number;
-  /** The time for setup and history checks, summed over all jobs. */
+  /** The time for the history checks, summed over all jobs. */
   readonly checkSeconds: number;
   readonly events: number;
   readonly okOps: number;

@@ -1,85 +1,67 @@
-import { on } from "node:events";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import type { Worker } from "node:worker_threads";
 import { readHistory } from "porcupine-ts/node";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { describeAnomaly } from "../../run/live-check.ts";
 import { headerOf, type RunRequest, type SimulatorThread } from "../../run/run-request.ts";
-import type { FromWorker, RunAnswer, TaskOrder } from "./orders.ts";
-import { isLong, startWorker } from "./start-worker.ts";
-import { stopOnSignals, stoppedError, threadError } from "./stopping.ts";
+import type { Job, JobEvent, ResultOf } from "./jobs.ts";
+import { isLong, startThread, type Thread } from "./start-thread.ts";
+import { stopOnSignals, stoppedError } from "./stopping.ts";
 
 /** Opens a long-lived thread, so that all runs of a campaign reuse the code that it has loaded and compiled. */
 export function openThread(hard: AbortSignal): SimulatorThread {
-  let worker: Worker | null = null;
-  const end = async (): Promise<void> => {
-    const ending = worker;
-    worker = null;
-    await ending?.terminate();
+  let thread: Thread | null = null;
+  const close = async (): Promise<void> => {
+    const closing = thread;
+    thread = null;
+    await closing?.close();
   };
-  /** Sends a task to the worker, and passes its messages to `onTold` until the task is done. */
-  async function ask(
-    order: TaskOrder,
-    soft: AbortSignal | undefined,
-    onTold: (told: FromWorker) => void,
-  ): Promise<RunAnswer> {
+  async function run<Of extends Job>(
+    { workload, bug, soft }: Pick<RunRequest, "workload" | "bug"> & { soft?: AbortSignal },
+    job: Of,
+    onEvent?: (event: JobEvent) => void,
+  ): Promise<ResultOf<Of>> {
+    const task = { workloads: [workload], bug: bug?.id ?? null };
     // A thread returns its memory only when it ends.
-    const isAlone = isLong(order.task);
-    if (isAlone) await end();
-    const stop = new AbortController();
-    const cancelStop = stopOnSignals({ soft, hard }, () => stop.abort());
-    // The initial task is empty, because each `TaskOrder` has its own task.
-    worker ??= startWorker({ workloads: [], bug: null }, isAlone);
-    worker.postMessage(order);
+    const isAlone = isLong(task);
+    if (isAlone) await close();
+    thread ??= startThread(isAlone);
+    const result = thread.run(task, job, onEvent);
+    let isStopped = false;
+    const cancelStop = stopOnSignals({ soft, hard }, () => {
+      isStopped = true;
+      void thread?.close();
+    });
     try {
-      for await (const [told] of on(worker, "message", { signal: stop.signal })) {
-        if ("driven" in told || "unwritten" in told) return told;
-        onTold(told);
-      }
-      throw new Error("a thread of the simulator ended without an answer");
+      return await result;
     } catch (error) {
-      await end();
-      if (!stop.signal.aborted) throw threadError(error);
-      if ("runDir" in order && existsSync(join(order.runDir, "history.jsonl"))) {
-        throw stoppedError(order.runDir);
+      await close();
+      if (!isStopped) throw error;
+      if (job.kind === "files" && existsSync(join(job.runDir, "history.jsonl"))) {
+        throw stoppedError(job.runDir);
       }
       throw new ClusterError("E_INTERRUPTED", "the simulation was stopped without a verdict");
     } finally {
       cancelStop();
-      if (isAlone) await end();
+      if (isAlone || isStopped) await close();
     }
   }
   return {
-    play: async (run) => {
-      const answer = await ask(orderOf(run), run.soft, () => undefined);
-      if ("unwritten" in answer) return answer.unwritten;
-      throw new Error("a run that was to write nothing has written");
-    },
+    play: (request) => run(request, { kind: "memory", seed: request.seed }),
     drive: async (request) => {
-      const { runDir, soft, onProgress, onViolation } = request;
+      const { seed, runDir, soft, onProgress, onViolation } = request;
       const interrupted = new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT);
       const interrupt = (): void => void Atomics.store(new Int32Array(interrupted), 0, 1);
       if (soft.aborted) interrupt();
       soft.addEventListener("abort", interrupt, { once: true });
-      const order = { ...orderOf(request), runDir, header: headerOf(request), interrupted };
-      const answer = await ask(order, soft, (told) => {
-        if ("progress" in told) onProgress(told.progress);
-        else if ("anomaly" in told) onViolation(describeAnomaly(told.anomaly));
+      const job = { kind: "files", seed, runDir, header: headerOf(request), interrupted } as const;
+      const driven = await run(request, job, (event) => {
+        if ("progress" in event) onProgress(event.progress);
+        else onViolation(describeAnomaly(event.anomaly));
       }).finally(() => soft.removeEventListener("abort", interrupt));
-      if (!("driven" in answer))
-        throw new Error("a run that was to be written has written nothing");
       const { ops } = await readHistory(join(runDir, "history.jsonl"));
-      return { ...answer.driven, load: { ...answer.driven.load, ops } };
+      return { ...driven, load: { ...driven.load, ops } };
     },
-    close: () => void end(),
+    close: () => void close(),
   };
-}
-
-function orderOf({
-  workload,
-  bug,
-  seed,
-}: Pick<RunRequest, "workload" | "bug" | "seed">): TaskOrder {
-  return { seed, task: { workloads: [workload], bug: bug?.id ?? null } };
 }

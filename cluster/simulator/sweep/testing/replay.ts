@@ -4,7 +4,7 @@ import type { Op } from "porcupine-ts";
 import { loadWorkload } from "../../../../workloads/reader/load-workload.ts";
 import { projectRoot } from "../../../interfaces/project.ts";
 import { loadRegistries } from "../../../registry/registry.ts";
-import { checkSimulated, judgeSimulated } from "../../check-simulated.ts";
+import { judgeSimulated } from "../../check-simulated.ts";
 import { createPlan, drawSimulation } from "../../sim-plan.ts";
 import { type Simulated, simulate } from "../../simulate.ts";
 
@@ -55,7 +55,7 @@ export function run({ seed, workload: name = "sim-default", schedule, duration }
   const simulated = simulate(drawSimulation(plan, seed, { output, onProgress: null }));
   return {
     ...simulated,
-    vacuous: () => judgeSimulated(workload, simulated, checkSimulated(plan, simulated)).vacuous,
+    vacuous: () => judgeSimulated(plan, simulated).vacuous,
   };
 }
 

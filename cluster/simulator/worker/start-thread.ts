@@ -1,0 +1,90 @@
+import { setFlagsFromString } from "node:v8";
+import { Worker } from "node:worker_threads";
+import type { SimTask } from "../sim-plan.ts";
+import type { FromWorker, Job, JobEvent, ResultOf, ToWorker } from "./jobs.ts";
+import { threadError } from "./stopping.ts";
+
+/** A worker thread that runs jobs in order. A run blocks its thread, so on the main thread it would block signal handlers. */
+export type Thread = {
+  /** Queues a job. Rejects if the thread fails or is closed before the job is done. */
+  run<Of extends Job>(
+    task: SimTask,
+    job: Of,
+    onEvent?: (event: JobEvent) => void,
+  ): Promise<ResultOf<Of>>;
+  /** Abandons all jobs. */
+  close(): Promise<unknown>;
+};
+
+type Pending = {
+  readonly onEvent: ((event: JobEvent) => void) | undefined;
+  resolve(result: ResultOf<Job>): void;
+  reject(error: unknown): void;
+};
+
+/**
+ * Half of a thread's young generation. Two runs of the default workload produce less garbage than this, and almost none of it
+ * is still live at a collection. V8's default starts at 1 MB and grows only with surviving objects, so it collects ten times
+ * as often in the middle of runs.
+ */
+const semiSpaceMegabytes = 64;
+/** A long run needs the memory for its history. */
+const longSemiSpaceMegabytes = 16;
+const longRunMs = 300_000;
+
+/** Whether a run needs so much memory that it gets its own thread. */
+export function isLong({ workloads }: SimTask): boolean {
+  return workloads.some(({ durationMs }) => durationMs > longRunMs);
+}
+
+export function startThread(isForLongRun: boolean): Thread {
+  const worker = startWorker(isForLongRun);
+  const pending: Pending[] = [];
+  let lastTask: SimTask | null = null;
+  let failure: unknown = null;
+  const fail = (error: unknown): void => {
+    failure ??= error;
+    for (const { reject } of pending.splice(0)) reject(failure);
+  };
+  worker.on("message", (message: FromWorker) => {
+    if ("result" in message) return pending.shift()?.resolve(message.result);
+    try {
+      pending[0]?.onEvent?.(message);
+    } catch (error) {
+      fail(error);
+    }
+  });
+  worker.on("error", (error) => fail(threadError(error)));
+  worker.on("exit", (code) => fail(new Error(`a simulator thread exited with code ${code}`)));
+  return {
+    run: (task, job, onEvent) =>
+      new Promise((resolve, reject) => {
+        if (failure !== null) return reject(failure);
+        worker.postMessage({ job, task: task === lastTask ? null : task } satisfies ToWorker);
+        lastTask = task;
+        pending.push({ onEvent, resolve: resolve as Pending["resolve"], reject });
+      }),
+    close: () => worker.terminate(),
+  };
+}
+
+/** Starts `worker.ts` on a new thread. In a build, the worker is bundled into one file. */
+function startWorker(isForLongRun: boolean): Worker {
+  const megabytes = isForLongRun ? longSemiSpaceMegabytes : semiSpaceMegabytes;
+  // These flags apply to heaps that are created afterwards. `resourceLimits` cannot set a minimum size.
+  setFlagsFromString(`--max-semi-space-size=${megabytes}`);
+  setFlagsFromString(`--min-semi-space-size=${megabytes}`);
+  // By default V8 lets the heap grow to four times its live size before it collects.
+  if (isForLongRun) setFlagsFromString("--heap-growing-percent=20");
+  // Compile to baseline machine code at the first call. The optimizer needs tens of runs to warm up, and the interpreter
+  // simulates an eighth fewer virtual seconds in the first sixty.
+  setFlagsFromString("--always-sparkplug");
+  if (!import.meta.url.endsWith(".ts")) {
+    return new Worker(new URL("./worker.bundle.js", import.meta.url));
+  }
+  // A worker does not always inherit its parent's loader (under tap, for example), so it imports the loader itself.
+  const loader = JSON.stringify(import.meta.resolve("tsx/esm/api"));
+  const entry = JSON.stringify(new URL("./worker.ts", import.meta.url).href);
+  const script = `import(${loader}).then(({ tsImport }) => tsImport(${entry}, ${entry}))`;
+  return new Worker(script, { eval: true });
+}
