@@ -1,8 +1,8 @@
 import t from "tap";
+import { createVirtualClock } from "../../nemesis/testing/virtual-clock.ts";
 import type { Outcome, Request } from "../interfaces/node-env.ts";
 import type { Order, OrderAnswer } from "../interfaces/subject.ts";
 import { giveKvOrder } from "./admin-client.ts";
-import { createVirtualClock } from "./testing/virtual-clock.ts";
 
 function give(order: Order, outcome: Outcome): { request: Request; answer: OrderAnswer } {
   const requests: Request[] = [];

@@ -1,13 +1,13 @@
 import fc from "fast-check";
 import { checkers, type Op } from "porcupine-ts";
 import t from "tap";
+import { createVirtualClock } from "../../nemesis/testing/virtual-clock.ts";
 import type { Client, Completion, Invocation } from "../interfaces/subject.ts";
 import { type ClientRules, clientRules } from "./client-rules.ts";
 import { leaseMs } from "./fenced-resource.ts";
 import { openKvClient } from "./kv-client.ts";
 import { M37 } from "./raft-kv/bugs/locks.ts";
 import { startKvsrv } from "./testing/kvsrv-node.ts";
-import { createVirtualClock } from "./testing/virtual-clock.ts";
 import { createVirtualNetwork, type Fate } from "./testing/virtual-network.ts";
 
 const key = "lock";

@@ -1,8 +1,8 @@
 import t from "tap";
+import { createVirtualClock } from "../../nemesis/testing/virtual-clock.ts";
 import type { Json, Outcome, Request } from "../interfaces/node-env.ts";
 import type { Completion, Invocation } from "../interfaces/subject.ts";
 import { openKvClient } from "./kv-client.ts";
-import { createVirtualClock } from "./testing/virtual-clock.ts";
 
 /** Runs one operation against a node that gives the same response to every request. */
 function invoke(model: string, operation: Invocation, status: number, body: Json) {

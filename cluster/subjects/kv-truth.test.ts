@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import t from "tap";
+import { createVirtualClock, type VirtualClock } from "../../nemesis/testing/virtual-clock.ts";
 import type { Request, Response } from "../interfaces/node-env.ts";
 import type { CallCompletion } from "./clerk-rules.ts";
 import { openClerk } from "./retrying-clerk.ts";
 import { createBareKvsrv } from "./testing/bare-kvsrv.ts";
-import { createVirtualClock, type VirtualClock } from "./testing/virtual-clock.ts";
 import { createVirtualNetwork, type Fate } from "./testing/virtual-network.ts";
 import { type MachineRules, machineRules, type Reply } from "./versioned-store/machine-rules.ts";
 import { type Command, createKvMachine } from "./versioned-store/state-machine.ts";

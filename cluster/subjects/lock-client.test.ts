@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import t from "tap";
+import { createVirtualClock } from "../../nemesis/testing/virtual-clock.ts";
 import { createRng } from "../interfaces/rng.ts";
 import type { Client, ClientContext, Completion, Invocation } from "../interfaces/subject.ts";
 import type { CallCompletion } from "./clerk-rules.ts";
@@ -7,7 +8,6 @@ import { openKvClient } from "./kv-client.ts";
 import { lockRules, openLock } from "./lock-client.ts";
 import type { Clerk } from "./retrying-clerk.ts";
 import { startKvsrv } from "./testing/kvsrv-node.ts";
-import { createVirtualClock } from "./testing/virtual-clock.ts";
 import { createVirtualNetwork, type Fate } from "./testing/virtual-network.ts";
 
 const key = "lock";

@@ -1,8 +1,8 @@
 import t from "tap";
+import { createVirtualClock } from "../../nemesis/testing/virtual-clock.ts";
 import type { Outcome } from "../interfaces/node-env.ts";
 import { probeStatus } from "./probe-status.ts";
 import { startKvsrv } from "./testing/kvsrv-node.ts";
-import { createVirtualClock } from "./testing/virtual-clock.ts";
 
 const full = {
   role: "follower",

@@ -2,11 +2,11 @@ import { existsSync, readdirSync } from "node:fs";
 import { basename } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import t from "tap";
+import { createVirtualClock } from "../../nemesis/testing/virtual-clock.ts";
 import type { Outcome } from "../interfaces/node-env.ts";
 import type { Bug, ClientBug, NodeProgram } from "../interfaces/program.ts";
 import type { Client, Completion, Invocation, OwnSubject } from "../interfaces/subject.ts";
 import { clientRules } from "./client-rules.ts";
-import { createVirtualClock } from "./testing/virtual-clock.ts";
 
 // Tests the contract of a subject for every folder that has a subject.ts.
 

@@ -2,48 +2,39 @@ import type { Clock } from "../../cluster/interfaces/node-env.ts";
 
 /** A clock that advances only in `run`. Timers fire in time order, and in creation order for equal times. */
 export type VirtualClock = Clock & {
-  /** Runs every timer of the next `ms` milliseconds, those that are set meanwhile included. */
-  run(ms: number): void;
+  /** Fires the timers of the next `ms` milliseconds, including those that are set meanwhile. By default, fires all timers. */
+  run(ms?: number): void;
 };
 
-type Waiting = { readonly at: number; readonly order: number; readonly onTimer: () => void };
+type Pending = { readonly atNs: number; readonly fire: () => void };
+
+const wallStartMs = 1_800_000_000_000;
 
 export function createVirtualClock(): VirtualClock {
-  const wallStartMs = 1_800_000_000_000;
-  let now = 0;
-  let order = 0;
-  const waiting = new Set<Waiting>();
-
-  function nextUntil(end: number): Waiting | undefined {
-    let next: Waiting | undefined;
-    for (const timer of waiting) {
-      if (timer.at > end) continue;
-      const isEarlier =
-        next === undefined ||
-        timer.at < next.at ||
-        (timer.at === next.at && timer.order < next.order);
-      if (isEarlier) next = timer;
-    }
-    return next;
-  }
-
+  let nowNs = 0;
+  /** Sorted, with the next timer last. */
+  const timers: Pending[] = [];
   return {
-    now: () => now,
-    wallMs: () => wallStartMs + now / 1e6,
-    setTimer(delayMs, onTimer) {
-      order += 1;
-      const timer = { at: now + Math.round(delayMs * 1e6), order, onTimer };
-      waiting.add(timer);
-      return { cancel: () => waiting.delete(timer) };
+    now: () => nowNs,
+    wallMs: () => wallStartMs + nowNs / 1e6,
+    setTimer(delayMs, fire) {
+      const timer = { atNs: nowNs + Math.round(delayMs * 1e6), fire };
+      timers.splice(timers.findLastIndex(({ atNs }) => atNs > timer.atNs) + 1, 0, timer);
+      return {
+        cancel: () => {
+          const at = timers.indexOf(timer);
+          if (at !== -1) timers.splice(at, 1);
+        },
+      };
     },
     run(ms) {
-      const end = now + ms * 1e6;
-      for (let next = nextUntil(end); next !== undefined; next = nextUntil(end)) {
-        waiting.delete(next);
-        now = next.at;
-        next.onTimer();
+      const endNs = nowNs + (ms ?? Number.POSITIVE_INFINITY) * 1e6;
+      for (let next = timers.at(-1); next && next.atNs <= endNs; next = timers.at(-1)) {
+        timers.pop();
+        nowNs = next.atNs;
+        next.fire();
       }
-      now = end;
+      if (ms !== undefined) nowNs = endNs;
     },
   };
 }

@@ -1,11 +1,11 @@
 import { checkers, type Op } from "porcupine-ts";
 import t from "tap";
+import { createVirtualClock, type VirtualClock } from "../../../nemesis/testing/virtual-clock.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { createRng } from "../../interfaces/rng.ts";
 import type { CallCompletion } from "../clerk-rules.ts";
 import { type Clerk, openClerk } from "../retrying-clerk.ts";
 import { startKvsrv } from "../testing/kvsrv-node.ts";
-import { createVirtualClock, type VirtualClock } from "../testing/virtual-clock.ts";
 import { createVirtualNetwork } from "../testing/virtual-network.ts";
 
 // The scenarios of MIT 6.5840 (2025), lab 2. Each runs in virtual time with several seeds.

@@ -1,6 +1,6 @@
+import { createVirtualClock } from "../../../nemesis/testing/virtual-clock.ts";
 import type { Request, Response } from "../../interfaces/node-env.ts";
 import { createServer, rules } from "../kvsrv/server.ts";
-import { createVirtualClock } from "./virtual-clock.ts";
 
 /** The kvsrv server without a node around it. It responds synchronously. */
 export function createBareKvsrv(): {
