@@ -1,9 +1,11 @@
 import { checkers } from "porcupine-ts";
 import { checksFor, type ModelName } from "../../../workloads/models.ts";
+import { withDefaults } from "../../../workloads/yaml/schema.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
-import { type Bug, type NodeProgram, plantBug } from "../../interfaces/program.ts";
-import type { Subject } from "../../interfaces/subject.ts";
+import { plantBug } from "../../interfaces/program.ts";
+import type { BugInfo, OwnSubject } from "../../interfaces/subject.ts";
 import type { FindingKind, Witness } from "../../interfaces/witness.ts";
+import type { RaftRules } from "../../raft/core/raft-state.ts";
 import { nodeNames } from "../../run/node-names.ts";
 import { traceJudgeOf } from "../observe-nodes.ts";
 import { calm } from "../world/background-faults.ts";
@@ -18,18 +20,12 @@ export type WitnessRun = {
   readonly findings: readonly Finding[];
 };
 
-export type WitnessRequest<Rules> = {
+type WitnessRequest = {
   readonly witness: Witness;
-  readonly program: NodeProgram<Rules>;
-  readonly subject: Pick<Subject, "openClient" | "options" | "checkTraces" | "protocol">;
+  readonly subject: OwnSubject;
   /** Null for the correct build. */
-  readonly bug: Bug<Rules> | null;
+  readonly bug: BugInfo | null;
   readonly seed: number;
-  /** Lets the stage choose which nodes get a short election timeout. */
-  readonly chooseElectionTimeouts: (
-    rules: Rules,
-    isFavoured: (node: NodeName) => boolean | null,
-  ) => Rules;
 };
 
 /** How long the cluster may take to recover after all faults are healed. */
@@ -37,24 +33,20 @@ const recoverWithinMs = 10_000;
 const budget = { stepsMax: 1e6, configurationsMax: 1e6, shouldStop: () => false };
 
 /** Runs one witness with one seed, heals the cluster, requires it to recover, and checks the observations. */
-export function runWitness<Rules>(request: WitnessRequest<Rules>): WitnessRun {
-  const { witness, seed, subject } = request;
+export function runWitness({ witness, subject, bug, seed }: WitnessRequest): WitnessRun {
   const model = witness.model ?? "append-list";
-  const nodes = nodeNames(witness.nodes);
-  const program = request.bug === null ? request.program : plantBug(request.program, request.bug);
-  const rules = request.chooseElectionTimeouts(program.rules, (node) => stage.isFavoured(node));
-  const defaults = Object.entries(subject.options).map(([name, option]) => [name, option.default]);
+  const program = bug?.bug ? plantBug(subject.program, bug.bug) : subject.program;
   const watch = subject.protocol?.watch();
   const stage: Stage = new Stage({
     program,
-    rules,
-    nodes,
-    options: { ...Object.fromEntries(defaults), ...witness.options },
+    rules: chooseElectionTimeouts(program.rules, (node) => stage.isFavoured(node)),
+    nodes: nodeNames(witness.nodes),
+    options: withDefaults(witness.options ?? {}, subject.options),
     seed,
     background: calm,
     codecs: false,
     model,
-    openClient: subject.openClient,
+    openClient: bug?.openClient ?? subject.openClient,
     judge: traceJudgeOf(subject, watch),
   });
 
@@ -87,6 +79,26 @@ export function runWitness<Rules>(request: WitnessRequest<Rules>): WitnessRun {
     if (result?.verdict === "invalid") findings.push({ kind: "anomaly", text: result.summary });
   }
   return { isSetUp, findings };
+}
+
+/**
+ * Returns the rules with the election timeouts that the stage chooses. Favoured nodes get the shortest timeout that the
+ * options allow, and the others get the longest. For null, the original rule applies.
+ */
+function chooseElectionTimeouts(
+  rules: unknown,
+  isFavoured: (node: NodeName) => boolean | null,
+): unknown {
+  const tables = rules as { readonly raft?: RaftRules };
+  const original = tables.raft;
+  if (original === undefined) return rules;
+  const electionTimeoutUs: RaftRules["electionTimeoutUs"] = (raft) => {
+    const favoured = isFavoured(raft.id);
+    if (favoured === null) return original.electionTimeoutUs(raft);
+    const { electionTimeoutMinMs, electionTimeoutMaxMs } = raft.options;
+    return (favoured ? electionTimeoutMinMs : electionTimeoutMaxMs) * 1000;
+  };
+  return { ...tables, raft: { ...original, electionTimeoutUs } };
 }
 
 /** Heals the cluster. Returns what failed to recover in time, or null. */
