@@ -10,21 +10,10 @@
 import type { NodeName, Outcome, Request } from "../interfaces/node-env.ts";
 import { type Fields, fieldsOf, isCount } from "./body-fields.ts";
 import { pathOf } from "./key-path.ts";
+import type { Command } from "./versioned-store/state-machine.ts";
 
 /** An operation of the store's API. It is the same in every attempt. */
-export type Call =
-  | { readonly f: "get"; readonly key: string }
-  | { readonly f: "put"; readonly key: string; readonly value: string; readonly version: number }
-  | {
-      readonly f: "append";
-      readonly key: string;
-      readonly text: string;
-      /** The session and sequence number, which make all attempts together take effect once. */
-      readonly client: string;
-      readonly sequence: number;
-      /** The epoch that the store returned when the session last expired. */
-      readonly epoch: number;
-    };
+export type Call = { readonly f: "get"; readonly key: string } | Required<Command>;
 
 /** The effect of one attempt on the store, as far as its outcome proves. */
 export type CopyEffect =

@@ -1,5 +1,5 @@
 import type { NodeEnv, NodeName, Response } from "../../interfaces/node-env.ts";
-import { outcomeUnknown } from "../raft-status.ts";
+import { outcomeUnknown } from "../responses.ts";
 import { ChunkStore, type Replica, withText } from "./chunk-store.ts";
 import {
   type ChunkCall,

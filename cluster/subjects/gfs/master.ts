@@ -1,5 +1,5 @@
 import type { NodeName, Response } from "../../interfaces/node-env.ts";
-import { notLeader, outcomeUnknown } from "../raft-status.ts";
+import { notLeader, outcomeUnknown } from "../responses.ts";
 import type { MasterCall, ToMaster } from "./messages.ts";
 import { type MasterParts, Placer } from "./placer.ts";
 
@@ -18,7 +18,7 @@ export class Master {
     const ids = metadata.files.get(key);
     if (f === "stat" || (f === "locate" && (ids?.length ?? 0) >= count)) {
       raft.read((refusal) =>
-        respond(refusal === null ? this.#answer(call, true) : notLeader(raft.state())),
+        respond(refusal === null ? this.#answer(call, true) : notLeader(raft.state()?.leader)),
       );
       return;
     }
@@ -27,7 +27,7 @@ export class Master {
     raft.propose(call, (refusal, isDone) => {
       if (isEarly) return;
       if (refusal !== null)
-        return respond(refusal === "not-leader" ? notLeader(raft.state()) : outcomeUnknown);
+        return respond(refusal === "not-leader" ? notLeader(raft.state()?.leader) : outcomeUnknown);
       env.reach("after-log");
       respond(this.#answer(call, isDone === true));
       env.clock.setTimer(0, () => this.#current()?.mend());

@@ -5,7 +5,7 @@ import type { RaftRules } from "../../raft/core/raft-state.ts";
 import { raftRules } from "../../raft/core/safety-rules.ts";
 import { startRaftNode } from "../../raft/raft-node.ts";
 import { fieldsOf, isCount } from "../body-fields.ts";
-import { raftStatus } from "../raft-status.ts";
+import { badRequest, raftStatus } from "../responses.ts";
 import { Chunkserver } from "./chunkserver.ts";
 import { Master } from "./master.ts";
 import {
@@ -68,7 +68,7 @@ export const program: NodeProgram<Rules> = {
       else if (path === "/orders/flip-bit") {
         chunkserver.store.flipBit();
         respond({ status: 200, body: null });
-      } else respond({ status: 400, body: { error: "bad-request", expected } });
+      } else respond(badRequest(expected));
     });
   },
 };

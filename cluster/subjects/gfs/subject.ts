@@ -1,7 +1,5 @@
-import { moduleBeside } from "../../interfaces/project.ts";
 import type { OptionSchema, OwnSubject } from "../../interfaces/subject.ts";
-import { plantedBugs } from "../planted-bugs.ts";
-import { probeStatus } from "../probe-status.ts";
+import { defineSubject } from "../define-subject.ts";
 import { optionSchemas } from "../raft-kv/options.ts";
 import * as leases from "./bugs/leases.ts";
 import * as persistence from "./bugs/persistence.ts";
@@ -12,7 +10,7 @@ import { program } from "./program.ts";
 import { ChunkWatch } from "./watch-chunks.ts";
 
 /** A file system modelled on the GFS paper. */
-export const subject: OwnSubject = {
+export const subject: OwnSubject = defineSubject(import.meta.url, {
   name: "gfs",
   summary:
     "GFS-style file system with a master, three replicas per chunk, leases and record append",
@@ -21,16 +19,9 @@ export const subject: OwnSubject = {
   nodesDefault: 5,
   models: { records: ["append", "write", "read", "read-tail", "create", "delete", "stat"] },
   readsWallClock: false,
-  checkTraces: null,
   protocol: { checker: "chunks", steps, orders: ["flip-bit"], watch: () => new ChunkWatch() },
   program,
-  programFile: moduleBeside(import.meta.url, "program"),
-  bugs: plantedBugs({ leases, persistence, replication }, (family) =>
-    moduleBeside(import.meta.url, `bugs/${family}`),
-  ),
+  bugs: { leases, persistence, replication },
   options: { snapshotEntriesMax: optionSchemas["snapshotEntriesMax"] as OptionSchema },
-  findOptionProblem: () => null,
   openClient: (_model, context) => new FileClient(context),
-  status: probeStatus,
-  order: null,
-};
+});

@@ -1,8 +1,9 @@
-import type { NodeEnv, NodeName, Request, Response } from "../../interfaces/node-env.ts";
+import type { NodeEnv, NodeName, Request } from "../../interfaces/node-env.ts";
 import type { NodeProgram } from "../../interfaces/program.ts";
+import { badRequest, notLeader, starting } from "../responses.ts";
 import { type MachineRules, machineRules } from "../versioned-store/machine-rules.ts";
 import { createKvMachine } from "../versioned-store/state-machine.ts";
-import { answerBad, parseStoreCall, type StoreCall } from "../versioned-store/store-requests.ts";
+import { parseStoreCall, type StoreCall } from "../versioned-store/store-requests.ts";
 import { startArbiter } from "./arbiter.ts";
 import { readLog } from "./operation-log.ts";
 import { Replica } from "./replica.ts";
@@ -31,7 +32,7 @@ function serveArbiter(env: NodeEnv, viewOf: ReturnType<typeof startArbiter>): vo
     const view = viewOf();
     const leader = view?.primary ?? null;
     if (method !== "GET" || path !== "/status") {
-      respond({ status: 421, body: { error: "not-leader", leader } });
+      respond(notLeader(leader));
     } else if (view === null) {
       respond(starting);
     } else {
@@ -40,8 +41,6 @@ function serveArbiter(env: NodeEnv, viewOf: ReturnType<typeof startArbiter>): vo
     }
   });
 }
-
-const starting: Response = { status: 503, body: { error: "starting" } };
 
 function serveStore(env: NodeEnv, nodes: readonly NodeName[], rules: Rules): void {
   let replica: Replica | null = null;
@@ -53,7 +52,7 @@ function serveStore(env: NodeEnv, nodes: readonly NodeName[], rules: Rules): voi
     const call = parse(request);
     if (replica === null || replica.view === null) respond(starting);
     else if (call === "status") respond({ status: 200, body: statusOf(env, replica) });
-    else if (call.f === "bad") respond(answerBad(call));
+    else if (call.f === "bad") respond(badRequest(call.expected));
     else replica.perform(call, respond);
   });
 }

@@ -1,4 +1,5 @@
 import type { Json, NodeEnv, NodeName, Response } from "../../interfaces/node-env.ts";
+import { notLeader } from "../responses.ts";
 import type { BadRequest, StoreCall } from "../versioned-store/store-requests.ts";
 import { HeldAnswers } from "./held-answers.ts";
 import { OperationLog, type Recovered } from "./operation-log.ts";
@@ -76,7 +77,7 @@ export class Replica {
 
   perform(call: Exclude<StoreCall, BadRequest>, respond: Respond): void {
     if (this.#role !== "primary") {
-      respond({ status: 421, body: { error: "not-leader", leader: this.view?.primary ?? null } });
+      respond(notLeader(this.view?.primary));
       return;
     }
     const { rules, machine } = this.#setup;

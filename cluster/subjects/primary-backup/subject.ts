@@ -1,8 +1,6 @@
-import { moduleBeside } from "../../interfaces/project.ts";
 import type { OwnSubject } from "../../interfaces/subject.ts";
+import { defineSubject } from "../define-subject.ts";
 import { openKvClient } from "../kv-client.ts";
-import { plantedBugs } from "../planted-bugs.ts";
-import { probeStatus } from "../probe-status.ts";
 import * as elections from "./bugs/elections.ts";
 import * as persistence from "./bugs/persistence.ts";
 import * as reads from "./bugs/reads.ts";
@@ -12,7 +10,7 @@ import { steps } from "./view.ts";
 import { TakeOverWatch } from "./watch-take-overs.ts";
 
 /** The store of raft-kv, replicated by a primary and its backup. */
-export const subject: OwnSubject = {
+export const subject: OwnSubject = defineSubject(import.meta.url, {
   name: "primary-backup",
   summary: "versioned key-value store with a primary, a hot standby and an arbiter",
   nodeCounts: [3],
@@ -24,16 +22,8 @@ export const subject: OwnSubject = {
     "fenced-lock": ["acquire", "release", "write", "read"],
   },
   readsWallClock: true,
-  checkTraces: null,
   protocol: { checker: "take-overs", steps, watch: () => new TakeOverWatch() },
   program,
-  programFile: moduleBeside(import.meta.url, "program"),
-  bugs: plantedBugs({ elections, persistence, reads, replication }, (family) =>
-    moduleBeside(import.meta.url, `bugs/${family}`),
-  ),
-  options: {},
-  findOptionProblem: () => null,
+  bugs: { elections, persistence, reads, replication },
   openClient: openKvClient,
-  status: probeStatus,
-  order: null,
-};
+});

@@ -10,10 +10,10 @@ import type { MemberChange, Refusal } from "../../raft/core/inputs-and-effects.t
 import type { Raft } from "../../raft/core/raft-state.ts";
 import type { RaftNode } from "../../raft/raft-node.ts";
 import { fieldsOf } from "../body-fields.ts";
+import { badRequest, notLeader, outcomeUnknown, starting } from "../responses.ts";
 import type { Reply } from "../versioned-store/machine-rules.ts";
 import type { Command, KvMachine } from "../versioned-store/state-machine.ts";
 import {
-  answerBad,
   answerGet,
   answerReply,
   parseStoreCall,
@@ -28,9 +28,9 @@ export function createHandler(
   machine: KvMachine,
 ): (request: Request, respond: Respond) => void {
   function refuse(refusal: Refusal): Response {
-    if (refusal === "outcome-unknown") return { status: 503, body: { error: refusal } };
+    if (refusal === "outcome-unknown") return outcomeUnknown;
     if (refusal !== "not-leader") return { status: 409, body: { error: refusal } };
-    return { status: 421, body: { error: refusal, leader: node.state()?.leader ?? null } };
+    return notLeader(node.state()?.leader);
   }
 
   function confirm(refusal: Refusal | null): Response {
@@ -65,14 +65,14 @@ export function createHandler(
       case "status":
         return respond(status(env, node));
       case "bad":
-        return respond(answerBad(call));
+        return respond(badRequest(call.expected));
     }
   };
 }
 
 function status(env: NodeEnv, node: RaftNode<Reply>): Response {
   const raft = node.state();
-  if (raft === null) return { status: 503, body: { error: "starting" } };
+  if (raft === null) return starting;
   const { log, configuration } = raft;
   return {
     status: 200,

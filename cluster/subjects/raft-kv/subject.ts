@@ -1,9 +1,7 @@
-import { moduleBeside } from "../../interfaces/project.ts";
 import type { OwnSubject } from "../../interfaces/subject.ts";
 import { giveKvOrder } from "../admin-client.ts";
+import { defineSubject } from "../define-subject.ts";
 import { openKvClient } from "../kv-client.ts";
-import { plantedBugs } from "../planted-bugs.ts";
-import { probeStatus } from "../probe-status.ts";
 import * as clients from "./bugs/clients.ts";
 import * as elections from "./bugs/elections.ts";
 import * as locks from "./bugs/locks.ts";
@@ -16,7 +14,7 @@ import { findOptionProblem, optionSchemas } from "./options.ts";
 import { program } from "./program.ts";
 
 /** The versioned store of kvsrv, and exactly-once appends, replicated by Raft. */
-export const subject: OwnSubject = {
+export const subject: OwnSubject = defineSubject(import.meta.url, {
   name: "raft-kv",
   summary: "versioned key-value store replicated by Raft, reads through ReadIndex",
   nodeCounts: [3, 5, 7],
@@ -31,14 +29,9 @@ export const subject: OwnSubject = {
   checkTraces: async (traces) =>
     (await import("../../raft/trace-check/check-traces.ts")).checkTraces(traces),
   program,
-  programFile: moduleBeside(import.meta.url, "program"),
-  bugs: plantedBugs(
-    { clients, elections, locks, membership, persistence, reads, replication, snapshots },
-    (family) => moduleBeside(import.meta.url, `bugs/${family}`),
-  ),
+  bugs: { clients, elections, locks, membership, persistence, reads, replication, snapshots },
   options: optionSchemas,
   findOptionProblem,
   openClient: openKvClient,
-  status: probeStatus,
   order: giveKvOrder,
-};
+});

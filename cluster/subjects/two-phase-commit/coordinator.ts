@@ -1,6 +1,6 @@
 import type { Json, NodeEnv, Response } from "../../interfaces/node-env.ts";
 import type { RaftNode } from "../../raft/raft-node.ts";
-import { notLeader } from "../raft-status.ts";
+import { notLeader } from "../responses.ts";
 import { type DecisionEntry, Decisions } from "./decisions.ts";
 import type { Groups } from "./groups.ts";
 import type { Site, Step, ToCoordinator, ToSite, TransactionRecord } from "./messages.ts";
@@ -70,7 +70,7 @@ export class Coordinator {
   begin(steps: readonly Step[], call: Json, respond: Open["respond"]): void {
     const state = this.raft.state();
     if (state?.role !== "leader") {
-      respond(notLeader(state));
+      respond(notLeader(state?.leader));
       return;
     }
     const term = state.currentTerm;

@@ -4,7 +4,7 @@ import { raftOptionsDefault } from "../../raft/core/raft-options.ts";
 import type { RaftRules } from "../../raft/core/raft-state.ts";
 import { raftRules } from "../../raft/core/safety-rules.ts";
 import { fieldsOf } from "../body-fields.ts";
-import { raftStatus } from "../raft-status.ts";
+import { badRequest, raftStatus } from "../responses.ts";
 import { Coordinator } from "./coordinator.ts";
 import { Groups } from "./groups.ts";
 import { keysMax, type Step, sites } from "./messages.ts";
@@ -44,7 +44,7 @@ export const program: NodeProgram<Rules> = {
       const { steps, call = null } = fieldsOf(body);
       if (path === "/status") respond(raftStatus(env, coordinator.raft.state()));
       else if (path === "/txn" && areSteps(steps)) coordinator.begin(steps, call, respond);
-      else respond({ status: 400, body: { error: "bad-request", expected } });
+      else respond(badRequest(expected));
       groups.deliver();
     });
   },

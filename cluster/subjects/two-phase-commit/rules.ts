@@ -1,6 +1,6 @@
 import type { Response } from "../../interfaces/node-env.ts";
 import type { RaftNode } from "../../raft/raft-node.ts";
-import { outcomeUnknown } from "../raft-status.ts";
+import { outcomeUnknown } from "../responses.ts";
 import type { EndedTransactions } from "./ended-transactions.ts";
 import type { Step } from "./messages.ts";
 

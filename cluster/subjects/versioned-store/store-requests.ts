@@ -35,10 +35,6 @@ function parseAppend(key: string, { text, client, sequence, epoch = 0 }: Fields)
   return { f: "bad", expected: `{"text":string,"client":string,${counts}}` };
 }
 
-export function answerBad({ expected }: BadRequest): Response {
-  return { status: 400, body: { error: "bad-request", expected } };
-}
-
 export function answerGet(stored: Stored | null): Response {
   if (stored === null) return { status: 404, body: { error: "ErrNoKey" } };
   return { status: 200, body: { value: stored.value, version: stored.version } };

@@ -2,7 +2,7 @@ import type { Json } from "../../interfaces/node-env.ts";
 import type { NodeProgram } from "../../interfaces/program.ts";
 import { raftRules } from "../../raft/core/safety-rules.ts";
 import { fieldsOf, isCount } from "../body-fields.ts";
-import { raftStatus } from "../raft-status.ts";
+import { badRequest, raftStatus } from "../responses.ts";
 import { type Call, localReads, logged } from "./api.ts";
 import { serverRules, treeRules } from "./rules.ts";
 import { type Rules, Server } from "./server.ts";
@@ -20,7 +20,7 @@ export const program: NodeProgram<Rules> = {
     env.server.serve(({ path, body }, respond) => {
       if (path === "/status") respond(raftStatus(env, server.raft.state()));
       else if (path === "/znodes" && isCall(body)) server.serve(body, respond);
-      else respond({ status: 400, body: { error: "bad-request", expected } });
+      else respond(badRequest(expected));
     });
   },
 };

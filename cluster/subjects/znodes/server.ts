@@ -3,7 +3,7 @@ import type { NodeConfig } from "../../interfaces/program.ts";
 import { raftOptionsDefault } from "../../raft/core/raft-options.ts";
 import type { RaftRules } from "../../raft/core/raft-state.ts";
 import { type RaftNode, startRaftNode } from "../../raft/raft-node.ts";
-import { notLeader, outcomeUnknown } from "../raft-status.ts";
+import { notLeader, outcomeUnknown } from "../responses.ts";
 import { type Call, type Command, localReads, type Result } from "./api.ts";
 import type { ServerRules, TreeRules } from "./rules.ts";
 import { Tree } from "./tree.ts";
@@ -82,7 +82,7 @@ export class Server {
     const state = this.raft.state();
     const waiting = { call, respond, ticks: 0 };
     if (state?.leader == null || !this.#rules.mayServe(this.#tree.zxid, seen)) {
-      respond(notLeader(null));
+      respond(notLeader());
     } else if (f !== "open" && !this.#tree.sessions.has(session)) {
       this.#answer(waiting, { error: "expired" });
     } else if (localReads.includes(f) || (f === "sync-get" && !this.#rules.logsSync(state.role))) {

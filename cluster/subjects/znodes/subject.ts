@@ -1,7 +1,5 @@
-import { moduleBeside } from "../../interfaces/project.ts";
 import type { OptionSchema, OwnSubject } from "../../interfaces/subject.ts";
-import { plantedBugs } from "../planted-bugs.ts";
-import { probeStatus } from "../probe-status.ts";
+import { defineSubject } from "../define-subject.ts";
 import { optionSchemas } from "../raft-kv/options.ts";
 import { localReads, logged } from "./api.ts";
 import * as reads from "./bugs/reads.ts";
@@ -11,7 +9,7 @@ import { SessionClient } from "./client.ts";
 import { program } from "./program.ts";
 
 /** A built-in coordination service. Like a third-party service, it is checked only by what its clients observe. */
-export const subject: OwnSubject = {
+export const subject: OwnSubject = defineSubject(import.meta.url, {
   name: "znodes",
   summary:
     "ZooKeeper-style service on Raft with sessions, watches, ephemeral znodes and follower reads",
@@ -19,15 +17,8 @@ export const subject: OwnSubject = {
   nodesDefault: 3,
   models: { znodes: [...localReads, ...logged, "move-session", "drop-session"] },
   readsWallClock: false,
-  checkTraces: null,
   program,
-  programFile: moduleBeside(import.meta.url, "program"),
-  bugs: plantedBugs({ reads, sessions, snapshots }, (family) =>
-    moduleBeside(import.meta.url, `bugs/${family}`),
-  ),
+  bugs: { reads, sessions, snapshots },
   options: { snapshotEntriesMax: optionSchemas["snapshotEntriesMax"] as OptionSchema },
-  findOptionProblem: () => null,
   openClient: (_model, context) => new SessionClient(context),
-  status: probeStatus,
-  order: null,
-};
+});

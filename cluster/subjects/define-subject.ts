@@ -1,0 +1,49 @@
+import type { Bug, BugFamily, ClientBug } from "../interfaces/program.ts";
+import { moduleBeside } from "../interfaces/project.ts";
+import type { BugInfo, OwnSubject } from "../interfaces/subject.ts";
+import { type ClientRules, clientRules } from "./client-rules.ts";
+import { openKvClient } from "./kv-client.ts";
+import { probeStatus } from "./probe-status.ts";
+
+/** The exports of a subject's bug files, by family and ID. */
+type Families = {
+  readonly [family in BugFamily]?: Readonly<Record<string, Bug<unknown> | ClientBug<ClientRules>>>;
+};
+
+type Optional = "checkTraces" | "options" | "findOptionProblem" | "status" | "order";
+type Definition = Omit<OwnSubject, Optional | "programFile" | "bugs"> &
+  Partial<Pick<OwnSubject, Optional>> & { readonly bugs: Families };
+
+/** Completes the subject that the module at `url` defines. `program.ts` and `bugs/FAMILY.ts` are next to that module. */
+export function defineSubject(url: string, definition: Definition): OwnSubject {
+  return {
+    checkTraces: null,
+    options: {},
+    findOptionProblem: () => null,
+    status: probeStatus,
+    order: null,
+    ...definition,
+    programFile: moduleBeside(url, "program"),
+    bugs: listBugs(url, definition.bugs),
+  };
+}
+
+function listBugs(url: string, families: Families): BugInfo[] {
+  return Object.entries(families)
+    .flatMap(([family, bugs]) =>
+      Object.entries(bugs).map(([id, bug]): BugInfo => {
+        const { breaks, clientMaySee, shownBy, guided = null, equivalent = null } = bug;
+        const text = { breaks, clientMaySee, shownBy, guided, equivalent };
+        const place = {
+          id,
+          family: family as BugFamily,
+          file: moduleBeside(url, `bugs/${family}`),
+        };
+        if (!("plantClient" in bug)) return { ...place, ...text, bug, openClient: null };
+        const rules = bug.plantClient(clientRules);
+        const openClient: BugInfo["openClient"] = (...args) => openKvClient(...args, rules);
+        return { ...place, ...text, bug: null, openClient };
+      }),
+    )
+    .sort((a, b) => (a.id < b.id ? -1 : 1));
+}
