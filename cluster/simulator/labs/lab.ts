@@ -108,6 +108,13 @@ export class Lab extends ScriptedCluster {
     this.run(10);
   }
 
+  /** Kills all nodes, and starts them again after `downMs`. */
+  restartAll(downMs = 0): void {
+    this.kill(...this.nodes);
+    if (downMs > 0) this.run(downMs);
+    this.start(...this.nodes);
+  }
+
   /** Whether the node is running and not cut off. */
   isConnected(node: NodeName): boolean {
     return this.isUp(node) && !this.#cut.has(node);

@@ -1,4 +1,5 @@
 import { parseArgs } from "node:util";
+import { messageOf } from "porcupine-ts";
 import type { Scenario } from "./scenario.ts";
 import { runScenario, scenarios } from "./scenarios.ts";
 
@@ -44,6 +45,6 @@ let flags: Flags | null = null;
 try {
   flags = parseFlags();
 } catch (error) {
-  process.stderr.write(`${error instanceof Error ? error.message : error}\n`);
+  process.stderr.write(`${messageOf(error)}\n`);
 }
 process.exitCode = flags === null ? 64 : play(flags) ? 0 : 1;

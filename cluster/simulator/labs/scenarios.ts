@@ -1,3 +1,4 @@
+import { messageOf } from "porcupine-ts";
 import { kvRaft } from "./kv/kv-raft.ts";
 import { kvServer } from "./kv/kv-server.ts";
 import { kvSnapshots } from "./kv/kv-snapshots.ts";
@@ -27,7 +28,7 @@ export function runScenario({ name, run }: Scenario, count: number): string[] {
     try {
       run(seed);
     } catch (error) {
-      failures.push(`${name}, seed ${seed}: ${error instanceof Error ? error.message : error}`);
+      failures.push(`${name}, seed ${seed}: ${messageOf(error)}`);
     }
   }
   return failures;

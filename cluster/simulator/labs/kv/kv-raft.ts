@@ -27,10 +27,7 @@ export const kvRaft: readonly Scenario[] = [
   mixed("4B Basic", { clients: 1, servers: 5 }),
   mixed("4B Concurrent", { clients: 5, servers: 5 }),
   mixed("4B Unreliable", { clients: 5, servers: 5, isUnreliable: true }),
-  {
-    name: "4B Speed",
-    run: (seed) => runSpeed(openKv({ servers: 3 }, seed)),
-  },
+  { name: "4B Speed", run: (seed) => runSpeed(openKv({ servers: 3 }, seed)) },
   { name: "4B OnePartition", run: onePartition },
   mixed("4B ManyPartitionsOneClient", { clients: 1, servers: 5, partitions: true }),
   mixed("4B ManyPartitionsManyClients", { clients: 5, servers: 5, partitions: true }),
@@ -86,11 +83,7 @@ function runMixed(lab: KvLab, mix: Mix): void {
     lab.heal();
     if (mix.partitions === true) lab.run(1000);
     stopLoops(lab, loops);
-    if (mix.crashes === true) {
-      lab.kill(...lab.nodes);
-      lab.run(1000);
-      lab.start(...lab.nodes);
-    }
+    if (mix.crashes === true) lab.restartAll(1000);
     // No client is active when all nodes crash.
     const isCalm = mix.isUnreliable !== true && mix.partitions !== true;
     checkCounts(lab, loops, keys, isCalm);

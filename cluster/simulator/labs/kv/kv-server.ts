@@ -5,61 +5,51 @@ import { type Found, KvLab } from "./kv-lab.ts";
 import { memory } from "./kv-memory.ts";
 import { checkCounts, PutLoop, runLoops } from "./put-loop.ts";
 
+const openUnreliable = (seed: number): KvLab => open(seed, true);
+
 /** Lab 2. */
 export const kvServer: readonly Scenario[] = [
-  scenario(
-    "2 ReliablePut",
-    (seed) => open(seed, false),
-    (lab) => {
-      const client = lab.openClient();
-      const expect = (got: unknown, expected: unknown): void => {
-        const [a, b] = [JSON.stringify(got), JSON.stringify(expected)];
-        if (a !== b) lab.fail(`got ${a}, expected ${b}`);
-      };
-      expect(lab.put(client, "k", "6.5840", 0), "ok");
-      expect(lab.get(client, "k"), { value: "6.5840", version: 1 });
-      expect(lab.put(client, "k", "6.5840", 0), "ErrVersion");
-      expect(lab.put(client, "y", "6.5840", 1), "ErrNoKey");
-      expect(lab.get(client, "y"), { value: null, version: 0 });
-      lab.checkHistory();
-    },
-  ),
-  scenario(
-    "2 PutConcurrentReliable",
-    (seed) => open(seed, false),
-    (lab) => {
-      const loops = Array.from({ length: 10 }, () => new PutLoop(lab, lab.openClient(), () => "k"));
-      runLoops(lab, loops, 1000);
-      checkCounts(lab, loops, ["k"], true);
-      lab.checkHistory();
-    },
-  ),
+  scenario("2 ReliablePut", open, (lab) => {
+    const client = lab.openClient();
+    const expect = (got: unknown, expected: unknown): void => {
+      const [a, b] = [JSON.stringify(got), JSON.stringify(expected)];
+      if (a !== b) lab.fail(`got ${a}, expected ${b}`);
+    };
+    expect(lab.put(client, "k", "6.5840", 0), "ok");
+    expect(lab.get(client, "k"), { value: "6.5840", version: 1 });
+    expect(lab.put(client, "k", "6.5840", 0), "ErrVersion");
+    expect(lab.put(client, "y", "6.5840", 1), "ErrNoKey");
+    expect(lab.get(client, "y"), { value: null, version: 0 });
+    lab.checkHistory();
+  }),
+  scenario("2 PutConcurrentReliable", open, (lab) => {
+    const loops = Array.from({ length: 10 }, () => new PutLoop(lab, lab.openClient(), () => "k"));
+    runLoops(lab, loops, 1000);
+    checkCounts(lab, loops, ["k"], true);
+    lab.checkHistory();
+  }),
   memory,
-  scenario(
-    "2 UnreliableNet",
-    (seed) => open(seed, true),
-    (lab) => {
-      const client = lab.openClient();
-      let maybes = 0;
-      for (let round = 0; round < 100; round++) {
-        const value = `${round}`;
-        let result = lab.put(client, "k", value, round);
-        if (result !== "ok" && result !== "ErrMaybe") lab.fail(`put ${round} returned ${result}`);
-        // No other client writes this key, so a put with ErrMaybe did succeed, and repeating it must be rejected.
-        for (let again = 0; result === "ErrMaybe" && again < 20; again++) {
-          maybes += 1;
-          result = lab.put(client, "k", "again", round);
-          if (result === "ok") lab.fail(`put ${round} was stored twice`);
-        }
-        if (result !== "ok" && result !== "ErrVersion") {
-          lab.fail(`put ${round} returned ${result} again, expected ErrVersion`);
-        }
-        lab.expect(client, "k", value, round + 1);
+  scenario("2 UnreliableNet", openUnreliable, (lab) => {
+    const client = lab.openClient();
+    let maybes = 0;
+    for (let round = 0; round < 100; round++) {
+      const value = `${round}`;
+      let result = lab.put(client, "k", value, round);
+      if (result !== "ok" && result !== "ErrMaybe") lab.fail(`put ${round} returned ${result}`);
+      // No other client writes this key, so a put with ErrMaybe did succeed, and repeating it must be rejected.
+      for (let again = 0; result === "ErrMaybe" && again < 20; again++) {
+        maybes += 1;
+        result = lab.put(client, "k", "again", round);
+        if (result === "ok") lab.fail(`put ${round} was stored twice`);
       }
-      if (maybes === 0) lab.fail("no ErrMaybe in a hundred rounds, expected at least one");
-      lab.checkHistory();
-    },
-  ),
+      if (result !== "ok" && result !== "ErrVersion") {
+        lab.fail(`put ${round} returned ${result} again, expected ErrVersion`);
+      }
+      lab.expect(client, "k", value, round + 1);
+    }
+    if (maybes === 0) lab.fail("no ErrMaybe in a hundred rounds, expected at least one");
+    lab.checkHistory();
+  }),
   ...[1, 10].flatMap((clients) =>
     [false, true].map((isUnreliable) => ({
       name: `2 lock ${clients === 1 ? "OneClient" : "ManyClients"}${isUnreliable ? "Unreliable" : "Reliable"}`,
@@ -68,7 +58,7 @@ export const kvServer: readonly Scenario[] = [
   ),
 ];
 
-function open(seed: number, isUnreliable: boolean): KvLab {
+function open(seed: number, isUnreliable = false): KvLab {
   return new KvLab({ subject, program, nodeCount: 1, seed, isUnreliable });
 }
 

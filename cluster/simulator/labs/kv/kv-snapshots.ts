@@ -1,44 +1,33 @@
 import { type Scenario, scenario } from "../scenario.ts";
+import type { KvLab } from "./kv-lab.ts";
 import { logBytesMax, mixed, openKv, runSpeed } from "./kv-raft.ts";
 
 const snapshotEntriesMax = 20;
 const base = { servers: 5, snapshotEntriesMax };
+const unreliable = { ...base, clients: 5, isUnreliable: true };
+const openThree = (seed: number): KvLab => openKv({ servers: 3, snapshotEntriesMax }, seed);
 
 /** Lab 4C: the store of 4B, with logs that are compacted by snapshots. */
 export const kvSnapshots: readonly Scenario[] = [
-  { name: "4C SnapshotRPC", run: laggard },
-  scenario(
-    "4C SnapshotSize",
-    (seed) => openKv({ servers: 3, snapshotEntriesMax }, seed),
-    (lab) => {
-      const client = lab.openClient();
-      for (let version = 0; version < 400; version++) {
-        const value = `${version % 2}`;
-        lab.store(client, "x", value, version);
-        lab.expect(client, "x", value, version + 1);
-      }
-      lab.checkLogs(logBytesMax);
-      lab.checkSnapshots(500);
-      lab.checkHistory();
-    },
-  ),
-  {
-    name: "4C Speed",
-    run: (seed) => runSpeed(openKv({ servers: 3, snapshotEntriesMax }, seed)),
-  },
+  scenario("4C SnapshotRPC", openThree, laggard),
+  scenario("4C SnapshotSize", openThree, (lab) => {
+    const client = lab.openClient();
+    for (let version = 0; version < 400; version++) {
+      const value = `${version % 2}`;
+      lab.store(client, "x", value, version);
+      lab.expect(client, "x", value, version + 1);
+    }
+    lab.checkLogs(logBytesMax);
+    lab.checkSnapshots(500);
+    lab.checkHistory();
+  }),
+  scenario("4C Speed", openThree, runSpeed),
   mixed("4C SnapshotRecover", { ...base, clients: 1, crashes: true }),
   mixed("4C SnapshotRecoverManyClients", { ...base, clients: 20, crashes: true }),
-  mixed("4C SnapshotUnreliable", { ...base, clients: 5, isUnreliable: true }),
-  mixed("4C SnapshotUnreliableRecover", {
-    ...base,
-    clients: 5,
-    isUnreliable: true,
-    crashes: true,
-  }),
+  mixed("4C SnapshotUnreliable", unreliable),
+  mixed("4C SnapshotUnreliableRecover", { ...unreliable, crashes: true }),
   mixed("4C SnapshotUnreliableRecoverConcurrentPartition", {
-    ...base,
-    clients: 5,
-    isUnreliable: true,
+    ...unreliable,
     crashes: true,
     partitions: true,
   }),
@@ -54,8 +43,7 @@ export const kvSnapshots: readonly Scenario[] = [
 ];
 
 /** One server misses fifty puts. Then another server leaves, so that the first is needed for a majority. */
-function laggard(seed: number): void {
-  const lab = openKv({ servers: 3, snapshotEntriesMax }, seed);
+function laggard(lab: KvLab): void {
   const client = lab.openClient();
   lab.store(client, "a", "A", 0);
   lab.expect(client, "a", "A", 1);

@@ -1,43 +1,36 @@
 import type { NodeName } from "../../../interfaces/node-env.ts";
-import { LogLab } from "../raft/log-lab.ts";
-import { type Scenario, scenario } from "../scenario.ts";
+import { type LogLab, logScenario } from "../raft/log-lab.ts";
+import type { Scenario } from "../scenario.ts";
 import { logBytesMax } from "./kv-raft.ts";
 import { shutdowns } from "./shutdowns.ts";
 
+const three = { nodeCount: 3 };
+
 /** Lab 4A: a counter on a replicated log. Its value is the number of applied increments. */
 export const replicatedService: readonly Scenario[] = [
-  {
-    name: "4A Basic",
-    run: (seed) => {
-      increment(openCounter(seed), 10);
-    },
-  },
-  scenario("4A Concurrent", openCounter, (lab) => {
+  logScenario("4A Basic", three, (lab) => increment(lab, 10)),
+  logScenario("4A Concurrent", three, (lab) => {
     const leader = lab.checkOneLeader();
     const calls = Array.from({ length: 50 }, () => lab.submit(leader, lab.fresh("inc")));
     const isDone = (): boolean => calls.every(({ outcome }) => outcome === "applied");
     if (!lab.until(isDone, 10_000)) lab.fail("not all of 50 concurrent increments were applied");
     expectAll(lab, 50);
   }),
-  scenario("4A LeaderFailure", openCounter, (lab) => {
+  logScenario("4A LeaderFailure", three, (lab) => {
     lab.execute(lab.fresh("inc"));
     const leader = lab.checkOneLeader();
     lab.disconnect(leader);
     lab.execute(lab.fresh("inc"));
-    expect(
-      lab,
-      lab.nodes.filter((node) => node !== leader),
-      2,
-    );
+    expect(lab, lab.others(leader), 2);
     lab.connect(leader);
     expectAll(lab, 2);
   }),
-  scenario("4A LeaderPartition", openCounter, (lab) => {
+  logScenario("4A LeaderPartition", three, (lab) => {
     lab.execute(lab.fresh("inc"));
     const leader = lab.checkOneLeader();
     lab.partition([leader]);
     const lost = Array.from({ length: 100 }, () => lab.submit(leader, lab.fresh("dec")));
-    const others = lab.nodes.filter((node) => node !== leader);
+    const others = lab.others(leader);
     const isLed = (): boolean => others.some((node) => lab.raft(node)?.role === "leader");
     if (!lab.until(isLed, 5000)) lab.fail("the majority has no leader");
     const next = others.find((node) => lab.raft(node)?.role === "leader") as NodeName;
@@ -53,28 +46,19 @@ export const replicatedService: readonly Scenario[] = [
       lab.fail("a command that was sent to the minority was applied");
     }
   }),
-  scenario("4A RestartReplay", openCounter, (lab) => {
+  logScenario("4A RestartReplay", three, (lab) => {
     increment(lab, 100);
-    restartAll(lab);
+    lab.restartAll(1000);
     increment(lab, 1, 100);
   }),
   ...shutdowns,
-  {
-    name: "4C Snapshot (rsm)",
-    run: (seed) => {
-      const snapshotEntriesMax = 20;
-      const lab = new LogLab({ nodeCount: 3, seed, snapshotEntriesMax });
-      increment(lab, 100);
-      lab.checkLogs(logBytesMax);
-      restartAll(lab);
-      increment(lab, 1, 100);
-    },
-  },
+  logScenario("4C Snapshot (rsm)", { ...three, snapshotEntriesMax: 20 }, (lab) => {
+    increment(lab, 100);
+    lab.checkLogs(logBytesMax);
+    lab.restartAll(1000);
+    increment(lab, 1, 100);
+  }),
 ];
-
-function openCounter(seed: number): LogLab {
-  return new LogLab({ nodeCount: 3, seed });
-}
 
 /** Increments sequentially. Each call must return the next value, and every node must reach that value. */
 function increment(lab: LogLab, times: number, before = 0): void {
@@ -83,12 +67,6 @@ function increment(lab: LogLab, times: number, before = 0): void {
     if (reply !== value) lab.fail(`an increment returned ${reply}, expected ${value}`);
     expectAll(lab, value);
   }
-}
-
-function restartAll(lab: LogLab): void {
-  lab.kill(...lab.nodes);
-  lab.run(1000);
-  lab.start(...lab.nodes);
 }
 
 function counter(lab: LogLab, node: NodeName): number {

@@ -4,41 +4,33 @@ import { type Scenario, scenario } from "../scenario.ts";
 import type { KvLab } from "./kv-lab.ts";
 import { openKv } from "./kv-raft.ts";
 
+const open = (seed: number): KvLab => openKv({ servers: 3 }, seed);
+
 /**
  * From lab 4A: every server stops while calls are in flight. Here, a node is a separate process that cannot respond once it is
  * gone, so it is the clients' calls that must return. The counter is the version of a key.
  */
 export const shutdowns: readonly Scenario[] = [
-  scenario(
-    "4A Shutdown",
-    (seed) => openKv({ servers: 3 }, seed),
-    (lab) => {
-      lab.get(lab.openClient(), "counter");
-      stopDuringCalls(lab);
-    },
-  ),
-  scenario(
-    "4A RestartSubmit",
-    (seed) => openKv({ servers: 3 }, seed),
-    (lab) => {
-      const client = lab.openClient();
-      const increment = (version: number): void => {
-        const result = lab.put(client, "counter", `${version + 1}`, version);
-        if (result !== "ok") lab.fail(`increment ${version + 1} returned ${result}`);
-        expectAll(lab);
-      };
-      for (let version = 0; version < 100; version++) increment(version);
-      lab.kill(...lab.nodes);
-      lab.run(1000);
-      lab.start(...lab.nodes);
-      increment(100);
-      stopDuringCalls(lab);
-      lab.start(...lab.nodes);
-      increment(101);
-      lab.expect(client, "counter", "102", 102);
-      lab.checkHistory();
-    },
-  ),
+  scenario("4A Shutdown", open, (lab) => {
+    lab.get(lab.openClient(), "counter");
+    stopDuringCalls(lab);
+  }),
+  scenario("4A RestartSubmit", open, (lab) => {
+    const client = lab.openClient();
+    const increment = (version: number): void => {
+      const result = lab.put(client, "counter", `${version + 1}`, version);
+      if (result !== "ok") lab.fail(`increment ${version + 1} returned ${result}`);
+      expectAll(lab);
+    };
+    for (let version = 0; version < 100; version++) increment(version);
+    lab.restartAll(1000);
+    increment(100);
+    stopDuringCalls(lab);
+    lab.start(...lab.nodes);
+    increment(101);
+    lab.expect(client, "counter", "102", 102);
+    lab.checkHistory();
+  }),
 ];
 
 /**
@@ -46,16 +38,17 @@ export const shutdowns: readonly Scenario[] = [
  * waits 20 ms before it stops the servers, but here all calls would have completed by then.
  */
 function stopDuringCalls(lab: KvLab): void {
-  let open = 100;
+  let pending = 100;
   for (let count = 0; count < 100; count++) {
     const client = lab.openClient({ timeoutMs: 10_000 });
     client.call({ f: "put", key: "none", value: { value: "", version: 1 } }, () => {
-      open -= 1;
+      pending -= 1;
     });
   }
   lab.run(lab.rng.int(2, 8));
   lab.kill(...lab.nodes);
-  if (!lab.until(() => open === 0, 11_000)) lab.fail(`${open} calls did not return within 11 s`);
+  if (!lab.until(() => pending === 0, 11_000))
+    lab.fail(`${pending} calls did not return within 11 s`);
 }
 
 /** Checks that all nodes have applied the same number of entries. */

@@ -1,13 +1,12 @@
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import type { Scenario } from "../scenario.ts";
-import { LogLab, logScenario, type Pursuit } from "./log-lab.ts";
+import { type LogLab, logScenario, type Pursuit } from "./log-lab.ts";
 
 /** Lab 3C. Unlike in the original lab, a crash loses data that is not durable yet. */
 export const persistence: readonly Scenario[] = [
   logScenario("3C Persist1", { nodeCount: 3 }, (lab) => {
     lab.one(3, { retry: true });
-    lab.kill(...lab.nodes);
-    lab.start(...lab.nodes);
+    lab.restartAll();
     lab.one(3, { retry: true });
     const leader = lab.checkOneLeader();
     lab.kill(leader);
@@ -99,10 +98,8 @@ export const persistence: readonly Scenario[] = [
     lab.heal();
     lab.one(5, { retry: true });
   }),
-  ...[false, true].map((isUnreliable) => ({
-    name: isUnreliable ? "3C UnreliableChurn" : "3C ReliableChurn",
-    run: (seed: number) => churn(new LogLab({ nodeCount: 5, seed, isUnreliable })),
-  })),
+  logScenario("3C ReliableChurn", { nodeCount: 5 }, churn),
+  logScenario("3C UnreliableChurn", { nodeCount: 5, isUnreliable: true }, churn),
 ];
 
 /** Three clients submit commands continuously while nodes are cut off, crash and return. */
