@@ -9,4 +9,4 @@ operations:
     body: { value: "${value}", version: "${version}" }
 leader:
   http: GET /status
-  leads: "${body.role === 'leader'}"
+  isLeader: "${body.role === 'leader'}"

@@ -1,28 +1,26 @@
 import { mkdtemp } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { startCli } from "../testing/cli.ts";
-import { soakTransactions } from "./soak-transactions.ts";
+import { accusedSeeds } from "../../checker/testing/transactions/accused-seeds.ts";
+import { compareWithSearch } from "../../checker/testing/transactions/compare-with-search.ts";
+import type { RunResult } from "../../reports/result.ts";
+import { check, runAndPrint } from "./soak-checks.ts";
 import { checkSystemTruths } from "./system-truths.ts";
 
 // Checks that take too long for `npm test`: the transaction checker is correct, kv-contended passes on the correct subject,
 // every kind of fault takes effect, the planted bugs are found, and third-party stores get their known verdicts. Exits with 1
 // if any of these fails.
 
-type Run = {
-  readonly verdict: string;
-  readonly sentence: string;
-  readonly faults: readonly { readonly fault: string; readonly effective: boolean | null }[];
-};
-
+const shape = { transactions: 30, processes: 4, keys: 4, length: 4, unknown: 0.1 };
+const isolations = ["strict-serializable", "strong-snapshot-isolation", "read-committed"] as const;
 const kinds = ["clock", "kill", "partition", "pause"];
 const correctRuns = 20;
 const bugRuns = 5;
 const folder = await mkdtemp(join(tmpdir(), "whitewater-soak-"));
 
-soakTransactions(check);
+soakTransactions();
 console.log(`writing runs to ${folder}`);
-const correct: Run[] = [];
+const correct: RunResult[] = [];
 for (let seed = 1; seed <= correctRuns; seed++) correct.push(await run(seed));
 const found = new Map<string, number>();
 for (const bug of ["M20", "M28"]) {
@@ -42,24 +40,24 @@ for (const kind of kinds) {
   check(`${kind} took effect in ${runs.length} of ${correctRuns}`, runs.length >= 15);
 }
 for (const [bug, times] of found) check(`${bug} found in ${times} of ${bugRuns}`, times >= 4);
-await checkSystemTruths(folder, check);
+await checkSystemTruths(folder);
 
-async function run(seed: number, bug?: string): Promise<Run> {
+function run(seed: number, bug?: string): Promise<RunResult> {
   const name = `${bug ?? "correct"}-${seed}`;
-  const args = ["run", "workloads/kv-contended.yaml", "--driver", "docker", "--json"];
+  const args = ["run", "workloads/kv-contended.yaml", "--driver", "docker"];
   const flags = ["--seed", String(seed), "--out", join(folder, name)];
-  const { code, stdout, stderr } = await startCli([
-    ...args,
-    ...flags,
-    ...(bug === undefined ? [] : ["--bug", bug]),
-  ]).ended;
-  if (stdout === "") throw new Error(`${name} exited with code ${code} and no result:\n${stderr}`);
-  const result: Run = JSON.parse(stdout);
-  console.log(`${name}: ${result.verdict}: ${result.sentence}`);
-  return result;
+  return runAndPrint(name, [...args, ...flags, ...(bug === undefined ? [] : ["--bug", bug])]);
 }
 
-function check(line: string, isMet: boolean): void {
-  console.log(`${isMet ? "met" : "NOT MET"}: ${line}`);
-  if (!isMet) process.exitCode = 1;
+/** Tests the transaction checker against an exhaustive search, and against simulated databases that are correct. */
+function soakTransactions(): void {
+  for (const kind of ["list-append", "rw-register"] as const) {
+    const { histories, tooStrict, tooLenient } = compareWithSearch(kind, { seeds: 100_000 });
+    const found = `${tooStrict.length} isolation levels wrongly ruled out in ${histories} histories`;
+    check(`${kind}: ${found}, ${tooLenient} too lenient`, tooStrict.length === 0);
+    for (const isolation of isolations) {
+      const accused = accusedSeeds({ ...shape, kind, isolation }, 10_000).length;
+      check(`${kind}: ${accused} false positives in 10,000 ${isolation} histories`, accused === 0);
+    }
+  }
 }

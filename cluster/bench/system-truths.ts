@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { startCli } from "../testing/cli.ts";
+import { check, runAndPrint } from "./soak-checks.ts";
 
 /** The known behavior of third-party stores: in each of these runs, the store either meets or violates its guarantee. */
 const truths: readonly (readonly [truth: string, run: readonly string[], begins: string])[] = [
@@ -44,17 +44,11 @@ function writeSkewAt(level: string): string[] {
 }
 
 /** Runs each case, and reports whether it has the known result. */
-export async function checkSystemTruths(
-  folder: string,
-  check: (line: string, isMet: boolean) => void,
-): Promise<void> {
+export async function checkSystemTruths(folder: string): Promise<void> {
   for (const [at, [truth, [file = "", ...flags], expected]] of truths.entries()) {
-    const out = ["--driver", "docker", "--json", "--out", join(folder, `truth-${at}`)];
+    const out = ["--driver", "docker", "--out", join(folder, `truth-${at}`)];
     const run = ["run", `workloads/systems/${file}`, ...flags, ...out];
-    const { code, stdout, stderr } = await startCli(run).ended;
-    if (stdout === "")
-      throw new Error(`${truth}: exited with code ${code} and no result:\n${stderr}`);
-    const { verdict, sentence }: Record<string, string> = JSON.parse(stdout);
-    check(`${truth}: ${verdict}, ${sentence}`, `${verdict}: ${sentence}`.startsWith(expected));
+    const { verdict, sentence } = await runAndPrint(truth, run);
+    check(truth, `${verdict}: ${sentence}`.startsWith(expected));
   }
 }

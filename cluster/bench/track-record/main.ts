@@ -1,5 +1,6 @@
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
+import { messageOf } from "porcupine-ts";
 import { exitCodes } from "../../cli/terminal/exit-code.ts";
 import { parseInteger } from "../../cli/terminal/inputs.ts";
 import { runCli } from "../../testing/cli.ts";
@@ -20,7 +21,7 @@ import {
 try {
   process.exitCode = await playAll(readArguments());
 } catch (error) {
-  console.error(error instanceof Error ? error.message : error);
+  console.error(messageOf(error));
   process.exitCode = exitCodes.badInput;
 }
 

@@ -8,7 +8,6 @@
  */
 
 import type { FileContent, Json } from "../../interfaces/node-env.ts";
-import { crc32 } from "./crc32.ts";
 
 /** 0xff never occurs in UTF-8, so no payload can look like the start of a frame. */
 const magic: readonly number[] = [0xff, 0x57, 0x57, 0x31];
@@ -76,4 +75,19 @@ function nextFrame(bytes: Uint8Array, from: number): number | null {
     if (payloadAt(bytes, at) !== null) return at;
   }
   return null;
+}
+
+const crcTable = Uint32Array.from({ length: 256 }, (_, byte) => {
+  let crc = byte;
+  for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? (crc >>> 1) ^ 0xedb88320 : crc >>> 1;
+  return crc;
+});
+
+/** CRC-32 as in IEEE 802.3. */
+function crc32(bytes: Uint8Array): number {
+  let crc = 0xffffffff;
+  for (let at = 0; at < bytes.length; at++) {
+    crc = (crc >>> 8) ^ (crcTable[(crc ^ (bytes[at] ?? 0)) & 0xff] ?? 0);
+  }
+  return (crc ^ 0xffffffff) >>> 0;
 }
