@@ -75,7 +75,7 @@ export function judgeSimulated(plan: SimPlan, simulated: Simulated): Judged {
   const durationMs = Math.round(stats.virtualNs / 1e6);
   const judged = judge({ workload, load, checks, durationMs, environment: [], lives });
   // If the cluster never came up, that is the only finding, so drop the reasons for a vacuous run.
-  return unhealthy === null ? judged : { ...judged, vacuous: [] };
+  return unhealthy === null ? judged : { ...judged, vacuous: [], vacuousCodes: [] };
 }
 
 /** Returns the invariants without the violations from `untilNs` onwards. */

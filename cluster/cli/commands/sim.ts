@@ -1,6 +1,7 @@
 import { availableParallelism } from "node:os";
 import type { Command } from "commander";
 import type { Verdict } from "porcupine-ts";
+import { formatCount, plural } from "../../../reports/wording/describe.ts";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { loadRegistries } from "../../registry/registry.ts";
@@ -9,11 +10,17 @@ import { repeatCommand } from "../../run/repeat-command.ts";
 import { simDriver } from "../../simulator/driver/driver.ts";
 import { playInWorkers, type SweepSpec } from "../../simulator/sweep/play-in-workers.ts";
 import type { SeedResult } from "../../simulator/sweep/run-seed.ts";
-import { type SweepSummary, summarize } from "../../simulator/sweep/summary.ts";
+import {
+  failureOf,
+  type SweepFailure,
+  type SweepSummary,
+  summarize,
+} from "../../simulator/sweep/summary.ts";
 import { errorExitCode, formatError } from "../terminal/errors.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
 import { parseInteger, readNamed, seedMax } from "../terminal/inputs.ts";
 import { watchInterrupts, wordsOfSweep } from "../terminal/interrupt.ts";
+import { verbatimRow, verdictRow } from "../terminal/layout.ts";
 import { createOutput, type Output, quietFlag } from "../terminal/output.ts";
 
 type SimFlags = {
@@ -64,7 +71,8 @@ async function simCommand(name: string, flags: SimFlags): Promise<number> {
     ...process,
   });
   const { from, to } = parseSeeds(flags.seeds);
-  const jobs = Math.min(jobsOf(flags), to - from + 1);
+  const count = to - from + 1;
+  const jobs = Math.min(jobsOf(flags), count);
   const registries = await loadRegistries();
   const { file, text } = await readNamed(name, "workloads");
   const workload = loadWorkload({
@@ -89,8 +97,12 @@ async function simCommand(name: string, flags: SimFlags): Promise<number> {
   const next = (): number | undefined => (seed > to || interrupt.soft.aborted ? undefined : seed++);
   const onResult = (result: SeedResult): void => {
     results.push(result);
-    showProgress(output, results, to - from + 1);
+    for (const failure of failureOf(result, repeat)) printFailure(output, failure);
+    const isDue = results.length % (process.stderr.isTTY === true ? 10 : 1000) === 0;
+    if (isDue) output.progress(`${formatCount(results.length)} of ${plural(count, "run")}`);
   };
+  const system = `${workload.subject}${spec.bug === null ? "" : ` with planted bug ${spec.bug}`}`;
+  output.paragraph(`${workload.name} · ${system} · seeds ${from}..${to}\n`);
   const codes: number[] = [];
   try {
     // Always use workers, because a run blocks its thread, which could then not handle signals.
@@ -104,14 +116,16 @@ async function simCommand(name: string, flags: SimFlags): Promise<number> {
     interrupt.dispose();
   }
   // An interruption after the last run changes nothing.
-  const isPartial = results.length <= to - from;
+  const isPartial = results.length < count;
   const summary: SweepSummary = {
     ...summarize(results, { jobs, repeat }),
     ...(isPartial && { interrupted: true }),
   };
-  announce(output, summary, to - from + 1);
   if (isPartial && interrupt.soft.aborted) codes.push(exitCodes.interrupted);
-  return worstExitCode([...codesOf(summary), ...codes]);
+  const code = worstExitCode([...codesOf(summary), ...codes]);
+  printTotals(output, summary, count, code);
+  output.json(summary);
+  return code;
 }
 
 function codesOf({ runs, verdicts, failures }: SweepSummary): number[] {
@@ -124,12 +138,12 @@ function codesOf({ runs, verdicts, failures }: SweepSummary): number[] {
 
 function parseSeeds(text: string): { readonly from: number; readonly to: number } {
   const [, first, last] = /^(\d+)\.\.(\d+)$/.exec(text) ?? [];
-  const expected = `--seeds takes a range like 1..200 in 0..${seedMax}`;
-  if (first === undefined || last === undefined) throw new InputError(`${expected}, got ${text}`);
+  const expected = `--seeds must be an ascending range such as 1..200, within 0..${seedMax}`;
   const [from, to] = [Number(first), Number(last)];
-  if (from > to || to > seedMax) throw new InputError(`${expected}, low to high, got ${text}`);
+  if (first === undefined || from > to || to > seedMax)
+    throw new InputError(`${expected}, got ${text}`);
   if (to - from >= seedsMax) {
-    throw new InputError(`--seeds takes at most ${seedsMax} seeds, got ${text}`);
+    throw new InputError(`--seeds must cover at most ${formatCount(seedsMax)} seeds, got ${text}`);
   }
   return { from, to };
 }
@@ -138,15 +152,13 @@ function jobsOf({ jobs }: SimFlags): number {
   return jobs === undefined ? availableParallelism() : parseInteger("--jobs", jobs, 1, 256);
 }
 
-function showProgress(output: Output, results: readonly SeedResult[], of: number): void {
-  const { length } = results;
-  const last = results[length - 1];
-  if (last !== undefined && "error" in last) output.warn(`seed ${last.seed}: ${last.error}`);
-  else if (last?.verdict === "invalid" || last?.verdict === "unknown") {
-    output.note(`seed ${last.seed}: ${last.verdict}: ${last.sentence}`);
-  }
-  const isDue = length % (process.stderr.isTTY === true ? 10 : 1000) === 0;
-  if (isDue) output.progress(`${length} of ${of} runs`);
+/** Prints a failure as soon as it is found, because a sweep can take hours. The totals only list its seed. */
+function printFailure(output: Output, { seed, verdict, sentence, repeat }: SweepFailure): void {
+  const label = `seed ${seed}`;
+  // An error belongs on stderr with its stack, also with -q and --json.
+  if (verdict === "error")
+    output.warn(`${label}: internal error: ${sentence}\nReproduce: ${repeat}`);
+  else output.rows([{ mark: verdict, label, text: sentence }, verbatimRow("", repeat)]);
 }
 
 /** The verdict of the whole sweep, which matches its exit code. */
@@ -156,29 +168,36 @@ function worstOf(summary: SweepSummary): Verdict {
   return words[worstExitCode(codesOf(summary))] ?? "unknown";
 }
 
-function announce(output: Output, summary: SweepSummary, asked: number): void {
+function printTotals(output: Output, summary: SweepSummary, asked: number, code: number): void {
   const { runs, verdicts, failures, virtualSeconds, wallSeconds, checkSeconds } = summary;
-  const worst = worstOf(summary);
   const counts = Object.entries(verdicts).flatMap(([verdict, count]) =>
-    count === 0 ? [] : [`${count} ${verdict}`],
+    count === 0 ? [] : [`${formatCount(count)} ${verdict}`],
   );
-  const share = summary.interrupted === true ? ` of ${asked}, interrupted` : "";
-  output.verdict(worst, [`${runs} runs${share}`, ...counts].join(", "));
-  output.say(
-    `  ${Math.round(virtualSeconds)} virtual seconds in ${wallSeconds.toFixed(1)} s ` +
-      `(${summary.speedup} times real time), checks ${checkSeconds.toFixed(1)} s`,
-  );
-  output.say(
-    `  ${summary.okOps} ok operations, ${summary.events} events, ${summary.elections} elections`,
-  );
-  for (const { seed, verdict, sentence, repeat } of failures) {
-    output.say(`  seed ${seed}: ${verdict}: ${sentence.split("\n", 1)[0]}`);
-    output.say(`    ${repeat}`);
+  const share = summary.interrupted === true ? ` of ${formatCount(asked)}, interrupted` : "";
+  const total = [`${plural(runs, "run")}${share}`, ...counts].join(", ");
+  // With -q, this is the only line. The rows below are then silent.
+  if (output.isTerse) output.verdict(worstOf(summary), total);
+  for (const { reason, seeds } of summary.vacuous) {
+    const others = seeds.length > 1 ? ` (also ${listSeeds(seeds.slice(1))})` : "";
+    output.rows([{ mark: "vacuous", label: `seed ${seeds[0]}`, text: reason + others }]);
   }
-  for (const { reason, runs: count, seeds } of summary.vacuous) {
-    const some = seeds.slice(0, seedsShownMax).join(", ");
-    const more = seeds.length > seedsShownMax ? ", ..." : "";
-    output.say(`  vacuous in ${count}: ${reason} (seeds ${some}${more})`);
-  }
-  output.json(summary);
+  if (failures.length + summary.vacuous.length > 0) output.say("");
+  const work = `${plural(summary.okOps, "ok operation")}, ${plural(summary.elections, "election")}, ${plural(summary.events, "event")}`;
+  const simulated = `${formatCount(Math.round(virtualSeconds))} s simulated in ${wallSeconds.toFixed(1)} s`;
+  const speed = `${formatCount(summary.speedup)} times real time`;
+  const failed = listSeeds(failures.map(({ seed }) => seed));
+  output.rows([
+    verdictRow(worstOf(summary), code),
+    { label: "Runs", text: total },
+    ...(failures.length === 0 ? [] : [{ label: "Failed", text: failed }]),
+    { label: "Activity", text: work },
+    { label: "Time", text: `${simulated} (${speed}), checked in ${checkSeconds.toFixed(1)} s` },
+  ]);
+}
+
+/** `seeds 3, 8, 11`, or the first few of a long list. */
+function listSeeds(seeds: readonly number[]): string {
+  const rest = seeds.length - seedsShownMax;
+  const shown = seeds.slice(0, seedsShownMax).join(", ");
+  return `${seeds.length === 1 ? "seed" : "seeds"} ${shown}${rest > 0 ? ` and ${formatCount(rest)} more` : ""}`;
 }

@@ -13,8 +13,8 @@ export type SeedOutcome = {
   readonly sentence: string;
   /** The checkers that reported `invalid`, in order. */
   readonly caughtBy: readonly string[];
-  /** The reasons why the run proved nothing, one sentence each. Empty if it is not vacuous. */
-  readonly vacuous: readonly string[];
+  /** The reasons why the run proved nothing, each with a stable code. Empty if it is not vacuous. */
+  readonly vacuous: readonly { readonly code: string; readonly reason: string }[];
   readonly stats: SimulatedStats;
   /** The number of operations whose outcomes were checked. */
   readonly opsChecked: number;
@@ -54,7 +54,7 @@ export function runSeed(plan: SimPlan, seed: number, repeats: Repeats): SeedOutc
     simulationMs = performance.now() - startMs;
   });
   const checkMs = performance.now() - startMs - simulationMs;
-  const { verdict, sentence, vacuous, checks } = judged;
+  const { verdict, sentence, vacuous, vacuousCodes = [], checks } = judged;
   const isFailure = verdict === "invalid" || verdict === "unknown";
   if (repeats === "all" || (repeats === "failures" && isFailure)) verify(plan, seed, simulated);
   const { ok, fail, info } = countOutcomes(judgedOps(plan.workload, simulated));
@@ -63,7 +63,7 @@ export function runSeed(plan: SimPlan, seed: number, repeats: Repeats): SeedOutc
     verdict,
     sentence,
     caughtBy: checks.filter((check) => check.verdict === "invalid").map(({ checker }) => checker),
-    vacuous,
+    vacuous: vacuous.map((reason, at) => ({ code: vacuousCodes[at] ?? reason, reason })),
     stats: simulated.stats,
     opsChecked: ok + fail + info,
     faults: countFaults(simulated),

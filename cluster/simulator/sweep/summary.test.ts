@@ -18,36 +18,36 @@ function outcomeOf(seed: number, more: Partial<SeedOutcome>): SeedOutcome {
   };
 }
 
-t.test("vacuous runs are grouped by reason, most common first, with their seeds", async (t) => {
-  const proof = (seed: number, ...vacuous: string[]) =>
-    outcomeOf(seed, { verdict: "vacuous", vacuous });
+const vacuousRun = (seed: number, ...codes: string[]): SeedOutcome =>
+  outcomeOf(seed, {
+    verdict: "vacuous",
+    vacuous: codes.map((code, at) => ({ code, reason: `reason ${at} of seed ${seed}` })),
+  });
+
+t.test("vacuous runs are grouped by code, most common first, with their seeds", async (t) => {
   const outcomes = [
-    proof(7, "disk-3 was injected without effect: n1 answered"),
+    vacuousRun(9, "no-reads", "no-effect:disk"),
     outcomeOf(1, {}),
-    proof(9, "disk-12 was injected without effect: n4 answered", "no read succeeded"),
-    proof(8, "only 87 mutations were acknowledged, 100 are asked for"),
+    vacuousRun(7, "no-effect:disk"),
+    vacuousRun(6, "too-few-writes"),
     // An invalid run is reported as a failure, not as vacuous.
-    outcomeOf(2, { verdict: "invalid", vacuous: ["no read succeeded"] }),
+    { ...vacuousRun(2, "no-reads"), verdict: "invalid" as const },
   ];
 
   const { vacuous, verdicts } = summarize(outcomes, { jobs: 1, repeat: String });
 
   t.equal(verdicts.vacuous, 3);
   t.same(vacuous, [
-    { reason: "disk-N was injected without effect", runs: 2, seeds: [7, 9] },
-    { reason: "only N mutations were acknowledged, N are asked for", runs: 1, seeds: [8] },
-    { reason: "no read succeeded", runs: 1, seeds: [9] },
+    { code: "no-effect:disk", reason: "reason 0 of seed 7", runs: 2, seeds: [7, 9] },
+    { code: "too-few-writes", reason: "reason 0 of seed 6", runs: 1, seeds: [6] },
+    { code: "no-reads", reason: "reason 0 of seed 9", runs: 1, seeds: [9] },
   ]);
 });
 
-t.test("a fault without effect counts once, whatever the reason for skipping it", async (t) => {
-  const reasons = [
-    "no clog took an effect that was seen (skipped: no leader known)",
-    "no clog took an effect that was seen",
-  ];
-  const outcomes = [outcomeOf(3, { verdict: "vacuous", vacuous: reasons })];
+t.test("a run counts once for a code, even if several faults have it", async (t) => {
+  const outcomes = [vacuousRun(3, "no-effect:clog", "no-effect:clog")];
 
   const { vacuous } = summarize(outcomes, { jobs: 1, repeat: String });
 
-  t.same(vacuous, [{ reason: "no clog took an effect that was seen", runs: 1, seeds: [3] }]);
+  t.same(vacuous, [{ code: "no-effect:clog", reason: "reason 0 of seed 3", runs: 1, seeds: [3] }]);
 });

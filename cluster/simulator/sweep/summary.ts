@@ -11,6 +11,9 @@ export type SweepFailure = {
 
 /** Runs that proved nothing for the same reason; a run may have several. */
 export type SweepVacuity = {
+  /** Identifies the reason, such as `no-effect:disk` or `too-few-writes`. */
+  readonly code: string;
+  /** The reason as the first of these seeds reported it. */
   readonly reason: string;
   readonly runs: number;
   readonly seeds: readonly number[];
@@ -71,7 +74,8 @@ export function summarize(
   };
 }
 
-function failureOf(outcome: SeedResult, repeat: (seed: number) => string): SweepFailure[] {
+/** Returns the failure of a run, or nothing if the run is valid or vacuous. */
+export function failureOf(outcome: SeedResult, repeat: (seed: number) => string): SweepFailure[] {
   const { seed } = outcome;
   if ("error" in outcome) {
     return [
@@ -99,22 +103,17 @@ function sumFaults(outcomes: readonly SeedOutcome[]): SweepSummary["faults"] {
 }
 
 function sumVacuous(outcomes: readonly SeedOutcome[]): SweepVacuity[] {
-  const seedsOf = new Map<string, number[]>();
+  const groups = new Map<string, { reason: string; seeds: number[] }>();
   for (const { seed, verdict, vacuous } of outcomes) {
     if (verdict !== "vacuous") continue;
-    for (const reason of new Set(vacuous.map(withoutParticulars))) {
-      const seeds = seedsOf.get(reason) ?? [];
-      seedsOf.set(reason, seeds);
-      seeds.push(seed);
+    for (const { code, reason } of vacuous) {
+      const group = groups.get(code) ?? { reason, seeds: [] };
+      groups.set(code, group);
+      if (group.seeds.at(-1) !== seed) group.seeds.push(seed);
     }
   }
-  const sums = [...seedsOf].map(([reason, seeds]) => ({ reason, runs: seeds.length, seeds }));
+  const sums = [...groups].map(([code, group]) => ({ code, ...group, runs: group.seeds.length }));
   return sums.sort((one, other) => other.runs - one.runs);
-}
-
-/** Strips the numbers and the trailing evidence from a reason, so that the reasons of several runs can be grouped. */
-function withoutParticulars(reason: string): string {
-  return reason.replace(/(: | \().*$/s, "").replace(/\d+(\.\d+)?/g, "N");
 }
 
 function rounded(seconds: number): number {
