@@ -1,7 +1,7 @@
 import { formatOp, type Op } from "porcupine-ts";
 import type { NodeOutput } from "./observe-nodes.ts";
 import { drawSimulation, type SimPlan } from "./sim-plan.ts";
-import { type Simulated, simulate } from "./simulate.ts";
+import { simulate } from "./simulate.ts";
 
 /** Two runs of one seed differed, which is an internal error (exit code 70). */
 export class DivergenceError extends Error {
@@ -78,10 +78,6 @@ export function repeat(
   const how = { output: run, keepsHistory: false, listener, onProgress: null };
   simulate(drawSimulation(plan, seed, { ...how, ...(isInterrupted && { isInterrupted }) }));
   return run;
-}
-
-export function historyLines({ load }: Simulated): string[] {
-  return load.ops.map(formatOp);
 }
 
 /** FNV-1a, cut to 31 bits so that an array holds it without a heap object. */

@@ -19,7 +19,14 @@ export function createVirtualClock(): VirtualClock {
     wallMs: () => wallStartMs + nowNs / 1e6,
     setTimer(delayMs, fire) {
       const timer = { atNs: nowNs + Math.round(delayMs * 1e6), fire };
-      timers.splice(timers.findLastIndex(({ atNs }) => atNs > timer.atNs) + 1, 0, timer);
+      // Some tests have thousands of pending timers, so search by bisection.
+      let [low, high] = [0, timers.length];
+      while (low < high) {
+        const middle = (low + high) >>> 1;
+        if ((timers[middle] as Pending).atNs > timer.atNs) low = middle + 1;
+        else high = middle;
+      }
+      timers.splice(low, 0, timer);
       return {
         cancel: () => {
           const at = timers.indexOf(timer);

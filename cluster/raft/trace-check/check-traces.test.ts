@@ -90,7 +90,7 @@ t.test("handles a torn line that is directly followed by the next incarnation", 
   files["n2"]?.push(`{"mono":60000000,"wa${lines("n2", 2, 70, [again])[0]}`);
   const result = await check(t, files);
   t.match(result, { verdict: "valid", stats: { records: 14 } });
-  t.match(result.stats?.["notes"], [/^1 line of the trace of n2 is torn or damaged$/]);
+  t.match(result.stats?.["notes"], [/^the trace of n2 has 1 line with truncated or corrupt data$/]);
 });
 
 t.test("reports missing lines, and assumes nothing about them", async (t) => {
@@ -101,7 +101,7 @@ t.test("reports missing lines, and assumes nothing about them", async (t) => {
     summary: /n2: lines before 0\.0 s are missing/,
   });
   const { n2: _, ...without } = files;
-  t.match(await check(t, without), { verdict: "unknown", summary: /n2: there is no trace of it/ });
+  t.match(await check(t, without), { verdict: "unknown", summary: /n2: its trace is missing/ });
   t.match(await check(t, { n1: [], n2: [], n3: [] }), { verdict: "unknown", summary: /empty/ });
 });
 

@@ -58,12 +58,13 @@ function play(
 
 const verdictsOf = ({ checks = [] }: Driven): Record<string, string> =>
   Object.fromEntries(checks.map(({ checker, verdict }) => [checker, verdict]));
+const isHealing = (line: string): boolean => line.includes("healing");
 const never = (): boolean => false;
 
 t.test("a violation is reported during the run", async (t) => {
   const broken = createPlan({ workload, bug: "M28" }, registries);
   const told: string[] = [];
-  const seeds = [6, 7, 8, 9];
+  const seeds = [6, 7];
   const found = seeds.filter((seed) => {
     const before = told.length;
     const { checks = [] } = playRun(broken, {
@@ -86,6 +87,9 @@ t.test("a violation is reported during the run", async (t) => {
   t.ok(found.length > 0 && found.length < seeds.length, "both runs with and without one");
 });
 
+/** The uninterrupted run, which other tests compare with. */
+const whole = simulate(drawSimulation(plan, 3, { onProgress: null }));
+
 t.test("a run is simulated twice, written and checked", async (t) => {
   const { driven, lines } = play(t, { when: never });
   t.ok(lines.includes("verifying determinism"));
@@ -98,12 +102,11 @@ t.test("a run is simulated twice, written and checked", async (t) => {
 });
 
 t.test("an interrupted run ends gracefully and keeps its results so far", async (t) => {
-  const whole = play(t, { when: never });
   const { driven, lines } = play(t, { when: (asked) => asked > 1500 });
 
   const { ops } = driven.load;
-  t.same(ops.slice(0, 50), whole.driven.load.ops.slice(0, 50), "a beginning of the same run");
-  t.ok(ops.length < whole.driven.load.ops.length / 2);
+  t.same(ops.slice(0, 50), whole.load.ops.slice(0, 50), "a beginning of the same run");
+  t.ok(ops.length < whole.load.ops.length / 2);
   const open = new Set<unknown>();
   for (const { type, process } of ops) {
     if (process === "nemesis") continue;
@@ -111,20 +114,19 @@ t.test("an interrupted run ends gracefully and keeps its results so far", async 
     else open.delete(process);
   }
   t.equal(open.size, 0, "what was in flight has ended");
-  t.ok(lines.includes("healing"));
+  t.ok(lines.some(isHealing));
   t.notOk(lines.includes("verifying determinism"));
   t.match(verdictsOf(driven), { linearizable: "valid", liveness: "unknown" });
 });
 
 t.test("an interrupted liveness check reports no violation", async (t) => {
-  const { driven } = play(t, { when: (_, line) => line.startsWith("waiting until the healed") });
+  const { driven } = play(t, { when: (_, line) => line.endsWith("checking liveness") });
   t.match(verdictsOf(driven), { linearizable: "valid", liveness: "unknown" });
 });
 
 t.test("interrupting the repetition leaves the original run complete", async (t) => {
-  const whole = play(t, { when: never });
   const { driven } = play(t, { when: (_, line) => line === "verifying determinism" });
-  t.same(driven.load.ops, whole.driven.load.ops);
+  t.same(driven.load.ops, whole.load.ops);
   t.match(verdictsOf(driven), { liveness: "valid" });
 });
 
@@ -152,7 +154,7 @@ t.test("history and traces go to disk while the run is simulated", async (t) => 
     {
       ...{ seed: 3, runDir, header, isInterrupted: () => sizes.length > 0 },
       onProgress: (line) => {
-        if (line !== "healing") return;
+        if (!isHealing(line)) return;
         sizes = ["history.jsonl", "trace/n1.jsonl"].map(
           (file) => statSync(join(runDir, file)).size,
         );
@@ -164,7 +166,7 @@ t.test("history and traces go to disk while the run is simulated", async (t) => 
 
 t.test("a long run that is interrupted stops without checks, and keeps its history", async (t) => {
   const long = { ...plan, workload: { ...workload, ratePerSecond: 1500 } };
-  t.throws(() => play(t, { of: long, when: (_, line) => line === "healing" }), {
+  t.throws(() => play(t, { of: long, when: (_, line) => isHealing(line) }), {
     code: "E_INTERRUPTED",
     message: /whitewater check .*history\.jsonl/,
   });

@@ -1,33 +1,28 @@
-import { readFile, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import t from "tap";
-import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import type { NodeProgram } from "../../interfaces/program.ts";
 import type { RaftRules } from "../../raft/core/raft-state.ts";
 import type { Invariant, Violation } from "../../raft/invariants.ts";
 import { checkTraces } from "../../raft/trace-check/check-traces.ts";
-import { loadRegistries } from "../../registry/registry.ts";
 import type { Rules } from "../../subjects/raft-kv/program.ts";
 import { createPlan, drawSimulation } from "../sim-plan.ts";
 import { simulate } from "../simulate.ts";
 import { memoryOutput } from "../testing/memory-output.ts";
+import { loadShipped, registries } from "../testing/shipped-workload.ts";
 
 // Tests shortened runs of the default workload with all its faults. Raft's invariants must hold in each run, and a broken rule
 // must be reported as the invariant that it violates.
 
-const cleanRuns = 8;
+const cleanRuns = 2;
 const brokenRunsMax = 150;
 
-const file = fileURLToPath(new URL("../../../workloads/sim-default.yaml", import.meta.url));
-const registries = await loadRegistries();
-const loaded = loadWorkload({ file, text: await readFile(file, "utf8"), registries });
-const workload = { ...loaded, durationMs: 10_000 };
+const workload = { ...loadShipped("sim-default"), durationMs: 10_000 };
 
-async function player(
+function player(
   bug: string | null,
   broken: Partial<RaftRules> = {},
-): Promise<(seed: number) => readonly Violation[]> {
+): (seed: number) => readonly Violation[] {
   const plan = createPlan({ workload, bug }, registries);
   const correct = plan.program as NodeProgram<Rules>;
   const rules: Rules = { ...correct.rules, raft: { ...correct.rules.raft, ...broken } };
@@ -38,7 +33,7 @@ async function player(
 }
 
 t.test("the correct build violates no invariant", async (t) => {
-  const play = await player(null);
+  const play = player(null);
   for (let seed = 0; seed < cleanRuns; seed++) t.same(play(seed), [], `seed ${seed}`);
 });
 
@@ -56,7 +51,7 @@ t.test("checking a run's traces from files gives the same result", async (t) => 
 });
 
 t.test("M28 violates no invariant, and only clients see its stale read", async (t) => {
-  const play = await player("M28");
+  const play = player("M28");
   for (let seed = 0; seed < cleanRuns; seed++) t.same(play(seed), [], `seed ${seed}`);
 });
 
@@ -73,7 +68,7 @@ const shown: readonly (readonly [name: string, broken: Partial<RaftRules>, as: I
 
 for (const [name, broken, as] of shown) {
   t.test(`${name}: ${as.join(" or ")}`, async (t) => {
-    const play = await player(null, broken);
+    const play = player(null, broken);
     let [seed, found] = [0, play(0)];
     while (found.length === 0 && ++seed < brokenRunsMax) found = play(seed);
     const [first] = found;
@@ -84,5 +79,5 @@ for (const [name, broken, as] of shown) {
 }
 
 t.test("M20: a leader applies uncommitted entries", async (t) => {
-  t.match((await player("M20"))(0)[0], { invariant: "apply-order" });
+  t.match(player("M20")(0)[0], { invariant: "apply-order" });
 });

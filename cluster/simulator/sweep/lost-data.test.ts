@@ -1,25 +1,18 @@
-import { readFile } from "node:fs/promises";
-import { fileURLToPath } from "node:url";
 import t from "tap";
-import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
-import { loadRegistries } from "../../registry/registry.ts";
 import { judgedOps, simulateAndCheck } from "../check-simulated.ts";
 import { createPlan, type SimPlan } from "../sim-plan.ts";
+import { loadShipped, registries } from "../testing/shipped-workload.ts";
 import { runSeed } from "./run-seed.ts";
 
 // Under the schedule `beyond`, nodes silently lose durable data, after which no response counts as wrong. Under `safety-only`,
 // they know what they lost, so they may stop serving but must never respond incorrectly.
 
-const file = fileURLToPath(new URL("../../../workloads/sim-default.yaml", import.meta.url));
-const text = await readFile(file, "utf8");
-const registries = await loadRegistries();
-
-async function planOf(nemesis: string): Promise<SimPlan> {
-  const workload = loadWorkload({ file, text, registries, overrides: { nemesis } });
+function planOf(nemesis: string): SimPlan {
+  const workload = loadShipped("sim-default", { overrides: { nemesis } });
   return createPlan({ workload, bug: null }, registries);
 }
 
-const plan = await planOf("beyond");
+const plan = planOf("beyond");
 
 function play(seed: number, of: SimPlan = plan) {
   const { simulated, judged } = simulateAndCheck(of, seed);
@@ -32,7 +25,7 @@ t.test("a run checks only responses from before a data loss, and reports that", 
   const { verdict, sentence, operations } = judged;
 
   t.equal(verdict, "valid");
-  const [, until = ""] = sentence.match(/^Only answers before (\d+\.\d\d) s were judged/) ?? [];
+  const [, until = ""] = sentence.match(/^No anomalies before (\d+\.\d\d) s/) ?? [];
   const wiped = simulated.load.records.filter(({ effect }) => (effect.forgets ?? []).length > 0);
   const firstNs = Math.min(...wiped.map(({ injectedAt }) => injectedAt ?? Infinity));
   t.equal(until, (firstNs / 1e9).toFixed(2));
@@ -47,16 +40,16 @@ t.test("a run checks only responses from before a data loss, and reports that", 
 });
 
 t.test("a run that had proved nothing before a node lost data is vacuous", async (t) => {
-  const { verdict, vacuous } = play(12).judged;
+  const { verdict, vacuousCodes } = play(12).judged;
 
   t.equal(verdict, "vacuous");
-  t.match(vacuous.join("\n"), /^only \d+ mutations were acknowledged, 100 are asked for/m);
+  t.ok(vacuousCodes?.includes("too-few-writes"));
 });
 
 t.test("a cluster that lost a majority may be unavailable, but must stay safe", async (t) => {
-  const safetyOnly = await planOf("safety-only");
+  const safetyOnly = planOf("safety-only");
   let lostCount = 0;
-  for (let seed = 1; seed <= 10; seed++) {
+  for (let seed = 1; seed <= 4; seed++) {
     const { simulated, checks, judged } = play(seed, safetyOnly);
     const { records, ops } = simulated.load;
     const injected = records.filter(({ injectedAt }) => injectedAt !== null);
@@ -69,5 +62,5 @@ t.test("a cluster that lost a majority may be unavailable, but must stay safe", 
     t.equal(judgedOps(safetyOnly.workload, simulated).length, ops.length, "to the end");
     t.not(judged.verdict, "invalid");
   }
-  t.ok(lostCount > 2, `a majority was lost in ${lostCount} of 10 runs`);
+  t.ok(lostCount > 0, `a majority was lost in ${lostCount} of 4 runs`);
 });

@@ -1,45 +1,41 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import t from "tap";
-import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
-import { projectRoot } from "../../interfaces/project.ts";
-import { loadRegistries } from "../../registry/registry.ts";
+import type { Workload } from "../../../workloads/workload.ts";
 import { simulateAndCheck } from "../check-simulated.ts";
 import { createPlan } from "../sim-plan.ts";
+import { loadShipped, registries } from "../testing/shipped-workload.ts";
 
-const registries = await loadRegistries();
+// Tests the shipped workloads of the other protocols under a light load. A run with a bug ends soon after its first faults.
 
-function load(name: string, edit = (text: string) => text) {
-  const file = join(projectRoot, "workloads", `${name}.yaml`);
-  return loadWorkload({ file, text: edit(readFileSync(file, "utf8")), registries });
+/** These bugs show only after a fault that a shorter run does not have. */
+const seconds: Record<string, number> = { T11: 36, G13: 30 };
+
+function judge(shipped: Workload, bug: string | null) {
+  const durationMs = (seconds[bug ?? ""] ?? 22) * 1000;
+  const workload = { ...shipped, ratePerSecond: 15, ...(bug !== null && { durationMs }) };
+  return simulateAndCheck(createPlan({ workload, bug }, registries), 1).judged;
 }
 
-function play(name: string, bug: string | null) {
-  const plan = createPlan({ workload: load(name), bug }, registries);
-  return simulateAndCheck(plan, 1).judged;
-}
-
-const sentences: Record<string, Record<string, RegExp>> = {
-  "two-phase-commit": {
-    T1: /site [ABC] unilaterally aborted/,
-    T3: /without a logged commit decision/,
-    T11: /was still in doubt/,
-  },
-  bank: { T4: /^Wrong total at/ },
-  "primary-backup": {
-    P1: /responded to operation \d+ .* too early: n\d took over in view/,
-    P13: /a different state than its primary/,
-  },
-  "state-transfer": { P5: /as primary, although n\d had taken over/ },
-  znodes: { Z2: /showed the new state before the event/ },
-  gfs: { G4: /^Torn record at/, G13: /still had only 2 of 3 intact replicas/ },
+/** For each workload and bug, the violated invariant or the class of the anomaly. */
+const expected: Record<string, Record<string, string>> = {
+  "two-phase-commit": { T1: "all-or-nothing", T3: "durable-decision", T11: "doubt-ends" },
+  bank: { T4: "wrong-total" },
+  "primary-backup": { P1: "output-rule", P13: "equal-state" },
+  "state-transfer": { P5: "one-primary" },
+  znodes: { Z2: "broken-watch" },
+  gfs: { G4: "torn-record", G13: "replicas-restored" },
 };
 
-for (const [name, bugs] of Object.entries(sentences)) {
+for (const [name, bugs] of Object.entries(expected)) {
   t.test(`${name} is valid, and reports what its bugs break`, async (t) => {
-    const { verdict, sentence } = play(name, null);
+    const shipped = loadShipped(name);
+    const { verdict, sentence } = judge(shipped, null);
     t.equal(verdict, "valid", sentence);
-    for (const [bug, told] of Object.entries(bugs)) t.match(play(name, bug).sentence, told, bug);
+    for (const [bug, broken] of Object.entries(bugs)) {
+      const found = judge(shipped, bug).checks.flatMap(({ anomalies: [first], class: anomaly }) =>
+        first?.detail?.kind === "promise" ? first.detail.name : (anomaly ?? []),
+      );
+      t.ok(found.includes(broken), `${bug}: ${found.join(", ")}`);
+    }
   });
 }
 
@@ -48,9 +44,11 @@ t.test("rejects what two-phase commit does not support before anything boots", a
     ["1..4", "1..17", /length: expected 1 to 16 keys/],
     ["clients: 8", "options: { shardsOfB: 2 }", /shardsOfB: .*10 leave keys without a site/],
     ["after-decision", "after-decison", /did you mean after-decision/],
-    ["checker: recovery", "checker: bank", /expected transactions, which judges txn/],
+    ["checker: recovery", "checker: bank", /expected transactions, the checker for txn/],
   ] as const;
   for (const [right, wrong, message] of mistakes) {
-    t.throws(() => load("two-phase-commit", (text) => text.replace(right, wrong)), { message });
+    t.throws(() => loadShipped("two-phase-commit", {}, (text) => text.replace(right, wrong)), {
+      message,
+    });
   }
 });

@@ -4,15 +4,16 @@ import { firstDifference, type Run, run, schedules } from "./testing/replay.ts";
 
 // Tests that a run's schedule.yaml can replace the schedule that produced it.
 
-const duration = "10s";
+// `replay-schedule.slow.test.ts` uses more seeds and a heavier load.
+const short = { duration: "10s", rate: 10 };
 
 const injected = ({ load }: Run): FaultRecord[] =>
   load.records.filter(({ injectedAt }) => injectedAt !== null);
 
 for (const [name, schedule] of schedules) {
   t.test(`the replay of ${name} gives the same history`, async (t) => {
-    const one = run({ seed: 2, duration, schedule });
-    const replay = run({ seed: 2, duration, schedule: one.load.schedule });
+    const one = run({ ...short, seed: 2, schedule });
+    const replay = run({ ...short, seed: 2, schedule: one.load.schedule });
 
     t.equal(injected(one).length > 0, name !== "none");
     t.equal(firstDifference(one, replay), null);
@@ -23,8 +24,8 @@ for (const [name, schedule] of schedules) {
 }
 
 t.test("without a duration, the replay ends when the sequential schedule did", async (t) => {
-  const one = run({ seed: 1, schedule: schedules.get("sequential") });
-  const replay = run({ seed: 1, schedule: one.load.schedule });
+  const one = run({ seed: 1, rate: 10, schedule: schedules.get("sequential") });
+  const replay = run({ seed: 1, rate: 10, schedule: one.load.schedule });
 
   t.equal(firstDifference(one, replay), null);
   t.equal(replay.load.schedule, one.load.schedule);
@@ -40,8 +41,8 @@ t.test("faults that probe in the same nanosecond keep their order", async (t) =>
 });
 
 t.test("another seed gets the same faults at the same times", async (t) => {
-  const one = run({ seed: 1, duration });
-  const other = run({ seed: 2, duration, schedule: one.load.schedule });
+  const one = run({ ...short, seed: 1 });
+  const other = run({ ...short, seed: 2, schedule: one.load.schedule });
 
   const whatOf = ({ id, targets, detail }: FaultRecord) => ({ id, targets, detail });
   t.same(injected(other).map(whatOf), injected(one).map(whatOf));
@@ -62,11 +63,11 @@ t.test("a script without effect proves nothing, just like a random schedule", as
     `{ at: ${at}, action: inject, id: ${fault}, fault: ${fault}, instance: { targets: [n1] } }`;
   const steps = [inject("1s", "partition"), inject("2s", "pause"), inject("99s", "kill")];
 
-  const vacuous = run({ seed: 1, duration, schedule: `script: [${steps.join(", ")}]` }).vacuous();
+  const codes = run({
+    seed: 1,
+    duration: "10s",
+    schedule: `script: [${steps.join(", ")}]`,
+  }).vacuousCodes();
 
-  t.equal(vacuous.length, 2);
-  t.match(vacuous, [
-    "the load ended before any kill began",
-    "no partition took an effect that was seen (skipped: its effect names no links to cut)",
-  ]);
+  t.same(codes, ["not-started", "no-effect:partition"]);
 });

@@ -1,34 +1,31 @@
+import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { loadWorkload } from "../../../../workloads/reader/load-workload.ts";
+import { formatOp } from "porcupine-ts";
 import { projectRoot } from "../../../interfaces/project.ts";
-import { loadRegistries } from "../../../registry/registry.ts";
-import { historyLines } from "../../compare-runs.ts";
 import { createPlan, drawSimulation } from "../../sim-plan.ts";
 import { simulate } from "../../simulate.ts";
-import { memoryOutput } from "../../testing/memory-output.ts";
+import { loadShipped, registries } from "../../testing/shipped-workload.ts";
 
-// Prints one line for each seed FROM..TO: a hash of its history and of all its traces.
+/** Returns a hash of the history and all traces for each of the seeds `1..count`. */
+export function hashSeeds(count: number): string[] {
+  const workload = loadShipped("sim-default", { overrides: { duration: "5s" } });
+  const plan = createPlan({ workload, bug: null }, registries);
+  return Array.from({ length: count }, (_, at) => {
+    const hash = createHash("sha256");
+    const output = { trace: (node: string, line: string) => void hash.update(node + line) };
+    const { load } = simulate(drawSimulation(plan, at + 1, { output, onProgress: null }));
+    for (const op of load.ops) hash.update(formatOp(op));
+    return hash.digest("hex");
+  });
+}
 
-const [from = 0, to = 0] = process.argv.slice(2).map(Number);
-const registries = await loadRegistries();
-const file = join(projectRoot, "workloads", "sim-default.yaml");
-const workload = loadWorkload({
-  file,
-  text: readFileSync(file, "utf8"),
-  registries,
-  overrides: { duration: "5s" },
-});
-const plan = createPlan({ workload, bug: null }, registries);
-for (let seed = from; seed <= to; seed++) {
-  const output = memoryOutput();
-  const how = { output, onProgress: () => undefined };
-  const run = simulate(drawSimulation(plan, seed, how));
-  const hash = createHash("sha256");
-  for (const line of historyLines(run)) hash.update(line);
-  for (const node of run.load.nodes) {
-    for (const line of output.traces.get(node) ?? []) hash.update(line);
-  }
-  process.stdout.write(`${seed} ${run.load.ops.length} ${hash.digest("hex")}\n`);
+/** Like `hashSeeds`, in a new process with an unusual time zone and locale. */
+export function hashSeedsInChild(count: number): string[] {
+  const script = `import(${JSON.stringify(import.meta.url)}).then((own) => console.log(...own.hashSeeds(${count})))`;
+  const flags = ["--import=./.ci/typescript.mjs", "--conditions=porcupine-source"];
+  const env = { ...process.env, NODE_OPTIONS: "", TZ: "Asia/Kathmandu", LANG: "tr_TR.UTF-8" };
+  const options = { cwd: projectRoot, env, encoding: "utf8" } as const;
+  return execFileSync(process.execPath, [...flags, "--eval", script], options)
+    .trim()
+    .split(" ");
 }

@@ -1,14 +1,8 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import type { Op } from "porcupine-ts";
-import { loadWorkload } from "../../../../workloads/reader/load-workload.ts";
-import { projectRoot } from "../../../interfaces/project.ts";
-import { loadRegistries } from "../../../registry/registry.ts";
 import { judgeSimulated } from "../../check-simulated.ts";
 import { createPlan, drawSimulation } from "../../sim-plan.ts";
 import { type Simulated, simulate } from "../../simulate.ts";
-
-const registries = await loadRegistries();
+import { loadShipped, registries } from "../../testing/shipped-workload.ts";
 
 /** The shape of the default schedule of a system file. */
 const sequential = `sequential: true
@@ -35,28 +29,32 @@ export type Setup = {
   readonly schedule?: string | undefined;
   /** Default: none, as if the workload set none. */
   readonly duration?: string;
+  /** Operations per second. Default: the workload's. */
+  readonly rate?: number;
 };
 
-export type Run = Simulated & { readonly vacuous: () => readonly string[] };
+export type Run = Simulated & { readonly vacuousCodes: () => readonly string[] | undefined };
 
-export function run({ seed, workload: name = "sim-default", schedule, duration }: Setup): Run {
-  const file = join(projectRoot, "workloads", `${name}.yaml`);
-  const workload = loadWorkload({
-    file,
-    text: readFileSync(file, "utf8").replace(/^duration: .*$/m, ""),
-    registries: {
-      ...registries,
-      schedules: new Map([...registries.schedules, ["given", schedule ?? ""]]),
-    },
+export function run({
+  seed,
+  workload: name = "sim-default",
+  schedule,
+  duration,
+  rate,
+}: Setup): Run {
+  const given = new Map([...registries.schedules, ["given", schedule ?? ""]]);
+  const options = {
+    registries: { ...registries, schedules: given },
     overrides: { duration, nemesis: schedule === undefined ? undefined : "given" },
-  });
-  const plan = createPlan({ workload, bug: null }, registries);
+  };
+  const workload = loadShipped(name, options, (text) => text.replace(/^duration: .*$/m, ""));
+  const plan = createPlan(
+    { workload: { ...workload, ...(rate && { ratePerSecond: rate }) }, bug: null },
+    registries,
+  );
   const output = { trace: () => undefined };
   const simulated = simulate(drawSimulation(plan, seed, { output, onProgress: null }));
-  return {
-    ...simulated,
-    vacuous: () => judgeSimulated(plan, simulated).vacuous,
-  };
+  return { ...simulated, vacuousCodes: () => judgeSimulated(plan, simulated).vacuousCodes };
 }
 
 /** Returns the first client operation that differs between two runs, or null. */

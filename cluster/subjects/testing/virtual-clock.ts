@@ -1,1 +1,0 @@
-export { createVirtualClock } from "../../../nemesis/testing/virtual-clock.ts";
