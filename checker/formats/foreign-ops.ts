@@ -3,7 +3,7 @@ import { toOp } from "../history/op-codec.ts";
 import { nameOf, type OpFields } from "./op-fields.ts";
 import { OpKeys } from "./op-keys.ts";
 import { errorOf } from "./op-lines.ts";
-import { Processes } from "./processes.ts";
+import { Processes, refuseSkippedOperation } from "./processes.ts";
 
 /** Whether the first line is an op instead of our header, which means that another tool recorded the file. */
 export function isForeign(fields: OpFields): boolean {
@@ -29,6 +29,7 @@ export class ForeignOps {
     const [error, node] = [errorOf(cause), nameOf(place)];
     const ending = { ...(error !== "" && { error }), ...(node !== "" && { node }) };
     const process = this.processes.numberOf(fields["process"], type, line) ?? "nemesis";
+    if (process === "nemesis") refuseSkippedOperation(fields["process"], f, line);
     const own = process === "nemesis" ? {} : this.#keyed(f, fields, type === "invoke", line);
     const op = toOp({ ...common, ...ending, ...own, process }, line);
     this.#time = Math.max(this.#time, op.time);

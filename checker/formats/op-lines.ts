@@ -5,7 +5,7 @@ import { takeApart } from "../history/value-form.ts";
 import { Journal, lineTypes, refuse } from "./journal.ts";
 import { isCount, nameOf, type OpFields, shown } from "./op-fields.ts";
 import { type KeyPlace, OpKeys } from "./op-keys.ts";
-import { Processes, withClientNames } from "./processes.ts";
+import { Processes, refuseSkippedOperation, withClientNames } from "./processes.ts";
 
 /**
  * The meaning of an `ok` read of nil: no information, as in Jepsen's models (`unknown`), or that the key was absent
@@ -22,7 +22,7 @@ export type OpLinesOptions = {
 };
 
 const int32Max = 2 ** 31 - 1;
-const reads: ReadonlySet<string> = new Set(["read", "get"]);
+const reads: ReadonlySet<string | null> = new Set(["read", "get"]);
 
 /**
  * Adds lines to a journal for every format that has Jepsen's fields, so that a history means the same in each format. The
@@ -66,11 +66,12 @@ export class OpLines {
     const { event } = this.#journal;
     event.time = this.#timeOf(fields["time"], line);
     const process = this.#processes.numberOf(fields["process"], type, line);
+    const f = nameOf(fields["f"]);
     if (process === null) {
+      refuseSkippedOperation(fields["process"], this.#knownAs(f), line);
       this.#journal.skip(line);
       return;
     }
-    const f = nameOf(fields["f"]);
     if (f === "") refuse(line, `expected a keyword as :f, got ${shown(fields["f"])}`);
     event.index = this.#indexOf(fields["index"], line);
     event.process = process;
@@ -84,7 +85,8 @@ export class OpLines {
     // The argument of a read: Jepsen writes nil for none.
     const isNone = type === "invoke" && value === null;
     takeApart(isNone ? undefined : value, this.#sink.values, event);
-    const isUnknown = type === "ok" && this.nil === "unknown" && !isKnown(value) && this.#isRead(f);
+    const isUnknown =
+      type === "ok" && this.nil === "unknown" && !isKnown(value) && reads.has(this.#knownAs(f));
     if (isUnknown) this.#nilReads++;
     try {
       // A failed read saw nothing and did nothing.
@@ -97,9 +99,8 @@ export class OpLines {
     }
   }
 
-  #isRead(f: string): boolean {
-    const known = this.#sink.knownAs === undefined ? f : this.#sink.knownAs(f);
-    return known !== null && reads.has(known);
+  #knownAs(f: string): string | null {
+    return this.#sink.knownAs === undefined ? f : this.#sink.knownAs(f);
   }
 
   /** Unknown (NaN) where the clock stepped back. */

@@ -1,3 +1,5 @@
+import { checkers } from "../checkers.ts";
+import { models } from "../models.ts";
 import { refuse } from "./journal.ts";
 import { isCount, nameOf, shown } from "./op-fields.ts";
 
@@ -49,6 +51,23 @@ export class Processes {
     this.#next = Math.max(this.#next, process + 1);
     return process;
   }
+}
+
+const clientFunctions: ReadonlySet<string | null> = new Set(
+  [...Object.values(models), ...Object.values(checkers)].flatMap(({ functions = [] }) => functions),
+);
+
+/**
+ * Throws `HistoryError` if a line that `numberOf` skips looks like a client's operation, because a history without it can
+ * get the wrong verdict. Lines of `nemesis` itself are always skipped, as in Jepsen.
+ */
+export function refuseSkippedOperation(process: unknown, f: string | null, line: number): void {
+  const name = nameOf(process);
+  if (name === "nemesis" || !clientFunctions.has(f)) return;
+  const problem = nemesisName.test(name)
+    ? `process ${shown(name)} is named like a nemesis, but "${f}" is a client function. If it is a client, rename it.`
+    : `process ${shown(name)} completes a "${f}" that it never invoked. If it is a client, add the invocation.`;
+  refuse(line, `${problem} To skip its lines, name it "nemesis".`);
 }
 
 /** Replaces `client 1000001` with `client api-1`, and likewise after `process`, in human-readable text. */

@@ -201,6 +201,17 @@ t.test("a client with a name is a client in every third-party format", async (t)
       name,
     );
     t.throws(
+      () => verdict(...writes, ...done("nemesis-client", "write", 3), ...done(0, "read", 3)),
+      /line 8: process "nemesis-client" is named like a nemesis/,
+      name,
+    );
+    t.throws(
+      () => verdict(...writes, ["api-2", "info", "write", 3], ...done(0, "read", 3)),
+      /line 8: process "api-2" completes a "write" that it never invoked/,
+      name,
+    );
+    t.equal(verdict(...writes, ["nemesis", "info", "add", 3]), "valid", `${name}: the nemesis`);
+    t.throws(
       () => verdict(...writes, ...done(1_000_001, "read", 2)),
       /is already assigned to the client/,
       name,

@@ -100,6 +100,8 @@ t.test("third-party lines are exported and counted the same way as they are chec
     stats: { byFunction: { write: { ok: 1 }, read: { ok: 1 } } },
   });
   t.match(counted.facts, { operationCount: 2, lines: 6, truncatedAtLine: 6 });
+  writeFileSync(at("skipped"), `${text}{"process":"nemesis-client","type":"invoke","f":"write"}\n`);
+  await t.rejects(readHistory(at("skipped")), { message: /^line 6: .* named like a nemesis/ });
   await t.rejects(readHistory(at("others")), { message: /^line 1: expected a header/ });
 });
 
