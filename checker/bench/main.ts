@@ -5,6 +5,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs, promisify } from "node:util";
 import { build } from "esbuild";
+import { messageOf } from "../base/errors.ts";
 import type { Measured } from "./measure.ts";
 import { type Row, rows } from "./rows.ts";
 import { goalsMissed, type Line, renderTable } from "./table.ts";
@@ -12,7 +13,7 @@ import { goalsMissed, type Line, renderTable } from "./table.ts";
 /**
  * `npm run bench:checker`: checks the speed and memory goals, measuring each row in a separate process.
  *
- * Exits with code 1 if a goal is missed. The figures for Go are quoted, not measured here.
+ * Exits with code 1 if a goal is missed.
  */
 const usage = `usage: bench:checker [--data DIR] [--row TEXT]
   --data   folder of recorded histories (default ../shared/data/histories)
@@ -79,9 +80,7 @@ async function resultOf(row: Row, program: string, data: string): Promise<Measur
     const result: Measured = JSON.parse(await run(program, "stream", place, file));
     return { ...result, coldMs: performance.now() - startedAt };
   } catch (cause) {
-    const [line = ""] = String((cause as Error).message)
-      .split("\n")
-      .slice(-2);
+    const [line = ""] = messageOf(cause).split("\n").slice(-2);
     return `failed: ${line}`;
   }
 }
@@ -100,13 +99,8 @@ function print(lines: readonly Line[]): void {
   write(
     `${new Date().toISOString().slice(0, 10)}, Node ${process.version}, ${cpus().length} x ${cpu?.model}`,
   );
-  write(
-    "warm: best of many; cold: the first in a fresh process; memory: highest resident size above",
-  );
-  write(
-    "the same process before it had a history. Go: figures of Porcupine quoted from elsewhere, for",
-  );
-  write("generated rows on other histories of the same shape.\n");
+  write("warm: the best of many checks; cold: the first check in a new process");
+  write("memory: the peak resident size, minus that of the process without a history\n");
   write(renderTable(lines));
   const measured = lines.flatMap(({ row, result }) =>
     typeof result === "string" ? [] : [{ row, missed: goalsMissed(row.goal, result) }],

@@ -4,18 +4,7 @@ import type { Goal, Row } from "./rows.ts";
 /** One line of the table: a row with its result, or the reason why it has none. */
 export type Line = { readonly row: Row; readonly result: Measured | string };
 
-const columns = [
-  "row",
-  "engine",
-  "verdict",
-  "warm",
-  "cold",
-  "cold, CPU",
-  "memory",
-  "goal",
-  "met",
-  "Go, quoted",
-];
+const columns = ["row", "engine", "verdict", "warm", "cold", "cold, CPU", "memory", "goal", "met"];
 
 /** The table as markdown, its columns padded. */
 export function renderTable(lines: readonly Line[]): string {
@@ -29,16 +18,15 @@ export function renderTable(lines: readonly Line[]): string {
 }
 
 function cellsOf({ row, result }: Line): string[] {
-  const { name, goal, go } = row;
-  if (typeof result === "string")
-    return [name, "", result, "", "", "", "", describeGoal(goal), "", go];
+  const { name, goal } = row;
+  if (typeof result === "string") return [name, "", result, "", "", "", "", describeGoal(goal), ""];
   const { engine, verdict, warmMs, eachMs, coldMs, coldCpuMs, memoryMb } = result;
   const each = goal.eachMs === undefined ? "" : `, slowest ${time(eachMs)}`;
   const met = goalsMissed(goal, result).length === 0 ? "yes" : "NO";
   const core = result.core === null ? "" : `, core ${result.core}`;
   const times = [`${time(warmMs)}${each}`, time(coldMs), time(coldCpuMs)];
   const figures = [...times, `${memoryMb.toFixed(0)} MB`];
-  return [name, engine, `${verdict}${core}`, ...figures, describeGoal(goal), met, go];
+  return [name, engine, `${verdict}${core}`, ...figures, describeGoal(goal), met];
 }
 
 /** Describes the goals that a result misses. A wrong verdict always counts as a miss. */

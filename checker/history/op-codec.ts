@@ -1,4 +1,4 @@
-import { HistoryError } from "../base/errors.ts";
+import { HistoryError, messageOf } from "../base/errors.ts";
 import { isObject } from "../base/json.ts";
 import type { HistoryHeader, Op } from "./history.ts";
 
@@ -61,7 +61,7 @@ export function parseObject(text: string, line: number): Record<string, unknown>
   try {
     value = JSON.parse(text);
   } catch (cause) {
-    const got = (cause as Error).message;
+    const got = messageOf(cause);
     const message = `line ${line} is not JSON: expected one JSON object per line, got ${got}`;
     throw new HistoryError(message, { line }, { cause });
   }
