@@ -28,3 +28,9 @@ export type FastDecision =
        */
       core(): Int32Array;
     };
+
+/** The decision for a partition in which these rows contradict each other. A row may be listed more than once. */
+export function invalid(core: readonly number[]): FastDecision {
+  const rows = Int32Array.from(new Set(core)).sort();
+  return { verdict: "invalid", core: () => rows };
+}

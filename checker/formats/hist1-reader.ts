@@ -1,4 +1,5 @@
 import { HistoryError } from "../base/errors.ts";
+import { grown } from "../base/grown.ts";
 import { isObject } from "../base/json.ts";
 import type {
   HistoryReader,
@@ -243,9 +244,7 @@ export class Hist1Reader implements HistoryReader {
   #occupy(client: number, call: number, until: number): void {
     const isDense = client < 2 ** 22;
     if (isDense && client >= this.#denseReturns.length) {
-      const larger = new Int32Array(Math.max(client + 1, this.#denseReturns.length * 2)).fill(-1);
-      larger.set(this.#denseReturns);
-      this.#denseReturns = larger;
+      this.#denseReturns = grown(this.#denseReturns, client + 1, -1);
     }
     const busy = isDense ? (this.#denseReturns[client] ?? -1) : (this.#returns.get(client) ?? -1);
     if (call < busy) {
@@ -277,11 +276,7 @@ class Ticks {
   /** Returns false if the tick was already in the set. */
   add(tick: number): boolean {
     const place = tick >>> 5;
-    if (place >= this.#words.length) {
-      const larger = new Int32Array(Math.max(place + 1, this.#words.length * 2));
-      larger.set(this.#words);
-      this.#words = larger;
-    }
+    if (place >= this.#words.length) this.#words = grown(this.#words, place + 1);
     const bit = 1 << (tick & 31);
     const word = this.#words[place] as number;
     this.#words[place] = word | bit;

@@ -1,4 +1,5 @@
 import { HistoryError } from "../base/errors.ts";
+import { grown } from "../base/grown.ts";
 import type { OperationSink, SinkEvent } from "../history/operation-sink.ts";
 import { never, outcomes } from "../history/operations.ts";
 import { leftOut } from "../history/operations-builder.ts";
@@ -135,17 +136,10 @@ export class Journal {
   }
 
   #grow(place: number): void {
-    const before = this.#open.length;
-    const length = Math.max(before * 2, place + 1);
-    const larger = (old: Int32Array): Int32Array => {
-      const array = new Int32Array(length);
-      array.set(old);
-      return array;
-    };
-    this.#open = larger(this.#open).fill(idle, before);
-    this.#f = larger(this.#f);
-    this.#key = larger(this.#key);
-    this.#call = larger(this.#call);
+    this.#open = grown(this.#open, place + 1, idle);
+    this.#f = grown(this.#f, place + 1);
+    this.#key = grown(this.#key, place + 1);
+    this.#call = grown(this.#call, place + 1);
   }
 
   #checkSame(place: number, line: number): void {

@@ -1,4 +1,5 @@
 import { HistoryError } from "../base/errors.ts";
+import { int32Max } from "../base/numbers.ts";
 import { isWholeJson, textOfUtf8 } from "../base/utf8.ts";
 import type { HistoryHeader } from "../history/history.ts";
 import { parseHeader, parseObject, parseOp } from "../history/op-codec.ts";
@@ -10,7 +11,6 @@ import { JsonScanner, unusual } from "./json-scanner.ts";
 import { Lines, nextLine, textEnd } from "./lines.ts";
 import { OpLines, type OpLinesOptions } from "./op-lines.ts";
 
-const int32Max = 2 ** 31 - 1;
 /** As in EDN: no client value is nested deeper, and deeper nesting would overflow the stack. */
 const depthMax = 200;
 

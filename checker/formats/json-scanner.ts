@@ -1,3 +1,4 @@
+import { int32Max } from "../base/numbers.ts";
 import type { OperationSink, SinkEvent } from "../history/operation-sink.ts";
 import { forms } from "../history/operations.ts";
 import { type Journal, lineTypes } from "./journal.ts";
@@ -48,7 +49,6 @@ const closeBrace = 0x7d;
 const depthMax = 8;
 /** More digits may not be exact. */
 const digitsMax = 15;
-const int32Max = 2 ** 31 - 1;
 
 export class JsonScanner {
   /** The kind of the scanned line, from `lineTypes`. */

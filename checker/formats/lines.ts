@@ -1,4 +1,5 @@
 import { HistoryError } from "../base/errors.ts";
+import { grown } from "../base/grown.ts";
 
 /** No client operation is longer than this. */
 const lineBytesMax = 64 * 2 ** 20;
@@ -31,7 +32,7 @@ export class Lines {
         this.#keep(chunk.subarray(0, from));
         this.#giveRest();
       }
-      if (from < last) this.#give(chunk, from, last);
+      if (from < last) this.#take(chunk, from, last);
       if (last < chunk.length) this.#keep(chunk.subarray(last));
     });
   }
@@ -48,11 +49,7 @@ export class Lines {
   #giveRest(take: TakeLines = this.#take): void {
     const length = this.#restLength;
     this.#restLength = 0;
-    this.#give(this.#rest, 0, length, take);
-  }
-
-  #give(bytes: Uint8Array, from: number, to: number, take: TakeLines = this.#take): void {
-    take(bytes, from, to);
+    take(this.#rest, 0, length);
   }
 
   #keep(part: Uint8Array): void {
@@ -62,11 +59,7 @@ export class Lines {
       const message = `line ${line} has more than ${lineBytesMax} bytes: expected one operation`;
       throw new HistoryError(message, { line });
     }
-    if (length > this.#rest.length) {
-      const larger = new Uint8Array(Math.max(length, this.#rest.length * 2));
-      larger.set(this.#rest.subarray(0, this.#restLength));
-      this.#rest = larger;
-    }
+    this.#rest = grown(this.#rest, length);
     this.#rest.set(part, this.#restLength);
     this.#restLength = length;
   }

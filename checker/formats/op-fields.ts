@@ -8,10 +8,6 @@ export function nameOf(value: unknown): string {
   return typeof value === "string" ? value.replace(/^:/, "") : "";
 }
 
-export function isCount(value: unknown): value is number {
-  return Number.isSafeInteger(value) && (value as number) >= 0;
-}
-
 /** Formats a field for a message. */
 export function shown(value: unknown): string {
   return value === undefined ? "nothing" : canonicalJson(value).slice(0, 80);

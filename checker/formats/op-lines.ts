@@ -1,9 +1,10 @@
 import { HistoryError } from "../base/errors.ts";
 import { canonicalJson } from "../base/json.ts";
+import { int32Max, isCount } from "../base/numbers.ts";
 import type { OperationSink, ReadSummary } from "../history/operation-sink.ts";
 import { takeApart } from "../history/value-form.ts";
 import { Journal, lineTypes, refuse } from "./journal.ts";
-import { isCount, nameOf, type OpFields, shown } from "./op-fields.ts";
+import { nameOf, type OpFields, shown } from "./op-fields.ts";
 import { type KeyPlace, OpKeys } from "./op-keys.ts";
 import { Processes, refuseSkippedOperation, withClientNames } from "./processes.ts";
 
@@ -21,7 +22,6 @@ export type OpLinesOptions = {
   readonly tuples?: WeakSet<object>;
 };
 
-const int32Max = 2 ** 31 - 1;
 const reads: ReadonlySet<string | null> = new Set(["read", "get"]);
 
 /**

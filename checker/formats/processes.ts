@@ -1,12 +1,12 @@
+import { int32Max, isCount } from "../base/numbers.ts";
 import { checkers } from "../checkers.ts";
 import { models } from "../models.ts";
 import { refuse } from "./journal.ts";
-import { isCount, nameOf, shown } from "./op-fields.ts";
+import { nameOf, shown } from "./op-fields.ts";
 
 /** The names of clients, by the process number that stands for each in results. */
 export type ClientNames = Readonly<Record<number, string>>;
 
-const int32Max = 2 ** 31 - 1;
 /** Far above the numbers that recorders assign, so that named and numbered clients can share a history. */
 const firstNamed = 1_000_001;
 /** `nemesis`, and `nemesis-2` or `nemesis_clock` where a test has several. */

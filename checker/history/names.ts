@@ -1,4 +1,5 @@
 import { HistoryError } from "../base/errors.ts";
+import { int32Max } from "../base/numbers.ts";
 import { textOfUtf8 } from "../base/utf8.ts";
 import { TextTable } from "./text-table.ts";
 
@@ -41,4 +42,12 @@ export class Names {
     }
     return id;
   }
+}
+
+/** The name tables of a sink. Each is limited to the ids that its column can hold. */
+export class SinkNames {
+  readonly functions: Names = new Names(255);
+  readonly keys: Names = new Names(int32Max);
+  readonly errors: Names = new Names(255, [""]);
+  readonly nodes: Names = new Names(2 ** 15 - 1);
 }

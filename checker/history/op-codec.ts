@@ -1,5 +1,6 @@
 import { HistoryError, messageOf } from "../base/errors.ts";
 import { isObject } from "../base/json.ts";
+import { isCount } from "../base/numbers.ts";
 import type { HistoryHeader, Op } from "./history.ts";
 
 /**
@@ -76,8 +77,4 @@ function expect(holds: boolean, what: string, got: unknown, line: number): void 
   if (holds) return;
   const seen = got === undefined ? "nothing" : JSON.stringify(got);
   throw new HistoryError(`line ${line}: expected ${what}, got ${seen}`, { line });
-}
-
-function isCount(value: unknown): boolean {
-  return Number.isSafeInteger(value) && (value as number) >= 0;
 }

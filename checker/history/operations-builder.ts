@@ -1,5 +1,5 @@
 import { HistoryError } from "../base/errors.ts";
-import { Names } from "./names.ts";
+import { SinkNames } from "./names.ts";
 import type { OperationSink, SinkEvent } from "./operation-sink.ts";
 import { type FailedCalls, never, type Operations, outcomes } from "./operations.ts";
 import { takeApart, type ValueForm } from "./value-form.ts";
@@ -17,7 +17,7 @@ const firstCapacity = 64;
  * return write `outcome`, `output`, `error`, `return` and `returnTime`. A row that never returns stays
  * `open`. The arrays are replaced when they grow: read them through the builder each time.
  */
-export class OperationsBuilder implements OperationSink {
+export class OperationsBuilder extends SinkNames implements OperationSink {
   count: number = 0;
   index: Int32Array = new Int32Array(firstCapacity);
   process: Int32Array = new Int32Array(firstCapacity);
@@ -37,10 +37,6 @@ export class OperationsBuilder implements OperationSink {
   returnTime: Float64Array = new Float64Array(firstCapacity);
   node: Int16Array = new Int16Array(firstCapacity);
 
-  readonly functions: Names = new Names(255);
-  readonly keys: Names = new Names(2 ** 31 - 1);
-  readonly errors: Names = new Names(255, [""]);
-  readonly nodes: Names = new Names(2 ** 15 - 1);
   readonly values: ValueTable = new ValueTable();
   readonly #taken: ValueForm = { form: 0, a: 0, b: 0 };
 

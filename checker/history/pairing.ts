@@ -1,5 +1,6 @@
 import { HistoryError } from "../base/errors.ts";
 import { foreignPart } from "../base/json.ts";
+import { int32Max, isCount } from "../base/numbers.ts";
 import type { Op } from "./history.ts";
 import type { Operation } from "./operation.ts";
 
@@ -83,16 +84,13 @@ function pairNow(ops: readonly Op[]): Operation[] {
   return operations;
 }
 
-/** The highest process number. Columns store it in 32 bits. */
-const processMax = 2 ** 31 - 1;
 const types: ReadonlySet<unknown> = new Set(["invoke", "ok", "fail", "info"]);
 
 /** Rejects fields whose types do not match `Op`, as the readers do, because ops may come from plain JavaScript. */
 export function refuseForeignFields(op: Op): void {
   const { process, type, f, key, error } = op;
-  const isProcess = Number.isSafeInteger(process) && Number(process) >= 0;
-  if (process !== "nemesis" && !(isProcess && process <= processMax)) {
-    refuseField(op, `an integer in 0..${processMax} or "nemesis" as "process"`, process);
+  if (process !== "nemesis" && !(isCount(process) && process <= int32Max)) {
+    refuseField(op, `an integer in 0..${int32Max} or "nemesis" as "process"`, process);
   }
   if (!types.has(type)) refuseField(op, `"invoke", "ok", "fail" or "info" as "type"`, type);
   if (typeof f !== "string") refuseField(op, `a string as "f"`, f);

@@ -1,3 +1,4 @@
+import { numberOrNull } from "../base/numbers.ts";
 import type { Anomaly, CoreOperation } from "../contracts/anomaly.ts";
 import type { Budget } from "../contracts/checker.ts";
 import type { Explanation, Model } from "../contracts/model.ts";
@@ -135,8 +136,8 @@ function tell(
     return {
       ...rest,
       return: Number.isFinite(end) ? end : null,
-      callTime: timeOrNull(operations.callTime[row]),
-      returnTime: timeOrNull(operations.returnTime[row]),
+      callTime: numberOrNull(operations.callTime[row]),
+      returnTime: numberOrNull(operations.returnTime[row]),
       expected: isCulprit ? expected : (statesAt(model, core, row) ?? expected),
       observed: model.describeOperation(operation),
     };
@@ -148,8 +149,4 @@ function statesAt(model: Model, core: Core, row: number): string | null {
   const states = core.statesAt(row).map((state) => model.describeState(state));
   const passed = [...new Set(states)].slice(0, statesShownMax).join(", then ");
   return passed === "" ? null : `one order of the others has state ${passed} there`;
-}
-
-function timeOrNull(time: number | undefined): number | null {
-  return time === undefined || Number.isNaN(time) ? null : time;
 }

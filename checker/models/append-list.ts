@@ -1,3 +1,4 @@
+import { groupBy } from "../base/group-by.ts";
 import { canonicalJson, isSameJson } from "../base/json.ts";
 import { times } from "../base/plural.ts";
 import { initialElements } from "../contracts/begin-with.ts";
@@ -179,14 +180,7 @@ function explain(operations: readonly Operation[], culprit: Operation): Explanat
 }
 
 function byElement(appends: readonly Operation[]): Map<string, Operation[]> {
-  const operations = new Map<string, Operation[]>();
-  for (const append of appends) {
-    const element = canonicalJson(append.input);
-    const others = operations.get(element);
-    if (others === undefined) operations.set(element, [append]);
-    else others.push(append);
-  }
-  return operations;
+  return groupBy(appends, ({ input }) => canonicalJson(input));
 }
 
 /** An acknowledged append that was read before is not lost; the culprit saw a stale state. */

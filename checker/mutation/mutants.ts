@@ -331,7 +331,7 @@ const inCounters: readonly Mutant[] = [
   {
     name: "an add fits into gaps that began after it returned",
     file: "linearizability/fast-paths/counter/levels.ts",
-    find: "return firstFrom(1, this.count + 1, (gap) => this.calledBelow(gap - 1) > end) - 1;",
+    find: "return countWhile(this.count, (at) => this.calledBelow(at) <= end);",
     replace: "return this.count;",
   },
   {

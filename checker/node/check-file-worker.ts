@@ -1,6 +1,7 @@
 import { fstatSync, readSync } from "node:fs";
 import { parentPort, workerData } from "node:worker_threads";
 import { HistoryError } from "../base/errors.ts";
+import { numberOrNull } from "../base/numbers.ts";
 import { checkLinearizable, checker as linearizable } from "../checkers/order/linearizable.ts";
 import { checker as transactions } from "../checkers/order/transactions.ts";
 import { checkers } from "../checkers.ts";
@@ -255,15 +256,11 @@ function coreOf({ anomalies: [first] }: CheckResult, operations: Operations): Ti
       ...operation,
       return: end === Infinity ? null : end,
       ...known.get(at),
-      callTime: timeOrNull(callTime[row]),
-      returnTime: timeOrNull(returnTime[row]),
+      callTime: numberOrNull(callTime[row]),
+      returnTime: numberOrNull(returnTime[row]),
     });
   }
   return core;
-}
-
-function timeOrNull(time: number | undefined): number | null {
-  return time === undefined || Number.isNaN(time) ? null : time;
 }
 
 /** Reports at most once per `sayEveryMs`, so that reading a small file prints nothing. */

@@ -1,5 +1,5 @@
 import { readSync } from "node:fs";
-import { Names } from "../history/names.ts";
+import { SinkNames } from "../history/names.ts";
 import type { HistoryReader, OperationSink, SinkEvent } from "../history/operation-sink.ts";
 import { PassingValues } from "../streaming/passing-values.ts";
 import { formatNamed } from "./read-operations.ts";
@@ -25,17 +25,14 @@ export function lineOf(fd: number, format: string, index: number): number | null
 }
 
 /** Keeps only the line of one event. */
-class LineSink implements OperationSink {
-  readonly functions: Names = new Names(255);
-  readonly keys: Names = new Names(2 ** 31 - 1);
-  readonly errors: Names = new Names(255, [""]);
-  readonly nodes: Names = new Names(2 ** 15 - 1);
+class LineSink extends SinkNames implements OperationSink {
   readonly values: PassingValues = new PassingValues();
   found: number | null = null;
   readonly #index: number;
   readonly #currentLine: () => number;
 
   constructor(index: number, currentLine: () => number) {
+    super();
     this.#index = index;
     this.#currentLine = currentLine;
   }

@@ -1,3 +1,4 @@
+import { commonDivisor } from "../base/numbers.ts";
 import type { Operation } from "../history/operation.ts";
 import { at, indexesOf, isBefore, isDone, orderOf, pairs, pairsInTime } from "./wording.ts";
 
@@ -173,10 +174,4 @@ function mayMake(amounts: readonly number[], wanted: number): boolean {
     for (const sum of [...sums]) sums.add(sum + amount);
   }
   return sums.has(wanted);
-}
-
-function commonDivisor(a: number, b: number): number {
-  let [x, y] = [Math.abs(a), Math.abs(b)];
-  while (y !== 0) [x, y] = [y, x % y];
-  return x;
 }

@@ -1,3 +1,4 @@
+import { groupBy } from "../base/group-by.ts";
 import { canonicalJson } from "../base/json.ts";
 import { plural, times } from "../base/plural.ts";
 import type { Operation } from "../history/operation.ts";
@@ -26,24 +27,17 @@ export function reasonOfPlaces(
 class Appends {
   /** The core's appends by element, in return order. */
   readonly own: ReadonlyMap<string, readonly Operation[]>;
-  readonly #calls = new Map<string, number[]>();
+  readonly #all: ReadonlyMap<string, readonly Operation[]>;
 
   constructor(core: readonly Operation[], relaxed: readonly Operation[]) {
-    const own = new Map<string, Operation[]>();
-    for (const append of core.filter(isAppend).sort((a, b) => a.return - b.return)) {
-      const element = elementOf(append);
-      own.set(element, [...(own.get(element) ?? []), append]);
-    }
-    this.own = own;
-    for (const append of relaxed.filter(isAppend)) {
-      const element = elementOf(append);
-      this.#calls.set(element, [...(this.#calls.get(element) ?? []), append.call]);
-    }
+    const byReturn = core.filter(isAppend).sort((a, b) => a.return - b.return);
+    this.own = groupBy(byReturn, elementOf);
+    this.#all = groupBy(relaxed.filter(isAppend), elementOf);
   }
 
   /** How many appends of an element had been called by then. */
   called(element: string, end: number): number {
-    return (this.#calls.get(element) ?? []).filter((call) => call < end).length;
+    return (this.#all.get(element) ?? []).filter(({ call }) => call < end).length;
   }
 }
 

@@ -1,4 +1,4 @@
-import { Names } from "../history/names.ts";
+import { SinkNames } from "../history/names.ts";
 import type { OperationSink, SinkEvent } from "../history/operation-sink.ts";
 import { forms, never, outcomeNames, outcomes } from "../history/operations.ts";
 import { leftOut } from "../history/operations-builder.ts";
@@ -23,11 +23,7 @@ type SinkReturn = Pick<SinkEvent, "outcome" | "error" | "form" | "a" | "b">;
 const unknown: SinkReturn = { outcome: outcomes.open, error: 0, form: forms.none, a: 0, b: 0 };
 
 /** Feeds a reader's events to a stream. Keeps the operations in flight and the names of keys. */
-export class StreamSink implements OperationSink {
-  readonly functions: Names = new Names(255);
-  readonly keys: Names = new Names(2 ** 31 - 1);
-  readonly errors: Names = new Names(255, [""]);
-  readonly nodes: Names = new Names(2 ** 15 - 1);
+export class StreamSink extends SinkNames implements OperationSink {
   readonly values: PassingValues = new PassingValues();
   readonly #options: StreamSinkOptions;
   readonly #isWholeRows: boolean;
@@ -43,6 +39,7 @@ export class StreamSink implements OperationSink {
   #unreturned = -1;
 
   constructor(options: StreamSinkOptions) {
+    super();
     this.#options = options;
     this.#isWholeRows = options.isWholeRows;
   }

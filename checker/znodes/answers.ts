@@ -1,5 +1,6 @@
 import { groupBy } from "../base/group-by.ts";
 import { isObject } from "../base/json.ts";
+import { countWhile } from "../base/numbers.ts";
 import type { Exchange } from "../history/exchanges.ts";
 import type { Op } from "../history/history.ts";
 
@@ -127,11 +128,5 @@ export function lastUpTo(written: readonly Answer[], zxid: number): Answer | und
 }
 
 export function countUpTo(written: readonly Answer[], zxid: number): number {
-  let [low, high] = [0, written.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((written[middle] as Answer).zxid <= zxid) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return countWhile(written.length, (at) => (written[at] as Answer).zxid <= zxid);
 }

@@ -1,4 +1,5 @@
 import { HistoryError } from "../../base/errors.ts";
+import { commonDivisor } from "../../base/numbers.ts";
 import { formatCount, plural } from "../../base/plural.ts";
 import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { refuseForeignFunctions } from "../../contracts/refuse-foreign.ts";
@@ -115,7 +116,7 @@ class Judge {
       const amount = this.#integerAt(input, row);
       this.adds++;
       grow(this.#called, amount);
-      this.#divisor = commonDivisor(this.#divisor, Math.abs(amount));
+      this.#divisor = commonDivisor(this.#divisor, amount);
       this.#fresh.add(row);
     } else if (f[row] === this.#read && hasAnswer(this.#operations, row) && this.#counts(row)) {
       if (this.#lastDone >= 0) this.judged++;
@@ -198,10 +199,4 @@ function grow(sums: Sums, amount: number): void {
 
 function range(least: number, greatest: number): string {
   return least === greatest ? `${least}` : `${least} to ${greatest}`;
-}
-
-function commonDivisor(a: number, b: number): number {
-  let [x, y] = [a, b];
-  while (y !== 0) [x, y] = [y, x % y];
-  return x;
 }

@@ -1,3 +1,4 @@
+import { countWhile } from "../../base/numbers.ts";
 import type { Operations } from "../../history/operations.ts";
 import { sweep, type Timeline } from "./timelines.ts";
 import { type Order, roles, type Versions } from "./versions.ts";
@@ -50,13 +51,7 @@ export function findStaleReads(
 
 /** The first of `rows` whose value is above `bound`. Their values must be ascending. */
 function firstAbove(rows: ArrayLike<number>, bound: number, values: ArrayLike<number>): number {
-  let [low, high] = [0, rows.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((values[rows[middle] ?? 0] ?? 0) > bound) high = middle;
-    else low = middle + 1;
-  }
-  return low;
+  return countWhile(rows.length, (at) => (values[rows[at] ?? 0] ?? 0) <= bound);
 }
 
 /** The call positions of writes that are known to have happened, as a Fenwick tree over the calls of one key. */

@@ -1,3 +1,4 @@
+import { numberOrNull } from "../../base/numbers.ts";
 import { formatCount, plural } from "../../base/plural.ts";
 import type { Anomaly } from "../../contracts/anomaly.ts";
 import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
@@ -82,7 +83,7 @@ function checkOperations(operations: Operations, options: CheckOptions, _: Budge
     worst: worstFirst(stale)
       .slice(0, worstCount)
       .map(({ row, versions: behind, ms }) => {
-        return { operation: operations.index[row] ?? 0, versions: behind, ms: orNull(ms) };
+        return { operation: operations.index[row] ?? 0, versions: behind, ms: numberOrNull(ms) };
       }),
   };
   if (reads === 0) {
@@ -120,11 +121,6 @@ function worstFirst(stale: readonly StaleRead[]): readonly StaleRead[] {
 
 function boundOf(option: unknown): number | null {
   return typeof option === "number" ? option : null;
-}
-
-/** JSON has no NaN. */
-function orNull(ms: number): number | null {
-  return Number.isNaN(ms) ? null : ms;
 }
 
 type Figures = {

@@ -1,4 +1,5 @@
 import { HistoryError } from "../../base/errors.ts";
+import { grown } from "../../base/grown.ts";
 import { excerpt } from "../excerpt.ts";
 import { refuse } from "../journal.ts";
 
@@ -187,11 +188,7 @@ export class EdnForms {
     if (length > formBytesMax) {
       refuse(this.formLine, `expected one operation, got a map of more than ${formBytesMax} bytes`);
     }
-    if (length > this.#rest.length) {
-      const larger = new Uint8Array(Math.max(length, this.#rest.length * 2));
-      larger.set(this.#rest.subarray(0, this.#restLength));
-      this.#rest = larger;
-    }
+    this.#rest = grown(this.#rest, length);
     this.#rest.set(part, this.#restLength);
     this.#restLength = length;
   }

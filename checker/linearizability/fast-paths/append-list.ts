@@ -1,4 +1,4 @@
-import type { FastDecision, FastPath } from "../../contracts/fast-path.ts";
+import { type FastDecision, type FastPath, invalid } from "../../contracts/fast-path.ts";
 import { forms, never, type Operations, outcomes, valueAt } from "../../history/operations.ts";
 import { orderOf } from "./moments.ts";
 
@@ -220,9 +220,4 @@ function refusedAppend(row: number, time: number, { outcome }: Operations) {
 
 function isPlain(value: unknown): boolean {
   return typeof value !== "object" || value === null;
-}
-
-function invalid(core: readonly number[]): FastDecision {
-  const rows = Int32Array.from(new Set(core)).sort();
-  return { verdict: "invalid", core: () => rows };
 }

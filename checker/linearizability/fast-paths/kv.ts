@@ -1,4 +1,4 @@
-import type { FastDecision, FastPath } from "../../contracts/fast-path.ts";
+import { type FastDecision, type FastPath, invalid } from "../../contracts/fast-path.ts";
 import { never, type Operations, outcomes, valueAt } from "../../history/operations.ts";
 import { TextParts } from "./text-parts.ts";
 import { findConflict, sortByKey } from "./zones.ts";
@@ -203,9 +203,4 @@ class TextPath {
   #return(row: number): number {
     return row === beginning ? -1 : (this.#operations.return[row] ?? never);
   }
-}
-
-function invalid(core: readonly number[]): FastDecision {
-  const rows = Int32Array.from(new Set(core)).sort();
-  return { verdict: "invalid", core: () => rows };
 }

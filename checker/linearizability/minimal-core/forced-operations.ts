@@ -1,3 +1,4 @@
+import { countWhile } from "../../base/numbers.ts";
 import type { Model } from "../../contracts/model.ts";
 import type { Operation } from "../../history/operation.ts";
 import { operationAt } from "../../history/operations.ts";
@@ -42,13 +43,7 @@ export class Timeline {
 
   /** The states that the order passes through between call and return. */
   between({ call, return: end }: Operation): unknown[] {
-    let low = 0;
-    let high = this.#times.length - 1;
-    while (low < high) {
-      const middle = (low + high + 1) >> 1;
-      if ((this.#times[middle] ?? 0) < call) low = middle;
-      else high = middle - 1;
-    }
+    const low = countWhile(this.#times.length - 1, (at) => (this.#times[at + 1] ?? 0) < call);
     let last = low;
     while ((this.#times[last + 1] ?? Infinity) <= end) last++;
     return this.#states.slice(low, last + 1);

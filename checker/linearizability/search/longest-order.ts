@@ -1,4 +1,5 @@
-import { atLeast, grown } from "./tuple-set.ts";
+import { grown } from "../../base/grown.ts";
+import { atLeast } from "./tuple-set.ts";
 
 /** Tracks how far a search got: the configuration with the most completed operations ordered, and that order. */
 export class LongestOrder {

@@ -1,6 +1,7 @@
+import { grown } from "../../base/grown.ts";
 import { never, type Operations } from "../../history/operations.ts";
 import { sortedByReturn } from "./sort-by-return.ts";
-import { atLeast, grown } from "./tuple-set.ts";
+import { atLeast } from "./tuple-set.ts";
 
 /** The number of operations laid out between two polls of `shouldStop`. */
 const stride = 1 << 12;

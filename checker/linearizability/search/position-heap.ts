@@ -1,3 +1,4 @@
+import { grown } from "../../base/grown.ts";
 import { never } from "../../history/operations.ts";
 
 /** A binary heap of slots, earliest position first. Each slot is in it at most once. */
@@ -13,8 +14,8 @@ export class PositionHeap {
   }
 
   push(slot: number, position: number): void {
-    if (slot >= this.#positions.length) this.#positions = enlarged(this.#positions, slot + 1);
-    if (this.#size === this.#heap.length) this.#heap = enlarged(this.#heap, this.#size + 1);
+    if (slot >= this.#positions.length) this.#positions = grown(this.#positions, slot + 1);
+    if (this.#size === this.#heap.length) this.#heap = grown(this.#heap, this.#size + 1);
     const heap = this.#heap;
     const positions = this.#positions;
     positions[slot] = position;
@@ -55,10 +56,4 @@ export class PositionHeap {
 
 function at(positions: Int32Array, heap: Int32Array, place: number): number {
   return positions[heap[place] as number] as number;
-}
-
-function enlarged(array: Int32Array, length: number): Int32Array<ArrayBuffer> {
-  const larger = new Int32Array(Math.max(length, array.length * 2));
-  larger.set(array);
-  return larger;
 }

@@ -1,3 +1,5 @@
+import { grown } from "../../base/grown.ts";
+
 type Ints = Int32Array<ArrayBuffer>;
 
 const emptyTable = 64;
@@ -112,13 +114,6 @@ export class TupleSet {
       table[place] = index + 1;
     }
   }
-}
-
-/** A copy of at least twice the length, with space for `length` integers. */
-export function grown(array: Ints, length: number = 0): Ints {
-  const longer = new Int32Array(Math.max(array.length * 2, length));
-  longer.set(array);
-  return longer;
 }
 
 /** The array itself or, when it is shorter than `length`, a new one of zeros. */

@@ -1,3 +1,4 @@
+import { grown } from "../../base/grown.ts";
 import type { Model } from "../../contracts/model.ts";
 import type { Operation } from "../../history/operation.ts";
 import { type Operations, operationAt } from "../../history/operations.ts";
@@ -14,7 +15,7 @@ import {
 import { Partition } from "./partition.ts";
 import { openAt, type SearchProgress, type SearchResult } from "./search-progress.ts";
 import { TimeLimits } from "./time-limits.ts";
-import { grown, TupleSet } from "./tuple-set.ts";
+import { TupleSet } from "./tuple-set.ts";
 
 /** Integers of a frame: return e, state, length of the witness, its choices, then the mask. */
 const headLength = 6;
@@ -308,7 +309,7 @@ export class WingGongSearch {
     if (slot !== -1) draft[word] = (draft[word] ?? 0) | (1 << (slot & 31));
     if (!happened) return;
     const length = draft[witnessAt] ?? 0;
-    if (length === this.#witness.length) this.#witness = grown(this.#witness);
+    if (length === this.#witness.length) this.#witness = grown(this.#witness, length + 1);
     this.#witness[length] = id;
     this.#furthest.part(length);
     draft[witnessAt] = length + 1;
@@ -326,7 +327,8 @@ export class WingGongSearch {
     if (e === this.#partition.completed) return true;
     if (!this.#machine.isAdmitted(state)) return false;
     const base = this.#depth * this.#stride;
-    if (base + this.#stride > this.#frames.length) this.#frames = grown(this.#frames);
+    const end = base + this.#stride;
+    if (end > this.#frames.length) this.#frames = grown(this.#frames, end);
     for (let i = 0; i < this.#stride; i++) this.#frames[base + i] = draft[i] ?? 0;
     this.#lookAt(base);
     if (this.#machine.findsObservers) this.#machine.checkObservers(this);

@@ -1,4 +1,4 @@
-import { grown } from "../history/grown.ts";
+import { grown } from "../../base/grown.ts";
 
 /**
  * Why one transaction precedes another in every order that explains the history (Adya 1999): it wrote the version before the

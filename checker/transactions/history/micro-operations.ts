@@ -1,7 +1,7 @@
+import { grown } from "../../base/grown.ts";
 import { canonicalJson } from "../../base/json.ts";
 import { TextTable } from "../../history/text-table.ts";
 import type { ValueInterner } from "../../history/values.ts";
-import { grown } from "./grown.ts";
 import { PairTable } from "./pair-table.ts";
 import { Trunk } from "./trunk.ts";
 

@@ -1,4 +1,4 @@
-import { grown } from "./grown.ts";
+import { grown } from "../../base/grown.ts";
 
 /** Numbers pairs of integers in order of appearance. This hash table allocates no object per pair. */
 export class PairTable {

@@ -1,10 +1,10 @@
 import { HistoryError } from "../../base/errors.ts";
+import { grown } from "../../base/grown.ts";
 import { refuseFunction, transactionFunction } from "../../contracts/refuse-foreign.ts";
-import { Names } from "../../history/names.ts";
+import { SinkNames } from "../../history/names.ts";
 import type { OperationSink, SinkEvent } from "../../history/operation-sink.ts";
 import { forms, never, outcomes } from "../../history/operations.ts";
 import { leftOut } from "../../history/operations-builder.ts";
-import { grown } from "./grown.ts";
 import { MicroOperations, malformed, words } from "./micro-operations.ts";
 import { access, endings, type KeyKind, nothing, type Transactions } from "./transactions.ts";
 import type { Trunk } from "./trunk.ts";
@@ -19,11 +19,7 @@ const kindOfWord: readonly (KeyKind | null)[] = [
  * history that mixes lists and registers, and if two transactions write the same value to a key (a read could not then be
  * attributed to one writer).
  */
-export class TransactionsBuilder implements OperationSink {
-  readonly functions: Names = new Names(255);
-  readonly keys: Names = new Names(2 ** 31 - 1);
-  readonly errors: Names = new Names(255, [""]);
-  readonly nodes: Names = new Names(2 ** 15 - 1);
+export class TransactionsBuilder extends SinkNames implements OperationSink {
   readonly values: MicroOperations = new MicroOperations();
 
   count: number = 0;

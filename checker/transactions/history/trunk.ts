@@ -1,4 +1,4 @@
-import { grown } from "./grown.ts";
+import { grown } from "../../base/grown.ts";
 
 /**
  * The longest list read from a key, as long as all its reads are prefixes of that list. A read of `n` elements is then the

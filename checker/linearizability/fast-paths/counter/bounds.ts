@@ -1,3 +1,4 @@
+import { countWhile } from "../../../base/numbers.ts";
 import { never, type Operations, outcomes } from "../../../history/operations.ts";
 import type { Add } from "./cores.ts";
 import type { SumSeen } from "./levels.ts";
@@ -137,7 +138,7 @@ class Bounds {
   /** How many reads, including the initial state, had returned by `position`. */
   #returnedBefore(position: number): number {
     const reads = this.#byReturn;
-    return countBefore(reads.length, (at) => this.#return(reads[at] as SumSeen) < position);
+    return countWhile(reads.length, (at) => this.#return(reads[at] as SumSeen) < position);
   }
 
   #call({ row }: SumSeen | Add): number {
@@ -169,7 +170,7 @@ class Totals {
 
   before(position: number): number {
     const positions = this.#positions;
-    const count = countBefore(positions.length, (at) => (positions[at] ?? 0) < position);
+    const count = countWhile(positions.length, (at) => (positions[at] ?? 0) < position);
     return this.#sums[count] ?? 0;
   }
 }
@@ -213,16 +214,4 @@ class Highest {
       this.#best[node] = Math.max(this.#best[right] ?? 0, (this.#best[left] ?? 0) + byRight);
     }
   }
-}
-
-/** The number of leading positions at which `holds` is true. Once false, it must stay false. */
-function countBefore(count: number, holds: (place: number) => boolean): number {
-  let low = 0;
-  let high = count;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (holds(middle)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

@@ -1,3 +1,4 @@
+import { countWhile } from "../../../base/numbers.ts";
 import { type Operations, outcomes } from "../../../history/operations.ts";
 import type { CounterLevels } from "./levels.ts";
 
@@ -82,14 +83,8 @@ class LostAdds {
 
   #firstCalledBefore(position: number): number {
     const { call } = this.#operations;
-    let low = 0;
-    let high = this.#adds.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((call[this.#adds[middle]?.row ?? 0] ?? 0) < position) high = middle;
-      else low = middle + 1;
-    }
-    return low;
+    const adds = this.#adds;
+    return countWhile(adds.length, (at) => (call[adds[at]?.row ?? 0] ?? 0) >= position);
   }
 }
 

@@ -1,4 +1,5 @@
-import type { FastDecision, FastPath } from "../../../contracts/fast-path.ts";
+import { commonDivisor } from "../../../base/numbers.ts";
+import { type FastDecision, type FastPath, invalid } from "../../../contracts/fast-path.ts";
 import { never, type Operations, outcomes, valueAt } from "../../../history/operations.ts";
 import { orderOf } from "../moments.ts";
 import { outOfBounds } from "./bounds.ts";
@@ -108,7 +109,7 @@ class CounterPath {
         if (size > 0) hasUp = true;
         else hasDown = true;
         isUniform &&= divisor === 0 || divisor === Math.abs(size);
-        divisor = commonDivisor(divisor, Math.abs(size));
+        divisor = commonDivisor(divisor, size);
         adds.push({ row, size });
       } else if (ending === outcomes.ok) {
         reads.push({ row, sum: Number(valueAt(values, output, row) ?? 0) });
@@ -180,14 +181,3 @@ type Solved = {
   /** The amount of every add. */
   readonly unit: number;
 };
-
-function commonDivisor(a: number, b: number): number {
-  let [x, y] = [a, b];
-  while (y !== 0) [x, y] = [y, x % y];
-  return x;
-}
-
-function invalid(core: readonly number[]): FastDecision {
-  const rows = Int32Array.from(new Set(core)).sort();
-  return { verdict: "invalid", core: () => rows };
-}

@@ -1,3 +1,4 @@
+import { countWhile } from "../../../base/numbers.ts";
 import { never } from "../../../history/operations.ts";
 
 /** A read and the sum that it saw. */
@@ -70,12 +71,12 @@ export class CounterLevels {
 
   /** The first gap that is not over when an add is called, from 1 on. */
   firstGap(call: number): number {
-    return firstFrom(1, this.count, (gap) => this.returnedAbove(gap) >= call);
+    return 1 + countWhile(this.count - 1, (at) => this.returnedAbove(at + 1) < call);
   }
 
   /** The last gap that has begun when an add returns; 0 when none has. */
   lastGap(end: number): number {
-    return firstFrom(1, this.count + 1, (gap) => this.calledBelow(gap - 1) > end) - 1;
+    return countWhile(this.count, (at) => this.calledBelow(at) <= end);
   }
 
   /** Two reads where the one on the higher level returned before the other was called, or null. */
@@ -94,16 +95,4 @@ export class CounterLevels {
   #returnOf(row: number): number {
     return row === -1 ? never : (this.#return[row] ?? 0);
   }
-}
-
-/** The first position from `from` at which `holds` is true, or `to`. Once true, `holds` must stay true. */
-function firstFrom(from: number, to: number, holds: (place: number) => boolean): number {
-  let low = from;
-  let high = to;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (holds(middle)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
 }

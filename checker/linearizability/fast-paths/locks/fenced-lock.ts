@@ -1,4 +1,4 @@
-import type { FastDecision, FastPath } from "../../../contracts/fast-path.ts";
+import { type FastDecision, type FastPath, invalid } from "../../../contracts/fast-path.ts";
 import { type Operations, outcomes } from "../../../history/operations.ts";
 import { type Moment, orderOf } from "../moments.ts";
 import { TokensGranted } from "./tokens-granted.ts";
@@ -48,9 +48,4 @@ class FencedLock {
       return { row, time: call[row] ?? 0, version: -1, isWrite: false };
     });
   }
-}
-
-function invalid(core: readonly number[]): FastDecision {
-  const rows = Int32Array.from(new Set(core)).sort();
-  return { verdict: "invalid", core: () => rows };
 }

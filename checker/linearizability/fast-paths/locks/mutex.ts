@@ -1,4 +1,5 @@
-import type { FastDecision, FastPath } from "../../../contracts/fast-path.ts";
+import { countWhile } from "../../../base/numbers.ts";
+import { type FastDecision, type FastPath, invalid } from "../../../contracts/fast-path.ts";
 import { never, type Operations, outcomes } from "../../../history/operations.ts";
 import { orderOf } from "../moments.ts";
 import { VersionTimes } from "../version-times.ts";
@@ -199,21 +200,4 @@ class Mutex {
       return { row, time: Math.min(time, end[row] ?? 0), version, isWrite: false };
     });
   }
-}
-
-/** The number of leading positions at which `holds` is true. Once false, it must stay false. */
-function countWhile(places: number, holds: (place: number) => boolean): number {
-  let low = 0;
-  let high = places;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (holds(middle)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
-
-function invalid(core: readonly number[]): FastDecision {
-  const rows = Int32Array.from(new Set(core)).sort();
-  return { verdict: "invalid", core: () => rows };
 }

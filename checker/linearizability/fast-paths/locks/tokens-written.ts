@@ -1,4 +1,6 @@
+import { groupBy } from "../../../base/group-by.ts";
 import { canonicalJson, fieldsOf } from "../../../base/json.ts";
+import { countWhile } from "../../../base/numbers.ts";
 import { never, type Operations, outcomes, valueAt } from "../../../history/operations.ts";
 import type { Moment } from "../moments.ts";
 import { findConflict, sortByKey } from "../zones.ts";
@@ -126,12 +128,7 @@ export class TokensWritten {
       const named = rows.filter((row, place) => place < 2 || isBound(row));
       return named.filter((row) => end[row] !== never);
     };
-    const byToken = new Map<number, number[]>();
-    clusters.forEach(({ token }, id) => {
-      const ids = byToken.get(token);
-      if (ids === undefined) byToken.set(token, [id]);
-      else ids.push(id);
-    });
+    const byToken = groupBy(clusters.keys(), (id) => (clusters[id] as Cluster).token);
     this.#order = [];
     for (const token of [...byToken.keys()].sort((a, b) => a - b)) {
       const ids = Int32Array.from(byToken.get(token) ?? []);
@@ -220,14 +217,8 @@ export class TokensWritten {
 
   /** The first cluster in the found order with a token above `token`. */
   #firstAbove(token: number): Cluster | undefined {
-    let low = 0;
-    let high = this.#order.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.#order[middle]?.token ?? 0) > token) high = middle;
-      else low = middle + 1;
-    }
-    return this.#order[low];
+    const order = this.#order;
+    return order[countWhile(order.length, (at) => (order[at]?.token ?? 0) <= token)];
   }
 
   #tokenOf(write: number): number {

@@ -1,4 +1,4 @@
-import type { FastDecision, FastPath } from "../../../contracts/fast-path.ts";
+import { type FastDecision, type FastPath, invalid } from "../../../contracts/fast-path.ts";
 import { never, type Operations, outcomes } from "../../../history/operations.ts";
 import { orderOf } from "../moments.ts";
 import { VersionTimes } from "../version-times.ts";
@@ -151,9 +151,4 @@ class RegisterPath {
       return { row, time, version: isAfter ? other + 1 : other - 1, isWrite: false };
     });
   }
-}
-
-function invalid(core: readonly number[]): FastDecision {
-  const rows = Int32Array.from(new Set(core)).sort();
-  return { verdict: "invalid", core: () => rows };
 }

@@ -1,3 +1,4 @@
+import { grown } from "../../../base/grown.ts";
 import type { Partition } from "../partition.ts";
 
 /** Result of `Machine.next`: the operation cannot have had its outcome in this state. */
@@ -68,11 +69,7 @@ export class ChoiceList {
   length: number = 0;
 
   push(id: number): void {
-    if (this.length === this.ids.length) {
-      const longer = new Int32Array(2 * this.length);
-      longer.set(this.ids);
-      this.ids = longer;
-    }
+    if (this.length === this.ids.length) this.ids = grown(this.ids, this.length + 1);
     this.ids[this.length++] = id;
   }
 }

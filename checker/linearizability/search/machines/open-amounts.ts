@@ -1,3 +1,4 @@
+import { commonDivisor, countWhile } from "../../../base/numbers.ts";
 import type { Partition } from "../partition.ts";
 import type { Configuration } from "./machine.ts";
 
@@ -91,8 +92,11 @@ export class OpenAmounts {
     let [least, most] = [0, 0];
     for (let group = this.count - 1; group >= first; group--) {
       const members = this.#members[group] ?? [];
-      const called = countWhile(members, (id) => id < end);
-      const used = countWhile(members, (id) => id < end && configuration.isSettled(id));
+      const called = countWhile(members.length, (at) => (members[at] ?? 0) < end);
+      const used = countWhile(
+        members.length,
+        (at) => at < called && configuration.isSettled(members[at] ?? 0),
+      );
       const left = (called - used) * this.amountOf(group);
       if (left > 0) most += left;
       else least += left;
@@ -122,28 +126,10 @@ export class OpenAmounts {
     for (let at = 0; at < counts.length; at += 2) {
       const other = this.amountOf(counts[at] ?? 0);
       if (other > 0 === amount > 0) continue;
-      const divisor = commonDivisor(Math.abs(other), Math.abs(amount));
+      const divisor = commonDivisor(other, amount);
       const isEnough = (counts[at + 1] ?? 0) >= Math.abs(amount) / divisor;
       if (isEnough && count >= Math.abs(other) / divisor) return true;
     }
     return false;
   }
-}
-
-function commonDivisor(a: number, b: number): number {
-  let [x, y] = [a, b];
-  while (y !== 0) [x, y] = [y, x % y];
-  return x;
-}
-
-/** The number of leading ids for which `holds` is true. Once false, it must stay false. */
-function countWhile(ids: readonly number[], holds: (id: number) => boolean): number {
-  let low = 0;
-  let high = ids.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (holds(ids[middle] ?? 0)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

@@ -1,4 +1,4 @@
-import { grown } from "../tuple-set.ts";
+import { grown } from "../../../base/grown.ts";
 
 /** The state for every string that is not a prefix of an observed string. No operation can distinguish these. */
 export const unseen = 0;
