@@ -43,38 +43,62 @@ export function pairOperations(ops: readonly Op[]): readonly Operation[] {
 /** A cache, because every checker pairs the same immutable history. */
 const paired = new WeakMap<readonly Op[], readonly Operation[]>();
 
-function pairNow(ops: readonly Op[]): Operation[] {
-  const pending = new Map<number, Op>();
+/** What a completion is compared with. */
+type Pending = { readonly index: number; readonly f: string; readonly key?: string | undefined };
+
+/**
+ * Returns a function that takes a history's lines in order, and throws the errors of `pairOperations`. `onReturn` receives
+ * the value that `onCall` returned for the same operation.
+ */
+export function pairLines<Call extends Pending>(
+  onCall: (op: Op, process: number) => Call,
+  onReturn: (call: Call, op: Op) => void,
+): (op: Op) => void {
+  const pending = new Map<number, Call>();
   const retired = new Set<number>();
+  let position = 0;
+  return (op) => {
+    if (op.index !== position) fail(op, `expected index ${position}, got ${op.index}`);
+    position++;
+    refuseForeignFields(op);
+    if (op.process === "nemesis") return;
+    if (retired.has(op.process)) {
+      fail(op, `process ${op.process} is used again after an info completion`);
+    }
+    refuseForeignValue(op);
+
+    const call = pending.get(op.process);
+    if (op.type === "invoke") {
+      if (call !== undefined) {
+        fail(op, `process ${op.process} invokes while op ${call.index} is pending`);
+      }
+      pending.set(op.process, onCall(op, op.process));
+      return;
+    }
+    if (call === undefined) {
+      fail(op, `process ${op.process} completes an operation that it never invoked`);
+    }
+    checkSameOperation(call, op);
+    pending.delete(op.process);
+    if (op.type === "info") retired.add(op.process);
+    onReturn(call, op);
+  };
+}
+
+function pairNow(ops: readonly Op[]): Operation[] {
   /** By the index of the invocation. */
   const completions: (Op | undefined)[] = new Array(ops.length);
   const invocations: Op[] = [];
-
-  for (let position = 0; position < ops.length; position++) {
-    const op = ops[position] as Op;
-    if (op.index !== position) fail(op, `expected index ${position}, got ${op.index}`);
-    refuseForeignFields(op);
-    if (op.process === "nemesis") continue;
-    if (retired.has(op.process))
-      fail(op, `process ${op.process} is used again after an info completion`);
-    refuseForeignValue(op);
-
-    const invocation = pending.get(op.process);
-    if (op.type === "invoke") {
-      if (invocation !== undefined) {
-        fail(op, `process ${op.process} invokes while op ${invocation.index} is pending`);
-      }
-      pending.set(op.process, op);
-      invocations.push(op);
-      continue;
-    }
-    if (invocation === undefined)
-      fail(op, `process ${op.process} completes an operation that it never invoked`);
-    checkSameOperation(invocation, op);
-    pending.delete(op.process);
-    if (op.type === "info") retired.add(op.process);
-    completions[invocation.index] = op;
-  }
+  const take = pairLines(
+    (invocation) => {
+      invocations.push(invocation);
+      return invocation;
+    },
+    ({ index }, completion) => {
+      completions[index] = completion;
+    },
+  );
+  for (const op of ops) take(op);
 
   const operations: Operation[] = [];
   for (const invocation of invocations) {
@@ -87,7 +111,7 @@ function pairNow(ops: readonly Op[]): Operation[] {
 const types: ReadonlySet<unknown> = new Set(["invoke", "ok", "fail", "info"]);
 
 /** Rejects fields whose types do not match `Op`, as the readers do, because ops may come from plain JavaScript. */
-export function refuseForeignFields(op: Op): void {
+function refuseForeignFields(op: Op): void {
   const { process, type, f, key, error } = op;
   if (process !== "nemesis" && !(isCount(process) && process <= int32Max)) {
     refuseField(op, `an integer in 0..${int32Max} or "nemesis" as "process"`, process);
@@ -105,12 +129,12 @@ function refuseField(op: Op, expected: string, got: unknown): never {
 }
 
 /** Values are compared by their JSON, so a value without a JSON form could be mistaken for another value. */
-export function refuseForeignValue(op: Op): void {
+function refuseForeignValue(op: Op): void {
   const foreign = foreignPart(op.value);
   if (foreign !== null) fail(op, `expected a JSON value, got ${foreign}: write it as a string`);
 }
 
-function checkSameOperation(invocation: Op, completion: Op): void {
+function checkSameOperation(invocation: Pending, completion: Op): void {
   if (completion.f !== invocation.f) {
     fail(
       completion,
