@@ -1,5 +1,5 @@
-import { closeSync, openSync } from "node:fs";
 import { loadTransactions } from "../node/load-transactions.ts";
+import { withFile } from "../node/read-operations.ts";
 import type { Measured } from "./measure.ts";
 
 /** Enough runs to warm up. */
@@ -22,12 +22,9 @@ export function measureTransactions(path: string): Measured {
 function readAndCheck(path: string): { verdict: string; tookMs: number; cpuMs: number } {
   const cpuBefore = process.cpuUsage();
   const startedAt = performance.now();
-  const fd = openSync(path, "r");
-  try {
-    const { verdict } = loadTransactions(fd, { format: "auto" }, () => {}).check({});
-    const { user, system } = process.cpuUsage(cpuBefore);
-    return { verdict, tookMs: performance.now() - startedAt, cpuMs: (user + system) / 1000 };
-  } finally {
-    closeSync(fd);
-  }
+  const { verdict } = withFile(path, (fd) =>
+    loadTransactions(fd, { format: "auto" }, () => {}),
+  ).check({});
+  const { user, system } = process.cpuUsage(cpuBefore);
+  return { verdict, tookMs: performance.now() - startedAt, cpuMs: (user + system) / 1000 };
 }

@@ -1,13 +1,12 @@
-import { readFileSync } from "node:fs";
 import { checkers } from "../checkers.ts";
 import type { Model } from "../contracts/model.ts";
 import type { Operations } from "../history/operations.ts";
 import { decide } from "../linearizability/decide.ts";
 import type { Decision } from "../linearizability/decision.ts";
 import { models } from "../models.ts";
+import { readOperations, withFile } from "../node/read-operations.ts";
 import { streamHistory } from "../node/stream-history.ts";
 import { generateLarge } from "../testing/large-histories.ts";
-import { readRecorded } from "./recorded.ts";
 import { type Engine, expectedOf, type Row } from "./rows.ts";
 
 /** The measurements of one row, taken in a fresh process. */
@@ -102,7 +101,8 @@ function made(model: string, operations: Operations, expected: string | undefine
 
 function recorded(folder: string, file: string): Subject {
   const model = modelOf(file.startsWith("etcd") ? "cas-register" : "kv");
-  const operations = readRecorded(readFileSync(`${folder}/${file}`), file);
+  const format = file.endsWith(".log") ? "jepsen-log" : "kv";
+  const { operations } = withFile(`${folder}/${file}`, (fd) => readOperations(fd, { format }));
   return { model, operations, expected: expectedOf(file) };
 }
 

@@ -3,6 +3,7 @@ import type { CoreOperation } from "../contracts/anomaly.ts";
 import type { CheckOptions, CheckResult } from "../contracts/checker.ts";
 import type { NilReading } from "../formats/op-lines.ts";
 import type { FunctionMap } from "../history/mapped-sink.ts";
+import type { ReadSummary } from "../history/operation-sink.ts";
 
 /** The input of the `checkFile` worker. */
 export type FileWorkerInput = {
@@ -22,23 +23,17 @@ export type FileWorkerInput = {
   readonly stop: Int32Array;
 };
 
-/** Facts about a file, known once it has been read. */
-export type FileFacts = {
+/** What a reader learns about a file. */
+export type ReadFacts = Omit<ReadSummary, "lines" | "integersMax"> & {
   readonly format: string;
   /** The model from the options, or otherwise the one that the file names; null if the checker needs none. */
   readonly model: string | null;
-  readonly operationCount: number;
   /** Null when time ran out while a large file was read. */
   readonly lines: number | null;
-  /** The number of nemesis lines and of log lines that are not operations. */
-  readonly skipped: number;
-  /** The number of nil reads that were dropped because they carry no information. */
-  readonly nilReads?: number;
-  /** The names of named clients, by the process number assigned to each. */
-  readonly clientNames?: Readonly<Record<number, string>>;
-  readonly truncatedAtLine: number | null;
-  readonly parseMs: number;
 };
+
+/** Facts about a file, known once it has been read. */
+export type FileFacts = ReadFacts & { readonly operationCount: number; readonly parseMs: number };
 
 /** How much of a file has been read so far, and how many operations were called in that part. */
 export type ReadingProgress = {

@@ -1,4 +1,4 @@
-import { fstatSync, readSync } from "node:fs";
+import { fstatSync } from "node:fs";
 import { parentPort, workerData } from "node:worker_threads";
 import { HistoryError } from "../base/errors.ts";
 import { numberOrNull } from "../base/numbers.ts";
@@ -10,7 +10,6 @@ import type { Budget, Checker, CheckOptions, CheckResult } from "../contracts/ch
 import type { Model } from "../contracts/model.ts";
 import { nothingToJudge } from "../contracts/nothing-to-judge.ts";
 import { refuseForeign } from "../contracts/refuse-foreign.ts";
-import { detectFormat } from "../formats/detect-format.ts";
 import { type ClientNames, withClientNames } from "../formats/processes.ts";
 import type { Op } from "../history/history.ts";
 import { mapOps } from "../history/mapped-sink.ts";
@@ -29,7 +28,7 @@ import { checkSafely } from "./check-safely.ts";
 import { lineOf } from "./line-of.ts";
 import { loadTransactions } from "./load-transactions.ts";
 import { OpReader } from "./op-reader.ts";
-import { readOperations } from "./read-operations.ts";
+import { formatOf, readOperations } from "./read-operations.ts";
 
 /** The entry point of the `checkFile` worker thread. It both reads and checks the file, so nothing is copied. */
 
@@ -188,7 +187,7 @@ function loadLarge(checker: Checker): Loaded | null {
 
 /** For a checker that reads the lines themselves, including the fields specific to Whitewater's format. */
 async function loadJournal(checker: Checker): Promise<Loaded> {
-  const format = input.format === "auto" ? detectFormat(firstBytes()).name : input.format;
+  const format = formatOf(input.fd, input.format).name;
   if (format !== "jsonl") {
     throw new HistoryError(`checker ${checker.name} supports only the jsonl format, got ${format}`);
   }
@@ -211,11 +210,6 @@ async function loadJournal(checker: Checker): Promise<Loaded> {
     check: (options, budget) =>
       paired.length === 0 ? nothingToJudge : checker.check(ops, options, budget),
   };
-}
-
-function firstBytes(): Uint8Array {
-  const bytes = new Uint8Array(65_536);
-  return bytes.subarray(0, readSync(input.fd, bytes, 0, bytes.length, 0));
 }
 
 function modelFor(checker: Checker, named: string | null, format: string): string | null {

@@ -1,5 +1,4 @@
 import { closeSync, openSync } from "node:fs";
-import type { Worker } from "node:worker_threads";
 import { HistoryError } from "../base/errors.ts";
 import { plural } from "../base/plural.ts";
 import type { CheckOptions, CheckResult } from "../contracts/checker.ts";
@@ -13,11 +12,10 @@ import type {
   ReadingProgress,
   TimedOperation,
 } from "./check-file-messages.ts";
-import { endedBy } from "./check-safely.ts";
-import { graceMs, isOutOfMemory, memoryRanOut } from "./limits.ts";
-import { startLongTimer } from "./long-timer.ts";
+import { memoryRanOut } from "./limits.ts";
 import { refuseCompressed, refuseSpecial } from "./refuse-file.ts";
 import { startWorker } from "./start-worker.ts";
+import { Supervisor } from "./supervisor.ts";
 
 export type CheckFileInput = {
   readonly file: string;
@@ -85,88 +83,65 @@ export async function checkFile(input: CheckFileInput): Promise<CheckedFile> {
     };
     // The heap is part of the monitored resident size. This limit catches growth that is too fast for sampling.
     const worker = startWorker("check-file-worker", workerInput, memoryBytes);
-    try {
-      return await watch(worker, input, stop);
-    } finally {
-      await worker.terminate();
-    }
+    return await watch(new Supervisor(worker), input, stop);
   } finally {
     closeSync(fd);
   }
 }
 
 /** Waits for the worker's result, or until a limit is reached. */
-function watch(
-  worker: Worker,
+async function watch(
+  supervisor: Supervisor,
   { timeoutMs, memoryBytes, onReading, onRead }: CheckFileInput,
   stop: Int32Array,
 ): Promise<CheckedFile> {
   let facts: FileFacts | null = null;
-  let certain: CheckResult | null = null;
+  let checked: Pick<CheckedFile, "core" | "checkMs"> | undefined;
   let before = Infinity;
   let highest = 0;
-  let checkStart = 0;
-  let stopWaiting = (): void => {};
   const timers: NodeJS.Timeout[] = [];
-
-  return new Promise<CheckedFile>((resolve, reject) => {
-    const giveUp = (summary: string): void => {
-      const checkMs = facts === null ? 0 : performance.now() - checkStart;
-      const result = endedBy(summary, certain);
-      resolve({ result, facts, core: [], checkMs, peakRssBytes: Math.max(0, highest - before) });
-    };
-    const memoryReason = (): string => memoryRanOut(memoryBytes, facts === null ? "read" : "check");
-    const sample = (): void => {
-      highest = Math.max(highest, process.memoryUsage.rss());
-      const used = highest - before;
-      if (used <= memoryBytes * toldShare) return;
-      if (facts === null || used > memoryBytes * endedShare) giveUp(memoryReason());
-      if (Atomics.exchange(stop, 0, 1) === 1) return;
-      timers.push(setTimeout(() => giveUp(memoryReason()), lastWordMs));
-    };
-    worker.on("message", (message: FileWorkerMessage) => {
-      switch (message.kind) {
-        case "begin":
-          before = message.rssBytes;
-          timers.push(setInterval(sample, sampleMs));
-          return;
-        case "reading":
-          onReading?.(message.progress);
-          return;
-        case "read": {
-          // Sample now, so that growth since the last sample is attributed to reading.
-          sample();
-          ({ facts } = message);
-          checkStart = performance.now();
-          onRead?.(facts);
-          const read = plural(facts.operationCount, "operation");
-          const summary = `timed out after ${Math.round(timeoutMs)} ms on ${read}`;
-          stopWaiting = startLongTimer(timeoutMs + graceMs(timeoutMs), () => giveUp(summary));
-          return;
-        }
-        case "invalid":
-          certain ??= message.result;
-          return;
-        case "checked": {
-          const { result: told, core, checkMs, peakRssBytes } = message;
-          const peak = Math.max(highest, peakRssBytes) - before;
-          const result = blameMemory(told, Atomics.load(stop, 0) === 1, memoryReason());
-          resolve({ result, facts, core, checkMs, peakRssBytes: Math.max(0, peak) });
-          return;
-        }
-        case "refused":
-          reject(new HistoryError(message.message, message.details));
-      }
-    });
-    worker.on("error", (error) => {
-      if (isOutOfMemory(error)) giveUp(memoryReason());
-      else reject(error);
-    });
-    worker.on("exit", (code) => giveUp(`the checker's worker thread exited with code ${code}`));
-  }).finally(() => {
-    stopWaiting();
-    for (const timer of timers) clearTimeout(timer);
-  });
+  const memoryReason = (): string => memoryRanOut(memoryBytes, facts === null ? "read" : "check");
+  const sample = (): void => {
+    if (supervisor.isOver) return;
+    highest = Math.max(highest, process.memoryUsage.rss());
+    const used = highest - before;
+    if (used <= memoryBytes * toldShare) return;
+    if (facts === null || used > memoryBytes * endedShare) supervisor.giveUp(memoryReason());
+    if (Atomics.exchange(stop, 0, 1) === 1) return;
+    timers.push(setTimeout(() => supervisor.giveUp(memoryReason()), lastWordMs));
+  };
+  const outcome = await supervisor.run((message: FileWorkerMessage) => {
+    switch (message.kind) {
+      case "begin":
+        before = message.rssBytes;
+        timers.push(setInterval(sample, sampleMs));
+        return;
+      case "reading":
+        return onReading?.(message.progress);
+      case "read":
+        // Sample now, so that growth since the last sample is attributed to reading.
+        sample();
+        if (supervisor.isOver) return;
+        ({ facts } = message);
+        onRead?.(facts);
+        return supervisor.startCheck(timeoutMs, ` on ${plural(facts.operationCount, "operation")}`);
+      case "invalid":
+        supervisor.certain ??= message.result;
+        return;
+      case "checked":
+        checked = message;
+        highest = Math.max(highest, message.peakRssBytes);
+        return supervisor.finish(
+          blameMemory(message.result, Atomics.load(stop, 0) === 1, memoryReason()),
+        );
+      case "refused":
+        return supervisor.finish(new HistoryError(message.message, message.details));
+    }
+  }, memoryReason);
+  for (const timer of timers) clearTimeout(timer);
+  if (!("verdict" in outcome)) throw outcome;
+  const { core = [], checkMs = facts === null ? 0 : supervisor.checkMs } = checked ?? {};
+  return { result: outcome, facts, core, checkMs, peakRssBytes: Math.max(0, highest - before) };
 }
 
 /** Names the memory limit if it ended the search. A search that was stopped to save memory thinks that time ran out. */

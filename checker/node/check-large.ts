@@ -1,8 +1,7 @@
-import { closeSync, fstatSync, openSync, readSync } from "node:fs";
+import { fstatSync } from "node:fs";
 import { plural } from "../base/plural.ts";
 import type { CheckResult } from "../contracts/checker.ts";
 import type { Model } from "../contracts/model.ts";
-import { detectFormat, type Format } from "../formats/detect-format.ts";
 import { ignored, mapFunctions } from "../history/mapped-sink.ts";
 import type { HistoryReader, OperationSink, SinkEvent } from "../history/operation-sink.ts";
 import { forms, type Operations } from "../history/operations.ts";
@@ -12,25 +11,13 @@ import { tellOpen } from "../linearizability/progress.ts";
 import { HistoryStream } from "../streaming/history-stream.ts";
 import { PassingValues } from "../streaming/passing-values.ts";
 import { StreamSink } from "../streaming/stream-sink.ts";
-import type { ReadingProgress } from "./check-file-messages.ts";
-import { formatNamed, type Reading } from "./read-operations.ts";
+import type { ReadFacts, ReadingProgress } from "./check-file-messages.ts";
+import { feed, formatOf, type Reading, withFile } from "./read-operations.ts";
 
 /** A larger history is checked while it is read, because its columns would need as much memory as the file. */
 export const largeBytes: number = 192 * 2 ** 20;
 
-const chunkBytes = 2 ** 20;
-
-export type LargeHistory = {
-  readonly result: CheckResult;
-  readonly format: string;
-  readonly model: string;
-  /** Null when it was not read to the end. */
-  readonly lines: number | null;
-  readonly skipped: number;
-  readonly nilReads?: number;
-  readonly clientNames?: Readonly<Record<number, string>>;
-  readonly truncatedAtLine: number | null;
-};
+export type LargeHistory = ReadFacts & { readonly result: CheckResult };
 
 export type LargeInput = Reading & {
   readonly file: string;
@@ -45,14 +32,13 @@ export type LargeInput = Reading & {
 /** Checks a history while reading it, in bounded memory (see `HistoryStream`). Throws like `checkFile`. */
 export function checkLarge(input: LargeInput): LargeHistory {
   const { file, format, nil, chooseModel, shouldStop, onProgress } = input;
-  const source = openSource(file, format);
-  const { name } = source;
-  try {
+  return withFile(file, (fd) => {
+    const { name, open } = formatOf(fd, format);
     const createStream = (): HistoryStream => new HistoryStream(chooseModel(reader.model, name));
     const sink: StreamSink = new StreamSink({ createStream, isWholeRows: name === "hist1" });
-    const reader: HistoryReader = source.open(mapFunctions(sink, input.functions), nil);
-    let read: ReadingProgress = { bytes: 0, fileBytes: source.bytes, operations: 0 };
-    const isWhole = source.feed(reader, (bytes) => {
+    const reader: HistoryReader = open(mapFunctions(sink, input.functions), nil);
+    let read: ReadingProgress = { bytes: 0, fileBytes: fstatSync(fd).size, operations: 0 };
+    const isWhole = feed(fd, reader, (bytes) => {
       read = { ...read, bytes, operations: sink.stream?.operations ?? 0 };
       onProgress?.(read);
       return shouldStop();
@@ -64,9 +50,7 @@ export function checkLarge(input: LargeInput): LargeHistory {
     const result = isKnown ? stream.finish() : outOfTime(stream, read);
     const model = stream.model.name;
     return { result, format: name, model, nilReads: 0, ...summary };
-  } finally {
-    source.close();
-  }
+  });
 }
 
 const unread = { lines: null, skipped: 0, truncatedAtLine: null, integersMax: null };
@@ -86,50 +70,15 @@ export function readKey(
   key: string | undefined,
   most: number,
 ): Operations | null {
-  const source = openSource(file, format);
-  try {
-    const sink = new KeySink(key, source.name === "hist1");
+  return withFile(file, (fd) => {
+    const { name, open } = formatOf(fd, format);
+    const sink = new KeySink(key, name === "hist1");
     const { builder } = sink;
-    const reader = source.open(mapFunctions(sink, functions), nil);
-    if (!source.feed(reader, () => builder.count > most)) return null;
+    const reader = open(mapFunctions(sink, functions), nil);
+    if (!feed(fd, reader, () => builder.count > most)) return null;
     const { integersMax } = reader.end();
     return builder.finish(integersMax === null ? builder.values : new IntegerValues(integersMax));
-  } finally {
-    source.close();
-  }
-}
-
-type Source = {
-  readonly name: string;
-  /** The size of the whole file. */
-  readonly bytes: number;
-  readonly open: Format["open"];
-  /** Returns false if stopped before the end. `shouldStop` receives the number of bytes read. */
-  feed(reader: HistoryReader, shouldStop: (bytes: number) => boolean): boolean;
-  close(): void;
-};
-
-function openSource(file: string, format: string): Source {
-  const fd = openSync(file, "r");
-  const chunk = new Uint8Array(chunkBytes);
-  let length = readSync(fd, chunk);
-  const { name, open } =
-    format === "auto" ? detectFormat(chunk.subarray(0, length)) : formatNamed(format);
-  return {
-    name,
-    bytes: fstatSync(fd).size,
-    open,
-    feed: (reader, shouldStop) => {
-      let bytes = 0;
-      for (; length > 0; length = readSync(fd, chunk)) {
-        reader.push(chunk.subarray(0, length));
-        bytes += length;
-        if (shouldStop(bytes)) return false;
-      }
-      return true;
-    },
-    close: () => closeSync(fd),
-  };
+  });
 }
 
 /** Builds columns for one key only, and keeps none of the other keys' values. */

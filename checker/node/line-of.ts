@@ -1,10 +1,7 @@
-import { readSync } from "node:fs";
 import { SinkNames } from "../history/names.ts";
 import type { HistoryReader, OperationSink, SinkEvent } from "../history/operation-sink.ts";
 import { PassingValues } from "../streaming/passing-values.ts";
-import { formatNamed } from "./read-operations.ts";
-
-const chunkBytes = 2 ** 20;
+import { feed, formatOf } from "./read-operations.ts";
 
 /**
  * Finds the line of the event with this `index` by reading the file again. Columns do not store lines, because only errors
@@ -12,15 +9,8 @@ const chunkBytes = 2 ** 20;
  */
 export function lineOf(fd: number, format: string, index: number): number | null {
   const sink = new LineSink(index, () => reader.line);
-  const reader: HistoryReader = formatNamed(format).open(sink);
-  const chunk = new Uint8Array(chunkBytes);
-  for (let position = 0; sink.found === null; ) {
-    const length = readSync(fd, chunk, 0, chunk.length, position);
-    if (length === 0) break;
-    reader.push(chunk.subarray(0, length));
-    position += length;
-  }
-  if (sink.found === null) reader.end();
+  const reader: HistoryReader = formatOf(fd, format).open(sink);
+  if (feed(fd, reader, () => sink.found !== null)) reader.end();
   return sink.found;
 }
 

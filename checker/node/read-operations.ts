@@ -1,9 +1,9 @@
-import { fstatSync, readSync } from "node:fs";
+import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { HistoryError } from "../base/errors.ts";
-import { detectFormat, formats } from "../formats/detect-format.ts";
+import { detectFormat, type Format, formats } from "../formats/detect-format.ts";
 import type { NilReading } from "../formats/op-lines.ts";
 import { type FunctionMap, mapFunctions } from "../history/mapped-sink.ts";
-import type { OperationSink, ReadSummary } from "../history/operation-sink.ts";
+import type { HistoryReader, OperationSink, ReadSummary } from "../history/operation-sink.ts";
 import type { Operations } from "../history/operations.ts";
 import { OperationsBuilder } from "../history/operations-builder.ts";
 import { IntegerValues } from "../history/values.ts";
@@ -58,35 +58,54 @@ export function readInto(
   sink: OperationSink & { readonly count: number },
   onProgress: (progress: ReadingProgress) => void,
 ): ReadFile {
-  const { size } = fstatSync(fd);
-  const chunk = new Uint8Array(chunkBytes);
-  const start = readFully(fd, chunk);
-  const { name, open } = format === "auto" ? detectFormat(start) : formatNamed(format);
+  const fileBytes = fstatSync(fd).size;
+  const { name, open } = formatOf(fd, format);
   const reader = open(mapFunctions(sink, functions), nil);
-  let bytes = 0;
-  for (let part = start; part.length > 0; part = readFully(fd, chunk)) {
-    reader.push(part);
-    bytes += part.length;
-    onProgress({ bytes, fileBytes: size, operations: sink.count });
-  }
+  feed(fd, reader, (bytes) => {
+    onProgress({ bytes, fileBytes, operations: sink.count });
+    return false;
+  });
   return { ...reader.end(), format: name, model: reader.model };
 }
 
-/** The entry of `formats`. Throws `HistoryError` for an unknown name. */
-export function formatNamed(name: string): (typeof formats)[string] {
+/** The format with this name, or for `auto` the format that the file starts like. Throws `HistoryError` if there is none. */
+export function formatOf(fd: number, name: string): Format {
+  if (name === "auto") return detectFormat(readChunk(fd, new Uint8Array(chunkBytes), 0));
   const format = formats[name];
   if (format !== undefined) return format;
   const known = ["auto", ...Object.keys(formats)].join(", ");
   throw new HistoryError(`unknown format "${name}", expected one of: ${known}`);
 }
 
-/** As much as the chunk holds, or all that is left of the file. */
-function readFully(fd: number, chunk: Uint8Array): Uint8Array {
-  let length = 0;
-  while (length < chunk.length) {
-    const count = readSync(fd, chunk, length, chunk.length - length, null);
-    if (count === 0) break;
-    length += count;
+/**
+ * Pushes a file to a reader from its start. After each chunk, `shouldStop` receives the number of bytes read. Returns false
+ * if that stopped the reading.
+ */
+export function feed(
+  fd: number,
+  reader: HistoryReader,
+  shouldStop: (bytes: number) => boolean,
+): boolean {
+  const buffer = new Uint8Array(chunkBytes);
+  for (let bytes = 0; ; ) {
+    const chunk = readChunk(fd, buffer, bytes);
+    if (chunk.length === 0) return true;
+    reader.push(chunk);
+    bytes += chunk.length;
+    if (shouldStop(bytes)) return false;
   }
-  return chunk.subarray(0, length);
+}
+
+/** Opens a file for as long as `use` runs. */
+export function withFile<Result>(file: string, use: (fd: number) => Result): Result {
+  const fd = openSync(file, "r");
+  try {
+    return use(fd);
+  } finally {
+    closeSync(fd);
+  }
+}
+
+function readChunk(fd: number, buffer: Uint8Array, position: number): Uint8Array {
+  return buffer.subarray(0, readSync(fd, buffer, 0, buffer.length, position));
 }

@@ -1,11 +1,9 @@
-import type { Worker } from "node:worker_threads";
-import type { CheckResult } from "../contracts/checker.ts";
 import type { Op } from "../history/history.ts";
 import { endedBy } from "./check-safely.ts";
-import { configurationBytes, graceMs, isOutOfMemory, memoryRanOut } from "./limits.ts";
-import { startLongTimer } from "./long-timer.ts";
+import { configurationBytes, memoryRanOut } from "./limits.ts";
 import type { Check, CheckedResult, WorkerInput, WorkerMessage } from "./messages.ts";
 import { startWorker } from "./start-worker.ts";
+import { Supervisor } from "./supervisor.ts";
 
 export type RunChecksInput = {
   readonly ops: readonly Op[];
@@ -41,65 +39,30 @@ export async function runChecks(input: RunChecksInput): Promise<CheckedResult[]>
 }
 
 /** Appends results until the worker is done, or one result for the check that ended it. */
-function runWorker(input: RunChecksInput, results: CheckedResult[]): Promise<void> {
-  const { checks, timeoutMs, memoryBytes } = input;
-  const worker = startChecks(input, results.length);
-  let startedAt = performance.now();
-  let stopWaiting = (): void => {};
-  /** The certain verdict of the running check, if any. */
-  let certain: CheckResult | null = null;
-
-  return new Promise((resolve) => {
-    let isSettled = false;
-    const settle = (): void => {
-      isSettled = true;
-      stopWaiting();
-      worker.terminate().then(() => resolve(), resolve);
-    };
-    const giveUp = (summary: string): void => {
-      if (isSettled) return;
-      const checker = checks[results.length]?.checker ?? "";
-      const tookMs = performance.now() - startedAt;
-      results.push({ ...endedBy(summary, certain), checker, tookMs });
-      settle();
-    };
-    const watch = (limitMs: number): void => {
-      stopWaiting();
-      startedAt = performance.now();
-      const summary = `timed out after ${Math.round(timeoutMs)} ms`;
-      stopWaiting = startLongTimer(limitMs, () => giveUp(summary));
-    };
-    worker.on("message", (message: WorkerMessage) => {
-      if (isSettled) return;
-      if (message.kind === "invalid") {
-        certain ??= message.result;
-        return;
-      }
-      certain = null;
-      if (message.kind === "start") {
-        const checker = checks[results.length]?.checker ?? "";
-        input.onProgress?.({ checker, done: results.length, of: checks.length });
-        watch(timeoutMs + graceMs(timeoutMs));
-        return;
-      }
-      results.push(message.result);
-      if (results.length === checks.length) settle();
-    });
-    worker.on("error", (error) => {
-      giveUp(isOutOfMemory(error) ? memoryRanOut(memoryBytes, "check") : error.message);
-    });
-    worker.on("exit", (code) => giveUp(`the checker's worker thread exited with code ${code}`));
-  });
-}
-
-/** Half of the memory is for the heap, half for the tables of the search, which live outside of it. */
-function startChecks(input: RunChecksInput, firstCheck: number): Worker {
-  const { ops, checks, timeoutMs, memoryBytes } = input;
+async function runWorker(input: RunChecksInput, results: CheckedResult[]): Promise<void> {
+  const { ops, checks, timeoutMs, memoryBytes, onProgress } = input;
+  // Half of the memory is for the heap, and half for the search's tables, which are outside it.
   const workerData: WorkerInput = {
     ops,
-    checks: checks.slice(firstCheck),
+    checks: checks.slice(results.length),
     timeoutMs,
     configurationsMax: Math.floor(memoryBytes / 2 / configurationBytes),
   };
-  return startWorker("worker", workerData, memoryBytes / 2);
+  const supervisor = new Supervisor(startWorker("worker", workerData, memoryBytes / 2));
+  const running = (): string => checks[results.length]?.checker ?? "";
+  const onMessage = (message: WorkerMessage): void => {
+    if (message.kind === "start") {
+      onProgress?.({ checker: running(), done: results.length, of: checks.length });
+      supervisor.startCheck(timeoutMs);
+    } else if (message.kind === "invalid") supervisor.certain ??= message.result;
+    else {
+      supervisor.certain = null;
+      results.push(message.result);
+      if (results.length === checks.length) supervisor.finish(message.result);
+    }
+  };
+  const outcome = await supervisor.run(onMessage, () => memoryRanOut(memoryBytes, "check"));
+  if (results.length === checks.length) return;
+  const result = "verdict" in outcome ? outcome : endedBy(outcome.message, supervisor.certain);
+  results.push({ ...result, checker: running(), tookMs: supervisor.checkMs });
 }

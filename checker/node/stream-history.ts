@@ -1,4 +1,5 @@
 import { type FileHandle, open } from "node:fs/promises";
+import { setTimeout } from "node:timers/promises";
 import { HistoryError } from "../base/errors.ts";
 import type { Anomaly } from "../contracts/anomaly.ts";
 import type { CheckResult } from "../contracts/checker.ts";
@@ -7,7 +8,7 @@ import { nothingToJudge } from "../contracts/nothing-to-judge.ts";
 import { detectFormat, type Format } from "../formats/detect-format.ts";
 import type { NilReading } from "../formats/op-lines.ts";
 import { type FunctionMap, mapFunctions } from "../history/mapped-sink.ts";
-import type { HistoryReader } from "../history/operation-sink.ts";
+import type { HistoryReader, ReadSummary } from "../history/operation-sink.ts";
 import { HistoryStream } from "../streaming/history-stream.ts";
 import { StreamSink } from "../streaming/stream-sink.ts";
 import { refuseCompressed, refuseSpecial } from "./refuse-file.ts";
@@ -38,20 +39,12 @@ export type StreamHistoryInput = {
 
 export type StreamProgress = { readonly bytes: number; readonly operations: number };
 
-export type StreamedHistory = {
+export type StreamedHistory = Omit<ReadSummary, "integersMax"> & {
   readonly result: CheckResult;
   /** `auto` for an empty file whose format was not given. */
   readonly format: string;
   /** Null for an empty file, which names no model. */
   readonly model: string | null;
-  readonly lines: number;
-  /** The number of nemesis lines and of log lines that are not operations. */
-  readonly skipped: number;
-  /** The number of nil reads that were dropped because they carry no information. */
-  readonly nilReads?: number;
-  /** The names of named clients, by the process number assigned to each. */
-  readonly clientNames?: Readonly<Record<number, string>>;
-  readonly truncatedAtLine: number | null;
 };
 
 const chunkBytes = 2 ** 20;
@@ -142,21 +135,10 @@ async function* chunksOf(
     if (size === position) {
       if (isLast) return;
       onPause();
-      await pause(pollMs, signal);
+      // An abort rejects the wait, and the loop then ends.
+      await setTimeout(pollMs, undefined, { signal }).catch(() => {});
     }
     pending = handle.read(buffer, 0, chunkBytes, position);
   }
   await pending;
-}
-
-function pause(ms: number, signal: AbortSignal | undefined): Promise<void> {
-  return new Promise((resolve) => {
-    const end = (): void => {
-      clearTimeout(timer);
-      signal?.removeEventListener("abort", end);
-      resolve();
-    };
-    const timer = setTimeout(end, ms);
-    signal?.addEventListener("abort", end, { once: true });
-  });
 }
