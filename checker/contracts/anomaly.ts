@@ -1,3 +1,4 @@
+import type { Operation } from "../history/operation.ts";
 import type { IsolationAnomaly } from "../transactions/explanation/isolation-anomaly.ts";
 import type { Story } from "./story.ts";
 
@@ -91,18 +92,9 @@ export type DeadEnd = {
   readonly orders: number;
 };
 
-/** An operation of a core; see `Operation` for its fields. */
-export type CoreOperation = {
-  readonly index: number;
-  readonly process: number;
-  readonly f: string;
-  readonly key?: string;
-  readonly input: unknown;
-  readonly output?: unknown;
-  readonly error?: string;
-  readonly outcome: "ok" | "refused" | "maybe" | "open";
-  /** Positions in the history; `return` is null for an operation that never returned. */
-  readonly call: number;
+/** An operation of a core. */
+export type CoreOperation = Omit<Operation, "return"> & {
+  /** Null for an operation that never returned. */
   readonly return: number | null;
   /** Nanoseconds; null where they are not known. */
   readonly callTime: number | null;

@@ -1,16 +1,10 @@
 import { canonicalJson, isSameJson } from "../base/json.ts";
-import {
-  explainRegister,
-  lookAheadInRegister,
-  type RegisterWords,
-} from "../contracts/explain-register.ts";
+import { explainRegister, lookAheadInRegister } from "../contracts/explain-register.ts";
 import type { Model } from "../contracts/model.ts";
-import type { Operation } from "../history/operation.ts";
 import { fastPath } from "../linearizability/fast-paths/register/register.ts";
 import { reasonOfRegister } from "../reasons/register.ts";
 import { registerRules } from "./shared/register-rules.ts";
-
-const words: RegisterWords = { describe: describeOperation, valueSet, valueSeen };
+import { words } from "./shared/register-words.ts";
 
 /**
  * A register: `read` returns the last value written (null before the first write), and `write` sets it. A read rejected with
@@ -31,25 +25,10 @@ export const model: Model<unknown> = {
   key: canonicalJson,
   isObserver: ({ f, outcome }) => f === "read" || outcome === "refused",
   describeState: (state) => JSON.stringify(state),
-  describeOperation,
+  describeOperation: words.describe,
   fastPath,
   rules: registerRules,
   lookAhead: (operations) => lookAheadInRegister(operations, words),
   explain: (operations, culprit) => explainRegister(operations, culprit, words),
   reason: (core, relaxed) => reasonOfRegister(core, relaxed, words),
 };
-
-function valueSet({ f, outcome, input }: Operation): unknown {
-  return f === "write" && outcome !== "refused" ? (input ?? null) : undefined;
-}
-
-function valueSeen({ f, outcome, output }: Operation): unknown {
-  if (f !== "read" || (outcome !== "ok" && outcome !== "refused")) return undefined;
-  return outcome === "ok" ? (output ?? null) : null;
-}
-
-function describeOperation({ process, f, outcome, input, output, error }: Operation): string {
-  const does = f === "write" ? `write ${JSON.stringify(input ?? null)}` : "read";
-  const seen = f === "read" && outcome === "ok" ? JSON.stringify(output ?? null) : outcome;
-  return `client ${process}: ${does} -> ${error ?? seen}`;
-}

@@ -1,4 +1,5 @@
-import { never, type Operations } from "../../history/operations.ts";
+import { never, type Operations, splitByKey } from "../../history/operations.ts";
+import { sortedByReturn } from "../../linearizability/search/sort-by-return.ts";
 
 /** The operations of one key, or those without a key. */
 export type Timeline = {
@@ -9,19 +10,25 @@ export type Timeline = {
   readonly returns: Int32Array;
 };
 
-/** The timelines of a history, by key, in linear time where positions are dense. */
+/** The timelines of a history, by key, in linear time. */
 export function timelines(operations: Operations): Timeline[] {
-  const { count, keys } = operations;
-  const all = Int32Array.from({ length: count }, (_, row) => row);
-  const calls = split(operations, all);
-  const returns = split(operations, byReturn(operations));
-  const found: Timeline[] = [];
-  for (let part = 0; part <= keys.length; part++) {
-    const own = calls(part);
-    if (own.length === 0) continue;
-    found.push({ key: keys[part - 1], calls: own, returns: returns(part) });
-  }
-  return found;
+  const { count, key, keys, return: returned } = operations;
+  const { from, rows } = splitByKey(operations);
+  const ends = new Int32Array(count);
+  const byReturn = new Int32Array(count);
+  return Array.from(from.subarray(1), (to, part) => {
+    const start = from[part] ?? 0;
+    const calls = rows.subarray(start, to);
+    let end = start;
+    for (const row of calls) {
+      if (returned[row] === never) continue;
+      ends[end] = returned[row] ?? 0;
+      byReturn[end++] = row;
+    }
+    const returns = byReturn.subarray(start, end);
+    sortedByReturn(ends.subarray(start, end), returns, returns.length);
+    return { key: keys[key[calls[0] ?? 0] ?? -1], calls, returns };
+  });
 }
 
 /** Visits the calls and returns of a timeline in the order in which they happened. */
@@ -40,51 +47,4 @@ export function sweep(
     onCall(row);
   }
   while (next < returns.length) onReturn(returns[next++] ?? 0);
-}
-
-function byReturn({ count, return: returned }: Operations): Int32Array {
-  let last = -1;
-  let finite = 0;
-  for (let row = 0; row < count; row++) {
-    const at = returned[row] ?? never;
-    if (at === never) continue;
-    finite++;
-    if (at > last) last = at;
-  }
-  const rows = new Int32Array(finite);
-  let filled = 0;
-  if (last > 16 * count + 1024) {
-    for (let row = 0; row < count; row++) if (returned[row] !== never) rows[filled++] = row;
-    return rows.sort((a, b) => (returned[a] ?? 0) - (returned[b] ?? 0));
-  }
-  const rowAt = new Int32Array(last + 1).fill(-1);
-  for (let row = 0; row < count; row++) {
-    const at = returned[row] ?? never;
-    if (at !== never) rowAt[at] = row;
-  }
-  for (let at = 0; at <= last; at++) {
-    const row = rowAt[at] ?? -1;
-    if (row >= 0) rows[filled++] = row;
-  }
-  return rows;
-}
-
-/** Splits `rows` by key, keeping their order. Part 0 has no key, and part i + 1 is key i. */
-function split({ key, keys }: Operations, rows: Int32Array): (part: number) => Int32Array {
-  const ends = new Int32Array(keys.length + 2);
-  for (const row of rows) {
-    const part = (key[row] ?? -1) + 2;
-    ends[part] = (ends[part] ?? 0) + 1;
-  }
-  for (let part = 1; part < ends.length; part++)
-    ends[part] = (ends[part] ?? 0) + (ends[part - 1] ?? 0);
-  const sorted = new Int32Array(rows.length);
-  for (const row of rows) {
-    const part = (key[row] ?? -1) + 1;
-    const place = ends[part] ?? 0;
-    sorted[place] = row;
-    ends[part] = place + 1;
-  }
-  // By now each part's write position has reached its end.
-  return (part) => sorted.subarray(part === 0 ? 0 : ends[part - 1], ends[part]);
 }
