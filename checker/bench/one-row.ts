@@ -1,8 +1,7 @@
 import { generateLarge } from "../testing/large-histories.ts";
 import { writeLarge } from "../testing/transactions/write-large.ts";
 import { writeHist1, writeJsonLines } from "../testing/write-history.ts";
-import { measure, stream } from "./measure.ts";
-import { measureTransactions } from "./measure-transactions.ts";
+import { measure, measureTransactions, stream } from "./measure.ts";
 import { type Row, rows } from "./rows.ts";
 
 // Runs one row, given by its index in the list, in a fresh process. Prints the results as JSON.

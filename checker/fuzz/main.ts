@@ -3,7 +3,7 @@ import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
 import { models } from "../models.ts";
 import type { Tally } from "../testing/comparison.ts";
-import type { Found, Job } from "./messages.ts";
+import type { Found, Job } from "./worker.ts";
 
 /**
  * `npm run fuzz:checker`: compares every engine with the oracle on small random histories, for all models.

@@ -1,8 +1,7 @@
 import { models } from "../models.ts";
-import { Comparison, type Difference } from "../testing/comparison.ts";
+import { Comparison, type Difference, type Tally } from "../testing/comparison.ts";
 import { toLines } from "../testing/lines.ts";
 import { createRandom } from "../testing/random.ts";
-import type { Found, Job } from "./messages.ts";
 
 /** Enough to see what is wrong; a broken engine differs in thousands of histories. */
 const differencesMax = 3;
@@ -27,3 +26,13 @@ function sizeOf({ operations }: Difference): number {
 function describe({ model, engine, problem, operations }: Difference): string {
   return `${model}: ${engine}: ${problem}\n${toLines(operations)}`;
 }
+
+/** A batch of work: `count` histories of one model, generated from one seed. */
+export type Job = { readonly model: string; readonly seed: number; readonly count: number };
+
+/** A worker's results. Each difference is a description with its history as JSON lines. */
+export type Found = {
+  readonly job: Job;
+  readonly tally: Tally;
+  readonly differences: readonly string[];
+};

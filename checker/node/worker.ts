@@ -2,7 +2,7 @@ import { parentPort, workerData } from "node:worker_threads";
 import { checkers } from "../checkers.ts";
 import type { CheckResult } from "../contracts/checker.ts";
 import { checkSafely } from "./check-safely.ts";
-import type { WorkerInput, WorkerMessage } from "./messages.ts";
+import type { WorkerInput, WorkerMessage } from "./run-checks.ts";
 
 /** The entry point of the `runChecks` worker thread, which runs its checks in sequence. */
 

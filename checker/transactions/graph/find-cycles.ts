@@ -4,8 +4,8 @@ import { components } from "./components.ts";
 import { partOf, withRwApart } from "./derived-graphs.ts";
 import { type DependencyName, dependencies, type Graph } from "./graph.ts";
 import { readSkew } from "./read-skew.ts";
-import { shortestCycle } from "./shortest-cycle.ts";
 import type { Step } from "./shortest-way.ts";
+import { shortestCycle } from "./shortest-way.ts";
 
 export type Cycle = { readonly name: AnomalyName; readonly steps: readonly Step[] };
 

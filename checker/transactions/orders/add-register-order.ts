@@ -2,7 +2,7 @@ import { addAllPairs } from "../graph/add-all-pairs.ts";
 import { components } from "../graph/components.ts";
 import { partOf } from "../graph/derived-graphs.ts";
 import { dependencies, type Graph, GraphBuilder } from "../graph/graph.ts";
-import { shortestCycle } from "../graph/shortest-cycle.ts";
+import { shortestCycle } from "../graph/shortest-way.ts";
 import type { Roles } from "../history/roles.ts";
 import { access, endings, nothing, type Transactions } from "../history/transactions.ts";
 import { type AssumptionName, assumptions } from "./assumptions.ts";

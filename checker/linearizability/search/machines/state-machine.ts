@@ -12,7 +12,6 @@ import {
   stopSignal,
 } from "./machine.ts";
 import { TransitionMemo, unknownTransition } from "./transition-memo.ts";
-import { watched } from "./watched-model.ts";
 
 const stride = 1 << 12;
 /** Calls of `step` between two polls of `shouldStop`. They may be slow. */
@@ -273,4 +272,28 @@ export class StateMachine implements Machine {
 
 function kindOf({ f, outcome, error }: Operation): string {
   return `${outcome} ${error ?? ""} ${f}`;
+}
+
+/** A copy of the operation that calls `onRead` when its caller or times are read. */
+function watched(operation: Operation, onRead: () => void): Operation {
+  const { index, process, call, return: end, ...rest } = operation;
+  return {
+    ...rest,
+    get index(): number {
+      onRead();
+      return index;
+    },
+    get process(): number {
+      onRead();
+      return process;
+    },
+    get call(): number {
+      onRead();
+      return call;
+    },
+    get return(): number {
+      onRead();
+      return end;
+    },
+  };
 }
