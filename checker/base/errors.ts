@@ -25,3 +25,9 @@ export class HistoryError extends Error {
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
+
+/** Throws the `HistoryError` of a line. */
+export function refuse(line: number, message: string, cause?: unknown): never {
+  const options = cause === undefined ? undefined : { cause };
+  throw new HistoryError(`line ${line}: ${message}`, { line }, options);
+}

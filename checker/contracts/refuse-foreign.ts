@@ -2,6 +2,7 @@ import { HistoryError } from "../base/errors.ts";
 import type { Op } from "../history/history.ts";
 import type { Operation } from "../history/operation.ts";
 import { type Operations, operationAt } from "../history/operations.ts";
+import { operationsOf } from "../history/operations-of.ts";
 import type { Checker } from "./checker.ts";
 import type { Model } from "./model.ts";
 
@@ -27,11 +28,24 @@ export function refuseForeignRows(model: Model, operations: Operations): void {
   }
 }
 
+/** Completes a checker that needs only the operations in columns, and makes it reject unsupported functions. */
+export function columnChecker(spec: Omit<Required<Checker>, "check">): Checker {
+  const checkOperations: typeof spec.checkOperations = (operations, options, budget) => {
+    refuseForeignFunctions(spec, operations);
+    return spec.checkOperations(operations, options, budget);
+  };
+  return {
+    ...spec,
+    checkOperations,
+    check: (ops, options, budget) => checkOperations(operationsOf(ops), options, budget),
+  };
+}
+
 /**
  * Throws a `HistoryError` for the first operation whose function the checker does not support. If the operation were skipped,
  * its effect would be reported as an anomaly.
  */
-export function refuseForeignFunctions(checker: Checker, operations: Operations): void {
+function refuseForeignFunctions(checker: Omit<Checker, "check">, operations: Operations): void {
   const { name, functions: known = [] } = checker;
   const { f, functions, index, count } = operations;
   const isKnown = functions.map((one) => known.includes(one));

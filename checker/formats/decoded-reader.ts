@@ -1,4 +1,4 @@
-import { HistoryError } from "../base/errors.ts";
+import { HistoryError, refuse } from "../base/errors.ts";
 import { ToUtf8 } from "../base/to-utf8.ts";
 import type { HistoryReader, ReadSummary } from "../history/operation-sink.ts";
 
@@ -34,8 +34,7 @@ export class DecodedReader implements HistoryReader {
       text = convert();
     } catch (cause) {
       if (!(cause instanceof HistoryError)) throw cause;
-      const line = this.line + 1;
-      throw new HistoryError(`line ${line}: ${cause.message}`, { line }, { cause });
+      refuse(this.line + 1, cause.message, cause);
     }
     if (text.length > 0) this.#reader.push(text);
   }

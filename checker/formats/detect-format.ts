@@ -1,4 +1,4 @@
-import { HistoryError } from "../base/errors.ts";
+import { HistoryError, refuse } from "../base/errors.ts";
 import { ToUtf8 } from "../base/to-utf8.ts";
 import type { HistoryReader, OperationSink } from "../history/operation-sink.ts";
 import { compressionOf } from "./compressed.ts";
@@ -71,7 +71,7 @@ export const formats: Readonly<Record<string, Format>> = Object.fromEntries(
  */
 export function detectFormat(start: Uint8Array): Format {
   const packed = compressionOf(start);
-  if (packed !== null) throw new HistoryError(`line 1: the file is ${packed}`, { line: 1 });
+  if (packed !== null) refuse(1, `the file is ${packed}`);
   const text = startOf(start);
   const lines = new TextDecoder().decode(text).split(/\r?\n/);
   const format = list.find(({ isLike }) => isLike(lines));
@@ -80,9 +80,7 @@ export function detectFormat(start: Uint8Array): Format {
   const got =
     text.length === 0 ? "an empty file" : excerpt(text, 0, end === -1 ? text.length : end);
   const known = list.map(({ name, summary }) => `\n  ${name.padEnd(10)}  ${summary}`);
-  throw new HistoryError(`line 1: expected one of these formats, got ${got}${known.join("")}`, {
-    line: 1,
-  });
+  refuse(1, `expected one of these formats, got ${got}${known.join("")}`);
 }
 
 /** Converts the bytes to UTF-8, dropping an incomplete character at the end. */

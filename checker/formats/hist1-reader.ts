@@ -1,4 +1,4 @@
-import { HistoryError } from "../base/errors.ts";
+import { refuse } from "../base/errors.ts";
 import { grown } from "../base/grown.ts";
 import { isObject } from "../base/json.ts";
 import type {
@@ -9,7 +9,6 @@ import type {
 } from "../history/operation-sink.ts";
 import { forms, never, outcomes } from "../history/operations.ts";
 import { excerpt } from "./excerpt.ts";
-import { refuse } from "./journal.ts";
 import { Lines, nextLine, textEnd } from "./lines.ts";
 
 /**
@@ -79,9 +78,7 @@ export class Hist1Reader implements HistoryReader {
   end(): ReadSummary {
     this.#lines.end();
     if (this.#dialect === null) {
-      throw new HistoryError(`line 1: expected a header like #{"format":"hist1","model":"vkv"}`, {
-        line: 1,
-      });
+      refuse(1, `expected a header like #{"format":"hist1","model":"vkv"}`);
     }
     const lines = this.#lines.line;
     return { lines, skipped: 0, truncatedAtLine: null, integersMax: this.#valuesMax };

@@ -1,4 +1,4 @@
-import { HistoryError } from "../base/errors.ts";
+import { refuse } from "../base/errors.ts";
 import { grown } from "../base/grown.ts";
 import type { OperationSink, SinkEvent } from "../history/operation-sink.ts";
 import { never, outcomes } from "../history/operations.ts";
@@ -178,10 +178,4 @@ export class Journal {
       refuse(line, `process ${process} is used again after an info completion`);
     refuse(line, `process ${process} completes an operation that it never invoked`);
   }
-}
-
-/** Throws the `HistoryError` of a line. */
-export function refuse(line: number, message: string, cause?: unknown): never {
-  const options = cause === undefined ? undefined : { cause };
-  throw new HistoryError(`line ${line}: ${message}`, { line }, options);
 }

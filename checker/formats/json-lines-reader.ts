@@ -1,4 +1,4 @@
-import { HistoryError } from "../base/errors.ts";
+import { refuse } from "../base/errors.ts";
 import { int32Max } from "../base/numbers.ts";
 import { isWholeJson, textOfUtf8 } from "../base/utf8.ts";
 import type { HistoryHeader } from "../history/history.ts";
@@ -6,7 +6,7 @@ import { parseHeader, parseObject, parseOp } from "../history/op-codec.ts";
 import type { HistoryReader, OperationSink, ReadSummary } from "../history/operation-sink.ts";
 import { takeApart } from "../history/value-form.ts";
 import { isForeign } from "./foreign-ops.ts";
-import { Journal, lineTypes, refuse } from "./journal.ts";
+import { Journal, lineTypes } from "./journal.ts";
 import { JsonScanner, unusual } from "./json-scanner.ts";
 import { Lines, nextLine, textEnd } from "./lines.ts";
 import { OpLines, type OpLinesOptions } from "./op-lines.ts";
@@ -56,8 +56,7 @@ export class JsonLinesReader implements HistoryReader {
     this.#lines.end((bytes, from, to) => this.#takeLast(bytes, from, to));
     const lines = this.#lines.line;
     if (!this.#hasBegun) {
-      const message = `line 1: expected a header like {"whitewater":1,"run":...,"model":...}, got nothing`;
-      throw new HistoryError(message, { line: 1 });
+      refuse(1, `expected a header like {"whitewater":1,"run":...,"model":...}, got nothing`);
     }
     const summary = this.#foreign?.summary ?? { skipped: this.#journal.skipped, nilReads: 0 };
     return { lines, ...summary, truncatedAtLine: this.#truncatedAtLine, integersMax: null };

@@ -1,4 +1,4 @@
-import { HistoryError } from "../base/errors.ts";
+import { HistoryError, refuse } from "../base/errors.ts";
 import { grown } from "../base/grown.ts";
 
 /** No client operation is longer than this. */
@@ -70,8 +70,7 @@ export class Lines {
     } catch (cause) {
       const isFull = cause instanceof HistoryError && cause.details.line === undefined;
       if (!isFull && !(cause instanceof RangeError)) throw cause;
-      const { line } = this;
-      throw new HistoryError(`line ${line}: ${cause.message}`, { line }, { cause });
+      refuse(this.line, cause.message, cause);
     }
   }
 }

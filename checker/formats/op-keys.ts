@@ -1,5 +1,5 @@
+import { refuse } from "../base/errors.ts";
 import { canonicalJson } from "../base/json.ts";
-import { refuse } from "./journal.ts";
 import { type OpFields, shown } from "./op-fields.ts";
 
 /** Where the keys are: in a separate field, in `[key value]` pairs, or nowhere. */

@@ -1,9 +1,9 @@
-import { HistoryError } from "../base/errors.ts";
+import { HistoryError, refuse } from "../base/errors.ts";
 import { canonicalJson } from "../base/json.ts";
 import { int32Max, isCount } from "../base/numbers.ts";
 import type { OperationSink, ReadSummary } from "../history/operation-sink.ts";
 import { takeApart } from "../history/value-form.ts";
-import { Journal, lineTypes, refuse } from "./journal.ts";
+import { Journal, lineTypes } from "./journal.ts";
 import { nameOf, type OpFields, shown } from "./op-fields.ts";
 import { type KeyPlace, OpKeys } from "./op-keys.ts";
 import { Processes, refuseSkippedOperation, withClientNames } from "./processes.ts";

@@ -1,7 +1,7 @@
+import { refuse } from "../base/errors.ts";
 import { int32Max, isCount } from "../base/numbers.ts";
 import { checkers } from "../checkers.ts";
 import { models } from "../models.ts";
-import { refuse } from "./journal.ts";
 import { nameOf, shown } from "./op-fields.ts";
 
 /** The names of clients, by the process number that stands for each in results. */

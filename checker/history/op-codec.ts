@@ -1,4 +1,4 @@
-import { HistoryError, messageOf } from "../base/errors.ts";
+import { HistoryError, messageOf, refuse } from "../base/errors.ts";
 import { isObject } from "../base/json.ts";
 import { isCount } from "../base/numbers.ts";
 import type { HistoryHeader, Op } from "./history.ts";
@@ -76,5 +76,5 @@ export function parseObject(text: string, line: number): Record<string, unknown>
 function expect(holds: boolean, what: string, got: unknown, line: number): void {
   if (holds) return;
   const seen = got === undefined ? "nothing" : JSON.stringify(got);
-  throw new HistoryError(`line ${line}: expected ${what}, got ${seen}`, { line });
+  refuse(line, `expected ${what}, got ${seen}`);
 }

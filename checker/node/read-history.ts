@@ -1,4 +1,4 @@
-import { HistoryError } from "../base/errors.ts";
+import { refuse } from "../base/errors.ts";
 import type { History, Op } from "../history/history.ts";
 import { OpReader } from "./op-reader.ts";
 
@@ -15,8 +15,7 @@ export async function readHistory(file: string): Promise<History> {
   for await (const some of reader.read(file)) for (const op of some) ops.push(op);
   const { header, truncatedAtLine } = reader;
   if (header === null) {
-    const message = `line 1: expected a header like {"whitewater":1,"run":...,"model":...}, got an op`;
-    throw new HistoryError(message, { line: 1 });
+    refuse(1, `expected a header like {"whitewater":1,"run":...,"model":...}, got an op`);
   }
   return truncatedAtLine === null ? { header, ops } : { header, ops, truncatedAtLine };
 }

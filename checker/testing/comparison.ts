@@ -15,6 +15,7 @@ import { isLinearizable } from "./brute-force.ts";
 import { toOps } from "./lines.ts";
 import { isCore, witnessProblem } from "./proofs.ts";
 import type { Random } from "./random.ts";
+import { unlimited } from "./script.ts";
 import { SmallHistories, type SmallHistory } from "./small-histories.ts";
 
 /** Two engines that do not agree, or a certificate that proves nothing. */
@@ -52,11 +53,6 @@ const correctEvery = 8;
 const processesMax = 64;
 /** The share of events that trigger a probe. A probe examines every key of the batch. */
 const probeRate = 0.005;
-const unlimited = {
-  stepsMax: Infinity,
-  configurationsMax: Infinity,
-  shouldStop: (): boolean => false,
-};
 
 /** Checks small random histories with every engine, and compares the results with the oracle. */
 export class Comparison {

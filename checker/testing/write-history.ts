@@ -4,7 +4,7 @@ import { never, type Operations, operationAt, outcomes, valueAt } from "../histo
 const flushAt = 1 << 20;
 
 /** A buffered writer for a text file. */
-class Output {
+export class Output {
   readonly #file: number;
   #text = "";
 

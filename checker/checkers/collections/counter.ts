@@ -1,10 +1,9 @@
 import { HistoryError } from "../../base/errors.ts";
 import { commonDivisor } from "../../base/numbers.ts";
 import { formatCount, plural } from "../../base/plural.ts";
-import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
-import { refuseForeignFunctions } from "../../contracts/refuse-foreign.ts";
+import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
+import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import { type Operations, outcomes, valueAt } from "../../history/operations.ts";
-import { operationsOf } from "../../history/operations-of.ts";
 import { hasAnswer } from "../evidence/elements.ts";
 import { anomalyAt, describeRow, Findings } from "../evidence/findings.ts";
 import { settledOption, settledReads } from "../evidence/settled-reads.ts";
@@ -20,18 +19,16 @@ import { sweep, timelines } from "../evidence/timelines.ts";
  * `linearizable` is exact but slower. `vacuous`: no read was called after an acknowledged add. A non-integer amount or result
  * is a `HistoryError`. With `settledMs`, only reads called at least that long after the last add count.
  */
-export const checker: Checker = {
+export const checker: Checker = columnChecker({
   name: "counter",
   summary: "each read of a counter is between the sums of the acknowledged and the attempted adds",
   options: { settledMs: settledOption },
   required: [],
   functions: ["add", "read"],
-  check: (ops, options, budget) => checkOperations(operationsOf(ops), options, budget),
   checkOperations,
-};
+});
 
-function checkOperations(operations: Operations, options: CheckOptions, _: Budget): CheckResult {
-  refuseForeignFunctions(checker, operations);
+function checkOperations(operations: Operations, options: CheckOptions): CheckResult {
   const findings = new Findings();
   const counts = settledReads(operations, options["settledMs"]);
   const judges = timelines(operations).map((timeline) => {

@@ -1,8 +1,7 @@
 import { formatCount, listCounts, plural } from "../../base/plural.ts";
-import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
-import { refuseForeignFunctions } from "../../contracts/refuse-foreign.ts";
+import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
+import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import { never, type Operations, outcomes } from "../../history/operations.ts";
-import { operationsOf } from "../../history/operations-of.ts";
 import { anomalyAt, describeRow, Findings } from "../evidence/findings.ts";
 import { expectedOfPhantom } from "../evidence/phantoms.ts";
 import {
@@ -29,7 +28,7 @@ import { sweep, type Timeline, timelines } from "../evidence/timelines.ts";
  * many missing elements are `unaccounted`, not lost. An element in a queue never seen empty `remains`. `recovered`: dequeued
  * although its enqueue was not acknowledged. `vacuous`: no element was dequeued and none was missing.
  */
-export const checker: Checker = {
+export const checker: Checker = columnChecker({
   name: "queue",
   summary: "no message of a queue is lost, duplicated, reordered or delivered without an enqueue",
   options: {
@@ -46,9 +45,8 @@ export const checker: Checker = {
   },
   required: [],
   functions: ["enqueue", "dequeue", "drain"],
-  check: (ops, options, budget) => checkOperations(operationsOf(ops), options, budget),
   checkOperations,
-};
+});
 
 class Counts {
   attempts: number = 0;
@@ -69,8 +67,7 @@ const redelivery: Permission = "delivery: at-least-once";
 
 type Rules = { readonly isExact: boolean; readonly isFifo: boolean };
 
-function checkOperations(operations: Operations, options: CheckOptions, _: Budget): CheckResult {
-  refuseForeignFunctions(checker, operations);
+function checkOperations(operations: Operations, options: CheckOptions): CheckResult {
   const rules: Rules = {
     isExact: options["delivery"] !== "at-least-once",
     isFifo: options["order"] !== "any",

@@ -1,8 +1,7 @@
 import { formatCount, listCounts, plural } from "../../base/plural.ts";
-import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
-import { refuseForeignFunctions } from "../../contracts/refuse-foreign.ts";
+import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
+import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import { never, type Operations } from "../../history/operations.ts";
-import { operationsOf } from "../../history/operations-of.ts";
 import { anomalyAt, describeRow, Findings } from "../evidence/findings.ts";
 import { quantilesOf } from "../evidence/quantiles.ts";
 import { Impossible, lastAbsences, SetTimeline } from "../evidence/sets.ts";
@@ -22,7 +21,7 @@ import { timelines } from "../evidence/timelines.ts";
  * the last reads. `vacuous`: no read could have shown or lacked a known element. Runs in time linear in the operations and the
  * listed elements.
  */
-export const checker: Checker = {
+export const checker: Checker = columnChecker({
   name: "set-full",
   summary:
     "checks every read of a set for lost, stale, duplicated and phantom elements, and measures staleness",
@@ -35,9 +34,8 @@ export const checker: Checker = {
   },
   required: [],
   functions: ["add", "append", "read"],
-  check: (ops, options, budget) => checkOperations(operationsOf(ops), options, budget),
   checkOperations,
-};
+});
 
 const nsPerMs = 1_000_000;
 
@@ -53,8 +51,7 @@ class Counts {
   phantom: number = 0;
 }
 
-function checkOperations(operations: Operations, options: CheckOptions, _: Budget): CheckResult {
-  refuseForeignFunctions(checker, operations);
+function checkOperations(operations: Operations, options: CheckOptions): CheckResult {
   const isStrict = options["linearizable"] === true;
   const findings = new Findings();
   const counts = new Counts();

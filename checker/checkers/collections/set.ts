@@ -1,8 +1,7 @@
 import { formatCount, listCounts, plural } from "../../base/plural.ts";
-import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
-import { refuseForeignFunctions } from "../../contracts/refuse-foreign.ts";
+import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
+import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import { never, type Operations } from "../../history/operations.ts";
-import { operationsOf } from "../../history/operations-of.ts";
 import { anomalyAt, describeRow, Findings } from "../evidence/findings.ts";
 import { Impossible, lastAbsences, SetTimeline } from "../evidence/sets.ts";
 import { settledOption, settledReads } from "../evidence/settled-reads.ts";
@@ -19,15 +18,14 @@ import { timelines } from "../evidence/timelines.ts";
  * `vacuous`: no acknowledged element was looked for. With `settledMs`, only reads called at least that long after the last add
  * to any key count, which gives a lagging store time to catch up.
  */
-export const checker: Checker = {
+export const checker: Checker = columnChecker({
   name: "set",
   summary: "the final reads of a set have no lost, duplicated or phantom elements",
   options: { settledMs: settledOption },
   required: [],
   functions: ["add", "append", "read"],
-  check: (ops, options, budget) => checkOperations(operationsOf(ops), options, budget),
   checkOperations,
-};
+});
 
 type Counts = {
   attempts: number;
@@ -41,8 +39,7 @@ type Counts = {
   recovered: number;
 };
 
-function checkOperations(operations: Operations, options: CheckOptions, _: Budget): CheckResult {
-  refuseForeignFunctions(checker, operations);
+function checkOperations(operations: Operations, options: CheckOptions): CheckResult {
   const findings = new Findings();
   const counts: Counts = {
     attempts: 0,

@@ -1,8 +1,7 @@
 import { plural } from "../../base/plural.ts";
-import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
-import { refuseForeignFunctions } from "../../contracts/refuse-foreign.ts";
+import type { Checker, CheckResult } from "../../contracts/checker.ts";
+import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import { type Operations, outcomes, valueAt } from "../../history/operations.ts";
-import { operationsOf } from "../../history/operations-of.ts";
 import { Elements } from "../evidence/elements.ts";
 import { anomalyAt, describeRow, Findings } from "../evidence/findings.ts";
 import { timelines } from "../evidence/timelines.ts";
@@ -14,18 +13,16 @@ import { timelines } from "../evidence/timelines.ts";
  * the smallest and largest id, if all are numbers or all are strings. An id whose response was lost is unknown and cannot be
  * compared.
  */
-export const checker: Checker = {
+export const checker: Checker = columnChecker({
   name: "unique-ids",
   summary: "no id is generated twice",
   options: {},
   required: [],
   functions: ["generate"],
-  check: (ops, options, budget) => checkOperations(operationsOf(ops), options, budget),
   checkOperations,
-};
+});
 
-function checkOperations(operations: Operations, _: CheckOptions, __: Budget): CheckResult {
-  refuseForeignFunctions(checker, operations);
+function checkOperations(operations: Operations): CheckResult {
   const { functions, f, outcome, output, values } = operations;
   const generate = functions.indexOf("generate");
   const findings = new Findings();

@@ -1,9 +1,8 @@
 import { HistoryError } from "../../base/errors.ts";
 import { formatCount, plural } from "../../base/plural.ts";
 import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
-import { refuseForeignFunctions } from "../../contracts/refuse-foreign.ts";
+import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import { type Operations, outcomes, valueAt } from "../../history/operations.ts";
-import { operationsOf } from "../../history/operations-of.ts";
 import { anomalyAt, Findings } from "../evidence/findings.ts";
 
 /**
@@ -12,7 +11,7 @@ import { anomalyAt, Findings } from "../evidence/findings.ts";
  * `invalid`: a read saw half of a transfer, or a transfer was partly lost. `vacuous`: no transfer was acknowledged, or no read
  * saw any money. This checker cannot detect a transfer that is lost entirely; `transactions` can.
  */
-export const checker: Checker = {
+export const checker: Checker = columnChecker({
   name: "bank",
   summary: "transfers preserve the total of all accounts",
   options: {
@@ -24,12 +23,10 @@ export const checker: Checker = {
   },
   required: [],
   functions: ["transfer", "read"],
-  check: (ops, options) => checkOperations(operationsOf(ops), options),
   checkOperations,
-};
+});
 
 function checkOperations(operations: Operations, { total }: CheckOptions): CheckResult {
-  refuseForeignFunctions(checker, operations);
   const { count, functions, f, key, outcome, process } = operations;
   const findings = new Findings();
   /** By key: the expected total, and the last read that saw it. */

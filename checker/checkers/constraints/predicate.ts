@@ -1,8 +1,7 @@
 import { plural } from "../../base/plural.ts";
 import type { Checker, CheckResult } from "../../contracts/checker.ts";
-import { refuseForeignFunctions } from "../../contracts/refuse-foreign.ts";
+import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import { type Operations, outcomes } from "../../history/operations.ts";
-import { operationsOf } from "../../history/operations-of.ts";
 import { anomalyAt, Findings } from "../evidence/findings.ts";
 
 /**
@@ -11,18 +10,16 @@ import { anomalyAt, Findings } from "../evidence/findings.ts";
  *
  * `invalid`: two inserts of one key were acknowledged. `vacuous`: no successful insert had a competitor on its key.
  */
-export const checker: Checker = {
+export const checker: Checker = columnChecker({
   name: "predicate",
   summary: "at most one conditional insert succeeds for each key",
   options: {},
   required: [],
   functions: ["insert"],
-  check: (ops) => checkOperations(operationsOf(ops)),
   checkOperations,
-};
+});
 
 function checkOperations(operations: Operations): CheckResult {
-  refuseForeignFunctions(checker, operations);
   const { count, key, keys, outcome, process, failed } = operations;
   const findings = new Findings();
   const winners = new Map<number, number>();

@@ -8,12 +8,12 @@ export type Guarantee =
   | "monotonic-writes"
   | "writes-follow-reads";
 
-/** For each guarantee, the wording for what the process had done before. */
-const promises: Readonly<Record<Guarantee, string>> = {
-  "monotonic-reads": "nothing older than what this client had read",
-  "read-your-writes": "nothing older than what this client had written",
-  "monotonic-writes": "a position after what this client had written",
-  "writes-follow-reads": "a position after what this client had read",
+/** For each guarantee, what it requires of an operation, and what the client had done before. */
+const wording: Readonly<Record<Guarantee, readonly [required: string, done: string]>> = {
+  "monotonic-reads": ["nothing older than", "read"],
+  "read-your-writes": ["nothing older than", "written"],
+  "monotonic-writes": ["a position after", "written"],
+  "writes-follow-reads": ["a position after", "read"],
 };
 
 /** Counts the violations of each session guarantee, and keeps the first few in full. */
@@ -45,21 +45,15 @@ export class SessionFindings {
   add(guarantee: Guarantee, row: number, before: number, missing?: string): void {
     this.broken[guarantee]++;
     this.#findings.add(() => {
-      const what = missing === undefined ? promises[guarantee] : `${missing}, ${had[guarantee]}`;
+      const [required, done] = wording[guarantee];
+      const what = missing === undefined ? `${required} what` : `${missing}, which`;
       const earlier = describeRow(this.#operations, before);
       return anomalyAt(this.#operations, row, {
         kind: "broken-session",
         related: [before],
-        expected: `${what} before (${guarantee.replaceAll("-", " ")}: ${earlier})`,
+        expected: `${what} this client had ${done} before (${guarantee.replaceAll("-", " ")}: ${earlier})`,
         observed: describeRow(this.#operations, row),
       });
     }, this.#operations.key[row]);
   }
 }
-
-const had: Readonly<Record<Guarantee, string>> = {
-  "monotonic-reads": "which this client had read",
-  "read-your-writes": "which this client had written",
-  "monotonic-writes": "which this client had written",
-  "writes-follow-reads": "which this client had read",
-};

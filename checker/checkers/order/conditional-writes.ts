@@ -1,8 +1,7 @@
 import { formatCount, plural } from "../../base/plural.ts";
-import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
-import { refuseForeignFunctions } from "../../contracts/refuse-foreign.ts";
+import type { Checker, CheckResult } from "../../contracts/checker.ts";
+import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import { forms, type Operations, outcomes } from "../../history/operations.ts";
-import { operationsOf } from "../../history/operations-of.ts";
 import { anomalyAt, describeRow, Findings } from "../evidence/findings.ts";
 import { type Timeline, timelines } from "../evidence/timelines.ts";
 import { versionedFunctions } from "../evidence/versions.ts";
@@ -14,18 +13,16 @@ import { versionedFunctions } from "../evidence/versions.ts";
  * Checks `put` with a version, and `cas` from a value that was written at most once (null counts as written at the start).
  * `invalid`: a version was replaced twice, which no linearizable history allows. `vacuous`: no such write was acknowledged.
  */
-export const checker: Checker = {
+export const checker: Checker = columnChecker({
   name: "conditional-writes",
   summary: "no two acknowledged writes replaced the same version",
   options: {},
   required: [],
   functions: versionedFunctions,
-  check: (ops, options, budget) => checkOperations(operationsOf(ops), options, budget),
   checkOperations,
-};
+});
 
-function checkOperations(operations: Operations, _: CheckOptions, __: Budget): CheckResult {
-  refuseForeignFunctions(checker, operations);
+function checkOperations(operations: Operations): CheckResult {
   const findings = new Findings();
   let judged = 0;
   for (const timeline of timelines(operations)) {

@@ -1,8 +1,7 @@
 import { plural, times } from "../../base/plural.ts";
-import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
-import { refuseForeignFunctions } from "../../contracts/refuse-foreign.ts";
+import type { Checker, CheckResult } from "../../contracts/checker.ts";
+import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import { type Operations, outcomes } from "../../history/operations.ts";
-import { operationsOf } from "../../history/operations-of.ts";
 import { SessionFindings } from "../evidence/sessions.ts";
 import { positionsInLongest, SetTimeline } from "../evidence/sets.ts";
 import { type Timeline, timelines } from "../evidence/timelines.ts";
@@ -31,18 +30,16 @@ import {
  * A process is a session, and only its acknowledged operations on one key are compared. `invalid`: a guarantee is violated,
  * which no linearizable history does. `vacuous`: nothing could be compared.
  */
-export const checker: Checker = {
+export const checker: Checker = columnChecker({
   name: "session-guarantees",
   summary: "no client reads or writes anything older than what it has already read or written",
   options: {},
   required: [],
   functions: versionedFunctions,
-  check: (ops, options, budget) => checkOperations(operationsOf(ops), options, budget),
   checkOperations,
-};
+});
 
-function checkOperations(operations: Operations, _: CheckOptions, __: Budget): CheckResult {
-  refuseForeignFunctions(checker, operations);
+function checkOperations(operations: Operations): CheckResult {
   const findings = new SessionFindings(operations);
   const versions = emptyVersions(operations);
   for (const timeline of timelines(operations)) {

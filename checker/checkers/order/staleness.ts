@@ -1,11 +1,10 @@
 import { numberOrNull } from "../../base/numbers.ts";
 import { formatCount, plural } from "../../base/plural.ts";
 import type { Anomaly } from "../../contracts/anomaly.ts";
-import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
-import { refuseForeignFunctions } from "../../contracts/refuse-foreign.ts";
+import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
+import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import type { Totals } from "../../contracts/totals.ts";
 import type { Operations } from "../../history/operations.ts";
-import { operationsOf } from "../../history/operations-of.ts";
 import { anomalyAt, describeRow } from "../evidence/findings.ts";
 import { type Quantiles, quantilesOf } from "../evidence/quantiles.ts";
 import { settledOption, settledReads } from "../evidence/settled-reads.ts";
@@ -26,7 +25,7 @@ import { emptyVersions, findVersions, roles, versionedFunctions } from "../evide
  * `vacuous`: no read's version is known. A linearizable history has no stale reads. With `settledMs`, only reads called at
  * least that long after the last write count, which gives a lagging store time to catch up.
  */
-export const checker: Checker = {
+export const checker: Checker = columnChecker({
   name: "staleness",
   summary: "measures how stale reads are, in versions and in time",
   options: {
@@ -45,15 +44,13 @@ export const checker: Checker = {
   },
   required: [],
   functions: versionedFunctions,
-  check: (ops, options, budget) => checkOperations(operationsOf(ops), options, budget),
   checkOperations,
-};
+});
 
 const worstCount = 10;
 const anomaliesMax = 20;
 
-function checkOperations(operations: Operations, options: CheckOptions, _: Budget): CheckResult {
-  refuseForeignFunctions(checker, operations);
+function checkOperations(operations: Operations, options: CheckOptions): CheckResult {
   const versionsMax = boundOf(options["versionsMax"]);
   const withinMs = boundOf(options["withinMs"]);
   const stale: StaleRead[] = [];

@@ -22,7 +22,7 @@ const nsPerMs = 1_000_000;
  *
  * `invalid`: a bound is violated. `unknown`: an outage was too long but the machine stalled during it, or no bound is given.
  * `vacuous`: there is too little data, and that data alone does not violate the bound. A p99 or an error rate of 1 % needs 100
- * operations, and `goneAtMost` needs a history longer than the bound.
+ * operations, and `maxOutage` needs a history longer than the bound.
  */
 export const checker: Checker = {
   name: "service",
@@ -71,7 +71,7 @@ function check(ops: readonly Op[], options: CheckOptions): CheckResult {
     ...(typeof goneAtMostMs === "number" ? [judgeGone(ops, stalls, goneAtMostMs)] : []),
   ];
   if (judged.length === 0) {
-    const summary = "no limit is set: set p99Below, errorsBelow or goneAtMost";
+    const summary = "no limit is set: set p99Below, errorsBelow or maxOutage";
     return { verdict: "unknown", summary, anomalies: [] };
   }
   const verdict = mergeVerdicts(judged.map((one) => one.verdict));

@@ -1,7 +1,6 @@
-import { HistoryError } from "../../base/errors.ts";
+import { refuse } from "../../base/errors.ts";
 import { grown } from "../../base/grown.ts";
 import { excerpt } from "../excerpt.ts";
-import { refuse } from "../journal.ts";
 
 /** No client operation is longer than this. */
 const formBytesMax = 64 * 2 ** 20;
@@ -88,9 +87,7 @@ export class EdnForms {
     if (this.#depth === 0) return;
     const line = this.#isInForm() ? this.formLine : this.line;
     const open = this.#isInForm() ? "the map that starts here" : "the vector of operations";
-    throw new HistoryError(`line ${line}: expected the end of ${open}, got the end of the file`, {
-      line,
-    });
+    refuse(line, `expected the end of ${open}, got the end of the file`);
   }
 
   #isInForm(): boolean {

@@ -1,9 +1,8 @@
-import { HistoryError } from "../../base/errors.ts";
+import { HistoryError, refuse } from "../../base/errors.ts";
 import { isObject } from "../../base/json.ts";
 import { textOfUtf8 } from "../../base/utf8.ts";
 import type { HistoryReader, OperationSink, ReadSummary } from "../../history/operation-sink.ts";
 import { excerpt } from "../excerpt.ts";
-import { refuse } from "../journal.ts";
 import type { OpFields } from "../op-fields.ts";
 import { OpLines, type OpLinesOptions } from "../op-lines.ts";
 import { EdnForms } from "./edn-forms.ts";

@@ -1,8 +1,7 @@
-import { HistoryError } from "../../base/errors.ts";
+import { refuse } from "../../base/errors.ts";
 import { textOfUtf8 } from "../../base/utf8.ts";
 import type { HistoryReader, OperationSink, ReadSummary } from "../../history/operation-sink.ts";
 import { excerpt } from "../excerpt.ts";
-import { refuse } from "../journal.ts";
 import { Lines, nextLine, textEnd } from "../lines.ts";
 import type { OpFields } from "../op-fields.ts";
 import { OpLines, type OpLinesOptions } from "../op-lines.ts";
@@ -61,8 +60,7 @@ export class JepsenLogReader implements HistoryReader {
     this.#lines.end();
     const { line: lines } = this.#lines;
     if (lines > 0 && this.#skipped === lines) {
-      const message = `line ${lines}: reached the end of the log without finding an operation`;
-      throw new HistoryError(message, { line: lines });
+      refuse(lines, "reached the end of the log without finding an operation");
     }
     const { summary } = this.#operations;
     const skipped = this.#skipped + summary.skipped;

@@ -1,5 +1,5 @@
-import { appendFileSync, writeFileSync } from "node:fs";
 import { createRandom } from "../random.ts";
+import { Output } from "../write-history.ts";
 
 export type LargeTransactions = {
   readonly kind: "list-append" | "rw-register";
@@ -11,7 +11,6 @@ const keysInUse = 10;
 const operations = 4;
 /** The number of writes to a key before another key replaces it. */
 const writesPerKey = 16;
-const flushAt = 2 ** 20;
 
 type Key = { readonly name: number; asked: number; readonly values: number[] };
 type Access = readonly [f: string, key: Key, value: number | null];
@@ -19,7 +18,8 @@ type Access = readonly [f: string, key: Key, value: number | null];
 /** Writes a strictly serializable history of transactions on 10 keys by 10 clients, each of 4 operations, in our JSON lines. */
 export function writeLarge(path: string, { kind, transactions }: LargeTransactions): void {
   const random = createRandom(7);
-  let text = `{"whitewater":1,"run":"large","seed":7,"subject":"simulated","model":"${kind}"}\n`;
+  const out = new Output(path);
+  out.line(`{"whitewater":1,"run":"large","seed":7,"subject":"simulated","model":"${kind}"}`);
   let index = 0;
   let names = 0;
   const fresh = (): Key => ({ name: names++, asked: 0, values: [] });
@@ -27,11 +27,8 @@ export function writeLarge(path: string, { kind, transactions }: LargeTransactio
   const open: (readonly Access[] | undefined)[] = [];
   const write = (process: number, type: string, value: unknown): void => {
     const op = { index, time: index * 1000, process, type, f: "txn", value };
-    text += `${JSON.stringify(op)}\n`;
+    out.line(JSON.stringify(op));
     index++;
-    if (text.length < flushAt) return;
-    appendFileSync(path, text);
-    text = "";
   };
   const draw = (): Access => {
     const at = random.below(keysInUse);
@@ -50,7 +47,6 @@ export function writeLarge(path: string, { kind, transactions }: LargeTransactio
     });
     if (value !== undefined) write(process, "ok", value);
   };
-  writeFileSync(path, "");
   for (let count = 0; count < transactions; count++) {
     const process = random.below(clients);
     commit(process);
@@ -63,5 +59,5 @@ export function writeLarge(path: string, { kind, transactions }: LargeTransactio
     );
   }
   for (let process = 0; process < clients; process++) commit(process);
-  appendFileSync(path, text);
+  out.close();
 }
