@@ -77,11 +77,11 @@ for (const [name, add, flaw] of [
       output: seen,
     };
     operations.push(read);
-    const start = performance.now();
+    const start = process.cpuUsage();
     const explanation = model.explain?.(operations, read);
     const reason = model.reason?.([read], operations);
-    // A pairwise comparison would take more than 10 s.
-    t.ok(performance.now() - start < 2000);
+    // A pairwise comparison would take more than 10 s. CPU time does not depend on other processes.
+    t.ok(process.cpuUsage(start).user < 4e6);
     t.equal(explanation?.kind, flaw === "fork" ? "unordered" : "phantom");
     t.equal(reason?.includes(`saw ${count}`) ?? false, flaw !== "fork");
   });

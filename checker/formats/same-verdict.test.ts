@@ -9,6 +9,7 @@ import { corrupt } from "../testing/corrupt.ts";
 import { generateHistory } from "../testing/histories.ts";
 import { createRandom } from "../testing/random.ts";
 import { readInChunks } from "../testing/read-in-chunks.ts";
+import { sweepSize } from "../testing/sweeps.ts";
 import { detectFormat } from "./detect-format.ts";
 import { absentMark, EdnOps } from "./edn/to-edn.ts";
 import type { NilReading } from "./op-lines.ts";
@@ -60,7 +61,9 @@ for (const model of Object.keys(models)) {
     const random = createRandom(21);
     const shape = { model, operations: 24, clients: 3, keys: 2, rotateAfter: 99, values: null };
     const tally = new Map<string, number>();
-    for (let round = 0; round < 60; round++) {
+    const rounds = sweepSize(60);
+    // Most corruptions of a lock's history are harmless, so a short sweep continues until one is not.
+    for (let round = 0; round < (tally.has("invalid") ? rounds : 60); round++) {
       const good = generateHistory({ ...shape, lost: 0.1, maybe: 0.1 }, random);
       const ops = round % 2 === 0 ? good : corrupt(good, random);
       const { "with our header": own = "", ...others } = filesOf(ops);
@@ -72,7 +75,7 @@ for (const model of Object.keys(models)) {
       }
     }
     t.ok(
-      (tally.get("valid") ?? 0) > 10 && (tally.get("invalid") ?? 0) > 3,
+      (tally.get("valid") ?? 0) > rounds / 6 && (tally.get("invalid") ?? 0) > rounds / 20,
       JSON.stringify([...tally]),
     );
   });

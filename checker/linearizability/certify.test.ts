@@ -9,6 +9,7 @@ import { corrupt } from "../testing/corrupt.ts";
 import { generateHistory } from "../testing/histories.ts";
 import { createRandom } from "../testing/random.ts";
 import { done, script } from "../testing/script.ts";
+import { sweepSize } from "../testing/sweeps.ts";
 import { certify } from "./certify.ts";
 import { decide } from "./decide.ts";
 import { relax } from "./minimal-core/relax.ts";
@@ -84,7 +85,7 @@ t.test("a certain invalid verdict survives wherever its explanation is cut off",
   for (const [name, model] of Object.entries(models)) {
     const random = createRandom(4);
     let cut = 0;
-    for (let found = 0; found < 4; ) {
+    for (let found = 0; found < sweepSize(5); ) {
       const valid = generateHistory({ ...shape, model: name, values: ["a", "b"] }, random);
       const operations = operationsOf(corrupt(valid, random));
       if (isMalformed(model, operations)) continue;

@@ -3,10 +3,11 @@ import { models } from "../models.ts";
 import { Comparison } from "../testing/comparison.ts";
 import { toLines } from "../testing/lines.ts";
 import { createRandom } from "../testing/random.ts";
+import { sweepSize } from "../testing/sweeps.ts";
 
 // A sample of `npm run fuzz:checker`, which runs a million histories per model.
 
-const historiesCount = 4_000;
+const historiesCount = sweepSize(4_000);
 
 for (const [name, model] of Object.entries(models)) {
   t.test(`${name}: all engines agree with brute force on small random histories`, async (t) => {

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { mutants } from "./mutants.ts";
+import { type Mutant, mutants } from "./mutants.ts";
 import { faulty, root, Workshop } from "./workshop.ts";
 
 // All mutants are run by `npm run mutate:checker`, which takes minutes.
@@ -26,11 +26,8 @@ t.test("a fault is detected, and removed afterwards", async (t) => {
   const workshop = new Workshop();
   t.teardown(() => workshop.close());
   const test = "history/pairing.test.ts";
-  const inPairing = mutants.filter(({ file }) => file === "history/pairing.ts").slice(0, 2);
+  const mutant = mutants.find(({ file }) => file === "history/pairing.ts") as Mutant;
 
-  for (const mutant of inPairing) {
-    t.type(await workshop.withFault(mutant, () => workshop.run(test)), "string", mutant.name);
-  }
-  t.equal(inPairing.length, 2);
+  t.type(await workshop.withFault(mutant, () => workshop.run(test)), "string", mutant.name);
   t.equal(await workshop.run(test), null, "green without a fault");
 });

@@ -119,7 +119,7 @@ export function inOrder(tests: readonly string[], file: string): string[] {
     if (test === own || test === `${dirname(file)}.test.ts`) return 0;
     if (dirname(test) === dirname(file) && !test.endsWith("engines.test.ts")) return 1;
     if (test.endsWith("engines.test.ts")) return 2;
-    return test.startsWith("node/") ? 4 : 3;
+    return test.startsWith("node/") || test.includes(".slow.") ? 4 : 3;
   };
   return [...tests].sort((a, b) => rank(a) - rank(b));
 }

@@ -12,6 +12,7 @@ import { generateHistory, type Shape } from "../testing/histories.ts";
 import { createRandom, type Random } from "../testing/random.ts";
 import { done, lost, script } from "../testing/script.ts";
 import { stores } from "../testing/stores.ts";
+import { sweepSize } from "../testing/sweeps.ts";
 import { wildOperations } from "../testing/wild.ts";
 import { HistoryStream } from "./history-stream.ts";
 import { OpFeed, toToken } from "./op-feed.ts";
@@ -136,7 +137,8 @@ for (const name of ["versioned-kv", "register", "cas-register"]) {
       const random = createRandom(14);
       const counts = { valid: 0, invalid: 0 };
       const differences: Operation[][] = [];
-      for (let round = 0; round < 1500; round++) {
+      const rounds = sweepSize(1500);
+      for (let round = 0; round < rounds; round++) {
         const operations = wildOperations(
           {
             model: name,
@@ -153,7 +155,7 @@ for (const name of ["versioned-kv", "register", "cas-register"]) {
       }
 
       t.same(differences, []);
-      t.ok(counts.valid > 50 && counts.invalid > 100, JSON.stringify(counts));
+      t.ok(counts.valid > rounds / 30 && counts.invalid > rounds / 15, JSON.stringify(counts));
     },
   );
 }

@@ -9,11 +9,12 @@ import { isLinearizable } from "../../testing/brute-force.ts";
 import { isCore, witnessProblem } from "../../testing/proofs.ts";
 import { createRandom } from "../../testing/random.ts";
 import { failed, lost, script } from "../../testing/script.ts";
+import { sweepSize } from "../../testing/sweeps.ts";
 import { wildOperations } from "../../testing/wild.ts";
 
 // `engines.test.ts` generates realistic histories. This file covers outcomes that no store would produce.
 
-const historiesCount = 3000;
+const historiesCount = sweepSize(3000);
 
 /** Describes what is wrong with the fast path's result; "" if it is correct; null if there was none. */
 function problemOf(model: Model, list: readonly Operation[], isValid: boolean): string | null {

@@ -1,0 +1,10 @@
+import { runFullSweeps } from "./testing/sweeps.ts";
+
+// Runs the tests that use `sweepSize` at their full size.
+
+runFullSweeps();
+await import("./formats/same-verdict.test.ts");
+await import("./linearizability/certify.test.ts");
+await import("./linearizability/engines.test.ts");
+await import("./linearizability/fast-paths/fast-paths.test.ts");
+await import("./streaming/history-stream.test.ts");
