@@ -19,8 +19,8 @@ operations: [{ f: get, weight: 3 }, { f: put, weight: 2, value: unique, version:
 nemesis:
   overlap: true
   faults:
-    - { fault: partition, shape: halves, every: 3s, for: 2s }
-    - { fault: kill, nodes: random, every: 4s, restartAfter: 2s }
+    - { fault: partition, shape: halves, every: 4s, for: 3s }
+    - { fault: kill, nodes: random, every: 7s, restartAfter: 4s }
 after: { settle: 1s }
 check: [{ checker: linearizable, model: versioned-kv }, { checker: stats, okAtLeast: 10 }]
 `;
@@ -57,13 +57,13 @@ t.test(
   "linearizable reads of etcd are valid while nodes are partitioned and killed",
   docker,
   async (t) => {
-    const { verdict, sentence } = await playUntilProven(() => run(t, "system.yaml", "9s"));
+    const { verdict, sentence } = await playUntilProven(() => run(t, "system.yaml", "12s"));
     t.equal(verdict, "valid", sentence);
   },
 );
 
 t.test("serializable reads of etcd are detected as stale", docker, async (t) => {
-  const { verdict, sentence } = await playUntilProven(() => run(t, "serializable.yaml", "7s"));
+  const { verdict, sentence } = await playUntilProven(() => run(t, "serializable.yaml", "15s"));
   t.equal(verdict, "invalid", sentence);
   t.match(sentence, /stale read/i);
 });

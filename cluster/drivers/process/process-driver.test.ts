@@ -136,7 +136,11 @@ t.test("an unwritable folder is an environment error", async (t) => {
     else process.env["TMPDIR"] = TMPDIR;
   });
 
-  await t.rejects(processDriver().boot(options), { code: "E_DISK", message: file });
+  // If the boot succeeds by mistake, its nodes must not outlive the test.
+  const booting = processDriver()
+    .boot(options)
+    .then((cluster) => cluster.down());
+  await t.rejects(booting, { code: "E_DISK", message: file });
 });
 
 t.test("clients reach nodes directly when the schedule loses no messages", async (t) => {
