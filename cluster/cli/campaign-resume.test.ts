@@ -20,7 +20,7 @@ import { runCampaignCommand } from "./commands/testing/run-campaign-command.ts";
 // Tests for simulated campaigns that are killed and resumed.
 
 /** Without faults, the verdict does not depend on the seed. */
-const calm = putsWorkload("2s").replace("nemesis: partitions\n", "");
+const calm = putsWorkload("5s").replace("nemesis: partitions\n", "");
 
 type Flags = Parameters<typeof runCampaignCommand>[2];
 

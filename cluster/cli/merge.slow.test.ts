@@ -49,7 +49,7 @@ t.test("a campaign that ran on two machines merges into one, with every run once
   const found = runs.filter(({ verdict }) => verdict === "invalid");
   t.equal(code, found.length > 0 ? 1 : 0, stderr);
   t.match(stdout, /of 6 runs/);
-  t.match(stdout, /M1 against the correct build, 3 pairs of runs/);
+  t.match(stdout, /M1 compared with the correct build: 3 pairs of runs/);
   for (const { runDir } of found) t.ok(existsSync(join(cwd, "whole", runDir ?? "", "report.html")));
 
   const half = await merge("part-1", "--out", "half", "--json");

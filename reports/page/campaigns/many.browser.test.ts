@@ -66,7 +66,7 @@ t.test("grid, search, sort and comparison work from disk without requests", { sk
 
   await rows.nth(0).locator("input").check();
   await rows.nth(2).locator("input").check();
-  t.match(await page.textContent("#comparison"), /Run comparison\s*\d+ differences/);
+  t.match(await page.textContent("#comparison"), /Run comparison\s*\d+ difference/);
   const all = await page.locator("#comparison tbody tr").count();
   await page.click("#comparison label");
   t.ok((await page.locator("#comparison tbody tr").count()) < all);

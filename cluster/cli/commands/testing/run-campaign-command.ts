@@ -1,7 +1,6 @@
 import { loadRegistries } from "../../../registry/registry.ts";
 import { headerOf, type SimulatorThread } from "../../../run/run-request.ts";
-import { playRun } from "../../../simulator/driver/play-run.ts";
-import { playUnwritten } from "../../../simulator/driver/play-unwritten.ts";
+import { playRun, playUnwritten } from "../../../simulator/driver/play-run.ts";
 import { createPlan } from "../../../simulator/sim-plan.ts";
 import { campaignDrivers } from "../../campaign-drivers.ts";
 import { errorExitCode, formatError } from "../../terminal/errors.ts";
