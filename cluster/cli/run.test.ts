@@ -76,9 +76,7 @@ function nodeOf(orchestrator: number | undefined, node: string): number {
 
 t.test("a run prints one JSON value, and writes its documented files", async (t) => {
   const folder = t.testdir({
-    "tiny.yaml": workload
-      .replace("first: 1s, last: 3s", "first: 500ms, last: 1s")
-      .replace("DURATION", "5s"),
+    "tiny.yaml": workload.replace("DURATION", "7s"),
   });
 
   const { code, stdout, stderr } = await runCli(...runArgs(folder), "--json");

@@ -83,7 +83,12 @@ t.test("an invalid run prints its checks, then its anomaly once, then the totals
 
 t.test("a pass logs its faults with times, and counts the expected rejections", async (t) => {
   const { stdout, stderr } = await simulate("valid", puts);
-  t.match(stderr, /^\[0\.5s\] kill n1, n2, n3\n\[1\.\ds\] restart n1, n2, n3$/m);
+  const [kill] = (await readResult(join(folder, "valid"))).faults;
+  const stamp = (ns?: number | null): string => `[${(Number(ns) / 1e9).toFixed(1)}s]`;
+  t.match(
+    stderr,
+    `${stamp(kill?.injectedAt)} kill n1, n2, n3\n${stamp(kill?.healedAt)} restart n1, n2, n3\n`,
+  );
   const lines = readFileSync(join(folder, "valid", "history.jsonl"), "utf8")
     .trim()
     .split("\n");

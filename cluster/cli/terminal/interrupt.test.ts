@@ -62,12 +62,12 @@ t.test("Ctrl-C ends a sweep with 130, and reports how much has run", async (t) =
   const file = join(t.testdir({ "short.yaml": text }), "short.yaml");
   // Seeds for many hours.
   const sweep = startCli(["sim", file, "--seeds", "1..9999999", "--jobs", "1"]);
-  await sweep.until(/1000 of 9999999 runs/);
+  await sweep.until(/1,000 of 9,999,999 runs/);
   sweep.child.kill("SIGINT");
   const { code, stdout, stderr } = await sweep.ended;
 
   t.equal(code, 130, stderr);
-  t.match(stdout, /: \d+ runs of 9999999, interrupted/);
+  t.match(stdout, /[\d,]+ runs of 9,999,999, interrupted/);
   t.match(stderr, "interrupted: finishing the runs");
 });
 

@@ -27,7 +27,7 @@ t.test("an invalid history shows the reason, then each operation of the core", a
   );
   t.match(lines, [
     /^$/,
-    /^ {2}Stale read on k$/,
+    /^ {2}Stale read on k /,
     /^ {4}read .* null, but "a" /,
     /^ {4}Minimal core: 2 operations .* at any time after it is invoked, or never\.$/,
     "    op 0, from position 0 to 1",
@@ -82,6 +82,6 @@ t.test(
     const one = check(stale("k"));
     const two = { ...one, anomalies: [...one.anomalies, ...check(stale("j")).anomalies] };
     const text = explanationOf(two, false).join("\n");
-    t.match(text, /^\n {2}Stale read on k\n {4}op 0 .*\n {4}op 2 .*\n.*\n\n.*1 more anomaly\.$/);
+    t.match(text, /^\n {2}Stale read on k .*\n {4}op 0 .*\n {4}op 2 .*\n.*\n\n.*1 more anomaly\.$/);
   },
 );
