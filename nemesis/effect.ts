@@ -1,3 +1,4 @@
+import { mapValues } from "../cluster/interfaces/callbacks.ts";
 import type { ClockSetting, Link } from "../cluster/interfaces/control.ts";
 import type { NodeName } from "../cluster/interfaces/node-env.ts";
 
@@ -55,10 +56,5 @@ export function withoutNodes(effect: Effect, nodes: ReadonlySet<NodeName>): Effe
     if ("node" in bearer) return !nodes.has(bearer.node);
     return !nodes.has(bearer.from) && !nodes.has(bearer.to);
   };
-  return Object.fromEntries(
-    Object.entries(effect).map(([mark, bearers]) => [
-      mark,
-      (bearers as readonly Bearer<Mark>[]).filter(isLeft),
-    ]),
-  );
+  return mapValues<readonly Bearer<Mark>[], unknown>(effect, (bearers) => bearers.filter(isLeft));
 }

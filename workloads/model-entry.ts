@@ -27,6 +27,15 @@ export const ok = (f: string, value?: unknown): PreflightStep => ({ f, value, en
 export const fails = (f: string, value?: unknown): PreflightStep => ({ f, value, ends: "fail" });
 export const returns = (f: string, gives: unknown): PreflightStep => ({ f, ends: "ok", gives });
 
+/** A load with operations of these weights. Frequent rotation keeps each key's value small, and its linearization quick to find. */
+export function loadOf(
+  weights: Readonly<Record<string, number>>,
+  { keys: count, ...rotation }: { readonly keys: number; readonly rotateAfterOps?: number },
+): ModelEntry["load"] {
+  const operations = Object.entries(weights).map(([f, weight]) => ({ f, weight }));
+  return { keys: { count, choose: "uniform", ...rotation }, operations };
+}
+
 /** A data model: the operations that clients run, and the checks that apply to the responses. */
 export type ModelEntry = {
   /** A short description for `whitewater list models`. Default: that of the checker's model with the same name. */

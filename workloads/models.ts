@@ -4,10 +4,10 @@ import { createCounter } from "./clients/generators/counter.ts";
 import { createFencedLock } from "./clients/generators/fenced-lock.ts";
 import { createMutex } from "./clients/generators/mutex.ts";
 import { createVersionedKv } from "./clients/generators/versioned-kv.ts";
-import { fails, type ModelEntry, ok, type Promised, returns } from "./model-entry.ts";
+import { fails, loadOf, type ModelEntry, ok, type Promised, returns } from "./model-entry.ts";
 import { type ServiceModelName, serviceModels } from "./service-models.ts";
 import { type TransactionModelName, transactionModels } from "./transaction-models.ts";
-import type { CheckSpec, Workload } from "./workload.ts";
+import type { CheckSpec } from "./workload.ts";
 
 export type { ModelEntry, ModelOperation, Promised } from "./model-entry.ts";
 
@@ -38,11 +38,6 @@ function linearizable(model: ModelName): readonly CheckSpec[] {
   return [{ checker: "linearizable", options: { model } }];
 }
 
-/** Frequent rotation keeps each key's value small, and its linearization quick to find. */
-function keys(count: number, rotateAfterOps: number): Workload["keys"] {
-  return { count, choose: "uniform", rotateAfterOps };
-}
-
 const noKey = { ErrNoKey: "the key does not exist" };
 
 /** Every model that clients support, by name. The most widely applicable models come first. */
@@ -61,7 +56,7 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
     read: "get",
     absent: { value: null, version: 0 },
     load: {
-      keys: keys(5, 300),
+      keys: { count: 5, choose: "uniform", rotateAfterOps: 300 },
       operations: [
         { f: "get", weight: 5 },
         { f: "put", weight: 5, value: "unique", version: "last-seen" },
@@ -92,13 +87,7 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
     },
     read: "get",
     absent: "",
-    load: {
-      keys: keys(5, 300),
-      operations: [
-        { f: "get", weight: 1 },
-        { f: "put", weight: 1 },
-      ],
-    },
+    load: loadOf({ get: 1, put: 1 }, { keys: 5, rotateAfterOps: 300 }),
     preflight: (v) => [
       returns("get", ""),
       ok("put", v(1)),
@@ -122,13 +111,7 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
     },
     read: "read",
     absent: null,
-    load: {
-      keys: keys(5, 300),
-      operations: [
-        { f: "read", weight: 1 },
-        { f: "write", weight: 1 },
-      ],
-    },
+    load: loadOf({ read: 1, write: 1 }, { keys: 5, rotateAfterOps: 300 }),
     preflight: (v) => [
       returns("read", null),
       ok("write", v(1)),
@@ -154,14 +137,7 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
     },
     read: "read",
     absent: null,
-    load: {
-      keys: keys(5, 300),
-      operations: [
-        { f: "read", weight: 2 },
-        { f: "write", weight: 1 },
-        { f: "cas", weight: 2 },
-      ],
-    },
+    load: loadOf({ read: 2, write: 1, cas: 2 }, { keys: 5, rotateAfterOps: 300 }),
     generator: createCasRegister,
     preflight: (v) => [
       returns("read", null),
@@ -185,13 +161,7 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
     },
     read: "read",
     absent: [],
-    load: {
-      keys: keys(4, 100),
-      operations: [
-        { f: "append", weight: 6 },
-        { f: "read", weight: 4 },
-      ],
-    },
+    load: loadOf({ append: 6, read: 4 }, { keys: 4, rotateAfterOps: 100 }),
     preflight: (v) => [
       returns("read", []),
       ok("append", v(1)),
@@ -212,13 +182,7 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
     },
     read: "read",
     absent: [],
-    load: {
-      keys: keys(4, 200),
-      operations: [
-        { f: "add", weight: 9 },
-        { f: "read", weight: 1 },
-      ],
-    },
+    load: loadOf({ add: 9, read: 1 }, { keys: 4, rotateAfterOps: 200 }),
     preflight: (v) => [
       returns("read", []),
       ok("add", v(1)),
@@ -240,13 +204,7 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
     },
     read: "read",
     absent: 0,
-    load: {
-      keys: keys(4, 200),
-      operations: [
-        { f: "add", weight: 3 },
-        { f: "read", weight: 1 },
-      ],
-    },
+    load: loadOf({ add: 3, read: 1 }, { keys: 4, rotateAfterOps: 200 }),
     generator: createCounter,
     preflight: () => [returns("read", 0), ok("add", 2), ok("add", 3), returns("read", 5)],
     promises: {
@@ -263,13 +221,7 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
       dequeue: { given: "", answers: "the element", refusals: { empty: "the queue is empty" } },
     },
     drain: "dequeue",
-    load: {
-      keys: { count: 2, choose: "uniform" },
-      operations: [
-        { f: "enqueue", weight: 1 },
-        { f: "dequeue", weight: 1 },
-      ],
-    },
+    load: loadOf({ enqueue: 1, dequeue: 1 }, { keys: 2 }),
     preflight: (v) => [
       ok("enqueue", v(1)),
       ok("enqueue", v(2)),
@@ -293,7 +245,7 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
         refusals: { "not-held": "the client does not hold the lock" },
       },
     },
-    load: { keys: keys(8, 10), operations: [{ f: "acquire", weight: 1 }] },
+    load: loadOf({ acquire: 1 }, { keys: 8, rotateAfterOps: 10 }),
     generator: createMutex,
     preflight: () => [ok("acquire"), ok("release"), ok("acquire"), ok("release")],
     promises: {
@@ -320,13 +272,7 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
     },
     read: "read",
     absent: { value: null, token: 0 },
-    load: {
-      keys: keys(5, 60),
-      operations: [
-        { f: "acquire", weight: 3 },
-        { f: "read", weight: 1 },
-      ],
-    },
+    load: loadOf({ acquire: 3, read: 1 }, { keys: 5, rotateAfterOps: 60 }),
     generator: createFencedLock,
     preflight: () => [ok("acquire"), ok("release")],
     promises: {

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { createRecords } from "./clients/generators/records.ts";
 import { createZnodes } from "./clients/generators/znodes.ts";
-import { fails, type ModelEntry, ok, returns } from "./model-entry.ts";
+import { fails, loadOf, type ModelEntry, ok, returns } from "./model-entry.ts";
 
 export type ServiceModelName = "znodes" | "records";
 
@@ -32,13 +32,13 @@ export const serviceModels: Readonly<Record<ServiceModelName, ModelEntry>> = {
     },
     read: "sync-get",
     absent: { value: null },
-    load: {
-      keys: { count: 5, choose: "uniform", rotateAfterOps: 600 },
-      operations: Object.entries({
+    load: loadOf(
+      {
         ...{ get: 50, "sync-get": 20, watch: 30, create: 10, set: 40, delete: 4 },
         ...{ "create-ephemeral": 15, "create-sequential": 6, "move-session": 4, "drop-session": 1 },
-      }).map(([f, weight]) => ({ f, weight })),
-    },
+      },
+      { keys: 5, rotateAfterOps: 600 },
+    ),
     generator: createZnodes,
     preflight: (v) => [
       returns("get", { value: null }),
@@ -71,18 +71,10 @@ export const serviceModels: Readonly<Record<ServiceModelName, ModelEntry>> = {
       stat: { ...plain, answers: "whether the file exists" },
     },
     read: "read",
-    load: {
-      keys: { count: 3, choose: "uniform", rotateAfterOps: 150 },
-      operations: Object.entries({
-        append: 10,
-        write: 4,
-        read: 2,
-        "read-tail": 4,
-        create: 1,
-        delete: 1,
-        stat: 1,
-      }).map(([f, weight]) => ({ f, weight })),
-    },
+    load: loadOf(
+      { append: 10, write: 4, read: 2, "read-tail": 4, create: 1, delete: 1, stat: 1 },
+      { keys: 3, rotateAfterOps: 150 },
+    ),
     generator: createRecords,
     preflight: (v) => [
       { ...returns("append", { offset: 0 }), value: v(1) },

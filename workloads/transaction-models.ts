@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { MicroOperation } from "porcupine-ts";
 import { createBank } from "./clients/generators/bank.ts";
 import { createTransactions } from "./clients/generators/transactions.ts";
-import { fails, type ModelEntry, ok, type PreflightStep, returns } from "./model-entry.ts";
+import { fails, loadOf, type ModelEntry, ok, type PreflightStep, returns } from "./model-entry.ts";
 import type { CheckSpec } from "./workload.ts";
 
 export type TransactionModelName = "list-append" | "rw-register" | "bank" | "predicate";
@@ -75,13 +75,7 @@ export const transactionModels: Readonly<Record<TransactionModelName, ModelEntry
     },
     read: "read",
     absent: {},
-    load: {
-      keys: { count: 2, choose: "uniform" },
-      operations: [
-        { f: "transfer", weight: 2 },
-        { f: "read", weight: 1 },
-      ],
-    },
+    load: loadOf({ transfer: 2, read: 1 }, { keys: 2 }),
     generator: createBank,
     preflight: () => [
       returns("read", {}),
@@ -102,10 +96,7 @@ export const transactionModels: Readonly<Record<TransactionModelName, ModelEntry
         refusals: { exists: "a row with this key already exists" },
       },
     },
-    load: {
-      keys: { count: 1, choose: "uniform", rotateAfterOps: 2 },
-      operations: [{ f: "insert", weight: 1 }],
-    },
+    load: loadOf({ insert: 1 }, { keys: 1, rotateAfterOps: 2 }),
     preflight: (v) => [ok("insert", v(1)), fails("insert", v(2))],
     promises: checkedBy("predicate"),
   },

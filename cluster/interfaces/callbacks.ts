@@ -19,8 +19,7 @@ export function collect<T, Result>(
   call: (item: T, done: (error: Error | null, result: Result) => void) => void,
   done: (error: Error | null, results: readonly (Result | null)[]) => void,
 ): void {
-  const results: (Result | null)[] = [];
-  for (const _ of items) results.push(null);
+  const results = items.map((): Result | null => null);
   let pending = items.length;
   let firstError: Error | null = null;
   if (pending === 0) {
@@ -60,4 +59,24 @@ export function byName<Value>(
     values[name] = value(name, at);
   });
   return values;
+}
+
+/** Like `collect`, for calls that cannot fail. The results are keyed by name, in the order of the names. */
+export function collectByName<Result>(
+  names: readonly string[],
+  call: (name: string, done: (result: Result) => void) => void,
+  done: (results: Record<string, Result>) => void,
+): void {
+  collect<string, Result>(
+    names,
+    (name, next) => call(name, (result) => next(null, result)),
+    (_error, results) => done(byName(names, (_, at) => results[at] as Result)),
+  );
+}
+
+export function mapValues<Value, Result>(
+  record: Readonly<Record<string, Value>>,
+  change: (value: Value, name: string) => Result,
+): Record<string, Result> {
+  return Object.fromEntries(Object.entries(record).map(([name, one]) => [name, change(one, name)]));
 }

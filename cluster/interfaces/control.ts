@@ -112,16 +112,18 @@ export const plainDisk: DiskShape = {
 export type Unsynced = "all" | "none" | "prefix" | "torn";
 
 /**
- * A crash point just before or after a call to a port. After an append or replace, the data is durable but the node has not
+ * Crash points just before or after a call to a port. After an append or replace, the data is durable but the node has not
  * been notified. An example is the moment between writing a snapshot and truncating the log.
  */
-export type CrashPoint =
-  | "before-append"
-  | "after-append"
-  | "before-send"
-  | "after-send"
-  | "before-replace"
-  | "after-replace";
+export const crashPoints = [
+  "before-append",
+  "after-append",
+  "before-send",
+  "after-send",
+  "before-replace",
+  "after-replace",
+] as const;
+export type CrashPoint = (typeof crashPoints)[number];
 
 /** The counters of a node that no fault has affected. */
 export const noCounters = {

@@ -45,7 +45,7 @@ const neverRan: ReadonlySet<number> = new Set([126, 127, 9]);
 /** Node prints this before any line of the program has run. */
 const notFound = /\bCannot find (?:module|package)\b/;
 
-const fatalLine = /(?:^|\s)fatal: (?<said>.*)$/;
+const fatalLine = /(?:^|\s)fatal: (?<message>.*)$/;
 const errorLine =
   /^(?:[A-Za-z]*(?:Error|Exception)\b|panic: |fatal error: |FATAL ERROR: |WARNING: DATA RACE).*/;
 
@@ -55,7 +55,7 @@ const goCrashLines: ReadonlyMap<number | null, RegExp> = new Map([
   [66, /^WARNING: DATA RACE$/],
 ]);
 /** The log line and exit code of Go's `log.Fatal`. */
-const goFatal = { line: /^\d{4}(?:\/\d\d){2} [\d:.]+ (?<said>.+)$/, code: 1 } as const;
+const goFatal = { line: /^\d{4}(?:\/\d\d){2} [\d:.]+ (?<message>.+)$/, code: 1 } as const;
 
 /** Classifies an unexpected exit from its exit status and the tail of its log. */
 export function processExit({
@@ -75,33 +75,32 @@ export function processExit({
 }): ProcessExit {
   const lines = plainText(log)
     .split("\n")
-    .map((line) => line.trimEnd().replaceAll("\t", "  ").slice(0, lineCharsMax));
+    .map((line) => line.trimEnd().replaceAll("\t", "  ").slice(0, lineCharsMax))
+    .filter((line) => line !== "");
   const { code, signal } = ending;
-  const lastLines = wordsOfEnd(
-    lines.filter((line) => line !== ""),
-    code,
-  );
+  const lastLines = lastLinesOf(lines, code);
   const last = lastLines.at(-1) ?? "";
-  const fatal = fatalLine.exec(last)?.groups?.["said"];
-  const logged = code === goFatal.code ? goFatal.line.exec(last)?.groups?.["said"] : undefined;
-  const said = fatal ?? logged ?? lastLines.findLast((line) => errorLine.test(line)) ?? null;
-  const how = isOutOfMemory ? "killed by the kernel, out of memory" : howItEnded(ending);
+  const fatal = fatalLine.exec(last)?.groups?.["message"];
+  const logged = code === goFatal.code ? goFatal.line.exec(last)?.groups?.["message"] : undefined;
+  const message = fatal ?? logged ?? lastLines.findLast((line) => errorLine.test(line)) ?? null;
+  const status = signal === null ? `exit status ${code}` : `killed by ${signal}`;
+  const how = isOutOfMemory ? "killed by the kernel, out of memory" : status;
   return {
     node,
-    reason: said === null || isOutOfMemory ? how : `${said} (${how})`,
+    reason: message === null || isOutOfMemory ? how : `${message} (${how})`,
     atNs,
     isFatal: fatal !== undefined,
     isEnvironment:
       isOutOfMemory ||
       (signal !== null && sentFromOutside.has(signal)) ||
       (code !== null && neverRan.has(code)) ||
-      (said !== null && (machineErrors.test(said) || notFound.test(said))),
+      (message !== null && (machineErrors.test(message) || notFound.test(message))),
     lastLines,
   };
 }
 
 /** Returns the last lines of the log, or the first lines of a Go crash report, whose stacks can be long. */
-function wordsOfEnd(lines: readonly string[], code: number | null): readonly string[] {
+function lastLinesOf(lines: readonly string[], code: number | null): readonly string[] {
   const crash = lines.findLastIndex((line) => goCrashLines.get(code)?.test(line));
   return crash < 0 ? lines.slice(-linesMax) : lines.slice(crash, crash + crashLinesMax);
 }
@@ -110,8 +109,4 @@ function wordsOfEnd(lines: readonly string[], code: number | null): readonly str
 export function endingOf(status: number): Ending {
   const signal = Object.entries(constants.signals).find(([, number]) => number === status - 128);
   return signal === undefined ? { code: status, signal: null } : { code: null, signal: signal[0] };
-}
-
-function howItEnded({ code, signal }: Ending): string {
-  return signal === null ? `exit status ${code}` : `killed by ${signal}`;
 }

@@ -1,3 +1,4 @@
+import { mapValues } from "./callbacks.ts";
 import type { ContainerPlan, ImageSource } from "./container.ts";
 
 // The user of an image is one of these two, a node that has its own image, or a side container (both by name).
@@ -31,14 +32,13 @@ export function withImagesOfRun(
     return name === undefined ? sources : [{ name, ...(platform && { platform }) }, ...sources];
   };
   const { images, ownImages = {}, surroundings, client } = plan;
-  const own = Object.entries(ownImages).map(([node, sources]) => [node, pinned(node, sources)]);
   const beside = (surroundings?.beside ?? []).map((side) => {
     return { ...side, images: pinned(side.name, side.images) };
   });
   return {
     ...plan,
     images: pinned(theNodes, images),
-    ownImages: Object.fromEntries(own),
+    ownImages: mapValues(ownImages, (sources, node) => pinned(node, sources)),
     client: client && { ...client, images: pinned(theClients, client.images) },
     ...(surroundings && { surroundings: { ...surroundings, beside } }),
   };

@@ -37,8 +37,6 @@ export async function loadRegistries(): Promise<FullRegistries> {
   };
 }
 
-type Named = { readonly name: string };
-
-function byName<Item extends Named>(items: readonly Item[]): Map<string, Item> {
+function byName<Item extends { name: string }>(items: readonly Item[]): Map<string, Item> {
   return new Map(items.map((item) => [item.name, item]));
 }

@@ -63,11 +63,8 @@ export class ActiveFaults {
 
   /** The other instances that are injected and not yet healed. */
   othersThan(run: FaultRun): Instance[] {
-    const others: Instance[] = [];
-    for (const other of this.#runs) {
-      if (other !== run && other.phase === "active") others.push(other.instance);
-    }
-    return others;
+    const others = [...this.#runs].filter((other) => other !== run && other.phase === "active");
+    return others.map(({ instance }) => instance);
   }
 
   /** The nodes that other instances have permanently taken out of the cluster. */

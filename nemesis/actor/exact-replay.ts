@@ -27,14 +27,14 @@ export type Simulated = {
 /** A fault that has started in a simulation. */
 export type Started = Pick<SimulatorTiming, "seed" | "start"> &
   Recorded & {
-    readonly run: Pick<FaultRun, "isToldToHeal" | "begin" | "heal">;
+    readonly run: Pick<FaultRun, "isHealedByStep" | "begin" | "heal">;
     /** Measured from the start of the nemesis. */
     readonly startedNs: number;
   };
 
 /** What remains of a fault that has finished. A long run has thousands, so it must not keep their probes and clients. */
-export function finished({ run: { isToldToHeal }, ...started }: Started): Started {
-  return { ...started, run: { isToldToHeal, begin: doNothing, heal: doNothing } };
+export function finished({ run: { isHealedByStep }, ...started }: Started): Started {
+  return { ...started, run: { isHealedByStep, begin: doNothing, heal: doNothing } };
 }
 
 function doNothing(done: () => void): void {
@@ -55,7 +55,7 @@ export function recordedScript(
       if (step.action !== "inject" || fault === undefined) return step;
       const { seed, start, startedNs, run, draws, isQueued } = fault;
       const aheadNs = Math.round(step.atMs * 1e6) - startedNs;
-      const heal = run.isToldToHeal ? ({ heal: "step" } as const) : {};
+      const heal = run.isHealedByStep ? ({ heal: "step" } as const) : {};
       const queued = isQueued ? { queued: true } : {};
       return { ...step, simulator: { seed, start, aheadNs, ...queued, ...heal, draws: draws() } };
     });
@@ -83,17 +83,17 @@ export function replaySteps(options: {
     .sort((one, other) => one.atMs - other.atMs);
   let timer: Timer | null = null;
   let isStopped = false;
-  const play = (at: number): void => {
+  const runStep = (at: number): void => {
     const step = steps[at];
     if (step === undefined || isStopped) return;
     timer = atMoment(clock, startedNs + Math.round(step.atMs * 1e6), () => {
       const run = started.get(step.id)?.run;
-      if (run === undefined) play(at + 1);
-      else if (step.action === "inject") run.begin(() => play(at + 1));
-      else run.heal(() => play(at + 1));
+      if (run === undefined) runStep(at + 1);
+      else if (step.action === "inject") run.begin(() => runStep(at + 1));
+      else run.heal(() => runStep(at + 1));
     });
   };
-  play(0);
+  runStep(0);
   return {
     stop: () => {
       isStopped = true;

@@ -1,4 +1,4 @@
-import { collect } from "../../cluster/interfaces/callbacks.ts";
+import { collectByName } from "../../cluster/interfaces/callbacks.ts";
 import type { Clock, NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
 import type { Instance, Observation } from "../fault.ts";
 import { EffectProof, type ProofOptions } from "../probes/effect-proof.ts";
@@ -11,7 +11,7 @@ export const againMs = 250;
 const outliveMs = 20_000;
 /** The same limit for nodes that were down. They restart under load, and may have to catch up before they respond. */
 const restartDefaultMs = 60_000;
-const looksBeforeMax = 3;
+const probesBeforeMax = 3;
 /** The retry interval of the baseline probe while another fault hides the targets. */
 const hiddenMs = 1;
 
@@ -57,19 +57,21 @@ export class FaultRun {
   /** When the injection and the heal were complete, in nanoseconds of the clock; null before that. */
   injectedNs: number | null = null;
   healedNs: number | null = null;
+  /** Whether a step of a script has healed it. */
+  isHealedByStep = false;
   readonly #options: FaultRunOptions;
   readonly #proof: EffectProof;
-  #isLooking = false;
+  #isProbing = false;
   #isSeen = false;
   #isDue = false;
   #isInjecting = false;
   #isHealing = false;
-  /** Whether `begin` or `heal` was called, and the callback to run when that action completes. */
-  #isToldToBegin = false;
-  #isToldToHeal = false;
-  #told: (() => void) | null = null;
+  /** Whether `begin` was called. */
+  #isBegunByStep = false;
+  /** The callback of `begin` or `heal`, to run when that action completes. */
+  #onStepDone: (() => void) | null = null;
   /** Whether a probe finished while the fault was active. */
-  #wasLookedAt = false;
+  #wasProbed = false;
   #injectError: Error | null = null;
   #dueTimer: Timer | null = null;
   /** When the fault became due to end, or null before that. */
@@ -88,21 +90,16 @@ export class FaultRun {
     return this.phase === "active" && !this.#isSeen;
   }
 
-  /** Whether a step of a script has healed it. */
-  get isToldToHeal(): boolean {
-    return this.#isToldToHeal;
-  }
-
   start(): void {
     const { atNs } = this.#options;
-    if (atNs === null) this.#lookBefore(1);
-    else if (atNs === "told") this.#lookAhead();
+    if (atNs === null) this.#probeBefore(1);
+    else if (atNs === "told") this.#probeAhead();
     else {
-      this.#dueTimer = this.#at(atNs, () => {
+      this.#dueTimer = atMoment(this.#options.context.clock, atNs, () => {
         // Wait for a probe that is in flight.
-        if (!this.#isLooking) this.#inject();
+        if (!this.#isProbing) this.#inject();
       });
-      this.#lookAhead();
+      this.#probeAhead();
     }
   }
 
@@ -112,9 +109,9 @@ export class FaultRun {
       done();
       return;
     }
-    this.#told = done;
-    this.#isToldToBegin = true;
-    if (!this.#isLooking) this.#inject();
+    this.#onStepDone = done;
+    this.#isBegunByStep = true;
+    if (!this.#isProbing) this.#inject();
   }
 
   /** Heals now, whether or not a probe has observed the effect. A fault that is not yet injected is cancelled. */
@@ -124,8 +121,8 @@ export class FaultRun {
       done();
       return;
     }
-    this.#told = done;
-    this.#isToldToHeal = true;
+    this.#onStepDone = done;
+    this.isHealedByStep = true;
     this.#isDue = true;
     if (!this.#isInjecting) this.#heal();
   }
@@ -145,33 +142,33 @@ export class FaultRun {
     }
     if (this.phase !== "active" || this.#isHealing) return;
     if (this.#isSeen) this.#heal();
-    else if (!this.#isLooking) this.#lookDuring();
+    else if (!this.#isProbing) this.#probeDuring();
   }
 
   /** Repeats a baseline probe that already shows the effect, because a busy node may have missed the probe. */
-  #lookBefore(count: number): void {
-    this.#proof.lookBefore((isClean) => {
+  #probeBefore(count: number): void {
+    this.#proof.probeBefore((isClean) => {
       if (this.#isDue) this.#abandon();
-      else if (isClean || count >= looksBeforeMax) this.#inject();
-      else this.#again(() => this.#lookBefore(count + 1));
+      else if (isClean || count >= probesBeforeMax) this.#inject();
+      else this.#again(() => this.#probeBefore(count + 1));
     });
   }
 
   /** For a scripted fault: probes until all targets are visible and clean, or until the injection is due. */
-  #lookAhead(): void {
+  #probeAhead(): void {
     if (this.phase !== "looking") return;
     const { clock } = this.#options.context;
     if (this.#options.probesHidden !== true && isHidden(this.instance, this.#options.others())) {
-      clock.setTimer(hiddenMs, () => this.#lookAhead());
+      clock.setTimer(hiddenMs, () => this.#probeAhead());
       return;
     }
-    this.#isLooking = true;
-    this.#proof.lookBefore((isClean) => {
-      this.#isLooking = false;
+    this.#isProbing = true;
+    this.#proof.probeBefore((isClean) => {
+      this.#isProbing = false;
       if (this.phase !== "looking") return;
       const { atNs } = this.#options;
-      if (atNs === "told" ? this.#isToldToBegin : clock.now() >= (atNs ?? 0)) this.#inject();
-      else if (!isClean) this.#again(() => this.#lookAhead());
+      if (atNs === "told" ? this.#isBegunByStep : clock.now() >= (atNs ?? 0)) this.#inject();
+      else if (!isClean) this.#again(() => this.#probeAhead());
     });
   }
 
@@ -187,37 +184,38 @@ export class FaultRun {
     const effect = instance.effect as Observation;
     const knownLeader = leader === undefined ? {} : { leader };
     emit("inject", { id: this.id, fault: fault.name, targets, detail, effect, ...knownLeader });
-    this.#isLooking = true;
+    this.#isProbing = true;
     this.#isInjecting = true;
     this.#enter("active");
     fault.inject(context, instance, (error) => {
-      this.#isLooking = false;
+      this.#isProbing = false;
       this.#isInjecting = false;
       emit("injected", this.#outcome(error));
       this.#injectError = error;
       this.injectedNs = context.clock.now();
-      if (error !== null || this.#isToldToHeal) {
+      if (error !== null || this.isHealedByStep) {
         this.#heal();
         return;
       }
-      this.#tell();
+      this.#completeStep();
       const { untilNs } = this.#options;
-      if (Number.isFinite(untilNs)) this.#dueTimer = this.#at(untilNs, () => this.end());
-      this.#lookDuring();
+      if (Number.isFinite(untilNs))
+        this.#dueTimer = atMoment(context.clock, untilNs, () => this.end());
+      this.#probeDuring();
     });
   }
 
   /** Probes until the effect is observed or the heal is due. */
-  #lookDuring(): void {
-    if (this.#isHealing || this.#isLooking) return;
-    this.#isLooking = true;
-    this.#proof.lookDuring((isEffective) => {
+  #probeDuring(): void {
+    if (this.#isHealing || this.#isProbing) return;
+    this.#isProbing = true;
+    this.#proof.probeDuring((isEffective) => {
       if (this.#isHealing) return;
-      this.#isLooking = false;
-      this.#wasLookedAt = true;
+      this.#isProbing = false;
+      this.#wasProbed = true;
       this.#isSeen = isEffective;
       if (this.#isDue) this.#heal();
-      else if (!this.#isSeen) this.#again(() => this.#lookDuring());
+      else if (!this.#isSeen) this.#again(() => this.#probeDuring());
     });
   }
 
@@ -240,27 +238,27 @@ export class FaultRun {
       emit("healed", this.#outcome(error));
       this.healedNs = context.clock.now();
       this.#enter("verifying");
-      this.#tell();
-      this.#lookAfter(this.#deadlineNs());
+      this.#completeStep();
+      this.#probeAfter(this.#deadlineNs());
     });
   }
 
   /** Probes until the effect is gone. The time limit restarts while another fault hides the targets. */
-  #lookAfter(deadlineNs: number): void {
+  #probeAfter(deadlineNs: number): void {
     const left = withoutGone(this.instance, this.#options.gone());
     if (left === null) {
       this.#finish(true);
       return;
     }
     if (isHidden(left, this.#options.others())) {
-      this.#again(() => this.#lookAfter(this.#deadlineNs()));
+      this.#again(() => this.#probeAfter(this.#deadlineNs()));
       return;
     }
     const decide = (isOver: boolean): void => {
       if (isOver || this.#isPast(deadlineNs)) this.#finish(isOver);
       else this.#again(() => this.#healAgain(this.#extended(deadlineNs)));
     };
-    this.#proof.lookAfter(left, (isOver) =>
+    this.#proof.probeAfter(left, (isOver) =>
       isOver ? this.#areReady(left, decide) : decide(false),
     );
   }
@@ -268,26 +266,19 @@ export class FaultRun {
   /** A restarted node may open its port long before it passes the `ready` probe of its system file. */
   #areReady({ effect: { down = [] } }: Instance, done: (areReady: boolean) => void): void {
     const { isReady } = this.#options.context.control;
-    if (isReady === undefined || down.length === 0) {
-      done(true);
-      return;
-    }
-    collect<NodeName, boolean>(
-      down,
-      (node, next) => isReady(node, (ready) => next(null, ready)),
-      (_error, ready) => done(ready.every(Boolean)),
-    );
+    if (isReady === undefined) done(true);
+    else collectByName(down, isReady, (ready) => done(Object.values(ready).every(Boolean)));
   }
 
   /** A node may crash after its disk was healed, because of a write that failed earlier. */
   #healAgain(deadlineNs: number): void {
     const { context, fault, instance } = this.#options;
-    fault.heal(context, instance, () => this.#lookAfter(deadlineNs));
+    fault.heal(context, instance, () => this.#probeAfter(deadlineNs));
   }
 
   #finish(isOver: boolean): void {
     const judged = this.#proof.judge();
-    const isUnseen = this.#isToldToHeal && !this.#wasLookedAt;
+    const isUnseen = this.isHealedByStep && !this.#wasProbed;
     const effective = isUnseen ? null : judged.effective;
     const { restartMs } = this.#options;
     const isLate = !isOver && this.instance.effect.down !== undefined && restartMs !== undefined;
@@ -306,10 +297,6 @@ export class FaultRun {
       looks: { ...this.#proof.looks },
     });
     this.#enter("finished");
-  }
-
-  #at(ns: number, call: () => void): Timer {
-    return atMoment(this.#options.context.clock, ns, call);
   }
 
   #isPast(deadlineNs: number): boolean {
@@ -333,10 +320,10 @@ export class FaultRun {
     this.#options.context.clock.setTimer(againMs, call);
   }
 
-  #tell(): void {
-    const told = this.#told;
-    this.#told = null;
-    told?.();
+  #completeStep(): void {
+    const done = this.#onStepDone;
+    this.#onStepDone = null;
+    done?.();
   }
 
   #enter(phase: Phase): void {

@@ -28,20 +28,7 @@ export function createSharedControl(control: Control): SharedControl {
   const inTurn = createTurns();
   const nodeCalls = shareNodes(control, inTurn);
   const linkCalls = shareLinks(control, inTurn);
-  const { nodes, capabilities, probeLinks, counters, readClock, isReady, clientTraffic } = control;
-  return {
-    forInstance: (id) => ({
-      nodes,
-      capabilities,
-      probeLinks,
-      counters,
-      ...(readClock !== undefined && { readClock }),
-      ...(isReady !== undefined && { isReady }),
-      ...(clientTraffic !== undefined && { clientTraffic }),
-      ...nodeCalls(id),
-      ...linkCalls(id),
-    }),
-  };
+  return { forInstance: (id) => ({ ...control, ...nodeCalls(id), ...linkCalls(id) }) };
 }
 
 type LinkCalls = Pick<Control, "cut" | "join" | "shapeLinks" | "resetLinks">;
@@ -68,8 +55,8 @@ function shareNodes(control: Control, inTurn: Turns): (id: string) => NodeCalls 
         claims.want(node, id, true);
         call(next);
       });
-    const letGo = (claims: Claims, node: NodeName, done: Done, call: Call): void =>
-      inTurn(node, done, (next) => (claims.letGo(node, id) ? call(next) : next(null)));
+    const release = (claims: Claims, node: NodeName, done: Done, call: Call): void =>
+      inTurn(node, done, (next) => (claims.release(node, id) ? call(next) : next(null)));
     const set =
       (claims: Claims, what: string, node: NodeName, isHeal: boolean, call: Call): Call =>
       (next) => {
@@ -93,9 +80,9 @@ function shareNodes(control: Control, inTurn: Turns): (id: string) => NodeCalls 
           control.crashAt(node, point, next);
         }),
       wipe: (node, done) => inTurn(node, done, (next) => control.wipe(node, next)),
-      start: (node, done) => letGo(down, node, done, (next) => control.start(node, next)),
+      start: (node, done) => release(down, node, done, (next) => control.start(node, next)),
       pause: (node, done) => stop(paused, node, done, (next) => control.pause(node, next)),
-      resume: (node, done) => letGo(paused, node, done, (next) => control.resume(node, next)),
+      resume: (node, done) => release(paused, node, done, (next) => control.resume(node, next)),
       setClock: (node, setting, done) => {
         const isTrue = setting.offsetMs === 0 && setting.rate === 1;
         const call: Call = (next) => control.setClock(node, setting, next);
@@ -127,7 +114,7 @@ function shareLinks(control: Control, inTurn: Turns): (id: string) => LinkCalls 
       }),
     join: (links, done) =>
       inTurn("links", done, (next) => {
-        const free = links.filter((link) => cuts.letGo(linkKey(link), id));
+        const free = links.filter((link) => cuts.release(linkKey(link), id));
         if (free.length > 0) control.join(free, next);
         else next(null);
       }),
@@ -155,12 +142,9 @@ function heaviest<Wish extends object>(wishes: ReadonlyMap<string, Wish>): Wish 
 }
 
 function heavier<Wish extends object>(one: Wish, other: Wish): Wish {
-  const fields = Object.keys(one) as (keyof Wish)[];
-  const heavy = fields.map((field) => [
-    field,
-    one[field] > other[field] ? one[field] : other[field],
-  ]);
-  return Object.fromEntries(heavy) as Wish;
+  const merged = { ...one };
+  for (const field in one) if (other[field] > one[field]) merged[field] = other[field];
+  return merged;
 }
 
 /** Runs the calls for one key (a node, or "links") in sequence, waiting for each to finish. */
@@ -205,7 +189,7 @@ class Claims<Wish = true> {
   }
 
   /** Releases the claim. Returns true if no other holder remains. */
-  letGo(thing: string, id: string): boolean {
+  release(thing: string, id: string): boolean {
     this.want(thing, id, null);
     return this.of(thing).size === 0;
   }

@@ -7,7 +7,7 @@ import { castRoles, withCast } from "../targets/roles.ts";
 import type { FaultRun } from "./fault-run.ts";
 
 /** The polling interval while waiting for a leader. */
-const askAgainMs = 50;
+const pollMs = 50;
 
 export type StepsPlayerOptions = Required<Pick<NemesisSpec, "steps">> &
   Pick<NemesisSpec, "everyMs"> & {
@@ -53,13 +53,13 @@ export class StepsPlayer {
       this.#count += 1;
       this.#startedMs = this.#nowMs();
       this.#enter(leader, null, 0);
-      this.#play(0);
+      this.#runStep(0);
     };
     this.#after(delayMs, () =>
       this.#options.askLeader(null, (leader) => {
         if (this.#isStopped) return;
         if (leader !== null || !this.#options.steps.some(isAboutLeaders)) begin(leader);
-        else this.#after(askAgainMs, () => this.#untilLeader(null, begin));
+        else this.#after(pollMs, () => this.#untilLeader(null, begin));
       }),
     );
   }
@@ -70,15 +70,15 @@ export class StepsPlayer {
     this.#timer?.cancel();
   }
 
-  #play(at: number): void {
+  #runStep(at: number): void {
     const step = this.#options.steps[at];
     if (step === undefined) {
-      this.#playAgain();
+      this.#repeat();
       return;
     }
     const act = (): void =>
       this.#after(drawMs(step.afterMs, this.#options.rng), () =>
-        this.#act(step.act, () => this.#play(at + 1)),
+        this.#act(step.act, () => this.#runStep(at + 1)),
       );
     if (step.until === undefined) {
       act();
@@ -115,7 +115,7 @@ export class StepsPlayer {
   }
 
   /** Repeats the script. When the repetition is due, it first heals the faults that the script left active. */
-  #playAgain(): void {
+  #repeat(): void {
     const { everyMs, endMs } = this.#options;
     if (everyMs === undefined) return;
     const lastedMs = this.#nowMs() - this.#startedMs;
@@ -131,14 +131,14 @@ export class StepsPlayer {
 
   #untilFinished(done: () => void): void {
     if ([...this.#runs.values()].every(({ phase }) => phase === "finished")) done();
-    else this.#after(askAgainMs, () => this.#untilFinished(done));
+    else this.#after(pollMs, () => this.#untilFinished(done));
   }
 
   #untilLeader(but: NodeName | null, done: (leader: NodeName) => void): void {
     this.#options.askLeader(but, (leader) => {
       if (this.#isStopped) return;
       if (leader !== null) done(leader);
-      else this.#after(askAgainMs, () => this.#untilLeader(but, done));
+      else this.#after(pollMs, () => this.#untilLeader(but, done));
     });
   }
 

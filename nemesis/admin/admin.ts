@@ -20,7 +20,7 @@ export function createAdmin(
     // Skip paused nodes, which would delay the probe.
     look: (done) =>
       askAll(known.nodes, new Set(marked(known.effects(), "paused")), context, (probes) => {
-        const lead = leaderAmong(known.nodes, probes);
+        const lead = leaderAmong(probes);
         done(lead === null || lead.term < termMin ? null : lead);
       }),
     order: ({ leader: by, term }, order, done) => {

@@ -1,9 +1,11 @@
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Order } from "../../cluster/interfaces/subject.ts";
-import type { FaultContext, Lead } from "../fault.ts";
+import type { Admin, FaultContext, Lead } from "../fault.ts";
 
 /** A node's membership state. */
 export type Standing = "voter" | "learner" | "removed";
+
+type Context = Pick<FaultContext, "clock"> & { readonly admin: Pick<Admin, "look" | "order"> };
 
 const stepsMax = 8;
 /** A change waits for the one before it, and a learner must catch up. */
@@ -17,12 +19,7 @@ const pauseMs = 100;
  * A leader is asked to transfer leadership first, as an administrator would. If that fails, it is removed anyway.
  */
 export function changeMember(
-  {
-    admin,
-    clock,
-  }: Pick<FaultContext, "clock"> & {
-    readonly admin: Pick<FaultContext["admin"], "look" | "order">;
-  },
+  { admin, clock }: Context,
   node: NodeName,
   wanted: Standing,
   done: (error: Error | null) => void,
@@ -66,7 +63,7 @@ function heirOf({ leader, members }: Lead, node: NodeName): NodeName | null {
 
 /** Null if there is no leader, or the leader does not report its members. */
 export function standingOf(lead: Lead | null, node: NodeName): Standing | null {
-  if (lead?.members === null || lead?.members === undefined) return null;
+  if (!lead?.members) return null;
   const { voters, learners } = lead.members;
   if (voters.includes(node)) return "voter";
   return learners.includes(node) ? "learner" : "removed";

@@ -1,4 +1,4 @@
-import { byName, collect, forEach } from "../../cluster/interfaces/callbacks.ts";
+import { byName, collectByName, forEach } from "../../cluster/interfaces/callbacks.ts";
 import type { ClockSetting, Done } from "../../cluster/interfaces/control.ts";
 import type { Json, NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Fault, FaultContext, Instance } from "../fault.ts";
@@ -85,8 +85,8 @@ export const fault: Fault = {
 
   effectOf({ targets, detail, effect: { skewed = [] } }) {
     const settings = targets.flatMap((node) => {
-      const told = detail[node] as Partial<ClockSetting> | undefined;
-      const setting = told && { offsetMs: 0, rate: 1, ...told };
+      const written = detail[node] as Partial<ClockSetting> | undefined;
+      const setting = written && { offsetMs: 0, rate: 1, ...written };
       return setting === undefined ? skewed.filter((one) => one.node === node) : { node, setting };
     });
     const isSeen = settings.some(({ setting }) => isVisible(setting));
@@ -96,16 +96,16 @@ export const fault: Fault = {
   inject({ control, clock }, instance, done) {
     const { detail, effect } = instance;
     const skewed = effect.skewed ?? [];
-    const lie: SetClocks = (set) =>
+    const skew = (set: Done): void =>
       forEach(skewed, ({ node, setting }, next) => control.setClock(node, setting, next), set);
     const strobeMs = Number(detail["strobeMs"] ?? 0);
     if (strobeMs > 0) {
       startStrobe(clock, instance, strobeMs, (count) => {
-        if (count % 2 === 0) lie(ignore);
+        if (count % 2 === 0) skew(ignore);
         else setTrue(control, skewed, ignore);
       });
     }
-    lie(done);
+    skew(done);
   },
 
   heal({ control }, instance, done) {
@@ -114,15 +114,9 @@ export const fault: Fault = {
   },
 
   probe(context, { targets }, done) {
-    collect<NodeName, Reading | null>(
-      targets,
-      (node, next) => readTwice(context, node, (reading) => next(null, reading)),
-      (error, readings) =>
-        done(
-          error,
-          byName(targets, (_, at) => readings[at] ?? null),
-        ),
-    );
+    const read = (node: NodeName, next: (reading: Reading | null) => void): void =>
+      readTwice(context, node, next);
+    collectByName(targets, read, (readings) => done(null, readings));
   },
 
   judge({ effect, detail }, looks) {
@@ -158,7 +152,6 @@ export const fault: Fault = {
   },
 };
 
-type SetClocks = (done: Done) => void;
 type Skewed = NonNullable<Instance["effect"]["skewed"]>;
 
 function setTrue(control: FaultContext["control"], skewed: Skewed, done: Done): void {
@@ -186,23 +179,23 @@ type Read = Omit<Reading, "rate" | "rateBound">;
 
 function readOnce(context: FaultContext, node: NodeName, done: (read: Read | null) => void): void {
   const { clock, control } = context;
-  const askedNs = clock.now();
-  const tell = (wallMs: number | null | undefined): void => {
+  const sentNs = clock.now();
+  const onRead = (wallMs: number | null | undefined): void => {
     if (wallMs === null || wallMs === undefined) {
       done(null);
       return;
     }
-    const halfTripMs = (clock.now() - askedNs) / 2e6;
+    const halfTripMs = (clock.now() - sentNs) / 2e6;
     done({
-      atMs: askedNs / 1e6 + halfTripMs,
+      atMs: sentNs / 1e6 + halfTripMs,
       skewMs: wallMs - (clock.wallMs() - halfTripMs),
       boundMs: halfTripMs + 1,
     });
   };
-  if (control.readClock !== undefined) control.readClock(node, (_error, wallMs) => tell(wallMs));
+  if (control.readClock !== undefined) control.readClock(node, (_error, wallMs) => onRead(wallMs));
   else
     askStatus(context, node, (probe) =>
-      tell(probe.kind === "answers" ? probe.status.wallMs : null),
+      onRead(probe.kind === "answers" ? probe.status.wallMs : null),
     );
 }
 

@@ -1,16 +1,7 @@
 import { inTurn } from "../../cluster/interfaces/callbacks.ts";
-import type { CrashPoint } from "../../cluster/interfaces/control.ts";
+import { crashPoints } from "../../cluster/interfaces/control.ts";
 import type { Fault } from "../fault.ts";
 import { stopFault } from "./shared/stop-fault.ts";
-
-const points = [
-  "before-append",
-  "after-append",
-  "before-send",
-  "after-send",
-  "before-replace",
-  "after-replace",
-] as const satisfies readonly CrashPoint[];
 
 /**
  * Kills its targets when they next reach a given point, such as between a write and its response or before a snapshot is
@@ -25,13 +16,13 @@ export const fault: Fault = stopFault({
   needs: "crash-point",
   words: {
     point: {
-      values: points,
+      values: crashPoints,
       description:
         "The point in its disk or network I/O at which a node crashes. Default: chosen at random.",
     },
   },
   stop: (control, node, done, { point }) =>
-    control.crashAt(node, points.find((word) => word === point) ?? "before-append", done),
+    control.crashAt(node, crashPoints.find((word) => word === point) ?? "before-append", done),
   start: (control, node, done) =>
     inTurn(
       [(next) => control.crashAt(node, null, next), (next) => control.start(node, next)],
@@ -39,6 +30,6 @@ export const fault: Fault = stopFault({
     ),
   counter: "crashes",
   isStopped: (_answers, isCounted) => isCounted,
-  tell: (answers, _hits, { point }, isStopped) =>
+  evidence: (answers, _hits, { point }, isStopped) =>
     `${isStopped ? "crashed" : "no crash observed"} ${point}; ${answers}`,
 });

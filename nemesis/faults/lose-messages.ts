@@ -8,7 +8,7 @@ import { drawNodes, nodesSchema } from "../targets/select-nodes.ts";
 /** Status requests per target in one probe. With 10% loss, about 9 probes in 10 see at least one loss. */
 const burst = 20;
 /** Probing two targets is enough, and every probe adds traffic. */
-const askedMax = 2;
+const probedMax = 2;
 /** Zero losses count as "no effect" only if this many were expected. That happens by chance in one probe in 20,000. */
 const lossesExpectedMin = 10;
 const noLoss = "requests and replies are both 0%";
@@ -73,15 +73,15 @@ export const fault: Fault = {
       probeClientTraffic(control.clientTraffic, targets, done);
       return;
     }
-    const asked = targets.slice(0, askedMax);
-    const unanswered = new Map(asked.map((node) => [node, 0]));
-    const requests = asked.flatMap((node) => new Array<string>(burst).fill(node));
-    const ask = (node: string, next: Done): void =>
+    const probed = targets.slice(0, probedMax);
+    const unanswered = new Map(probed.map((node) => [node, 0]));
+    const requests = probed.flatMap((node) => new Array<string>(burst).fill(node));
+    const send = (node: string, next: Done): void =>
       status(node, ({ kind }) => {
         if (kind !== "answers") unanswered.set(node, (unanswered.get(node) ?? 0) + 1);
         next(null);
       });
-    forEach(requests, ask, () => done(null, Object.fromEntries(unanswered)));
+    forEach(requests, send, () => done(null, Object.fromEntries(unanswered)));
   },
 
   judge({ targets, detail }, looks) {
@@ -92,12 +92,12 @@ export const fault: Fault = {
     const before = countLost(looks.before);
     const during = countLost(looks.during, isHeavy);
     const after = countLost(looks.after);
-    const isSeen = before.asked > 0 && during.lost > 0 && shareOf(during) >= 2 * shareOf(before);
+    const isSeen = before.sent > 0 && during.lost > 0 && shareOf(during) >= 2 * shareOf(before);
     // Any other source of message loss hides this fault.
-    const isTelling = before.lost === 0 && during.asked * permille >= lossesExpectedMin * 1000;
+    const isConclusive = before.lost === 0 && during.sent * permille >= lossesExpectedMin * 1000;
     return {
-      effective: isSeen || (isTelling ? false : null),
-      healed: after.asked > 0 && shareOf(after) <= shareOf(before),
+      effective: isSeen || (isConclusive ? false : null),
+      healed: after.sent > 0 && shareOf(after) <= shareOf(before),
       evidence: () =>
         `status requests without a response: before ${describe(before)}, ` +
         `during ${describe(during)}, after ${describe(after)}`,
@@ -105,20 +105,20 @@ export const fault: Fault = {
   },
 };
 
-type Lost = { readonly lost: number; readonly asked: number };
+type Lost = { readonly lost: number; readonly sent: number };
 
 /** A node that never responds is treated as down and left out, unless the fault drops nearly all messages. */
 function countLost(look: Observation, isHeavy = false): Lost {
   const counts = Object.values(look).map(Number);
   const shown = counts.filter((unanswered) => isHeavy || unanswered < burst);
   const lost = shown.reduce((sum, unanswered) => sum + unanswered, 0);
-  return { lost, asked: shown.length * burst };
+  return { lost, sent: shown.length * burst };
 }
 
-function shareOf({ lost, asked }: Lost): number {
-  return asked === 0 ? 0 : lost / asked;
+function shareOf({ lost, sent }: Lost): number {
+  return sent === 0 ? 0 : lost / sent;
 }
 
-function describe({ lost, asked }: Lost): string {
-  return asked === 0 ? "not measured" : `${lost} of ${asked}`;
+function describe({ lost, sent }: Lost): string {
+  return sent === 0 ? "not measured" : `${lost} of ${sent}`;
 }

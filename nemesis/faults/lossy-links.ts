@@ -41,6 +41,6 @@ export const fault: Fault = linkFault({
     hit: ["framesLost", "framesDuplicated"],
     chancePermille: ({ lossPermille, duplicatePermille }) =>
       Math.min(1000, Number(lossPermille ?? 0) + Number(duplicatePermille ?? 0)),
-    tell: (hits) => `the network dropped or duplicated ${hits} messages`,
+    evidence: (hits) => `the network dropped or duplicated ${hits} messages`,
   }),
 });

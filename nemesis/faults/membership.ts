@@ -1,4 +1,5 @@
 import { forEach } from "../../cluster/interfaces/callbacks.ts";
+import type { Done } from "../../cluster/interfaces/control.ts";
 import { changeMember, type Standing, standingOf } from "../admin/change-member.ts";
 import type { ClusterView, Fault, Instance, Observation } from "../fault.ts";
 import { describeOrders, doneIn, leadIn, probeOrders } from "../probes/order-probe.ts";
@@ -46,12 +47,9 @@ export const fault: Fault = {
 
   /** A change that cannot be made is not an injection failure. The probes report that it did not happen. */
   inject(context, instance, done) {
-    const { targets } = instance;
-    forEach(
-      targets,
-      (node, next) => changeMember(context, node, wantedOf(instance), () => next(null)),
-      done,
-    );
+    const change = (node: string, next: Done): void =>
+      changeMember(context, node, wantedOf(instance), () => next(null));
+    forEach(instance.targets, change, done);
   },
 
   heal(context, { targets }, done) {

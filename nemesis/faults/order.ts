@@ -1,5 +1,5 @@
 import { forEach } from "../../cluster/interfaces/callbacks.ts";
-import type { Fault, Instance, Observation } from "../fault.ts";
+import type { Fault } from "../fault.ts";
 import { drawEntry, orListOf } from "../targets/draw-words.ts";
 import { drawNodes, nodesSchema } from "../targets/select-nodes.ts";
 
@@ -48,23 +48,14 @@ export const fault: Fault = {
     done(null, { carriedOut: admin.carriedOut() });
   },
 
-  judge(instance, { during }) {
+  judge({ targets, detail }, { during }) {
+    const nodes = (during["carriedOut"] ?? []) as readonly string[];
+    const outcome =
+      nodes.length === 0 ? "did not succeed on any node" : `succeeded on ${nodes.join(", ")}`;
     return {
-      effective: instance.targets.every((node) => carriedOutIn(during).includes(node)),
+      effective: targets.every((node) => nodes.includes(node)),
       healed: true,
-      evidence: () => describe(instance, during),
+      evidence: () => `${detail["order"]} ${outcome}`,
     };
   },
 };
-
-function carriedOutIn(look: Observation): readonly string[] {
-  return (look["carriedOut"] ?? []) as readonly string[];
-}
-
-function describe({ detail }: Instance, during: Observation): string {
-  const nodes = carriedOutIn(during);
-  const order = String(detail["order"]);
-  return nodes.length === 0
-    ? `${order} did not succeed on any node`
-    : `${order} succeeded on ${nodes.join(", ")}`;
-}

@@ -25,5 +25,5 @@ export const fault: Fault = stopFault({
   stop: (control, node, done, { survives }) =>
     control.losePower(node, survivals.find((word) => word === survives) ?? "none", done),
   counter: "powerLosses",
-  tell: (answers, hits) => `${answers}; ${hits} power losses`,
+  evidence: (answers, hits) => `${answers}; ${hits} power losses`,
 });

@@ -19,7 +19,7 @@ export const fault: Fault = {
     draw: (_parameters, rng) => ({ everyMs: rng.int(everyMinMs, everyMaxMs) }),
     ...provenByCounters("reset", {
       hit: ["linksReset"],
-      tell: (hits) => `the network reset connections ${hits} times`,
+      evidence: (hits) => `the network reset connections ${hits} times`,
     }),
   }),
   needs: "reset-links",

@@ -44,6 +44,6 @@ export const fault: Fault = linkFault({
   },
   ...provenByCounters("slow", {
     hit: ["framesDelayed"],
-    tell: (hits) => `the network delayed ${hits} messages`,
+    evidence: (hits) => `the network delayed ${hits} messages`,
   }),
 });

@@ -2,12 +2,12 @@ import type { NemesisSpec, Step } from "./nemesis-spec.ts";
 
 /** The distinct fault types in a schedule, whether random or scripted. */
 export function faultKinds({ faults, script = [], steps = [] }: NemesisSpec): string[] {
-  const asked = [
+  const entries = [
     ...faults,
     ...script.filter((step) => step.action === "inject"),
     ...steps.flatMap(({ act }) => (act?.kind === "inject" ? act : [])),
   ];
-  return [...new Set(asked.map(({ fault }) => fault))];
+  return [...new Set(entries.map(({ fault }) => fault))];
 }
 
 /** The schedule without these fault types. For a script, their heals are removed too. */

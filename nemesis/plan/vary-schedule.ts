@@ -1,3 +1,4 @@
+import { mapValues } from "../../cluster/interfaces/callbacks.ts";
 import type { Json } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import { rangeIn } from "../targets/draw-numbers.ts";
@@ -35,12 +36,9 @@ function drawEntry(entry: FaultSpec, runPace: number, rng: Rng): FaultSpec {
     ...entry,
     ...(everyMs !== undefined && { everyMs: scaled(everyMs, pace, 16) }),
     forMs: scaled(entry.forMs, rng.pick(lengths), 4),
-    parameters: Object.fromEntries(
-      Object.entries(entry.parameters).map(([name, value]) => [
-        name,
-        // Keep all groups: dropping one would give a different partition, or none.
-        name === "groups" ? value : narrowed(value, rng.fork(name)),
-      ]),
+    // Keep all groups: dropping one would give a different partition, or none.
+    parameters: mapValues(entry.parameters, (value, name) =>
+      name === "groups" ? value : narrowed(value, rng.fork(name)),
     ),
   };
 }

@@ -43,24 +43,20 @@ export function probeCounters(
       done(error, {});
       return;
     }
-    clock.setTimer(readsApartMs, () =>
-      collect<NodeName, Count>(nodes, read, (laterError, second) =>
-        done(
-          laterError,
-          byName(nodes, (_, at) => {
-            const { met: last, hit: hits } = second[at] ?? none;
-            return { met: last, hit: hits, meeting: last - (first[at] ?? none).met };
-          }),
-        ),
-      ),
-    );
+    const readAgain = (): void =>
+      collect<NodeName, Count>(nodes, read, (laterError, second) => {
+        const counts = byName(nodes, (_, at) => {
+          const last = second[at] ?? none;
+          return { met: last.met, hit: last.hit, meeting: last.met - (first[at] ?? none).met };
+        });
+        done(laterError, counts);
+      });
+    clock.setTimer(readsApartMs, readAgain);
   });
 }
 
 function sum(counters: Counters, names: readonly Counter[]): number {
-  let total = 0;
-  for (const name of names) total += counters[name];
-  return total;
+  return names.reduce((total, name) => total + counters[name], 0);
 }
 
 /**
@@ -103,13 +99,13 @@ export function provenByCounters(
   mark: "slow" | "lossy" | "reset",
   {
     chancePermille = () => 1000,
-    tell,
+    evidence,
     ...counted
   }: Counted & {
     /** The probability that a frame is hit, in thousandths. Default: 1000. */
     readonly chancePermille?: (detail: Observation) => number;
     /** Describes the hits in a sentence. */
-    readonly tell: (hits: string) => string;
+    readonly evidence: (hits: string) => string;
   },
 ): Pick<Fault, "probe" | "judge"> {
   return {
@@ -120,7 +116,7 @@ export function provenByCounters(
     judge: ({ detail }, looks) => ({
       effective: wasHit(looks, chancePermille(detail)),
       healed: isQuiet(looks.after),
-      evidence: () => tell(describeHits(looks)),
+      evidence: () => evidence(describeHits(looks)),
     }),
   };
 }

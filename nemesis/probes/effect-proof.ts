@@ -23,9 +23,9 @@ export class EffectProof {
   }
 
   /** Reports whether the baseline is free of the effect. A failed probe reports false. */
-  lookBefore(done: (isClean: boolean) => void): void {
+  probeBefore(done: (isClean: boolean) => void): void {
     const { fault, instance } = this.#options;
-    this.#look(instance, "before", (look) =>
+    this.#probe(instance, "before", (look) =>
       done(
         look !== null &&
           (fault.isClean?.(look) ?? this.judge({ during: look, after: look }).healed),
@@ -34,15 +34,15 @@ export class EffectProof {
   }
 
   /** Reports whether the effect is present. */
-  lookDuring(done: (isEffective: boolean) => void): void {
-    this.#look(this.#options.instance, "during", (look) =>
+  probeDuring(done: (isEffective: boolean) => void): void {
+    this.#probe(this.#options.instance, "during", (look) =>
       done(look !== null && this.judge({ after: look }).effective === true),
     );
   }
 
   /** Reports whether the effect is gone from `left`, the part of the instance that can still heal. */
-  lookAfter(left: Instance, done: (isHealed: boolean) => void): void {
-    this.#look(left, "after", (look) => done(look !== null && this.judge({}, left).healed));
+  probeAfter(left: Instance, done: (isHealed: boolean) => void): void {
+    this.#probe(left, "after", (look) => done(look !== null && this.judge({}, left).healed));
   }
 
   /** Evaluates the observations so far. Those in `given` override the recorded ones. */
@@ -52,12 +52,12 @@ export class EffectProof {
   }
 
   /** Passes null if the probe failed. The caller decides what that means. */
-  #look(instance: Instance, when: keyof Looks, onLook: (look: Observation | null) => void): void {
+  #probe(instance: Instance, when: keyof Looks, done: (look: Observation | null) => void): void {
     const { context, fault, others, gone } = this.#options;
     const left = withoutGone(instance, gone()) ?? instance;
     fault.probe(context, visiblePart(left, others()), (error, look) => {
       if (error === null) this.looks[when] = look;
-      onLook(error === null ? look : null);
+      done(error === null ? look : null);
     });
   }
 }

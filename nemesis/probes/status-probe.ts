@@ -1,4 +1,4 @@
-import { byName, collect } from "../../cluster/interfaces/callbacks.ts";
+import { collectByName } from "../../cluster/interfaces/callbacks.ts";
 import type { Json, Timer } from "../../cluster/interfaces/node-env.ts";
 import type { StatusProbe } from "../../cluster/interfaces/subject.ts";
 import type { Fault, FaultContext, Looks, Observation } from "../fault.ts";
@@ -16,13 +16,13 @@ export function askStatus(
   node: string,
   done: (probe: StatusProbe) => void,
 ): void {
-  let asked = 0;
+  let sent = 0;
   let silent = 0;
   let isDone = false;
   let next: Timer | null = null;
-  const ask = (): void => {
-    asked += 1;
-    next = asked < copies ? clock.setTimer(copiesApartMs, ask) : null;
+  const send = (): void => {
+    sent += 1;
+    next = sent < copies ? clock.setTimer(copiesApartMs, send) : null;
     status(node, (probe) => {
       if (probe.kind === "silent") silent += 1;
       if (isDone || (probe.kind === "silent" && silent < copies)) return;
@@ -31,7 +31,7 @@ export function askStatus(
       done(probe);
     });
   };
-  ask();
+  send();
 }
 
 /**
@@ -39,14 +39,10 @@ export function askStatus(
  * `answers`, `refused` or `silent`.
  */
 export const probeStatus: Fault["probe"] = (context, { targets }, done) => {
-  collect<string, string>(
+  collectByName<string>(
     targets,
-    (node, next) => askStatus(context, node, ({ kind }) => next(null, kind)),
-    (error, kinds) =>
-      done(
-        error,
-        byName(targets, (_, at) => kinds[at] ?? "silent"),
-      ),
+    (node, next) => askStatus(context, node, ({ kind }) => next(kind)),
+    (kinds) => done(null, kinds),
   );
 };
 

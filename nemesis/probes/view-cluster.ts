@@ -1,4 +1,4 @@
-import { collect } from "../../cluster/interfaces/callbacks.ts";
+import { collectByName } from "../../cluster/interfaces/callbacks.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { StatusProbe } from "../../cluster/interfaces/subject.ts";
 import { type Effect, marked } from "../effect.ts";
@@ -15,15 +15,16 @@ export type Known = {
   readonly voters?: readonly NodeName[];
 };
 
+/** The result of a status request to each node. */
+type Probes = Readonly<Record<NodeName, StatusProbe>>;
+
 /** Requests the status of every node that could respond. The rest of the view comes from `effects`. */
 export function viewCluster(
   known: Known,
   context: Pick<FaultContext, "status" | "clock">,
   done: (view: ClusterView) => void,
 ): void {
-  const effects = known.effects();
-  const mute = new Set([...marked(effects, "paused"), ...marked(effects, "retired")]);
-  askAll(known.nodes, mute, context, (probes) => done(viewOf(known, probes)));
+  askAll(known.nodes, muteOf(known), context, (probes) => done(viewOf(known, probes)));
 }
 
 /** Finds the node that claims to lead in the highest term, ignoring `but`. Null if there is none. */
@@ -33,12 +34,15 @@ export function askLeader(
   but: NodeName | null,
   done: (leader: NodeName | null) => void,
 ): void {
-  const effects = known.effects();
-  const mute = new Set([...marked(effects, "paused"), ...marked(effects, "retired")]);
+  const mute = muteOf(known);
   if (but !== null) mute.add(but);
-  askAll(known.nodes, mute, context, (probes) =>
-    done(leaderAmong(known.nodes, probes)?.leader ?? null),
-  );
+  askAll(known.nodes, mute, context, (probes) => done(leaderAmong(probes)?.leader ?? null));
+}
+
+/** The nodes that are known not to respond. */
+function muteOf(known: Known): Set<NodeName> {
+  const effects = known.effects();
+  return new Set([...marked(effects, "paused"), ...marked(effects, "retired")]);
 }
 
 /** Collects the status of all nodes, in order. Nodes in `mute` get no request and count as silent. */
@@ -46,27 +50,18 @@ export function askAll(
   nodes: readonly NodeName[],
   mute: ReadonlySet<NodeName>,
   context: Pick<FaultContext, "status" | "clock">,
-  done: (probes: readonly (StatusProbe | null)[]) => void,
+  done: (probes: Probes) => void,
 ): void {
-  collect<NodeName, StatusProbe>(
-    nodes,
-    (node, next) => {
-      if (mute.has(node)) next(null, { kind: "silent" });
-      else askStatus(context, node, (probe) => next(null, probe));
-    },
-    (_error, probes) => done(probes),
-  );
+  const request = (node: NodeName, next: (probe: StatusProbe) => void): void =>
+    mute.has(node) ? next({ kind: "silent" }) : askStatus(context, node, next);
+  collectByName(nodes, request, done);
 }
 
-/** The node that claims to lead in the highest term, or null. `probes` is the result of `askAll`. */
-export function leaderAmong(
-  nodes: readonly NodeName[],
-  probes: readonly (StatusProbe | null)[],
-): Lead | null {
+/** The node that claims to lead in the highest term, or null. */
+export function leaderAmong(probes: Probes): Lead | null {
   let lead: Lead | null = null;
-  for (const [at, leader] of nodes.entries()) {
-    const probe = probes[at];
-    if (probe?.kind !== "answers") continue;
+  for (const [leader, probe] of Object.entries(probes)) {
+    if (probe.kind !== "answers") continue;
     const { role, term = 0, members = null } = probe.status;
     // The single node of a subject without elections counts as the leader.
     const isLeading = role === "leader" || role === "single";
@@ -77,16 +72,16 @@ export function leaderAmong(
 
 /** The view of a healthy cluster. A script that chooses its own targets ignores other active faults. */
 export function wholeView({ nodes, voters, atlas }: Known, leader: NodeName | null): ClusterView {
-  const view = viewOf({ nodes, atlas, effects: () => [], ...(voters && { voters }) }, []);
+  const view = viewOf({ nodes, atlas, effects: () => [], ...(voters && { voters }) }, {});
   return { ...view, leader };
 }
 
-/** `probes` is in the order of `nodes`. A node that refuses connections is down, whatever stopped it. */
-function viewOf(known: Known, probes: readonly (StatusProbe | null)[]): ClusterView {
+/** A node that refuses connections is down, whatever stopped it. */
+function viewOf(known: Known, probes: Probes): ClusterView {
   const { nodes, atlas } = known;
   const effects = known.effects();
-  const lead = leaderAmong(nodes, probes);
-  const refusing = nodes.filter((_, at) => probes[at]?.kind === "refused");
+  const lead = leaderAmong(probes);
+  const refusing = nodes.filter((node) => probes[node]?.kind === "refused");
   return {
     nodes,
     leader: lead?.leader ?? null,

@@ -9,10 +9,8 @@ import { majoritySize } from "./majority-size.ts";
 
 /** Cuts one node off from all others, both ways. */
 export function isolate(nodes: readonly NodeName[], victim: NodeName): Link[] {
-  return between(
-    [victim],
-    nodes.filter((node) => node !== victim),
-  );
+  const others = nodes.filter((node) => node !== victim);
+  return between([victim], others);
 }
 
 /** Separates the first half of the nodes from the rest. With an odd count, the first half is smaller. */

@@ -1,3 +1,4 @@
+import { mapValues } from "../../cluster/interfaces/callbacks.ts";
 import type { Json, NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Observation } from "../fault.ts";
@@ -40,9 +41,7 @@ export function withCast(parameters: Observation, cast: Cast): Observation {
     if (Array.isArray(value)) return value.map(put);
     return roles.map((role) => (role === value ? cast[role] : undefined)).find(Boolean) ?? value;
   };
-  const entries = Object.entries(parameters).map(([name, value]) => [
-    name,
+  return mapValues(parameters, (value, name) =>
     nodeParameters.some((known) => known === name) ? put(value) : value,
-  ]);
-  return Object.fromEntries(entries);
+  );
 }

@@ -74,15 +74,12 @@ export function selectNodes(
       return draw(view.nodes.length);
     default: {
       const known = view.nodes.filter((node) => selector.includes(node));
-      if (known.length < selector.length) return `unknown node ${unknownOf(selector, known)}`;
+      const unknown = selector.filter((node) => !known.includes(node));
+      if (known.length < selector.length) return `unknown node ${unknown.join(", ")}`;
       const left = known.filter((node) => candidates.includes(node));
       return left.length === 0 ? whyNone(known, excluded) : left;
     }
   }
-}
-
-function unknownOf(names: readonly NodeName[], known: readonly NodeName[]): string {
-  return names.filter((name) => !known.includes(name)).join(", ");
 }
 
 function whyNone(nodes: readonly NodeName[], excluded: (node: NodeName) => string | null): string {

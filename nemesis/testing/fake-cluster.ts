@@ -64,27 +64,23 @@ function endsNode(disk: DiskShape | null): boolean {
 const standings = { add: "learner", promote: "voter", remove: "removed" } as const;
 const trueClock: ClockSetting = { offsetMs: 0, rate: 1 };
 const noLoss: MessageLoss = { requestsPermille: 0, repliesPermille: 0 };
+const healthyNode: Node = {
+  isDown: false,
+  standing: "voter",
+  isPaused: false,
+  answersFromNs: 0,
+  clock: trueClock,
+  clockSinceNs: 0,
+  loss: noLoss,
+  disk: null,
+};
 
 /** The cluster has a virtual clock that advances only on request. `seed` decides which messages are lost. */
 export function createFakeCluster(seed: number | string = 1): FakeCluster {
   const names = fiveNodes;
   const clock = createVirtualClock();
   const rng = createRng(seed);
-  const nodes = new Map<NodeName, Node>(
-    names.map((name) => [
-      name,
-      {
-        isDown: false,
-        standing: "voter",
-        isPaused: false,
-        answersFromNs: 0,
-        clock: trueClock,
-        clockSinceNs: 0,
-        loss: noLoss,
-        disk: null,
-      },
-    ]),
-  );
+  const nodes = new Map(names.map((name) => [name, { ...healthyNode }]));
   const cutLinks = new Set<string>();
   const shapes = new Map<string, LinkShape>();
   const tally = createFakeCounters(clock, (name) => ({
@@ -134,13 +130,17 @@ export function createFakeCluster(seed: number | string = 1): FakeCluster {
   }
 
   function control(): Control {
+    const change = (what: string, fields: Partial<Node>) => (name: NodeName, done: Done) =>
+      call(`${what} ${name}`, done, () => Object.assign(nodeOf(name), fields));
+    const stop = (name: NodeName, counter: keyof Counters): void => {
+      nodeOf(name).isDown = true;
+      tally.add(name, counter);
+    };
     return {
       nodes: names,
       capabilities: new Set(allCapabilities),
-      kill: (name, done) =>
-        call(`kill ${name}`, done, () => Object.assign(nodeOf(name), { isDown: true })),
-      terminate: (name, done) =>
-        call(`terminate ${name}`, done, () => Object.assign(nodeOf(name), { isDown: true })),
+      kill: change("kill", { isDown: true }),
+      terminate: change("terminate", { isDown: true }),
       start: (name, done) =>
         call(`start ${name}`, done, () => {
           const node = nodeOf(name);
@@ -148,10 +148,8 @@ export function createFakeCluster(seed: number | string = 1): FakeCluster {
           node.answersFromNs = clock.now() + bootMs * 1e6;
           node.isDown = endsNode(node.disk);
         }),
-      pause: (name, done) =>
-        call(`pause ${name}`, done, () => Object.assign(nodeOf(name), { isPaused: true })),
-      resume: (name, done) =>
-        call(`resume ${name}`, done, () => Object.assign(nodeOf(name), { isPaused: false })),
+      pause: change("pause", { isPaused: true }),
+      resume: change("resume", { isPaused: false }),
       cut: (links, done) =>
         call(`cut ${links.map(linkKey)}`, done, () => {
           for (const link of links) cutLinks.add(linkKey(link));
@@ -171,26 +169,6 @@ export function createFakeCluster(seed: number | string = 1): FakeCluster {
           const isNone = loss.requestsPermille === 0 && loss.repliesPermille === 0;
           nodeOf(name).loss = isNone ? noLoss : loss;
         }),
-      ...simulated(),
-      probeLinks,
-    };
-  }
-
-  type Simulated =
-    | "shapeLinks"
-    | "resetLinks"
-    | "setDisk"
-    | "losePower"
-    | "crashAt"
-    | "wipe"
-    | "counters";
-
-  function simulated(): Pick<Control, Simulated> {
-    const stop = (name: NodeName, counter: keyof Counters): void => {
-      nodeOf(name).isDown = true;
-      tally.add(name, counter);
-    };
-    return {
       shapeLinks: (links, shape, done) =>
         call(`shapeLinks ${links.map(linkKey)}`, done, () => {
           tally.settle();
@@ -218,6 +196,7 @@ export function createFakeCluster(seed: number | string = 1): FakeCluster {
         }),
       wipe: (name, done) => call(`wipe ${name}`, done, () => stop(name, "wipes")),
       counters: (name, done) => done(null, tally.of(name)),
+      probeLinks,
     };
   }
 
@@ -289,8 +268,8 @@ export function createFakeCluster(seed: number | string = 1): FakeCluster {
   }
 
   /** The leader runs the admin command, and all nodes learn the result immediately. */
-  function order(to: NodeName, asked: Order, done: Parameters<SendOrder>[2]): void {
-    const { order: what, node: name } = asked;
+  function order(to: NodeName, command: Order, done: Parameters<SendOrder>[2]): void {
+    const { order: what, node: name } = command;
     const node = nodeOf(name);
     if (to !== leader || !isAwake(to)) {
       clock.setTimer(callMs, () => done({ kind: "refused", reason: "not-leader" }));
@@ -302,7 +281,7 @@ export function createFakeCluster(seed: number | string = 1): FakeCluster {
     };
     const answer = (error: Error | null): void =>
       done(error === null ? { kind: "done" } : { kind: "refused", reason: error.message });
-    call(wordsOf(asked), answer, carryOut);
+    call(wordsOf(command), answer, carryOut);
   }
 
   function wallMs({ clock: setting, clockSinceNs }: Node): number {

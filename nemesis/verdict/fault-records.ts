@@ -84,12 +84,9 @@ export function faultRecords(
     if (process !== "nemesis" || typeof value !== "object" || value === null) continue;
     const line = value as Line;
     if (line.id === undefined) continue;
-    let record = records.get(line.id);
-    if (record === undefined) {
-      record = emptyRecord(line.id);
-      records.set(line.id, record);
-    }
-    tell(record, f, time, line);
+    const record = records.get(line.id) ?? emptyRecord(line.id);
+    records.set(line.id, record);
+    applyLine(record, f, time, line);
   }
   return [...records.values()];
 }
@@ -97,7 +94,7 @@ export function faultRecords(
 type Mutable<T> = { -readonly [field in keyof T]: T[field] };
 
 /** Applies one line to its record. */
-function tell(record: Mutable<FaultRecord>, f: string, time: number, line: Line): void {
+function applyLine(record: Mutable<FaultRecord>, f: string, time: number, line: Line): void {
   switch (f) {
     case "inject":
       Object.assign(record, line);

@@ -78,10 +78,7 @@ export function expectationsOf(
 ): Expectations {
   const injected = records.filter(({ injectedAt }) => injectedAt !== null);
   const forgotten = injected.filter(({ effect }) => marked([effect], "forgets").length > 0);
-  const safeUntilNs = Math.min(
-    Number.POSITIVE_INFINITY,
-    ...forgotten.map(({ injectedAt }) => injectedAt ?? 0),
-  );
+  const safeUntilNs = Math.min(Infinity, ...forgotten.map(({ injectedAt }) => injectedAt ?? 0));
   const effects = injected.map(({ effect }) => effect);
   const retired = among(voters, marked(effects, "retired"));
   const isMajorityLeft = voters.length - retired.size >= majoritySize(voters.length);

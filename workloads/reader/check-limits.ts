@@ -1,3 +1,4 @@
+import { formatCount } from "../../cluster/interfaces/format-count.ts";
 import { operationsMax } from "../workload.ts";
 import { type Finding, type Path, unexpected } from "../yaml/finding.ts";
 import { withDefaults } from "../yaml/schema.ts";
@@ -26,8 +27,6 @@ const creditedLengthMs = 500;
 /** Beyond this, milliseconds are no longer exact integers. */
 const durationHoursMax = 1_000_000_000;
 
-const count = (value: number): string => value.toLocaleString("en-US");
-
 /** Takes the file's unvalidated value. `isSimulated`: the workload is known to run in the simulator. */
 export function* checkLoadLimits(
   written: unknown,
@@ -45,7 +44,7 @@ export function* checkLoadLimits(
   const perSecond = rateIn(rate) ?? null;
   const fastest = Math.max(rateMax, Math.floor(arrivalsMax / Math.max(1, seconds)));
   if (perSecond !== null && perSecond > fastest) {
-    const expected = `at most ${fastest}/s for a duration of ${spoken(durationMs)}`;
+    const expected = `at most ${fastest}/s for a duration of ${roughDuration(durationMs)}`;
     yield unexpected(["rate"], expected, rate);
     return;
   }
@@ -54,19 +53,19 @@ export function* checkLoadLimits(
   const isBuiltIn = subjects.has(subject) && ![...(systemFiles?.values() ?? [])].includes(subject);
   if (!isBuiltIn) return;
   const clientsMax = typeof load["clientsMax"] === "number" ? load["clientsMax"] : clients * 10;
-  const asked =
+  const offered =
     perSecond === null
       ? clients * perClientMin
       : Math.min(perSecond, clientsMax * perSimulatedClient);
-  const served = isSimulated ? asked : Math.min(asked, realClusterMin);
+  const served = isSimulated ? offered : Math.min(offered, realClusterMin);
   if (!(served * seconds > operationsMax)) return;
-  const limit = `a run of a built-in system is limited to ${count(operationsMax)} operations`;
+  const limit = `a run of a built-in system is limited to ${formatCount(operationsMax)} operations`;
   if (duration === undefined) {
     const [key, value] = perSecond === null ? ["clients", clients] : ["rate", rate];
     yield unexpected([key], `a lower value or a shorter duration (${limit})`, value);
     return;
   }
-  const longest = spoken(Math.floor(operationsMax / served) * 1000);
+  const longest = roughDuration(Math.floor(operationsMax / served) * 1000);
   const cause = perSecond === null ? `with ${clients} clients and no rate` : `at a rate of ${rate}`;
   yield unexpected(["duration"], `at most ${longest} ${cause} (${limit})`, duration);
 }
@@ -97,8 +96,8 @@ function* checkEvery(
   if (everyMs === undefined || durationMs > dayMs) return;
   const shortestMs = Math.ceil(durationMs / instancesMax);
   if (Math.max(1, everyMs, Math.min(lengthMs, creditedLengthMs)) >= shortestMs) return;
-  const limit = `a fault can repeat at most ${count(instancesMax)} times`;
-  const expected = `at least ${formatDuration(shortestMs)} for a duration of ${spoken(durationMs)} (${limit})`;
+  const limit = `a fault can repeat at most ${formatCount(instancesMax)} times`;
+  const expected = `at least ${formatDuration(shortestMs)} for a duration of ${roughDuration(durationMs)} (${limit})`;
   yield unexpected(path, expected, every);
 }
 
@@ -115,7 +114,7 @@ function meanMs(value: unknown): number | undefined {
 }
 
 /** Formats a duration in the largest suitable unit, rounded down. */
-function spoken(ms: number): string {
+function roughDuration(ms: number): string {
   if (ms > 0 && ms % 3_600_000 === 0) return `${ms / 3_600_000}h`;
   return ms >= 600_000 ? `${Math.floor(ms / 60_000)}m` : formatDuration(ms);
 }

@@ -66,18 +66,14 @@ function* checkSequential(written: Mapping): Generator<Finding> {
       at: "key",
     });
     if (isSequential && fault["every"] !== undefined) {
-      yield wrong(
-        "every",
-        "a sequential schedule runs its faults in order; set duration to repeat them",
-      );
+      const message = "a sequential schedule runs its faults in order; set duration to repeat them";
+      yield wrong("every", message);
     }
     if (fault["until"] === undefined) continue;
     if (!isSequential) yield wrong("until", "needs sequential: true");
     else if (!namesLeader({ parameters: fault as Observation })) {
-      yield wrong(
-        "until",
-        "only a fault on the leader, such as nodes: leader, can cause a failover",
-      );
+      const message = "only a fault on the leader, such as nodes: leader, can cause a failover";
+      yield wrong("until", message);
     }
   }
 }
@@ -137,10 +133,7 @@ function* checkNodes(
   for (const [at, entry] of listIn(value).entries()) {
     yield* checkNodes(entry, [...path, at], names, Array.isArray(entry) ? names : known);
   }
-  if (
-    typeof value === "string" &&
-    !known.includes(leaderNames.includes(value) && known.includes("leader") ? "leader" : value)
-  ) {
-    yield unexpected(path, `one of ${known.join(", ")}`, value, known);
-  }
+  if (typeof value !== "string") return;
+  const name = leaderNames.includes(value) && known.includes("leader") ? "leader" : value;
+  if (!known.includes(name)) yield unexpected(path, `one of ${known.join(", ")}`, value, known);
 }

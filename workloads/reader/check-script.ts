@@ -1,7 +1,7 @@
 import type { Mark } from "../../nemesis/effect.ts";
 import type { Fault } from "../../nemesis/fault.ts";
 import { type Finding, unexpected } from "../yaml/finding.ts";
-import { type KeySchemas, mapping, oneOf, type Schema } from "../yaml/schema.ts";
+import { type KeySchemas, mapping, oneOf, type Schema, whenTagIs } from "../yaml/schema.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
 import { formatDuration, parseExactMs } from "../yaml/units.ts";
 import { isMapping, type Mapping } from "../yaml/yaml-source.ts";
@@ -20,8 +20,8 @@ export function* checkScript(
 ): Generator<Finding> {
   const steps = script.filter(isMapping);
   const kinds = new Set(steps.map(({ fault }) => fault));
-  const asked = [...faults.values()].filter(({ name }) => kinds.has(name));
-  yield* findSchemaProblems({ script }, scriptSchema(asked, nodes));
+  const used = [...faults.values()].filter(({ name }) => kinds.has(name));
+  yield* findSchemaProblems({ script }, scriptSchema(used, nodes));
   yield* checkIds(script);
   const injected = steps.filter(({ action }) => action === "inject");
   const isLate = injected.every((step) => momentOf(step) >= (durationMs ?? Number.NaN));
@@ -61,28 +61,21 @@ function momentOf({ at }: Mapping): number {
  * The schema of script steps for each fault type, in a cluster of these nodes. It applies to a `nemesis:` mapping in addition
  * to `nemesisSchema`, which does not know the nodes.
  */
-function scriptSchema(faults: Iterable<Fault>, nodes: readonly string[]): Schema {
+function scriptSchema(faults: readonly Fault[], nodes: readonly string[]): Schema {
   const effect = effectSchema(nodes);
-  const instances = [...faults].map((fault) => ({
-    if: { required: ["fault"], properties: { fault: { const: fault.name } } },
-    // biome-ignore lint/suspicious/noThenProperty: a keyword of JSON Schema
-    then: { properties: { instance: instanceSchema(fault, nodes, effect) } },
-  }));
+  const instances = faults.map((fault) =>
+    whenTagIs("fault", fault.name, { instance: instanceSchema(fault, nodes, effect) }),
+  );
   return { properties: { script: { items: { allOf: instances } } } };
 }
 
 function instanceSchema(fault: Fault, nodes: readonly string[], effect: Schema): Schema {
   const detail = fault.detail?.(nodes);
   const names = Object.keys(detail ?? {}).join(", ");
+  const title = names === "" ? "an empty mapping" : `a mapping with ${names}`;
   const keys = {
     targets: { ...listOf("nodes", oneOf(nodes)), minItems: 1 },
-    detail:
-      detail === undefined
-        ? { title: "a mapping", type: "object" }
-        : mapping(
-            names === "" ? "an empty mapping" : `a mapping with ${names}`,
-            detail as KeySchemas,
-          ),
+    detail: detail ? mapping(title, detail as KeySchemas) : { title: "a mapping", type: "object" },
     effect,
   };
   return mapping("a mapping with targets, detail and effect", keys, "targets");

@@ -15,20 +15,14 @@ import { loadKeys, writtenOption } from "./workload-schema.ts";
  * the schema are skipped here.
  */
 export function* checkWorkload(written: unknown, registries: Registries): Generator<Finding> {
-  const {
-    subject: name,
-    duration,
-    timeout,
-    clients,
-    clientsMax,
-    ...rest
-  } = withDefaults<Mapping>(mappingIn(written), loadKeys);
+  const load = withDefaults<Mapping>(mappingIn(written), loadKeys);
+  const { subject: name, duration, timeout, clients, clientsMax } = load;
   const subject = registries.subjects.get(name as string);
-  yield* checkModel(rest, subject, registries);
-  yield* checkService(rest, registries);
-  if (subject !== undefined) yield* checkSubject(rest, subject);
-  yield* checkRate(rest);
-  yield* checkTransactions(rest, registries, subject?.transactionKeysMax);
+  yield* checkModel(load, subject, registries);
+  yield* checkService(load, registries);
+  if (subject !== undefined) yield* checkSubject(load, subject);
+  yield* checkRate(load);
+  yield* checkTransactions(load, registries, subject?.transactionKeysMax);
   const durationMs = durationIn(duration);
   if (durationMs === 0 || Number(durationMs) > 24 * 3_600_000) {
     yield unexpected(["duration"], "more than 0s, at most 24h", duration);
@@ -65,10 +59,10 @@ function* checkModel(
   }
   const model = String(isOwn ? written["model"] : checks[at]?.["model"]);
   const path = isOwn ? ["model"] : ["check", at, "model"];
-  const spoken = Object.keys(subject?.models ?? {});
-  if (subject !== undefined && !spoken.includes(model) && models.has(model)) {
-    const expected = `a model that ${subject.name} supports: ${spoken.join(", ")}`;
-    yield unexpected(path, expected, model, spoken);
+  const supported = Object.keys(subject?.models ?? {});
+  if (subject !== undefined && !supported.includes(model) && models.has(model)) {
+    const expected = `a model that ${subject.name} supports: ${supported.join(", ")}`;
+    yield unexpected(path, expected, model, supported);
   }
   const functions = subject?.models[model] ?? models.get(model)?.functions;
   if (functions === undefined) return;
@@ -80,11 +74,8 @@ function* checkModel(
   }
   const { readEveryKey } = mappingIn(written["after"]);
   if (readEveryKey === true && !functions.includes(finalFunctionOf(model) ?? "")) {
-    yield unexpected(
-      ["after", "readEveryKey"],
-      `false, because model ${model} has no read operation on this system`,
-      true,
-    );
+    const expected = `false, because model ${model} has no read operation on this system`;
+    yield unexpected(["after", "readEveryKey"], expected, true);
   }
 }
 
@@ -130,19 +121,12 @@ function* checkTransactions(
     const isOfSingle =
       checker === "linearizable" ||
       checkers.get(String(checker))?.functions?.includes("txn") === false;
+    const path = ["check", at, "checker"];
     if (hasTransactions && isOfSingle) {
-      yield unexpected(
-        ["check", at, "checker"],
-        "transactions, the checker for txn operations",
-        checker,
-      );
+      yield unexpected(path, "transactions, the checker for txn operations", checker);
     } else if (!hasTransactions && checker === "transactions") {
       const fitting = checkers.has(String(model)) ? String(model) : "linearizable";
-      yield unexpected(
-        ["check", at, "checker"],
-        `${fitting}, because the workload has no txn operation`,
-        checker,
-      );
+      yield unexpected(path, `${fitting}, because the workload has no txn operation`, checker);
     } else if (checker === "bank" && total !== 0) {
       yield unexpected(["check", at, "total"], "0, because all accounts start at 0", total);
     }
@@ -159,11 +143,8 @@ function* checkOperation(operation: Mapping, at: number, keysMax: number): Gener
   } else if (typeof length === "number" || typeof length === "string") {
     const [least, most] = lengthOf({ length });
     if (least < 1 || most < least || most > keysMax) {
-      yield unexpected(
-        ["operations", at, "length"],
-        `1 to ${keysMax} keys, with the smaller number first`,
-        length,
-      );
+      const expected = `1 to ${keysMax} keys, with the smaller number first`;
+      yield unexpected(["operations", at, "length"], expected, length);
     }
   }
 }

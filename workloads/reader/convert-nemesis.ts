@@ -1,4 +1,5 @@
 import { Ajv } from "ajv";
+import { mapValues } from "../../cluster/interfaces/callbacks.ts";
 import type { Json } from "../../cluster/interfaces/node-env.ts";
 import type { Observation } from "../../nemesis/fault.ts";
 import type { FaultSpec, NemesisSpec, ScriptStep, Step } from "../../nemesis/plan/nemesis-spec.ts";
@@ -66,19 +67,13 @@ function parseMoment({ at, ...step }: WrittenMoment<ScriptStep>): ScriptStep {
   return { atMs: parseExactMs(at), ...step };
 }
 
-function parseStep({ until, after = "0s", fault, heal, id, ...parameters }: WrittenStep): Step {
+function parseStep({ until, after = "0s", fault, heal, id, ...written }: WrittenStep): Step {
+  const parameters = parseParameter(written) as Observation;
   return {
     ...(until && { until }),
     afterMs: parseDurationRange(after),
     ...(heal !== undefined && { act: { kind: "heal", id: heal } }),
-    ...(fault !== undefined && {
-      act: {
-        kind: "inject",
-        id: id ?? fault,
-        fault,
-        parameters: parseParameter(parameters) as Observation,
-      },
-    }),
+    ...(fault !== undefined && { act: { kind: "inject", id: id ?? fault, fault, parameters } }),
   };
 }
 
@@ -145,11 +140,7 @@ function formatParameters(
   parameters: Observation,
   schemas: Readonly<Record<string, object>> = {},
 ): Observation {
-  const written = Object.entries(parameters).map(([name, value]) => [
-    name,
-    formatParameter(value, schemas[name] ?? true),
-  ]);
-  return Object.fromEntries(written);
+  return mapValues(parameters, (value, name) => formatParameter(value, schemas[name] ?? true));
 }
 
 const numberForms: readonly ((value: number) => Json)[] = [

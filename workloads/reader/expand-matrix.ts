@@ -58,20 +58,6 @@ export type Variant = {
 /** The maximum number of runs. More than this indicates a mistake in `seeds`. */
 export const runsMax = 100_000;
 
-/**
- * Lists the runs of a matrix in execution order: all combinations with the first seed, then all with the next seed. Returns
- * null if there are none or too many.
- */
-export function expandMatrix(
-  { seeds }: RawCampaign,
-  combinations: readonly Omit<CampaignRun, "seed">[],
-): CampaignRun[] | null {
-  const drawn = seedsOf(seeds);
-  const count = drawn.length * combinations.length;
-  if (count === 0 || count > runsMax) return null;
-  return drawn.flatMap((seed) => combinations.map((combination) => ({ ...combination, seed })));
-}
-
 /** Combines each subject and system with each schedule. The maps hold the paths of files next to the campaign. */
 export function variantsOf(
   { subjects = [], systems = [], schedules = ["own"], duration }: RawCampaign,
@@ -84,13 +70,11 @@ export function variantsOf(
     ...subjects.map((subject) => ({ subject })),
     ...systems.map((system) => ({ system, subject: files.systems.get(system)?.file })),
   ];
-  return (tested.length === 0 ? [{ subject: undefined }] : tested).flatMap(
-    ({ subject, ...played }) =>
-      schedules.map((schedule) => {
-        const nemesis =
-          schedule === "own" ? undefined : (files.schedules.get(schedule) ?? schedule);
-        return { ...played, schedule, overrides: { subject, nemesis, duration } };
-      }),
+  return (tested.length === 0 ? [{ subject: undefined }] : tested).flatMap(({ subject, ...rest }) =>
+    schedules.map((schedule) => {
+      const nemesis = schedule === "own" ? undefined : (files.schedules.get(schedule) ?? schedule);
+      return { ...rest, schedule, overrides: { subject, nemesis, duration } };
+    }),
   );
 }
 

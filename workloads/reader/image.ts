@@ -1,14 +1,12 @@
 import { resolve } from "node:path";
 import type { ImageSource } from "../../cluster/interfaces/container.ts";
-import { key, mapping, type Schema } from "../yaml/schema.ts";
+import { key, mapping, type Schema, sentence as text } from "../yaml/schema.ts";
 
 /** An image as the user writes it: a name, a folder with a Dockerfile, or Debian packages. */
 export type WrittenImage =
   | string
   | { readonly build: string }
   | { readonly packages: readonly string[] };
-
-const text: Schema = { title: "a string", type: "string" };
 
 const packages: Schema = {
   title: "a list of Debian packages",

@@ -47,10 +47,7 @@ export function convertKeep({ failures, valid, size }: RawKeep): Keep {
   const unit = size?.slice(-2) as keyof typeof bytesPerUnit;
   return {
     isNotedKept: failures !== "until noted",
-    nights: valid === undefined ? Number.POSITIVE_INFINITY : Number.parseInt(valid, 10),
-    bytes:
-      size === undefined
-        ? Number.POSITIVE_INFINITY
-        : Number.parseInt(size, 10) * bytesPerUnit[unit],
+    nights: valid === undefined ? Infinity : Number.parseInt(valid, 10),
+    bytes: size === undefined ? Infinity : Number.parseInt(size, 10) * bytesPerUnit[unit],
   };
 }

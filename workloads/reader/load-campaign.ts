@@ -7,9 +7,9 @@ import { parseYamlSource, type YamlSource } from "../yaml/yaml-source.ts";
 import { campaignSchema } from "./campaign-schema.ts";
 import {
   type CampaignRun,
-  expandMatrix,
   type RawCampaign,
   runsMax,
+  seedsOf,
   type Variant,
   variantsOf,
 } from "./expand-matrix.ts";
@@ -71,10 +71,8 @@ export function loadCampaign(
     readonly overrides?: Partial<Pick<RawCampaign, "seeds">>;
   } & CampaignContext,
 ): Campaign {
-  const source = withOverrides(
-    parseYamlSource(options.file, options.text),
-    options.overrides ?? {},
-  );
+  const { file, text, overrides = {} } = options;
+  const source = withOverrides(parseYamlSource(file, text), overrides);
   throwIfAny(source.problems);
   throwIfAny(findOtherKind(source.value, "campaign").map(source.locate));
   const schema = campaignSchema(options.registries);
@@ -93,9 +91,10 @@ export function loadCampaign(
   }
   const { tested, canaries, problems } = takeCanaries(raw, combinations);
   throwIfAny(problems.map(source.locate));
-  const runs = expandMatrix(raw, tested);
+  const seeds = seedsOf(raw.seeds);
+  const runCount = seeds.length * tested.length;
   const freshSeeds = typeof raw.seeds === "object" && "count" in raw.seeds ? raw.seeds.count : null;
-  if (runs === null) {
+  if (runCount === 0 || runCount > runsMax) {
     const expected = `${freshSeeds === null ? "an ascending range" : "a count"} that gives at most ${runsMax} runs`;
     throw new WorkloadError([source.locate(unexpected(["seeds"], expected, raw.seeds))]);
   }
@@ -106,7 +105,7 @@ export function loadCampaign(
     ...(raw.keep === undefined ? {} : { keep: convertKeep(raw.keep) }),
     ...(freshSeeds !== null && { freshSeeds }),
     ...(raw.maxVacuous !== undefined && { maxVacuousPercent: Number.parseFloat(raw.maxVacuous) }),
-    runs,
+    runs: seeds.flatMap((seed) => tested.map((combination) => ({ ...combination, seed }))),
     canaries,
     addresses: { ...(raw.ping === undefined ? {} : { ping: raw.ping }), ...raw.notify },
   };
@@ -124,32 +123,32 @@ function unknownFiles(
       return [{ path: [key, at], message }];
     });
   const schedules = new Set(["own", ...scheduleFiles.keys(), ...registries.schedules.keys()]);
-  const suiting = raw.systems === undefined ? [] : [suitingWorkload];
+  const defaults = raw.systems === undefined ? [] : [defaultWorkload];
   const missing = (raw.systems ?? []).flatMap((name, at) =>
     systems.has(name) ? [] : [unexpected(["systems", at], "the path of a system file", name)],
   );
   return [
-    ...unknown("workloads", [...suiting, ...workloads.keys()]),
+    ...unknown("workloads", [...defaults, ...workloads.keys()]),
     ...missing,
     ...unknown("schedules", [...schedules]),
   ];
 }
 
 /** The name that refers to each system's default workload. */
-const suitingWorkload = "default";
+const defaultWorkload = "default";
 
 /**
  * Resolves a workload entry for one subject. Returns null if the subject has no default workload. `isWritten` means that the
  * user wrote the workload, and so can act on a warning.
  */
-function playedOn(
+function resolveEntry(
   entry: string,
   { system, overrides, ...variant }: Variant,
   { registries, workloads, workloadFiles, systems }: CampaignContext,
 ) {
-  const isSuiting = systems !== undefined && systems.size > 0 && entry === suitingWorkload;
-  const own = isSuiting ? systems.get(system ?? "") : undefined;
-  if (isSuiting && own === undefined) return null;
+  const isDefault = systems !== undefined && systems.size > 0 && entry === defaultWorkload;
+  const own = isDefault ? systems.get(system ?? "") : undefined;
+  if (isDefault && own === undefined) return null;
   const path = own?.file ?? workloadFiles?.get(entry);
   // A system file is a workload, too.
   const systemName = registries.systemFiles?.get(resolve(path ?? ""));
@@ -159,22 +158,22 @@ function playedOn(
     file: path ?? `workloads/${entry}.yaml`,
     text: own?.text ?? workloads.get(entry) ?? "",
     isWritten: systemName === undefined,
-    played: { ...variant, ...shown, system, overrides: replaced },
+    resolved: { ...variant, ...shown, system, overrides: replaced },
   };
 }
 
 /** Yields all variants of a workload. A default workload also gets the system's schedules, unless the campaign lists some. */
-function* variantsPlayed(entry: string, raw: RawCampaign, context: CampaignContext) {
+function* resolveVariants(entry: string, raw: RawCampaign, context: CampaignContext) {
   const { registries, scheduleFiles = new Map(), systems = new Map() } = context;
   for (const variant of variantsOf(raw, { schedules: scheduleFiles, systems })) {
-    const found = playedOn(entry, variant, context);
+    const found = resolveEntry(entry, variant, context);
     if (found === null) continue;
     yield found;
-    const { played, isWritten } = found;
+    const { resolved, isWritten } = found;
     if (isWritten || raw.schedules !== undefined) continue;
-    for (const schedule of registries.subjects.get(played.name)?.schedules ?? []) {
-      const overrides = { ...played.overrides, nemesis: schedule };
-      yield { ...found, played: { ...played, schedule, overrides } };
+    for (const schedule of registries.subjects.get(resolved.name)?.schedules ?? []) {
+      const overrides = { ...resolved.overrides, nemesis: schedule };
+      yield { ...found, resolved: { ...resolved, schedule, overrides } };
     }
   }
 }
@@ -207,8 +206,8 @@ function loadCombinations(
   const combinations: Omit<CampaignRun, "seed">[] = [];
   const warnings = new Set<string>();
   for (const [at, name] of raw.workloads.entries()) {
-    for (const { file, text, played, isWritten } of variantsPlayed(name, raw, context)) {
-      const { schedule, overrides } = played;
+    for (const { file, text, resolved, isWritten } of resolveVariants(name, raw, context)) {
+      const { schedule, overrides } = resolved;
       try {
         const workload = loadWorkload({
           ...{ file, text, registries, overrides },
@@ -216,7 +215,9 @@ function loadCombinations(
         });
         const builds = systemNames.has(workload.subject) ? images : [{}];
         combinations.push(
-          ...bugs.flatMap((bug) => builds.map((build) => ({ ...played, workload, bug, ...build }))),
+          ...bugs.flatMap((bug) =>
+            builds.map((build) => ({ ...resolved, workload, bug, ...build })),
+          ),
         );
       } catch (error) {
         if (!(error instanceof WorkloadError)) throw error;

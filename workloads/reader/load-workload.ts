@@ -48,11 +48,11 @@ export function loadWorkload(options: LoadOptions): Workload {
   const written = parseYamlSource(file, text);
   throwIfAny(written.problems);
   throwIfAny(findOtherKind(written.value, "workload").map(written.locate));
-  const { subject: asked } = overrides;
+  const { subject: override } = overrides;
   const subject =
-    asked === undefined
+    override === undefined
       ? systemOf(written.value, file, registries)
-      : (registries.systemFiles?.get(resolve(asked)) ?? asked);
+      : (registries.systemFiles?.get(resolve(override)) ?? override);
   const schema = workloadSchema(registries);
   const source = resolveAliases(withOverrides(written, { ...overrides, subject }), schema);
   const nemesis = nemesisOf(source, registries);
@@ -82,15 +82,8 @@ function nemesisOf({ value, locate }: YamlSource, registries: Registries): YamlS
   const { nemesis } = mappingIn(value);
   const text = typeof nemesis === "string" ? registries.schedules.get(nemesis) : undefined;
   if (typeof nemesis !== "string" || text === undefined) {
-    const inside = ({ path, ...finding }: Finding): Finding => ({
-      ...finding,
-      path: ["nemesis", ...path],
-    });
-    return withCrashesWrittenOut({
-      value: nemesis,
-      problems: [],
-      locate: (finding) => locate(inside(finding)),
-    });
+    const inside = (finding: Finding) => locate({ ...finding, path: ["nemesis", ...finding.path] });
+    return withCrashesWrittenOut({ value: nemesis, problems: [], locate: inside });
   }
   const file = /[./]/.test(nemesis) ? nemesis : `nemesis/schedules/${nemesis}.yaml`;
   return readSchedule({ file, text }, registries);

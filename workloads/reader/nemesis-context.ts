@@ -17,13 +17,10 @@ export type NemesisContext = {
 
 /** Takes a workload's unvalidated value, which may be malformed. */
 export function nemesisContext(written: unknown, { subjects, faults }: Registries): NemesisContext {
-  const {
-    subject,
-    duration,
-    nodes = subjects.get(subject as string)?.nodesDefault,
-  } = mappingIn(written);
-  const { protocol, writtenOrders: orders = protocol?.orders } =
-    subjects.get(subject as string) ?? {};
+  const workload = mappingIn(written);
+  const subject = subjects.get(workload["subject"] as string);
+  const { duration, nodes = subject?.nodesDefault } = workload;
+  const { protocol, writtenOrders: orders = protocol?.orders } = subject ?? {};
   return {
     ...(orders !== undefined && { orders }),
     ...(protocol !== undefined && { steps: protocol.steps }),

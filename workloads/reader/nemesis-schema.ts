@@ -11,6 +11,8 @@ import {
   oneOf,
   type Schema,
   sentence,
+  taggedUnion,
+  when,
 } from "../yaml/schema.ts";
 import type { Registries } from "./registries.ts";
 import { shortCrashLasts } from "./short-crashes.ts";
@@ -55,13 +57,7 @@ export function nemesisSchema({ faults }: Pick<Registries, "faults">): Schema {
       items: orShortCrash(
         faults.get("crash"),
         { every, for: key(durationRange, "How long the node stays down.", shortCrashLasts) },
-        {
-          title: "a mapping with fault",
-          type: "object",
-          required: ["fault"],
-          discriminator: { propertyName: "fault" },
-          oneOf: [...faults.values()].map(faultSchema),
-        },
+        taggedUnion("fault", [...faults.values()].map(faultSchema)),
       ),
     },
     every: key(
@@ -87,12 +83,11 @@ function scriptListSchema(faults: Registries["faults"]): Schema {
     description:
       "A fault script, instead of `faults`. Its steps run in order, and can target roles such as `leader` and `new-leader`. Alternatively, every step has a fixed time in `at`, as in a run's `schedule.yaml`.",
     type: "array",
-    items: {
-      if: { anyOf: [{ required: ["at"] }, { required: ["action"] }] },
-      // biome-ignore lint/suspicious/noThenProperty: a keyword of JSON Schema
-      then: momentSchema(faults.keys()),
-      else: stepSchema([...faults.values()]),
-    },
+    items: when(
+      { anyOf: [{ required: ["at"] }, { required: ["action"] }] },
+      momentSchema(faults.keys()),
+      stepSchema([...faults.values()]),
+    ),
   };
 }
 
@@ -134,57 +129,38 @@ function stepSchema(faults: readonly Fault[]): Schema {
     kebabCase,
     "The name by which a later step heals this fault. Required in a step with `at`. Default: the name of the fault.",
   );
-  const crash = faults.find(({ name }) => name === "crash");
-  return orShortCrash(
-    crash,
-    { ...waits, id },
-    {
-      title: "a mapping with fault, heal or until",
-      type: "object",
-      if: { required: ["fault"] },
-      // biome-ignore lint/suspicious/noThenProperty: a keyword of JSON Schema
-      then: {
-        discriminator: { propertyName: "fault" },
-        required: ["fault"],
-        oneOf: faults.map(({ name, parameters, required }) => ({
-          additionalProperties: false,
-          required,
-          properties: {
-            fault: key(
-              { const: name },
-              "The fault to inject. Add its parameters to the same step.",
-            ),
-            ...waits,
-            ...parameters,
-            id,
-          },
-        })),
-      },
-      else: mapping("a mapping with fault, heal or until", {
-        ...waits,
-        heal: key(
-          { title: "the id of a fault", type: "string" },
-          "Heals the fault with this `id`.",
-        ),
-      }),
-    },
+  const injection = {
+    discriminator: { propertyName: "fault" },
+    required: ["fault"],
+    oneOf: faults.map(({ name, parameters, required }) => {
+      const fault = key(
+        { const: name },
+        "The fault to inject. Add its parameters to the same step.",
+      );
+      const properties = { fault, ...waits, ...parameters, id };
+      return { additionalProperties: false, required, properties };
+    }),
+  };
+  const title = "a mapping with fault, heal or until";
+  const heal = key(
+    { title: "the id of a fault", type: "string" },
+    "Heals the fault with this `id`.",
   );
+  const step = when({ required: ["fault"] }, injection, mapping(title, { ...waits, heal }));
+  const crash = faults.find(({ name }) => name === "crash");
+  return orShortCrash(crash, { ...waits, id }, { title, type: "object", ...step });
 }
 
 /** Accepts the short form `crash: { node: coordinator, at: after-decision }` with these extra keys, or any other entry. */
-function orShortCrash(fault: Fault | undefined, beside: KeySchemas, other: Schema): Schema {
+function orShortCrash(fault: Fault | undefined, extraKeys: KeySchemas, other: Schema): Schema {
   if (fault === undefined) return other;
   const { nodes: node = {}, step: at = {} } = fault.parameters as KeySchemas;
   const crash = key(
     mapping("a mapping with node and at", { node, at }, "at"),
     "The short form of the `crash` fault, with `node` for `nodes` and `at` for `step`.",
   );
-  return {
-    if: { type: "object", required: ["crash"] },
-    // biome-ignore lint/suspicious/noThenProperty: a keyword of JSON Schema
-    then: mapping("a mapping with crash", { crash, ...beside }),
-    else: other,
-  };
+  const short = mapping("a mapping with crash", { crash, ...extraKeys });
+  return when({ type: "object", required: ["crash"] }, short, other);
 }
 
 const simulatorTiming = mapping(
@@ -239,13 +215,12 @@ function momentSchema(faults: Iterable<string>): Schema {
     ),
   };
   const { title } = keys.instance;
+  const injection = {
+    required: ["fault", "instance"],
+    properties: { fault: { title: "the name of a fault" }, instance: { title } },
+  };
   return {
     ...mapping("a mapping with at, action and id", keys, "at", "action", "id"),
-    if: { properties: { action: { const: "inject" } } },
-    // biome-ignore lint/suspicious/noThenProperty: a keyword of JSON Schema
-    then: {
-      required: ["fault", "instance"],
-      properties: { fault: { title: "the name of a fault" }, instance: { title } },
-    },
+    ...when({ properties: { action: { const: "inject" } } }, injection),
   };
 }

@@ -12,6 +12,9 @@ import {
   rate,
   type Schema,
   sentence,
+  taggedUnion,
+  when,
+  whenTagIs,
 } from "../yaml/schema.ts";
 import { nemesisSchema } from "./nemesis-schema.ts";
 import { nodesMax, type RegisteredSubject, type Registries } from "./registries.ts";
@@ -155,10 +158,7 @@ export function workloadSchema(registries: Registries): Schema {
       description:
         "The fault schedule: a mapping, or the name of a built-in schedule. Default: no faults.",
       title: "a mapping with faults, or the name of a schedule",
-      if: { type: "string" },
-      // biome-ignore lint/suspicious/noThenProperty: a keyword of JSON Schema
-      then: oneOf(schedules.keys()),
-      else: { $ref: "#/definitions/nemesis" },
+      ...when({ type: "string" }, oneOf(schedules.keys()), { $ref: "#/definitions/nemesis" }),
     },
     after: key(
       mapping("a mapping with heal, settle, readEveryKey", afterKeys),
@@ -186,35 +186,22 @@ export function workloadSchema(registries: Registries): Schema {
 function subjectOptions({ name, options }: RegisteredSubject): Schema {
   const none = { title: `no options, because ${name} has none`, maxProperties: 0 };
   const known = { additionalProperties: false, properties: options };
-  return {
-    if: { required: ["subject"], properties: { subject: { const: name } } },
-    // biome-ignore lint/suspicious/noThenProperty: a keyword of JSON Schema
-    then: { properties: { options: Object.keys(options).length === 0 ? none : known } },
-  };
+  return whenTagIs("subject", name, { options: Object.keys(options).length === 0 ? none : known });
 }
 
 /** One entry of `check`. */
 export function checkSchema({ checkers, models }: Registries): Schema {
   const sequential = [...models.keys()].filter((name) => !hasOwnChecker(name));
-  return {
-    title: "a mapping with checker",
-    type: "object",
-    required: ["checker"],
-    discriminator: { propertyName: "checker" },
-    oneOf: [...checkers.values()].map(({ name, options, required }) => ({
-      additionalProperties: false,
-      required: required.map(writtenOption),
-      properties: {
-        checker: key({ const: name }, "The checker to run."),
-        ...Object.fromEntries(
-          Object.entries(options).map(([option, schema]) => [
-            writtenOption(option),
-            optionSchema(option, schema as Schema, sequential),
-          ]),
-        ),
-      },
-    })),
-  };
+  const branches = [...checkers.values()].map(({ name, options, required }) => {
+    const keys = Object.entries(options).map(([option, schema]) => [
+      writtenOption(option),
+      optionSchema(option, schema as Schema, sequential),
+    ]);
+    const checker = key({ const: name }, "The checker to run.");
+    const properties = { checker, ...Object.fromEntries(keys) };
+    return { additionalProperties: false, required: required.map(writtenOption), properties };
+  });
+  return taggedUnion("checker", branches);
 }
 
 /** A checker's option `withinMs` is `within: 10s` in YAML, and one that ends with `PerSecond` is a rate. */

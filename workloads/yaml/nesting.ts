@@ -3,7 +3,7 @@ import { type Document, isAlias, isCollection, isNode, isPair, Lexer, Parser } f
 /** Far more than any real file needs, and far less than what overflows the stack of a recursive reader. */
 const levelsMax = 100;
 
-type Refusal = { readonly offset: number; readonly message: string };
+export type Refusal = { readonly offset: number; readonly message: string };
 
 const tooDeep = `expected at most ${levelsMax} levels of nested lists and mappings, got more`;
 

@@ -1,4 +1,5 @@
 import { type Document, isScalar, visit } from "yaml";
+import type { Refusal } from "./nesting.ts";
 
 const noBreakSpace = "\u00a0";
 
@@ -7,10 +8,7 @@ const noBreakSpace = "\u00a0";
  * of a key), or a code fence copied from Markdown. It may be the cause of every other error in the file. Returns null if there
  * is none.
  */
-export function oddSpace(
-  document: Document,
-  text: string,
-): { readonly offset: number; readonly message: string } | null {
+export function oddSpace(document: Document, text: string): Refusal | null {
   const tabs = document.errors.filter(({ code }) => code === "TAB_AS_INDENT");
   const [tab] = tabs;
   if (tab !== undefined) {

@@ -1,4 +1,5 @@
-import type { Schema } from "./schema.ts";
+import { mapValues } from "../../cluster/interfaces/callbacks.ts";
+import type { KeySchemas, Schema } from "./schema.ts";
 
 /**
  * Prunes the parts of a schema that the value does not use. They cannot affect the result, and compiling them takes most of
@@ -25,32 +26,24 @@ function collectWords(value: unknown, words: Set<unknown>): void {
 function prune(schema: unknown, words: ReadonlySet<unknown>): unknown {
   if (Array.isArray(schema)) return schema.map((each) => prune(each, words));
   if (typeof schema !== "object" || schema === null) return schema;
-  const { discriminator } = schema as { discriminator?: { readonly propertyName: string } };
-  const pruned = Object.entries(schema).map(([keyword, inner]) => {
-    if (keyword === "properties") return [keyword, pruneProperties(inner, words)];
-    if (keyword !== "oneOf" || discriminator === undefined) return [keyword, prune(inner, words)];
-    const tag = discriminator.propertyName;
-    return [keyword, inner.map((branch: Schema) => pruneBranch(branch, tag, words))];
+  const tag = (schema as { discriminator?: { propertyName: string } }).discriminator?.propertyName;
+  return mapValues(schema as Schema, (inner, keyword) => {
+    if (keyword === "properties") return pruneProperties(inner as KeySchemas, words);
+    if (keyword !== "oneOf" || tag === undefined) return prune(inner, words);
+    return (inner as Schema[]).map((branch) => pruneBranch(branch, tag, words));
   });
-  return Object.fromEntries(pruned);
 }
 
-function pruneProperties(
-  properties: Readonly<Record<string, Schema>>,
-  words: ReadonlySet<unknown>,
-) {
-  return Object.fromEntries(
-    Object.entries(properties).map(([name, schema]) => {
-      const { title } = schema;
-      const isTold = title !== undefined && !words.has(name);
-      return [name, isTold ? { title } : prune(schema, words)];
-    }),
-  );
+function pruneProperties(properties: KeySchemas, words: ReadonlySet<unknown>): unknown {
+  return mapValues(properties, (schema, name) => {
+    const { title } = schema;
+    return title !== undefined && !words.has(name) ? { title } : prune(schema, words);
+  });
 }
 
 /** An unused branch keeps only the tag that selects it. */
 function pruneBranch(branch: Schema, tag: string, words: ReadonlySet<unknown>): unknown {
-  const { [tag]: chosen } = branch["properties"] as Readonly<Record<string, Schema>>;
+  const { [tag]: chosen } = branch["properties"] as KeySchemas;
   const isChosen = words.has(chosen?.["const"]);
   return isChosen ? prune(branch, words) : { properties: { [tag]: chosen } };
 }

@@ -1,6 +1,5 @@
 import { Ajv, type ErrorObject } from "ajv";
-import type { Path } from "./finding.ts";
-import { didYouMean, expectedGot, type Finding, unexpected } from "./finding.ts";
+import { didYouMean, expectedGot, type Finding, type Path, unexpected } from "./finding.ts";
 import { onlyWhatOccurs } from "./only-what-occurs.ts";
 import type { Schema } from "./schema.ts";
 

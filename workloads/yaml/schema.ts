@@ -56,6 +56,23 @@ export function oneOf(names: Iterable<string>): Schema {
     : { title: "no value, because none is defined", not: {} };
 }
 
+/** Applies `then` to values that match the condition, and `otherwise` to the rest. */
+export function when(condition: Schema, then: Schema, otherwise?: Schema): Schema {
+  return { if: condition, then, ...(otherwise && { else: otherwise }) };
+}
+
+/** Applies `properties` to mappings in which the key `tag` has this value. */
+export function whenTagIs(tag: string, value: string, properties: KeySchemas): Schema {
+  return when({ required: [tag], properties: { [tag]: { const: value } } }, { properties });
+}
+
+/** A mapping whose key `tag` selects one of the branches. */
+export function taggedUnion(tag: string, branches: readonly Schema[]): Schema {
+  const title = `a mapping with ${tag}`;
+  const discriminator = { propertyName: tag };
+  return { title, type: "object", required: [tag], discriminator, oneOf: branches };
+}
+
 /** Merges the given values over the keys' defaults. */
 export function withDefaults<Values extends object = Record<string, number | boolean>>(
   given: Partial<Values> | undefined,

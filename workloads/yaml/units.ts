@@ -1,4 +1,7 @@
+import { mapValues } from "../../cluster/interfaces/callbacks.ts";
 import type { Json } from "../../cluster/interfaces/node-env.ts";
+import { durationText } from "../../cluster/interfaces/timeouts.ts";
+import type { Observation } from "../../nemesis/fault.ts";
 import type { Range } from "../../nemesis/plan/nemesis-spec.ts";
 
 /**
@@ -56,12 +59,8 @@ export const rateIn: Parser<number> = ifValid(ratePattern, parseRate);
 export function parseParameter(value: Json): Json {
   if (typeof value === "string") return parseQuantity(value) ?? value;
   if (Array.isArray(value)) return value.map(parseParameter);
-  if (value !== null && typeof value === "object") {
-    return Object.fromEntries(
-      Object.entries(value).map(([name, part]) => [name, parseParameter(part ?? null)]),
-    );
-  }
-  return value;
+  if (value === null || typeof value !== "object") return value;
+  return mapValues(value as Observation, (part) => parseParameter(part ?? null));
 }
 
 function parseQuantity(text: string): number | Range | undefined {
@@ -84,9 +83,7 @@ function parseScalar(text: string): Scalar | undefined {
   return { value: Math.round(value * msPerUnit[unit as keyof typeof msPerUnit]), unit };
 }
 
-export function formatDuration(ms: number): string {
-  return ms % 1000 === 0 ? `${ms / 1000}s` : `${ms}ms`;
-}
+export const formatDuration: (ms: number) => string = durationText;
 
 export function formatDurationRange({ from, to }: Range): string {
   return from === to ? formatDuration(from) : `${formatDuration(from)}..${formatDuration(to)}`;

@@ -114,10 +114,7 @@ function isEmptyScalar(node: unknown): boolean {
 /** Replaces the parser's messages that refer to its API. */
 function parserMessage(code: ErrorCode, text: string, offset: number): string | null {
   if (code === "MULTIPLE_DOCS") return "expected one document in the file, got another after ---";
-  return code === "DUPLICATE_KEY" ? duplicateKeyMessage(text, offset) : null;
-}
-
-function duplicateKeyMessage(text: string, offset: number): string {
+  if (code !== "DUPLICATE_KEY") return null;
   const key = /^[^\s:,{}]+/.exec(text.slice(offset))?.[0] ?? "";
   return `${key}: duplicate key; a mapping can have each key only once`;
 }

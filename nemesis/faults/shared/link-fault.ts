@@ -3,12 +3,7 @@ import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../../cluster/interfaces/rng.ts";
 import type { ClusterView, Fault, Instance, Observation } from "../../fault.ts";
 import { drawWord, wordsSchema } from "../../targets/draw-words.ts";
-import {
-  drawSelector,
-  nodesSchema,
-  type Selector,
-  selectNodes,
-} from "../../targets/select-nodes.ts";
+import { drawNodes, drawSelector, nodesSchema, selectNodes } from "../../targets/select-nodes.ts";
 
 const directions = ["both", "from", "to"] as const;
 
@@ -102,8 +97,7 @@ type Ends = {
 
 /** Uses `from` and `to` if either is set, and `nodes` and `direction` otherwise. */
 function drawEnds(view: ClusterView, written: Observation, rng: Rng): Ends | string {
-  const select = (name: string, fallback: Selector): readonly NodeName[] | string =>
-    selectNodes(drawSelector(written[name], fallback, rng), view, rng, () => null);
+  const select = (name: string) => drawNodes(written[name], view, rng, () => null, "all");
   const { from, to } = written;
   if (from === undefined && to === undefined) {
     const selector = drawSelector(written["nodes"], "random", rng);
@@ -112,10 +106,10 @@ function drawEnds(view: ClusterView, written: Observation, rng: Rng): Ends | str
     return typeof targets === "string" ? targets : { targets, direction };
   }
   const direction = from === undefined ? "to" : "from";
-  const targets = select(direction, "all");
+  const targets = select(direction);
   if (typeof targets === "string") return targets;
   if (from === undefined || to === undefined) return { targets, direction };
-  const others = select("to", "all");
+  const others = select("to");
   return typeof others === "string" ? others : { targets, direction, others };
 }
 

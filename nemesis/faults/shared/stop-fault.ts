@@ -1,4 +1,4 @@
-import { forEach } from "../../../cluster/interfaces/callbacks.ts";
+import { forEach, mapValues } from "../../../cluster/interfaces/callbacks.ts";
 import type { Control, Counter, Done } from "../../../cluster/interfaces/control.ts";
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
 import type { Effect } from "../../effect.ts";
@@ -26,7 +26,7 @@ export type StopFault = Pick<Fault, "name" | "summary" | "examples" | "needs"> &
   /** Decides from the responses and the counter. `isCounted` is null if the counter did not move, and true if there is none. */
   isStopped?(answers: Looks, isCounted: boolean | null): boolean | null;
   /** Builds the evidence from the responses and the counter's hits. */
-  tell?(answers: string, hits: string, detail: Observation, isStopped: boolean): string;
+  evidence?(answers: string, hits: string, detail: Observation, isStopped: boolean): string;
 };
 
 export function stopFault({
@@ -37,29 +37,28 @@ export function stopFault({
   start = (control, node, done) => control.start(node, done),
   counter,
   isStopped = ({ before, during }, isCounted) => isCounted === true && areGone(before, during),
-  tell = (answers) => answers,
+  evidence = (answers) => answers,
   ...named
 }: StopFault): Fault {
-  const ways = Object.entries(words);
-  const schemas = ways.map(([name, { values, description }]) => [
-    name,
-    { ...wordsSchema(values), description },
-  ]);
+  const schemas = mapValues(words, ({ values, description }) => ({
+    ...wordsSchema(values),
+    description,
+  }));
   return {
     ...named,
-    parameters: { nodes: nodesSchema, ...Object.fromEntries(schemas) },
+    parameters: { nodes: nodesSchema, ...schemas },
     required: [],
 
     resolve(view, parameters, rng) {
       const targets = drawNodes(parameters["nodes"], view, rng);
       if (typeof targets === "string") return targets;
-      const drawn = ways
+      const drawn = Object.entries(words)
         .filter(([name]) => !drawsOnlyWritten || parameters[name] !== undefined)
         .map(([name, { values }]) => [name, drawWord(parameters[name], values, rng)]);
       return { targets, detail: Object.fromEntries(drawn), effect: effect(targets) };
     },
 
-    detail: () => Object.fromEntries(ways.map(([name, { values }]) => [name, { enum: values }])),
+    detail: () => mapValues(words, ({ values }) => ({ enum: values })),
 
     effectOf: ({ targets }) => effect(targets),
 
@@ -81,7 +80,7 @@ export function stopFault({
         effective,
         healed: allAre(answers.after, "answers"),
         evidence: () =>
-          tell(describeAnswers(answers), describeHits(counts), detail, effective === true),
+          evidence(describeAnswers(answers), describeHits(counts), detail, effective === true),
       };
     },
   };

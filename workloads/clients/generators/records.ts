@@ -18,16 +18,12 @@ export function createRecords({ rng, uniqueValue }: Draws): ModelGenerator {
         return { f, key: written.has(key) && rng.chance(1, 3) ? `${key}-blocks` : key };
       if (f !== "write") return { f, key: `${key}-name` };
       written.add(key);
-      return {
-        f,
-        key: `${key}-blocks`,
-        value: { offset: writtenAround + rng.int(-24, 8), value: record() },
-      };
+      const value = { offset: writtenAround + rng.int(-24, 8), value: record() };
+      return { f, key: `${key}-blocks`, value };
     },
-    finalReads: (key) =>
-      [key, ...(written.has(key) ? [`${key}-blocks`] : [])].map((file) => ({
-        f: "read",
-        key: file,
-      })),
+    finalReads(key) {
+      const files = written.has(key) ? [key, `${key}-blocks`] : [key];
+      return files.map((file) => ({ f: "read", key: file }));
+    },
   };
 }

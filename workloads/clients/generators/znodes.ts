@@ -42,11 +42,8 @@ export function createZnodes({ rng, uniqueValue }: Draws): ModelGenerator {
       const { version } = (value ?? {}) as { readonly version?: number };
       if (version !== undefined && !key.endsWith(lockEnd)) versions.set(key, version);
       if (f !== "create-ephemeral") return;
-      const write = {
-        f: "set",
-        key: key.slice(0, -lockEnd.length),
-        value: { value: uniqueValue() },
-      };
+      const locked = key.slice(0, -lockEnd.length);
+      const write = { f: "set", key: locked, value: { value: uniqueValue() } };
       owed.set(process, rng.chance(1, 8) ? [write] : [write, { f: "delete", key, value: {} }]);
     },
     forgetKey: (key) => versions.delete(key),
