@@ -72,9 +72,9 @@ export function tellProgress({
 }: Progress): string {
   const where = key === undefined ? "" : ` on key ${key}`;
   const far = `ordered ${formatCount(ordered)} of ${plural(of, "completed operation")}${where}, state ${clip(state)}`;
-  const beside =
+  const inFlight =
     openCount === 0 ? "nothing else in flight" : `also in flight: ${tellOpen(open, openCount)}`;
-  const next = due === null ? "" : `; next to complete: ${tellOne(due)}, ${beside}`;
+  const next = due === null ? "" : `; next to complete: ${tellOne(due)}, ${inFlight}`;
   return `${far}${next}; ${plural(undecidedKeys, "key")} undecided`;
 }
 

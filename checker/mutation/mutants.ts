@@ -8,7 +8,7 @@ export type Mutant = {
 
 const inReading: readonly Mutant[] = [
   {
-    name: "ErrMaybe taken for lost",
+    name: "ErrMaybe is treated as a timeout",
     file: "history/pairing.ts",
     find: `return error === "ErrMaybe" ? "maybe" : "open";`,
     replace: `return "open";`,
@@ -44,7 +44,7 @@ const inReading: readonly Mutant[] = [
     replace: "",
   },
   {
-    name: "the journal takes ErrMaybe for lost",
+    name: "the journal treats ErrMaybe as a timeout",
     file: "formats/journal.ts",
     find: `else outcome = text === "ErrMaybe" ? outcomes.maybe : outcomes.open;`,
     replace: "else outcome = outcomes.open;",
@@ -71,7 +71,7 @@ const inModels: readonly Mutant[] = [
     replace: "return state;",
   },
   {
-    name: "a refused cas may have matched",
+    name: "a rejected cas may have matched",
     file: "models/cas-register.ts",
     find: `const isExpected = error === "ErrNoKey" ? state === null : !isMatch;`,
     replace: `const isExpected = error === "ErrNoKey" ? state === null : true;`,
@@ -83,7 +83,7 @@ const inModels: readonly Mutant[] = [
     replace: "if (isMatch) return { value, version: state.version };",
   },
   {
-    name: "ErrVersion and ErrNoKey are one",
+    name: "ErrVersion and ErrNoKey are confused",
     file: "models/versioned-kv.ts",
     find: "return isExpected && !isMatch ? state : undefined;",
     replace: "return !isMatch ? state : undefined;",
@@ -107,7 +107,7 @@ const inModels: readonly Mutant[] = [
     replace: `const needed = f === "acquire" ? holder : process;`,
   },
   {
-    name: "a token comes twice",
+    name: "a token is granted twice",
     file: "models/fenced-lock.ts",
     find: "if (granted > state.granted) return",
     replace: "if (granted >= state.granted) return",
@@ -158,19 +158,19 @@ const inSearch: readonly Mutant[] = [
     replace: "this.#settle(id, true);",
   },
   {
-    name: "any second field will do",
+    name: "any second field is accepted",
     file: "linearizability/search/machines/rule-machine.ts",
     find: "return second === when || (second === 0 && test === tests.secondOrZero);",
     replace: "return second === when || second === 0;",
   },
   {
-    name: "a text that was put cannot have grown from nothing",
+    name: "a string that was put cannot have grown from nothing",
     file: "linearizability/search/machines/text-machine.ts",
     find: "return length > 0 && this.#shortestGrowth(place) > length;",
     replace: "return length > 0;",
   },
   {
-    name: "an append that was seen is lost with the text",
+    name: "an append that was seen is lost with the string",
     file: "linearizability/search/machines/text-machine.ts",
     find: "if (!seen.includes(this.#texts[id] as string)) partition.isObserver[id] = 1;",
     replace: "partition.isObserver[id] = 1;",
@@ -200,7 +200,7 @@ const inSearch: readonly Mutant[] = [
     replace: "",
   },
   {
-    name: "operations with different results are twins",
+    name: "operations with different results are interchangeable",
     file: "linearizability/search/machines/state-machine.ts",
     find: "[f, key, input, ...(output === undefined ? [] : [output])]",
     replace: "[f, key, input]",
@@ -233,19 +233,19 @@ const inFastPaths: readonly Mutant[] = [
     replace: "this.#raise(version, own, bounded);",
   },
   {
-    name: "refusals bound nothing",
+    name: "rejections set no bound",
     file: "linearizability/fast-paths/version-times.ts",
     find: "    this.#settleEithers(from, last);\n    for",
     replace: "    for",
   },
   {
-    name: "what was pushed up is not looked at again",
+    name: "what was pushed up is not examined again",
     file: "linearizability/fast-paths/version-times.ts",
     find: "if (last > version) version = last;",
     replace: "",
   },
   {
-    name: "a writer of another value will do",
+    name: "a writer of another value is accepted",
     file: "linearizability/fast-paths/version-times.ts",
     find: "return this.#valueRow[version] === -1 || this.#value[version] === this.#argument[row];",
     replace: "return true;",
@@ -278,13 +278,13 @@ const inMoreFastPaths: readonly Mutant[] = [
     replace: "",
   },
   {
-    name: "a refused cas is not looked at",
+    name: "a rejected cas is ignored",
     file: "linearizability/fast-paths/register/register.ts",
     find: "      clusters.refused.length === 0 || this.#place",
     replace: "      true || this.#place",
   },
   {
-    name: "a list with repeated elements is taken for unambiguous",
+    name: "a list with repeated elements is treated as unambiguous",
     file: "linearizability/fast-paths/append-list.ts",
     find: "if (appends.has(element)) twice.add(element);",
     replace: "if (appends.has(element)) continue;",
@@ -341,13 +341,13 @@ const inCounters: readonly Mutant[] = [
     replace: "",
   },
   {
-    name: "the first core of a lost add will do",
+    name: "the first core of a lost add is accepted",
     file: "linearizability/fast-paths/counter/cores.ts",
     find: "other < levels.count && search.looks < looksMax",
     replace: "other < 0",
   },
   {
-    name: "a counter that falls is taken for one that grows",
+    name: "a counter that falls is treated as one that grows",
     file: "models/counter.ts",
     find: "const isSteady = amounts.every((amount) => amount * sign >= 0);",
     replace: "const isSteady = true;",
@@ -368,7 +368,7 @@ const inStreams: readonly Mutant[] = [
     replace: `if (outcome !== "ok") return false;`,
   },
   {
-    name: "a lost put is forgotten once nothing else is under way",
+    name: "a lost put is forgotten once nothing else is in flight",
     file: "streaming/versioned-kv-machine.ts",
     find: "if (this.#ahead.size > 0 || next.writers.length > 0 || next.links.length > 0) return false;",
     replace: "",
@@ -380,7 +380,7 @@ const inStreams: readonly Mutant[] = [
     replace: "if (version.isWritten && version.writers.length > 1) {",
   },
   {
-    name: "a stream forgets what a refusal tells",
+    name: "a stream forgets what a rejection shows",
     file: "streaming/versioned-kv-machine.ts",
     find: "if (next === undefined || next.least > put.return) this.#raise(version, put.call, put);",
     replace: "",
