@@ -42,7 +42,7 @@ t.test("verdict, anomaly, checks and command show without scripts", { skip }, as
 
   const hostile = await show("hostile.html", await renderReport(hostileRun()));
   t.equal(await hostile.page.locator("main img, main script").count(), 0);
-  t.ok((await hostile.page.locator("main").textContent())?.includes(hostileText));
+  t.match(await hostile.page.textContent("main"), hostileText.replace("\u2028", " "));
   await hostile.page.close();
 });
 
