@@ -8,19 +8,26 @@ import { playUntilProven } from "../testing/play-until-proven.ts";
 
 // Tests unmodified etcd against its known behavior.
 
-/** Clients stay with their nodes, while followers are cut off and a node is killed. */
-const workload = (system: string, duration: string): string => `name: cut-off
-system: ${join(projectRoot, "workloads/systems/etcd", system)}
-clients: 6
-duration: ${duration}
-timeout: 1s
-keys: { count: 2 }
+/** Followers are cut off while a node is killed. */
+const mixed = `timeout: 1s
 operations: [{ f: get, weight: 3 }, { f: put, weight: 2, value: unique, version: last-seen }]
 nemesis:
   overlap: true
   faults:
     - { fault: partition, shape: halves, every: 4s, for: 3s }
-    - { fault: kill, nodes: random, every: 7s, restartAfter: 4s }
+    - { fault: kill, nodes: random, every: 7s, restartAfter: 4s }`;
+
+/** The majority keeps writing during one long partition. Few puts and a short timeout keep the isolated node's clients reading. */
+const isolated = `timeout: 300ms
+operations: [{ f: get, weight: 8 }, { f: put, weight: 2, value: unique, version: last-seen }]
+nemesis: { faults: [{ fault: partition, shape: halves, every: 1s, for: 8s }] }`;
+
+const workload = (system: string, load: string): string => `name: cut-off
+system: ${join(projectRoot, "workloads/systems/etcd", system)}
+clients: 6
+duration: 12s
+keys: { count: 2 }
+${load}
 after: { settle: 1s }
 check: [{ checker: linearizable, model: versioned-kv }, { checker: stats, okAtLeast: 10 }]
 `;
@@ -28,9 +35,9 @@ check: [{ checker: linearizable, model: versioned-kv }, { checker: stats, okAtLe
 async function run(
   t: Test,
   system: string,
-  duration: string,
+  load: string,
 ): Promise<{ readonly verdict: string; readonly sentence: string }> {
-  const folder = t.testdir({ "cut-off.yaml": workload(system, duration) });
+  const folder = t.testdir({ "cut-off.yaml": workload(system, load) });
   const args = [
     "run",
     "cut-off.yaml",
@@ -57,13 +64,13 @@ t.test(
   "linearizable reads of etcd are valid while nodes are partitioned and killed",
   docker,
   async (t) => {
-    const { verdict, sentence } = await playUntilProven(() => run(t, "system.yaml", "12s"));
+    const { verdict, sentence } = await playUntilProven(() => run(t, "system.yaml", mixed));
     t.equal(verdict, "valid", sentence);
   },
 );
 
 t.test("serializable reads of etcd are detected as stale", docker, async (t) => {
-  const { verdict, sentence } = await playUntilProven(() => run(t, "serializable.yaml", "15s"));
+  const { verdict, sentence } = await playUntilProven(() => run(t, "serializable.yaml", isolated));
   t.equal(verdict, "invalid", sentence);
   t.match(sentence, /stale read/i);
 });

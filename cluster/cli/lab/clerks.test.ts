@@ -126,7 +126,7 @@ t.test("the clerk process", requireGo, async (t) => {
   await t.test("gives a new clerk to a client that has stopped waiting", async (t) => {
     void ask(0, "get", "block");
     t.match(await ask(0, "get", "k0"), { type: "ok" });
-    t.match(await ask(0, "get", "block", addresses[2]), { type: "info", error: /patience/ });
+    t.match(await ask(0, "get", "block", addresses[2]), { type: "info", error: /stopped waiting/ });
     t.match(await ask(0, "get", "k0"), { type: "ok" });
   });
 

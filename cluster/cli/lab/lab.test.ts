@@ -20,6 +20,11 @@ import { tryLab } from "./try-lab.ts";
 useOwnCache(t.testdir());
 
 const shortly = ["--driver", "process", "--nemesis", "none", "--duration", "1s"];
+/** Each call gives a four times longer run, so that a retry on a slow machine reaches the minimum number of writes. */
+function everLonger(): () => string[] {
+  let calls = 0;
+  return () => shortly.with(-1, `${4 ** calls++}s`);
+}
 const lab = (cwd: string, ...args: readonly string[]): Promise<CliEnd> =>
   startCli(["lab", ...args], cwd).ended;
 
@@ -47,12 +52,16 @@ t.test(
     t.match(built.stdout, /Next:\n.* run .*\/built\/workload\.yaml\n$/);
     t.same(contentOf(student), before);
 
+    const longer = everLonger();
     const { sentence, repeat } = await playUntilProven(async () =>
-      JSON.parse((await lab(student, ".", ...shortly, "--seed", "7", "--json")).stdout),
+      JSON.parse((await lab(student, ".", ...longer(), "--seed", "7", "--json")).stdout),
     );
     t.match(sentence, /Only kvsrv1 was tested, because kvraft1 is not implemented yet/);
     t.match(sentence, /your changes to tester1\/persister\.go were not tested/i);
-    t.match(repeat, / lab \. --lab kvsrv1 --driver process --nemesis none --duration 1s --seed 7$/);
+    t.match(
+      repeat,
+      / lab \. --lab kvsrv1 --driver process --nemesis none --duration \d+s --seed 7$/,
+    );
 
     writeFileSync(server, `${code}\nvar broken = tester.Mine\n`);
     const course = findLabs(student, "kvraft1");
@@ -128,8 +137,9 @@ t.test("clerks may take their ids from a package-level counter", requireGo, asyn
   const folder = t.testdir({ src: {} });
   writeCounterIdLab(join(folder, "src"));
   editLab(join(folder, "src"), "kvsrv/server.go", "\treturn &KV", 'println("up")\nreturn &KV');
+  const longer = everLonger();
   const { verdict, sentence, stderr } = await playUntilProven(async () => {
-    const flags = ["--lab", "kvsrv", ...shortly, "--json", "--verbose"];
+    const flags = ["--lab", "kvsrv", ...longer(), "--json", "--verbose"];
     const { stdout, stderr } = await lab(folder, "src", ...flags);
     return { ...JSON.parse(stdout), stderr };
   });
