@@ -74,7 +74,7 @@ t.test("an internal error is reported with its seed, and does not count as a tri
     errors.map(([seed]) => seed),
     [4, 6, 8],
   );
-  for (const [, error] of errors) t.match(error, /a loaded workload has no checker no-such/);
+  for (const [, error] of errors) t.match(error, /unknown checker no-such/);
 });
 
 t.test("a run in progress can be aborted", async (t) => {
