@@ -1,9 +1,9 @@
 import type { BugInfo, OwnSubject } from "../../interfaces/subject.ts";
 import type { Witness } from "../../interfaces/witness.ts";
 import { witnesses as gfs } from "../../subjects/gfs/witnesses.ts";
-import { witnesses as kvsrv } from "../../subjects/kvsrv/witnesses.ts";
-import { witnesses as primaryBackup } from "../../subjects/primary-backup/witnesses.ts";
-import { witnesses as raftKv } from "../../subjects/raft-kv/witnesses.ts";
+import * as kvsrv from "../../subjects/kvsrv/witnesses.ts";
+import * as primaryBackup from "../../subjects/primary-backup/witnesses.ts";
+import * as raftKv from "../../subjects/raft-kv/witnesses.ts";
 import { witnesses as twoPhaseCommit } from "../../subjects/two-phase-commit/witnesses.ts";
 import { witnesses as znodes } from "../../subjects/znodes/witnesses.ts";
 import { runWitness } from "./run-witness.ts";

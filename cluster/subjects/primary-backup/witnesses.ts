@@ -1,13 +1,5 @@
-import type { Witness } from "../../interfaces/witness.ts";
-import * as elections from "./bugs/elections-witnesses.ts";
-import * as persistence from "./bugs/persistence-witnesses.ts";
-import * as reads from "./bugs/reads-witnesses.ts";
-import * as replication from "./bugs/replication-witnesses.ts";
-
-/** The scripts that expose each planted bug, by bug ID. */
-export const witnesses: Readonly<Record<string, Witness>> = {
-  ...elections,
-  ...persistence,
-  ...reads,
-  ...replication,
-};
+// The scripts that expose each planted bug, exported by bug ID.
+export * from "./bugs/elections-witnesses.ts";
+export * from "./bugs/persistence-witnesses.ts";
+export * from "./bugs/reads-witnesses.ts";
+export * from "./bugs/replication-witnesses.ts";
