@@ -1,8 +1,7 @@
-import { checkers } from "../checkers.ts";
+import { checkLinearizable } from "../checkers/order/linearizable.ts";
 import type { Model } from "../contracts/model.ts";
 import type { Operations } from "../history/operations.ts";
 import { decide } from "../linearizability/decide.ts";
-import type { Decision } from "../linearizability/decision.ts";
 import { models } from "../models.ts";
 import { loadTransactions } from "../node/load-transactions.ts";
 import { readOperations, withFile } from "../node/read-operations.ts";
@@ -120,17 +119,12 @@ function check({ model, operations }: Subject, engine: Engine): Checked {
   const shouldStop = (): boolean => performance.now() > endAt;
   const budget = { stepsMax: Infinity, configurationsMax, shouldStop };
   if (engine === "checker") {
-    const result = checkers["linearizable"]?.checkOperations?.(
-      operations,
-      { model: model.name },
-      budget,
-    );
-    const [anomaly] = result?.anomalies ?? [];
-    const core = anomaly?.core?.length ?? null;
-    return { verdict: result?.verdict ?? "none", engine: String(result?.stats?.["engine"]), core };
+    const result = checkLinearizable(model, operations, budget);
+    const core = result.anomalies[0]?.core?.length ?? null;
+    return { verdict: result.verdict, engine: String(result.stats?.["engine"]), core };
   }
   const { fastPath: _, ...searched } = model;
-  const decision: Decision = decide(engine === "search" ? searched : model, operations, budget);
+  const decision = decide(engine === "search" ? searched : model, operations, budget);
   return { verdict: decision.verdict, engine: decision.engine, core: null };
 }
 

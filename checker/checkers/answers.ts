@@ -4,6 +4,7 @@ import type { Anomaly, AnomalyDetail, AnsweredCopy } from "../contracts/anomaly.
 import type { Checker, CheckResult } from "../contracts/checker.ts";
 import type { Op } from "../history/history.ts";
 import { pairOperations } from "../history/pairing.ts";
+import { anomaliesMax } from "./evidence/findings.ts";
 
 /** The response to one copy of a request, or the fact that none arrived. */
 type Copy = AnsweredCopy & { readonly version?: number };
@@ -57,7 +58,7 @@ function check(ops: readonly Op[]): CheckResult {
         ? `${plural(judgedCount, "retried operation")} reported correctly`
         : `${formatCount(anomalies.length)} of ${plural(judgedCount, "retried operation")} reported incorrectly, ` +
           `such as op ${first.operation} (${first.expected})`,
-    anomalies: anomalies.slice(0, 20),
+    anomalies: anomalies.slice(0, anomaliesMax),
     stats: { resent: judgedCount },
   };
 }
@@ -120,8 +121,8 @@ function anomalyOf(
   { due, why }: Contradiction,
 ): Anomaly {
   // The destination and time are not part of the response.
-  const told = ["status", "error", "version", "lost", "notSent"];
-  const seen = copies.map((copy) => JSON.stringify(copy, told)).join(", ");
+  const fields = ["status", "error", "version", "lost", "notSent"];
+  const seen = copies.map((copy) => JSON.stringify(copy, fields)).join(", ");
   return {
     kind: "wrong-answer",
     ...(invocation.key === undefined ? {} : { key: invocation.key }),

@@ -2,7 +2,7 @@ import { type ChildProcess, fork } from "node:child_process";
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
 import { models } from "../models.ts";
-import type { Tally } from "../testing/comparison.ts";
+import { Tally } from "../testing/comparison.ts";
 import type { Found, Job } from "./worker.ts";
 
 /**
@@ -115,7 +115,7 @@ function work(queue: Job[], take: (found: Found) => void): Promise<void> {
 
 function add(totals: Map<string, Total>, { job, tally, differences }: Found): void {
   const { model, seed } = job;
-  const total = totals.get(model) ?? { ...zero(tally), differences: 0 };
+  const total = totals.get(model) ?? { ...new Tally(), differences: 0 };
   for (const name of Object.keys(tally) as (keyof Tally)[]) total[name] += tally[name];
   for (const difference of differences) {
     if (total.differences++ < printedMax) write(`${difference}\n  (job with seed ${seed})\n`);
@@ -123,22 +123,9 @@ function add(totals: Map<string, Total>, { job, tally, differences }: Found): vo
   totals.set(model, total);
 }
 
-function zero(tally: Tally): Tally {
-  return Object.fromEntries(Object.keys(tally).map((name) => [name, 0])) as Tally;
-}
-
 function describe(model: string, total: Total): string {
-  const {
-    histories,
-    invalid,
-    fast,
-    fastInvalid,
-    streamed,
-    witnesses,
-    cores,
-    minimalCores,
-    unproven,
-  } = total;
+  const { histories, invalid, fast, fastInvalid, streamed } = total;
+  const { witnesses, cores, minimalCores, unproven } = total;
   const share = (100 * fast) / histories;
   const texts = total.vain > 0 ? `${total.vain} with strings that no read observes; ` : "";
   return (

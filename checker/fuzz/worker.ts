@@ -14,14 +14,10 @@ process.on("message", (job: Job) => {
   const comparison = new Comparison(model, createRandom(job.seed));
   comparison.run(job.count);
   const { tally } = comparison;
-  const shortest = comparison.differences.sort((a, b) => sizeOf(a) - sizeOf(b));
+  const shortest = comparison.differences.sort((a, b) => a.operations.length - b.operations.length);
   const differences = shortest.slice(0, differencesMax).map(describe);
   process.send?.({ job, tally, differences } satisfies Found);
 });
-
-function sizeOf({ operations }: Difference): number {
-  return operations.length;
-}
 
 function describe({ model, engine, problem, operations }: Difference): string {
   return `${model}: ${engine}: ${problem}\n${toLines(operations)}`;

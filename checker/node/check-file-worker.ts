@@ -56,8 +56,8 @@ const tablesShare = 0.8;
 /** The bytes that a budget counts as one configuration. */
 const countedBytes = 64;
 
-const sayEveryMs = 1_000;
-let saidMs = performance.now();
+const progressEveryMs = 1_000;
+let progressSentMs = performance.now();
 
 /** A key with more operations than this is not read again for an explanation. */
 const explainedMax = 4_000_000;
@@ -67,7 +67,7 @@ try {
 } catch (error) {
   if (!(error instanceof HistoryError)) throw error;
   const { message, details } = located(error);
-  say({ kind: "refused", message: withClientNames(message, clientNames), details });
+  send({ kind: "refused", message: withClientNames(message, clientNames), details });
 }
 
 /** Adds the line number to an op's error. If the reader fails before that line, returns the reader's error instead. */
@@ -88,28 +88,29 @@ async function run(): Promise<void> {
   const checker = chosenChecker();
   const rssBytes = process.memoryUsage.rss();
   const highestBefore = highestRssBytes();
-  say({ kind: "begin", rssBytes });
+  send({ kind: "begin", rssBytes });
   const start = performance.now();
   const { check, operations, ...loaded } = loadLarge(checker) ?? (await load(checker));
   const parseMs = performance.now() - start;
   readFormat = loaded.format;
   clientNames = loaded.clientNames ?? {};
   const facts = { ...loaded, parseMs };
-  say({ kind: "read", facts });
+  send({ kind: "read", facts });
   const used = process.memoryUsage.rss() - rssBytes;
   const limits = {
     timeoutMs: input.timeoutMs,
     configurationsMax: Math.floor(((input.memoryBytes - used) * tablesShare) / countedBytes),
-    isTold: () => Atomics.load(input.stop, 0) === 1,
+    isStopped: () => Atomics.load(input.stop, 0) === 1,
     onInvalid,
   };
   const options = facts.model === null ? input.options : { ...input.options, model: facts.model };
+  const isBadInput = (error: unknown): boolean => error instanceof HistoryError;
   const { result, tookMs } = checkSafely((budget) => check(options, budget), limits, isBadInput);
   const highest = highestRssBytes();
   // A high-water mark that did not rise predates the file, so only the current size is known.
   const peakRssBytes = highest > highestBefore ? highest : process.memoryUsage.rss();
   const core = operations === null ? [] : coreOf(result, operations);
-  say({ kind: "checked", result, core, checkMs: tookMs, peakRssBytes });
+  send({ kind: "checked", result, core, checkMs: tookMs, peakRssBytes });
 }
 
 function chosenChecker(): Checker {
@@ -139,10 +140,10 @@ async function load(checker: Checker): Promise<Loaded> {
   const { checkOperations } = checker;
   if (input.format === "auto" && fstatSync(input.fd).size === 0) return emptyFile;
   if (checker === transactions) {
-    return { ...loadTransactions(input.fd, input, sayReading), operations: null };
+    return { ...loadTransactions(input.fd, input, sendReading), operations: null };
   }
   if (checkOperations === undefined) return loadJournal(checker);
-  const read = readOperations(input.fd, input, sayReading);
+  const read = readOperations(input.fd, input, sendReading);
   const { integersMax: _, operations, ...summary } = { nilReads: 0, ...read };
   return {
     ...summary,
@@ -165,7 +166,7 @@ function loadLarge(checker: Checker): Loaded | null {
     ...input,
     chooseModel: (named, name) => modelNamed(modelFor(checker, named, name) ?? ""),
     shouldStop: () => performance.now() - start > input.timeoutMs,
-    onProgress: sayReading,
+    onProgress: sendReading,
   });
   const isOutOfTime = performance.now() - start > input.timeoutMs;
   if (result.verdict === "unknown" && !isOutOfTime) return null;
@@ -227,11 +228,7 @@ function modelFor(checker: Checker, named: string | null, format: string): strin
 
 /** Send the verdict now, in case the parent must terminate this thread during the explanation. */
 function onInvalid(result: CheckResult): void {
-  say({ kind: "invalid", result });
-}
-
-function isBadInput(error: unknown): boolean {
-  return error instanceof HistoryError;
+  send({ kind: "invalid", result });
 }
 
 /** The core of the first anomaly, or otherwise the operations that it names, in call order. */
@@ -257,11 +254,11 @@ function coreOf({ anomalies: [first] }: CheckResult, operations: Operations): Ti
   return core;
 }
 
-/** Reports at most once per `sayEveryMs`, so that reading a small file prints nothing. */
-function sayReading(progress: ReadingProgress): void {
-  if (performance.now() - saidMs < sayEveryMs) return;
-  saidMs = performance.now();
-  say({ kind: "reading", progress });
+/** Reports at most once per `progressEveryMs`, so that reading a small file prints nothing. */
+function sendReading(progress: ReadingProgress): void {
+  if (performance.now() - progressSentMs < progressEveryMs) return;
+  progressSentMs = performance.now();
+  send({ kind: "reading", progress });
 }
 
 /** The high-water mark of the whole process. */
@@ -269,6 +266,6 @@ function highestRssBytes(): number {
   return process.resourceUsage().maxRSS * 1024;
 }
 
-function say(message: FileWorkerMessage): void {
+function send(message: FileWorkerMessage): void {
   parentPort?.postMessage(message);
 }

@@ -53,12 +53,12 @@ export type CheckedFile = {
 };
 
 /**
- * At `toldShare` of its memory limit, a check is asked to stop and has `lastWordMs` to report its progress, unless it exceeds
- * `endedShare`. This keeps growth between two samples within a tenth of the limit.
+ * At `stopShare` of its memory limit, a check is asked to stop and has `stopGraceMs` to report its progress, unless it exceeds
+ * `terminateShare`. This keeps growth between two samples within a tenth of the limit.
  */
-const toldShare = 0.97;
-const endedShare = 1.03;
-const lastWordMs = 250;
+const stopShare = 0.97;
+const terminateShare = 1.03;
+const stopGraceMs = 250;
 /** How often the resident size is sampled. Writing a large array adds about a megabyte per millisecond. */
 const sampleMs = 5;
 
@@ -105,10 +105,10 @@ async function watch(
     if (supervisor.isOver) return;
     highest = Math.max(highest, process.memoryUsage.rss());
     const used = highest - before;
-    if (used <= memoryBytes * toldShare) return;
-    if (facts === null || used > memoryBytes * endedShare) supervisor.giveUp(memoryReason());
+    if (used <= memoryBytes * stopShare) return;
+    if (facts === null || used > memoryBytes * terminateShare) supervisor.giveUp(memoryReason());
     if (Atomics.exchange(stop, 0, 1) === 1) return;
-    timers.push(setTimeout(() => supervisor.giveUp(memoryReason()), lastWordMs));
+    timers.push(setTimeout(() => supervisor.giveUp(memoryReason()), stopGraceMs));
   };
   const outcome = await supervisor.run((message: FileWorkerMessage) => {
     switch (message.kind) {

@@ -6,7 +6,7 @@ type Limits = {
   readonly timeoutMs: number;
   readonly configurationsMax: number;
   /** Whether the caller wants the check to stop. */
-  readonly isTold?: () => boolean;
+  readonly isStopped?: () => boolean;
   /** Called when `invalid` is certain, before the explanation. */
   readonly onInvalid?: (result: CheckResult) => void;
 };
@@ -17,16 +17,16 @@ type Limits = {
  */
 export function checkSafely(
   check: (budget: Budget) => CheckResult,
-  { timeoutMs, configurationsMax, isTold = () => false, onInvalid: tell }: Limits,
+  { timeoutMs, configurationsMax, isStopped = () => false, onInvalid: notify }: Limits,
   isForCaller: (error: unknown) => boolean = () => false,
 ): { readonly result: CheckResult; readonly tookMs: number } {
   const start = performance.now();
-  const shouldStop = (): boolean => performance.now() - start > timeoutMs || isTold();
+  const shouldStop = (): boolean => performance.now() - start > timeoutMs || isStopped();
   let certain: CheckResult | null = null;
-  const onInvalid = (told: CheckResult): void => {
+  const onInvalid = (invalid: CheckResult): void => {
     // Keep the first result. For a large history, that one covers the whole file.
-    certain ??= told;
-    tell?.(told);
+    certain ??= invalid;
+    notify?.(invalid);
   };
   let result: CheckResult;
   try {

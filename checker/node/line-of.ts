@@ -28,15 +28,15 @@ class LineSink extends SinkNames implements OperationSink {
   }
 
   onCall({ index }: SinkEvent): number {
-    this.#look(index);
+    this.#visit(index);
     return 0;
   }
 
   onReturn(_operation: number, { index }: SinkEvent): void {
-    this.#look(index);
+    this.#visit(index);
   }
 
-  #look(index: number): void {
+  #visit(index: number): void {
     if (index === this.#index) this.found ??= this.#currentLine();
   }
 }

@@ -90,13 +90,8 @@ async function readAll(handle: FileHandle, input: StreamHistoryInput): Promise<S
     if (signal?.aborted === true) break;
   }
   if (reader === null || sink === null || format === undefined) {
-    const nowhere = { lines: 0, skipped: 0, truncatedAtLine: null };
-    return {
-      result: nothingToJudge,
-      format: input.format?.name ?? "auto",
-      model: null,
-      ...nowhere,
-    };
+    const facts = { lines: 0, skipped: 0, truncatedAtLine: null };
+    return { result: nothingToJudge, format: input.format?.name ?? "auto", model: null, ...facts };
   }
   const { integersMax: _, ...facts } = { nilReads: 0, ...reader.end() };
   sink.end();

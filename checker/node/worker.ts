@@ -9,7 +9,7 @@ import type { WorkerInput, WorkerMessage } from "./run-checks.ts";
 const { ops, checks, ...limits } = workerData as WorkerInput;
 
 for (const { checker: name, options } of checks) {
-  say({ kind: "start" });
+  send({ kind: "start" });
   const { result, tookMs } = checkSafely(
     (budget) => {
       const checker = checkers[name];
@@ -21,14 +21,14 @@ for (const { checker: name, options } of checks) {
     },
     { ...limits, onInvalid },
   );
-  say({ kind: "result", result: { ...result, checker: name, tookMs } });
+  send({ kind: "result", result: { ...result, checker: name, tookMs } });
 }
 
 /** Send the verdict now, in case the parent must terminate this thread during the explanation. */
 function onInvalid(result: CheckResult): void {
-  say({ kind: "invalid", result });
+  send({ kind: "invalid", result });
 }
 
-function say(message: WorkerMessage): void {
+function send(message: WorkerMessage): void {
   parentPort?.postMessage(message);
 }

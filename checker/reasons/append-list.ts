@@ -3,33 +3,21 @@ import { plural, times } from "../base/plural.ts";
 import type { Operation } from "../history/operation.ts";
 import { reasonOfPlaces } from "./list-places.ts";
 import { countsOf, seenBy } from "./lists.ts";
+import { firstReason, type OperationList, type Reason } from "./reason.ts";
 import { at, isDone, orderOf, pairs, pairsInTime, whom } from "./wording.ts";
 
-/** Explains why a core of appends and reads has no order; `undefined` if no known pattern matches. */
-export function reasonOfList(
-  core: readonly Operation[],
-  relaxed: readonly Operation[],
-): string | undefined {
-  for (const [first, second] of pairsInTime(core)) {
-    const reason = reasonOfShort(first, second, relaxed);
-    if (reason !== undefined) return reason;
-  }
-  for (const [first, second] of pairs(core)) {
-    const reason = reasonOfFork(first, second);
-    if (reason !== undefined) return reason;
-  }
-  const placed = reasonOfPlaces(core, relaxed);
-  if (placed !== undefined) return placed;
-  const [only] = core;
-  return core.length === 1 && only !== undefined ? reasonOfOne(only, relaxed) : undefined;
+/** Explains why a core of appends and reads has no order. */
+export function reasonOfList(core: OperationList, relaxed: OperationList): Reason {
+  return (
+    firstReason(pairsInTime(core), (pair) => reasonOfShort(...pair, relaxed)) ??
+    firstReason(pairs(core), (pair) => reasonOfFork(...pair)) ??
+    reasonOfPlaces(core, relaxed) ??
+    (core.length === 1 ? firstReason(core, (only) => reasonOfOne(only, relaxed)) : undefined)
+  );
 }
 
 /** A read that lacks an element that was acknowledged or read earlier. */
-function reasonOfShort(
-  first: Operation,
-  second: Operation,
-  relaxed: readonly Operation[],
-): string | undefined {
+function reasonOfShort(first: Operation, second: Operation, relaxed: OperationList): Reason {
   const seen = seenBy(second);
   if (seen === undefined) return undefined;
   const earlier = seenBy(first);
@@ -54,7 +42,7 @@ function reasonOfShort(
 }
 
 /** Two reads where neither is a prefix of the other. */
-function reasonOfFork(first: Operation, second: Operation): string | undefined {
+function reasonOfFork(first: Operation, second: Operation): Reason {
   const [one, other] = [seenBy(first), seenBy(second)];
   if (one === undefined || other === undefined) return undefined;
   const place = one.findIndex((element, i) => i < other.length && element !== other[i]);
@@ -65,7 +53,7 @@ function reasonOfFork(first: Operation, second: Operation): string | undefined {
   );
 }
 
-function reasonOfOne(only: Operation, relaxed: readonly Operation[]): string | undefined {
+function reasonOfOne(only: Operation, relaxed: OperationList): Reason {
   const seen = seenBy(only);
   if (seen === undefined) return undefined;
   const appends = countsOf(

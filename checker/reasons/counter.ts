@@ -1,44 +1,37 @@
 import { commonDivisor } from "../base/numbers.ts";
 import type { Operation } from "../history/operation.ts";
+import { firstReason, type OperationList, type Reason } from "./reason.ts";
 import { at, indexesOf, isBefore, isDone, orderOf, pairs, pairsInTime } from "./wording.ts";
 
 /** The limit on sums examined, counting repeats. Beyond it, no reason is given. */
 const worksMax = 2_000_000;
 
-/** Explains why a core of a counter's adds and reads has no order; `undefined` if no known pattern matches. */
-export function reasonOfCounter(
-  core: readonly Operation[],
-  relaxed: readonly Operation[],
-): string | undefined {
+/** Explains why a core of a counter's adds and reads has no order. */
+export function reasonOfCounter(core: OperationList, relaxed: OperationList): Reason {
   const counted = new Counted(core, relaxed);
-  for (const read of counted.reads) {
-    const reason = reasonOfSum(read, counted);
-    if (reason !== undefined) return reason;
-  }
-  for (const [before, after] of pairsInTime(counted.reads)) {
-    const reason = reasonOfRise(before, after, counted);
-    if (reason !== undefined) return reason;
-  }
-  for (const pair of counted.isSteady ? pairs(counted.reads) : []) {
-    const [low, high] = [...pair].sort((a, b) => Math.abs(seenBy(a)) - Math.abs(seenBy(b)));
-    const reason = low && high && reasonOfShortage(low, high, counted);
-    if (reason !== undefined) return reason;
-  }
-  return undefined;
+  const { reads, isSteady } = counted;
+  return (
+    firstReason(reads, (read) => reasonOfSum(read, counted)) ??
+    firstReason(pairsInTime(reads), (pair) => reasonOfRise(...pair, counted)) ??
+    firstReason(isSteady ? pairs(reads) : [], (pair) => {
+      const [low, high] = pair.sort((a, b) => Math.abs(seenBy(a)) - Math.abs(seenBy(b)));
+      return reasonOfShortage(low, high, counted);
+    })
+  );
 }
 
 /** The adds and reads of a core, plus the adds outside it. */
 class Counted {
-  readonly reads: readonly Operation[];
+  readonly reads: OperationList;
   /** The core's adds. */
-  readonly adds: readonly Operation[];
-  readonly #all: readonly Operation[];
+  readonly adds: OperationList;
+  readonly #all: OperationList;
   /** No two adds have different signs. */
   readonly isSteady: boolean;
   /** Wording for what no add ever does. */
   readonly never: string;
 
-  constructor(core: readonly Operation[], relaxed: readonly Operation[]) {
+  constructor(core: OperationList, relaxed: OperationList) {
     const isAdd = ({ f, outcome }: Operation): boolean => f === "add" && outcome !== "refused";
     this.reads = core.filter(
       ({ f, outcome, error }) =>
@@ -53,7 +46,7 @@ class Counted {
   }
 
   /** The amounts of the adds called before `end`, except the core adds in `without`. */
-  calledBefore(end: number, without: readonly Operation[] = []): number[] {
+  calledBefore(end: number, without: OperationList = []): number[] {
     return this.#all.filter((add) => add.call < end && !without.includes(add)).map(amountOf);
   }
 }
@@ -79,7 +72,7 @@ function rangeOf(amounts: readonly number[]): [number, number] {
 }
 
 /** `2 adds that sum to 6 (indexes 0 and 2)`. For many adds, shows only the first and last index. */
-function told(adds: readonly Operation[]): string {
+function describeAdds(adds: OperationList): string {
   const sum = total(adds.map(amountOf));
   const [only] = adds;
   if (adds.length === 1 && only !== undefined) return `an add of ${sum} (index ${only.index})`;
@@ -87,7 +80,7 @@ function told(adds: readonly Operation[]): string {
 }
 
 /** A read whose value is not the sum of the adds acknowledged before it plus some of the others. */
-function reasonOfSum(read: Operation, counted: Counted): string | undefined {
+function reasonOfSum(read: Operation, counted: Counted): Reason {
   const seen = seenBy(read);
   const certain = counted.adds.filter((add) => isDone(add) && isBefore(add, read));
   const base = total(certain.map(amountOf));
@@ -114,11 +107,11 @@ function reasonOfSum(read: Operation, counted: Counted): string | undefined {
   const rest = makesUp
     ? counted.never
     : "no subset of the other adds called by then explains the difference";
-  return `${at(read)} saw ${seen}, but ${told(certain)} had been acknowledged before it, and ${rest}`;
+  return `${at(read)} saw ${seen}, but ${describeAdds(certain)} had been acknowledged before it, and ${rest}`;
 }
 
 /** Two reads, one after the other, and what was added in between. */
-function reasonOfRise(before: Operation, after: Operation, counted: Counted): string | undefined {
+function reasonOfRise(before: Operation, after: Operation, counted: Counted): Reason {
   const [first, second] = [seenBy(before), seenBy(after)];
   const between = counted.adds.filter(
     (add) => isDone(add) && isBefore(before, add) && isBefore(add, after),
@@ -137,28 +130,30 @@ function reasonOfRise(before: Operation, after: Operation, counted: Counted): st
       ? counted.never
       : `no subset of the adds called by then explains the difference of ${rise}`;
     const aside =
-      ended.length === 0 ? "" : `; ${told(ended)} had completed before ${before.index} was called`;
+      ended.length === 0
+        ? ""
+        : `; ${describeAdds(ended)} had completed before ${before.index} was called`;
     return `${at(after)} saw ${second}, but ${earlier} (${orderOf(before, after)}), and ${why}${aside}`;
   }
   const why = isLess
     ? counted.never
     : "no subset of the other adds called by then explains the difference";
   return (
-    `${at(after)} saw ${second}, but ${earlier}, and ${told(between)} came in between, called after ` +
+    `${at(after)} saw ${second}, but ${earlier}, and ${describeAdds(between)} came in between, called after ` +
     `${before.index} had returned and acknowledged before ${after.index} was called: that gives ` +
     `${first + needed}, and ${why}`
   );
 }
 
 /** A read that saw more than another read, although the adds that had not ended before that read are too small. */
-function reasonOfShortage(low: Operation, high: Operation, counted: Counted): string | undefined {
+function reasonOfShortage(low: Operation, high: Operation, counted: Counted): Reason {
   const ended = counted.adds.filter((add) => isBefore(add, low));
   const rest = total(counted.calledBefore(high.return, ended).map(Math.abs));
   const rise = Math.abs(seenBy(high)) - Math.abs(seenBy(low));
   if (rest >= rise) return undefined;
   const left = rest === 0 ? "nothing" : `at most ${rest}`;
   return (
-    `${at(high)} saw ${seenBy(high)} and ${at(low)} saw ${seenBy(low)}, but ${told(ended)} had completed before ` +
+    `${at(high)} saw ${seenBy(high)} and ${at(low)} saw ${seenBy(low)}, but ${describeAdds(ended)} had completed before ` +
     `${low.index} was called, and ${left} ${rest === 0 ? "else" : "more"} had been added when ${high.index} returned`
   );
 }

@@ -1,15 +1,13 @@
 import { fieldsOf } from "../base/json.ts";
 import type { Operation } from "../history/operation.ts";
+import type { OperationList, Reason } from "./reason.ts";
 import { at, isBefore, isDone, orderOf, pairs, pairsInTime, whom } from "./wording.ts";
 
 /** What a read shows before any write. */
 const untouched = "null with token 0";
 
-/** Explains why a core of a fenced lock has no order; `undefined` if no known pattern matches. */
-export function reasonOfTokens(
-  core: readonly Operation[],
-  relaxed: readonly Operation[],
-): string | undefined {
+/** Explains why a core of a fenced lock has no order. */
+export function reasonOfTokens(core: OperationList, relaxed: OperationList): Reason {
   for (const [first, second] of pairsInTime(core)) {
     if (!isDone(first) || !isDone(second)) continue;
     const [old, token] = [tokenOf(first), tokenOf(second)];
@@ -18,17 +16,9 @@ export function reasonOfTokens(
       const did = second.f === "acquire" ? `was granted token ${token}` : `used token ${token}`;
       return `${at(second)} ${did}, but token ${old} had been granted to ${whom(first)} before (${order})`;
     }
-    if (
-      ["read", "write"].includes(first.f) &&
-      old > token &&
-      ["read", "write"].includes(second.f)
-    ) {
+    if (old > token && [first, second].every(({ f }) => f === "read" || f === "write")) {
       const did = second.f === "write" ? `with token ${token} was accepted` : `saw token ${token}`;
-      const knew = first.f === "write" ? "acknowledged to" : "read by";
-      return (
-        `${at(second)} ${did}, but a write with the newer token ${old} had been ${knew} ` +
-        `${whom(first)} before (${order})`
-      );
+      return `${at(second)} ${did}, but a write with the newer token ${old} had been ${knownTo(first)} before (${order})`;
     }
   }
   const twice = pairs(core).find(
@@ -76,10 +66,7 @@ function shownBy({ f, input, output }: Operation): string | undefined {
 }
 
 /** A read of a value that another write with the same token had replaced, and that was not written again. */
-function reasonOfReplaced(
-  core: readonly Operation[],
-  relaxed: readonly Operation[],
-): string | undefined {
+function reasonOfReplaced(core: OperationList, relaxed: OperationList): Reason {
   for (const [between, read] of pairsInTime(core)) {
     const [newer, seen] = [shownBy(between), shownBy(read)];
     if (read.f !== "read" || ![between, read].every(isDone)) continue;
@@ -100,18 +87,15 @@ function reasonOfReplaced(
 }
 
 /** A read of the initial state after a write with token 0 that certainly took effect. */
-function reasonOfFirst(
-  core: readonly Operation[],
-  relaxed: readonly Operation[],
-): string | undefined {
+function reasonOfFirst(core: OperationList, relaxed: OperationList): Reason {
   const read = core.find((one) => one.f === "read" && isDone(one) && shownBy(one) === untouched);
   const writes = relaxed.filter(({ f }) => f === "write");
   if (read === undefined || writes.some((one) => shownBy(one) === untouched)) return undefined;
   const before = core.filter((one) => shownBy(one) !== undefined && isBefore(one, read));
-  const said = `${at(read)} saw the initial state (${untouched}), but`;
+  const sawInitial = `${at(read)} saw the initial state (${untouched}), but`;
   const known = before.find((one) => isDone(one) && shownBy(one) !== untouched);
   if (known !== undefined) {
-    return `${said} ${shownBy(known)} had been ${knownTo(known)} before (${orderOf(known, read)})`;
+    return `${sawInitial} ${shownBy(known)} had been ${knownTo(known)} before (${orderOf(known, read)})`;
   }
   for (const write of before) {
     const shown = shownBy(write);
@@ -121,7 +105,7 @@ function reasonOfFirst(
     const isOnly = writes.filter((one) => shownBy(one) === shown).length === 1;
     if (reader === undefined || !isOnly) continue;
     return (
-      `${said} ${shown} was read by ${whom(reader)}, and the only write of it had completed before ` +
+      `${sawInitial} ${shown} was read by ${whom(reader)}, and the only write of it had completed before ` +
       `(${orderOf(write, read)})`
     );
   }
@@ -129,7 +113,7 @@ function reasonOfFirst(
 }
 
 /** What a fenced write implies about the tokens seen later. */
-function reasonOfFenced(core: readonly Operation[]): string | undefined {
+function reasonOfFenced(core: OperationList): Reason {
   for (const [fenced, later] of pairsInTime(core)) {
     if (!isFenced(fenced)) continue;
     const [old, token] = [tokenOf(fenced), tokenOf(later)];

@@ -1,13 +1,10 @@
-import type { Operation } from "../history/operation.ts";
+import type { OperationList, Reason } from "./reason.ts";
 import { at, isDone, orderOf, pairsInTime, whom } from "./wording.ts";
 
 const shownMax = 40;
 
-/** Explains why a core of gets, puts and appends has no order; `undefined` if no known pattern matches. */
-export function reasonOfTexts(
-  core: readonly Operation[],
-  relaxed: readonly Operation[],
-): string | undefined {
+/** Explains why a core of gets, puts and appends has no order. */
+export function reasonOfTexts(core: OperationList, relaxed: OperationList): Reason {
   const [only] = core;
   if (core.length === 1 && only?.f === "get" && isDone(only)) {
     return (

@@ -3,13 +3,11 @@ import { canonicalJson } from "../base/json.ts";
 import { plural, times } from "../base/plural.ts";
 import type { Operation } from "../history/operation.ts";
 import { countsOf, seenBy } from "./lists.ts";
+import type { OperationList, Reason } from "./reason.ts";
 import { at, indexesOf, isBefore, isDone, orderOf, pairsInTime, whom } from "./wording.ts";
 
 /** Explains why a read fits no order, based on how often elements occur in it and which comes first. */
-export function reasonOfPlaces(
-  core: readonly Operation[],
-  relaxed: readonly Operation[],
-): string | undefined {
+export function reasonOfPlaces(core: OperationList, relaxed: OperationList): Reason {
   const appends = new Appends(core, relaxed);
   for (const read of core) {
     const seen = seenBy(read);
@@ -26,10 +24,10 @@ export function reasonOfPlaces(
 
 class Appends {
   /** The core's appends by element, in return order. */
-  readonly own: ReadonlyMap<string, readonly Operation[]>;
-  readonly #all: ReadonlyMap<string, readonly Operation[]>;
+  readonly own: ReadonlyMap<string, OperationList>;
+  readonly #all: ReadonlyMap<string, OperationList>;
 
-  constructor(core: readonly Operation[], relaxed: readonly Operation[]) {
+  constructor(core: OperationList, relaxed: OperationList) {
     const byReturn = core.filter(isAppend).sort((a, b) => a.return - b.return);
     this.own = groupBy(byReturn, elementOf);
     this.#all = groupBy(relaxed.filter(isAppend), elementOf);
@@ -50,11 +48,7 @@ function elementOf({ input }: Operation): string {
 }
 
 /** A read that saw an element fewer times than it had certainly been appended, in total or since an earlier read. */
-function reasonOfFew(
-  read: Operation,
-  seen: readonly string[],
-  core: readonly Operation[],
-): string | undefined {
+function reasonOfFew(read: Operation, seen: readonly string[], core: OperationList): Reason {
   const appends = core.filter((one) => isAppend(one) && isDone(one) && isBefore(one, read));
   const earlier = core.filter((one) => seenBy(one) !== undefined && isBefore(one, read));
   for (const first of [null, ...earlier]) {
@@ -78,11 +72,7 @@ function reasonOfFew(
 }
 
 /** A read that has an element only before another element whose append had ended earlier. */
-function reasonOfTurn(
-  read: Operation,
-  seen: readonly string[],
-  core: readonly Operation[],
-): string | undefined {
+function reasonOfTurn(read: Operation, seen: readonly string[], core: OperationList): Reason {
   for (const [first, second] of pairsInTime(core)) {
     if (![first, second].every((one) => isAppend(one) && isDone(one))) continue;
     const [before, after] = [elementOf(first), elementOf(second)];
@@ -99,11 +89,7 @@ function reasonOfTurn(
 }
 
 /** A read in which an element precedes elements whose appends had ended before it was appended. */
-function reasonOfPlace(
-  read: Operation,
-  seen: readonly string[],
-  appends: Appends,
-): string | undefined {
+function reasonOfPlace(read: Operation, seen: readonly string[], appends: Appends): Reason {
   for (const [own, all] of appends.own) {
     // Appends of unknown outcome took effect if the read needs all appends of their element.
     const total = seen.filter((element) => element === own).length;
@@ -148,9 +134,9 @@ function firstLater(
 function reasonOfVanished(
   read: Operation,
   seen: readonly string[],
-  core: readonly Operation[],
+  core: OperationList,
   appends: Appends,
-): string | undefined {
+): Reason {
   for (const other of core) {
     const shown = seenBy(other);
     if (shown === undefined) continue;

@@ -1,12 +1,10 @@
 import { times } from "../base/plural.ts";
 import type { Operation } from "../history/operation.ts";
+import type { OperationList, Reason } from "./reason.ts";
 import { at, indexesOf, isBefore, isDone, orderOf, pairs, whom } from "./wording.ts";
 
-/** Explains why a core of acquires and releases has no order; `undefined` if no known pattern matches. */
-export function reasonOfMutex(
-  core: readonly Operation[],
-  relaxed: readonly Operation[],
-): string | undefined {
+/** Explains why a core of acquires and releases has no order. */
+export function reasonOfMutex(core: OperationList, relaxed: OperationList): Reason {
   return (
     reasonOfHolders(core, relaxed) ??
     reasonOfReleases(core, relaxed) ??
@@ -16,10 +14,7 @@ export function reasonOfMutex(
 }
 
 /** Two grants, without a release that can have come in between. */
-function reasonOfHolders(
-  core: readonly Operation[],
-  relaxed: readonly Operation[],
-): string | undefined {
+function reasonOfHolders(core: OperationList, relaxed: OperationList): Reason {
   const granted = core.filter((operation) => operation.f === "acquire" && isDone(operation));
   const keeps = (holder: Operation, other: Operation): boolean =>
     releasesOf(holder, other.return, core, relaxed).length === 0;
@@ -46,9 +41,9 @@ function reasonOfHolders(
 function releasesOf(
   grant: Operation,
   before: number,
-  core: readonly Operation[],
-  relaxed: readonly Operation[],
-): readonly Operation[] {
+  core: OperationList,
+  relaxed: OperationList,
+): OperationList {
   return relaxed.filter(
     (one) =>
       one.f === "release" &&
@@ -59,10 +54,7 @@ function releasesOf(
 }
 
 /** A process that released the lock more often than it can have acquired it. */
-function reasonOfReleases(
-  core: readonly Operation[],
-  relaxed: readonly Operation[],
-): string | undefined {
+function reasonOfReleases(core: OperationList, relaxed: OperationList): Reason {
   const [first, ...others] = core;
   const last = others.at(-1);
   if (first === undefined || last === undefined) return undefined;
@@ -71,39 +63,36 @@ function reasonOfReleases(
   if (!core.every((one) => isOwn(one, "release") && isDone(one))) return undefined;
   const acquires = relaxed.filter((one) => isOwn(one, "acquire") && one.call < last.return);
   if (acquires.length >= core.length) return undefined;
-  const asked = times(acquires.length);
   return (
     `client ${first.process} released the lock ${core.length} times (indexes ` +
-    `${core.map(({ index }) => index).join(", ")}), but had requested it only ${asked} by then`
+    `${core.map(({ index }) => index).join(", ")}), but had requested it only ${times(acquires.length)} by then`
   );
 }
 
 /** A `held` rejection although no process can have held the lock, or a later grant although one must still hold it. */
-function reasonOfHeld(
-  core: readonly Operation[],
-  relaxed: readonly Operation[],
-): string | undefined {
+function reasonOfHeld(core: OperationList, relaxed: OperationList): Reason {
   // Other rejections observed nothing.
   const refusals = core.filter(
     ({ f, outcome, error }) => f === "acquire" && outcome === "refused" && error === "held",
   );
   for (const refusal of refusals) {
-    const asked = relaxed.filter(
+    const requests = relaxed.filter(
       ({ f, outcome, call }) => f === "acquire" && outcome !== "refused" && call < refusal.return,
     );
-    if (asked.length === 0) {
+    if (requests.length === 0) {
       return `${at(refusal)} was rejected as held, but no client can have held the lock by then`;
     }
-    const isOver = ({ process }: Operation): readonly Operation[] =>
+    const isOver = ({ process }: Operation): OperationList =>
       core.filter(
         (one) =>
           one.f === "release" && one.process === process && isDone(one) && isBefore(one, refusal),
       );
     const isGone = (acquire: Operation): boolean =>
-      isOver(acquire).length >= asked.filter(({ process }) => process === acquire.process).length;
-    const holders = asked.filter((acquire) => !isGone(acquire));
+      isOver(acquire).length >=
+      requests.filter(({ process }) => process === acquire.process).length;
+    const holders = requests.filter((acquire) => !isGone(acquire));
     if (holders.length === 0) {
-      const releases = [...new Set(asked.flatMap(isOver))];
+      const releases = [...new Set(requests.flatMap(isOver))];
       return (
         `${at(refusal)} was rejected as held, but every client that had requested the lock had released it before ` +
         `${refusal.index} was called (releases at ${indexesOf(releases)})`
@@ -124,13 +113,12 @@ function reasonOfHeld(
   return undefined;
 }
 
-function reasonOfRelease(
-  core: readonly Operation[],
-  relaxed: readonly Operation[],
-): string | undefined {
+function reasonOfRelease(core: OperationList, relaxed: OperationList): Reason {
   const [only] = core;
   if (core.length !== 1 || only?.f !== "release" || !isDone(only)) return undefined;
-  const isAsked = relaxed.some(({ f, process }) => f === "acquire" && process === only.process);
-  if (isAsked) return undefined;
+  const wasRequested = relaxed.some(
+    ({ f, process }) => f === "acquire" && process === only.process,
+  );
+  if (wasRequested) return undefined;
   return `${at(only)} was acknowledged, but client ${only.process} had never requested the lock`;
 }

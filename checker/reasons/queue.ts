@@ -1,13 +1,11 @@
 import { canonicalJson } from "../base/json.ts";
 import { times } from "../base/plural.ts";
 import type { Operation } from "../history/operation.ts";
+import type { OperationList, Reason } from "./reason.ts";
 import { at, isBefore, isDone, orderOf, pairs, pairsInTime, whom } from "./wording.ts";
 
-/** Explains why a core of enqueues and dequeues has no order; `undefined` if no known pattern matches. */
-export function reasonOfQueue(
-  core: readonly Operation[],
-  relaxed: readonly Operation[],
-): string | undefined {
+/** Explains why a core of enqueues and dequeues has no order. */
+export function reasonOfQueue(core: OperationList, relaxed: OperationList): Reason {
   return (
     reasonOfSupply(core, relaxed) ?? reasonOfEmpty(core, relaxed) ?? reasonOfTurn(core, relaxed)
   );
@@ -29,10 +27,7 @@ function mayTake({ f, outcome, output }: Operation, element: string): boolean {
 }
 
 /** An element is taken more often than it was put in. */
-function reasonOfSupply(
-  core: readonly Operation[],
-  relaxed: readonly Operation[],
-): string | undefined {
+function reasonOfSupply(core: OperationList, relaxed: OperationList): Reason {
   const end = Math.max(...core.map((operation) => operation.return));
   for (const dequeue of core) {
     const element = taken(dequeue);
@@ -53,10 +48,7 @@ function reasonOfSupply(
 }
 
 /** The queue was found empty while it held an element that no dequeue can have taken. */
-function reasonOfEmpty(
-  core: readonly Operation[],
-  relaxed: readonly Operation[],
-): string | undefined {
+function reasonOfEmpty(core: OperationList, relaxed: OperationList): Reason {
   for (const [enqueue, empty] of pairsInTime(core)) {
     if (empty.outcome !== "refused" || empty.error !== "empty") continue;
     if (enqueue.f !== "enqueue" || !isDone(enqueue)) continue;
@@ -71,10 +63,7 @@ function reasonOfEmpty(
 }
 
 /** The younger of two elements was taken while the older one was there. */
-function reasonOfTurn(
-  core: readonly Operation[],
-  relaxed: readonly Operation[],
-): string | undefined {
+function reasonOfTurn(core: OperationList, relaxed: OperationList): Reason {
   for (const [older, taker] of pairs(core).flatMap(([a, b]) => [
     [a, b] as const,
     [b, a] as const,

@@ -1,31 +1,27 @@
 import { canonicalJson, isSameJson } from "../base/json.ts";
 import { times } from "../base/plural.ts";
-import type { RegisterWords } from "../contracts/explain-register.ts";
 import type { Operation } from "../history/operation.ts";
+import type { OperationList, Reason } from "./reason.ts";
+import type { Values } from "./supply-orders.ts";
 import { reasonOfSupply } from "./value-counting.ts";
 import { at, isBefore, isDone, orderOf, pairsInTime, whom } from "./wording.ts";
 
-type Values = Pick<RegisterWords, "valueSet" | "valueSeen">;
-
-/** Explains why a core of reads, writes and cas has no order; `undefined` if no known pattern matches. */
+/** Explains why a core of reads, writes and cas has no order. */
 export function reasonOfRegister(
-  core: readonly Operation[],
-  relaxed: readonly Operation[],
-  { valueSet, valueSeen }: Values,
-): string | undefined {
+  core: OperationList,
+  relaxed: OperationList,
+  words: Values,
+): Reason {
   const [only] = core;
   if (only === undefined) return undefined;
   if (core.length === 1) {
-    const seen = valueSeen(only);
+    const seen = words.valueSeen(only);
     if (seen === undefined || seen === null) return undefined;
-    const isSet = relaxed.some(
-      (other) => other !== only && sets(other, seen, { valueSet, valueSeen }),
-    );
+    const isSet = relaxed.some((other) => other !== only && sets(other, seen, words));
     return isSet
       ? undefined
       : `${at(only)} ${saw(only, seen)}, but no operation that sets it had been called by then`;
   }
-  const words = { valueSet, valueSeen };
   return (
     reasonOfCertainty(core, relaxed, words) ??
     reasonOfReturn(core, relaxed, words) ??
@@ -37,11 +33,7 @@ export function reasonOfRegister(
 }
 
 /** Sequential operations show a value appearing more often than there are operations that set it. */
-function reasonOfCount(
-  core: readonly Operation[],
-  relaxed: readonly Operation[],
-  words: Values,
-): string | undefined {
+function reasonOfCount(core: OperationList, relaxed: OperationList, words: Values): Reason {
   const inTurn = [...core].sort((a, b) => a.call - b.call);
   const isInTurn = inTurn.every((one, i) => i === 0 || isBefore(inTurn[i - 1] ?? one, one));
   if (!isInTurn) return undefined;
@@ -71,11 +63,7 @@ function settersCalled(count: number): string {
 }
 
 /** An operation saw a value other than the current one, although no other setter was in flight. */
-function reasonOfCertainty(
-  core: readonly Operation[],
-  relaxed: readonly Operation[],
-  words: Values,
-): string | undefined {
+function reasonOfCertainty(core: OperationList, relaxed: OperationList, words: Values): Reason {
   // Operations outside the core can have ended before the read only if they are assumed to be timely.
   const indexes = new Set(core.map(({ index }) => index));
   const others = relaxed.filter(({ index }) => !indexes.has(index));
@@ -98,11 +86,7 @@ function reasonOfCertainty(
 }
 
 /** A value is seen after another value replaced it, although nothing can have restored it. */
-function reasonOfReturn(
-  core: readonly Operation[],
-  relaxed: readonly Operation[],
-  words: Values,
-): string | undefined {
+function reasonOfReturn(core: OperationList, relaxed: OperationList, words: Values): Reason {
   for (const [newer, reader] of pairsInTime(core)) {
     const seen = words.valueSeen(reader);
     const shown = left(newer, words);
@@ -134,18 +118,14 @@ function reasonOfReturn(
   return undefined;
 }
 
-function allBefore(setters: readonly Operation[], newer: Operation): string {
+function allBefore(setters: OperationList, newer: Operation): string {
   if (setters.length === 0) return "";
   const indexes = setters.map(({ index }) => index).join(", ");
   return `, every operation that sets it (${indexes}) had returned before ${newer.index} was called`;
 }
 
 /** A cas did not find the value that was there before it, although nothing can have set another value. */
-function reasonOfRefusal(
-  core: readonly Operation[],
-  relaxed: readonly Operation[],
-  words: Values,
-): string | undefined {
+function reasonOfRefusal(core: OperationList, relaxed: OperationList, words: Values): Reason {
   for (const [newer, cas] of pairsInTime(core)) {
     const avoided = words.valueSeen({ ...cas, outcome: "ok" });
     const shown = left(newer, words);
@@ -166,11 +146,7 @@ function reasonOfRefusal(
 }
 
 /** Two values, of which each must have been there before the other. */
-function reasonOfTwo(
-  core: readonly Operation[],
-  relaxed: readonly Operation[],
-  words: Values,
-): string | undefined {
+function reasonOfTwo(core: OperationList, relaxed: OperationList, words: Values): Reason {
   const shownBy = (operation: Operation): unknown => left(operation, words);
   const isSetOnce = (value: unknown): boolean =>
     value !== undefined &&

@@ -1,16 +1,12 @@
 import { canonicalJson } from "../base/json.ts";
 import type { Operation } from "../history/operation.ts";
+import { firstReason, type OperationList, type Reason } from "./reason.ts";
 import { at, isDone, orderOf, pairs, pairsInTime, whom } from "./wording.ts";
 
-/** Explains why a core of a set's adds and reads has no order; `undefined` if no known pattern matches. */
-export function reasonOfSet(
-  core: readonly Operation[],
-  relaxed: readonly Operation[],
-): string | undefined {
-  for (const read of core) {
-    const reason = reasonOfOne(read, relaxed);
-    if (reason !== undefined) return reason;
-  }
+/** Explains why a core of a set's adds and reads has no order. */
+export function reasonOfSet(core: OperationList, relaxed: OperationList): Reason {
+  const reason = firstReason(core, (read) => reasonOfOne(read, relaxed));
+  if (reason !== undefined) return reason;
   for (const [first, second] of pairsInTime(core)) {
     const seen = seenBy(second);
     if (seen === undefined) continue;
@@ -54,7 +50,7 @@ function shownBy(operation: Operation): readonly string[] {
   return [...(seenBy(operation) ?? [])];
 }
 
-function reasonOfOne(read: Operation, relaxed: readonly Operation[]): string | undefined {
+function reasonOfOne(read: Operation, relaxed: OperationList): Reason {
   if (read.f !== "read" || !isDone(read)) return undefined;
   const list = listOf(read);
   const twice = list.find((element, place) => list.indexOf(element) < place);

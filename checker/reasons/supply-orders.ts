@@ -2,7 +2,7 @@ import { canonicalJson } from "../base/json.ts";
 import type { RegisterWords } from "../contracts/explain-register.ts";
 import type { Operation } from "../history/operation.ts";
 
-type Values = Pick<RegisterWords, "valueSet" | "valueSeen">;
+export type Values = Pick<RegisterWords, "valueSet" | "valueSeen">;
 
 /** A value that an order needs but no remaining operation can set. */
 export type Lack = {

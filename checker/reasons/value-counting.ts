@@ -1,9 +1,6 @@
-import type { RegisterWords } from "../contracts/explain-register.ts";
-import type { Operation } from "../history/operation.ts";
-import { type Lack, SupplyOrders } from "./supply-orders.ts";
+import type { OperationList, Reason } from "./reason.ts";
+import { type Lack, SupplyOrders, type Values } from "./supply-orders.ts";
 import { theOperations } from "./wording.ts";
-
-type Values = Pick<RegisterWords, "valueSet" | "valueSeen">;
 
 const clausesMax = 3;
 
@@ -11,17 +8,13 @@ const clausesMax = 3;
  * Explains by counting why a register's core has no order: every order needs some value more often than operations outside the
  * core set it. Returns `undefined` if counting is inconclusive.
  */
-export function reasonOfSupply(
-  core: readonly Operation[],
-  relaxed: readonly Operation[],
-  words: Values,
-): string | undefined {
+export function reasonOfSupply(core: OperationList, relaxed: OperationList, words: Values): Reason {
   if (core.some(({ outcome }) => outcome === "maybe")) return undefined;
   const lacks = new SupplyOrders(core, relaxed, words).lacks();
   if (lacks === null || lacks.length === 0) return undefined;
   const clauses = merge(lacks).map(describe);
-  const told = clauses.length <= clausesMax ? clauses.join("; or ") : describeMany(lacks);
-  return `in any order of ${theOperations(core)}, ${told}`;
+  const lacking = clauses.length <= clausesMax ? clauses.join("; or ") : describeMany(lacks);
+  return `in any order of ${theOperations(core)}, ${lacking}`;
 }
 
 /** Keeps one lack per value and supply, with its cas only if all merged lacks have the same one. */

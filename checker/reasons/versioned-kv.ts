@@ -1,31 +1,28 @@
 import { fieldsOf, isSameJson } from "../base/json.ts";
 import type { Operation } from "../history/operation.ts";
+import { firstReason, type OperationList, type Reason } from "./reason.ts";
 import { at, isBefore, isDone, orderOf, pairs, pairsInTime, whom } from "./wording.ts";
 
-/** Explains why a core of versioned puts and gets has no order; `undefined` if no known pattern matches. */
-export function reasonOfVersions(
-  core: readonly Operation[],
-  relaxed: readonly Operation[],
-): string | undefined {
-  for (const [first, second] of pairs(core)) {
-    const reason = reasonOfRivalPuts(first, second);
-    if (reason !== undefined) return reason;
-  }
-  for (const [first, second] of pairsInTime(core)) {
-    const version = atLeast(first);
-    if (version <= atMost(second)) continue;
-    return (
-      `${at(second)} ${told(second)}, but version ${version} had been ${known(first)} ` +
-      `${whom(first)} before the ${second.f} was called (${orderOf(first, second)})`
-    );
-  }
-  for (const [first, second] of pairs(core)) {
-    const reason = reasonOfRivalValues(first, second, relaxed);
-    if (reason !== undefined) return reason;
-  }
+/** Explains why a core of versioned puts and gets has no order. */
+export function reasonOfVersions(core: OperationList, relaxed: OperationList): Reason {
   const [only] = core;
   if (core.length === 1 && only !== undefined) return reasonOfOne(only, relaxed);
-  return reasonOfRefusal(core, relaxed) ?? reasonOfChain(core);
+  return (
+    firstReason(pairs(core), (pair) => reasonOfRivalPuts(...pair)) ??
+    firstReason(pairsInTime(core), (pair) => reasonOfOlder(...pair)) ??
+    firstReason(pairs(core), (pair) => reasonOfRivalValues(...pair, relaxed)) ??
+    reasonOfRefusal(core, relaxed) ??
+    reasonOfChain(core)
+  );
+}
+
+function reasonOfOlder(first: Operation, second: Operation): Reason {
+  const version = atLeast(first);
+  if (version <= atMost(second)) return undefined;
+  return (
+    `${at(second)} ${resultOf(second)}, but version ${version} had been ${known(first)} ` +
+    `${whom(first)} before the ${second.f} was called (${orderOf(first, second)})`
+  );
 }
 
 /** The version was this or a later one when the operation returned. */
@@ -53,7 +50,7 @@ function shownValue(value: unknown): string {
   return JSON.stringify(fieldsOf(value)["value"]);
 }
 
-function told({ f, outcome, error, input, output }: Operation): string {
+function resultOf({ f, outcome, error, input, output }: Operation): string {
   if (outcome === "refused") {
     return f === "get" || error === "ErrNoKey"
       ? "found no value"
@@ -72,11 +69,11 @@ function known({ f, outcome }: Operation): string {
 type Chain = {
   readonly version: number;
   readonly start: Operation;
-  readonly refused: readonly Operation[];
+  readonly refused: OperationList;
 };
 
 /** Sequential rejected puts, each at the lowest version that the previous one left possible. */
-function reasonOfChain(core: readonly Operation[]): string | undefined {
+function reasonOfChain(core: OperationList): Reason {
   const chains = new Map<Operation, Chain>();
   for (const operation of [...core].sort((a, b) => a.call - b.call)) {
     const before = furthest(chains, operation);
@@ -118,58 +115,58 @@ function describeChain({ version, start, refused }: Chain, second: Operation): s
     : `${refused.length} consecutive puts at versions ${least} to ${version - 1} were rejected after ` +
       `that (indexes ${first.index} to ${last.index}), each because the key had a newer version`;
   return (
-    `${at(second)} ${told(second)}, but version ${version} was there before the ${second.f} was called: version ` +
+    `${at(second)} ${resultOf(second)}, but version ${version} was there before the ${second.f} was called: version ` +
     `${atLeast(start)} had been ${known(start)} ${whom(start)}, and ${puts}`
   );
 }
 
 /** Two acknowledged puts that replaced the same version. The version that they created need not be the next one. */
-function reasonOfRivalPuts(first: Operation, second: Operation): string | undefined {
+function reasonOfRivalPuts(first: Operation, second: Operation): Reason {
   if (![first, second].every((put) => put.f === "put" && isDone(put))) return undefined;
   const version = versionOf(first.input);
   if (version !== versionOf(second.input)) return undefined;
-  const told = (put: Operation): string =>
+  const describe = (put: Operation): string =>
     `${at(put)} (${shownValue(put.input)}, client ${put.process})`;
   return (
-    `${told(first)} and ${told(second)} were both acknowledged at version ${version}, ` +
+    `${describe(first)} and ${describe(second)} were both acknowledged at version ${version}, ` +
     "but only one put can have replaced it"
   );
 }
 
 /** Two operations that report the same version with different values. */
-function reasonOfRivalValues(
-  first: Operation,
-  second: Operation,
-  relaxed: readonly Operation[],
-): string | undefined {
+function reasonOfRivalValues(first: Operation, second: Operation, relaxed: OperationList): Reason {
   if (!isDone(first) || !isDone(second) || atLeast(first) !== atLeast(second)) return undefined;
   const [one, other] = [first, second].map(({ f, input, output }) =>
     f === "get" ? output : input,
   );
   if (isSameJson(fieldsOf(one)["value"], fieldsOf(other)["value"])) return undefined;
   const version = atLeast(first);
-  const told = (operation: Operation, value: unknown): string =>
+  const describe = (operation: Operation, value: unknown): string =>
     operation.f === "put"
       ? `${at(operation)} created it with ${shownValue(value)}`
       : `${at(operation)} saw it with ${shownValue(value)} (${originOf(value, relaxed)})`;
-  return `version ${version} can have only one value, but ${told(first, one)} and ${told(second, other)}`;
+  return `version ${version} can have only one value, but ${describe(first, one)} and ${describe(second, other)}`;
 }
 
-/** Names the put that can have written the value that was read. */
-function originOf(seen: unknown, relaxed: readonly Operation[]): string {
-  const put = relaxed.find(
+/** The put that can have written the value that was read. */
+function writerOf(seen: unknown, relaxed: OperationList): Operation | undefined {
+  return relaxed.find(
     ({ f, input }) =>
       f === "put" &&
       versionOf(input) === versionOf(seen) - 1 &&
       shownValue(input) === shownValue(seen),
   );
+}
+
+function originOf(seen: unknown, relaxed: OperationList): string {
+  const put = writerOf(seen, relaxed);
   // Without such a put, the core would consist of the read alone.
   return put === undefined
     ? "which no client wrote"
     : `from the put at index ${put.index}, client ${put.process}`;
 }
 
-function reasonOfOne(only: Operation, relaxed: readonly Operation[]): string | undefined {
+function reasonOfOne(only: Operation, relaxed: OperationList): Reason {
   const { f, outcome, error, input, output } = only;
   if (outcome === "refused" && error === "ErrVersion") {
     return (
@@ -190,23 +187,14 @@ function reasonOfOne(only: Operation, relaxed: readonly Operation[]): string | u
   }
   if (version === 0)
     return `${at(only)} saw ${shownValue(output)} at version 0, which has no value`;
-  const isWritten = relaxed.some(
-    (put) =>
-      put.f === "put" &&
-      versionOf(put.input) === version - 1 &&
-      shownValue(put.input) === shownValue(output),
-  );
   const seen = `${at(only)} saw ${shownValue(output)} at version ${version}`;
-  return isWritten
+  return writerOf(output, relaxed) !== undefined
     ? `${seen}, but the puts called by then cannot have brought the key to that version`
     : `${seen}, but no operation that puts ${shownValue(output)} at version ${version - 1} had been called by then`;
 }
 
 /** A put that was rejected although the key had its version from before the call until after the return. */
-function reasonOfRefusal(
-  core: readonly Operation[],
-  relaxed: readonly Operation[],
-): string | undefined {
+function reasonOfRefusal(core: OperationList, relaxed: OperationList): Reason {
   for (const put of core) {
     if (put.f !== "put" || put.outcome === "ok" || put.error === "ErrNoKey") continue;
     const version = versionOf(put.input);
@@ -217,7 +205,7 @@ function reasonOfRefusal(
       const since = before === undefined ? "the beginning" : `index ${before.index}`;
       return (
         `${at(put)} ${end} at version ${version}, but the key had that version the whole time, from ${since} ` +
-        `until after the put (${after.f} at index ${after.index} ${told(after)})`
+        `until after the put (${after.f} at index ${after.index} ${resultOf(after)})`
       );
     }
     // ErrMaybe may have taken effect itself.

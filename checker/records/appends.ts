@@ -121,14 +121,8 @@ function findMissing(place: Place, isRecordAt: (offset: number) => boolean): Dam
   const { offset, text, call } = due;
   const found = textAt(region, offset, text.length);
   const why = `where ${JSON.stringify(text.slice(0, 60))} had been acknowledged to client ${call.process}`;
-  return {
-    ...place,
-    kind: isRecordAt(offset) ? "lost-write" : harmOf(found, text),
-    offset,
-    length: text.length,
-    due,
-    why,
-  };
+  const kind = isRecordAt(offset) ? "lost-write" : harmOf(found, text);
+  return { ...place, kind, offset, length: text.length, due, why };
 }
 
 function harmOf(found: string, text: string): Damage["kind"] {
@@ -153,12 +147,6 @@ function stray(place: Place, offset: number): Damage {
     ({ text }) => found !== text && harmOf(found, text) === "torn-record",
   );
   const why = isPiece ? "which is a partial record" : "which no append can have written there";
-  return {
-    ...place,
-    kind: isPiece ? "torn-record" : "corrupt-data",
-    offset,
-    length: found.length,
-    due: undefined,
-    why,
-  };
+  const kind = isPiece ? "torn-record" : "corrupt-data";
+  return { ...place, kind, offset, length: found.length, due: undefined, why };
 }

@@ -54,17 +54,10 @@ export function anomalyOf(damage: Damage): Anomaly {
   });
   const ofRecord = (one: Mutation): StoryRow =>
     rowOf(one.offset, one.text.length, one.text, (held) => held !== one.text);
-  const rows = [
-    ...near
-      .filter((one) => one.offset < offset)
-      .slice(-around)
-      .map(ofRecord),
-    rowOf(offset, length, due?.text ?? "", (held) => held === found),
-    ...near
-      .filter((one) => one.offset > offset)
-      .slice(0, around)
-      .map(ofRecord),
-  ];
+  const before = near.filter((one) => one.offset < offset).slice(-around);
+  const after = near.filter((one) => one.offset > offset).slice(0, around);
+  const damaged = rowOf(offset, length, due?.text ?? "", (held) => held === found);
+  const rows = [...before.map(ofRecord), damaged, ...after.map(ofRecord)];
   return {
     ...{ kind, key, operation: index, related: write === undefined ? [] : [write.call.index] },
     reason: `${region.replica} has ${/^\.*$/.test(found) ? "nothing" : JSON.stringify(found.slice(0, 60))} at offset ${offset} of ${key}, ${why}`,

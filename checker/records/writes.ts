@@ -53,17 +53,11 @@ function findHarm(
     return { kind: "corrupt-data", due, why: `and no client wrote the data at ${at}` };
   if (due === undefined) return null;
   if (!sources.some(({ done }) => done > due.call.index)) {
-    return {
-      kind: "lost-write",
-      due,
-      why: `where the write of ${JSON.stringify(due.text.slice(0, 60))} had been acknowledged to client ${due.call.process}`,
-    };
+    const why = `where the write of ${JSON.stringify(due.text.slice(0, 60))} had been acknowledged to client ${due.call.process}`;
+    return { kind: "lost-write", due, why };
   }
   const other = regions.find((one) => covers(one, at) && textAt(one, at, 1) !== held);
   if (other === undefined || begun.some(({ done }) => done > call.index)) return null;
-  return {
-    kind: "split-brain",
-    due,
-    why: `and differs from ${other.replica} at ${at}, though every write there was acknowledged`,
-  };
+  const why = `and differs from ${other.replica} at ${at}, though every write there was acknowledged`;
+  return { kind: "split-brain", due, why };
 }

@@ -16,7 +16,7 @@ import { toOps } from "./lines.ts";
 import { isCore, witnessProblem } from "./proofs.ts";
 import type { Random } from "./random.ts";
 import { unlimited } from "./script.ts";
-import { SmallHistories, type SmallHistory } from "./small-histories.ts";
+import { type Draft, SmallHistories, type SmallHistory } from "./small-histories.ts";
 
 /** Two engines that do not agree, or a certificate that proves nothing. */
 export type Difference = {
@@ -26,23 +26,23 @@ export type Difference = {
   readonly operations: readonly Operation[];
 };
 
-export type Tally = {
-  histories: number;
-  invalid: number;
+export class Tally {
+  histories: number = 0;
+  invalid: number = 0;
   /** Decided by the fast path, whose precondition held. */
-  fast: number;
-  fastInvalid: number;
-  witnesses: number;
-  cores: number;
-  minimalCores: number;
+  fast: number = 0;
+  fastInvalid: number = 0;
+  witnesses: number = 0;
+  cores: number = 0;
+  minimalCores: number = 0;
   /** How many of these cores were not proven minimal, because the budget of their probes ran out. */
-  unproven: number;
+  unproven: number = 0;
   /** Searches that took fewer steps because writes with no observed trace were ordered immediately. */
-  vain: number;
-  streamed: number;
+  vain: number = 0;
+  streamed: number = 0;
   /** Batches in which a stream had too many configurations at one return: `unknown`. */
-  givenUp: number;
-};
+  givenUp: number = 0;
+}
 
 /** The number of histories checked together, each under a separate key. */
 const batchSize = 16;
@@ -56,19 +56,7 @@ const probeRate = 0.005;
 
 /** Checks small random histories with every engine, and compares the results with the oracle. */
 export class Comparison {
-  readonly tally: Tally = {
-    histories: 0,
-    invalid: 0,
-    fast: 0,
-    fastInvalid: 0,
-    witnesses: 0,
-    cores: 0,
-    minimalCores: 0,
-    unproven: 0,
-    vain: 0,
-    streamed: 0,
-    givenUp: 0,
-  };
+  readonly tally: Tally = new Tally();
   readonly differences: Difference[] = [];
   readonly #model: Model;
   readonly #random: Random;
@@ -211,11 +199,7 @@ export class Comparison {
   }
 
   /** Checks the whole history at once, as users do. */
-  #judgeDecide(
-    operations: Operations,
-    all: readonly Operation[],
-    invalid: ReadonlySet<string>,
-  ): void {
+  #judgeDecide(operations: Operations, all: readonly Operation[], invalid: Set<string>): void {
     const decision = decide(this.#model, operations, unlimited);
     if ((decision.verdict === "valid") !== (invalid.size === 0)) {
       this.#report("decide", `says ${decision.verdict}`, all);
@@ -248,7 +232,7 @@ export class Comparison {
     }
     const isGivenUp = stream.finish().verdict === "unknown";
     if (isGivenUp) this.tally.givenUp++;
-    for (const key of new Set([...all.map((operation) => operation.key ?? "")])) {
+    for (const key of new Set(all.map((operation) => operation.key ?? ""))) {
       this.tally.streamed++;
       if (refuted.has(key) === invalid.has(key)) continue;
       // An abandoned key need not be refuted, but every refuted key must still be invalid.
@@ -290,7 +274,7 @@ function interleave(batch: readonly SmallHistory[]): Operation[] {
     const key = `k${place}`;
     for (const own of operations) {
       const call = own.call * batch.length + place;
-      const joined: { -readonly [field in keyof Operation]: Operation[field] } = {
+      const joined: Draft = {
         index: call,
         process: own.process + place * processesMax,
         f: own.f,

@@ -1,6 +1,6 @@
 import type { Op } from "../history/history.ts";
 import type { Random } from "./random.ts";
-import { type Domain, type Store, stores } from "./stores.ts";
+import { createStore, type Domain, type Store } from "./stores.ts";
 
 export type Shape = {
   readonly model: string;
@@ -74,9 +74,7 @@ class Generator {
 
   #freshSlot(): { key: string; used: number } {
     const key = `k${this.#keyCount++}`;
-    const store = stores[this.#shape.model]?.(this.#shape.values);
-    if (store === undefined) throw new RangeError(`no store for model ${this.#shape.model}`);
-    this.#stores.set(key, store);
+    this.#stores.set(key, createStore(this.#shape.model, this.#shape.values));
     return { key, used: 0 };
   }
 

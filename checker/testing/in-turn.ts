@@ -10,13 +10,8 @@ export type Turn = Partial<Op> & { readonly given?: unknown; readonly overlaps?:
 export function inTurn(...turns: readonly Turn[]): Op[] {
   const lines: object[] = [];
   for (const [process, { f, key = "k", given, overlaps, ...end }] of turns.entries()) {
-    lines.splice(overlaps ? -1 : lines.length, 0, {
-      process,
-      f,
-      key,
-      type: "invoke",
-      value: given,
-    });
+    const call = { process, f, key, type: "invoke", value: given };
+    lines.splice(overlaps ? -1 : lines.length, 0, call);
     lines.push({ process, f, key, type: "ok", ...end });
   }
   return lines.map((line, index) => ({ ...line, index, time: index * 1e9 }) as Op);

@@ -16,9 +16,9 @@ export function toOps(operations: readonly Operation[]): Op[] {
 }
 
 function ending({ outcome, output, error }: Operation): Partial<Op> {
-  const told = error === undefined ? {} : { error };
+  const cause = error === undefined ? {} : { error };
   if (outcome === "ok") return { type: "ok", value: output };
-  return { type: outcome === "refused" ? "fail" : "info", ...told };
+  return { type: outcome === "refused" ? "fail" : "info", ...cause };
 }
 
 export function toLines(operations: readonly Operation[]): string {

@@ -3,7 +3,7 @@ import type { Operation } from "../history/operation.ts";
 import { isRefusal } from "../history/pairing.ts";
 import { tweak } from "./corrupt.ts";
 import type { Random } from "./random.ts";
-import { type Answer, type Domain, type Store, stores } from "./stores.ts";
+import { type Answer, createStore, type Domain, type Store } from "./stores.ts";
 
 /**
  * `correct`: a history of a correct store, linearizable by construction. `corrupted`: the same with one or two changes.
@@ -15,7 +15,7 @@ export type SmallHistory = {
   readonly operations: readonly Operation[];
 };
 
-type Draft = { -readonly [field in keyof Operation]: Operation[field] };
+export type Draft = { -readonly [field in keyof Operation]: Operation[field] };
 
 /** A client's operation in flight. `answer` is null until it takes effect. */
 type Pending = { readonly draft: Draft; answer: Answer | null };
@@ -130,11 +130,8 @@ export class SmallHistories {
     const { f, input, process } = pending.draft;
     const answer = store.answer({ f, value: input }, process);
     pending.answer = answer;
-    let pool = this.#pool.get(f);
-    if (pool === undefined) {
-      pool = [];
-      this.#pool.set(f, pool);
-    }
+    const pool = this.#pool.get(f) ?? [];
+    this.#pool.set(f, pool);
     if (pool.length < poolMax) pool.push(answer);
     else pool[this.#random.below(poolMax)] = answer;
   }
@@ -226,10 +223,4 @@ function move(draft: Draft, from: number, to: number): void {
     draft.call = to;
     draft.index = to;
   } else draft.return = to;
-}
-
-function createStore(model: string, values: Domain): Store {
-  const store = stores[model]?.(values);
-  if (store === undefined) throw new RangeError(`no store for model ${model}`);
-  return store;
 }

@@ -29,6 +29,20 @@ export const stores: Readonly<Record<string, (values: Domain) => Store>> = {
   queue: queueStore,
 };
 
+export function createStore(model: string, values: Domain): Store {
+  const store = stores[model]?.(values);
+  if (store === undefined) throw new RangeError(`no store for model ${model}`);
+  return store;
+}
+
+/** Requests that are `take`, with this probability, or otherwise `put` with a value. */
+function takeOrPut(probability: number, take: string, put: string, values: Domain): Store["ask"] {
+  return (random, _last, fresh) => {
+    if (random.chance(probability)) return { f: take, value: undefined };
+    return { f: put, value: values ? random.pick(values) : fresh() };
+  };
+}
+
 function versionedStore(values: Domain): Store {
   let current: { value: string | null; version: number } = { value: null, version: 0 };
   return {
@@ -76,10 +90,7 @@ function registerStore(values: Domain, functions: readonly string[]): Store {
 function listStore(values: Domain): Store {
   const elements: string[] = [];
   return {
-    ask: (random, _last, fresh) => {
-      if (random.chance(0.4)) return { f: "read", value: undefined };
-      return { f: "append", value: values ? random.pick(values) : fresh() };
-    },
+    ask: takeOrPut(0.4, "read", "append", values),
     answer: ({ f, value }) => {
       if (f === "read") return { type: "ok", value: [...elements] };
       elements.push(value as string);
@@ -168,10 +179,7 @@ function counterStore(): Store {
 function setStore(values: Domain): Store {
   const members = new Set<string | null>();
   return {
-    ask: (random, _last, fresh) => {
-      if (random.chance(0.4)) return { f: "read", value: undefined };
-      return { f: "add", value: values ? random.pick(values) : fresh() };
-    },
+    ask: takeOrPut(0.4, "read", "add", values),
     answer: ({ f, value }) => {
       if (f === "read") return { type: "ok", value: [...members].reverse() };
       members.add(value as string | null);
@@ -183,10 +191,7 @@ function setStore(values: Domain): Store {
 function queueStore(values: Domain): Store {
   const elements: (string | null)[] = [];
   return {
-    ask: (random, _last, fresh) => {
-      if (random.chance(0.5)) return { f: "dequeue", value: undefined };
-      return { f: "enqueue", value: values ? random.pick(values) : fresh() };
-    },
+    ask: takeOrPut(0.5, "dequeue", "enqueue", values),
     answer: ({ f, value }) => {
       if (f === "enqueue") {
         elements.push(value as string | null);

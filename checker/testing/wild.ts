@@ -1,5 +1,6 @@
 import type { Operation } from "../history/operation.ts";
 import type { Random } from "./random.ts";
+import type { Draft } from "./small-histories.ts";
 
 export type WildShape = {
   readonly model: string;
@@ -10,8 +11,6 @@ export type WildShape = {
   /** Share of arguments that repeat an earlier one, null among them. */
   readonly repeated: number;
 };
-
-type Draft = { -readonly [field in keyof Operation]: Operation[field] };
 
 /**
  * Operations on one object with random arguments, results, outcomes and times. They are seldom linearizable, and cover many
@@ -29,7 +28,7 @@ export function wildOperations(shape: WildShape, random: Random): Operation[] {
     const draft = running[client];
     if (draft === undefined) {
       if (list.length === shape.operations) continue;
-      const call = ask(shape, values, random);
+      const call = drawRequest(shape, values, random);
       const process = processes[client] ?? 0;
       const at = { index: position, call: position++, process, outcome: "ok", return: 0 } as const;
       running[client] = { ...call, ...at };
@@ -66,7 +65,11 @@ const refusals: Readonly<Record<string, readonly string[]>> = {
   "fenced-lock": ["fenced", "held"],
 };
 
-function ask(shape: WildShape, values: unknown[], random: Random): Pick<Draft, "f" | "input"> {
+function drawRequest(
+  shape: WildShape,
+  values: unknown[],
+  random: Random,
+): Pick<Draft, "f" | "input"> {
   const f = random.pick(functions[shape.model] ?? []);
   const value = random.chance(shape.repeated) ? random.pick(values) : `v${values.length}`;
   const isMutation = f !== "read" && f !== "get";

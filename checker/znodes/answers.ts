@@ -18,7 +18,7 @@ export const sessionFunctions: readonly string[] = ["move-session", "drop-sessio
 const refusals: ReadonlySet<string | undefined> = new Set(["ErrVersion", "ErrNoKey", "exists"]);
 
 /** The value of a completion, including a rejection. */
-type Told = {
+type Completion = {
   readonly session?: string | number;
   readonly zxid?: number;
   /** For a read (see `isAbsent`). */
@@ -38,7 +38,7 @@ export type Answer = {
   readonly end: Op;
   readonly key: string;
   readonly given: { readonly value?: unknown; readonly ifVersion?: number };
-  readonly told: Told;
+  readonly told: Completion;
   readonly session: string;
   /** For a write, its own zxid. Otherwise the last zxid that the server had applied or, if that is missing, `mzxid`. */
   readonly zxid: number;
@@ -86,16 +86,8 @@ function answerOf(call: Op, end: Op): Answer | null {
   if (zxid === undefined || !Number.isSafeInteger(zxid) || zxid < 0 || session === undefined)
     return null;
   const kind = end.type === "fail" ? "refusal" : reads.includes(call.f) ? "read" : "write";
-  return {
-    call,
-    end,
-    key: call.key ?? "",
-    given: givenBy(call),
-    told,
-    session: String(session),
-    zxid,
-    kind,
-  };
+  const { key = "" } = call;
+  return { call, end, key, given: givenBy(call), told, session: String(session), zxid, kind };
 }
 
 /** A bare value means `{ value }`. Version -1 matches any version, as in ZooKeeper. */
@@ -105,11 +97,11 @@ export function givenBy({ value }: Op): Answer["given"] {
 }
 
 /** Whether a read found no znode. A znode without data still has a version and the zxid of a write. */
-export function isAbsent({ value, version = -1, mzxid = 0 }: Told): boolean {
+export function isAbsent({ value, version = -1, mzxid = 0 }: Completion): boolean {
   return (value ?? null) === null && !(version >= 0 && mzxid > 0);
 }
 
-export function toldBy({ value }: Op): Told {
+export function toldBy({ value }: Op): Completion {
   return isObject(value) ? value : {};
 }
 

@@ -26,12 +26,8 @@ export function describe(answer: Answer): string {
 }
 
 function withoutServer(answer: Answer): string {
-  const {
-    call,
-    key,
-    given: { ifVersion },
-    session,
-  } = answer;
+  const { call, key, session } = answer;
+  const { ifVersion } = answer.given;
   const condition = ifVersion === undefined ? "" : ` if version ${ifVersion}`;
   return `session ${session}'s ${call.f} ${key}${condition} (${outcomeOf(answer)}${zxidOf(answer)})`;
 }

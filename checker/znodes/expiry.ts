@@ -25,12 +25,8 @@ export function* checkExpiry(
       .filter(({ key, session }) => key === wrong.key && session === owner)
       .slice(-1);
     const ago = ((wrong.call.time - endedNs) / 1e9).toFixed(1);
-    yield {
-      kind: "wrong-ephemeral",
-      wrong,
-      others,
-      why: `saw an ephemeral znode of session ${owner}, which had ended ${ago} s earlier`,
-    };
+    const why = `saw an ephemeral znode of session ${owner}, which had ended ${ago} s earlier`;
+    yield { kind: "wrong-ephemeral", wrong, others, why };
   }
 }
 

@@ -29,33 +29,22 @@ export function* checkWrites({ answers, written }: ZnodeHistory): Generator<Cont
   for (const wrong of answers) {
     const other = wrong.kind === "write" ? before(wrong) : undefined;
     if (other === undefined || other.zxid < wrong.zxid) continue;
-    yield {
-      kind: "unordered",
-      wrong,
-      others: [other],
-      why: `started after ${describe(other)} completed, but is not ordered after it`,
-    };
+    const why = `started after ${describe(other)} completed, but is not ordered after it`;
+    yield { kind: "unordered", wrong, others: [other], why };
   }
   const named = new Map<string, Answer>();
   for (const [at, wrong] of written.entries()) {
     const twin = written[at - 1];
-    if (twin?.zxid === wrong.zxid)
-      yield {
-        kind: "unordered",
-        wrong,
-        others: [twin],
-        why: `has the same zxid as ${describe(twin)}`,
-      };
+    if (twin?.zxid === wrong.zxid) {
+      const why = `has the same zxid as ${describe(twin)}`;
+      yield { kind: "unordered", wrong, others: [twin], why };
+    }
     if (wrong.call.f !== "create-sequential") continue;
     const last = named.get(wrong.key);
     named.set(wrong.key, wrong);
     if (last === undefined || !(Number(wrong.told.number) <= Number(last.told.number))) continue;
-    yield {
-      kind: "reused-name",
-      wrong,
-      others: [last],
-      why: `did not get a higher sequence number than ${describe(last)}`,
-    };
+    const why = `did not get a higher sequence number than ${describe(last)}`;
+    yield { kind: "reused-name", wrong, others: [last], why };
   }
 }
 
@@ -76,12 +65,8 @@ export function* checkFresh(
     // A deposed leader that does not know it yet responds to a sync on its own.
     if (isRead && fresh === "after-sync-in-epoch" && epochOf(wrong.zxid) < epochOf(missed.zxid))
       continue;
-    yield {
-      kind: "stale-read",
-      wrong,
-      others: [missed],
-      why: `does not reflect ${describe(missed)}, which was committed before the read started`,
-    };
+    const why = `does not reflect ${describe(missed)}, which was committed before the read started`;
+    yield { kind: "stale-read", wrong, others: [missed], why };
   }
 }
 
@@ -129,12 +114,8 @@ function isBehind({ told, zxid, kind }: Answer, other: Answer): boolean {
 
 function* overtook(wrong: Answer, sent: Answer): Generator<Contradiction> {
   if (!isBehind(wrong, sent)) return;
-  yield {
-    kind: "broken-session",
-    wrong,
-    others: [sent],
-    why: `overtook ${describe(sent)}, which was sent first`,
-  };
+  const why = `overtook ${describe(sent)}, which was sent first`;
+  yield { kind: "broken-session", wrong, others: [sent], why };
 }
 
 function* wentBack(

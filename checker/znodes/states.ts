@@ -18,11 +18,8 @@ type Znode = {
  * version matches, and an ephemeral znode stays while its session writes. If a write of unknown outcome may have come between
  * two responses, the later response is trusted.
  */
-export function* checkStates({
-  answers,
-  written,
-  unplaced,
-}: ZnodeHistory): Generator<Contradiction> {
+export function* checkStates(history: ZnodeHistory): Generator<Contradiction> {
+  const { answers, written, unplaced } = history;
   const lastWrites = new Map(written.map((write) => [write.session, write]));
   const onKeys = answers.filter(({ call }) => call.f !== "create-sequential");
   for (const [key, own] of groupBy(onKeys, ({ key }) => key)) {
@@ -44,18 +41,11 @@ function* checkKey(
   for (const answer of own) {
     const { ifVersion } = answer.given;
     const { version } = answer.told;
-    if (
-      answer.kind === "write" &&
-      ifVersion !== undefined &&
-      version !== undefined &&
-      version !== ifVersion + 1
-    ) {
-      yield {
-        kind: "duplicate-version",
-        wrong: answer,
-        others: [],
-        why: "succeeded although the znode had a different version",
-      };
+    const isMismatch =
+      ifVersion !== undefined && version !== undefined && version !== ifVersion + 1;
+    if (answer.kind === "write" && isMismatch) {
+      const why = "succeeded although the znode had a different version";
+      yield { kind: "duplicate-version", wrong: answer, others: [], why };
     }
     if (state !== null && !fits(answer, state.znode)) {
       const between = unknown.filter(({ index }) => index < answer.end.index);
@@ -74,12 +64,8 @@ function foundNothing({ kind, call, end, told }: Answer): boolean {
 /** Whether a key that holds `znode` would give this response. */
 function fits(answer: Answer, znode: Znode | null): boolean {
   if (znode === null || foundNothing(answer)) return znode === null && foundNothing(answer);
-  const {
-    kind,
-    end,
-    told,
-    given: { ifVersion },
-  } = answer;
+  const { kind, end, told } = answer;
+  const { ifVersion } = answer.given;
   const has = (version: number | undefined): boolean =>
     version === undefined || (znode.version ?? version) === version;
   if (kind === "read")
@@ -106,37 +92,29 @@ function* contradict(
 ): Generator<Contradiction> {
   if (znode === null || znode.owner === null || !foundNothing(wrong)) {
     const kind = by.kind === "write" && foundNothing(wrong) ? "lost-write" : "unordered";
-    yield {
-      kind,
-      wrong,
-      others: [by],
-      why: `does not follow from ${describe(by)}, and there is no write between them`,
-    };
+    const why = `does not follow from ${describe(by)}, and there is no write between them`;
+    yield { kind, wrong, others: [by], why };
     return;
   }
   // The znode may have been deleted when its session ended.
   const alive = lastWrites.get(znode.owner ?? "");
   if (alive === undefined || alive.zxid < wrong.zxid) return;
   const why = `did not find the ephemeral znode of session ${znode.owner}, although that session was still alive: ${describe(alive)}`;
-  yield {
-    kind: wrong.kind === "write" ? "broken-lock" : "wrong-ephemeral",
-    wrong,
-    others: [by, alive],
-    why,
-  };
+  const kind = wrong.kind === "write" ? "broken-lock" : "wrong-ephemeral";
+  yield { kind, wrong, others: [by, alive], why };
 }
 
-/** Null if the response does not reveal the state. `untold` is the owner to use if the response names none. */
-function stateAfter(by: Answer, untold: Znode["owner"]): State | null {
+/** Null if the response does not reveal the state. `defaultOwner` is the owner to use if the response names none. */
+function stateAfter(by: Answer, defaultOwner: Znode["owner"]): State | null {
   const { kind, call, given, told, session } = by;
   if (kind === "write" ? call.f === "delete" : foundNothing(by)) return { by, znode: null };
   if (kind === "refusal") return null;
   if (kind === "read") {
-    const owner = told.owner === undefined ? untold : (told.owner?.toString() ?? null);
+    const owner = told.owner === undefined ? defaultOwner : (told.owner?.toString() ?? null);
     return { by, znode: { value: told.value, version: told.version, owner } };
   }
   if (call.f === "set")
-    return { by, znode: { value: given.value, version: told.version, owner: untold } };
+    return { by, znode: { value: given.value, version: told.version, owner: defaultOwner } };
   return {
     by,
     znode: { value: given.value, version: 0, owner: call.f === "create" ? null : session },

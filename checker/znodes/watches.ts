@@ -44,12 +44,8 @@ export class Watches {
     } else if (watch === undefined || this.#unplaced.get(key)?.some(({ f }) => f === "watch")) {
       this.unasked += 1;
     } else {
-      this.contradictions.push({
-        kind: "broken-watch",
-        wrong: watch.set,
-        others: [],
-        why: "was set once but fired twice",
-      });
+      const why = "was set once but fired twice";
+      this.contradictions.push({ kind: "broken-watch", wrong: watch.set, others: [], why });
     }
   }
 

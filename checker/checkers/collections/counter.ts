@@ -5,7 +5,7 @@ import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker
 import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import { type Operations, outcomes, valueAt } from "../../history/operations.ts";
 import { hasAnswer } from "../evidence/elements.ts";
-import { anomalyAt, describeRow, Findings } from "../evidence/findings.ts";
+import { describeRow, Findings } from "../evidence/findings.ts";
 import { settledOption, settledReads } from "../evidence/settled-reads.ts";
 import { sweep, timelines } from "../evidence/timelines.ts";
 
@@ -168,16 +168,8 @@ class Judge {
   }
 
   #report(row: number, related: number, expected: string): void {
-    this.#findings.add(
-      () =>
-        anomalyAt(this.#operations, row, {
-          kind: "wrong-count",
-          related: [related],
-          expected,
-          observed: describeRow(this.#operations, row),
-        }),
-      this.#operations.key[row],
-    );
+    const anomaly = { kind: "wrong-count", related: [related], expected } as const;
+    this.#findings.addAt(this.#operations, row, () => anomaly);
   }
 
   #integerAt(column: Operations["input"], row: number): number {

@@ -65,13 +65,8 @@ class Counts {
 
 const redelivery: Permission = "delivery: at-least-once";
 
-type Rules = { readonly isExact: boolean; readonly isFifo: boolean };
-
 function checkOperations(operations: Operations, options: CheckOptions): CheckResult {
-  const rules: Rules = {
-    isExact: options["delivery"] !== "at-least-once",
-    isFifo: options["order"] !== "any",
-  };
+  const isExact = options["delivery"] !== "at-least-once";
   const findings = new Findings();
   const permitted = new Findings();
   const counts = new Counts();
@@ -79,11 +74,11 @@ function checkOperations(operations: Operations, options: CheckOptions): CheckRe
   for (const timeline of timelines(operations)) {
     const queue = new QueueTimeline(operations, timeline, columns);
     if (queue.elements.count === 0) continue;
-    const judge = new Judge(operations, { queue, rules, counts, findings, permitted });
+    const judge = new Judge(operations, { queue, isExact, counts, findings, permitted });
     judge.judgeElements();
     judge.judgeMissing(timeline);
     judge.judgeEmpties(timeline);
-    if (rules.isFifo) judge.judgeOrder(timeline);
+    if (options["order"] !== "any") judge.judgeOrder(timeline);
   }
   const { lost, duplicated, phantom, hidden, overtaken, taken, unaccounted, remaining } = counts;
   const stats = { ...counts, ...findings.totals(unaccounted === 0 && remaining === 0) };
@@ -111,7 +106,8 @@ function checkOperations(operations: Operations, options: CheckOptions): CheckRe
 
 type Subject = {
   readonly queue: QueueTimeline;
-  readonly rules: Rules;
+  /** Whether delivery is exactly-once. */
+  readonly isExact: boolean;
   readonly counts: Counts;
   readonly findings: Findings;
   /** Anomalies that another option would allow. */
@@ -125,17 +121,17 @@ type Overtaking = { readonly row: number; readonly element: number; readonly ove
 class Judge {
   readonly #operations: Operations;
   readonly #queue: QueueTimeline;
-  readonly #rules: Rules;
+  readonly #isExact: boolean;
   readonly #counts: Counts;
   readonly #findings: Findings;
   readonly #permitted: Findings;
   /** The call of the last operation that found the queue empty. No element enqueued before it can remain. */
   #provenUntil = -1;
 
-  constructor(operations: Operations, { queue, rules, counts, findings, permitted }: Subject) {
+  constructor(operations: Operations, { queue, isExact, counts, findings, permitted }: Subject) {
     this.#operations = operations;
     this.#queue = queue;
-    this.#rules = rules;
+    this.#isExact = isExact;
     this.#counts = counts;
     this.#findings = findings;
     this.#permitted = permitted;
@@ -147,11 +143,11 @@ class Judge {
     const { call, return: returned } = this.#operations;
     for (let element = 0; element < takenBy.length; element++) {
       const [put = -1, taker = -1] = [enqueuedBy[element], takenBy[element]];
-      const [asked = 0, times = 0] = [attempts[element], taken[element]];
-      this.#counts.attempts += asked;
+      const [enqueues = 0, times = 0] = [attempts[element], taken[element]];
+      this.#counts.attempts += enqueues;
       this.#counts.acknowledged += acknowledged[element] ?? 0;
       this.#counts.taken += times;
-      if (times > 0 && asked > 0 && acknowledged[element] === 0) this.#counts.recovered++;
+      if (times > 0 && enqueues > 0 && acknowledged[element] === 0) this.#counts.recovered++;
       if (times > 0 && (put < 0 || (call[put] ?? 0) > (returned[taker] ?? never))) {
         this.#counts.phantom++;
         const value = this.#queue.elements.value(element);
@@ -159,11 +155,11 @@ class Judge {
           expectedOfPhantom(this.#operations, taker, value) ??
           `no client had enqueued ${this.#text(element)} by then`;
         this.#report("phantom", taker, { related: [put], expected });
-      } else if (times > asked) {
+      } else if (times > enqueues) {
         this.#counts.duplicated++;
-        if (!this.#rules.isExact) continue;
+        if (!this.#isExact) continue;
         const related = [put, taker];
-        const expected = `${this.#text(element)} no more often than it was enqueued (${asked})`;
+        const expected = `${this.#text(element)} no more often than it was enqueued (${enqueues})`;
         const what = `${this.#text(element)} was delivered ${times} times`;
         const row = this.#queue.lastTakenBy[element] ?? -1;
         this.#report("duplicate", row, { related, expected }, { what, permission: redelivery });
@@ -175,10 +171,9 @@ class Judge {
   judgeMissing(timeline: Timeline): void {
     const { return: returned, call } = this.#operations;
     const { empties, openDequeues, openDrains, acknowledged, taken, enqueuedBy } = this.#queue;
-    const { isExact } = this.#rules;
     const final =
-      empties.filter((row) => this.#isDrain(row) || this.#isQuiet(row, timeline)).at(-1) ?? -1;
-    const proof = isExact ? (empties.at(-1) ?? -1) : final;
+      empties.findLast((row) => this.#isDrain(row) || this.#isQuiet(row, timeline)) ?? -1;
+    const proof = this.#isExact ? (empties.at(-1) ?? -1) : final;
     this.#provenUntil = call[proof] ?? -1;
     const missing: number[] = [];
     for (let element = 0; element < taken.length; element++) {
@@ -238,7 +233,7 @@ class Judge {
     for (const [row, element] of lastAt) {
       if (element < 0 || takenAt(element) < (returned[row] ?? never)) continue;
       this.#counts.hidden++;
-      if (!this.#rules.isExact) continue;
+      if (!this.#isExact) continue;
       const put = this.#queue.enqueuedBy[element] ?? -1;
       const expected = `${this.#text(element)}, which was enqueued earlier (${this.#describe(put)}) and dequeued later`;
       const related = [put, takenBy[element] ?? -1];
@@ -282,7 +277,6 @@ class Judge {
 
   #judgeOvertaken(timeline: Timeline, late: Overtaking[], left: readonly Overtaking[]): void {
     const { takenBy, openDequeues } = this.#queue;
-    const { isExact } = this.#rules;
     // Each dequeue of unknown outcome may have taken one of the elements left behind.
     const unexplained = left.length - openDequeues.length;
     const all = unexplained > 0 ? [...late, ...left] : late;
@@ -290,11 +284,11 @@ class Judge {
     const passedAt = ({ overtaker }: Overtaking): number =>
       this.#operations.return[takenBy[overtaker] ?? -1] ?? never;
     const interrupted = new InterruptedDequeues(this.#operations, timeline, this.#queue);
-    if (isExact) this.#counts.overtaken += late.length + Math.max(unexplained, 0);
+    if (this.#isExact) this.#counts.overtaken += late.length + Math.max(unexplained, 0);
     for (const overtaking of all.sort((a, b) => passedAt(a) - passedAt(b))) {
       const mayBeRequeued = interrupted.claim(passedAt(overtaking));
-      if (!isExact) this.#counts[mayBeRequeued ? "requeued" : "overtaken"]++;
-      if (isExact || !mayBeRequeued) {
+      if (!this.#isExact) this.#counts[mayBeRequeued ? "requeued" : "overtaken"]++;
+      if (this.#isExact || !mayBeRequeued) {
         this.#reportOvertaken(overtaking, mayBeRequeued ? redelivery : "order: any");
       }
     }

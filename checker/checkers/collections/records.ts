@@ -51,22 +51,16 @@ function check(ops: readonly Op[], _: CheckOptions, budget: Budget): CheckResult
     findings.add(() => anomalyOf(damage), damage.read.call.key);
   const { count, anomalies } = findings;
   const stats = { mutations, duplicates: duplicates.size, ...findings.totals() };
-  if (count > 0)
-    return {
-      verdict: "invalid",
-      summary: `${plural(count, "damaged file")}: ${anomalies[0]?.reason}`,
-      anomalies,
-      stats,
-    };
+  if (count > 0) {
+    const summary = `${plural(count, "damaged file")}: ${anomalies[0]?.reason}`;
+    return { verdict: "invalid", summary, anomalies, stats };
+  }
   const names = checkLinearizable(namespace, operationsOf(namesIn(ops)), budget);
   if (names.verdict === "invalid" || names.verdict === "unknown") return names;
-  if (mutations === 0)
-    return {
-      verdict: "vacuous",
-      summary: "no acknowledged write was read back",
-      anomalies,
-      stats,
-    };
+  if (mutations === 0) {
+    const summary = "no acknowledged write was read back";
+    return { verdict: "vacuous", summary, anomalies, stats };
+  }
   const summary = `${plural(mutations, "acknowledged write")} intact on every replica that was read (${formatCount(duplicates.size)} duplicated)`;
   return { verdict: "valid", summary, anomalies, stats };
 }

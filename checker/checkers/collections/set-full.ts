@@ -2,9 +2,9 @@ import { formatCount, listCounts, plural } from "../../base/plural.ts";
 import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import { never, type Operations } from "../../history/operations.ts";
-import { anomalyAt, describeRow, Findings } from "../evidence/findings.ts";
+import { describeRow, Findings } from "../evidence/findings.ts";
 import { quantilesOf } from "../evidence/quantiles.ts";
-import { Impossible, lastAbsences, SetTimeline } from "../evidence/sets.ts";
+import { findImpossible, lastAbsences, SetTimeline } from "../evidence/sets.ts";
 import { timelines } from "../evidence/timelines.ts";
 
 /**
@@ -59,10 +59,9 @@ function checkOperations(operations: Operations, options: CheckOptions): CheckRe
   for (const timeline of timelines(operations)) {
     const set = new SetTimeline(operations, timeline);
     if (!set.isSet) continue;
-    const impossible = new Impossible(operations, set, findings);
-    for (const read of set.reads) impossible.inspect(read);
-    counts.duplicated += impossible.duplicated.size;
-    counts.phantom += impossible.phantom.size;
+    const impossible = findImpossible(operations, set, set.reads, findings);
+    counts.duplicated += impossible.duplicated;
+    counts.phantom += impossible.phantom;
     classify(operations, set, { counts, staleMs, findings, isStrict });
   }
   const { acknowledged, stable, lost, stale, duplicated, phantom } = counts;
@@ -117,16 +116,11 @@ function classify(operations: Operations, set: SetTimeline, tally: Tally): void 
       staleMs.push(((callTime[absent] ?? NaN) - (returnTime[known] ?? NaN)) / nsPerMs);
       if (!isStrict) continue;
     }
-    findings.add(
-      () =>
-        anomalyAt(operations, absent, {
-          kind: isLost ? "lost-write" : "stale-read",
-          related: isLost ? [set.firstAdd[element] ?? -1, known] : [known, present],
-          expected: `${set.elements.text(element)}, which was already in the set (${describeRow(operations, known)})`,
-          observed: describeRow(operations, absent),
-        }),
-      operations.key[absent],
-    );
+    findings.addAt(operations, absent, () => ({
+      kind: isLost ? "lost-write" : "stale-read",
+      related: isLost ? [set.firstAdd[element] ?? -1, known] : [known, present],
+      expected: `${set.elements.text(element)}, which was already in the set (${describeRow(operations, known)})`,
+    }));
   }
 }
 

@@ -2,8 +2,8 @@ import { formatCount, listCounts, plural } from "../../base/plural.ts";
 import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import { never, type Operations } from "../../history/operations.ts";
-import { anomalyAt, describeRow, Findings } from "../evidence/findings.ts";
-import { Impossible, lastAbsences, SetTimeline } from "../evidence/sets.ts";
+import { describeRow, Findings } from "../evidence/findings.ts";
+import { findImpossible, lastAbsences, SetTimeline } from "../evidence/sets.ts";
 import { settledOption, settledReads } from "../evidence/settled-reads.ts";
 import { timelines } from "../evidence/timelines.ts";
 
@@ -27,41 +27,25 @@ export const checker: Checker = columnChecker({
   checkOperations,
 });
 
-type Counts = {
-  attempts: number;
-  acknowledged: number;
-  finalReads: number;
-  judged: number;
-  lost: number;
-  stale: number;
-  duplicated: number;
-  phantom: number;
-  recovered: number;
-};
+class Counts {
+  attempts: number = 0;
+  acknowledged: number = 0;
+  finalReads: number = 0;
+  judged: number = 0;
+  lost: number = 0;
+  stale: number = 0;
+  duplicated: number = 0;
+  phantom: number = 0;
+  recovered: number = 0;
+}
 
 function checkOperations(operations: Operations, options: CheckOptions): CheckResult {
   const findings = new Findings();
-  const counts: Counts = {
-    attempts: 0,
-    acknowledged: 0,
-    finalReads: 0,
-    judged: 0,
-    lost: 0,
-    stale: 0,
-    duplicated: 0,
-    phantom: 0,
-    recovered: 0,
-  };
+  const counts = new Counts();
   const isSettled = settledReads(operations, options["settledMs"]);
   for (const timeline of timelines(operations)) {
     const set = new SetTimeline(operations, timeline);
-    if (set.isSet)
-      judge(operations, {
-        set,
-        reads: finalReads(operations, set).filter(isSettled),
-        findings,
-        counts,
-      });
+    if (set.isSet) judge(operations, { set, isSettled, findings, counts });
   }
   const { judged, lost, stale, duplicated, phantom, recovered, acknowledged } = counts;
   const wrong = listCounts({ lost, stale, duplicated, phantom });
@@ -81,16 +65,15 @@ function checkOperations(operations: Operations, options: CheckOptions): CheckRe
 
 type Subject = {
   readonly set: SetTimeline;
-  /** The final reads. */
-  readonly reads: readonly number[];
+  readonly isSettled: (row: number) => boolean;
   readonly findings: Findings;
   readonly counts: Counts;
 };
 
-function judge(operations: Operations, { set, reads, findings, counts }: Subject): void {
+function judge(operations: Operations, { set, isSettled, findings, counts }: Subject): void {
   const { call, return: returned } = operations;
-  const impossible = new Impossible(operations, set, findings);
-  for (const read of reads) impossible.inspect(read);
+  const reads = finalReads(operations, set).filter(isSettled);
+  const impossible = findImpossible(operations, set, reads, findings);
 
   /** The last final read that lists the element, or -1. Indexed by element, like the arrays below. */
   const presentAt = new Int32Array(set.elements.count).fill(-1);
@@ -109,20 +92,15 @@ function judge(operations: Operations, { set, reads, findings, counts }: Subject
     if (isLost) counts.lost++;
     else counts.stale++;
     if (isLost) findings.addLostWrites(1, operations.key[add]);
-    findings.add(
-      () =>
-        anomalyAt(operations, absent, {
-          kind: isLost ? "lost-write" : "stale-read",
-          related: isLost ? [add] : [add, present],
-          expected: `${set.elements.text(element)}, which was acknowledged earlier (${describeRow(operations, add)})`,
-          observed: describeRow(operations, absent),
-        }),
-      operations.key[absent],
-    );
+    findings.addAt(operations, absent, () => ({
+      kind: isLost ? "lost-write" : "stale-read",
+      related: isLost ? [add] : [add, present],
+      expected: `${set.elements.text(element)}, which was acknowledged earlier (${describeRow(operations, add)})`,
+    }));
   }
   counts.finalReads += reads.length;
-  counts.duplicated += impossible.duplicated.size;
-  counts.phantom += impossible.phantom.size;
+  counts.duplicated += impossible.duplicated;
+  counts.phantom += impossible.phantom;
 }
 
 function finalReads({ call }: Operations, { reads, lastReturn }: SetTimeline): number[] {

@@ -3,7 +3,7 @@ import type { Checker, CheckResult } from "../../contracts/checker.ts";
 import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import { type Operations, outcomes, valueAt } from "../../history/operations.ts";
 import { Elements } from "../evidence/elements.ts";
-import { anomalyAt, describeRow, Findings } from "../evidence/findings.ts";
+import { describeRow, Findings } from "../evidence/findings.ts";
 import { timelines } from "../evidence/timelines.ts";
 
 /**
@@ -26,9 +26,8 @@ function checkOperations(operations: Operations): CheckResult {
   const { functions, f, outcome, output, values } = operations;
   const generate = functions.indexOf("generate");
   const findings = new Findings();
-  const range = new Range();
+  const issued: unknown[] = [];
   let attempts = 0;
-  let acknowledged = 0;
   let compared = 0;
   for (const { calls, returns } of timelines(operations)) {
     for (const row of calls) if (f[row] === generate) attempts++;
@@ -38,8 +37,7 @@ function checkOperations(operations: Operations): CheckResult {
       if (f[row] !== generate || outcome[row] !== outcomes.ok) continue;
       const value = valueAt(values, output, row);
       const id = ids.idOf(value);
-      acknowledged++;
-      range.add(value);
+      issued.push(value);
       if (id === firstAt.length) {
         firstAt.push(row);
         if (id > 0) compared++;
@@ -47,18 +45,16 @@ function checkOperations(operations: Operations): CheckResult {
       }
       compared++;
       const first = firstAt[id] ?? 0;
-      findings.add(() =>
-        anomalyAt(operations, row, {
-          kind: "duplicate",
-          related: [first],
-          expected: `a new id, but ${ids.text(id)} had already been issued (${describeRow(operations, first)})`,
-          observed: describeRow(operations, row),
-        }),
-      );
+      findings.addAt(operations, row, () => ({
+        kind: "duplicate",
+        related: [first],
+        expected: `a new id, but ${ids.text(id)} had already been issued (${describeRow(operations, first)})`,
+      }));
     }
   }
   const { count: duplicates, anomalies } = findings;
-  const stats = { attempts, acknowledged, duplicates, range: range.ends };
+  const acknowledged = issued.length;
+  const stats = { attempts, acknowledged, duplicates, range: rangeOf(issued) };
   const [first] = anomalies;
   if (first !== undefined) {
     const summary = `${plural(duplicates, "duplicate")} among ${plural(acknowledged, "id")}; op ${first.operation}: ${first.observed}`;
@@ -68,30 +64,14 @@ function checkOperations(operations: Operations): CheckResult {
     const summary = "fewer than two ids were acknowledged";
     return { verdict: "vacuous", summary, anomalies, stats };
   }
-  return {
-    verdict: "valid",
-    summary: `${plural(acknowledged, "id")}, all unique`,
-    anomalies,
-    stats,
-  };
+  const summary = `${plural(acknowledged, "id")}, all unique`;
+  return { verdict: "valid", summary, anomalies, stats };
 }
 
-/** The minimum and maximum of values that share one ordered type. */
-class Range {
-  #least: unknown = undefined;
-  #greatest: unknown = undefined;
-  #isMixed = false;
-
-  get ends(): readonly unknown[] | null {
-    return this.#isMixed || this.#least === undefined ? null : [this.#least, this.#greatest];
-  }
-
-  add(value: unknown): void {
-    this.#least ??= value;
-    this.#greatest ??= value;
-    const isOrdered = typeof value === "number" || typeof value === "string";
-    if (!isOrdered || typeof value !== typeof this.#least) this.#isMixed = true;
-    else if (value < (this.#least as typeof value)) this.#least = value;
-    else if (value > (this.#greatest as typeof value)) this.#greatest = value;
-  }
+/** The minimum and maximum, if all ids are numbers or all are strings. */
+function rangeOf(ids: readonly unknown[]): readonly unknown[] | null {
+  const type = typeof ids[0];
+  if ((type !== "number" && type !== "string") || ids.some((id) => typeof id !== type)) return null;
+  const ordered = ids as readonly (number | string)[];
+  return [ordered.reduce((a, b) => (b < a ? b : a)), ordered.reduce((a, b) => (b > a ? b : a))];
 }

@@ -4,10 +4,13 @@ import type { Totals } from "../../contracts/totals.ts";
 import { type Operations, operationAt } from "../../history/operations.ts";
 
 /** The maximum number of anomalies that a result lists. All are counted. */
-const anomaliesMax = 20;
+export const anomaliesMax = 20;
 
 /** The name of a key, or its id in `Operations.keys`. A checker uses one of the two throughout. */
 type Key = string | number | undefined;
+
+/** An anomaly whose `related` are rows. */
+type RowAnomaly = Omit<Anomaly, "operation" | "key">;
 
 /** Collects a checker's anomalies. Counts all of them and keeps the first few in full. */
 export class Findings {
@@ -22,6 +25,12 @@ export class Findings {
     this.count++;
     this.#keys.add(key);
     if (this.anomalies.length < anomaliesMax) this.anomalies.push(describe());
+  }
+
+  /** Like `add`, for an anomaly in which the operation at `row` is what was observed. */
+  addAt(operations: Operations, row: number, describe: () => RowAnomaly): void {
+    const observe = (): RowAnomaly => ({ ...describe(), observed: describeRow(operations, row) });
+    this.add(() => anomalyAt(operations, row, observe()), operations.key[row]);
   }
 
   addLostWrites(count: number, key: Key): void {
@@ -43,7 +52,7 @@ export class Findings {
 export function anomalyAt(
   { index, key, keys }: Operations,
   row: number,
-  rest: Omit<Anomaly, "operation" | "related" | "key"> & { readonly related: readonly number[] },
+  rest: RowAnomaly,
 ): Anomaly {
   const related = [...new Set(rest.related)].filter((other) => other >= 0 && other !== row);
   const name = keys[key[row] ?? -1];
@@ -58,11 +67,11 @@ export function anomalyAt(
 /** A short description of one operation, for an anomaly's text. */
 export function describeRow(operations: Operations, row: number): string {
   const { process, f, input, output, outcome, error } = operationAt(operations, row);
-  const asked = input === undefined || input === null ? "" : ` ${shorten(input)}`;
+  const argument = input === undefined || input === null ? "" : ` ${shorten(input)}`;
   // Jepsen's clients echo the argument in the completion.
-  const isTold = outcome === "ok" && output !== undefined && !isSameJson(output, input);
-  const answered = isTold ? shorten(output) : (error ?? outcome);
-  return `client ${process}: ${f}${asked} -> ${answered}`;
+  const hasResult = outcome === "ok" && output !== undefined && !isSameJson(output, input);
+  const result = hasResult ? shorten(output) : (error ?? outcome);
+  return `client ${process}: ${f}${argument} -> ${result}`;
 }
 
 /** A list may have thousands of elements, so only its end is shown. */

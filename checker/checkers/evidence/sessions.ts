@@ -1,6 +1,5 @@
-import type { Anomaly } from "../../contracts/anomaly.ts";
 import type { Operations } from "../../history/operations.ts";
-import { anomalyAt, describeRow, Findings } from "./findings.ts";
+import { describeRow, Findings } from "./findings.ts";
 
 export type Guarantee =
   | "monotonic-reads"
@@ -17,7 +16,7 @@ const wording: Readonly<Record<Guarantee, readonly [required: string, done: stri
 };
 
 /** Counts the violations of each session guarantee, and keeps the first few in full. */
-export class SessionFindings {
+export class SessionFindings extends Findings {
   /** Operations that were compared with earlier ones of their process. */
   compared: number = 0;
   readonly broken: Record<Guarantee, number> = {
@@ -27,33 +26,21 @@ export class SessionFindings {
     "writes-follow-reads": 0,
   };
   readonly #operations: Operations;
-  readonly #findings = new Findings();
 
   constructor(operations: Operations) {
+    super();
     this.#operations = operations;
   }
 
-  get anomalies(): readonly Anomaly[] {
-    return this.#findings.anomalies;
-  }
-
-  totals(): ReturnType<Findings["totals"]> {
-    return this.#findings.totals();
-  }
-
   /** Records that `row` is older than `before` of the same process. `missing` is an element that it lacks. */
-  add(guarantee: Guarantee, row: number, before: number, missing?: string): void {
+  addViolation(guarantee: Guarantee, row: number, before: number, missing?: string): void {
     this.broken[guarantee]++;
-    this.#findings.add(() => {
+    this.addAt(this.#operations, row, () => {
       const [required, done] = wording[guarantee];
       const what = missing === undefined ? `${required} what` : `${missing}, which`;
       const earlier = describeRow(this.#operations, before);
-      return anomalyAt(this.#operations, row, {
-        kind: "broken-session",
-        related: [before],
-        expected: `${what} this client had ${done} before (${guarantee.replaceAll("-", " ")}: ${earlier})`,
-        observed: describeRow(this.#operations, row),
-      });
-    }, this.#operations.key[row]);
+      const expected = `${what} this client had ${done} before (${guarantee.replaceAll("-", " ")}: ${earlier})`;
+      return { kind: "broken-session", related: [before], expected };
+    });
   }
 }

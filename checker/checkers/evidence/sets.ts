@@ -1,6 +1,6 @@
 import { forms, never, type Operations, outcomes, valueAt } from "../../history/operations.ts";
 import { Elements, hasAnswer, listAt } from "./elements.ts";
-import { anomalyAt, describeRow, type Findings } from "./findings.ts";
+import type { Findings } from "./findings.ts";
 import { expectedOfPhantom } from "./phantoms.ts";
 import type { Timeline } from "./timelines.ts";
 
@@ -24,7 +24,8 @@ export class SetTimeline {
   /** How often a read may list it: once if it was added, as often as it was appended. By element. */
   readonly #timesMax: number[] = [];
   readonly #times: number[] = [];
-  readonly #elementByAdd = new Map<number, number>();
+  /** The element of each add that may have happened, by its row. */
+  readonly elementByAdd: Map<number, number> = new Map();
   readonly #lists = new Map<number, Int32Array>();
 
   constructor(operations: Operations, { calls }: Timeline) {
@@ -46,11 +47,6 @@ export class SetTimeline {
   get holdsLists(): boolean {
     const { output, values } = this.#operations;
     return this.reads.every((row) => Array.isArray(valueAt(values, output, row) ?? []));
-  }
-
-  /** The element of each add that may have happened, by its row. */
-  elementByAdd(): ReadonlyMap<number, number> {
-    return this.#elementByAdd;
   }
 
   /** The elements that a read listed, in its order. */
@@ -90,7 +86,7 @@ export class SetTimeline {
     const { outcome, input, values, return: returned } = this.#operations;
     if (outcome[row] === outcomes.refused) return;
     const element = this.#idOf(valueAt(values, input, row));
-    this.#elementByAdd.set(row, element);
+    this.elementByAdd.set(row, element);
     if (this.firstAdd[element] === -1) this.firstAdd[element] = row;
     this.attempts[element] = (this.attempts[element] ?? 0) + 1;
     this.#timesMax[element] = isSet ? 1 : (this.#timesMax[element] ?? 0) + 1;
@@ -116,51 +112,32 @@ export class SetTimeline {
 }
 
 /** Finds elements that no correct set can return, even one that lost data. Reports each element once. */
-export class Impossible {
-  readonly duplicated: Set<number> = new Set();
-  readonly phantom: Set<number> = new Set();
-  readonly #operations: Operations;
-  readonly #set: SetTimeline;
-  readonly #findings: Findings;
-
-  constructor(operations: Operations, set: SetTimeline, findings: Findings) {
-    this.#operations = operations;
-    this.#set = set;
-    this.#findings = findings;
-  }
-
-  /** Scans the result of one read. */
-  inspect(row: number): void {
-    const set = this.#set;
-    for (const element of set.repeatedAt(row)) {
-      if (!this.duplicated.has(element)) this.#report("duplicate", this.duplicated, element, row);
-    }
-    for (const element of set.listAt(row)) {
-      if (set.isPossible(element, row) || this.phantom.has(element)) continue;
-      this.#report("phantom", this.phantom, element, row);
-    }
-  }
-
-  #report(kind: "duplicate" | "phantom", found: Set<number>, element: number, row: number): void {
-    found.add(element);
-    const name = this.#set.elements.text(element);
-    const add = this.#set.firstAdd[element] ?? -1;
+export function findImpossible(
+  operations: Operations,
+  set: SetTimeline,
+  reads: readonly number[],
+  findings: Findings,
+): { readonly duplicated: number; readonly phantom: number } {
+  const found = { duplicate: new Set<number>(), phantom: new Set<number>() };
+  const report = (kind: keyof typeof found, element: number, row: number): void => {
+    if (found[kind].has(element)) return;
+    found[kind].add(element);
+    const name = set.elements.text(element);
+    const add = set.firstAdd[element] ?? -1;
     const expected =
       kind === "duplicate"
         ? `${name} no more often than it was added`
-        : (expectedOfPhantom(this.#operations, row, this.#set.elements.value(element)) ??
+        : (expectedOfPhantom(operations, row, set.elements.value(element)) ??
           `no client had added ${name} before the read${add < 0 ? "" : " returned"}`);
-    this.#findings.add(
-      () =>
-        anomalyAt(this.#operations, row, {
-          kind,
-          related: [add],
-          expected,
-          observed: describeRow(this.#operations, row),
-        }),
-      this.#operations.key[row],
-    );
+    findings.addAt(operations, row, () => ({ kind, related: [add], expected }));
+  };
+  for (const row of reads) {
+    for (const element of set.repeatedAt(row)) report("duplicate", element, row);
+    for (const element of set.listAt(row)) {
+      if (!set.isPossible(element, row)) report("phantom", element, row);
+    }
   }
+  return { duplicated: found.duplicate.size, phantom: found.phantom.size };
 }
 
 /**

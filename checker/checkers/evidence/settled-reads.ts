@@ -8,7 +8,7 @@ export const settledOption = {
     "Check only the reads that start at least this long after the last write to any key. Use it for eventual consistency. Default: all reads are checked.",
 } as const;
 
-const looks: ReadonlySet<string> = new Set(["read", "get"]);
+const readFunctions: ReadonlySet<string> = new Set(["read", "get"]);
 
 /**
  * Selects the reads called at least `settledMs` after the last call or return of any other kind of operation. Selects all
@@ -17,7 +17,7 @@ const looks: ReadonlySet<string> = new Set(["read", "get"]);
 export function settledReads(operations: Operations, settledMs: unknown): (row: number) => boolean {
   if (typeof settledMs !== "number") return () => true;
   const { count, functions, f, call, callTime, return: returned, returnTime, failed } = operations;
-  const isRead = functions.map((name) => looks.has(name));
+  const isRead = functions.map((name) => readFunctions.has(name));
   let last = -1;
   for (let row = 0; row < count; row++) {
     if (isRead[f[row] ?? 0] === true) continue;

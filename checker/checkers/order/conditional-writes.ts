@@ -2,7 +2,7 @@ import { formatCount, plural } from "../../base/plural.ts";
 import type { Checker, CheckResult } from "../../contracts/checker.ts";
 import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import { forms, type Operations, outcomes } from "../../history/operations.ts";
-import { anomalyAt, describeRow, Findings } from "../evidence/findings.ts";
+import { describeRow, Findings } from "../evidence/findings.ts";
 import { type Timeline, timelines } from "../evidence/timelines.ts";
 import { versionedFunctions } from "../evidence/versions.ts";
 
@@ -37,16 +37,11 @@ function checkOperations(operations: Operations): CheckResult {
         replacedBy.set(replaced, row);
         continue;
       }
-      findings.add(
-        () =>
-          anomalyAt(operations, row, {
-            kind: "duplicate-version",
-            related: [first],
-            expected: `${replaced} to be replaced only once (${describeRow(operations, first)})`,
-            observed: describeRow(operations, row),
-          }),
-        timeline.key,
-      );
+      findings.addAt(operations, row, () => ({
+        kind: "duplicate-version",
+        related: [first],
+        expected: `${replaced} to be replaced only once (${describeRow(operations, first)})`,
+      }));
     }
   }
   const stats = { judged, twice: findings.count, ...findings.totals() };

@@ -77,13 +77,8 @@ export function checkLinearizable(
     const progress = progressOf(model, operations, decision);
     const ended = `${reasons[decision.reason]} ran out after ${plural(steps, "step")}`;
     const summary = `${ended}: ${tellProgress(progress)}`;
-    return {
-      verdict: "unknown",
-      summary,
-      anomalies: [],
-      progress,
-      stats: { ...stats, limit: decision.reason },
-    };
+    const limited = { ...stats, limit: decision.reason };
+    return { verdict: "unknown", summary, anomalies: [], progress, stats: limited };
   }
   const summary = linearizableSummary(count, partitions);
   return { verdict: "valid", summary, anomalies: [], stats };

@@ -44,9 +44,9 @@ function checkOperations(operations: Operations): CheckResult {
   const versions = emptyVersions(operations);
   for (const timeline of timelines(operations)) {
     const list = listOf(operations, timeline);
-    if (list !== null) judgeLists(operations, { timeline, list, findings });
+    if (list !== null) judgeLists(operations, timeline, list, findings);
     else if (findVersions(operations, timeline, versions) !== null) {
-      judgeVersions(operations, { timeline, versions, findings });
+      judgeVersions(operations, timeline, versions, findings);
     }
   }
   const { compared, broken, anomalies } = findings;
@@ -71,13 +71,10 @@ type Session = { read: number; readRow: number; written: number; writtenRow: num
 
 function judgeVersions(
   { process }: Operations,
-  parts: {
-    readonly timeline: Timeline;
-    readonly versions: Versions;
-    readonly findings: SessionFindings;
-  },
+  timeline: Timeline,
+  versions: Versions,
+  findings: SessionFindings,
 ): void {
-  const { timeline, versions, findings } = parts;
   const { role, from, to } = versions;
   const sessions = new Map<number, Session>();
   // The operations of one process do not overlap: their calls and returns are in the same order.
@@ -92,12 +89,12 @@ function judgeVersions(
     const [first, last] = [from[row] ?? 0, to[row] ?? 0];
     const { read, readRow, written, writtenRow } = session;
     if (role[row] === roles.read) {
-      if (last < read) findings.add("monotonic-reads", row, readRow);
-      if (last < written) findings.add("read-your-writes", row, writtenRow);
+      if (last < read) findings.addViolation("monotonic-reads", row, readRow);
+      if (last < written) findings.addViolation("read-your-writes", row, writtenRow);
       if (first > read) [session.read, session.readRow] = [first, row];
     } else {
-      if (last <= written) findings.add("monotonic-writes", row, writtenRow);
-      if (last <= read) findings.add("writes-follow-reads", row, readRow);
+      if (last <= written) findings.addViolation("monotonic-writes", row, writtenRow);
+      if (last <= read) findings.addViolation("writes-follow-reads", row, readRow);
       if (first > written) [session.written, session.writtenRow] = [first, row];
     }
   }
@@ -127,17 +124,14 @@ type ListSession = {
 
 function judgeLists(
   operations: Operations,
-  parts: {
-    readonly timeline: Timeline;
-    readonly list: SetTimeline;
-    readonly findings: SessionFindings;
-  },
+  timeline: Timeline,
+  list: SetTimeline,
+  findings: SessionFindings,
 ): void {
-  const { timeline, list, findings } = parts;
   const { process, outcome } = operations;
   for (const read of list.reads) list.listAt(read);
   const places = placesOf(list, operations);
-  const elementOf = list.elementByAdd();
+  const elementOf = list.elementByAdd;
   const isRead = new Set(list.reads);
   const listedBy = new Int32Array(list.elements.count).fill(-1);
   const sessions = new Map<number, ListSession>();
@@ -168,12 +162,12 @@ function judgeLists(
     const before = session.readRow < 0 ? [] : list.listAt(session.readRow);
     const unread = before.find(lacks);
     if (unread !== undefined) {
-      findings.add("monotonic-reads", row, session.readRow, list.elements.text(unread));
+      findings.addViolation("monotonic-reads", row, session.readRow, list.elements.text(unread));
     }
     const unseen = session.own.find((add) => lacks(elementOf.get(add) ?? -1));
     if (unseen !== undefined) {
       const name = list.elements.text(elementOf.get(unseen) ?? 0);
-      findings.add("read-your-writes", row, unseen, name);
+      findings.addViolation("read-your-writes", row, unseen, name);
     }
     session.readRow = row;
     session.own.length = 0;
@@ -182,8 +176,9 @@ function judgeLists(
   function judgeAdd(row: number, element: number, session: ListSession): void {
     const place = places[element] ?? -1;
     if (place >= 0 && place < Infinity) {
-      if (place < session.ownPlace) findings.add("monotonic-writes", row, session.ownRow);
-      if (place < session.readPlace) findings.add("writes-follow-reads", row, session.readRow);
+      if (place < session.ownPlace) findings.addViolation("monotonic-writes", row, session.ownRow);
+      if (place < session.readPlace)
+        findings.addViolation("writes-follow-reads", row, session.readRow);
     }
     if (outcome[row] !== outcomes.ok) return;
     session.own.push(row);

@@ -5,7 +5,7 @@ import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker
 import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import type { Totals } from "../../contracts/totals.ts";
 import type { Operations } from "../../history/operations.ts";
-import { anomalyAt, describeRow } from "../evidence/findings.ts";
+import { anomaliesMax, anomalyAt, describeRow } from "../evidence/findings.ts";
 import { type Quantiles, quantilesOf } from "../evidence/quantiles.ts";
 import { settledOption, settledReads } from "../evidence/settled-reads.ts";
 import { findStaleReads, type StaleRead } from "../evidence/stale-reads.ts";
@@ -48,7 +48,6 @@ export const checker: Checker = columnChecker({
 });
 
 const worstCount = 10;
-const anomaliesMax = 20;
 
 function checkOperations(operations: Operations, options: CheckOptions): CheckResult {
   const versionsMax = boundOf(options["versionsMax"]);
@@ -87,14 +86,14 @@ function checkOperations(operations: Operations, options: CheckOptions): CheckRe
     const summary = "no read returned a known version";
     return { verdict: "vacuous", summary, anomalies: [], stats };
   }
-  const told = tell(stats);
+  const measured = summarize(stats);
   if (beyond.length > 0) {
     const bounds = describeBounds(versionsMax, withinMs);
     const keys = new Set(beyond.map(({ row }) => operations.key[row]));
     const totals: Totals = { keys: { count: keys.size, isExact: true } };
     return {
       verdict: "invalid",
-      summary: `${plural(beyond.length, "read was", "reads were")} staler than ${bounds}: ${told}`,
+      summary: `${plural(beyond.length, "read was", "reads were")} staler than ${bounds}: ${measured}`,
       anomalies: worstFirst(beyond)
         .slice(0, anomaliesMax)
         .map((read) => describe(operations, read)),
@@ -104,12 +103,12 @@ function checkOperations(operations: Operations, options: CheckOptions): CheckRe
   const isBounded = versionsMax !== null || withinMs !== null;
   const hasNoTimes = withinMs !== null && stale.some(({ ms }) => Number.isNaN(ms));
   if (stale.length === 0 || (isBounded && !hasNoTimes)) {
-    return { verdict: "valid", summary: told, anomalies: [], stats };
+    return { verdict: "valid", summary: measured, anomalies: [], stats };
   }
   const why = isBounded
     ? "the history has no timestamps"
     : "set versionsMax or within to get a verdict";
-  return { verdict: "unknown", summary: `${told}; ${why}`, anomalies: [], stats };
+  return { verdict: "unknown", summary: `${measured}; ${why}`, anomalies: [], stats };
 }
 
 function worstFirst(stale: readonly StaleRead[]): readonly StaleRead[] {
@@ -128,7 +127,7 @@ type Figures = {
   readonly ms: Quantiles | null;
 };
 
-function tell({ reads, stale, share, versions, ms }: Figures): string {
+function summarize({ reads, stale, share, versions, ms }: Figures): string {
   if (versions === null) return `no stale reads in ${plural(reads, "read")}`;
   const time = ms === null ? "" : ` and ${Math.round(ms.max)} ms (median ${Math.round(ms.p50)} ms)`;
   const most = `by up to ${plural(versions.max, "version")}${time}`;

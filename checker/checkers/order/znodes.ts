@@ -72,12 +72,8 @@ function check(
   }
   const stats = { writes: written.length, sessions: servers.size, moves, events: watches.fired };
   if (count > 0) {
-    return {
-      verdict: "invalid",
-      summary: `${plural(count, "contradiction")}: ${anomalies[0]?.reason}`,
-      anomalies,
-      stats,
-    };
+    const summary = `${plural(count, "contradiction")}: ${anomalies[0]?.reason}`;
+    return { verdict: "invalid", summary, anomalies, stats };
   }
   const kept = `${plural(written.length, "write")} in order, ${plural(servers.size, "session")} with ${plural(moves, "server change")}, ${plural(watches.fired, "watch event")}`;
   const notes = [

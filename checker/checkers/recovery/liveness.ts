@@ -35,13 +35,9 @@ export const checker: Checker = {
 function check(ops: readonly Op[], options: CheckOptions): CheckResult {
   pairOperations(ops);
   const withinMs = typeof options["withinMs"] === "number" ? options["withinMs"] : 10_000;
-  const line = ops.filter(({ process, f }) => process === "nemesis" && f === "liveness").at(-1);
+  const line = ops.findLast(({ process, f }) => process === "nemesis" && f === "liveness");
   if (line === undefined) {
-    return {
-      verdict: "unknown",
-      summary: "the run ended before the final heal",
-      anomalies: [],
-    };
+    return { verdict: "unknown", summary: "the run ended before the final heal", anomalies: [] };
   }
   const { core, writtenMs, caughtUpMs, deposed } = fieldsOf(line.value);
   const nodes = Array.isArray(core) ? core.join(", ") : "the cluster";
@@ -84,19 +80,18 @@ function deposition(line: Op, nodes: string): Finding {
 
 /** Reports either an outage that began before the heal, or what was missing after the heal. */
 function missed(ops: readonly Op[], line: Op, { nodes, withinMs }: Demand): Finding {
-  const { writtenMs, caughtUpMs, tookMs, missing } = fieldsOf(line.value);
+  const { writtenMs, caughtUpMs, tookMs, missing, others } = fieldsOf(line.value);
   const since = line.time - (typeof tookMs === "number" ? tookMs : withinMs) * 1e6;
-  const expected = demandOf(line, withinMs);
-  const { others } = fieldsOf(line.value);
+  const expected = `a leader, an acknowledged write and every live node caught up within ${formatLimit(withinMs)}${othersOf(line, " while ")}`;
   const away = typeof others === "string" ? { away: others } : {};
   const healed = `${nodes} had been healed at ${formatTime(since)}${othersOf(line, " (", ")")}`;
   const { last, next, startNs, text } = silenceAt(ops, line.index);
   // There may be no client requests between the end of the load and the heal.
-  const isAsked = ops.some(
+  const hadRequests = ops.some(
     ({ process, type, time }) =>
       process !== "nemesis" && type === "invoke" && time > startNs && time < since,
   );
-  if (typeof writtenMs !== "number" && isAsked) {
+  if (typeof writtenMs !== "number" && hadRequests) {
     const related = [last, next].flatMap((operation) => operation?.index ?? []);
     const summary = `${text}, although ${healed}`;
     const detail = { kind: "silence", ...away } as const;
@@ -109,10 +104,6 @@ function missed(ops: readonly Op[], line: Op, { nodes, withinMs }: Demand): Find
   const summary = `${formatLimit(withinMs)} after ${healed}, ${observed}`;
   const detail = { kind: "late", ...away } as const;
   return { since, time: line.time, related: [], expected, observed, summary, detail };
-}
-
-function demandOf(line: Op, withinMs: number): string {
-  return `a leader, an acknowledged write and every live node caught up within ${formatLimit(withinMs)}${othersOf(line, " while ")}`;
 }
 
 /** How the nodes outside the core were kept away, wrapped in `before` and `after`; empty if there were none. */

@@ -50,11 +50,11 @@ function check(ops: readonly Op[], options: CheckOptions): CheckResult {
   const judged = findStretches(ops).map((stretch) => judge(ops, stretch, withinMs));
   const count = (outcome: Outcome): number =>
     judged.filter((stretch) => stretch.outcome === outcome).length;
-  const recoveriesMs = judged.flatMap(({ tookMs }) => (tookMs === null ? [] : [tookMs]));
+  const recoveriesMs = judged.flatMap(({ tookMs }) => tookMs ?? []);
   const slowestMs = recoveriesMs.reduce((top, ms) => (ms > withinMs ? top : Math.max(top, ms)), 0);
 
-  const missed = count("missed");
-  const stalled = count("stalled");
+  const [met, missed] = [count("met"), count("missed")];
+  const [stalled, undecided] = [count("stalled"), count("undecided")];
   const verdict = missed > 0 ? "invalid" : stalled > 0 ? "unknown" : "valid";
   const recoveries = plural(judged.length, "recovery", "recoveries");
   const limit = formatLimit(withinMs);
@@ -62,22 +62,15 @@ function check(ops: readonly Op[], options: CheckOptions): CheckResult {
     invalid: `${missed} of ${recoveries} took longer than ${limit}`,
     unknown: `${stalled} of ${recoveries} took longer than ${limit}, but the host had stalled`,
     valid:
-      count("met") === 0
+      met === 0
         ? nothingJudged(ops, judged.length)
-        : `${plural(count("met"), "recovery", "recoveries")}, slowest ${formatMs(slowestMs)} (limit ${limit})`,
+        : `${plural(met, "recovery", "recoveries")}, slowest ${formatMs(slowestMs)} (limit ${limit})`,
   };
   return {
     verdict,
     summary: summaries[verdict],
-    anomalies: judged.flatMap(({ anomaly }) => (anomaly === null ? [] : [anomaly])),
-    stats: {
-      withinMs,
-      met: count("met"),
-      missed,
-      stalled,
-      undecided: count("undecided"),
-      recoveriesMs,
-    },
+    anomalies: judged.flatMap(({ anomaly }) => anomaly ?? []),
+    stats: { withinMs, met, missed, stalled, undecided, recoveriesMs },
   };
 }
 
@@ -116,30 +109,28 @@ function findStretches(ops: readonly Op[]): Stretch[] {
 type Judgement = {
   readonly outcome: Outcome;
   readonly tookMs: number | null;
-  readonly anomaly: Anomaly | null;
+  readonly anomaly?: Anomaly;
 };
 
 function judge(ops: readonly Op[], stretch: Stretch, withinMs: number): Judgement {
   const { startNs, endNs } = stretch;
   const first = findOfClients(ops, stretch, isServed);
   const tookMs = first === undefined ? null : (first.time - startNs) / nsPerMs;
-  if (tookMs !== null && tookMs <= withinMs) return { outcome: "met", tookMs, anomaly: null };
+  if (tookMs !== null && tookMs <= withinMs) return { outcome: "met", tookMs };
 
   const deadlineNs = startNs + withinMs * nsPerMs;
-  const asked = findOfClients(
+  const request = findOfClients(
     ops,
     stretch,
     ({ type, time }) => type === "invoke" && time <= deadlineNs,
   );
-  if (endNs < deadlineNs || asked === undefined) {
-    return { outcome: "undecided", tookMs, anomaly: null };
-  }
-  if (hasStalled(ops, startNs, deadlineNs)) return { outcome: "stalled", tookMs, anomaly: null };
+  if (endNs < deadlineNs || request === undefined) return { outcome: "undecided", tookMs };
+  if (hasStalled(ops, startNs, deadlineNs)) return { outcome: "stalled", tookMs };
   const { last, next, text } = silenceAt(ops, stretch.from);
   const anomaly: Anomaly = {
     kind: "stuck",
     since: startNs,
-    operation: asked.index,
+    operation: request.index,
     related: [last, next].flatMap((operation) => operation?.index ?? []),
     expected: `an acknowledged operation within ${formatLimit(withinMs)} after a majority reconnected at ${formatTime(startNs)}`,
     observed: text,

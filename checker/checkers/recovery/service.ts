@@ -117,10 +117,10 @@ function judgeTimes(calls: readonly Call[], belowMs: number): Judgement {
   const enough = 100;
   const isBroken = slow > Math.floor(Math.max(known.length, enough) / 100);
   const verdict = isBroken ? "invalid" : known.length < enough ? "vacuous" : "valid";
-  const told = `${formatCount(slow)} of ${plural(known.length, "operation")} reached the limit`;
+  const counted = `${formatCount(slow)} of ${plural(known.length, "operation")} reached the limit`;
   const latency = `p99 latency ${formatMs(p99 ?? 0)} (limit ${formatLimit(belowMs)})`;
   const texts = {
-    invalid: `${latency}: ${told}`,
+    invalid: `${latency}: ${counted}`,
     vacuous: `only ${plural(known.length, "operation")} completed; a p99 needs ${enough}`,
     valid: latency,
   };
@@ -134,11 +134,11 @@ function judgeErrors(calls: readonly Call[], below: string): Judgement {
   const isBroken = errors * 100 >= percentBelow * Math.max(calls.length, enough);
   const verdict = isBroken ? "invalid" : calls.length < enough ? "vacuous" : "valid";
   const percent = calls.length === 0 ? 0 : (100 * errors) / calls.length;
-  const told = `${formatCount(errors)} of ${plural(calls.length, "operation")} not served (${percent.toFixed(2)}%, limit ${below})`;
+  const counted = `${formatCount(errors)} of ${plural(calls.length, "operation")} not served (${percent.toFixed(2)}%, limit ${below})`;
   const tooFew = `only ${plural(calls.length, "operation")} completed; an error limit of ${below} needs ${formatCount(enough)}`;
   return {
     verdict,
-    text: verdict === "vacuous" ? tooFew : told,
+    text: verdict === "vacuous" ? tooFew : counted,
     stats: { errors, errorPercent: percent },
   };
 }
@@ -180,11 +180,7 @@ function judgeGone(ops: readonly Op[], stalls: readonly Stretch[], atMostMs: num
     const short = `the load lasted only ${formatMs(spanMs)}, too short to test an outage limit of ${limit}`;
     return { verdict: "vacuous", text: short, stats };
   }
-  return {
-    verdict: "valid",
-    text: `longest outage ${formatMs(goneMs)} (limit ${limit})`,
-    stats,
-  };
+  return { verdict: "valid", text: `longest outage ${formatMs(goneMs)} (limit ${limit})`, stats };
 }
 
 function lengthMs({ fromNs, toNs }: Stretch): number {

@@ -1,18 +1,5 @@
-import type { Op } from "../../history/history.ts";
 import { done, failed, lost, script } from "../script.ts";
 import { type Case, inTurn } from "./case.ts";
-
-/** The outcome of the first acquire is unknown. */
-function heldBeforeGranted(): Op[] {
-  return script(
-    [7, "invoke", "acquire"],
-    [7, "info", "acquire", "timeout"],
-    [0, "invoke", "acquire"],
-    [0, "fail", "acquire", "held"],
-    [1, "invoke", "acquire"],
-    [1, "ok", "acquire"],
-  );
-}
 
 /** Cases for locks. */
 export const ofLocks: Readonly<Record<string, Case>> = {
@@ -64,7 +51,11 @@ export const ofLocks: Readonly<Record<string, Case>> = {
     model: "mutex",
     kind: "broken-lock",
     core: [2, 4],
-    ops: heldBeforeGranted(),
+    ops: script(
+      ...lost(7, "acquire"),
+      ...failed(0, "acquire", undefined, "held"),
+      ...done(1, "acquire"),
+    ),
     reason:
       "acquire at index 4 was granted to client 1, but the lock had been found held before (index 2: 2 returned " +
       "before 4 was called), and no possible holder can have released it since (acquired at index 0)",

@@ -4,33 +4,17 @@ import { type Case, inTurn, type Step } from "./case.ts";
 
 const at = (value: string | null, version: number) => ({ value, version });
 
-/** Sequential operations, while writes of "a" and "b" stay in flight forever. */
-function besideWriters(...steps: readonly Step[]): Op[] {
-  const writers = ["a", "b", "a", "b"].map((value, place): Op => {
-    return {
-      index: place,
-      time: place,
-      process: 8 + place,
-      type: "invoke",
-      f: "write",
-      key: "k",
-      value,
-    };
-  });
-  return [...writers, ...inTurn(...steps)].map((op, index) => ({ ...op, index }));
-}
-
-/** Sequential operations, while `puts` stay in flight forever. */
-function beside(puts: readonly unknown[], ...steps: readonly Step[]): Op[] {
-  const lost = puts.map((value, place): Op => {
+/** Sequential operations, while a call of `f` with each of `values` stays in flight forever. */
+function withPending(f: string, values: readonly unknown[], ...steps: readonly Step[]): Op[] {
+  const lost = values.map((value, place): Op => {
     const common = { index: place, time: 0, process: 7 + place, key: "k" } as const;
-    return { ...common, type: "invoke", f: "put", value };
+    return { ...common, type: "invoke", f, value };
   });
   return [...lost, ...inTurn(...steps)].map((op, index) => ({ ...op, index }));
 }
 
 /** A put that is rejected at the key's current version, while another put at that version is in flight. */
-function refusedBesideAnother(): Op[] {
+function rejectedDuringAnother(): Op[] {
   return script(
     [0, "invoke", "put", at("a", 0)],
     [0, "ok", "put"],
@@ -116,7 +100,7 @@ export const ofStores: Readonly<Record<string, Case>> = {
     model: "versioned-kv",
     kind: "unordered",
     core: [2, 5, 7],
-    ops: refusedBesideAnother(),
+    ops: rejectedDuringAnother(),
     reason:
       "put at index 5 was rejected at version 2, but the key had that version the whole time, from index 2 " +
       "until after the put (get at index 7 saw version 2)",
@@ -174,7 +158,9 @@ export const ofStores: Readonly<Record<string, Case>> = {
     model: "cas-register",
     kind: "stale-read",
     core: [4, 6, 8, 10, 12],
-    ops: besideWriters(
+    ops: withPending(
+      "write",
+      ["a", "b", "a", "b"],
       [0, "read", undefined, "a"],
       [0, "read", undefined, "b"],
       [0, "read", undefined, "a"],
@@ -236,7 +222,8 @@ export const ofStores: Readonly<Record<string, Case>> = {
     model: "versioned-kv",
     kind: "unordered",
     core: [4, 6, 8, 10],
-    ops: beside(
+    ops: withPending(
+      "put",
       [at("x", 2), at("y", 3)],
       [0, "put", at("a", 0)],
       [0, "put", at("b", 1)],

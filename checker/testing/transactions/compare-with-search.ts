@@ -30,15 +30,15 @@ const isolations: readonly Isolation[] = [
 /** Compares the checker with exhaustive search on small histories of correct and faulty databases. */
 export function compareWithSearch(
   kind: DatabaseShape["kind"],
-  { seeds, from = 1 }: { readonly seeds: number; readonly from?: number },
+  { seeds }: { readonly seeds: number },
 ): Comparison {
   const tooStrict: string[] = [];
   let tooLenient = 0;
   let excluded = 0;
-  for (let seed = from; seed < from + seeds; seed++) {
+  for (let seed = 1; seed <= seeds; seed++) {
     const random = createRandom(seed);
     const weakness = random.pick([undefined, ...weaknesses]);
-    const played = playTransactions(
+    const simulated = playTransactions(
       {
         ...{ kind, isolation: random.pick(isolations), keys: 2, length: 3, processes: 3 },
         ...{ transactions: 2 + random.below(4), unknown: random.pick([0, 0.3]) },
@@ -46,7 +46,7 @@ export function compareWithSearch(
       },
       random,
     );
-    const ops = random.chance(0.5) ? makeStale(played, random) : played;
+    const ops = random.chance(0.5) ? makeStale(simulated, random) : simulated;
     const options = { consistency: "strict-serializable", assume: [] } as const;
     const { stats = {} } = checkTransactions(transactionsOf(ops), options);
     const fallen = fallWith((stats["excluded"] ?? []) as readonly Level[]);

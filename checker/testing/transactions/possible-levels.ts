@@ -36,13 +36,8 @@ export function isPossible(ops: readonly Op[], level: SearchedLevel): boolean {
   const order = /^(?:strict|strong)(-session)?/.exec(level);
   const isBefore = (a: Transaction, b: Transaction): boolean =>
     order !== null && a.end < b.call && (order[1] === undefined || a.process === b.process);
-  return search({
-    transactions,
-    isBefore,
-    isSnapshot: level.endsWith("snapshot-isolation"),
-    committed: [],
-    states: [new Map()],
-  });
+  const isSnapshot = level.endsWith("snapshot-isolation");
+  return search({ transactions, isBefore, isSnapshot, committed: [], states: [new Map()] });
 }
 
 type Search = {

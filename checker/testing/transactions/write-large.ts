@@ -52,11 +52,8 @@ export function writeLarge(path: string, { kind, transactions }: LargeTransactio
     commit(process);
     const accesses = Array.from({ length: operations }, draw);
     open[process] = accesses;
-    write(
-      process,
-      "invoke",
-      accesses.map(([f, { name }, value]) => [f, name, value]),
-    );
+    const request = accesses.map(([f, { name }, value]) => [f, name, value]);
+    write(process, "invoke", request);
   }
   for (let process = 0; process < clients; process++) commit(process);
   out.close();

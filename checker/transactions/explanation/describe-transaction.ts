@@ -1,5 +1,5 @@
 import { access, endings, nothing, type Transactions } from "../history/transactions.ts";
-import type { NamedTransaction } from "./isolation-anomaly.ts";
+import type { MicroOperation, NamedTransaction } from "./isolation-anomaly.ts";
 
 /** By code of `endings`. */
 const outcomes = ["ok", "fail", "info"] as const;
@@ -12,17 +12,13 @@ export function nameOf({ index }: Transactions, t: number): string {
 export function describeTransaction(transactions: Transactions, t: number): NamedTransaction {
   const { index, process, ending, from, to, kind, key, value, keyKind } = transactions;
   const write = keyKind === "list-append" ? "append" : "w";
-  const operations: (readonly [string, unknown, unknown])[] = [];
+  const isCommitted = ending[t] === endings.committed;
+  const operations: MicroOperation[] = [];
   for (let at = from[t] as number; at < (to[t] as number); at++) {
     const own: unknown = JSON.parse(transactions.keyText(key[at] as number));
-    if (kind[at] === access.write)
+    if (kind[at] === access.write) {
       operations.push([write, own, versionValue(transactions, value[at] as number)]);
-    else
-      operations.push([
-        "r",
-        own,
-        ending[t] === endings.committed ? readAt(transactions, at) : null,
-      ]);
+    } else operations.push(["r", own, isCommitted ? readAt(transactions, at) : null]);
   }
   return {
     index: index[t] as number,

@@ -37,16 +37,11 @@ const sentences: Partial<Record<AnomalyName, (words: Words) => string>> = {
 
 /** Explains an anomaly without a cycle in one sentence. */
 export function explainFinding(transactions: Transactions, finding: Finding): string {
-  const {
-    name,
-    key,
-    transactions: [first = 0, second = first],
-    access,
-    version,
-  } = finding;
-  const tell = sentences[name];
-  if (tell === undefined) throw new Error(`no explanation for ${name}`);
-  return tell({
+  const { name, key, access, version } = finding;
+  const [first = 0, second = first] = finding.transactions;
+  const sentence = sentences[name];
+  if (sentence === undefined) throw new Error(`no explanation for ${name}`);
+  return sentence({
     first: nameOf(transactions, first),
     second: nameOf(transactions, second),
     key: `key ${transactions.keyText(key)}`,
