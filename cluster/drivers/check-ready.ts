@@ -4,7 +4,7 @@ import type { Address, NodeName } from "../interfaces/node-env.ts";
 import { plainText } from "../interfaces/plain-text.ts";
 import type { CommandProbe, Readiness, ReadyProbe } from "../interfaces/ready.ts";
 import { durationText } from "../interfaces/timeouts.ts";
-import { type CommandEnd, lastLinesOf } from "./command-end.ts";
+import { type CommandEnd, describeFailure } from "./command-end.ts";
 import type { NodeOutput } from "./node-output.ts";
 
 /** How a driver lets a probe reach its nodes. */
@@ -51,12 +51,10 @@ async function checkOnce(probe: ReadyProbe, node: NodeName, means: Means): Promi
     return notReady(`no line of its output matches ${probe.pattern}`);
   }
   if (means.run === undefined) return notReady("this driver cannot run a command in a node");
-  const { code, isStopped, said } = await means.run(node, probe);
-  if (code === 0 && !isStopped) return { isReady: true };
+  const end = await means.run(node, probe);
+  if (end.code === 0 && !end.isStopped) return { isReady: true };
   const limit = `did not finish within ready.timeout (now ${durationText(probe.withinMs)})`;
-  const how = isStopped ? limit : code === null ? "could not be run" : `exited with code ${code}`;
-  const output = lastLinesOf(said);
-  return notReady(`the command ${how}${output === "" ? "" : `: ${output}`}`);
+  return notReady(`the command ${describeFailure(end, limit)}`);
 }
 
 function notReady(reason: string): Readiness {

@@ -4,7 +4,7 @@ import { plainText } from "../interfaces/plain-text.ts";
 /** How long a command of a system file may take before it is stopped. */
 export const commandWithinMs = 30_000;
 
-const linesToldMax = 5;
+const linesShownMax = 5;
 
 /** How a command of a system file ended. `code` is null if it did not exit on its own. */
 export type CommandEnd = {
@@ -13,26 +13,23 @@ export type CommandEnd = {
   readonly said: string;
 };
 
+type CommandRun = Readonly<{ place: string; name: string; node: NodeName; withinMs?: number }>;
+
 /** An error with the command's location in the file, the failure and its last output. Null if it exited with code 0. */
 export function commandError(
-  {
-    place,
-    name,
-    node,
-    withinMs = commandWithinMs,
-  }: {
-    readonly place: string;
-    readonly name: string;
-    readonly node: NodeName;
-    readonly withinMs?: number;
-  },
-  { code, isStopped, said }: CommandEnd,
+  { place, name, node, withinMs = commandWithinMs }: CommandRun,
+  end: CommandEnd,
 ): Error | null {
-  if (code === 0) return null;
+  if (end.code === 0) return null;
   const stopped = `did not finish within ${withinMs / 1000} s and was stopped`;
-  const end = isStopped ? stopped : code === null ? "could not be run" : `exited with code ${code}`;
-  const told = lastLinesOf(said);
-  return new Error(`${place}: ${name} on ${node} ${end}${told === "" ? "" : `: ${told}`}`);
+  return new Error(`${place}: ${name} on ${node} ${describeFailure(end, stopped)}`);
+}
+
+/** How a command failed, and its last output. `stopped` is the wording for a timeout. */
+export function describeFailure({ code, isStopped, said }: CommandEnd, stopped: string): string {
+  const how = isStopped ? stopped : code === null ? "could not be run" : `exited with code ${code}`;
+  const output = lastLinesOf(said);
+  return output === "" ? how : `${how}: ${output}`;
 }
 
 /** The end of a command's output, on one line. */
@@ -40,5 +37,5 @@ export function lastLinesOf(output: string): string {
   const lines = plainText(output)
     .trim()
     .split(/\s*\n\s*/);
-  return lines.slice(-linesToldMax).join(" | ");
+  return lines.slice(-linesShownMax).join(" | ");
 }

@@ -1,6 +1,6 @@
 import { Agent, request as httpRequest } from "node:http";
 import { exchangeHttp, type HttpEnd, type HttpFailure } from "../interfaces/http-exchange.ts";
-import type { Address, NodeName, Outcome, Request, Requester } from "../interfaces/node-env.ts";
+import type { Address, NodeName, Outcome, Requester } from "../interfaces/node-env.ts";
 
 /**
  * Sends clients' requests to nodes over HTTP/1.1, on connections that are kept alive; one request at a
@@ -13,39 +13,30 @@ export function createHttpRequester(
   let isClosed = false;
 
   return {
-    request(to, request, timeoutMs, done) {
+    request(to, { method, path, body }, timeoutMs, done) {
       const address = addresses[to];
       if (address === undefined)
         throw new RangeError(`no node ${to} among ${Object.keys(addresses)}`);
-      if (isClosed) process.nextTick(done, { kind: "not-sent", error: "closed" });
-      else exchange(agent, address, request, timeoutMs, done);
+      if (isClosed) return process.nextTick(done, { kind: "not-sent", error: "closed" });
+      const { host, port } = address;
+      const headers = body === undefined ? {} : { "content-type": "application/json" };
+      const sending = httpRequest({ agent, host, port, method, path, headers });
+      // Deferred, so that the next request finds the connection free.
+      const fail = exchangeHttp(sending, { timeoutMs }, (end) =>
+        process.nextTick(done, outcomeOf(end)),
+      );
+      // Without a length, a body ends with the connection, so it is impossible to know whether it is complete.
+      sending.on("response", ({ headers }) => {
+        if (!("content-length" in headers || "transfer-encoding" in headers))
+          fail(new Error("malformed"));
+      });
+      sending.end(JSON.stringify(body));
     },
     close() {
       isClosed = true;
       agent.destroy();
     },
   };
-}
-
-function exchange(
-  agent: Agent,
-  { host, port }: Address,
-  { method, path, body }: Request,
-  timeoutMs: number,
-  done: (outcome: Outcome) => void,
-): void {
-  const headers = body === undefined ? {} : { "content-type": "application/json" };
-  const sending = httpRequest({ agent, host, port, method, path, headers });
-  // Deferred, so that the next request finds the connection free.
-  const fail = exchangeHttp(sending, { timeoutMs }, (end) =>
-    process.nextTick(done, outcomeOf(end)),
-  );
-  // Without a length, a body ends with the connection, so it is impossible to know whether it is complete.
-  sending.on("response", ({ headers }) => {
-    if (!("content-length" in headers || "transfer-encoding" in headers))
-      fail(new Error("malformed"));
-  });
-  sending.end(JSON.stringify(body));
 }
 
 function outcomeOf(end: HttpEnd): Outcome {

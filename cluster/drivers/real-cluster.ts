@@ -62,7 +62,8 @@ export async function bootCluster(
 ): Promise<Cluster> {
   const { signal } = boot;
   const detachers: Creation["detachers"] = [];
-  const cleanUps: Creation["cleanUps"] = [() => removeAll(detachers.splice(0))];
+  const detach = (): Promise<void> => removeAll(detachers.splice(0));
+  const cleanUps: Creation["cleanUps"] = [detach];
   const exits: ProcessExit[] = [];
   const crashes = new RealCrashes();
   const sources: Creation["sources"] = new Map();
@@ -82,10 +83,10 @@ export async function bootCluster(
     const requester = createHttpRequester(addresses);
     const direct = createHttpRequester(clients);
     detachers.push(requester.close, direct.close, ...(proxy === null ? [] : [proxy.close]));
-    const control = createRealControl({ nodes, links, proxy });
+    const control = createRealControl(nodes, links, proxy);
     const { control: readyControl, ...ready } = readinessOf(boot, cluster, output, detachers);
     // Once more at the end of the list, so that the clients disconnect before the nodes are removed.
-    cleanUps.push(() => removeAll(detachers.splice(0)));
+    cleanUps.push(detach);
     signal.throwIfAborted();
     return {
       control: { ...crashes.addTo(control, direct), ...readyControl },
@@ -104,7 +105,7 @@ export async function bootCluster(
       clockErrorNs: cluster.clockErrorNs ?? (() => 0),
       keep: async () => {
         const kept = await cluster.keep();
-        await removeAll(detachers.splice(0));
+        await detach();
         return kept;
       },
       down: () => {
@@ -114,7 +115,7 @@ export async function bootCluster(
     };
   } catch (error) {
     if (boot.runDir !== undefined) await saveFiles(boot.runDir, sources);
-    throw await undoBoot(error, { cleanUps, signal, explain });
+    throw await undoBoot(error, cleanUps, signal, explain);
   }
 }
 
@@ -136,14 +137,9 @@ async function routeClients(
 /** Removes what a failed boot has created, and returns the error to report. */
 async function undoBoot(
   error: unknown,
-  {
-    cleanUps,
-    signal,
-    explain,
-  }: Pick<Creation, "cleanUps"> & {
-    readonly signal: AbortSignal;
-    readonly explain: (error: unknown) => unknown;
-  },
+  cleanUps: Creation["cleanUps"],
+  signal: AbortSignal,
+  explain: (error: unknown) => unknown,
 ): Promise<unknown> {
   const left = await removeAll(cleanUps).then(
     () => null,
@@ -166,31 +162,26 @@ function readinessOf(
   if (probe === undefined) return {};
   const over = new AbortController();
   detachers.push(() => over.abort());
-  const access = ready ?? { addresses: clients };
-  const checkReady = createReadyCheck(probe, {
-    ...access,
-    hasMatched,
-    onDetail,
-    signal: over.signal,
-  });
+  const means = { ...(ready ?? { addresses: clients }), hasMatched, onDetail, signal: over.signal };
+  const checkReady = createReadyCheck(probe, means);
   const isReady: Control["isReady"] = (node, done) =>
     void checkReady(node).then((result) => done(result.isReady));
   return { checkReady, control: { isReady } };
 }
 
 async function findFailing(beside: ReadonlyMap<string, Beside>): Promise<string[]> {
-  const told = [...beside].map(async ([name, { findFailure }]) => {
+  const failures = [...beside].map(async ([name, { findFailure }]) => {
     // An unresponsive engine is reported elsewhere.
     const failure = await findFailure().catch(() => null);
     const advice = `See logs/${name}.log. If the nodes do not need it, write \`ignore: [${name}]\` in the system file`;
     return failure === null ? [] : [`the supporting service ${name} ${failure}. ${advice}`];
   });
-  return (await Promise.all(told)).flat();
+  return (await Promise.all(failures)).flat();
 }
 
 async function removeAll(cleanUps: Creation["cleanUps"]): Promise<void> {
   const errors: unknown[] = [];
-  for (const cleanUp of [...cleanUps].reverse()) {
+  for (const cleanUp of cleanUps.toReversed()) {
     try {
       await cleanUp();
     } catch (error) {

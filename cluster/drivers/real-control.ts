@@ -40,21 +40,21 @@ export type RealLinks = {
   };
 };
 
-/** What the nemesis can do to real nodes. */
-export function createRealControl({
-  nodes,
-  links,
-  proxy,
-}: {
-  readonly nodes: ReadonlyMap<NodeName, RealNode>;
-  readonly links: RealLinks;
-  /** Null when the schedule loses no messages. */
-  readonly proxy: ClientProxy | null;
-}): Control {
+/** What the nemesis can do to real nodes. `proxy` is null when the schedule loses no messages. */
+export function createRealControl(
+  nodes: ReadonlyMap<NodeName, RealNode>,
+  links: RealLinks,
+  proxy: ClientProxy | null,
+): Control {
+  const { shaping } = links;
   const count = proxy?.count;
   return {
     ...simulationOnly,
-    ...(links.shaping === undefined ? { capabilities } : shapingControl(links.shaping)),
+    capabilities: shaping === undefined ? capabilities : shapingCapabilities,
+    ...(shaping !== undefined && {
+      shapeLinks: (shaped, shape, done) => finish(shaping.shape(shaped, shape), done),
+      counters: (node, done) => deliver(shaping.counters(node), noCounters, done),
+    }),
     nodes: [...nodes.keys()],
     kill: (node, done) => finish(memberOf(nodes, node).kill(), done),
     terminate: (node, done) => finish(memberOf(nodes, node).terminate(), done),
@@ -62,7 +62,9 @@ export function createRealControl({
     pause: (node, done) => finish(memberOf(nodes, node).pause(), done),
     resume: (node, done) => finish(memberOf(nodes, node).resume(), done),
     setClock: (node, setting, done) => finish(memberOf(nodes, node).setClock(setting), done),
-    ...readClockOf(nodes),
+    ...([...nodes.values()].every(({ readClock }) => readClock !== undefined) && {
+      readClock: (node, done) => deliver(memberOf(nodes, node).readClock?.(), null, done),
+    }),
     cut: (cut, done) => finish(links.cut(cut), done),
     join: (joined, done) => finish(links.join(joined), done),
     loseMessages(node, loss, done) {
@@ -75,24 +77,6 @@ export function createRealControl({
       clientTraffic: (node, done) => void count(node).then((traffic) => done(null, traffic), done),
     }),
     probeLinks: (probed, done) => deliver(links.probe(probed), [], done),
-  };
-}
-
-function readClockOf(nodes: ReadonlyMap<NodeName, RealNode>): Pick<Control, "readClock"> {
-  if ([...nodes.values()].some(({ readClock }) => readClock === undefined)) return {};
-  return {
-    readClock: (node, done) => deliver(memberOf(nodes, node).readClock?.(), null, done),
-  };
-}
-
-function shapingControl({
-  shape,
-  counters,
-}: NonNullable<RealLinks["shaping"]>): Pick<Control, "capabilities" | "shapeLinks" | "counters"> {
-  return {
-    capabilities: shapingCapabilities,
-    shapeLinks: (links, shaped, done) => finish(shape(links, shaped), done),
-    counters: (node, done) => deliver(counters(node), noCounters, done),
   };
 }
 

@@ -26,16 +26,12 @@ export class RealCrashes {
         if (step !== null) armed.add(node);
         // A heal is repeated until the node responds, so it must not disturb a node that is starting.
         else if (!armed.delete(node)) return done(null);
-        requester.request(
-          node,
-          { method: "POST", path: crashPath, body: step },
-          answerWithinMs,
-          ({ kind }) => {
-            // A node that cannot be disarmed is already exiting, or would crash later and stay down.
-            if (step === null && kind !== "response") control.kill(node, done);
-            else done(null);
-          },
-        );
+        const request = { method: "POST", path: crashPath, body: step } as const;
+        requester.request(node, request, answerWithinMs, ({ kind }) => {
+          // A node that cannot be disarmed is already exiting, or would crash later and stay down.
+          if (step === null && kind !== "response") control.kill(node, done);
+          else done(null);
+        });
       },
       counters: (node, done) => {
         const crashes = this.#counts.get(node) ?? 0;

@@ -55,7 +55,7 @@ function identifyLinux(): Identity {
   return {
     machineId: readText("/etc/machine-id"),
     bootId: readText("/proc/sys/kernel/random/boot_id"),
-    pidNamespace: readNamespace(),
+    pidNamespace: readText("/proc/self/ns/pid", readlinkSync),
   };
 }
 
@@ -99,18 +99,13 @@ function outputOf(program: string, ...args: string[]): string {
   return status === 0 ? stdout.trim() : "";
 }
 
-function readText(file: string): string {
+function readText(
+  file: string,
+  read: (file: string, encoding: "utf8") => string = readFileSync,
+): string {
   try {
-    return readFileSync(file, "utf8").trim();
+    return read(file, "utf8").trim();
   } catch {
     return ""; // no /proc outside Linux, no such process
-  }
-}
-
-function readNamespace(): string {
-  try {
-    return readlinkSync("/proc/self/ns/pid");
-  } catch {
-    return ""; // no /proc outside Linux
   }
 }

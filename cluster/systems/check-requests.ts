@@ -2,16 +2,12 @@ import type { Finding, Path } from "../../workloads/yaml/finding.ts";
 import type { WrittenSystem } from "./written-system.ts";
 
 /** Each request uses either HTTP or TCP. Only HTTP has headers, a body, and a status that gives the outcome. */
-export function* checkRequests({
-  operations,
-  leader,
-  tls,
-  auth,
-}: WrittenSystem): Generator<Finding> {
-  const asked = Array.isArray(operations) ? [] : Object.entries(operations);
-  for (const [f, request] of asked) {
+export function* checkRequests(written: WrittenSystem): Generator<Finding> {
+  const { operations, leader, tls, auth } = written;
+  const requests = Array.isArray(operations) ? [] : Object.entries(operations);
+  for (const [f, request] of requests) {
     const path = ["operations", f];
-    yield* checkQuestion(request, path);
+    yield* checkRequest(request, path);
     if (request.tcp === undefined || request.ok !== undefined) continue;
     const message = `${f}: a tcp request needs \`ok\`, because its response has no status code. Example: ok: "\${body === 'OK'}"`;
     yield { path, message, at: "key" };
@@ -21,15 +17,15 @@ export function* checkRequests({
       "auth: applies only to requests in `operations`. A client program must log in itself";
     yield { path: ["auth"], message, at: "key" };
   }
-  const isLine = asked.some(([, request]) => request.tcp !== undefined);
+  const isLine = requests.some(([, request]) => request.tcp !== undefined);
   if (isLine && tls !== undefined && tls !== false) {
     const message = "tls: applies only to http requests. Whitewater does not encrypt tcp requests";
     yield { path: ["tls"], message, at: "key" };
   }
-  if (leader !== undefined) yield* checkQuestion(leader, ["leader"]);
+  if (leader !== undefined) yield* checkRequest(leader, ["leader"]);
 }
 
-function* checkQuestion(
+function* checkRequest(
   request: Readonly<Partial<Record<"http" | "tcp" | "headers" | "body", unknown>>>,
   path: Path,
 ): Generator<Finding> {
@@ -40,13 +36,8 @@ function* checkQuestion(
     const message = `${name}: expected either http (such as GET /keys/\${key}) or tcp (such as GET \${key}), got ${got}`;
     yield { path, message, at: "key" };
   }
-  if (
-    typeof tcp === "string" &&
-    tcp
-      .replaceAll(/\$\{[\s\S]*?\}/g, "")
-      .trim()
-      .includes("\n")
-  ) {
+  const literal = typeof tcp === "string" ? tcp.replaceAll(/\$\{[\s\S]*?\}/g, "") : "";
+  if (literal.trim().includes("\n")) {
     const message = `${name}: a tcp request and its response must be one line each. For a multi-line protocol, write a client program (npx whitewater init system --from program)`;
     yield { path: [...path, "tcp"], message };
   }

@@ -4,6 +4,7 @@ import { messageOf } from "porcupine-ts";
 import { imageSource, type WrittenImage } from "../../workloads/reader/image.ts";
 import { nodesMax } from "../../workloads/reader/registries.ts";
 import type { Finding, Path } from "../../workloads/yaml/finding.ts";
+import { mapValues } from "../interfaces/callbacks.ts";
 import type {
   ContainerPlan,
   ImageSource,
@@ -17,7 +18,7 @@ import { findExpiry, type Tls } from "./clients/tls.ts";
 import { compileText, type Text, TextError } from "./compile-text.ts";
 import type { Compose } from "./compose/read-compose.ts";
 import { parseGuarantees } from "./guarantees.ts";
-import { filledTexts, localValues, placeValues } from "./place-values.ts";
+import { filledTexts, localValues, type PlaceValues, placeValues } from "./place-values.ts";
 import { convertReady } from "./ready.ts";
 import { addressesOf, runningPlaces } from "./running-nodes.ts";
 import { splitWords } from "./split-words.ts";
@@ -33,36 +34,28 @@ import { secretProblems } from "./system-secrets.ts";
 import { parseTimeouts } from "./timeouts.ts";
 import type {
   WrittenOperation,
+  WrittenProgram,
   WrittenRequest,
   WrittenSystem,
   WrittenTexts,
 } from "./written-system.ts";
 
 /** The names that templates can use when a node is created. */
-const placeNames = [
-  "node",
-  "nodes",
-  "index",
-  "first",
-  "others",
-  "address",
-  "ip",
-  "secret",
-] as const;
+const placeNames = ["node", "nodes", "index", "first", "others", "address", "ip", "secret"];
 /** The names available in a request. */
-const askNames = [...placeNames, "key", "value", "version", "token"] as const;
+const askNames = [...placeNames, "key", "value", "version", "token"];
 /** The names available when a response is read. */
-const answerNames = [...askNames, "status", "headers", "body"] as const;
+const answerNames = [...askNames, "status", "headers", "body"];
 
 type Context = {
   /** The base folder for a part's paths, because the part may come from a file that this one extends. */
   readonly folderOf: (path: Path) => string;
   readonly placeOf: System["placeOf"];
   /** Receives each mistake in a template, pattern or path. */
-  readonly tell: (finding: Finding) => void;
+  readonly report: (finding: Finding) => void;
 };
 
-/** The result is usable only if `tell` received no mistake. `compose` is null if the system file defines what the nodes run. */
+/** The result is usable only if `report` received no mistake. `compose` is null if the system file defines what the nodes run. */
 export function convertSystem(
   written: WrittenSystem,
   file: string,
@@ -112,7 +105,7 @@ class Converter {
   }
 
   #report(path: Path, problem: string, name: Path[number] = path.join(".")): void {
-    this.#context.tell({ path, message: `${name}: ${problem}` });
+    this.#context.report({ path, message: `${name}: ${problem}` });
   }
 
   text(source: string | number | boolean, names: readonly string[], path: Path): Text {
@@ -126,15 +119,8 @@ class Converter {
     }
   }
 
-  texts(
-    sources: WrittenTexts | undefined,
-    names: readonly string[],
-    path: Path,
-  ): Readonly<Record<string, Text>> {
-    const entries = Object.entries(sources ?? {});
-    return Object.fromEntries(
-      entries.map(([name, source]) => [name, this.text(source, names, [...path, name])]),
-    );
+  texts(sources: WrittenTexts | undefined, names: readonly string[], path: Path) {
+    return mapValues(sources ?? {}, (source, name) => this.text(source, names, [...path, name]));
   }
 
   /** Compiles the templates at any depth of a value. */
@@ -194,7 +180,7 @@ class Converter {
   running(places: readonly string[], { port, commands }: WrittenSystem): RunningCluster {
     const addresses = addressesOf(places, port);
     const nodes = Object.keys(addresses);
-    const values = (node: NodeName): Readonly<Record<string, unknown>> => {
+    const values = (node: NodeName): PlaceValues => {
       const { host = "", port = 0 } = addresses[node] ?? {};
       return { ...placeValues({ node, nodes, ip: host }, port), address: `${host}:${port}` };
     };
@@ -205,14 +191,13 @@ class Converter {
   commands<Target>(
     sources: Readonly<Record<string, string>> | undefined,
     key: "admin" | "commands" | "ready",
-    values: (target: Target) => Readonly<Record<string, unknown>>,
+    values: (target: Target) => PlaceValues,
   ): Readonly<Record<string, WrittenCommand<Target>>> {
-    const entries = Object.entries(sources ?? {}).map(([name, source]) => {
+    return mapValues(sources ?? {}, (source, name) => {
       const text = this.text(source, placeNames, [key, name]);
       const script = (target: Target): string => String(text(values(target)));
-      return [name, { place: this.#context.placeOf([key, name]), script }] as const;
+      return { place: this.#context.placeOf([key, name]), script };
     });
-    return Object.fromEntries(entries);
   }
 
   images(
@@ -235,20 +220,18 @@ class Converter {
     user,
     env,
     files = {},
-  }: WrittenSystem): (values: Readonly<Record<string, unknown>>) => NodeContainer {
+  }: WrittenSystem): (values: PlaceValues) => NodeContainer {
     const commandText = command === undefined ? null : this.text(command, placeNames, ["command"]);
     const isScript = command?.includes("\n") === true;
     const envTexts = this.texts(env, placeNames, ["env"]);
-    const contents = Object.entries(files).map(
-      ([path, file]) => [path, this.file(path, file)] as const,
-    );
+    const contents = mapValues(files, (file, path) => this.file(path, file));
     return (values) => {
       const text = commandText === null ? null : String(commandText(values));
       return {
         command: text === null ? null : isScript ? { script: text } : splitWords(text),
         user: user ?? null,
         env: filledTexts(envTexts, values),
-        files: Object.fromEntries(contents.map(([path, content]) => [path, content(values)])),
+        files: mapValues(contents, (content) => content(values)),
       };
     };
   }
@@ -256,7 +239,7 @@ class Converter {
   file(
     path: string,
     written: string | { readonly from: string; readonly template?: boolean },
-  ): (values: Readonly<Record<string, unknown>>) => Uint8Array {
+  ): (values: PlaceValues) => Uint8Array {
     const { from, template = false } = typeof written === "string" ? { from: written } : written;
     const bytes = this.read(from, ["files", path]);
     if (!template) return () => bytes;
@@ -305,29 +288,17 @@ class Converter {
 
   client({ operations, client, headers }: WrittenSystem): SystemClient {
     if (Array.isArray(operations)) {
-      const {
-        command = "",
-        shared = false,
-        outstanding = 1,
-      } = typeof client === "string" ? { command: client } : (client ?? {});
-      return {
-        kind: "program",
-        command,
-        folder: this.#context.folderOf(
-          typeof client === "string" ? ["client"] : ["client", "command"],
-        ),
-        operations: operations as readonly string[],
-        isShared: shared,
-        outstanding,
-      };
+      const isShort = typeof client === "string";
+      const program: Partial<WrittenProgram> = isShort ? { command: client } : (client ?? {});
+      const { command = "", shared: isShared = false, outstanding = 1 } = program;
+      const folder = this.#context.folderOf(isShort ? ["client"] : ["client", "command"]);
+      return { kind: "program", command, folder, operations, isShared, outstanding };
     }
-    const requests = Object.entries(operations as Readonly<Record<string, WrittenOperation>>);
+    const requests = operations as Readonly<Record<string, WrittenOperation>>;
     return {
       kind: "http",
       headers: this.texts(headers, askNames, ["headers"]),
-      operations: Object.fromEntries(
-        requests.map(([f, written]) => [f, this.operation(written, ["operations", f])]),
-      ),
+      operations: mapValues(requests, (written, f) => this.operation(written, ["operations", f])),
     };
   }
 
@@ -336,9 +307,8 @@ class Converter {
       const { [key]: source } = written;
       return source === undefined ? null : this.text(source, answerNames, [...path, key]);
     };
-    const request = this.request(written, path);
     return {
-      ...request,
+      ...this.request(written, path),
       refused: reading("rejected"),
       ok: reading("ok"),
       value: reading("value"),

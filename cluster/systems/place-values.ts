@@ -1,3 +1,4 @@
+import { mapValues } from "../interfaces/callbacks.ts";
 import type { LocalPlace, NodePlace } from "../interfaces/container.ts";
 import type { Address, NodeName } from "../interfaces/node-env.ts";
 import type { Text } from "./compile-text.ts";
@@ -30,9 +31,7 @@ export function filledTexts(
   texts: Readonly<Record<string, Text>>,
   values: PlaceValues,
 ): Record<string, string> {
-  return Object.fromEntries(
-    Object.entries(texts).map(([name, text]) => [name, String(text(values))]),
-  );
+  return mapValues(texts, (text) => String(text(values)));
 }
 
 /** The template values for requests, by target node. `ip` is the address at which clients reach it. */
@@ -41,13 +40,10 @@ export function askedValues(
   addresses: Readonly<Record<NodeName, Address>>,
 ): Readonly<Record<NodeName, PlaceValues>> {
   const nodes = Object.keys(addresses);
-  const places = Object.entries(addresses).map(([node, { host: ip, port }]) => {
-    if ("containers" in software) {
-      return [node, placeValues({ node, nodes, ip }, software.containers.port)] as const;
-    }
+  return mapValues(addresses, ({ host: ip, port }, node) => {
+    if ("containers" in software) return placeValues({ node, nodes, ip }, software.containers.port);
     const own = software.running.addresses[node] ?? { host: ip, port };
     const values = placeValues({ node, nodes, ip: own.host }, own.port);
-    return [node, { ...values, address: `${own.host}:${own.port}` }] as const;
+    return { ...values, address: `${own.host}:${own.port}` };
   });
-  return Object.fromEntries(places);
 }

@@ -67,8 +67,8 @@ export function readSystem(
     const { file, line, column } = source.locate({ path, message: "", at: "key" });
     return `${file}:${line}:${column}`;
   };
-  const tell = (finding: Finding): number => problems.push(finding);
-  const system = convertSystem(written, resolve(path), { folderOf, placeOf, tell, compose });
+  const report = (finding: Finding): number => problems.push(finding);
+  const system = convertSystem(written, resolve(path), { folderOf, placeOf, report, compose });
   throwIfAny([...problems.map(source.locate), ...(compose?.problems ?? [])]);
   const text = textToKeep(written);
   const isWhole = text === stringify(written);
@@ -119,10 +119,7 @@ function schemaOf(value: unknown, models: ModelFunctions): Schema {
   return systemSchema(models.keys(), written.compose === undefined ? "whole" : "compose");
 }
 
-function* namedFolders({
-  software,
-  client,
-}: Pick<System, "software" | "client">): Generator<string> {
+function* namedFolders({ software, client }: Pick<System, "software" | "client">) {
   const containers = "containers" in software ? software.containers : null;
   const images = [...(containers?.images ?? []), ...(containers?.client?.images ?? [])];
   for (const image of images) if ("build" in image) yield image.build;

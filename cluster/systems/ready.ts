@@ -1,6 +1,5 @@
 import { messageOf } from "porcupine-ts";
-import type { Finding, Path } from "../../workloads/yaml/finding.ts";
-import { unexpected } from "../../workloads/yaml/finding.ts";
+import { type Finding, type Path, unexpected } from "../../workloads/yaml/finding.ts";
 import { parseDurationMs } from "../../workloads/yaml/units.ts";
 import type { NodePlace, WrittenCommand } from "../interfaces/container.ts";
 import type { Readiness, ReadyProbe } from "../interfaces/ready.ts";
@@ -68,20 +67,20 @@ type Compiler = {
 
 type Context = Pick<System, "software" | "tls" | "placeOf"> & {
   readonly compile: Compiler;
-  readonly tell: (finding: Finding) => void;
+  readonly report: (finding: Finding) => void;
 };
 
 /** Null when the file has no probe, or its probe has a mistake. */
 export function convertReady({ ready, port }: WrittenSystem, context: Context): ReadyProbe | null {
   if (ready === undefined || ready === false) return null;
-  const { compile, placeOf, tell } = context;
+  const { compile, placeOf, report } = context;
   const { command, log, timeout = readyTimeoutDefault } = ready;
   const common = { place: placeOf(["ready"]), withinMs: parseDurationMs(timeout) };
   if (log !== undefined) {
     try {
       return { ...common, kind: "log", pattern: new RegExp(log) };
     } catch (error) {
-      tell(unexpected(["ready", "log"], `a regular expression (${messageOf(error)})`, log));
+      report(unexpected(["ready", "log"], `a regular expression (${messageOf(error)})`, log));
       return null;
     }
   }

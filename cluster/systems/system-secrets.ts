@@ -1,5 +1,6 @@
 import { stringify } from "yaml";
 import { isMapping } from "../../workloads/yaml/yaml-source.ts";
+import { mapValues } from "../interfaces/callbacks.ts";
 import { addSecret, hideSecrets, secretLengthMin } from "../interfaces/secrets.ts";
 
 /** Names of variables and headers whose values are secrets, wherever they come from. */
@@ -65,11 +66,9 @@ function hideNamed(key: unknown, value: unknown): unknown {
 }
 
 function hideTexts(texts: object): unknown {
-  return Object.fromEntries(
-    Object.entries(texts).map(([name, text]) => {
-      const isHidden = isSecretName(name) && text !== "" && !String(text).includes("${");
-      if (isHidden) addSecret(String(text));
-      return [name, isHidden ? "***" : text];
-    }),
-  );
+  return mapValues<unknown, unknown>({ ...texts }, (text, name) => {
+    const isHidden = isSecretName(name) && text !== "" && !String(text).includes("${");
+    if (isHidden) addSecret(String(text));
+    return isHidden ? "***" : text;
+  });
 }

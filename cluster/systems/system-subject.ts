@@ -111,16 +111,16 @@ export async function checkSystem(options: {
   const clients = options.clients ?? new RunClients(system, env);
   const userAt = (home: NodeName): ProgramUser => ({
     name: `client-${nodes.indexOf(home)}`,
-    number: clients.reserveNumber(),
+    number: clients.programs?.reserveNumber() ?? 0,
     home,
   });
-  clients.launch(nodes.map(userAt));
+  clients.programs?.launch(nodes.map(userAt));
   const startedByMs = performance.now() + system.timeouts.startMs;
   const ask: FirstCheck["ask"] = (home, invocation) =>
     new Promise<Answered>((resolve, reject) => {
       let said = "";
       const user = userAt(home);
-      const startMs = clients.isStarting(user) ? startedByMs - performance.now() : 0;
+      const startMs = clients.programs?.isStarting(user) ? startedByMs - performance.now() : 0;
       const client = clients.open({
         ...user,
         route: "pinned",

@@ -64,14 +64,14 @@ export async function buildLab(build: LabBuild): Promise<void> {
   await mkdir(join(into, "image"), { recursive: true });
   await writeFile(join(into, "image", "Dockerfile"), dockerfile);
   const flags = await prepareGo(build);
-  await compile(build, flags, { file: join(into, "image", "lab"), platform: "linux" });
+  await compile(build, flags, join(into, "image", "lab"), { GOOS: "linux" });
   const program = join(into, "lab");
   if (process.platform === "linux") {
     await rm(program, { force: true });
     await symlink(join("image", "lab"), program);
   } else {
     // Clerks run on this machine, servers in containers.
-    await compile(build, flags, { file: program, platform: null });
+    await compile(build, flags, program);
   }
 }
 
@@ -99,26 +99,17 @@ async function prepareGo({ course, lab, cache }: LabBuild): Promise<string[]> {
 async function compile(
   { course, lab, findsRaces }: LabBuild,
   flags: readonly string[],
-  { file, platform }: { readonly file: string; readonly platform: "linux" | null },
+  file: string,
+  target: { readonly GOOS?: string } = {},
 ): Promise<void> {
   // A running executable cannot be overwritten.
   const next = `${file}.next`;
   // The race detector is written in C. Link it statically, because the container has no libraries.
   const linked = "-ldflags=-linkmode=external -extldflags=-static";
   const race = findsRaces ? ["-race", "-tags=netgo,osusergo", linked] : [];
-  const { exitCode, stderr } = await execa(
-    "go",
-    ["build", ...flags, ...race, "-o", next, `./whitewater/${lab.name}`],
-    {
-      cwd: course.folder,
-      reject: false,
-      env: {
-        GOWORK: "off",
-        CGO_ENABLED: findsRaces ? "1" : "0",
-        ...(platform === null ? {} : { GOOS: platform }),
-      },
-    },
-  );
+  const args = ["build", ...flags, ...race, "-o", next, `./whitewater/${lab.name}`];
+  const env = { GOWORK: "off", CGO_ENABLED: findsRaces ? "1" : "0", ...target };
+  const { exitCode, stderr } = await execa("go", args, { cwd: course.folder, reject: false, env });
   if (exitCode !== 0) {
     const lines = stderr.trim().replaceAll("\t", "  ").split("\n").slice(0, linesMax);
     const reasons = await explainMissingNames(course.folder, lab, stderr);

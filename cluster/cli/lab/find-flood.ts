@@ -6,9 +6,9 @@ const tooMuch = /whitewater: (printed more than \d+ MB within \d+ s)/;
 
 /** The message for a lab whose log shows that it printed too much; otherwise null. */
 export function floodIn(log: string, who: string): string | null {
-  const told = tooMuch.exec(log)?.[1];
-  if (told === undefined) return null;
-  return `${who} ${told}, which slows it down too much to test. Turn off debug output (Debug = false), or remove the prints that run for every message`;
+  const notice = tooMuch.exec(log)?.[1];
+  if (notice === undefined) return null;
+  return `${who} ${notice}, which slows it down too much to test. Turn off debug output (Debug = false), or remove the prints that run for every message`;
 }
 
 /** The same message for the first such log of a run. */

@@ -33,10 +33,8 @@ export function findLabs(path: string, named?: string): Course {
   );
   if (found.length === 0) {
     const names = wanted.map(({ name }) => name).join(", ");
-    const message = `${path} has no key-value lab. Expected one of ${names}, with client.go and server.go`;
-    throw new InputError(
-      named === undefined ? message : `${path} has no ${names} with client.go and server.go`,
-    );
+    const lacks = named === undefined ? `key-value lab. Expected one of ${names},` : names;
+    throw new InputError(`${path} has no ${lacks} with client.go and server.go`);
   }
   return { folder, module, goVersion: /^go\s+([\d.]+)/m.exec(text)?.[1] ?? "1.16", labs: found };
 }

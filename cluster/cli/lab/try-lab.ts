@@ -25,27 +25,27 @@ export async function tryLab(program: string, { name, nodes }: Lab): Promise<Tri
     timeout: withinMs,
     killSignal: "SIGKILL",
   });
-  let told = "";
-  let printed = "";
+  let stdout = "";
+  let stderr = "";
   child.stdout.setEncoding("utf8").on("data", (text: string) => {
-    told += text;
+    stdout += text;
   });
   let flood: string | null = null;
   // A lab may print endlessly.
   child.stderr.setEncoding("utf8").on("data", (text: string) => {
-    printed = (printed + text).slice(-tailLength);
+    stderr = (stderr + text).slice(-tailLength);
     flood ??= floodIn(text, name);
     if (flood !== null) child.kill("SIGKILL");
   });
   const [code, signal] = await once(child, "close");
   if (flood !== null) throw new InputError(flood);
   if (code !== 0) {
-    const exit = processExit({ node: name, atNs: 0, ending: { code, signal }, log: printed });
+    const exit = processExit({ node: name, atNs: 0, ending: { code, signal }, log: stderr });
     return exit.isEnvironment
       ? { kind: "not-done", why: `it made no progress: ${exit.reason}` }
       : { kind: "crashed", exit };
   }
-  const { stage, said = "" }: Progress = JSON.parse(told.trimEnd().split("\n").at(-1) ?? "");
+  const { stage, said = "" }: Progress = JSON.parse(stdout.trimEnd().split("\n").at(-1) ?? "");
   if (stage === "done") return { kind: "done" };
   const why =
     stage === "leader"

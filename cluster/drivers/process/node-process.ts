@@ -69,7 +69,7 @@ export function createNodeProcess({
     // Writing to a node that has exited fails. Its exit is reported instead.
     child.stdin.on("error", () => undefined);
     onChange();
-    if (clock.offsetMs !== 0 || clock.rate !== 1) void tellClock();
+    if (clock.offsetMs !== 0 || clock.rate !== 1) void sendClock();
   }
 
   async function kill(): Promise<void> {
@@ -95,7 +95,7 @@ export function createNodeProcess({
     current.child.kill(isPaused ? "SIGSTOP" : "SIGCONT");
   }
 
-  async function tellClock(): Promise<void> {
+  async function sendClock(): Promise<void> {
     // The drift since the clock was set is added to the offset of a restarted process.
     const { rate, setAtMs } = clock;
     const offsetMs = clock.offsetMs + (performance.now() - setAtMs) * (rate - 1);
@@ -112,7 +112,7 @@ export function createNodeProcess({
     resume: () => setPaused(false),
     setClock(setting) {
       clock = { ...setting, setAtMs: performance.now() };
-      return tellClock();
+      return sendClock();
     },
     pid: () => current?.pid ?? null,
     isRunning: () => current !== null && !current.isPaused,
@@ -160,7 +160,6 @@ const chunkBytes = 2 ** 16;
 function followFile(path: string, sink: OutputSink): () => void {
   const file = openSync(path, "a+");
   let position = fstatSync(file).size;
-  let isEnded = false;
   const drain = (): void => {
     // Up to a fixed size, so that a node that prints without pause cannot keep this loop running.
     const { size } = fstatSync(file);
@@ -174,8 +173,6 @@ function followFile(path: string, sink: OutputSink): () => void {
   };
   const timer = setInterval(drain, pollMs).unref();
   return () => {
-    if (isEnded) return;
-    isEnded = true;
     clearInterval(timer);
     drain();
     closeSync(file);

@@ -65,13 +65,8 @@ async function createProcesses(
     const onChange = (): void => {
       proxy.guard([...pidsOf(processes).values()]).catch(() => undefined);
     };
-    const created = createNodeProcess({
-      launch,
-      program: programOf(launch),
-      onChange,
-      onExit,
-      watchOutput,
-    });
+    const program = programOf(launch);
+    const created = createNodeProcess({ launch, program, onChange, onExit, watchOutput });
     processes.set(node, created);
     sources.set(node, created);
   }
@@ -119,25 +114,14 @@ async function createProcesses(
   };
 }
 
-const diskCodes: ReadonlySet<string | undefined> = new Set([
-  "ENOSPC",
-  "EDQUOT",
-  "EROFS",
-  "EACCES",
-  "ENOTDIR",
-  "ENOENT",
-]);
+const diskCodes = ["ENOSPC", "EDQUOT", "EROFS", "EACCES", "ENOTDIR", "ENOENT"];
 
 /** Converts an operating system error into one that the user can act on. */
 function asClusterError(error: unknown): unknown {
-  const { code, message } = error as NodeJS.ErrnoException;
-  if (!diskCodes.has(code)) return error;
-  return new ClusterError(
-    "E_DISK",
-    `cannot write the nodes' files: ${message}`,
-    {},
-    { cause: error },
-  );
+  const { code = "", message } = error as NodeJS.ErrnoException;
+  if (!diskCodes.includes(code)) return error;
+  const problem = `cannot write the nodes' files: ${message}`;
+  return new ClusterError("E_DISK", problem, {}, { cause: error });
 }
 
 /** The outcome of a probe: an echo, silence, or a refused or closed connection. */

@@ -38,7 +38,10 @@ export async function findWorkspaces(): Promise<Leftover[]> {
   for (const name of await readdir(tmpdir())) {
     if (!name.startsWith(prefix)) continue;
     const folder = join(tmpdir(), name);
-    const owner = await readOwner(join(folder, ownerFile));
+    // Skip a folder that was removed meanwhile or is unreadable.
+    const owner: (Owner & { run?: string }) | null = await readFile(join(folder, ownerFile), "utf8")
+      .then(JSON.parse)
+      .catch(() => null);
     if (owner === null) continue;
     const fate = judgeOwner(owner, self, processStartTime);
     found.push({
@@ -69,13 +72,4 @@ function endKept(socket: string): Promise<void> {
     connection.on("error", () => connection.destroy()); // no listener; "close" follows
     connection.on("close", () => resolve());
   });
-}
-
-async function readOwner(file: string): Promise<(Owner & { readonly run?: string }) | null> {
-  try {
-    return JSON.parse(await readFile(file, "utf8"));
-  } catch {
-    // Skip a folder that was removed meanwhile or is unreadable.
-    return null;
-  }
 }

@@ -1,3 +1,4 @@
+import { mapValues } from "../../interfaces/callbacks.ts";
 import type { ClientTraffic, MessageLoss } from "../../interfaces/control.ts";
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
 import { type StartProxy, startProxyProcess } from "./proxy-process.ts";
@@ -42,13 +43,9 @@ export async function startClientProxy(
     ...options,
   });
   const count = (node: NodeName) => ask({ kind: "count", node }) as Promise<ClientTraffic>;
-  // A forwarder behind the proxy is as slow as without it.
-  const proxied = Object.entries(addresses).map(([node, own]) => [
-    node,
-    { ...options.targets[node], ...own },
-  ]);
   return {
-    addresses: Object.fromEntries(proxied),
+    // A forwarder behind the proxy is as slow as without it.
+    addresses: mapValues(addresses, (own, node) => ({ ...options.targets[node], ...own })),
     close,
     lose: (node, loss) => ask({ kind: "lose", node, loss }),
     ...(options.protocol === "any" && { count }),

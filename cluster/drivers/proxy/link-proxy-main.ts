@@ -62,12 +62,9 @@ function endWithParent(): void {
 }
 
 function directionOf(link: Link): Direction {
-  const direction = directions.get(linkKey(link)) ?? {
-    isCut: false,
-    open: new Set(),
-    held: new Set(),
-  };
-  directions.set(linkKey(link), direction);
+  const key = linkKey(link);
+  const direction = directions.get(key) ?? { isCut: false, open: new Set(), held: new Set() };
+  directions.set(key, direction);
   return direction;
 }
 

@@ -66,12 +66,8 @@ export async function startProxyProcess<Command extends { readonly kind: string 
   }
 
   try {
-    return {
-      ask,
-      close,
-      leave,
-      addresses: (await ask(start)) as ProxyProcess<Command>["addresses"],
-    };
+    const addresses = (await ask(start)) as ProxyProcess<Command>["addresses"];
+    return { ask, close, leave, addresses };
   } catch (error) {
     await close();
     throw error;

@@ -6,7 +6,7 @@ export type Fate = { readonly isRequestLost: boolean; readonly isReplyLost: bool
 
 /** A connection whose request was lost is discarded after this time, long after its client has given up. */
 const forgottenAfterMs = 60_000;
-const lookEveryMs = 50;
+const retryEveryMs = 50;
 
 /**
  * A proxy for any protocol in which client and node alternate. A request is everything that the client sends before the node
@@ -39,20 +39,20 @@ function refuseUntilBack(server: Server, { host, port }: Address): void {
   if (!server.listening) return;
   const own = server.address() as AddressInfo;
   server.close();
-  const lookAgain = (): void => {
-    setTimeout(look, lookEveryMs);
+  const retryLater = (): void => {
+    setTimeout(tryConnect, retryEveryMs);
   };
-  const look = (): void => {
+  const tryConnect = (): void => {
     const socket = connect({ host, port });
-    socket.once("error", lookAgain);
+    socket.once("error", retryLater);
     socket.once("connect", () => {
       socket.destroy();
       server.listen(own.port, own.address);
     });
   };
   // Another process may hold the port for a moment.
-  server.on("error", lookAgain).once("listening", () => server.off("error", lookAgain));
-  lookAgain();
+  server.on("error", retryLater).once("listening", () => server.off("error", retryLater));
+  retryLater();
 }
 
 function join(
@@ -65,7 +65,7 @@ function join(
   let isClientsTurn = true;
   let hasClientSpoken = false;
 
-  function hear(): void {
+  function onClientInput(): void {
     if (isClientsTurn) fate = drawFate();
     isClientsTurn = false;
     hasClientSpoken = true;
@@ -77,12 +77,12 @@ function join(
 
   client.on("data", (chunk) => {
     const isNewRequest = isClientsTurn;
-    hear();
+    onClientInput();
     if (isNewRequest) onRequest(fate);
     if (!fate.isRequestLost) node.write(chunk);
   });
   client.on("end", () => {
-    if (!hasClientSpoken) hear();
+    if (!hasClientSpoken) onClientInput();
     if (!fate.isRequestLost) node.end();
   });
   node.on("data", (chunk) => {
@@ -94,7 +94,7 @@ function join(
     if (fate.isReplyLost) client.resetAndDestroy();
     else client.end();
   });
-  // A dead node must not look like one that closed the connection gracefully.
+  // A dead node must not tryConnect like one that closed the connection gracefully.
   node.on("error", () => client.resetAndDestroy());
   client.on("error", () => client.destroy());
   client.on("close", () => node.destroy());

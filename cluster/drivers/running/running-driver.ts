@@ -1,7 +1,8 @@
-import type { Capability, Driver, KeptNode } from "../../interfaces/control.ts";
+import { mapValues } from "../../interfaces/callbacks.ts";
+import type { BootOptions, Capability, Driver } from "../../interfaces/control.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import type { NodeCommand, RunningCluster } from "../../interfaces/running.ts";
-import { bootCluster, type RealCluster } from "../real-cluster.ts";
+import { bootCluster, type Creation, type RealCluster } from "../real-cluster.ts";
 import type { RealNode } from "../real-node.ts";
 import { runCommand } from "./run-command.ts";
 
@@ -10,7 +11,7 @@ import { runCommand } from "./run-command.ts";
  * nodes. Only the user's own commands affect a node, and every node is up again at the end.
  */
 export function runningDriver(running: RunningCluster): Driver {
-  const { commands, addresses } = running;
+  const { commands } = running;
   const capabilities = new Set<Capability>(["lose-messages"]);
   const has = (...names: readonly string[]): boolean => names.every((name) => name in commands);
   if (has("kill", "start")) capabilities.add("kill");
@@ -22,21 +23,7 @@ export function runningDriver(running: RunningCluster): Driver {
     boot: (options) =>
       bootCluster(
         options,
-        async ({ cleanUps }) => {
-          const names = Object.keys(addresses);
-          const nodes = new Map(
-            names.map((name) => [name, nodeThatRuns(name, commands, options.timeouts?.restartMs)]),
-          );
-          cleanUps.push(...[...nodes.values()].map(({ mend }) => mend));
-          const places = Object.values(addresses).map(({ host, port }) => `${host}:${port}`);
-          options.onProgress(`using the existing cluster at ${places.join(", ")}`);
-          const port = options.ready?.kind === "http" ? options.ready.port : null;
-          const probed = Object.entries(addresses).map(([node, at]) => [
-            node,
-            { ...at, port: port ?? at.port },
-          ]);
-          return { ...connect(running, nodes), ready: { addresses: Object.fromEntries(probed) } };
-        },
+        async (creation) => connect(running, options, creation),
         (error) => error,
       ),
   };
@@ -64,21 +51,26 @@ type MendedNode = RealNode & {
 
 function connect(
   { addresses, commands }: RunningCluster,
-  nodes: RealCluster["nodes"],
+  { timeouts, ready, onProgress }: BootOptions,
+  { cleanUps }: Creation,
 ): RealCluster {
+  const nodes = mapValues(addresses, (_, name) =>
+    nodeThatRuns(name, commands, timeouts?.restartMs),
+  );
+  cleanUps.push(...Object.values(nodes).map(({ mend }) => mend));
+  const places = mapValues(addresses, ({ host, port }) => `${host}:${port}`);
+  onProgress(`using the existing cluster at ${Object.values(places).join(", ")}`);
+  const readyPort = ready?.kind === "http" ? ready.port : null;
   const refuse = unsupported("network faults");
-  const keep = async (): Promise<KeptNode[]> =>
-    Object.entries(addresses).map(([node, { host, port }]) => {
-      const address = `${host}:${port}`;
-      return { node, address, look: `curl ${address}` };
-    });
   return {
-    nodes,
+    nodes: new Map(Object.entries(nodes)),
     links: { cut: refuse, join: refuse, probe: async (links) => links.map(() => "unknown") },
     runOrder: (node, order) => runNamed(node, order, commands),
     clients: addresses,
+    ready: { addresses: mapValues(addresses, (at) => ({ ...at, port: readyPort ?? at.port })) },
     provenance: { driver: "running", clients: "the addresses of the system file" },
-    keep,
+    keep: async () =>
+      Object.entries(places).map(([node, address]) => ({ node, address, look: `curl ${address}` })),
   };
 }
 

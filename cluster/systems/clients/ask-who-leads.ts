@@ -31,12 +31,8 @@ export async function askWhoLeads(
     return kind === "answers" ? { kind, status: {} } : { kind };
   }
   const values = { ...place.values, node, key: probeKey };
-  const outcome = await connections.exchange(
-    node,
-    address,
-    fillRequest(question, {}, values),
-    timeoutMs,
-  );
+  const request = fillRequest(question, {}, values);
+  const outcome = await connections.exchange(node, address, request, timeoutMs);
   if (outcome.kind !== "answer") {
     // A response of any length counts.
     if (leader === null && outcome.hasBegun === true) return { kind: "answers", status: {} };

@@ -1,4 +1,5 @@
-import { Agent } from "node:http";
+import { Agent, request as httpRequest } from "node:http";
+import { request as httpsRequest } from "node:https";
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
 import { exchangeText, type TextOutcome, type TextRequest } from "./exchange-text.ts";
 import { LineConnections } from "./line-connections.ts";
@@ -27,8 +28,11 @@ export class Connections {
     timeoutMs: number,
   ): Promise<TextOutcome> {
     if ("line" in question) return this.#lines.exchange(address, question.line, timeoutMs);
-    const tls = this.#tls === null ? null : optionsFor(this.#tls, node);
-    return exchangeText({ agent: this.#agent, tls, address, request: question, timeoutMs });
+    const { method, path, headers, body } = question;
+    const options = { agent: this.#agent, ...address, method, path, headers };
+    const tls = this.#tls && optionsFor(this.#tls, node);
+    const open = () => (tls === null ? httpRequest(options) : httpsRequest({ ...options, ...tls }));
+    return exchangeText(open, body, timeoutMs);
   }
 
   close(): void {

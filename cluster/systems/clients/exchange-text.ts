@@ -1,8 +1,5 @@
-import { type Agent, request as httpRequest, type IncomingHttpHeaders } from "node:http";
-import { request as httpsRequest } from "node:https";
-import type { ConnectionOptions } from "node:tls";
+import type { ClientRequest, IncomingHttpHeaders } from "node:http";
 import { exchangeHttp, type HttpEnd, type HttpFailure } from "../../interfaces/http-exchange.ts";
-import type { Address } from "../../interfaces/node-env.ts";
 
 /** One request as it goes over the wire. */
 export type TextRequest = {
@@ -31,20 +28,14 @@ export type TextOutcome =
 /** Clients stop reading a longer response, so its outcome is unknown. */
 export const answerBytesMax: number = 16 * 2 ** 20;
 
-/** Sends a request once. Resolves within `timeoutMs`, or soon after the agent is destroyed; never rejects. */
-export function exchangeText(options: {
-  readonly agent: Agent;
-  /** Null for plain HTTP. Otherwise `agent` must be a TLS agent. */
-  readonly tls: ConnectionOptions | null;
-  readonly address: Address;
-  readonly request: TextRequest;
-  readonly timeoutMs: number;
-}): Promise<TextOutcome> {
-  const { agent, tls, address, timeoutMs } = options;
-  const { method, path, headers, body } = options.request;
+/** Sends a request once. Resolves within `timeoutMs`, or soon after its agent is destroyed; never rejects. */
+export function exchangeText(
+  open: () => ClientRequest,
+  body: string | null,
+  timeoutMs: number,
+): Promise<TextOutcome> {
   return new Promise((resolve) => {
-    const where = { agent, ...address, method, path, headers };
-    const sending = tls === null ? httpRequest(where) : httpsRequest({ ...where, ...tls });
+    const sending = open();
     exchangeHttp(sending, { timeoutMs, bytesMax: answerBytesMax }, (end) =>
       resolve(outcomeOf(end)),
     );

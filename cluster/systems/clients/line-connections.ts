@@ -27,7 +27,7 @@ class LineConnection {
   readonly #address: Address;
   readonly #socket: Socket;
   #isConnected = false;
-  #said: string[] = [];
+  #chunks: string[] = [];
   #length = 0;
   #settle: ((outcome: TextOutcome) => void) | null = null;
 
@@ -72,15 +72,15 @@ class LineConnection {
   }
 
   #read(text: string): void {
-    this.#said.push(text);
+    this.#chunks.push(text);
     this.#length += text.length;
     if (this.#length > answerBytesMax) this.end(`the response exceeds ${answerBytesMax} bytes`);
     if (!text.includes("\n")) return;
-    const [line = "", ...more] = this.#said.join("").split("\n");
+    const [line = "", ...more] = this.#chunks.join("").split("\n");
     // An extra line cannot be matched to a request.
     if (this.#settle === null || more.join("") !== "")
       this.end("the node sent more than one line per request");
-    this.#said = [];
+    this.#chunks = [];
     this.#length = 0;
     this.#settle?.({ kind: "answer", status: null, headers: {}, text: line.replace(/\r$/, "") });
   }

@@ -2,7 +2,7 @@ import { messageOf } from "porcupine-ts";
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
 import { plainText } from "../../interfaces/plain-text.ts";
 import { hideSecrets } from "../../interfaces/secrets.ts";
-import type { Client, Completion, Invocation, Route } from "../../interfaces/subject.ts";
+import type { Client, Completion, Route } from "../../interfaces/subject.ts";
 import { askedValues } from "../place-values.ts";
 import type { RequestOperation, RequestText, System, SystemClient } from "../system.ts";
 import { Connections, type Question } from "./connections.ts";
@@ -102,16 +102,12 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
     return last;
   }
 
-  async function complete(invocation: Invocation): Promise<Completion> {
-    const untilMs = performance.now() + timeoutMs;
-    const askWith = (name: string, values: Values) =>
-      ask(name, { key: invocation.key, ...values }, untilMs);
-    return perform(invocation, { model: system.model, versions, ask: askWith });
-  }
-
   return {
     invoke: (invocation, done) => {
-      complete(invocation).then(
+      const untilMs = performance.now() + timeoutMs;
+      const askWith = (f: string, values: Values) =>
+        ask(f, { key: invocation.key, ...values }, untilMs);
+      perform(invocation, { model: system.model, versions, ask: askWith }).then(
         (completion) => {
           if (!isClosed) done(completion);
         },
@@ -177,18 +173,13 @@ function readAnswer(
   const word = operation.refused?.(seen) ?? null;
   if (word !== null) return { type: "fail", error: String(word) };
   const whole = status === null ? text : `${status} ${text}`;
-  const means = (type: "fail" | "tryNextNode" | "info"): Reading => ({
-    type,
-    error: summaryOf(answer),
-  });
+  const means = (type: "fail" | "tryNextNode" | "info") => ({ type, error: summaryOf(answer) });
   if (fail.some((pattern) => pattern.test(whole))) return means("fail");
   if (tryNextNode.some((pattern) => pattern.test(whole))) return means("tryNextNode");
   if (!isSuccess(operation, seen)) return means("info");
   // If the template yields nothing, the value read is null. Without a template, no value was read.
-  return {
-    type: "ok",
-    value: operation.value === null ? undefined : (operation.value(seen) ?? null),
-  };
+  const value = operation.value === null ? undefined : (operation.value(seen) ?? null);
+  return { type: "ok", value };
 }
 
 export function summaryOf({ status, text }: Answer): string {

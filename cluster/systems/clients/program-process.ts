@@ -1,6 +1,7 @@
 import type { LaunchedProgram, LaunchProgram } from "../../interfaces/client-launcher.ts";
 import { plainText } from "../../interfaces/plain-text.ts";
 import { answerBytesMax } from "./exchange-text.ts";
+import { parseBody } from "./http-messages.ts";
 import { launchLocally } from "./launch-locally.ts";
 import { missingLibrary } from "./missing-library.ts";
 
@@ -68,7 +69,7 @@ export class ProgramProcess {
       { command, env },
       {
         onStdout: (text) => this.#read(text),
-        onStderr: (text) => this.#hear(text),
+        onStderr: (text) => this.#onStderr(text),
         onExit: () => {
           this.#end ??= "exited";
         },
@@ -92,18 +93,14 @@ export class ProgramProcess {
   }
 
   /** Calls `done` once, within `timeoutMs`. A request without a response by then is `info`. */
-  ask(
-    call: Readonly<Record<string, unknown>>,
-    timeoutMs: number,
-    done: (answer: ProgramAnswer) => void,
-  ): void {
+  ask(call: Fields, timeoutMs: number, done: (answer: ProgramAnswer) => void): void {
     this.#request(call, timeoutMs, (answer) =>
       done(this.#events.length === 0 ? answer : { ...answer, events: this.#events.splice(0) }),
     );
   }
 
   /** Whether the process responds to anything before this request ends. Its events are kept for the next operation. */
-  probe(call: Readonly<Record<string, unknown>>, timeoutMs: number): Promise<boolean> {
+  probe(call: Fields, timeoutMs: number): Promise<boolean> {
     if (this.#end !== null) return Promise.resolve(false);
     const before = this.#answers;
     return new Promise((resolve) => {
@@ -117,11 +114,7 @@ export class ProgramProcess {
     this.#send({ client, f: "close" });
   }
 
-  #request(
-    call: Readonly<Record<string, unknown>>,
-    timeoutMs: number,
-    done: (answer: ProgramAnswer) => void,
-  ): void {
+  #request(call: Fields, timeoutMs: number, done: (answer: ProgramAnswer) => void): void {
     const id = this.#send(call);
     const expire = (): void => {
       const mute = `${this.#name} has not responded to any request yet`;
@@ -136,7 +129,7 @@ export class ProgramProcess {
     });
   }
 
-  #send(message: Readonly<Record<string, unknown>>): number {
+  #send(message: Fields): number {
     this.#lastId += 1;
     this.#child.write(`${JSON.stringify({ id: this.#lastId, ...message })}\n`);
     return this.#lastId;
@@ -181,7 +174,8 @@ export class ProgramProcess {
   }
 
   #take(line: string): void {
-    const fields = parseObject(line);
+    const parsed = parseBody(line);
+    const fields = typeof parsed === "object" ? (parsed as Fields | null) : null;
     if (fields !== null && fields["id"] === undefined && fields["event"] !== undefined) {
       this.#events.push(fields["event"]);
       return;
@@ -196,8 +190,10 @@ export class ProgramProcess {
       if (this.#strayLines > strayLinesMax)
         this.end(`wrote ${strayLinesMax} lines without a response`);
       if (this.#stray !== null) return;
-      const said = plainText(line);
-      const shown = JSON.stringify(said.length > shownMax ? `${said.slice(0, shownMax)}...` : said);
+      const plain = plainText(line);
+      const shown = JSON.stringify(
+        plain.length > shownMax ? `${plain.slice(0, shownMax)}...` : plain,
+      );
       this.#stray =
         `${this.#name} wrote ${shown}, which is not a response. Standard output is only for JSON lines ` +
         `such as {"id":7,"type":"ok"}. Write everything else to standard error`;
@@ -223,7 +219,7 @@ export class ProgramProcess {
     this.#start.onProblem(problem);
   }
 
-  #hear(text: string): void {
+  #onStderr(text: string): void {
     this.log(text);
     for (const line of this.#missing === null ? text.split("\n") : []) {
       const remedy = missingLibrary(line, this.#start.launch !== undefined);
@@ -236,15 +232,6 @@ export class ProgramProcess {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-function parseObject(line: string): Fields | null {
-  try {
-    const parsed: unknown = JSON.parse(line);
-    return typeof parsed === "object" ? (parsed as Fields | null) : null;
-  } catch {
-    return null;
-  }
-}
-
 function answerIn(fields: Fields): (ProgramAnswer & { readonly id: number }) | null {
   const { id, type, value, error, node } = fields;
   if (typeof id !== "number" || (type !== "ok" && type !== "fail" && type !== "info")) return null;
@@ -252,9 +239,7 @@ function answerIn(fields: Fields): (ProgramAnswer & { readonly id: number }) | n
     id,
     type,
     ...(value === undefined ? {} : { value }),
-    ...(error === undefined || error === null
-      ? {}
-      : { error: plainText(String(error)).slice(0, 500) }),
+    ...(error != null && { error: plainText(String(error)).slice(0, 500) }),
     ...(typeof node === "string" ? { node } : {}),
   };
 }

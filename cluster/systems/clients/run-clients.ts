@@ -1,31 +1,20 @@
 import { randomUUID } from "node:crypto";
 import type { Address, ClientEnv, NodeName } from "../../interfaces/node-env.ts";
-import type { Client, Route, StatusProbe } from "../../interfaces/subject.ts";
+import type { Client, StatusProbe } from "../../interfaces/subject.ts";
 import { askedValues, type PlaceValues } from "../place-values.ts";
 import type { System } from "../system.ts";
 import { askWhoLeads } from "./ask-who-leads.ts";
 import { ClientPrograms, type ProgramUser } from "./client-programs.ts";
 import { Connections } from "./connections.ts";
-import type { TextOutcome } from "./exchange-text.ts";
 import { withKeyPrefix } from "./key-prefix.ts";
 import { LogIn } from "./log-in.ts";
-import { openHttpClient } from "./open-http-client.ts";
+import { type HttpPlace, openHttpClient } from "./open-http-client.ts";
 import { openProgramClient } from "./open-program-client.ts";
 import { probePort } from "./probe-port.ts";
 import { ProgramStatus } from "./program-status.ts";
 import { VersionNumbers } from "./version-numbers.ts";
 
-export type ClientPlace = {
-  /** A client program runs one process per name. */
-  readonly name: string;
-  /** Unique among the clients of the run. */
-  readonly number: number;
-  readonly home: NodeName;
-  readonly route: Route;
-  readonly timeoutMs: number;
-  /** Called with each raw response, or with the failure to get one. */
-  readonly onAnswer?: (outcome: TextOutcome) => void;
-};
+export type ClientPlace = ProgramUser & Pick<HttpPlace, "route" | "timeoutMs" | "onAnswer">;
 
 /** The clients of one run. They share version numbers, and are closed together. */
 export class RunClients {
@@ -37,7 +26,7 @@ export class RunClients {
   readonly #connections: Connections;
   readonly #logIn: LogIn | null;
   /** Null if the system uses HTTP or TCP requests instead of a program. */
-  readonly #programs: ClientPrograms | null;
+  readonly programs: ClientPrograms | null;
   readonly #status: ProgramStatus | null;
   /** An existing cluster holds keys of other users and of earlier runs. */
   readonly #keyPrefix: string;
@@ -51,7 +40,7 @@ export class RunClients {
     this.#addresses = addresses;
     this.#nodes = Object.keys(addresses);
     this.#places = askedValues(system, addresses);
-    this.#programs =
+    this.programs =
       client.kind === "http"
         ? null
         : new ClientPrograms(client, {
@@ -62,12 +51,12 @@ export class RunClients {
             startMs: system.timeouts.startMs,
           });
     this.#keyPrefix = "running" in system.software ? `whitewater-${randomUUID()}-` : "";
-    this.#status = this.#programs && new ProgramStatus(this.#programs, this.#nodes);
+    this.#status = this.programs && new ProgramStatus(this.programs, this.#nodes);
   }
 
   /** A sentence describing a problem with the client program; null if none is known. */
   get problem(): string | null {
-    return this.#programs?.problem ?? null;
+    return this.programs?.problem ?? null;
   }
 
   open(place: ClientPlace): Client {
@@ -78,10 +67,10 @@ export class RunClients {
   #open({ name, number, ...place }: ClientPlace): Client {
     const { client, model } = this.#system;
     const versions = this.#versions;
-    if (this.#programs !== null) {
+    if (this.programs !== null) {
       const { home, timeoutMs } = place;
       const user = { name, number, home };
-      return openProgramClient({ programs: this.#programs, user, model, timeoutMs, versions });
+      return openProgramClient({ programs: this.programs, user, model, timeoutMs, versions });
     }
     if (client.kind !== "http") throw new RangeError("a client program has been started");
     const [addresses, nodes] = [this.#addresses, this.#nodes];
@@ -89,25 +78,10 @@ export class RunClients {
     return openHttpClient(this.#system, client, { ...place, ...shared });
   }
 
-  /** A client number that no client of the load has, and that is never given out again. */
-  reserveNumber(): number {
-    return this.#programs?.reserveNumber() ?? 0;
-  }
-
-  /** Starts the client programs of these users, and does not wait for them. */
-  launch(users: readonly ProgramUser[]): void {
-    this.#programs?.launch(users);
-  }
-
-  /** Whether the user has a client program that has not responded yet. */
-  isStarting(user: ProgramUser): boolean {
-    return this.#programs?.isStarting(user) ?? false;
-  }
-
   /** Resolves when the client programs of these users, those for `status` and the spares are ready. */
   async start(users: readonly ProgramUser[]): Promise<void> {
     const status = this.#system.leader === null ? this.#status : null;
-    const respondsToStatus = await this.#programs?.start([...users, ...(status?.users ?? [])]);
+    const respondsToStatus = await this.programs?.start([...users, ...(status?.users ?? [])]);
     if (respondsToStatus === true) status?.reset();
   }
 
@@ -116,13 +90,8 @@ export class RunClients {
     const address = this.#addresses[node];
     if (address === undefined) throw new RangeError(`no node ${node}`);
     if (this.#status === null || this.#system.leader !== null) {
-      return askWhoLeads(this.#system, {
-        connections: this.#connections,
-        node,
-        address,
-        timeoutMs,
-        ...(this.#places[node] === undefined ? {} : { values: this.#places[node] }),
-      });
+      const [connections, values] = [this.#connections, this.#places[node] ?? {}];
+      return askWhoLeads(this.#system, { connections, node, address, timeoutMs, values });
     }
     const untilMs = performance.now() + timeoutMs;
     const kind = await probePort(address, timeoutMs);
@@ -131,7 +100,7 @@ export class RunClients {
   }
 
   end(): void {
-    this.#programs?.end();
+    this.programs?.end();
     this.#connections.close();
   }
 }

@@ -29,9 +29,9 @@ export function findExpiry(pem: Buffer, byMs: number = Date.now()): Date | null 
 export function createTlsAgent({ ca, cert, key }: Tls): Agent {
   return new Agent({
     keepAlive: true,
-    ...(ca === null ? {} : { ca }),
-    ...(cert === null ? {} : { cert }),
-    ...(key === null ? {} : { key }),
+    ...(ca && { ca }),
+    ...(cert && { cert }),
+    ...(key && { key }),
   });
 }
 

@@ -41,11 +41,8 @@ async function putByToken(
     const read = withNumber(await ask("get", {}), key, versions);
     if (read.type !== "ok") return { ...read, type: "fail", error: `not sent: ${read.error}` };
     if ((read.value as Versioned).version !== put.version) {
-      return {
-        type: "fail",
-        error: "ErrVersion",
-        ...(read.node !== undefined && { node: read.node }),
-      };
+      const { node } = read;
+      return { type: "fail", error: "ErrVersion", ...(node !== undefined && { node }) };
     }
   }
   versions.willPut(key, String(put.value), put.version);

@@ -1,5 +1,6 @@
 import type { Path } from "../../../workloads/yaml/finding.ts";
 import { isMapping, listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
+import { mapValues } from "../../interfaces/callbacks.ts";
 import type { ImageSource } from "../../interfaces/container.ts";
 import type { ImageBuild } from "../../interfaces/image-build.ts";
 import { addSecret } from "../../interfaces/secrets.ts";
@@ -44,6 +45,7 @@ function buildOf(source: ComposeSource, written: unknown, path: Path): ImageBuil
   source.noteOtherKeys(path, buildKeys);
   const { context = ".", dockerfile, dockerfile_inline: inline, target, args, network } = options;
   const { secrets, additional_contexts: contexts } = options;
+  const contextsPath = [...path, "additional_contexts"];
   if (url.test(String(context))) source.refuse(path, `build: expected a folder, got ${context}`);
   return {
     build: source.resolve(String(context)),
@@ -53,9 +55,7 @@ function buildOf(source: ComposeSource, written: unknown, path: Path): ImageBuil
     ...(args === undefined ? {} : { args: source.withValues(pairsOf(args)) }),
     ...(network === undefined ? {} : { network: String(network) }),
     ...(secrets === undefined ? {} : { secrets: secretsOf(source, secrets, [...path, "secrets"]) }),
-    ...(contexts === undefined
-      ? {}
-      : { contexts: contextsOf(source, contexts, [...path, "additional_contexts"]) }),
+    ...(contexts === undefined ? {} : { contexts: contextsOf(source, contexts, contextsPath) }),
   };
 }
 
@@ -78,13 +78,12 @@ function secretsOf(
 }
 
 function contextsOf(source: ComposeSource, written: unknown, path: Path): Record<string, string> {
-  const contexts = Object.entries(pairsOf(written)).map(([name, value]) => {
+  return mapValues(pairsOf(written), (value, name) => {
     const context = value ?? "";
     if (context.startsWith("service:")) {
       const message = `additional_contexts: ${context} is not supported. Build that image first, and name it with docker-image://`;
       source.refuse([...path, name], message);
     }
-    return [name, url.test(context) ? context : source.resolve(context)];
+    return url.test(context) ? context : source.resolve(context);
   });
-  return Object.fromEntries(contexts);
 }

@@ -5,6 +5,7 @@ import { messageOf } from "porcupine-ts";
 import type { Path } from "../../../workloads/yaml/finding.ts";
 import type { Problem } from "../../../workloads/yaml/workload-error.ts";
 import { isMapping, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
+import { mapValues } from "../../interfaces/callbacks.ts";
 import type { SystemPart } from "../system.ts";
 import { parseComposeYaml, UnquotedDate } from "./compose-yaml.ts";
 import {
@@ -131,11 +132,10 @@ export class ComposeSource {
 
   /** A name without a value takes the value of that variable, or is left out. */
   withValues(pairs: Pairs): Readonly<Record<string, string>> {
-    const filled = Object.entries(pairs).map(([name, value]) => [
-      name,
-      value ?? this.variable(name),
-    ]);
-    return Object.fromEntries(filled.filter(([, value]) => value !== undefined));
+    const filled = Object.entries(mapValues(pairs, (value, name) => value ?? this.variable(name)));
+    return Object.fromEntries(
+      filled.filter((pair): pair is [string, string] => pair[1] !== undefined),
+    );
   }
 
   /** An absolute or home-relative path belongs to the machine, so a copy of that file would not be found. */
@@ -150,10 +150,8 @@ export class ComposeSource {
     try {
       return readFileSync(this.resolve(name));
     } catch (error) {
-      this.refuse(
-        path,
-        `${path.findLast((step) => typeof step === "string")}: cannot read ${name}: ${messageOf(error)}`,
-      );
+      const key = path.findLast((step) => typeof step === "string");
+      this.refuse(path, `${key}: cannot read ${name}: ${messageOf(error)}`);
       return null;
     }
   }
@@ -197,9 +195,7 @@ export class ComposeSource {
     }
     if (Array.isArray(value)) return value.map((part, at) => this.#fill(part, [...path, at]));
     if (!isMapping(value)) return value;
-    return Object.fromEntries(
-      Object.entries(value).map(([key, part]) => [key, this.#fill(part, [...path, key])]),
-    );
+    return mapValues(value, (part, key) => this.#fill(part, [...path, key]));
   }
 
   /** The environment takes precedence over `.env`. */

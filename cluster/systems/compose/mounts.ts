@@ -1,13 +1,5 @@
 import { spawnSync } from "node:child_process";
-import {
-  accessSync,
-  constants,
-  existsSync,
-  readdirSync,
-  realpathSync,
-  type Stats,
-  statSync,
-} from "node:fs";
+import { accessSync, constants, existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { extname, join, posix, relative } from "node:path";
 import { messageOf } from "porcupine-ts";
 import type { Path } from "../../../workloads/yaml/finding.ts";
@@ -125,21 +117,17 @@ function copyOf(
   place: Path,
 ): (FileCopy & { readonly isFolder: boolean }) | null {
   const named = source.resolve(mount.source);
-  const found = find(named);
-  if (found === null) {
-    // Compose would create a folder here, even in place of a missing file.
-    if (!mount.isReadOnly && extname(named) === "") return null;
-    source.refuse(
-      place,
-      `volumes: ${mount.source} does not exist. The path is relative to the Compose file`,
-    );
-    return null;
-  }
-  const { from, stats } = found;
   const refuse = (why: string): null => {
     source.refuse(place, `volumes: ${mount.source} ${why}`);
     return null;
   };
+  if (!existsSync(named)) {
+    // Compose would create a folder here, even in place of a missing file.
+    if (!mount.isReadOnly && extname(named) === "") return null;
+    return refuse("does not exist. The path is relative to the Compose file");
+  }
+  const from = realpathSync(named);
+  const stats = statSync(from);
   if (stats.isSocket()) {
     return refuse(
       "is a socket. Sockets cannot be mounted, because Docker's socket gives a container control of the host",
@@ -159,15 +147,6 @@ function copyOf(
     source.note(place, message);
   }
   return { from, to: mount.target, files, isFolder };
-}
-
-function find(path: string): { readonly from: string; readonly stats: Stats } | null {
-  try {
-    const from = realpathSync(path);
-    return { from, stats: statSync(from) };
-  } catch {
-    return null;
-  }
 }
 
 /**

@@ -3,13 +3,7 @@ import { join, parse } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { type Problem, throwIfAny } from "../../../workloads/yaml/workload-error.ts";
 import { listIn, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
-import type {
-  ContainerPlan,
-  NodeContainer,
-  SideContainer,
-  StartsAfter,
-  Surroundings,
-} from "../../interfaces/container.ts";
+import type { ContainerPlan, NodeContainer, Surroundings } from "../../interfaces/container.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import type { System } from "../system.ts";
 import { ComposeSource } from "./compose-source.ts";
@@ -91,18 +85,16 @@ export function readCompose(file: string, text: string, { nodes, ignored, kept }
     healthyWithinMs: Math.max(0, ...[...checks.values()].map(healthyWithinMs)),
     surroundings: {
       ...readPlaces(source, all, nameOf),
-      beside: beside.map(
-        (service): SideContainer => ({
-          name: service.name,
-          images: [service.image],
-          container: containerOf(service),
-          restarts: sideRestarts(source, service),
-        }),
-      ),
+      beside: beside.map((service) => ({
+        name: service.name,
+        images: [service.image],
+        container: containerOf(service),
+        restarts: sideRestarts(source, service),
+      })),
       startsAfter: Object.fromEntries(
         [...startsAfter].map(([name, waits]) => [
           nameOf(name),
-          waits.map((wait): StartsAfter => ({ ...wait, name: nameOf(wait.name) })),
+          waits.map((wait) => ({ ...wait, name: nameOf(wait.name) })),
         ]),
       ),
     },
@@ -117,9 +109,8 @@ function imagesOf(
   [first, ...others]: readonly Service[],
   nameOf: (service: string) => NodeName,
 ): Compose["run"] {
-  const isCommon = ({ image }: Service): boolean => isDeepStrictEqual(image, first?.image);
   const own = others
-    .filter((service) => !isCommon(service))
+    .filter(({ image }) => !isDeepStrictEqual(image, first?.image))
     .map(({ name, image }) => [nameOf(name), [image]] as const);
   return {
     images: first === undefined ? [] : [first.image],
@@ -127,18 +118,10 @@ function imagesOf(
   };
 }
 
+const sections = ["services", "networks", "volumes", "configs", "secrets"];
+
 function checkTopLevel(source: ComposeSource, ignored: readonly string[]): void {
-  const known = [
-    "version",
-    "name",
-    "include",
-    "services",
-    "networks",
-    "volumes",
-    "configs",
-    "secrets",
-  ];
-  source.noteOtherKeys([], [...known, ...ignored]);
+  source.noteOtherKeys([], ["version", "name", "include", ...sections, ...ignored]);
   for (const name of Object.keys(mappingIn(source.peek("services")))) {
     if (!name.startsWith("x-") || ignored.includes(name)) continue;
     source.note(

@@ -19,10 +19,13 @@ const named: Schema = {
   title: "a list of names, or a mapping",
   anyOf: [names, { type: "object" }],
 };
+const textOrMappingWith = (key: string): Schema => ({
+  anyOf: [text, { type: "object", required: [key] }],
+});
 const granted: Schema = {
   title: "a list of names, or of mappings with source and target",
   type: "array",
-  items: { anyOf: [text, { type: "object", required: ["source"] }] },
+  items: textOrMappingWith("source"),
 };
 
 /** The supported service keys. */
@@ -35,13 +38,7 @@ const obeyed: KeySchemas = {
   environment: pairs,
   env_file: {
     title: "a file, or a list of files",
-    anyOf: [
-      text,
-      {
-        type: "array",
-        items: { anyOf: [text, { type: "object", required: ["path"] }] },
-      },
-    ],
+    anyOf: [text, { type: "array", items: textOrMappingWith("path") }],
   },
   user: scalar,
   working_dir: text,
@@ -54,10 +51,7 @@ const obeyed: KeySchemas = {
   volumes: {
     title: "a list of mounts",
     type: "array",
-    items: {
-      title: "FROM:TO, or a mapping with target",
-      anyOf: [text, { type: "object", required: ["target"] }],
-    },
+    items: { title: "FROM:TO, or a mapping with target", ...textOrMappingWith("target") },
   },
   tmpfs: { title: "a folder, or a list of folders", anyOf: [text, names] },
   configs: granted,

@@ -20,16 +20,17 @@ type Dependency = {
 /** From `depends_on`, and from `links`, which imply the same order. */
 export function dependenciesOf({ name: service, written }: Service): Dependency[] {
   const { depends_on: others, links } = written;
-  const entries = isMapping(others)
-    ? Object.entries(others).map(([name, how]) => ({ name, how, steps: ["depends_on", name] }))
-    : listIn(others).map((name, at) => ({
-        name: String(name),
-        how: {},
-        steps: ["depends_on", at],
-      }));
-  const linked = listIn(links).map((link, at) => {
-    return { name: String(link).replace(/:.*/, ""), how: {}, steps: ["links", at] };
+  const entry = (name: unknown, how: unknown, ...steps: Path) => ({
+    name: String(name),
+    how,
+    steps,
   });
+  const entries = isMapping(others)
+    ? Object.entries(others).map(([name, how]) => entry(name, how, "depends_on", name))
+    : listIn(others).map((name, at) => entry(name, {}, "depends_on", at));
+  const linked = listIn(links).map((link, at) =>
+    entry(String(link).split(":")[0], {}, "links", at),
+  );
   return [...entries, ...linked]
     .filter(({ name }, at, all) => all.findIndex((other) => other.name === name) === at)
     .map(({ name, how, steps }) => {

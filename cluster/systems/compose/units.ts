@@ -1,10 +1,5 @@
-const bytesOf: Readonly<Record<string, number>> = {
-  b: 1,
-  k: 2 ** 10,
-  m: 2 ** 20,
-  g: 2 ** 30,
-  t: 2 ** 40,
-};
+/** Each is 1,024 times the one before. */
+const sizeUnits = "bkmgt";
 const msOf: Readonly<Record<string, number>> = {
   ns: 1e-6,
   us: 1e-3,
@@ -19,7 +14,7 @@ export function readBytes(written: unknown): number | null {
   const size = /^(?<number>\d+(\.\d+)?)\s*(?:(?<unit>[kmgt])i?b?|b)?$/i.exec(String(written));
   if (size === null) return null;
   const { number, unit = "b" } = size.groups ?? {};
-  return Math.round(Number(number) * (bytesOf[unit.toLowerCase()] ?? 1));
+  return Math.round(Number(number) * 1024 ** sizeUnits.indexOf(unit.toLowerCase()));
 }
 
 /** `10s`, `1m30s`, `500ms`; null for anything else. */

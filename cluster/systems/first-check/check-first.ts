@@ -62,7 +62,7 @@ export async function checkFirst(options: FirstCheck): Promise<void> {
   };
   for (let round = 1; ; round += 1) {
     signal.throwIfAborted();
-    const reason = await playScript({ ...options, ask }, round);
+    const reason = await runScript({ ...options, ask }, round);
     if (reason === null) return;
     unserved.set(reason, (unserved.get(reason) ?? 0) + 1);
     if (performance.now() > untilMs) throw notServed(system, unserved, hasTimeouts);
@@ -80,7 +80,7 @@ type PlannedStep = {
 };
 
 /** Null if everything matched the model. Otherwise the reason why the store did not serve. */
-async function playScript(options: FirstCheck, round: number): Promise<string | null> {
+async function runScript(options: FirstCheck, round: number): Promise<string | null> {
   for (const planned of planSteps(options, round)) {
     const reason = await doStep(options, planned);
     if (reason !== null) return reason;
@@ -90,33 +90,29 @@ async function playScript(options: FirstCheck, round: number): Promise<string | 
 
 function* planSteps({ system, nodes }: FirstCheck, round: number): Generator<PlannedStep> {
   const operations = operationsOf(system);
-  const plays = ["a", "b"].map((name) => {
+  const { preflight } = models[system.model as ModelName];
+  const scripts = ["a", "b"].map((name) => {
     const key = `first-${name}${round}`;
-    const steps = models[system.model as ModelName].preflight(
-      (number) => `${name}${round}-${number}`,
-      key,
-    );
-    return {
-      key,
-      steps: steps.filter(({ f }) => operations.includes(f)),
-      before: "nothing was written",
-    };
+    const steps = preflight((number) => `${name}${round}-${number}`, key);
+    const supported = steps.filter(({ f }) => operations.includes(f));
+    return { key, steps: supported, before: "nothing was written" };
   });
-  const longest = Math.max(...plays.map(({ steps }) => steps.length));
+  const longest = Math.max(...scripts.map(({ steps }) => steps.length));
   for (let at = 0; at < longest; at += 1) {
-    for (const [index, play] of plays.entries()) {
-      const step = play.steps[at];
+    for (const [index, script] of scripts.entries()) {
+      const step = script.steps[at];
       if (step === undefined) continue;
       const start = (at + index) % nodes.length;
       const inTurn = [...nodes.slice(start), ...nodes.slice(0, start)];
-      yield { ...play, question: `${index}:${at}`, step, nodes: inTurn };
-      if (!onlyLooks(step)) play.before = `${step.f} ${JSON.stringify(step.value)}`;
+      yield { ...script, question: `${index}:${at}`, step, nodes: inTurn };
+      if (!onlyLooks(step)) script.before = `${step.f} ${JSON.stringify(step.value)}`;
     }
   }
-  for (const [index, play] of plays.entries()) {
-    const step = play.steps.at(-1);
+  for (const [index, script] of scripts.entries()) {
+    const step = script.steps.at(-1);
     if (step === undefined || !("gives" in step)) continue;
-    for (const node of nodes) yield { ...play, question: `${index}:${node}`, step, nodes: [node] };
+    for (const node of nodes)
+      yield { ...script, question: `${index}:${node}`, step, nodes: [node] };
   }
 }
 

@@ -42,7 +42,7 @@ export async function keepSystem(
     if (bytes !== null) await writeFile(path, bytes, { mode });
     // Nodes get their files with these modes; the run's owner must be able to remove them.
     await chmod(path, bytes === null ? mode | 0o700 : mode);
-    if (bytes !== null && isHidden) hidden[name] = hashOf(bytes);
+    if (bytes !== null && isHidden) hidden[name] = sha256(bytes);
   }
   // Create the parent folders, so that the user can copy the omitted files there.
   for (const name of lacks.keys())
@@ -77,12 +77,8 @@ export function readKeptSystem(
   const variables = Object.entries(contents.variables).map(
     ([name, value]) => [name, value ?? process.env[name] ?? ""] as const,
   );
-  const system = readSystem(
-    join(folder, contents.systemFile),
-    models,
-    undefined,
-    new Map(variables),
-  );
+  const file = join(folder, contents.systemFile);
+  const system = readSystem(file, models, undefined, new Map(variables));
   return { system, otherImage: contents.otherImage };
 }
 
@@ -99,13 +95,8 @@ export function findKeptSystem(runDir: string): {
 
 function readContents(file: string): Contents {
   try {
-    const {
-      systemFile,
-      otherImage = null,
-      variables,
-      hidden,
-      lacks,
-    } = JSON.parse(readFileSync(file, "utf8"));
+    const text = readFileSync(file, "utf8");
+    const { systemFile, otherImage = null, variables, hidden, lacks } = JSON.parse(text);
     if (typeof systemFile !== "string" || !(variables && hidden && lacks))
       throw new Error("a field is missing");
     return { systemFile, otherImage, variables, hidden, lacks };
@@ -121,7 +112,7 @@ function* findMissing({ variables, hidden, lacks }: Contents, folder: string): G
   }
   for (const [name, hash] of Object.entries(hidden)) {
     const path = join(folder, name);
-    if (existsSync(path) && hashOf(readFileSync(path)) === hash)
+    if (existsSync(path) && sha256(readFileSync(path)) === hash)
       yield `${path}: replace each *** with its secret`;
   }
   for (const [name, why] of Object.entries(lacks)) {
@@ -130,6 +121,6 @@ function* findMissing({ variables, hidden, lacks }: Contents, folder: string): G
   }
 }
 
-function hashOf(bytes: Buffer): string {
-  return createHash("sha256").update(bytes).digest("hex");
+export function sha256(data: string | Uint8Array): string {
+  return createHash("sha256").update(data).digest("hex");
 }

@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import {
   lstat,
@@ -12,7 +11,7 @@ import {
 } from "node:fs/promises";
 import { homedir } from "node:os";
 import { isAbsolute, join } from "node:path";
-import { systemEntries } from "./kept-system.ts";
+import { sha256, systemEntries } from "./kept-system.ts";
 
 // One record per run folder, outside the folder: its path and a hash of its system. The path matters because a
 // client program also loads files that the hash does not cover, such as a node_modules folder further up.
@@ -78,8 +77,4 @@ async function pruneRecords(): Promise<void> {
       .catch(() => null);
     if (record !== null && !existsSync(record.folder)) await rm(file, { force: true });
   }
-}
-
-function sha256(data: string | Uint8Array): string {
-  return createHash("sha256").update(data).digest("hex");
 }
