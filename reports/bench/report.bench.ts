@@ -44,11 +44,11 @@ type Row = {
   readonly isMet: boolean | null;
 };
 
-const asked = process.argv.slice(2).map(Number);
+const requested = process.argv.slice(2).map(Number);
 let isMissed = false;
-await buildCommand();
+buildCommand();
 for (const goals of sizes) {
-  if (asked.length > 0 && !asked.includes(goals.operations)) continue;
+  if (requested.length > 0 && !requested.includes(goals.operations)) continue;
   const rows = await measure(goals);
   isMissed ||= rows.some(({ isMet }) => isMet === false);
   print(goals.operations, rows);

@@ -1,8 +1,7 @@
-import { existsSync } from "node:fs";
 import { pathToFileURL } from "node:url";
-import { type Browser, chromium, type Page } from "playwright-core";
+import type { Page } from "playwright-core";
+import { launchChromium } from "../testing/browser.ts";
 
-const executablePath = process.env["CHROMIUM"] ?? "/usr/bin/chromium";
 const readyWithinMs = 120_000;
 const canvas = "#timeline canvas[tabindex]";
 const framesMeasured = 240;
@@ -25,11 +24,7 @@ export type Moving = {
 
 /** Opens a report in a fresh headless browser, times it, and closes it. */
 export async function timePage(file: string): Promise<Opening & Cpu & { readonly moving: Moving }> {
-  if (!existsSync(executablePath)) {
-    throw new Error(`no browser at ${executablePath}. Set CHROMIUM to the path of Chromium.`);
-  }
-  const args = ["--no-sandbox", "--disable-gpu", "--disable-background-networking"];
-  const browser: Browser = await chromium.launch({ executablePath, args });
+  const browser = await launchChromium();
   try {
     const page = await browser.newPage({ viewport: { width: 1280, height: 900 } });
     // The loader that runs this file wraps named functions in a helper that the page does not have.

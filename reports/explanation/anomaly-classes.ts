@@ -2,42 +2,10 @@ import type { Anomaly } from "porcupine-ts";
 import { formatKey } from "../wording/describe.ts";
 
 /** The common name for a type of anomaly. */
-export type AnomalyClass =
-  | "stale-read"
-  | "non-monotonic-read"
-  | "lost-write"
-  | "stale-write"
-  | "duplicate-version"
-  | "duplicate"
-  | "phantom"
-  | "torn-read"
-  | "dirty-read"
-  | "split-brain"
-  | "broken-lock"
-  | "wrong-error"
-  | "wrong-count"
-  | "wrong-total"
-  | "lost-update"
-  | "read-skew"
-  | "write-skew"
-  | "long-fork"
-  | "dirty-write"
-  | "circular-flow"
-  | "unrepeatable-read"
-  | "broken-watch"
-  | "wrong-ephemeral"
-  | "reused-name"
-  | "torn-record"
-  | "corrupt-data"
-  | "stuck"
-  | "broken-invariant"
-  | "gave-up"
-  | "unordered";
+export type AnomalyClass = keyof typeof classes;
 
 /** The display name and the definition of each class. Finding names use the titles, so changing one renames findings in baselines. */
-export const classes: Readonly<
-  Record<AnomalyClass, { readonly title: string; readonly meaning: string }>
-> = {
+export const classes = {
   "stale-read": {
     title: "Stale read",
     meaning: "The read returned a value that had been overwritten before the read started.",
@@ -168,7 +136,7 @@ export const classes: Readonly<
     meaning:
       "Each response is possible alone, but no order of the operations explains all of them.",
   },
-};
+} as const;
 
 /** The class that follows from the checker's `kind` alone, without examining the operations. */
 export function classOfKind(kind: Anomaly["kind"]): AnomalyClass {

@@ -33,7 +33,7 @@ import { killClause, lostAtKill } from "./values/lost-at-kill.ts";
 import { activeClause, lostAtOrder } from "./values/lost-at-order.ts";
 import { withLoss } from "./values/lost-write.ts";
 import { answeredFrom, bearingOn, type Served } from "./values/related-violation.ts";
-import { copiesClause, copiesOf, decisiveCopy, executable } from "./values/resends.ts";
+import { asAttempt, copiesClause, copiesOf, decisiveCopy, executable } from "./values/resends.ts";
 import { refusalClause } from "./values/taken-for-refusal.ts";
 
 /** The first anomaly of the check that examined the nodes' traces. */
@@ -91,7 +91,11 @@ export function tellAnomaly(check: CheckerResult, anomaly: Anomaly, facts: RunFa
   const gap = near === null || isDecided ? "" : gapClause(facts.missing ?? [], node);
   const broke =
     inside === null || finding.culprit === null ? "" : insideClause(inside, finding.culprit);
-  const claim = textOf(finding, facts.copies);
+  // The responses to a request's attempts are more informative than the client's interpretation of them.
+  const claim =
+    sent !== "" && finding.class === "wrong-error"
+      ? finding.text.replace(/(effect|acknowledged) \([^)]*\)/, "$1")
+      : finding.text;
   const clauses = [
     twoLeaders(served),
     claim,
@@ -106,7 +110,7 @@ export function tellAnomaly(check: CheckerResult, anomaly: Anomaly, facts: RunFa
       : killClause(lost, finding),
     gap,
     misled === null ? broke : "",
-    fault?.effect === null ? activeClause(fault.band, duringBand(fault.band)) : "",
+    fault?.effect === null ? activeClause(fault.band) : "",
     serving === null && near !== null
       ? reportedRoleClause(facts.reportedRoles, node, near.call)
       : "",
@@ -148,14 +152,6 @@ function needsNoFault(finding: Finding, copies: Copies | undefined): boolean {
   return kind === "duplicate-version" && overlapOf(culprit, rival) > 0;
 }
 
-/** The responses to a request's attempts are more informative than the client's interpretation of them. */
-function textOf(finding: Finding, copies: Copies | undefined): string {
-  if (copiesClause(finding, copies) === "") return finding.text;
-  return finding.class === "wrong-error"
-    ? finding.text.replace(/(effect|acknowledged) \([^)]*\)/, "$1")
-    : finding.text;
-}
-
 /** `n2 and n4 both led term 4`, which explains all later clauses. */
 function twoLeaders(served: readonly Served[]): string {
   const [one, other] = served.map(({ serving }) => serving);
@@ -164,11 +160,7 @@ function twoLeaders(served: readonly Served[]): string {
   return `${[one.node, other.node].sort().join(" and ")} both led term ${one.term}`;
 }
 
-type Anchor = {
-  readonly operation: PairedOperation | null;
-  readonly node: string | null;
-  readonly serving: Serving | null;
-};
+type Anchor = Served & { readonly node: string | null };
 
 /**
  * Picks the operation whose node and time matter. It prefers one that a deposed leader served, then the write if the anomaly
@@ -180,7 +172,7 @@ function anchorOf({ class: kind, culprit, rival }: Finding, facts: RunFacts): An
     kind === "wrong-error" ? decisiveCopy(culprit, copiesOf(culprit, facts.copies)) : undefined;
   if (culprit !== null && copy !== undefined) {
     // The client's interpretation is irrelevant here. The real outcome depends on the node that got the attempt.
-    return anchored({ ...culprit, node: copy.to, call: copy.sent, return: copy.back }, facts);
+    return anchored(asAttempt(culprit, copy), facts);
   }
   const sent = kind === "duplicate" ? executable(rival, facts.copies) : null;
   if (sent !== null) return anchored(sent, facts);
@@ -191,7 +183,7 @@ function anchorOf({ class: kind, culprit, rival }: Finding, facts: RunFacts): An
   if (deposed !== undefined) return deposed;
   if (kind === "split-brain") {
     // If two nodes responded, blame the isolated node, because it could not consult a majority.
-    const alone = candidates.find(({ operation, node }) => isAlone(operation, node, bands));
+    const alone = candidates.find((anchor) => isAlone(anchor, bands));
     if (alone !== undefined) return alone;
   }
   const isAboutWrite =
@@ -201,10 +193,8 @@ function anchorOf({ class: kind, culprit, rival }: Finding, facts: RunFacts): An
       missing.length === 0 &&
       isSettledLeader(candidates[0], bands) &&
       rival?.node !== culprit?.node);
-  const write = candidates.find(
-    ({ operation }) =>
-      operation === rival && operation !== null && !isRead(operation) && isAboutWrite,
-  );
+  const isWrite = isAboutWrite && rival !== null && !isRead(rival);
+  const write = candidates.find(({ operation }) => isWrite && operation === rival);
   return write ?? candidates[0] ?? { operation: null, node: null, serving: null };
 }
 
@@ -219,14 +209,10 @@ function isSettledLeader(anchor: Anchor | undefined, bands: readonly FaultBand[]
 
 const settledNs = 2e9;
 
-function isAlone(
-  operation: PairedOperation | null,
-  node: string | null,
-  bands: readonly FaultBand[],
-): boolean {
+function isAlone({ operation, node }: Anchor, bands: readonly FaultBand[]): boolean {
+  if (operation === null) return false;
   return bands.some(
     ({ from, to, touched, effective }) =>
-      operation !== null &&
       effective !== false &&
       from <= endOf(operation) &&
       to >= operation.call &&
@@ -263,9 +249,8 @@ function successorOf(
     (band) =>
       band.leader !== undefined && band.leader !== node && band.from > from && band.from <= until,
   );
-  return next === undefined
-    ? null
-    : `the old leader (${next.leader} led by ${formatMoment(next.from, 1)})`;
+  if (next === undefined) return null;
+  return `the old leader (${next.leader} led by ${formatMoment(next.from, 1)})`;
 }
 
 /** `n2 was a deposed leader (term 4, ...), isolated from 9.2 s to 12.3 s`. */

@@ -109,9 +109,8 @@ export type FocusOperation = PairedOperation & {
  */
 export function focuses(checks: readonly CheckerResult[], facts: RunFacts): Focus[] {
   const leading = leadingCheck(checks);
-  const ordered = checks.filter((check) => check !== leading);
-  if (leading !== undefined) ordered.unshift(leading);
-  const found = ordered
+  const found = checks
+    .toSorted((a, b) => Number(b === leading) - Number(a === leading))
     .flatMap((check) => variedFirst(check.anomalies).map((anomaly) => ({ check, anomaly })))
     .filter(({ anomaly }) => anomaly.kind !== "too-little");
   // Crashes follow the first anomaly, so that no limit on the number of anomalies hides them.
@@ -123,32 +122,33 @@ export function focuses(checks: readonly CheckerResult[], facts: RunFacts): Focu
 
 function focusOn(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Focus {
   const { lookup } = facts;
-  const told = tellAnomaly(check, anomaly, facts);
-  const operation = told.mistake === undefined ? anomaly.operation : told.culprit?.index;
-  const named = namedBy(anomaly, told, lookup);
-  const key = keyOf(anomaly, told);
+  const explained = tellAnomaly(check, anomaly, facts);
+  const operation = explained.mistake === undefined ? anomaly.operation : explained.culprit?.index;
+  const named = namedBy(anomaly, explained, lookup);
+  const key = keyOf(anomaly, explained);
   const context = contextOf(key, named, lookup);
-  const changes = lockChanges(told.class === "broken-lock" ? key : null, lookup, facts.copies);
+  const changes = lockChanges(explained.class === "broken-lock" ? key : null, lookup, facts.copies);
   // The holder of a lock is decided when the lock is granted, not when it is requested.
   const momentOf = (operation: PairedOperation): number =>
-    told.class === "broken-lock" ? endOf(operation) : operation.call;
+    explained.class === "broken-lock" ? endOf(operation) : operation.call;
   const shown = [...named, ...context.slice(0, contextMax)].sort(
     (a, b) => momentOf(a) - momentOf(b),
   );
+  const lettered = shown.filter((one) => named.includes(one));
   return {
     checker: check.checker,
-    class: told.class,
-    ...headOf(told.class, anomaly.isolation),
+    class: explained.class,
+    ...headOf(explained.class, anomaly.isolation),
     cycle: anomaly.isolation?.cycle ?? [],
     story: anomaly.story ?? null,
     lastLines: lastWordsOf(check, anomaly),
-    sentence: told.sentence,
-    ...(told.cause !== undefined && { cause: told.cause }),
-    rule: told.rule,
-    gap: told.gap === undefined ? null : `${capitalized(told.gap)}.`,
-    serving: told.serving,
-    fault: told.fault?.band.id ?? null,
-    rival: told.rival?.index ?? null,
+    sentence: explained.sentence,
+    ...(explained.cause !== undefined && { cause: explained.cause }),
+    rule: explained.rule,
+    gap: explained.gap === undefined ? null : `${capitalized(explained.gap)}.`,
+    serving: explained.serving,
+    fault: explained.fault?.band.id ?? null,
+    rival: explained.rival?.index ?? null,
     key,
     expected: anomaly.expected === undefined ? null : inWords(anomaly.expected),
     observed: observedOf(anomaly),
@@ -157,24 +157,18 @@ function focusOn(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Focus
         ? null
         : `No valid linearization: ${withClients(anomaly.reason)}.`,
     operation: operation ?? null,
-    at: told.at ?? anomaly.time ?? null,
+    at: explained.at ?? anomaly.time ?? null,
     operations: shown.map((one) => {
       const part =
         one.index === operation ? "culprit" : named.includes(one) ? "related" : "context";
-      return focusOperation(one, part, told, { ...facts, changes });
+      return focusOperation(one, part, explained, { ...facts, changes });
     }),
     comparison:
-      (told.culprit === null ? null : answerComparison(anomaly, told.culprit)) ??
-      (isToldByChecker(anomaly) ? null : comparisonOf(told)),
-    writer: writerOf(told.culprit, named, lookup),
+      (explained.culprit === null ? null : answerComparison(anomaly, explained.culprit)) ??
+      (isToldByChecker(anomaly) ? null : comparisonOf(explained)),
+    writer: writerOf(explained.culprit, named, lookup),
     // For a lock, the clients' requests explain more than the failed orderings do.
-    orders:
-      told.mistake === undefined
-        ? struckOrders(
-            anomaly,
-            shown.filter((one) => named.includes(one)),
-          )
-        : null,
+    orders: explained.mistake === undefined ? struckOrders(anomaly, lettered) : null,
     omitted: Math.max(0, context.length - contextMax),
     records: recordsUpTo(check, anomaly, facts),
     ...windowOf(shown),
@@ -184,20 +178,20 @@ function focusOn(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Focus
 function focusOperation(
   operation: PairedOperation,
   part: FocusOperation["part"],
-  told: Explained,
+  explained: Explained,
   { copies: known, lookup, changes }: RunFacts & { readonly changes: LockChanges },
 ): FocusOperation {
   const copies = copiesOf(operation, known);
   const worded = copies.map((copy) => withRequest(copy, operation.process, changes));
-  const held = told.class === "broken-lock" ? holdingOf(operation, lookup, changes) : null;
+  const held = explained.class === "broken-lock" ? holdingOf(operation, lookup, changes) : null;
   const decisive =
-    part === "culprit" ? (told.mistake?.copy ?? decisiveCopy(operation, copies)) : undefined;
+    part === "culprit" ? (explained.mistake?.copy ?? decisiveCopy(operation, copies)) : undefined;
   return {
     ...operation,
     part,
-    label: coreLabel(operation, part, told, copies),
+    label: coreLabel(operation, part, explained, copies),
     asked: describeCall(operation),
-    answered: answerOf(operation, copies, told),
+    answered: answerOf(operation, copies, explained),
     copies,
     held,
     lines: coreLines({
@@ -228,8 +222,8 @@ function answerOf(
  * The core, the operations that the checker relates to it, and the operations in the summary. If a lock client's mistake
  * explains the anomaly, the core is left out.
  */
-function namedBy(anomaly: Anomaly, told: Explained, lookup: Lookup): PairedOperation[] {
-  const { culprit, rival, source, mistake } = told;
+function namedBy(anomaly: Anomaly, explained: Explained, lookup: Lookup): PairedOperation[] {
+  const { culprit, rival, source, mistake } = explained;
   const core =
     mistake === undefined
       ? (anomaly.core?.map(({ index }) => index) ?? anomaly.related)
@@ -258,8 +252,7 @@ function writerOf(
     return put?.version === seen.version - 1 && isDeepStrictEqual(put.value, seen.value);
   };
   const writer = lookup.onKey(read.key).find(isIt);
-  if (writer === undefined || named.includes(writer)) return null;
-  if (named.some(({ index }) => index === writer.index)) return null;
+  if (writer === undefined || named.some(({ index }) => index === writer.index)) return null;
   const { index, process, node, call } = writer;
   const where = node === null ? "" : ` on ${node}`;
   return {
@@ -290,7 +283,7 @@ function contextOf(
 function windowOf(operations: readonly PairedOperation[]): { from: number; to: number } {
   if (operations.length === 0) return { from: 0, to: 0 };
   const from = Math.min(...operations.map(({ call }) => call));
-  const to = Math.max(...operations.map((operation) => operation.return ?? operation.call));
+  const to = Math.max(...operations.map(endOf));
   const margin = Math.max(1e6, (to - from) * 0.04);
   return { from: Math.max(0, from - margin), to: to + margin };
 }

@@ -4,7 +4,7 @@ import type { CheckerResult } from "../result.ts";
 import { classOfKind } from "./anomaly-classes.ts";
 import { explainByChecker, isToldByChecker } from "./by-checker/explain-by-checker.ts";
 import { explainAny, inWords } from "./explain-any.ts";
-import { type Case, caseOf, type Finding, type Lookup } from "./finding.ts";
+import { caseOf, type Finding, type Lookup } from "./finding.ts";
 import { explainLock } from "./locks/explain-lock.ts";
 import { exitClaim, insideClaim } from "./nodes/broken-invariant.ts";
 import { explainStuck, lastServed } from "./nodes/explain-stuck.ts";
@@ -12,15 +12,6 @@ import { explainAnswer } from "./values/explain-answer.ts";
 import { explainList } from "./values/explain-list.ts";
 import { explainVersions } from "./values/explain-versions.ts";
 import { withFailedWrite } from "./values/taken-for-refusal.ts";
-
-/** The first explainer that returns a result wins. `explainAny` always returns one. */
-const explainers: readonly ((one: Case) => Omit<Finding, "culprit"> | null)[] = [
-  explainStuck,
-  explainAnswer,
-  explainVersions,
-  explainList,
-  explainLock,
-];
 
 /**
  * Finds an anomaly's class and the two operations that contradict each other, and explains them in one clause.
@@ -47,9 +38,12 @@ export function explainAnomaly(
     const rival = anomaly.kind === "stuck" ? lastServed(anomaly, lookup) : null;
     return { class: classOfKind(anomaly.kind), text, culprit: null, rival };
   }
-  for (const explain of explainers) {
-    const told = explain(one);
-    if (told !== null) return withFailedWrite({ ...told, culprit: one.culprit }, lookup);
-  }
-  return withFailedWrite({ ...explainAny(one), culprit: one.culprit }, lookup);
+  const explanation =
+    explainStuck(one) ??
+    explainAnswer(one) ??
+    explainVersions(one) ??
+    explainList(one) ??
+    explainLock(one) ??
+    explainAny(one);
+  return withFailedWrite({ ...explanation, culprit: one.culprit }, lookup);
 }

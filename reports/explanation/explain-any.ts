@@ -3,7 +3,7 @@ import { isRead, withClients } from "../wording/describe.ts";
 import { classOfKind } from "./anomaly-classes.ts";
 import {
   type Case,
-  type Finding,
+  type Explanation,
   fromNode,
   isBefore,
   momentOf,
@@ -17,10 +17,8 @@ import {
 /** A longer reason from the checker appears only on the page. */
 const reasonMax = 180;
 
-type Told = Omit<Finding, "culprit">;
-
 /** The fallback for any model. Contrasts the result with the nearest core operation or the checker's expectation. */
-export function explainAny(one: Case): Told {
+export function explainAny(one: Case): Explanation {
   const { anomaly, culprit, others } = one;
   const rival = rivalOf(one);
   const claim =
@@ -31,7 +29,7 @@ export function explainAny(one: Case): Told {
   const isOwn = rival !== null && isRead(rival) && rival.process === culprit.process;
   const kind = ofKind === "stale-read" && isOwn ? "non-monotonic-read" : ofKind;
   if (rival !== null && kind !== "unordered" && isBefore(rival, culprit) && kind !== "phantom") {
-    return { class: kind, text: `${claim}, but ${wasTold(rival, culprit)}`, rival };
+    return { class: kind, text: `${claim}, but ${earlierResult(rival, culprit)}`, rival };
   }
   const reason = inWords(anomaly.reason ?? "");
   if (reason !== "" && reason.length <= reasonMax && !/\bindex/.test(reason)) {
@@ -42,19 +40,14 @@ export function explainAny(one: Case): Told {
   if (anomaly.core === undefined || anomaly.core.length < 2 || rival === null) {
     const expected =
       anomaly.expected === undefined ? "" : `; expected: ${inWords(anomaly.expected)}`;
-    return {
-      class: kind,
-      text: `${claim}, which no order of the operations explains${expected}`,
-      rival,
-    };
+    const text = `${claim}, which no order of the operations explains${expected}`;
+    return { class: kind, text, rival };
   }
   const more = others.length - 1;
   const rest = more === 0 ? "" : ` and ${more} more`;
-  return {
-    class: kind,
-    text: `${claim}, which conflicts with the result of ${who(rival)}: ${outcomeClause(rival, culprit)}${rest}`,
-    rival,
-  };
+  const its = named(rival).replace(`${who(rival)}'s `, "its ");
+  const conflict = `the result of ${who(rival)}: ${its} ${outcomeOf(rival, culprit)}${rest}`;
+  return { class: kind, text: `${claim}, which conflicts with ${conflict}`, rival };
 }
 
 /** The latest core operation that ended before the culprit was called, or failing that the latest of all. */
@@ -62,23 +55,15 @@ function rivalOf({ anomaly, culprit, others }: Case): PairedOperation | null {
   const named = new Set(anomaly.core?.map(({ index }) => index) ?? anomaly.related);
   const known = others.filter((other) => named.has(other.index));
   return (
-    known.filter((other) => isBefore(other, culprit)).at(-1) ??
-    known.at(-1) ??
-    others.at(-1) ??
-    null
+    known.findLast((other) => isBefore(other, culprit)) ?? known.at(-1) ?? others.at(-1) ?? null
   );
 }
 
-function wasTold(rival: PairedOperation, culprit: PairedOperation): string {
+function earlierResult(rival: PairedOperation, culprit: PairedOperation): string {
   const at = momentOf(rival, culprit);
   if (!isRead(rival)) return `${named(rival)} had been acknowledged at ${at}`;
   const client = rival.process === culprit.process ? "the same client" : who(rival);
   return `${client} had already read ${seenBy(rival)}${fromNode(rival)} at ${at}`;
-}
-
-function outcomeClause(rival: PairedOperation, culprit: PairedOperation): string {
-  const name = named(rival).replace(`${who(rival)}'s `, "its ");
-  return `${name} ${outcomeOf(rival, culprit)}`;
 }
 
 /** Adapts the checker's text for the page: it says clients instead of processes, and drops positions. */

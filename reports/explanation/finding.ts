@@ -37,6 +37,9 @@ export type Finding = {
   readonly mistake?: LockMistake;
 };
 
+/** What an explainer adds to the culprit that it was given. */
+export type Explanation = Omit<Finding, "culprit">;
+
 /** What the client of a lock got wrong. */
 export type LockMistake = {
   readonly kind:
@@ -69,9 +72,7 @@ export function lookupOf(table: OperationTable): Lookup {
   return {
     at: (index) => table.find(index),
     onKey: (key) => {
-      const known = byKey.get(key);
-      if (known !== undefined) return known;
-      const found = operationsOn(table, key);
+      const found = byKey.get(key) ?? operationsOn(table, key);
       byKey.set(key, found);
       return found;
     },
@@ -179,14 +180,13 @@ export function failureOf(write: PairedOperation, read: PairedOperation): string
 /** A clause for an operation's outcome: `was acknowledged by n2 at 12.38 s`. */
 export function outcomeOf(operation: PairedOperation, rival?: PairedOperation): string {
   const at = momentOf(operation, rival);
+  const by = operation.node === null ? "" : ` by ${operation.node}`;
   if (operation.outcome === "ok") {
-    const by = operation.node === null ? "" : ` by ${operation.node}`;
     return isRead(operation)
       ? `saw ${seenBy(operation)}${fromNode(operation)} at ${at}`
       : `was acknowledged${by} at ${at}`;
   }
   if (operation.outcome === "fail") {
-    const by = operation.node === null ? "" : ` by ${operation.node}`;
     return `was rejected (${operation.error ?? "no reason given"})${by} at ${at}`;
   }
   if (operation.error === "ErrMaybe") return `returned ErrMaybe at ${at}`;

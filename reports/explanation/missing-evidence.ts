@@ -41,10 +41,10 @@ export function evidenceOf(files: RunFiles): Evidence {
 /** Returns null if the history has as many operations as the result records. */
 export function historyGap({ result, table }: RunFiles): string | null {
   const { ok, fail, info } = result.operations;
-  const told = ok + fail + info;
-  if (table.size === told) return null;
-  const problem = table.size < told ? "is truncated" : "does not belong to this result";
-  return `The history ${problem}: result.json counts ${plural(told, "operation")}, but the history has ${formatCount(table.size)}.`;
+  const recorded = ok + fail + info;
+  if (table.size === recorded) return null;
+  const problem = table.size < recorded ? "is truncated" : "does not belong to this result";
+  return `The history ${problem}: result.json counts ${plural(recorded, "operation")}, but the history has ${formatCount(table.size)}.`;
 }
 
 /** The nodes without a trace. Empty if no node has a trace. */

@@ -42,23 +42,24 @@ export function ruleOf(
   const end = culprit === null ? Infinity : (culprit.return ?? Infinity);
   const invariant = inside !== null && (inside.time ?? 0) <= end ? ruleOfInvariant(inside) : null;
   if (inside !== null && invariant !== null) {
-    return {
-      certainty: "proven",
-      text: invariant,
-      because: proofClause(inside),
-    };
+    return { certainty: "proven", text: invariant, because: proofClause(inside) };
   }
   const hasRoles = serving !== null || missing.length > 0;
   return (
-    byRole({ ...finding, served }, serving, missing) ??
-    byClass(finding, { hasRoles, raftHeld, copies })
+    byRole(finding, served, serving, missing) ?? byClass(finding, { hasRoles, raftHeld, copies })
   );
 }
 
 /** The rule that a client's mistake violates, or null for any other finding. */
 export function ruleOfMistake(finding: Finding, copies: Copies | undefined): Rule | null {
   const { mistake, culprit, rival } = finding;
-  if (finding.class === "stale-write") return ruleOfRefused(copiesClause(finding, copies));
+  const refused = finding.class === "stale-write" ? copiesClause(finding, copies) : "";
+  if (refused !== "") {
+    return likely(
+      "a client must not retry a rejected put with a newer version, because the put was based on the version that the client had seen",
+      `${refused}, and the next attempt was accepted`,
+    );
+  }
   if (mistake === undefined || culprit === null) return null;
   const client = who(culprit);
   switch (mistake.kind) {
@@ -82,25 +83,18 @@ export function ruleOfMistake(finding: Finding, copies: Copies | undefined): Rul
   }
 }
 
-/** `refused` describes the attempts of a put that were rejected before one was accepted. It is empty if none were. */
-function ruleOfRefused(refused: string): Rule | null {
-  if (refused === "") return null;
-  return likely(
-    "a client must not retry a rejected put with a newer version, because the put was based on the version that the client had seen",
-    `${refused}, and the next attempt was accepted`,
-  );
-}
-
-function likely(text: string, because: string): Rule {
+/** A rule that the facts suggest but do not prove. */
+export function likely(text: string, because: string): Rule {
   return { certainty: "likely", text, because };
 }
 
 function byRole(
-  finding: Finding & { readonly served: PairedOperation | null },
+  finding: Finding,
+  served: PairedOperation | null,
   serving: Serving | null,
   missing: readonly string[],
 ): Rule | null {
-  const { culprit, served } = finding;
+  const { culprit } = finding;
   // How a client interprets its responses does not depend on leadership.
   if (culprit === null || serving === null || finding.class === "wrong-error") return null;
   if (served === null || served.outcome !== "ok") return null;
@@ -130,9 +124,9 @@ function byRole(
 }
 
 /** Returns null if the leader was not new, or had committed an entry of its own term before the call. */
-function ofNewLeader(serving: Serving, asked: number): Rule | null {
+function ofNewLeader(serving: Serving, calledAt: number): Rule | null {
   const { node, term, since, committedAt, restartedAt } = serving;
-  if (asked - since >= freshNs || (committedAt !== null && committedAt <= asked)) return null;
+  if (calledAt - since >= freshNs || (committedAt !== null && committedAt <= calledAt)) return null;
   const restarted = restartedAt === null ? "" : " after a restart";
   return likely(
     "a new leader must commit an entry of its own term before it serves reads (Raft paper §8)",

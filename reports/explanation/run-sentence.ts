@@ -78,10 +78,10 @@ export function sentenceFor(pieces: SentencePieces): string {
 
 /** Like `sentenceFor`, for a stored run. It calls `facts` only if something is wrong. */
 export function sentenceOf(pieces: ResultPieces, facts: () => RunFacts): string {
-  return printable(told(pieces, facts));
+  return printable(summaryOf(pieces, facts));
 }
 
-function told(pieces: ResultPieces, facts: () => RunFacts): string {
+function summaryOf(pieces: ResultPieces, facts: () => RunFacts): string {
   switch (pieces.verdict) {
     case "invalid":
       return invalidSentence(pieces, facts);
@@ -159,8 +159,8 @@ function faultFigures(faults: readonly FaultResult[]): string {
 
 function vacuousSentence(pieces: ResultPieces): string {
   const checks = pieces.checks.filter(({ verdict }) => verdict === "vacuous");
-  const told = checks.map(({ checker, summary }) => `${checker}: ${withClients(summary)}`);
-  const [first, ...rest] = pieces.vacuous.length > 0 ? pieces.vacuous : told;
+  const summaries = checks.map(({ checker, summary }) => `${checker}: ${withClients(summary)}`);
+  const [first, ...rest] = pieces.vacuous.length > 0 ? pieces.vacuous : summaries;
   if (first === undefined) return "The run proved nothing.";
   const more = rest.length === 0 ? "" : ` (and ${plural(rest.length, "more reason")})`;
   return `The run proved nothing: ${withoutStop(first)}${more}.`;

@@ -51,7 +51,7 @@ export function anomalyBlocks(focus: Focus, { bands, headline, again }: Context)
       : [paragraph(text(short(asSentence(focus.sentence), sentenceMax)))]),
     ...(again === "" ? [] : [paragraph(text(again))]),
     ...(facts.length === 0 ? [] : [list(facts)]),
-    ...story(focus),
+    ...storyBlocks(focus),
     ...core(focus),
     ...cycle(focus),
     ...records(focus),
@@ -87,9 +87,8 @@ function side({ title, pieces, by }: Side): Words {
 
 function fault({ fault: id }: Focus, bands: readonly FaultBand[]): Words[] {
   const band = bands.find((one) => one.id === id);
-  return band === undefined
-    ? []
-    : [[strong("Fault:"), text(` ${short(band.label)}, ${formatTimes(band)}`)]];
+  if (band === undefined) return [];
+  return [[strong("Fault:"), text(` ${short(band.label)}, ${formatTimes(band)}`)]];
 }
 
 /** The operations with the page's letters, the outcome of each attempt, and why they have no order. */
@@ -128,15 +127,15 @@ function core({ operations, writer, orders }: Focus): Block[] {
   ];
 }
 
-function story({ story: told }: Focus): Block[] {
-  if (told === null) return [];
-  const rows = told.rows.map(({ at, cells }) => [
+function storyBlocks({ story }: Focus): Block[] {
+  if (story === null) return [];
+  const rows = story.rows.map(({ at, cells }) => [
     text(formatPlace(at)),
     ...cells.map((cell) => text(`${cell?.mark === "wrong" ? "◆ " : ""}${short(cell?.text ?? "")}`)),
   ]);
   return [
-    paragraph(text(`${short(told.title)}:`)),
-    table([["time", ...told.columns].map(text), ...rows]),
+    paragraph(text(`${short(story.title)}:`)),
+    table([["time", ...story.columns].map(text), ...rows]),
   ];
 }
 
@@ -172,21 +171,21 @@ function row(operation: FocusOperation, place: number): Words {
 function requestsOf({ process, copies, lines }: FocusOperation, letter: string): Words[] {
   if (lines.length === 0) return [];
   const resent = formatResent(copies);
-  const told = lines.flatMap(({ text: line, isDecisive }, place) => [
+  const parts = lines.flatMap(({ text: line, isDecisive }, place) => [
     text(place === 0 ? ": " : "; "),
     isDecisive ? strong(short(line)) : text(short(line)),
   ]);
-  return [[strong(letter), text(` client ${process}${resent && `, ${resent}`}`), ...told]];
+  return [[strong(letter), text(` client ${process}${resent && `, ${resent}`}`), ...parts]];
 }
 
 function records(focus: Focus): Block[] {
   const { records: all } = focus;
   if (all.length === 0) return [];
-  const rows = all.map(({ at, node, kind, text: says, isAgainst }, place) => [
+  const rows = all.map(({ at, node, kind, text: details, isAgainst }, place) => [
     text(`${isAgainst || place === all.length - 1 ? "◆ " : ""}${formatMoment(at, 3)}`),
     text(short(node)),
     text(short(kind)),
-    text(short(says)),
+    text(short(details)),
   ]);
   return [
     paragraph(text(`${aboutRecords(focus)}:`)),

@@ -1,5 +1,5 @@
 import type { Outcome } from "../campaign/campaign.ts";
-import type { Case, Suite } from "./suite.ts";
+import { type Case, type Suite, vacuousCase } from "./suite.ts";
 
 const statuses = {
   valid: "passed",
@@ -18,7 +18,8 @@ export function formatCtrf(suite: Suite): string {
   const start = Date.parse(suite.startedAt);
   const duration = Math.round(suite.durationMs);
   const ran = suite.cases.filter(({ outcome }) => outcome !== "skipped");
-  const cases = ran.length === 0 ? [...suite.cases, nothingRan(suite)] : suite.cases;
+  const nothingRan = vacuousCase(suite.name, "at least one run", "nothing ran");
+  const cases = ran.length === 0 ? [...suite.cases, nothingRan] : suite.cases;
   const count = (status: string) => cases.filter((one) => statusOf(one) === status).length;
   const report = {
     reportFormat: "CTRF",
@@ -63,16 +64,5 @@ function testOf(one: Case) {
       ? {}
       : { attachments: [{ name: "report", contentType: "text/html", path: report }] }),
     extra: properties,
-  };
-}
-
-function nothingRan({ name }: Suite): Case {
-  const none = { anomaly: null, durationMs: 0, properties: {}, report: null };
-  return {
-    ...none,
-    group: name,
-    name: "at least one run",
-    outcome: "vacuous",
-    message: "nothing ran",
   };
 }

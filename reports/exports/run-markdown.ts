@@ -139,8 +139,8 @@ function againText(others: readonly Focus[]): string {
 }
 
 function logEnd({ node, lines }: LastWords): Block[] {
-  const said = lines.length === 0 ? "nothing" : lines.map((line) => short(line)).join("\n");
-  return [heading(2, text(`Last log lines of ${node}`)), verbatim(said)];
+  const tail = lines.length === 0 ? "nothing" : lines.map((line) => short(line)).join("\n");
+  return [heading(2, text(`Last log lines of ${node}`)), verbatim(tail)];
 }
 
 function checks({ checks: all }: RunResult): Block[] {

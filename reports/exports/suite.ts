@@ -49,6 +49,7 @@ export function suiteOfRun(
   const environment = result.environment[0];
   const outcome =
     environment !== undefined && result.verdict !== "invalid" ? "environment" : result.verdict;
+  const skipped = result.skippedFaults;
   const planted = bug === null ? "" : ` with ${bug}`;
   return {
     name: workload,
@@ -65,9 +66,7 @@ export function suiteOfRun(
         properties: {
           seed: String(seed),
           repeat: result.repeat,
-          ...(result.skippedFaults.length === 0
-            ? {}
-            : { "skipped faults": result.skippedFaults.join(", ") }),
+          ...(skipped.length > 0 && { "skipped faults": skipped.join(", ") }),
           ...provenance,
         },
         report: "report.html",
@@ -103,9 +102,13 @@ export function suiteOfCampaign(campaign: CampaignResult): Suite {
 /** Without this case, a campaign that lacks runs would look green in CI. */
 function casesOfIncomplete(campaign: CampaignResult): Case[] {
   const message = incompleteInWords(campaign).join(" ");
-  if (message === "") return [];
+  return message === "" ? [] : [vacuousCase(campaign.name, "is complete", message)];
+}
+
+/** A case without a run, which keeps a suite that proved nothing from passing. */
+export function vacuousCase(group: string, name: string, message: string): Case {
   const none = { anomaly: null, durationMs: 0, properties: {}, report: null };
-  return [{ ...none, group: campaign.name, name: "is complete", outcome: "vacuous", message }];
+  return { ...none, group, name, outcome: "vacuous", message };
 }
 
 /** A missed canary does not pass, because the campaign proved nothing. */

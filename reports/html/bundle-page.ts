@@ -21,9 +21,7 @@ const isBuilt = import.meta.url.endsWith(".js");
  * process. esbuild escapes anything that would close a script or style element, so both are safe to inline.
  */
 export function bundlePage(entry: Entry = ofRun): Promise<Bundle> {
-  const known = bundled.get(entry);
-  if (known !== undefined) return known;
-  const bundling = isBuilt ? readBundle(entry) : bundle(entry);
+  const bundling = bundled.get(entry) ?? (isBuilt ? readBundle(entry) : bundle(entry));
   bundled.set(entry, bundling);
   return bundling;
 }
@@ -38,11 +36,8 @@ export async function packPages(): Promise<void> {
 }
 
 async function readBundle(entry: Entry): Promise<Bundle> {
-  const [script, styles] = await Promise.all([
-    readFile(fileOf(entry.script), "utf8"),
-    readFile(fileOf(entry.styles), "utf8"),
-  ]);
-  return { script, styles };
+  const read = (source: string) => readFile(fileOf(source), "utf8");
+  return { script: await read(entry.script), styles: await read(entry.styles) };
 }
 
 /** `main.tsx` is bundled to `main.tsx.bundle`, because `main.js` is the compiler's output. */

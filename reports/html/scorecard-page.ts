@@ -98,13 +98,7 @@ function row(bug: BugScore): string {
     bug.cheapest === null
       ? (bug.guided ?? "")
       : `cheapest: ${bug.cheapest.workload}, seed ${bug.cheapest.seed}, ${faultsText(bug.cheapest.faults)}`;
-  return `<tr><th scope="row" class="${verdict}">${mark} ${escapeHtml(bug.id)}</th><td>${withCode(
-    bug.breaks,
-  )}<br><small>${escapeHtml(cheapest)}</small></td><td class="number">${escapeHtml(
-    caughtText(bug),
-  )}</td><td>${bar(bug)}</td><td class="number">${secondsText(
-    bug,
-  )}</td><td>${escapeHtml(by.join(", "))}</td><td>${witness}</td></tr>`;
+  return `<tr><th scope="row" class="${verdict}">${mark} ${escapeHtml(bug.id)}</th><td>${withCode(bug.breaks)}<br><small>${escapeHtml(cheapest)}</small></td><td class="number">${escapeHtml(caughtText(bug))}</td><td>${bar(bug)}</td><td class="number">${secondsText(bug)}</td><td>${escapeHtml(by.join(", "))}</td><td>${witness}</td></tr>`;
 }
 
 /** Identifiers are written between backticks. */

@@ -94,26 +94,18 @@ type Answers = ReadonlyMap<number, Float64Array>;
 
 const none = new Float64Array(0);
 
-/** Takes two passes over the rows, regardless of the number of faults. */
+/** Takes one pass over the rows, regardless of the number of faults. */
 function answersOf(table: OperationTable): Answers {
   const { node, outcome, size } = table;
   const info = outcomes.indexOf("info");
-  const counts = new Map<number, number>();
+  const ends = new Map<number, number[]>();
   for (let row = 0; row < size; row++) {
     if (outcome[row] === info) continue;
     const code = node[row] as number;
-    counts.set(code, (counts.get(code) ?? 0) + 1);
+    if (!ends.has(code)) ends.set(code, []);
+    ends.get(code)?.push(table.endOf(row));
   }
-  const answers = new Map(Array.from(counts, ([code, count]) => [code, new Float64Array(count)]));
-  for (let row = size - 1; row >= 0; row--) {
-    if (outcome[row] === info) continue;
-    const code = node[row] as number;
-    const left = (counts.get(code) as number) - 1;
-    counts.set(code, left);
-    (answers.get(code) as Float64Array)[left] = table.endOf(row);
-  }
-  for (const ends of answers.values()) ends.sort();
-  return answers;
+  return new Map(Array.from(ends, ([code, times]) => [code, new Float64Array(times).sort()]));
 }
 
 /**

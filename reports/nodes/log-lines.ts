@@ -66,7 +66,7 @@ export class LogScan {
     const stamp = stampOf(line, this.#clock);
     if (stamp === null) {
       if (this.#alignment === "absent") this.#alignment = "none";
-      this.#goOn(line);
+      this.#continueLast(line);
       return;
     }
     this.#alignment = stamp.alignment;
@@ -76,10 +76,9 @@ export class LogScan {
     else if (isInside) this.#omitted += 1;
   };
 
-  #goOn(line: string): void {
-    const last = this.#lines.pop();
-    if (last === undefined) return;
-    this.#lines.push(this.#isShown ? { at: last.at, text: `${last.text}\n${line}` } : last);
+  #continueLast(line: string): void {
+    const last = this.#isShown ? this.#lines.pop() : undefined;
+    if (last !== undefined) this.#lines.push({ at: last.at, text: `${last.text}\n${line}` });
   }
 
   result(): NodeLog {

@@ -116,8 +116,9 @@ export function joinMessages(
   byNode: Readonly<Record<string, NodeLines>>,
   windows: readonly TimeWindow[],
 ): Messages {
-  const rows = closest(rowsOf(new Map(Object.entries(byNode)), windows), windows);
-  return { windows, omitted: rows.omitted, ...columnsOf(rows.kept) };
+  const rows = rowsOf(new Map(Object.entries(byNode)), windows);
+  const kept = closest(rows, windows);
+  return { windows, omitted: rows.length - kept.length, ...columnsOf(kept) };
 }
 
 function parseLine(text: string): Line | null {
@@ -175,17 +176,12 @@ function timeOf({ send, recv }: Row): number {
   return send?.mono ?? recv?.mono ?? 0;
 }
 
-function closest(
-  rows: readonly Row[],
-  windows: readonly TimeWindow[],
-): { readonly kept: readonly Row[]; readonly omitted: number } {
-  const omitted = Math.max(0, rows.length - messagesMax);
-  if (omitted === 0) return { kept: rows, omitted };
+function closest(rows: readonly Row[], windows: readonly TimeWindow[]): readonly Row[] {
+  if (rows.length <= messagesMax) return rows;
   const middles = windows.map(({ from, to }) => (from + to) / 2);
   const distance = (row: Row) => Math.min(...middles.map((ns) => Math.abs(ns - timeOf(row))));
   const limit = rows.map(distance).sort((a, b) => a - b)[messagesMax] ?? 0;
-  const kept = rows.filter((row) => distance(row) < limit);
-  return { kept, omitted: rows.length - kept.length };
+  return rows.filter((row) => distance(row) < limit);
 }
 
 function columnsOf(rows: readonly Row[]): Omit<Messages, "windows" | "omitted"> {

@@ -44,8 +44,8 @@ export function nodeLanes(
 ): NodeLane[] {
   return nodes.map((node) => {
     const lines = trace[node] ?? [];
-    const asked = statesOf(node, bands, endNs);
-    const known = [...asked, ...unasked(lives[node] ?? [], asked)];
+    const planned = statesOf(node, bands, endNs);
+    const known = [...planned, ...unplanned(lives[node] ?? [], planned)];
     const reports = reported.get(node) ?? [];
     const seenAt = [
       ...lines.map(({ mono }) => mono),
@@ -89,12 +89,12 @@ function statesOf(node: string, bands: readonly FaultBand[], endNs: number): Sta
 }
 
 /** A node is down between two incarnations even without a fault: it crashed, or was stopped while others had to serve. */
-function unasked(lives: readonly TimeWindow[], asked: readonly StateSpan[]): StateSpan[] {
-  const downs = asked.filter(({ state }) => state === "down");
+function unplanned(lives: readonly TimeWindow[], planned: readonly StateSpan[]): StateSpan[] {
+  const downs = planned.filter(({ state }) => state === "down");
   return lives.slice(1).flatMap(({ from: to }, place) => {
     const from = lives[place]?.to ?? to;
-    const isAsked = downs.some((span) => span.from < to && span.to > from);
-    return isAsked ? [] : [{ from, to, state: "down" as const, fault: "" }];
+    const isPlanned = downs.some((span) => span.from < to && span.to > from);
+    return isPlanned ? [] : [{ from, to, state: "down" as const, fault: "" }];
   });
 }
 
@@ -126,7 +126,7 @@ function rolesOf(
       from,
       // A killed node leaves no line: its role ends where the kill began.
       to: Math.max(from, Math.min(next, down?.from ?? endNs)),
-      role: roleOf(line),
+      role: typeof line["role"] === "string" ? line["role"] : "follower",
       term: typeof line.term === "number" ? line.term : null,
     };
     const previous = spans.at(-1);
@@ -160,9 +160,4 @@ function reportedSpans(
 /** The display name of a role in a lane. */
 export function roleName({ role }: Pick<RoleSpan, "role">): string {
   return role === "unknown" ? "no response" : role;
-}
-
-function roleOf(line: TraceLine): string {
-  const role = line["role"];
-  return typeof role === "string" ? role : "follower";
 }

@@ -6,7 +6,7 @@ import type { OperationTable } from "../operations/operation-table.ts";
 import type { RunResult } from "../result.ts";
 import type { Around, RunFiles } from "../run-files.ts";
 import { anomalyWindows } from "./anomaly-windows.ts";
-import type { TakeLine } from "./byte-lines.ts";
+import { parseJsonLine, type TakeLine } from "./byte-lines.ts";
 import { eachLine } from "./file-lines.ts";
 import { LogScan } from "./log-lines.ts";
 import { joinMessages, MessageScan, noMessages } from "./messages.ts";
@@ -54,11 +54,8 @@ export async function readReportedRoles(history: string): Promise<ReportedRoles>
   const lines: unknown[] = [];
   await eachLine(history, (bytes, from, end) => {
     if (!bytes.subarray(from, end).includes(roleMark)) return;
-    try {
-      lines.push(JSON.parse(bytes.toString("utf8", from, end)));
-    } catch {
-      // A recorder that was killed leaves an incomplete last line.
-    }
+    // A recorder that was killed leaves an incomplete last line.
+    lines.push(parseJsonLine(bytes.toString("utf8", from, end)));
   });
   return reportedRoles(lines);
 }

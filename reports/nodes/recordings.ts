@@ -92,12 +92,7 @@ export function packInside(inside: Inside): string {
       sent: differences(messages.sent),
       received: messages.received.map((ns, row) => ns - (messages.sent[row] ?? 0)),
     },
-    nodes: nodes.map((node) => ({
-      ...node,
-      commitIndex: packSteps(node.commitIndex),
-      lastLogIndex: packSteps(node.lastLogIndex),
-      clockOffset: { ...node.clockOffset, at: differences(node.clockOffset.at) },
-    })),
+    nodes: nodes.map((node) => recoded(node, differences)),
   });
 }
 
@@ -111,21 +106,19 @@ export function unpackInside(text: string): Inside {
       sent,
       received: inside.messages.received.map((step, row) => step + (sent[row] ?? 0)),
     },
-    nodes: inside.nodes.map((node) => ({
-      ...node,
-      commitIndex: unpackSteps(node.commitIndex),
-      lastLogIndex: unpackSteps(node.lastLogIndex),
-      clockOffset: { ...node.clockOffset, at: sums(node.clockOffset.at) },
-    })),
+    nodes: inside.nodes.map((node) => recoded(node, sums)),
   };
 }
 
-function packSteps({ at, value }: Steps): Steps {
-  return { at: differences(at), value: differences(value) };
-}
-
-function unpackSteps({ at, value }: Steps): Steps {
-  return { at: sums(at), value: sums(value) };
+/** Clock offsets are fractions, whose deltas would not sum back exactly, so only their times are recoded. */
+function recoded(node: InsideNode, code: (values: readonly number[]) => number[]): InsideNode {
+  const steps = ({ at, value }: Steps): Steps => ({ at: code(at), value: code(value) });
+  return {
+    ...node,
+    commitIndex: steps(node.commitIndex),
+    lastLogIndex: steps(node.lastLogIndex),
+    clockOffset: { ...node.clockOffset, at: code(node.clockOffset.at) },
+  };
 }
 
 /** The value that holds at a moment; null before the first one. */

@@ -25,7 +25,7 @@ export function layLanes(columns: Pick<OperationColumns, "process" | "call" | "t
       const lane = laneOf[over] as number;
       // A zero-length lifetime may end where this one begins without having been assigned a lane yet.
       if (at(until, over) > at(from, place) || lane === -1) break;
-      insertDescending(free, lane);
+      free.splice(free.findLastIndex((other) => other >= lane) + 1, 0, lane);
     }
     laneOf[place] = free.pop() ?? laneCount++;
   }
@@ -51,12 +51,6 @@ function lifetimesOf({ process, call, took }: Pick<OperationColumns, "process" |
     places[row] = place;
   }
   return { places, from, until };
-}
-
-function insertDescending(list: number[], value: number): void {
-  let place = list.length;
-  while (place > 0 && at(list, place - 1) < value) place--;
-  list.splice(place, 0, value);
 }
 
 function at(list: readonly number[], place: number): number {

@@ -41,20 +41,10 @@ export function enlarge(columns: GrowingColumns): GrowingColumns {
   return larger;
 }
 
-/** The first rows of three columns as values. */
-export function valuesOf(
-  form: Uint8Array,
-  a: Int32Array,
-  b: Int32Array,
-  size: number,
-): ValueColumns {
-  return { form: form.subarray(0, size), a: a.subarray(0, size), b: b.subarray(0, size) };
-}
-
 /** Journal order is call order, unless time ran backwards in a damaged history. In that case, the rows are sorted. */
 export function inCallOrder(columns: OperationColumns): OperationColumns {
   const { call } = columns;
-  if (isAscending(call)) return columns;
+  if (call.every((time, row) => row === 0 || time >= (call[row - 1] as number))) return columns;
   const order = Uint32Array.from(call, (_, row) => row).sort(
     (one, other) => (call[one] as number) - (call[other] as number) || one - other,
   );
@@ -76,11 +66,4 @@ export function inCallOrder(columns: OperationColumns): OperationColumns {
     input: values(columns.input),
     output: values(columns.output),
   };
-}
-
-function isAscending(column: Float64Array): boolean {
-  for (let row = 1; row < column.length; row++) {
-    if ((column[row] as number) < (column[row - 1] as number)) return false;
-  }
-  return true;
 }

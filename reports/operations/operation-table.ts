@@ -139,10 +139,7 @@ function groupByLane(lane: Int32Array, laneCount: number): Int32Array[] {
 
 /** Only a damaged history has indices that are not ascending. */
 function isAscending(column: Int32Array): boolean {
-  for (let row = 1; row < column.length; row++) {
-    if ((column[row] as number) <= (column[row - 1] as number)) return false;
-  }
-  return true;
+  return column.every((index, row) => row === 0 || index > (column[row - 1] as number));
 }
 
 /** Maps each item to the position of its first occurrence. */

@@ -3,12 +3,9 @@ import type { OperationColumns } from "./operation-columns.ts";
 import { OperationTable } from "./operation-table.ts";
 import type { ValueColumns } from "./value-columns.ts";
 
-type Packed = {
-  readonly [Name in Exclude<
-    keyof OperationColumns,
-    "input" | "output" | "dictionary" | "texts"
-  >]: number[];
-} & {
+type NumberColumn = Exclude<keyof OperationColumns, "input" | "output" | "dictionary" | "texts">;
+
+type Packed = Readonly<Record<NumberColumn, number[]>> & {
   readonly input: PackedValues;
   readonly output: PackedValues;
   readonly dictionary: readonly string[];

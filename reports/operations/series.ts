@@ -1,3 +1,4 @@
+import { sums } from "./differences.ts";
 import { outcomes } from "./operation.ts";
 import type { OperationTable } from "./operation-table.ts";
 
@@ -68,11 +69,7 @@ function openOperations(table: OperationTable, windowNs: number, windowCount: nu
     const returned = after(end);
     changes[returned] = (changes[returned] as number) - 1;
   }
-  let open = 0;
-  return changes.slice(0, windowCount).map((change) => {
-    open += change;
-    return open;
-  });
+  return sums(changes.slice(0, windowCount));
 }
 
 function zeros(length: number): number[] {

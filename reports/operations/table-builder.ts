@@ -7,7 +7,7 @@ import {
   takeApart,
   ValueTable,
 } from "porcupine-ts";
-import { allocate, enlarge, inCallOrder, valuesOf } from "./growing-columns.ts";
+import { allocate, enlarge, inCallOrder } from "./growing-columns.ts";
 import { outcomes } from "./operation.ts";
 import type { OperationColumns } from "./operation-columns.ts";
 import { OperationTable } from "./operation-table.ts";
@@ -109,6 +109,11 @@ export class TableBuilder implements OperationSink {
       });
       return column.subarray(0, size).map((id) => (id === none ? -1 : (translated[id] as number)));
     };
+    const values = (side: "input" | "output") => ({
+      form: own[`${side}Form`].subarray(0, size),
+      a: own[`${side}A`].subarray(0, size),
+      b: own[`${side}B`].subarray(0, size),
+    });
     const columns: OperationColumns = {
       index: own.index.subarray(0, size),
       process: own.process.subarray(0, size),
@@ -119,8 +124,8 @@ export class TableBuilder implements OperationSink {
       key: translate(own.key, this.keys.list, -1),
       node: translate(own.node, this.nodes.list, -1),
       error: translate(own.error, this.errors.list, 0),
-      input: valuesOf(own.inputForm, own.inputA, own.inputB, size),
-      output: valuesOf(own.outputForm, own.outputA, own.outputB, size),
+      input: values("input"),
+      output: values("output"),
       dictionary,
       texts: this.values,
     };

@@ -35,9 +35,16 @@ export type TestBrowser = {
   close(): Promise<void>;
 };
 
-export async function launchBrowser(): Promise<TestBrowser> {
+export async function launchChromium(): Promise<Browser> {
+  if (!existsSync(executablePath)) {
+    throw new Error(`no browser at ${executablePath}. Set CHROMIUM to the path of Chromium.`);
+  }
   const args = ["--no-sandbox", "--disable-gpu", "--disable-background-networking"];
-  const browser: Browser = await chromium.launch({ executablePath, args });
+  return chromium.launch({ executablePath, args });
+}
+
+export async function launchBrowser(): Promise<TestBrowser> {
+  const browser = await launchChromium();
   const folder = await mkdtemp(join(tmpdir(), "whitewater-page-"));
   let count = 0;
 

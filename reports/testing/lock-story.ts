@@ -24,42 +24,28 @@ export type Told = readonly [
   ...steps: Step[],
 ];
 
+const done = { answer: "200", outcome: "done" } as const;
+const lost = { answer: "no answer (timeout)", outcome: "unknown" } as const;
+const refused = { answer: "409 ErrVersion", outcome: "refused" } as const;
+
 /** A read that saw `value`. Without a version, the read got no response. */
 export function look(value: string, version?: number): Step {
-  const isAnswered = version !== undefined;
-  return {
-    answer: isAnswered ? "200" : "no answer (timeout)",
-    outcome: isAnswered ? "done" : "unknown",
-    request: {
-      f: "get",
-      value: isAnswered ? value : null,
-      version: null,
-      versionAfter: version ?? null,
-    },
-  };
+  const request = { f: "get", version: null } as const;
+  if (version === undefined)
+    return { ...lost, request: { ...request, value: null, versionAfter: null } };
+  return { ...done, request: { ...request, value, versionAfter: version } };
 }
 
 /** A put at `version` that was acknowledged, rejected at a later version (`is`), or lost. */
 export function put(value: string, version: number, end: "done" | "lost" | { is: number }): Step {
   const request = { f: "put", value, version } as const;
-  if (end === "done") {
-    return { answer: "200", outcome: end, request: { ...request, versionAfter: version + 1 } };
-  }
-  return end === "lost"
-    ? {
-        answer: "no answer (timeout)",
-        outcome: "unknown",
-        request: { ...request, versionAfter: null },
-      }
-    : {
-        answer: "409 ErrVersion",
-        outcome: "refused",
-        request: { ...request, versionAfter: end.is },
-      };
+  if (end === "done") return { ...done, request: { ...request, versionAfter: version + 1 } };
+  if (end === "lost") return { ...lost, request: { ...request, versionAfter: null } };
+  return { ...refused, request: { ...request, versionAfter: end.is } };
 }
 
-export function lockStory(...told: readonly Told[]): LockStory {
-  const operations = told.map(
+export function lockStory(...entries: readonly Told[]): LockStory {
+  const operations = entries.map(
     ([process, f, outcome], index): PairedOperation => ({
       index,
       process,
@@ -74,7 +60,7 @@ export function lockStory(...told: readonly Told[]): LockStory {
       return: index * 1e9 + 9e8,
     }),
   );
-  const copies = told.map(([process, , , ...steps], index) => {
+  const copies = entries.map(([process, , , ...steps], index) => {
     const sent = steps.map((step, place): Copy => {
       const at = index * 1e9 + place * 1e8;
       return { to: "n1", sent: at, back: at + 5e7, ...step };

@@ -4,7 +4,15 @@ import type { FaultResult } from "../result.ts";
 
 export const second: number = 1e9;
 export const ops: Op[] = [
-  put({ index: 0, process: 3, at: 11.9, version: 5, value: "v42" }),
+  {
+    index: 0,
+    time: 11.9 * second,
+    process: 3,
+    type: "invoke",
+    f: "put",
+    key: "k3",
+    value: { value: "v42", version: 5 },
+  },
   { index: 1, time: 11.98 * second, process: 3, type: "ok", f: "put", key: "k3", node: "n1" },
   { index: 2, time: 12.4 * second, process: 7, type: "invoke", f: "get", key: "k3" },
   {
@@ -18,18 +26,6 @@ export const ops: Op[] = [
     value: { value: "v41", version: 5 },
   },
 ];
-
-function put(parts: {
-  readonly index: number;
-  readonly process: number;
-  readonly at: number;
-  readonly version: number;
-  readonly value: string;
-}): Op {
-  const { index, process, at, version, value } = parts;
-  const time = at * second;
-  return { index, time, process, type: "invoke", f: "put", key: "k3", value: { value, version } };
-}
 
 export const isolated: FaultResult = {
   id: "partition-1",

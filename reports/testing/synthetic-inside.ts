@@ -133,14 +133,11 @@ function messagesOf(nodes: readonly string[], endNs: number): Record<string, str
       if (arrived !== null) pass(to, from, arrived + 3e5, reply);
     }
   }
-  return Object.fromEntries(
-    [...lines].map(([node, all]) => [
-      node,
-      all
-        .sort((a, b) => a.mono - b.mono)
-        .map(({ text }) => `${text}\n`)
-        .join(""),
-    ]),
+  return mapValues(Object.fromEntries(lines), (all) =>
+    all
+      .sort((a, b) => a.mono - b.mono)
+      .map(({ text }) => `${text}\n`)
+      .join(""),
   );
 }
 

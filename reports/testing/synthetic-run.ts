@@ -67,16 +67,18 @@ function history(
         client.at <= (fault.healedAt ?? 0),
     );
     const common = { process: client.process, key, node };
+    const gaveUpAt = Math.max(end, client.at + 3e8);
+    const timeout = { ...common, time: gaveUpAt, type: "info", error: "timeout" } as const;
     if (rng.chance(4, 10)) {
       lines.push({ ...common, time: call, type: "invoke", f: "get" });
-      if (isCut && rng.chance(3, 4)) lines.push(timeout(common, "get", client, end));
+      if (isCut && rng.chance(3, 4)) lines.push({ ...timeout, f: "get" });
       else lines.push({ ...common, time: end, type: "ok", f: "get", value: known });
     } else {
       const isLate = rng.chance(1, 5);
       const version = isLate ? Math.max(0, known.version - 1) : known.version;
       const value = { value: `v${count}`, version };
       lines.push({ ...common, time: call, type: "invoke", f: "put", value });
-      if (isCut) lines.push(timeout(common, "put", client, end));
+      if (isCut) lines.push({ ...timeout, f: "put" });
       else if (version === known.version) {
         store.set(key, { value: value.value, version: version + 1 });
         lines.push({ ...common, time: end, type: "ok", f: "put" });
@@ -91,15 +93,6 @@ function history(
     .sort((a, b) => a.time - b.time)
     .map((line, index) => ({ ...line, index, time: Math.max(0, line.time) }));
   return { ops, endNs: ops.at(-1)?.time ?? 0 };
-}
-
-function timeout(
-  common: Pick<Op, "process" | "key" | "node">,
-  f: string,
-  client: Pending,
-  end: number,
-): Omit<Op, "index"> {
-  return { ...common, time: Math.max(end, client.at + 3e8), type: "info", f, error: "timeout" };
 }
 
 /** Changes one read to return the second-latest acknowledged version. */
@@ -138,11 +131,9 @@ function bumped(value: unknown): { value: string; version: number } {
 }
 
 function invocationOf(ops: readonly Op[], completion: Op): Op {
-  for (let position = completion.index - 1; position >= 0; position--) {
-    const op = ops[position];
-    if (op?.process === completion.process) return op;
-  }
-  throw new Error("every completion has an invocation");
+  const call = ops.slice(0, completion.index).findLast((op) => op.process === completion.process);
+  if (call === undefined) throw new Error("every completion has an invocation");
+  return call;
 }
 
 function fine(ops: Op[], { verdict }: SyntheticOptions): { ops: Op[]; check: CheckerResult } {

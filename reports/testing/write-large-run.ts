@@ -21,11 +21,8 @@ export async function writeLargeRun(folder: string, operations: number): Promise
   const history = new LargeHistory(operations);
   const traces = result.nodes.map((node) => {
     const file = new LineFile(join(folder, "trace", `${node}.jsonl`));
-    return new LargeTrace(
-      file,
-      node,
-      (trace[node] ?? []).filter(({ kind }) => kind !== "status"),
-    );
+    const fixed = (trace[node] ?? []).filter(({ kind }) => kind !== "status");
+    return new LargeTrace(file, node, fixed);
   });
   const file = new LineFile(join(folder, "history.jsonl"));
   const { run, seed, subject } = result;

@@ -3,13 +3,13 @@ import { capitalized, formatMoment, withClients } from "../../wording/describe.t
 import { type AnomalyClass, classes, classOfKind } from "../anomaly-classes.ts";
 import { endOf, type Finding, type Lookup } from "../finding.ts";
 import { joinClauses } from "../join-clauses.ts";
-import { duringBand, faultNear } from "../nodes/nearest-fault.ts";
+import { faultNear } from "../nodes/nearest-fault.ts";
 import type { Explained, RunFacts } from "../run-facts.ts";
 import { activeClause } from "../values/lost-at-order.ts";
 import { classOfIsolation } from "./isolation-class.ts";
 
 /** For a longer cycle, the summary names only the transactions, and the page gives the reasons. */
-const toldEdgesMax = 3;
+const explainedEdgesMax = 3;
 
 /** Whether the checker explains the anomaly better than two operations on one key could. */
 export function isToldByChecker({ isolation, kind, story }: Anomaly): boolean {
@@ -19,19 +19,13 @@ export function isToldByChecker({ isolation, kind, story }: Anomaly): boolean {
 
 /** Builds a finding from the anomaly's time and the checker's reason. */
 export function explainByChecker(anomaly: Anomaly, lookup: Lookup): Finding {
-  const {
-    isolation,
-    kind,
-    operation = -1,
-    related: [other = -1],
-    reason = "",
-  } = anomaly;
+  const { isolation, kind, operation = -1, related, reason = "" } = anomaly;
   const found = isolation === undefined ? classOfKind(kind) : classOfIsolation(isolation);
-  const [culprit = null, rival = null] = [lookup.at(operation), lookup.at(other)];
+  const [culprit = null, rival = null] = [lookup.at(operation), lookup.at(related[0] ?? -1)];
   const when = culprit === null ? "" : `at ${formatMoment(endOf(culprit))}, `;
   const names = isolation?.cycle.map(({ from }) => `T${from}`) ?? [];
   const why =
-    names.length > toldEdgesMax
+    names.length > explainedEdgesMax
       ? `${names.length} transactions, from ${names[0]} to ${names.at(-1)}, form a dependency cycle`
       : withClients(reason).replaceAll("; ", ", and ");
   return { class: found, text: when + why, culprit, rival, isByChecker: true };
@@ -41,7 +35,7 @@ export function tellByChecker(anomaly: Anomaly, { lookup, bands }: RunFacts): Ex
   const finding = explainByChecker(anomaly, lookup);
   const { culprit, text } = finding;
   const fault = culprit === null ? null : faultNear([], culprit.call, endOf(culprit), bands);
-  const active = fault === null ? "" : activeClause(fault.band, duringBand(fault.band));
+  const active = fault === null ? "" : activeClause(fault.band);
   return { ...finding, sentence: joinClauses([text, active]), rule: null, serving: null, fault };
 }
 

@@ -9,8 +9,7 @@ import {
   isRead,
 } from "../../wording/describe.ts";
 import { detailOf } from "../anomaly-detail.ts";
-import type { LockMistake } from "../finding.ts";
-import { endOf, type Finding, isBefore, nodeOf } from "../finding.ts";
+import { endOf, type Finding, isBefore, type LockMistake, nodeOf } from "../finding.ts";
 import { valueWritten } from "../values/value-written.ts";
 import { knownOf } from "../values/versions.ts";
 
@@ -46,42 +45,38 @@ export function comparisonOf(finding: Finding): Comparison | null {
   if (culprit === null || rival === null || kind === "stuck") return null;
   const sides = (pieces: Pieces, by: string = knownBy(rival)): Comparison => ({
     expected: { title: "Expected", pieces: pieces.expected, by },
-    observed: { title: "Observed", pieces: pieces.observed, by: toldTo(culprit) },
+    observed: {
+      title: "Observed",
+      pieces: pieces.observed,
+      by: `returned to client ${culprit.process}`,
+    },
   });
   const list = listOf(culprit);
   if (kind === "dirty-read") {
     const value = formatValue(valueWritten(rival));
     const observed =
       list === null
-        ? [{ text: value, isDifferent: true }]
+        ? differing(value)
         : windows(list, [list.indexOf(value)], (place) => list[place] === value);
-    const expected = [{ text: `not ${value}`, isDifferent: true }];
-    return sides(
-      { expected, observed },
-      `client ${rival.process}'s ${rival.f} was recorded as failed`,
-    );
+    const by = `client ${rival.process}'s ${rival.f} was recorded as failed`;
+    return sides({ expected: differing(`not ${value}`), observed }, by);
   }
   if (list !== null) {
     const pieces = lists(list, rival, kind);
-    return kind === "split-brain"
-      ? twoSides(culprit, rival, pieces)
-      : sides(
-          pieces,
-          kind === "duplicate" ? `client ${rival.process} appended it once` : undefined,
-        );
+    if (kind === "split-brain") return twoSides(culprit, rival, pieces);
+    if (kind === "duplicate") return sides(pieces, `client ${rival.process} appended it once`);
+    return sides(pieces);
   }
   const observed = stateAfter(culprit);
   const left = versionLeft(rival);
   if (observed !== null && left !== null && kind === "stale-read") {
     const expected = mark(`version ${left + 1} or later`, observed);
-    return sides({ expected, observed: mark(observed, "") }, `according to ${nameOf(rival)}`);
+    const by = `according to client ${rival.process}'s ${rival.error}`;
+    return sides({ expected, observed: mark(observed, "") }, by);
   }
   if (kind === "stale-write" && !isRead(culprit)) {
-    const piece = (text: string): readonly Piece[] => [{ text, isDifferent: true }];
-    return sides(
-      { expected: piece("rejected"), observed: piece("accepted") },
-      knownOf(rival, culprit),
-    );
+    const pieces = { expected: differing("rejected"), observed: differing("accepted") };
+    return sides(pieces, knownOf(rival, culprit));
   }
   if (culprit.f === "acquire" && culprit.outcome === "ok") return holders(culprit, rival);
   const expected = stateAfter(rival);
@@ -105,18 +100,21 @@ export function comparisonOf(finding: Finding): Comparison | null {
 export function answerComparison(anomaly: Anomaly, culprit: PairedOperation): Comparison | null {
   const detail = detailOf(anomaly);
   if (detail?.kind !== "answer") return null;
-  const piece = (text: string): readonly Piece[] => [{ text, isDifferent: true }];
   return {
-    expected: { title: "The responses imply", pieces: piece(saying[detail.due]), by: detail.why },
+    expected: {
+      title: "The responses imply",
+      pieces: differing(dueLabels[detail.due]),
+      by: detail.why,
+    },
     observed: {
       title: `Client ${culprit.process} reported`,
-      pieces: piece(describeResult(culprit)),
-      by: `at ${formatMoment(endOf(culprit), 3)}`,
+      pieces: differing(describeResult(culprit)),
+      by: atEnd(culprit),
     },
   };
 }
 
-const saying = {
+const dueLabels = {
   ok: "ok",
   "no ok": "not ok",
   fail: "rejected",
@@ -131,19 +129,12 @@ function twoSides(culprit: PairedOperation, rival: PairedOperation, pieces: Piec
     pieces: shown,
     by: `to client ${operation.process}'s ${operation.f} at ${formatMoment(endOf(operation), 3)}`,
   });
-  return {
-    expected: side(rival, pieces.expected),
-    observed: side(culprit, pieces.observed),
-  };
+  return { expected: side(rival, pieces.expected), observed: side(culprit, pieces.observed) };
 }
 
 function knownBy(rival: PairedOperation): string {
   const client = `client ${rival.process}`;
   return isRead(rival) ? `already read by ${client}` : `acknowledged to ${client}`;
-}
-
-function toldTo(culprit: PairedOperation): string {
-  return `returned to client ${culprit.process}`;
 }
 
 function listOf(read: PairedOperation): readonly string[] | null {
@@ -155,8 +146,8 @@ function holders(culprit: PairedOperation, rival: PairedOperation): Comparison {
   return {
     expected: isBefore(rival, culprit)
       ? clientSide("Held by", rival, `since ${formatMoment(endOf(rival), 3)}`)
-      : clientSide("Granted to", rival, `at ${formatMoment(endOf(rival), 3)}`),
-    observed: clientSide("Granted to", culprit, `at ${formatMoment(endOf(culprit), 3)}`),
+      : clientSide("Granted to", rival, atEnd(rival)),
+    observed: clientSide("Granted to", culprit, atEnd(culprit)),
   };
 }
 
@@ -166,42 +157,37 @@ function mistaken(
   rival: PairedOperation | null,
   { kind, copy, heldSince }: LockMistake,
 ): Comparison | null {
-  const at = `at ${formatMoment(endOf(culprit), 3)}`;
   if (kind === "ignored-token") return rival === null ? null : tokens(culprit, rival);
   if (kind === "denied-own") {
-    const pieces = [{ text: describeResult(culprit), isDifferent: true }];
+    const pieces = differing(describeResult(culprit));
     return {
       expected:
         heldSince === null
           ? clientSide("Released by", culprit, `sent at ${formatMoment(copy.sent, 3)}`)
           : clientSide("Held by", culprit, `since ${formatMoment(heldSince, 3)}`),
-      observed: { title: `Client ${culprit.process} reported`, pieces, by: at },
+      observed: { title: `Client ${culprit.process} reported`, pieces, by: atEnd(culprit) },
     };
   }
   if (rival === null) return null;
   const expected =
     heldSince === null
-      ? clientSide("Granted to", rival, `at ${formatMoment(endOf(rival), 3)}`)
+      ? clientSide("Granted to", rival, atEnd(rival))
       : clientSide("Held by", rival, `since ${formatMoment(heldSince, 3)}`);
   const title = kind === "freed-others" ? "Released by" : "Taken without a grant by";
-  return { expected, observed: clientSide(title, culprit, at) };
+  return { expected, observed: clientSide(title, culprit, atEnd(culprit)) };
 }
 
 function tokens(culprit: PairedOperation, rival: PairedOperation): Comparison {
   const side = (title: string, write: PairedOperation): Side => ({
     title,
-    pieces: [{ text: formatValue(write.input), isDifferent: true }],
+    pieces: differing(formatValue(write.input)),
     by: `by client ${write.process} at ${formatMoment(endOf(write), 3)}`,
   });
   return { expected: side("Written", rival), observed: side("Written after it", culprit) };
 }
 
 function clientSide(title: string, { process }: PairedOperation, by: string): Side {
-  return { title, pieces: [{ text: `client ${process}`, isDifferent: true }], by };
-}
-
-function nameOf({ process, error }: PairedOperation): string {
-  return `client ${process}'s ${error}`;
+  return { title, pieces: differing(`client ${process}`), by };
 }
 
 /** The version that the key no longer had when a put ended with ErrVersion or ErrMaybe. */
@@ -225,15 +211,12 @@ function lists(list: readonly string[], rival: PairedOperation, kind: Finding["c
   if (known === null && kind === "duplicate") return repeated(list, element);
   if (known === null) {
     const observed = windows(list, [list.length - 1], () => false);
-    return { expected: [{ text: `… ${element} …`, isDifferent: true }], observed };
+    return { expected: differing(`… ${element} …`), observed };
   }
   const at = known.findIndex((each, place) => each !== list[place]);
   const places = [at < 0 ? known.length : at];
   const isOther = (place: number) => known[place] !== list[place];
-  return {
-    expected: windows(known, places, isOther),
-    observed: windows(list, places, isOther),
-  };
+  return { expected: windows(known, places, isOther), observed: windows(list, places, isOther) };
 }
 
 /** The same positions of a list with a repeated element, as expected and as observed. */
@@ -255,22 +238,20 @@ function windows(
   places: readonly number[],
   isDifferent: (place: number) => boolean,
 ): Piece[] {
-  if (list.length === 0) return [{ text: "the empty list", isDifferent: true }];
+  if (list.length === 0) return differing("the empty list");
   const pieces: Piece[] = [];
   let next = 0;
   const leaveOut = (until: number): void => {
     if (until > next) pieces.push({ text: `(${until - next} more)`, isDifferent: false });
   };
-  const show = (from: number, to: number): void => {
+  for (const place of places) {
+    const from = Math.max(next, Math.min(place, list.length - 1) - around);
+    const to = Math.min(list.length, place + around + 1);
+    leaveOut(from);
     for (const [offset, text] of list.slice(from, to).entries()) {
       pieces.push({ text, isDifferent: isDifferent(from + offset) });
     }
-  };
-  for (const place of places) {
-    const from = Math.max(next, Math.min(place, list.length - 1) - around);
-    leaveOut(from);
-    show(from, Math.min(list.length, place + around + 1));
-    next = Math.max(next, Math.min(list.length, place + around + 1));
+    next = Math.max(next, to);
   }
   leaveOut(list.length);
   return pieces;
@@ -289,4 +270,12 @@ function mark(text: string, other: string): Piece[] {
     else pieces.push({ text: word, isDifferent });
   }
   return pieces;
+}
+
+function differing(text: string): Piece[] {
+  return [{ text, isDifferent: true }];
+}
+
+function atEnd(operation: PairedOperation): string {
+  return `at ${formatMoment(endOf(operation), 3)}`;
 }

@@ -8,8 +8,7 @@ import {
   plural,
   writtenVersion,
 } from "../../wording/describe.ts";
-import type { LockMistake } from "../finding.ts";
-import { endOf, type Finding, isBefore } from "../finding.ts";
+import { endOf, type Finding, isBefore, type LockMistake } from "../finding.ts";
 
 type Part = "culprit" | "related" | "context";
 
@@ -119,13 +118,21 @@ function rivalLabel(
     case "wrong-error":
       return isRead(rival) ? "read the written value" : own;
     default: {
-      const isTold = kind === "stale-write" && culprit !== null && isRead(culprit);
-      return rival.outcome === "ok" && culprit !== null && isBefore(rival, culprit) && !isTold
-        ? `${own} earlier`
-        : own;
+      const isRevealedByRead = kind === "stale-write" && culprit !== null && isRead(culprit);
+      const isEarlier = rival.outcome === "ok" && culprit !== null && isBefore(rival, culprit);
+      return isEarlier && !isRevealedByRead ? `${own} earlier` : own;
     }
   }
 }
+
+const lockOutcomes = {
+  acquire: { ok: "acquired the lock", fail: "was denied the lock", info: "may hold the lock" },
+  release: {
+    ok: "released the lock",
+    fail: "did not hold the lock",
+    info: "may have released the lock",
+  },
+};
 
 /** What an operation did, or what its response shows. */
 function did(operation: PairedOperation, copies: readonly Copy[]): string {
@@ -134,23 +141,11 @@ function did(operation: PairedOperation, copies: readonly Copy[]): string {
   const version = asVersioned(input)?.version;
   if (f === "put" && version !== undefined)
     return putDid(operation, version, versionStated(copies));
-  if (f === "acquire")
-    return outcomeWords(outcome, "acquired the lock", "was denied the lock", "may hold the lock");
-  if (f === "release")
-    return outcomeWords(
-      outcome,
-      "released the lock",
-      "did not hold the lock",
-      "may have released the lock",
-    );
+  if (f === "acquire" || f === "release") return lockOutcomes[f][outcome];
   const what = input === undefined || input === null ? "" : ` ${formatValue(input)}`;
   const made = f === "append" ? `appended${what}` : f === "write" ? `wrote${what}` : "took effect";
-  return outcomeWords(
-    outcome,
-    made,
-    "rejected, no effect",
-    `may have ${f === "write" ? `written${what}` : made.replace("took", "taken")}`,
-  );
+  const possibly = f === "write" ? `written${what}` : made.replace("took", "taken");
+  return { ok: made, fail: "rejected, no effect", info: `may have ${possibly}` }[outcome];
 }
 
 /** `stated` comes from the response to one of the put's attempts. */
@@ -177,13 +172,4 @@ function saw({ outcome, output }: PairedOperation): string {
   const versioned = asVersioned(output);
   if (outcome === "fail" || (versioned !== null && isAbsent(versioned))) return "found no value";
   return versioned === null ? `saw ${formatValue(output)}` : `saw version ${versioned.version}`;
-}
-
-function outcomeWords(
-  outcome: PairedOperation["outcome"],
-  ok: string,
-  fail: string,
-  info: string,
-): string {
-  return { ok, fail, info }[outcome];
 }

@@ -41,9 +41,9 @@ export function coreLines({ copies, held, decisive }: Sent): CoreLine[] {
   const folded = idle.filter(
     ({ answer }) => idle.filter((one) => one.answer === answer).length > 1,
   );
-  const told = copies.filter((copy) => !folded.includes(copy));
-  const own = told.filter(
-    (copy, place) => place < endsMax || place >= told.length - endsMax || copy === decisive,
+  const listed = copies.filter((copy) => !folded.includes(copy));
+  const own = listed.filter(
+    (copy, place) => place < endsMax || place >= listed.length - endsMax || copy === decisive,
   );
   return [
     ...(held === null ? [] : holdingLines(held)),
@@ -52,7 +52,7 @@ export function coreLines({ copies, held, decisive }: Sent): CoreLine[] {
       isDecisive: copy === decisive,
       marks: [markOf(copy)],
     })),
-    ...together(told.filter((copy) => !own.includes(copy))),
+    ...together(listed.filter((copy) => !own.includes(copy))),
     ...together(folded),
   ];
 }
@@ -71,12 +71,12 @@ function holdingLines({ from, to, refusedAt, endedBy, isMistaken }: Holding): Co
     isDecisive: false,
     marks: [{ from, to, kind: isMistaken ? "believed" : "held", title: `from ${since} ${until}` }],
   };
-  const told = (text: string): CoreLine => ({ text, isDecisive: true, marks: [] });
+  const note = (text: string): CoreLine => ({ text, isDecisive: true, marks: [] });
   const ended = endedBy?.f === "release" ? "released it" : "took it over";
   return [
     holding,
-    ...(endedBy === null ? [] : [told(`until client ${endedBy.process} ${ended}`)]),
-    ...(refusedAt === null ? [] : [told(`its release at ${moment(refusedAt)} was rejected`)]),
+    ...(endedBy === null ? [] : [note(`until client ${endedBy.process} ${ended}`)]),
+    ...(refusedAt === null ? [] : [note(`its release at ${moment(refusedAt)} was rejected`)]),
   ];
 }
 

@@ -49,21 +49,17 @@ export function struckOrders(
   const ofEach = ({ orders: some }: DeadEnd): number | null =>
     some === orders.orders ? all : all === orders.orders ? some : null;
   const letters = new Map(named.map(({ index }, place) => [index, letterOf(place)]));
-  const byIndex = new Map(named.map((operation) => [operation.index, operation]));
   const struck = orders.deadEnds.flatMap((deadEnd) => {
     if (!deadEnd.order.every((index) => letters.has(index))) return [];
     const placed = withEarlier(deadEnd.order, named);
     const rest = named.filter(({ index }) => !placed.includes(index));
-    return [
-      {
-        letters: placed.map((index) => letters.get(index) ?? ""),
-        rest: rest.map(({ index }) => letters.get(index) ?? ""),
-        why:
-          (core.length === 1 ? whyAlone(reason, letters.get(deadEnd.order[0] ?? -1)) : null) ??
-          whyOf(deadEnd, letters, byIndex, placed.length > deadEnd.order.length),
-        orders: ofEach(deadEnd),
-      },
-    ];
+    const alone = core.length === 1 ? whyAlone(reason, letters.get(deadEnd.order[0] ?? -1)) : null;
+    return {
+      letters: placed.map((index) => letters.get(index) ?? ""),
+      rest: rest.map(({ index }) => letters.get(index) ?? ""),
+      why: alone ?? whyOf(deadEnd, letters, named, placed.length > deadEnd.order.length),
+      orders: ofEach(deadEnd),
+    };
   });
   return { orders: all, realTime: realTimeOf(named), struck, more: orders.more };
 }
@@ -79,9 +75,8 @@ function countOrders(left: readonly PairedOperation[]): number {
 /** The checker's reason for an operation that is impossible by itself, with its name replaced by its letter. */
 function whyAlone(reason: string | undefined, letter: string | undefined): string | null {
   const [, rest] = /^\w+ at index \d+ (.+)$/.exec(reason ?? "") ?? [];
-  return rest === undefined
-    ? null
-    : `${letter} ${inPageWords(rest).replace(/"([\w.:/-]+)"/g, "$1")}`;
+  if (rest === undefined) return null;
+  return `${letter} ${inPageWords(rest).replace(/"([\w.:/-]+)"/g, "$1")}`;
 }
 
 /** Inserts, before each operation of the order, the other operations that ended before it began. */
@@ -117,16 +112,16 @@ function realTimeOf(named: readonly PairedOperation[]): string {
       ? "Real time does not order them, because a request without a response may take effect at any time."
       : "All of them overlap in time.";
   }
-  const told = pairs.map(([first, second], place) =>
+  const clauses = pairs.map(([first, second], place) =>
     place === 0 ? `${first} ended before ${second} began` : `${first} before ${second}`,
   );
-  return told.length === 0 ? "" : `${told.join(", ")}.`;
+  return clauses.length === 0 ? "" : `${clauses.join(", ")}.`;
 }
 
 function whyOf(
   { kind, order, states, moreStates }: DeadEnd,
   letters: ReadonlyMap<number, string>,
-  byIndex: ReadonlyMap<number, PairedOperation>,
+  named: readonly PairedOperation[],
   isPreceded: boolean,
 ): string {
   const index = order.at(-1) ?? -1;
@@ -135,7 +130,7 @@ function whyOf(
     return `${letter} is possible only if a write took effect twice, or a failed write took effect`;
   }
   const before = order.at(-2);
-  const operation = byIndex.get(index);
+  const operation = named.find((one) => one.index === index);
   const needs = operation === undefined ? "is not possible" : needOf(operation);
   if (before === undefined && isPreceded)
     return `${letter} ${needs}, but no order reaches that state`;

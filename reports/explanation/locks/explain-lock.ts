@@ -1,11 +1,17 @@
 import type { PairedOperation } from "../../operations/operation.ts";
 import { formatKey, formatValue } from "../../wording/describe.ts";
-import { type Case, type Finding, isBefore, momentOf, nodeOf, outcomeOf, who } from "../finding.ts";
-
-type Told = Omit<Finding, "culprit">;
+import {
+  type Case,
+  type Explanation,
+  isBefore,
+  momentOf,
+  nodeOf,
+  outcomeOf,
+  who,
+} from "../finding.ts";
 
 /** Explains anomalies of locks, with or without fencing tokens. */
-export function explainLock(one: Case): Told | null {
+export function explainLock(one: Case): Explanation | null {
   const token = tokenOf(one.culprit);
   if (token !== null) return explainToken(one, token);
   const { culprit } = one;
@@ -20,7 +26,7 @@ export function explainLock(one: Case): Told | null {
   };
 }
 
-function twoHolders({ culprit, others, lookup }: Case, place: string): Told | null {
+function twoHolders({ culprit, others, lookup }: Case, place: string): Explanation | null {
   const granted = others.filter(({ f, outcome }) => f === "acquire" && outcome === "ok");
   /** The releases that had been called by the time of the grant. */
   const releasesOf = (holder: PairedOperation): readonly PairedOperation[] =>
@@ -53,14 +59,12 @@ function twoHolders({ culprit, others, lookup }: Case, place: string): Told | nu
   };
 }
 
-function notItsOwn({ culprit, others }: Case, place: string): Told {
+function notItsOwn({ culprit, others }: Case, place: string): Explanation {
   const rival =
-    others
-      .filter(
-        ({ f, outcome, process }) =>
-          f === "acquire" && outcome === "ok" && process !== culprit.process,
-      )
-      .at(-1) ?? null;
+    others.findLast(
+      ({ f, outcome, process }) =>
+        f === "acquire" && outcome === "ok" && process !== culprit.process,
+    ) ?? null;
   const holder =
     rival === null
       ? "the client did not hold the lock"
@@ -80,7 +84,7 @@ export function tokenOf({ f, input, output }: PairedOperation): number | null {
 }
 
 /** Explains an older token that follows a newer token. */
-function explainToken({ culprit, others }: Case, token: number): Told | null {
+function explainToken({ culprit, others }: Case, token: number): Explanation | null {
   const newer = others.filter(
     (other) =>
       other.outcome === "ok" &&

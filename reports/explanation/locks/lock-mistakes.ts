@@ -14,7 +14,7 @@ import {
 } from "./lock-changes.ts";
 
 /** The mistaken client, the real holder of the lock, and who was granted or refused the lock afterwards. */
-type Told = Pick<Finding, "text" | "culprit" | "rival" | "source"> & {
+type Mistaken = Pick<Finding, "text" | "culprit" | "rival" | "source"> & {
   readonly mistake: LockMistake;
 };
 
@@ -38,13 +38,13 @@ export function withMistake(finding: Finding, lookup: Lookup, copies: Copies | u
     sent: (operation) => requestsOf(operation, copies),
     operations: lookup.onKey(culprit.key),
   };
-  const told =
+  const found =
     ignoredToken(finding, proof) ??
     tookRefusal(culprit, rival, proof) ??
     tookRefusal(rival, culprit, proof) ??
     wrongRelease(finding, proof) ??
     deniedAcquire(culprit, proof);
-  return told === null ? finding : { ...finding, ...told };
+  return found === null ? finding : { ...finding, ...found };
 }
 
 /** Detects a false grant: the client reported success although its last request was rejected. */
@@ -52,7 +52,7 @@ function tookRefusal(
   acquire: PairedOperation | null,
   other: PairedOperation | null,
   { changes, sent }: Proof,
-): Told | null {
+): Mistaken | null {
   if (acquire?.f !== "acquire" || acquire.outcome !== "ok") return null;
   const copy = sent(acquire).at(-1);
   if (copy?.request.f !== "put" || copy.outcome !== "refused") return null;
@@ -61,19 +61,19 @@ function tookRefusal(
   if (faster === undefined || faster.index === acquire.index) return null;
   const claim = `${who(acquire)} treated the response ${copy.answer} from ${copy.to} at ${formatMoment(copy.back)} as a grant of the lock ${formatKey(acquire.key ?? "")}`;
   const holder = changes.get(copy.request.versionAfter ?? -1);
-  const told = {
+  const found = {
     culprit: acquire,
     mistake: { kind: "took-refusal", copy, heldSince: null },
   } as const;
   if (holder === undefined || holder.isFree) {
     const next = other === null ? "" : `; ${who(other)} was granted it at ${momentOf(other)}`;
-    return { ...told, text: `${claim}, but its put had no effect${next}`, rival: other };
+    return { ...found, text: `${claim}, but its put had no effect${next}`, rival: other };
   }
   return {
-    ...told,
+    ...found,
     text: `${claim}, but ${heldBy(holder, copy.back)}`,
     rival: holder.operation,
-    mistake: { ...told.mistake, heldSince: changedAt(holder) },
+    mistake: { ...found.mistake, heldSince: changedAt(holder) },
   };
 }
 
@@ -81,7 +81,7 @@ function tookRefusal(
  * Finds the last release that freed another client's lock, or that freed its own but was reported as failed. It is either
  * between the two grants or the culprit itself.
  */
-function wrongRelease({ culprit, rival }: Finding, proof: Proof): Told | null {
+function wrongRelease({ culprit, rival }: Finding, proof: Proof): Mistaken | null {
   const { changes, sent, operations } = proof;
   const versions = [...changes.values()]
     .filter(({ operation: { index } }) => index === culprit?.index || index === rival?.index)
@@ -104,14 +104,14 @@ function wrongRelease({ culprit, rival }: Finding, proof: Proof): Told | null {
   );
   const then =
     next == null ? "" : `; ${who(next)} was then granted it at ${momentOf(next, operation)}`;
-  const told = {
+  const found = {
     culprit: operation,
     rival: holder.operation,
     ...(next == null ? {} : { source: next }),
   };
   if (!isOthers(release, holder)) {
     return {
-      ...told,
+      ...found,
       text: `${failed(operation)}, but its put, sent at ${formatMoment(copy.sent)}, had freed the lock${then}`,
       mistake: { kind: "denied-own", copy, heldSince: null },
     };
@@ -130,7 +130,7 @@ function wrongRelease({ culprit, rival }: Finding, proof: Proof): Told | null {
   }
   const seen = sent(operation).find(({ request }) => request.value === holder.copy.request.value);
   return {
-    ...told,
+    ...found,
     text: `${who(operation)}'s release freed the lock ${formatKey(operation.key ?? "")} at ${formatMoment(at)}, but ${heldBy(holder, at)}${then}`,
     mistake: { kind: "freed-others", copy: seen ?? copy, heldSince: changedAt(holder) },
   };
@@ -141,10 +141,10 @@ function isOthers(release: LockChange, holder: LockChange): boolean {
 }
 
 /** For a rejected acquire, finds the acquire that held the lock at the time but was itself reported as failed. */
-function deniedAcquire(refused: PairedOperation, { changes, sent }: Proof): Told | null {
+function deniedAcquire(refused: PairedOperation, { changes, sent }: Proof): Mistaken | null {
   if (refused.f !== "acquire" || refused.outcome !== "fail") return null;
-  const look = sent(refused).findLast(({ request }) => request.f === "get" && !isFree(request));
-  const holder = changes.get(look?.request.versionAfter ?? -1);
+  const read = sent(refused).findLast(({ request }) => request.f === "get" && !isFree(request));
+  const holder = changes.get(read?.request.versionAfter ?? -1);
   if (holder === undefined || holder.isFree || holder.operation.outcome !== "fail") return null;
   const { operation, copy } = holder;
   const isItself = operation.index === refused.index;
@@ -158,7 +158,7 @@ function deniedAcquire(refused: PairedOperation, { changes, sent }: Proof): Told
 }
 
 /** For a write that was accepted with an older token, detects that its client had read the newer token. */
-function ignoredToken({ text, culprit, rival }: Finding, { sent }: Proof): Told | null {
+function ignoredToken({ text, culprit, rival }: Finding, { sent }: Proof): Mistaken | null {
   if (culprit?.f !== "write") return null;
   const own = tokenOf(culprit);
   const copy = sent(culprit).findLast(

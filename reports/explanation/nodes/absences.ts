@@ -1,6 +1,6 @@
 import type { TimeWindow } from "../../nodes/anomaly-windows.ts";
-import { type FaultBand, heldDuring, type NodeEffect } from "../../nodes/fault-bands.ts";
-import { duringBand, type NearFault } from "./nearest-fault.ts";
+import type { FaultBand, NodeEffect } from "../../nodes/fault-bands.ts";
+import { duringBand, type HeldEffect, heldEffects, type NearFault } from "./nearest-fault.ts";
 
 const gone: ReadonlySet<NodeEffect["state"]> = new Set([
   "down",
@@ -19,32 +19,25 @@ export type Absence = NearFault & { readonly clause: string };
 
 /** Returns at most three outages of nodes in a time range, longest first. */
 export function absences(bands: readonly FaultBand[], { from, to }: TimeWindow): Absence[] {
-  const found = bands
-    .filter(({ effective }) => effective !== false)
-    .flatMap((band) => band.touched.map((effect) => ({ band, effect })))
-    .filter(({ effect }) => gone.has(effect.state))
-    .map(({ band, effect }) => ({ band, effect, held: heldDuring(band, effect) }));
-  const overlapOf = ({ held }: Gone): number => Math.min(held.to, to) - Math.max(held.from, from);
+  const found = heldEffects(bands).filter(({ effect }) => gone.has(effect.state));
+  const overlapOf = ({ held }: HeldEffect): number =>
+    Math.min(held.to, to) - Math.max(held.from, from);
   return together(found.filter((one) => overlapOf(one) > 0))
     .sort((a, b) => overlapOf(b) - overlapOf(a))
     .slice(0, absencesMax)
     .map(({ band, effect, nodes, held }) => {
       const isOne = nodes.length === 1;
-      const told = isOne ? effect : { ...effect, from: held.from, to: held.to };
+      const shared = isOne ? effect : { ...effect, from: held.from, to: held.to };
       const did = isOne ? effect.clause : effect.clause.replace(/^was /, "were ");
-      return { band, effect, clause: `${nodes.join(", ")} ${did} ${duringBand(band, told)}` };
+      return { band, effect, clause: `${nodes.join(", ")} ${did} ${duringBand(band, shared)}` };
     });
 }
 
-type Gone = {
-  readonly band: FaultBand;
-  readonly effect: NodeEffect;
-  readonly held: TimeWindow;
-};
-
 /** Groups the nodes that one fault affected in the same way, with the period in which it affected all of them. */
-function together(found: readonly Gone[]): (Gone & { readonly nodes: readonly string[] })[] {
-  const groups: (Gone & { readonly nodes: readonly string[] })[] = [];
+function together(
+  found: readonly HeldEffect[],
+): (HeldEffect & { readonly nodes: readonly string[] })[] {
+  const groups: (HeldEffect & { readonly nodes: readonly string[] })[] = [];
   for (const one of found) {
     const place = groups.findIndex((group) => isAlike(group, one));
     const group = groups[place];
@@ -58,7 +51,7 @@ function together(found: readonly Gone[]): (Gone & { readonly nodes: readonly st
   return groups;
 }
 
-function isAlike(one: Gone, other: Gone): boolean {
+function isAlike(one: HeldEffect, other: HeldEffect): boolean {
   const isNear = (a: number, b: number): boolean => a === b || Math.abs(a - b) < alikeNs;
   return (
     one.band === other.band &&

@@ -41,20 +41,15 @@ function nearIn({ stats }: CheckerResult): NearViolation[] {
     if (typeof one?.time !== "number" || !Array.isArray(one.nodes)) return [];
     const brokenBy = recordOf(one.record);
     const { time, nodes, expected, observed, detail, term, index } = one;
-    const told = {
+    return {
       kind: "broken-invariant",
       related: [],
-      time,
-      nodes,
-      expected,
-      observed,
+      ...{ time, nodes, expected, observed },
       ...(detail !== undefined && { detail }),
-    } as const;
-    const place = {
-      ...(term === undefined ? {} : { term }),
-      ...(index === undefined ? {} : { index }),
-    };
-    return [{ ...told, ...place, ...(brokenBy === null ? {} : { brokenBy }) } as NearViolation];
+      ...(term !== undefined && { term }),
+      ...(index !== undefined && { index }),
+      ...(brokenBy !== null && { brokenBy }),
+    } as NearViolation;
   });
 }
 
@@ -80,11 +75,11 @@ const digests: ReadonlySet<string> = new Set(["hash", "hashes"]);
 export function recordClause({ brokenBy, observed = "" }: InsideAnomaly): string {
   if (brokenBy === undefined) return inPast(observed);
   const { node, at, kind, fields } = brokenBy;
-  const told = fields
+  const summary = fields
     .filter(({ name }) => !digests.has(name))
     .map(({ text }) => text)
     .join(", ");
-  return `${node} recorded at ${formatMoment(at, 6)}: ${kind}, ${truncated(told, recordMax)}`;
+  return `${node} recorded at ${formatMoment(at, 6)}: ${kind}, ${truncated(summary, recordMax)}`;
 }
 
 /** Whether a check examined what the nodes recorded instead of what clients saw. */
@@ -93,10 +88,8 @@ export function isInside(check: CheckerResult): boolean {
 }
 
 /** `at 8.52 s, n1 started in term 0, but had term 2 on disk`. */
-export function insideClaim({
-  observed = "a Raft invariant was violated",
-  time = 0,
-}: Anomaly): string {
+export function insideClaim(anomaly: Anomaly): string {
+  const { observed = "a Raft invariant was violated", time = 0 } = anomaly;
   return `at ${formatMoment(time)}, ${inPast(observed)}`;
 }
 

@@ -5,6 +5,7 @@ import { formatValue, truncated } from "../../wording/describe.ts";
 import type { AnomalyClass } from "../anomaly-classes.ts";
 import { detailOf } from "../anomaly-detail.ts";
 import type { Piece } from "../core/comparison.ts";
+import type { Traces } from "./serving-role.ts";
 
 /** A trace record that led up to an invariant violation, or a fault among those records. */
 export type ContextRecord = Omit<TraceRecord, "fields"> & {
@@ -14,7 +15,7 @@ export type ContextRecord = Omit<TraceRecord, "fields"> & {
   readonly isAgainst: boolean;
 };
 
-type Told = {
+type Shown = {
   readonly class: AnomalyClass;
   readonly rule: object | null;
   readonly story?: object | null;
@@ -22,12 +23,12 @@ type Told = {
 };
 
 /** Whether the rule and the summary already explain the violation, so that the expected value can be omitted. */
-export function isToldByRule({ rule, records, story = null }: Omit<Told, "class">): boolean {
+export function isToldByRule({ rule, records, story = null }: Omit<Shown, "class">): boolean {
   return (records.length > 0 || story !== null) && rule !== null;
 }
 
 /** Describes the records before an anomaly in one sentence without a period. */
-export function aboutRecords({ class: kind, records }: Pick<Told, "class" | "records">): string {
+export function aboutRecords({ class: kind, records }: Pick<Shown, "class" | "records">): string {
   return `Trace records and faults before the anomaly. ${endOf(kind, records)}`;
 }
 
@@ -47,6 +48,13 @@ export type TraceRecord = {
   readonly text: string;
   /** The same summary, field by field. */
   readonly fields: readonly Field[];
+};
+
+type Sources = {
+  readonly bands: readonly FaultBand[];
+  readonly traces: Traces;
+  /** All trace lines around the anomalies. */
+  readonly lines?: Traces;
 };
 
 /** `text` is the displayed form: `votedFor none`. */
@@ -101,7 +109,10 @@ export function recordOf(observed: unknown, withHashes: boolean = false): TraceR
   if (typeof node !== "string" || typeof timeNs !== "number" || typeof kind !== "string") {
     return null;
   }
-  return recordWith({ at: timeNs, node, kind }, told(withHashes ? { ...others, hashes } : others));
+  return recordWith(
+    { at: timeNs, node, kind },
+    shownFields(withHashes ? { ...others, hashes } : others),
+  );
 }
 
 /**
@@ -112,16 +123,7 @@ export function recordOf(observed: unknown, withHashes: boolean = false): TraceR
 export function recordsUpTo(
   check: CheckerResult,
   anomaly: Anomaly,
-  {
-    bands,
-    traces,
-    lines = {},
-  }: {
-    readonly bands: readonly FaultBand[];
-    readonly traces: Readonly<Record<string, readonly TraceLine[]>>;
-    /** All trace lines around the anomalies. */
-    readonly lines?: Readonly<Record<string, readonly TraceLine[]>>;
-  },
+  { bands, traces, lines = {} }: Sources,
 ): ContextRecord[] {
   if (check.anomalies[0] !== anomaly) return [];
   const { nodes = [], time = 0 } = anomaly;
@@ -138,22 +140,19 @@ export function recordsUpTo(
   if (last === undefined) return [];
   const from = Math.min(...records.map(({ at }) => at));
   const faults = faultRecords(nodes, { from, to: last.at }, bands);
-  return marked([...[...records.slice(0, -1), ...faults].sort((a, b) => a.at - b.at), last]);
+  const earlier = [...records.slice(0, -1), ...faults].sort((a, b) => a.at - b.at);
+  return marked(earlier, last);
 }
 
 /** Marks the most recent record that the last record contradicts, and the conflicting fields of both. */
-function marked(records: readonly TraceRecord[]): ContextRecord[] {
-  const last = records.at(-1);
-  const earlier = records.slice(0, -1).reverse();
-  const against = earlier.find(
-    (record) => last !== undefined && contradiction(record, last).length > 0,
-  );
-  const names = last === undefined || against === undefined ? [] : contradiction(against, last);
-  return records.map((record) => {
-    const { fields, ...told } = record;
+function marked(earlier: readonly TraceRecord[], last: TraceRecord): ContextRecord[] {
+  const against = earlier.findLast((record) => contradiction(record, last).length > 0);
+  const names = against === undefined ? [] : contradiction(against, last);
+  return [...earlier, last].map((record) => {
+    const { fields, ...rest } = record;
     const isOne = record === last || record === against;
     return {
-      ...told,
+      ...rest,
       isAgainst: record === against,
       pieces: fields.map(({ name, text }) => ({
         text,
@@ -165,7 +164,8 @@ function marked(records: readonly TraceRecord[]): ContextRecord[] {
 
 /** The names of the fields that conflict between an earlier record and the last record. */
 function contradiction(earlier: TraceRecord, last: TraceRecord): string[] {
-  const [was, is] = [earlier, last].map(valuesIn) as [Values, Values];
+  const was = valuesIn(earlier);
+  const is = valuesIn(last);
   const isSameNode = earlier.node === last.node && earlier.kind !== "fault";
   const isOtherVote =
     is.has("votedFor") && was.has("votedFor") && is.get("votedFor") !== was.get("votedFor");
@@ -175,11 +175,8 @@ function contradiction(earlier: TraceRecord, last: TraceRecord): string[] {
     return ["commitIndex", "index"];
   }
   const isRestored = isSameNode && last.kind === "start" && earlier.kind === "snapshot";
-  if (
-    isRestored &&
-    was.get("index") === is.get("snapshotIndex") &&
-    was.get("hash") !== is.get("hash")
-  ) {
+  const isSameIndex = was.get("index") === is.get("snapshotIndex");
+  if (isRestored && isSameIndex && was.get("hash") !== is.get("hash")) {
     return ["index", "snapshotIndex", "hash"];
   }
   const isOfIt = isSameNode && last.kind === "exit" && earlier.kind === "snapshot";
@@ -192,9 +189,7 @@ function contradiction(earlier: TraceRecord, last: TraceRecord): string[] {
   return isSameTerm && lead && earlier.node !== last.node ? ["term", "role"] : [];
 }
 
-type Values = ReadonlyMap<string, string>;
-
-function valuesIn({ fields }: TraceRecord): Values {
+function valuesIn({ fields }: TraceRecord): ReadonlyMap<string, string> {
   return new Map(fields.map(({ name, value }) => [name, value]));
 }
 
@@ -230,7 +225,7 @@ function turnsBefore(
   return [
     ...turning.filter(({ kind, mono }) => turns.has(kind) && mono <= time).slice(-turnsMax),
     ...(isOther ? [last] : []),
-  ].map(({ kind, mono, hash, ...rest }) => recordWith({ at: mono, node, kind }, told(rest)));
+  ].map(({ kind, mono, hash, ...rest }) => recordWith({ at: mono, node, kind }, shownFields(rest)));
 }
 
 const faultsMax = 6;
@@ -253,15 +248,15 @@ function faultRecords(
   const shown = [...new Set([...near, ...down.slice(-1)])];
   const records = shown.flatMap((band) => {
     const on = band.touched.filter(({ node }) => nodes.includes(node));
-    const told = (at: number, node: string, what: string): TraceRecord =>
+    const fault = (at: number, node: string, what: string): TraceRecord =>
       recordWith({ at, node, kind: "fault" }, [
         { name: "", value: "", text: `${band.label}: ${what}` },
       ]);
     return [
       ...on.map(({ node, clause, from = band.from }) =>
-        told(from, node, clause.replace(/^(?:was|had) /, "")),
+        fault(from, node, clause.replace(/^(?:was|had) /, "")),
       ),
-      told(band.to, [...new Set(on.map(({ node }) => node))].join(", "), "over"),
+      fault(band.to, [...new Set(on.map(({ node }) => node))].join(", "), "over"),
     ].filter(({ at }) => at <= to);
   });
   return records.sort((a, b) => a.at - b.at).slice(-faultsMax);
@@ -281,7 +276,7 @@ function isNoise(name: string, value: unknown): boolean {
   return (name === "tornBytes" && value === 0) || (name === "count" && value === 1);
 }
 
-function told(record: Readonly<Record<string, unknown>>): Field[] {
+function shownFields(record: Readonly<Record<string, unknown>>): Field[] {
   const fields = Object.entries(record).filter(
     // A null vote is informative, but an unknown leader is not.
     ([name, value]) =>

@@ -3,7 +3,15 @@ import type { TimeWindow } from "../../nodes/anomaly-windows.ts";
 import type { PairedOperation } from "../../operations/operation.ts";
 import { formatMoment } from "../../wording/describe.ts";
 import { inWords } from "../explain-any.ts";
-import { type Case, endOf, type Finding, type Lookup, named, outcomeOf } from "../finding.ts";
+import {
+  type Case,
+  type Explanation,
+  endOf,
+  type Finding,
+  type Lookup,
+  named,
+  outcomeOf,
+} from "../finding.ts";
 import { joinClauses } from "../join-clauses.ts";
 import { ruleOf } from "../rules.ts";
 import type { Explained, RunFacts } from "../run-facts.ts";
@@ -12,7 +20,7 @@ import { insideClause } from "./broken-invariant.ts";
 import { deposalOf, ruleOfStuck } from "./stuck-rule.ts";
 
 /** Explains a cluster that did not recover: when it stalled, and the first operation that waited for it. */
-export function explainStuck({ anomaly, culprit, lookup }: Case): Omit<Finding, "culprit"> | null {
+export function explainStuck({ anomaly, culprit, lookup }: Case): Explanation | null {
   if (anomaly.kind !== "stuck" || anomaly.observed === undefined) return null;
   const since = formatMoment(anomaly.since ?? culprit.call);
   const waited = `the next request, ${named(culprit)}, ${outcomeOf(culprit)}`;
@@ -55,14 +63,8 @@ export function tellStuck(finding: Finding, anomaly: Anomaly, facts: RunFacts): 
       ? ruleOfStuck(anomaly, dueDuring(anomaly, culprit, lookup), facts)
       : ruleOf(finding, null, facts);
   const at = deposal === null ? {} : { at: deposal.at };
-  return {
-    ...finding,
-    sentence: joinClauses(clauses),
-    rule,
-    serving: null,
-    fault: away[0] ?? null,
-    ...at,
-  };
+  const fault = away[0] ?? null;
+  return { ...finding, sentence: joinClauses(clauses), rule, serving: null, fault, ...at };
 }
 
 /** The period in which the cluster had to serve requests and did not. */

@@ -18,6 +18,22 @@ export type NearFault = {
   readonly effect: NodeEffect | null;
 };
 
+/** A fault's effect on one node, and how long it lasted. */
+export type HeldEffect = {
+  readonly band: FaultBand;
+  readonly effect: NodeEffect;
+  readonly held: TimeWindow;
+};
+
+/** The effects of all faults except those that a probe showed to be ineffective. */
+export function heldEffects(bands: readonly FaultBand[]): HeldEffect[] {
+  return bands
+    .filter(({ effective }) => effective !== false)
+    .flatMap((band) =>
+      band.touched.map((effect) => ({ band, effect, held: heldDuring(band, effect) })),
+    );
+}
+
 /** The most severe fault on any of `nodes`, or failing that a fault on other nodes. */
 export function faultNear(
   nodes: readonly string[],
@@ -26,12 +42,9 @@ export function faultNear(
   bands: readonly FaultBand[],
 ): NearFault | null {
   const isNear = (held: TimeWindow): boolean => held.from <= until && held.to >= from - afterNs;
-  const active = bands.filter(({ effective }) => effective !== false);
-  const found = active
-    .flatMap((band) =>
-      band.touched.map((effect) => ({ band, effect, held: heldDuring(band, effect) })),
-    )
-    .filter(({ effect, held }) => nodes.includes(effect.node) && isNear(held));
+  const found = heldEffects(bands).filter(
+    ({ effect, held }) => nodes.includes(effect.node) && isNear(held),
+  );
   // Among equally severe faults, prefer one that a probe confirmed, then the latest to start.
   const isUnseen = ({ band }: NearFault) => Number(band.effective !== true);
   const [best] = found.sort(
@@ -39,7 +52,7 @@ export function faultNear(
       rankOf(a.effect) - rankOf(b.effect) || isUnseen(a) - isUnseen(b) || b.held.from - a.held.from,
   );
   if (best !== undefined) return { band: best.band, effect: best.effect };
-  const other = active.findLast(isNear);
+  const other = bands.findLast((band) => band.effective !== false && isNear(band));
   return other === undefined ? null : { band: other, effect: null };
 }
 

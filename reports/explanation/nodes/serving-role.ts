@@ -37,9 +37,9 @@ export function servingOf(
   until: number,
 ): Serving | null {
   const turns = turnsOf(traces[node] ?? []);
-  const asked = turns.findLast(({ at }) => at <= from);
-  if (asked === undefined) return null;
-  const meanwhile = [asked, ...turns.filter(({ at }) => at > from && at <= until)];
+  const atCall = turns.findLast(({ at }) => at <= from);
+  if (atCall === undefined) return null;
+  const meanwhile = [atCall, ...turns.filter(({ at }) => at > from && at <= until)];
   const last = servedAs(meanwhile);
   if (last === null) return null;
   const before = turns.slice(0, turns.indexOf(last) + 1);
@@ -88,15 +88,10 @@ function ownCommit(lines: readonly TraceLine[], leads: number, since: number): n
 
 /** The earliest sign of the highest-term leader with a term above `above` that led before `at`. */
 function highestLeader(traces: Traces, at: number, above: number): Serving["successor"] {
-  let highest: Serving["successor"] = null;
-  for (const [node, lines] of Object.entries(traces)) {
-    for (const led of leadersIn(node, lines)) {
-      if (led.since > at || led.term <= above) continue;
-      const isEarlier = led.term === highest?.term && led.since < highest.since;
-      if (highest === null || led.term > highest.term || isEarlier) highest = led;
-    }
-  }
-  return highest;
+  const later = Object.entries(traces)
+    .flatMap(([node, lines]) => leadersIn(node, lines))
+    .filter(({ since, term }) => since <= at && term > above);
+  return later.sort((a, b) => b.term - a.term || a.since - b.since)[0] ?? null;
 }
 
 /** The leaders that a node's trace shows: itself, and those that it followed, whose own traces may be missing. */

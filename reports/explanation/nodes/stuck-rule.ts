@@ -4,7 +4,7 @@ import { type FaultBand, heldDuring } from "../../nodes/fault-bands.ts";
 import type { TraceLine } from "../../result.ts";
 import { formatMoment, plural } from "../../wording/describe.ts";
 import { detailOf } from "../anomaly-detail.ts";
-import type { Rule } from "../rules.ts";
+import { likely, type Rule } from "../rules.ts";
 import { absences } from "./absences.ts";
 import type { Traces } from "./serving-role.ts";
 
@@ -34,11 +34,10 @@ export function ruleOfStuck(
 function ruleOfSplitVotes(lines: readonly NodeLine[], due: TimeWindow): Rule | null {
   const split = splitVotes(lines, due);
   if (split < oftenMin) return null;
-  return {
-    certainty: "likely",
-    text: "election timeouts are randomized to prevent repeated split votes (Raft paper §5.2)",
-    because: `several nodes were candidates in ${plural(split, "term")} ${during(due)}, and none won`,
-  };
+  return likely(
+    "election timeouts are randomized to prevent repeated split votes (Raft paper §5.2)",
+    `several nodes were candidates in ${plural(split, "term")} ${during(due)}, and none won`,
+  );
 }
 
 /** Detects leaders that sent nothing to reachable followers while another node was unable to respond. */
@@ -50,18 +49,17 @@ function ruleOfHeldUp(
   // A node that returned at the start of the period blocked nobody.
   const absent = absences(bands, { ...due, from: due.from + afterNs });
   const others = away ?? absent.map(({ clause }) => clause).join(", ");
-  const lapses = lapsesOf(lines, due, bands);
-  const unheard = unheardLeaders(lines, due, bands);
+  const lapses = lapsesOf(lines, due.from, bands);
+  const unheard = unheardLeaders(lines, due.from, bands);
   if (Math.max(lapses, unheard) < oftenMin || others === "") return null;
   const silent =
     lapses < unheard
       ? `${plural(unheard, "leader")} won an election ${during(due)} but reached no follower`
       : `followers lost contact with their leader ${plural(lapses, "time")} ${during(due)} and regained it in the same term`;
-  return {
-    certainty: "likely",
-    text: "a leader sends to all followers in parallel and retries, so an unavailable follower does not delay the others (Raft paper §5.1, §5.3)",
-    because: `${silent}, while ${others}`,
-  };
+  return likely(
+    "a leader sends to all followers in parallel and retries, so an unavailable follower does not delay the others (Raft paper §5.1, §5.3)",
+    `${silent}, while ${others}`,
+  );
 }
 
 function during({ from, to }: TimeWindow): string {
@@ -73,11 +71,10 @@ function during({ from, to }: TimeWindow): string {
 function ruleOfDeposal(anomaly: Anomaly, traces: Traces): Rule | null {
   const deposal = deposalOf(anomaly, traces);
   if (deposal === null || !deposal.isByOutsider) return null;
-  return {
-    certainty: "likely",
-    text: "a partitioned node must not depose a working leader, which requires pre-vote and leader stickiness (Ongaro's thesis §4.2.3, §9.6)",
-    because: deposal.clause,
-  };
+  return likely(
+    "a partitioned node must not depose a working leader, which requires pre-vote and leader stickiness (Ongaro's thesis §4.2.3, §9.6)",
+    deposal.clause,
+  );
 }
 
 /** Who ran against a reachable leader and made it step down, and when. Null if no trace shows it. */
@@ -119,11 +116,7 @@ function splitVotes(lines: readonly NodeLine[], { from }: TimeWindow): number {
  * Counts how often a follower lost its leader and regained it in the same term, with no fault on either node. Each time, the
  * leader was still leading but had sent nothing.
  */
-function lapsesOf(
-  lines: readonly NodeLine[],
-  { from }: TimeWindow,
-  bands: readonly FaultBand[],
-): number {
+function lapsesOf(lines: readonly NodeLine[], from: number, bands: readonly FaultBand[]): number {
   const heard = new Map<string, NodeLine>();
   let lapses = 0;
   for (const line of lines) {
@@ -140,7 +133,7 @@ function lapsesOf(
 /** Counts election winners, which a majority could reach, that nobody heard from although no fault affected them. */
 function unheardLeaders(
   lines: readonly NodeLine[],
-  { from }: TimeWindow,
+  from: number,
   bands: readonly FaultBand[],
 ): number {
   const heard = new Set(

@@ -1,12 +1,12 @@
 import type { Anomaly } from "porcupine-ts";
-import { type FaultBand, heldDuring } from "../../nodes/fault-bands.ts";
+import type { FaultBand } from "../../nodes/fault-bands.ts";
 import { detailOf } from "../anomaly-detail.ts";
 import type { Finding } from "../finding.ts";
 import { joinClauses } from "../join-clauses.ts";
-import type { Rule } from "../rules.ts";
+import { likely, type Rule } from "../rules.ts";
 import type { Explained, RunFacts } from "../run-facts.ts";
 import { promiseOf, recordClause, ruleOfInvariant } from "./broken-invariant.ts";
-import { duringBand, faultNear, type NearFault } from "./nearest-fault.ts";
+import { duringBand, faultNear, heldEffects, type NearFault } from "./nearest-fault.ts";
 
 /** Invariants that a node violates by losing state across a restart. */
 const restartPromises: ReadonlySet<string> = new Set(["durability", "term-monotone"]);
@@ -21,7 +21,7 @@ export function tellInside(finding: Finding, anomaly: Anomaly, facts: RunFacts):
   const text = ruleOfInvariant(anomaly);
   const rule: Rule | null =
     text === null ? null : { certainty: "proven", text, because: recordClause(anomaly) };
-  return told(finding, fault, rule);
+  return explained(finding, fault, rule);
 }
 
 /** Describes an unexpected exit and the earlier faults on that node. */
@@ -30,14 +30,13 @@ export function tellExit(finding: Finding, anomaly: Anomaly, facts: RunFacts): E
   const fault = lastDown(nodes, time, facts.bands) ?? faultAt(nodes, time, facts.bands);
   const detail = detailOf(anomaly);
   const [node = "the node"] = nodes;
-  if (detail?.kind !== "exit") return told(finding, fault, null);
+  if (detail?.kind !== "exit") return explained(finding, fault, null);
   const { gap, isCorrupt } = detail;
   const because = `${node} could not recover from its files when it restarted`;
-  const likely = (text: string): Rule => ({ certainty: "likely", text, because });
   if (gap === undefined) {
     const whole =
       "a node must write its persistent state to disk completely before it responds (Raft paper, figure 2)";
-    return told(finding, fault, isCorrupt ? likely(whole) : null);
+    return explained(finding, fault, isCorrupt ? likely(whole, because) : null);
   }
   const point = fault?.band.kind === "crash-point" ? (fault.band.shape ?? null) : null;
   const crashed = point === null ? "" : `, which had crashed ${point}`;
@@ -45,10 +44,10 @@ export function tellExit(finding: Finding, anomaly: Anomaly, facts: RunFacts): E
   const text = `${lost}; ${finding.text}`;
   const order =
     "a node discards log entries only after the snapshot that replaces them is on disk (Raft paper §7)";
-  return told({ ...finding, text }, fault, likely(order));
+  return explained({ ...finding, text }, fault, likely(order, because));
 }
 
-function told(finding: Finding, fault: NearFault | null, rule: Rule | null): Explained {
+function explained(finding: Finding, fault: NearFault | null, rule: Rule | null): Explained {
   const broken = rule?.certainty === "proven" ? "violated rule" : "likely violated rule";
   const clauses = [
     finding.text,
@@ -85,13 +84,8 @@ export function lastDown(
   time: number,
   bands: readonly FaultBand[],
 ): NearFault | null {
-  const found = bands
-    .filter(({ effective }) => effective !== false)
-    .flatMap((band) =>
-      band.touched
-        .filter(({ node, state }) => state === "down" && nodes.includes(node))
-        .map((effect) => ({ band, effect, held: heldDuring(band, effect) })),
-    )
+  const found = heldEffects(bands)
+    .filter(({ effect }) => effect.state === "down" && nodes.includes(effect.node))
     .filter(({ held }) => held.from <= time && held.to >= time - startedNs)
     .sort((a, b) => a.held.from - b.held.from)
     .at(-1);

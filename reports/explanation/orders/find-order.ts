@@ -79,9 +79,9 @@ function linesOf(operations: readonly PairedOperation[]): Line[] {
     const value = input === undefined || input === null ? {} : { value: input };
     const invoke = { ...common, ...value, type: "invoke" as const, time: call };
     if (end === null) return [invoke];
-    const told = output === undefined ? {} : { value: output };
+    const result = output === undefined ? {} : { value: output };
     const why = error === null ? {} : { error };
-    return [invoke, { ...common, ...told, ...why, type: outcome, time: end }];
+    return [invoke, { ...common, ...result, ...why, type: outcome, time: end }];
   });
   const answered = new Set(
     lines.flatMap(({ type, time, process }) => (type === "invoke" ? [] : [`${time} ${process}`])),

@@ -2,8 +2,8 @@ import type { PairedOperation } from "../../operations/operation.ts";
 import { formatKey, formatTook, formatValue, isRead } from "../../wording/describe.ts";
 import {
   type Case,
+  type Explanation,
   endOf,
-  type Finding,
   fromNode,
   isBefore,
   momentOf,
@@ -23,10 +23,8 @@ import {
   versionMade,
 } from "./versions.ts";
 
-type Told = Omit<Finding, "culprit">;
-
 /** Two puts were acknowledged for one version. */
-export function rivalPut(one: Case, version: number): Told | null {
+export function rivalPut(one: Case, version: number): Explanation | null {
   const { culprit, others } = one;
   const rival = others.find(
     (other) => !isRead(other) && other.outcome === "ok" && versionKnown(other) === version + 1,
@@ -52,14 +50,14 @@ export function acceptedTwice(
   one: Case,
   puts: readonly [PairedOperation, PairedOperation],
   version: number,
-): Pick<Told, "class" | "text"> {
+): Pick<Explanation, "class" | "text"> {
   const [first, second] = puts
     .map((put) => asAcknowledged(put, one.copies))
     .sort((a, b) => endOf(a) - endOf(b)) as [PairedOperation, PairedOperation];
   const isBeyond = (put: PairedOperation): boolean => (versionMade(put, one) ?? 0) > version + 1;
   if (isBeyond(second)) return staleWrite(one, second, first);
   if (isBeyond(first)) return staleWrite(one, first, second);
-  const told = (put: PairedOperation, other: PairedOperation, was: string): string =>
+  const describePut = (put: PairedOperation, other: PairedOperation, was: string): string =>
     `${who(put)}'s put of ${formatValue(valueKnown(put))}${was} at ${momentOf(put, other)}`;
   const overlap = overlapOf(first, second);
   if (overlap === 0) {
@@ -68,18 +66,16 @@ export function acceptedTwice(
       class: "lost-write",
       text:
         `${nodeOf(second)} acknowledged ${who(second)}'s put ${formatKey(second.key ?? "it")} = ${formatValue(valueKnown(second))} as version ` +
-        `${version + 1} at ${momentOf(second, first)}, but ${told(first, second, " had been acknowledged as that version")}`,
+        `${version + 1} at ${momentOf(second, first)}, but ${describePut(first, second, " had been acknowledged as that version")}`,
     };
   }
-  const aim =
-    version === 0
-      ? `create ${formatKey(second.key ?? "the key")}`
-      : `replace version ${version} of ${formatKey(second.key ?? "the key")}`;
+  const key = formatKey(second.key ?? "the key");
+  const aim = version === 0 ? `create ${key}` : `replace version ${version} of ${key}`;
   return {
     class: "duplicate-version",
     text:
       `${nodeOf(second)} accepted two puts that both ${aim}, in calls that overlapped by ${formatTook(overlap)}; ` +
-      `${told(first, second, " was acknowledged")} and ${told(second, first, "")}`,
+      `${describePut(first, second, " was acknowledged")} and ${describePut(second, first, "")}`,
   };
 }
 
@@ -91,7 +87,7 @@ export function staleWrite(
   one: Case,
   put: PairedOperation,
   other: PairedOperation,
-): Pick<Told, "class" | "text"> {
+): Pick<Explanation, "class" | "text"> {
   const condition = versionKnown(put) - 1;
   const asked = condition === 0 ? "an absent key" : `version ${condition}`;
   const claim = `${who(put)}'s put ${formatKey(put.key ?? "it")} = ${formatValue(valueKnown(put))} required ${asked}, but ${nodeOf(put)} accepted it`;
@@ -106,7 +102,7 @@ export function staleWrite(
 }
 
 /** Detects that a later version, or another value for the put's new version, was known before the put was sent. */
-export function overtakenPut(one: Case, version: number): Told | null {
+export function overtakenPut(one: Case, version: number): Explanation | null {
   const { culprit, others } = one;
   const claim = (rival: PairedOperation): string =>
     `${nodeOf(culprit)} acknowledged ${named(culprit)} at ${momentOf(culprit, rival)}`;
@@ -115,11 +111,8 @@ export function overtakenPut(one: Case, version: number): Told | null {
     const made = versionMade(culprit, one);
     const isStale = made === null ? !areApart(newer, culprit) : made > version + 1;
     if (isStale) return { ...staleWrite(one, culprit, newer), rival: newer };
-    return {
-      class: "lost-write",
-      text: `${claim(newer)}, but ${knownOf(newer, culprit)}`,
-      rival: newer,
-    };
+    const text = `${claim(newer)}, but ${knownOf(newer, culprit)}`;
+    return { class: "lost-write", text, rival: newer };
   }
   const reader = others.find(
     (other) =>

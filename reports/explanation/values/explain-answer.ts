@@ -2,9 +2,8 @@ import type { AnsweredCopy } from "porcupine-ts";
 import type { PairedOperation } from "../../operations/operation.ts";
 import { asVersioned, isRead } from "../../wording/describe.ts";
 import { detailOf } from "../anomaly-detail.ts";
-import { type Case, type Finding, fromNode, momentOf, named, who } from "../finding.ts";
-
-type Told = Omit<Finding, "culprit">;
+import { type Case, type Explanation, fromNode, momentOf, named, who } from "../finding.ts";
+import { isSame } from "./versions.ts";
 
 /** What a request's attempts show, keyed by what the client must or must not report. */
 const clauses = {
@@ -16,25 +15,22 @@ const clauses = {
 } as const;
 
 /** Explains a client report that the responses to its attempts do not support. */
-export function explainAnswer({ anomaly, culprit, lookup }: Case): Told | null {
+export function explainAnswer({ anomaly, culprit, lookup }: Case): Explanation | null {
   const detail = detailOf(anomaly);
   if (detail?.kind !== "answer") return null;
   const clause = clauses[detail.due];
   const copies = [...new Set(detail.copies.map(inWords))];
   const answers = copies.length === 0 ? "" : ` (${copies.join(", ")})`;
-  const written = JSON.stringify(asVersioned(culprit.input)?.value ?? culprit.input);
+  const written = asVersioned(culprit.input)?.value ?? culprit.input;
   // Look for proof: a read of the value that the client reported as rejected.
-  const reader =
-    culprit.outcome !== "fail" || culprit.key === null
-      ? undefined
-      : lookup
-          .onKey(culprit.key)
-          .find(
-            (read) =>
-              isRead(read) &&
-              read.outcome === "ok" &&
-              JSON.stringify(asVersioned(read.output)?.value ?? read.output) === written,
-          );
+  const candidates =
+    culprit.outcome === "fail" && culprit.key !== null ? lookup.onKey(culprit.key) : [];
+  const reader = candidates.find(
+    (read) =>
+      isRead(read) &&
+      read.outcome === "ok" &&
+      isSame(asVersioned(read.output)?.value ?? read.output, written),
+  );
   const proof =
     reader === undefined
       ? ""

@@ -2,8 +2,8 @@ import type { PairedOperation } from "../../operations/operation.ts";
 import { formatKey, formatValue, isRead, plural } from "../../wording/describe.ts";
 import {
   type Case,
+  type Explanation,
   endOf,
-  type Finding,
   failureOf,
   fromNode,
   isBefore,
@@ -11,14 +11,13 @@ import {
   outcomeOf,
   who,
 } from "../finding.ts";
-
-type Told = Omit<Finding, "culprit">;
+import { areApart } from "./versions.ts";
 
 /** The functions that add an element to a list or a set. */
 const adds: ReadonlySet<string> = new Set(["append", "add"]);
 
 /** Explains what a read of an append-only list contradicts. */
-export function explainList(one: Case): Told | null {
+export function explainList(one: Case): Explanation | null {
   const list = listOf(one.culprit);
   if (list === null) return null;
   return twice(one, list) ?? unheardOf(one, list) ?? missing(one, list) ?? otherOrder(one, list);
@@ -48,7 +47,7 @@ function appendsOf({ culprit, lookup }: Case): readonly PairedOperation[] {
   return lookup.onKey(culprit.key).filter(({ f, call }) => adds.has(f) && call < endOf(culprit));
 }
 
-function twice(one: Case, list: readonly string[]): Told | null {
+function twice(one: Case, list: readonly string[]): Explanation | null {
   const { culprit } = one;
   const places = new Map<string, number[]>();
   for (const [place, element] of list.entries()) {
@@ -78,7 +77,7 @@ function twice(one: Case, list: readonly string[]): Told | null {
   };
 }
 
-function unheardOf(one: Case, list: readonly string[]): Told | null {
+function unheardOf(one: Case, list: readonly string[]): Explanation | null {
   const { culprit, lookup } = one;
   if (one.anomaly.kind !== "phantom" && one.anomaly.kind !== "unordered") return null;
   const appends = appendsOf(one);
@@ -102,7 +101,7 @@ function unheardOf(one: Case, list: readonly string[]): Told | null {
 }
 
 /** Finds a missing element that was known before the read was called. */
-function missing(one: Case, list: readonly string[]): Told | null {
+function missing(one: Case, list: readonly string[]): Explanation | null {
   const { culprit, others, lookup } = one;
   const before = others.filter((other) => isBefore(other, culprit) && other.outcome === "ok");
   const rival = before.find((other) => lacking(other, list) !== null);
@@ -120,15 +119,12 @@ function missing(one: Case, list: readonly string[]): Told | null {
     return { ...lost(culprit, rival, element), class: later ? "stale-read" : "lost-write" };
   const known = `${isOwn ? "the same client" : who(rival)} had already read it${fromNode(rival)} at ${momentOf(rival, culprit)}`;
   const kind = isOwn ? "non-monotonic-read" : later ? "stale-read" : "lost-write";
-  return {
-    class: kind,
-    text: `${readOf(culprit, rival)} lacks ${shown(element)}, but ${known}`,
-    rival,
-  };
+  const claim = `${readOf(culprit, rival)} lacks ${shown(element)}`;
+  return { class: kind, text: `${claim}, but ${known}`, rival };
 }
 
 /** The acknowledgement of a write matters more to a store's operator than later reads of it. */
-function lost(culprit: PairedOperation, source: PairedOperation, element: string): Told {
+function lost(culprit: PairedOperation, source: PairedOperation, element: string): Explanation {
   return {
     class: "lost-write",
     text:
@@ -144,16 +140,15 @@ function lacking(operation: PairedOperation, list: readonly string[]): string | 
 }
 
 /** Finds two reads with different elements at the same position. */
-function otherOrder({ culprit, others }: Case, list: readonly string[]): Told | null {
+function otherOrder({ culprit, others }: Case, list: readonly string[]): Explanation | null {
   for (const rival of others) {
     const known = listOf(rival);
     if (known === null) continue;
     const place = known.findIndex((element, at) => at < list.length && element !== list[at]);
     if (place < 0) continue;
-    const isApart = rival.node !== null && culprit.node !== null && rival.node !== culprit.node;
     const had = isBefore(rival, culprit) ? "had read" : "read";
     return {
-      class: isApart ? "split-brain" : "lost-write",
+      class: areApart(rival, culprit) ? "split-brain" : "lost-write",
       text:
         `${readOf(culprit, rival)} has ${shown(list[place] ?? "null")} at position ${place + 1}, but ${who(rival)} ${had} ` +
         `${shown(known[place] ?? "null")} there${fromNode(rival)} at ${momentOf(rival, culprit)}`,

@@ -3,7 +3,7 @@ import { versionStated } from "../../operations/request-copies.ts";
 import { asVersioned, formatMoment, formatValue, isRead } from "../../wording/describe.ts";
 import {
   type Case,
-  type Finding,
+  type Explanation,
   failureOf,
   fromNode,
   isBefore,
@@ -26,14 +26,12 @@ import {
   versionKnown,
 } from "./versions.ts";
 
-type Told = Omit<Finding, "culprit">;
-
 /** Explains what a get or a conditional put of a versioned value contradicts. */
-export function explainVersions(one: Case): Told | null {
+export function explainVersions(one: Case): Explanation | null {
   const { culprit } = one;
   if (isRead(culprit)) {
-    const seen = versionSeen(culprit);
-    if (seen === null) return null;
+    const seen = culprit.outcome === "fail" ? 0 : asVersioned(culprit.output)?.version;
+    if (seen === undefined) return null;
     return otherValue(one) ?? phantom(one, seen) ?? staleRead(one, seen) ?? movedOn(one, seen);
   }
   const version = asVersioned(culprit.input)?.version;
@@ -43,13 +41,8 @@ export function explainVersions(one: Case): Told | null {
   return refusedPut(one, version);
 }
 
-function versionSeen(read: PairedOperation): number | null {
-  if (read.outcome === "fail") return 0;
-  return asVersioned(read.output)?.version ?? null;
-}
-
 /** Another client saw a different value for the same version. */
-function otherValue(one: Case): Told | null {
+function otherValue(one: Case): Explanation | null {
   const { culprit, others } = one;
   const version = versionKnown(culprit);
   if (version < 1) return null;
@@ -60,20 +53,15 @@ function otherValue(one: Case): Told | null {
   if (rival === undefined) return null;
   const value = formatValue(valueKnown(rival));
   const had = isBefore(rival, culprit) ? "had" : "also";
-  const told = isRead(rival)
+  const conflict = isRead(rival)
     ? `${who(rival)} ${had} read ${value} as that version${fromNode(rival)} at ${momentOf(rival, culprit)}`
     : `${who(rival)}'s put ${had === "had" ? "had written" : "wrote"} ${value} as that version, acknowledged by ${nodeOf(rival)} at ${momentOf(rival, culprit)}`;
   const writer = writerOf(one, version);
   const source = writer === undefined ? {} : { source: writer };
   if (writer?.outcome === "fail") return refusedValue(culprit, writer, rival);
-  if (areApart(rival, culprit)) {
-    return {
-      class: "split-brain",
-      text: `${readClaim(culprit, rival)}, but ${told}`,
-      rival,
-      ...source,
-    };
-  }
+  const contradiction = `${readClaim(culprit, rival)}, but ${conflict}`;
+  if (areApart(rival, culprit))
+    return { class: "split-brain", text: contradiction, rival, ...source };
   const foreign = writer === undefined ? phantom(one, version) : null;
   if (foreign !== null) return foreign;
   if (writer?.outcome === "ok" && !isRead(rival) && !areApart(rival, writer)) {
@@ -85,12 +73,7 @@ function otherValue(one: Case): Told | null {
     writer === undefined || isRead(rival)
       ? ""
       : `; ${formatValue(valueKnown(writer))} comes from ${who(writer)}'s put, also at version ${version - 1}, which ${outcomeOf(writer, culprit)}`;
-  return {
-    class: "duplicate-version",
-    text: `${readClaim(culprit, rival)}, but ${told}${origin}`,
-    rival,
-    ...source,
-  };
+  return { class: "duplicate-version", text: contradiction + origin, rival, ...source };
 }
 
 /** The value that was read had been rejected. That is more informative than the conflict over its version. */
@@ -98,7 +81,7 @@ function refusedValue(
   culprit: PairedOperation,
   writer: PairedOperation,
   rival: PairedOperation,
-): Told {
+): Explanation {
   const value = formatValue(valueKnown(rival));
   const other = isRead(rival)
     ? `${who(rival)} read ${value} as that version${fromNode(rival)}`
@@ -127,7 +110,7 @@ function writerOf({ culprit, lookup }: Case, version: number): PairedOperation |
 }
 
 /** No put can have written the value that was read. */
-function phantom(one: Case, version: number): Told | null {
+function phantom(one: Case, version: number): Explanation | null {
   const { culprit, lookup, anomaly } = one;
   const value = valueKnown(culprit);
   const isNothing = version < 1 && (value ?? null) === null;
@@ -182,17 +165,14 @@ function tornRead({ culprit, lookup }: Case, own: number, seen: number): string 
   return `${formatValue(value)} was version ${own}, and version ${seen} was ${formatValue(valueKnown(next))}`;
 }
 
-function staleRead(one: Case, version: number): Told | null {
+function staleRead(one: Case, version: number): Explanation | null {
   const { culprit } = one;
   const rival = newerThan(one, version);
   if (rival === undefined) return null;
   const isOwn = isSameClientsRead(rival, culprit);
   const kind = isOwn ? "non-monotonic-read" : isLost(rival, one) ? "lost-write" : "stale-read";
-  return {
-    class: kind,
-    text: `${readClaim(culprit, rival)}, but ${knownOf(rival, culprit)}`,
-    rival,
-  };
+  const text = `${readClaim(culprit, rival)}, but ${knownOf(rival, culprit)}`;
+  return { class: kind, text, rival };
 }
 
 /** Whether an acknowledged put's version was created again with another value, or no later read of the key saw the put. */
@@ -207,23 +187,22 @@ function isLost(rival: PairedOperation, { culprit, lookup }: Case): boolean {
   );
   if (isMadeAnew) return true;
   if (known.some((other) => versionKnown(other) >= version)) return false;
-  return known.filter((other) => isBefore(rival, other)).length >= looksMin;
+  return known.filter((other) => isBefore(rival, other)).length >= responsesMin;
 }
 
 /** This many responses must agree that the write is gone, because one may come from a lagging node. */
-const looksMin = 3;
+const responsesMin = 3;
 
 /** An earlier put at this version ended with an error that means that the key had left that version. */
-function movedOn(one: Case, version: number): Told | null {
+function movedOn(one: Case, version: number): Explanation | null {
   const { culprit, others } = one;
-  const ended = others.filter(
+  const rival = others.findLast(
     (other) =>
       !isRead(other) &&
       isBefore(other, culprit) &&
       asVersioned(other.input)?.version === version &&
       (other.error === "ErrVersion" || other.error === "ErrMaybe"),
   );
-  const rival = ended.at(-1);
   if (rival === undefined) return null;
   const why =
     rival.error === "ErrVersion"
@@ -237,7 +216,7 @@ function movedOn(one: Case, version: number): Told | null {
 }
 
 /** Explains `ErrNoKey` for a key that others had already seen. */
-function deniedKey(one: Case): Told | null {
+function deniedKey(one: Case): Explanation | null {
   const { culprit } = one;
   const rival = newerThan(one, 0);
   if (rival === undefined) return null;
@@ -246,11 +225,11 @@ function deniedKey(one: Case): Told | null {
 }
 
 /** Explains `ErrVersion` while the key had the version that the put requested. */
-function refusedPut(one: Case, version: number): Told | null {
+function refusedPut(one: Case, version: number): Explanation | null {
   const { culprit, others, lookup } = one;
-  const maker = others
-    .filter((other) => isBefore(other, culprit) && versionKnown(other) === version)
-    .at(-1);
+  const maker = others.findLast(
+    (other) => isBefore(other, culprit) && versionKnown(other) === version,
+  );
   if (maker === undefined || culprit.key === null) return null;
   const end = culprit.return ?? Infinity;
   const replaced = lookup

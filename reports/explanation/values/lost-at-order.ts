@@ -1,7 +1,7 @@
 import type { FaultBand } from "../../nodes/fault-bands.ts";
 import { formatMoment } from "../../wording/describe.ts";
 import { endOf, type Finding } from "../finding.ts";
-import type { NearFault } from "../nodes/nearest-fault.ts";
+import { duringBand, type NearFault } from "../nodes/nearest-fault.ts";
 
 /** The last admin command, such as a promotion, between a write and the read that lacks it. */
 export function lostAtOrder(
@@ -17,8 +17,8 @@ export function lostAtOrder(
 }
 
 /** `partition halves was active from 9.2 s to 12.3 s`. An admin command has no duration. */
-export function activeClause(band: FaultBand, during: string): string {
-  if (band.kind !== "order") return `${band.label} was active ${during}`;
+export function activeClause(band: FaultBand): string {
+  if (band.kind !== "order") return `${band.label} was active ${duringBand(band)}`;
   const nodes = band.targets.join(" and ");
   return `${nodes} had received the admin command ${band.shape} at ${formatMoment(band.from, 1)}`;
 }

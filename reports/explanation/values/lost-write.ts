@@ -1,4 +1,4 @@
-import { asVersioned, describeState, formatTook, isRead } from "../../wording/describe.ts";
+import { describeState, formatTook, isRead } from "../../wording/describe.ts";
 import {
   endOf,
   type Finding,
@@ -10,6 +10,7 @@ import {
   who,
 } from "../finding.ts";
 import { type Serving, servingOf, type Traces } from "../nodes/serving-role.ts";
+import { isSame, valueKnown } from "./versions.ts";
 
 /** After leading for this long, a leader is assumed to know the current state. */
 const settledNs = 2e9;
@@ -28,10 +29,10 @@ export function withLoss(finding: Finding, lookup: Lookup, traces: Traces): Find
   if (then == null || now == null || !isSettled(now, culprit.call) || now.term <= then.term) {
     return finding;
   }
-  const value = JSON.stringify(asVersioned(rival.input)?.value);
+  const value = valueKnown(rival);
   const isSeen = lookup
     .onKey(culprit.key ?? "")
-    .some((read) => isRead(read) && read.call > culprit.call && valueRead(read) === value);
+    .some((read) => isRead(read) && read.call > culprit.call && isSame(valueKnown(read), value));
   if (value === undefined || isSeen) return finding;
   const later = formatTook(endOf(culprit) - endOf(rival));
   return {
@@ -46,8 +47,4 @@ export function withLoss(finding: Finding, lookup: Lookup, traces: Traces): Find
 function isSettled({ role, since, successor, committedAt }: Serving, at: number): boolean {
   const isLeader = role === "leader" && successor === null;
   return isLeader && at - since >= settledNs && committedAt !== null && committedAt <= at;
-}
-
-function valueRead({ output }: { readonly output: unknown }): string | undefined {
-  return JSON.stringify(asVersioned(output)?.value);
 }

@@ -19,15 +19,12 @@ export function copiesClause(
   { class: kind, culprit, rival }: Finding,
   copies: Copies | undefined,
 ): string {
-  if (kind === "duplicate") return copiesOfOne(rival, copiesOf(rival, copies));
+  if (kind === "duplicate") return copiesOfOne(copiesOf(rival, copies));
   if (kind === "wrong-error") return decisive(culprit, copiesOf(culprit, copies));
   if (kind !== "stale-write") return "";
-  return refusedFirst(copiesOf(stalePut({ culprit, rival }), copies));
-}
-
-/** The put of a stale write. The other operation may be a read that revealed it. */
-function stalePut({ culprit, rival }: Pick<Finding, "culprit" | "rival">) {
-  return culprit !== null && isRead(culprit) ? rival : culprit;
+  // The culprit may be a read that revealed the stale write.
+  const put = culprit !== null && isRead(culprit) ? rival : culprit;
+  return refusedFirst(copiesOf(put, copies));
 }
 
 /** Describes the version rejections that a put received before one of its attempts was accepted anyway. */
@@ -41,17 +38,17 @@ function refusedFirst(copies: readonly Copy[]): string {
 }
 
 /** Describes the attempts that may have been executed. A long list keeps its start and its last attempt. */
-function copiesOfOne(operation: PairedOperation | null, copies: readonly Copy[]): string {
+function copiesOfOne(copies: readonly Copy[]): string {
   const possible = copies.filter(({ outcome }) => outcome !== "refused");
-  if (operation === null || possible.length < 2) return "";
+  if (possible.length < 2) return "";
   const shown = [...possible.slice(0, copiesMax - 1), ...possible.slice(copiesMax - 1).slice(-1)];
-  const told = shown.map(
+  const attempts = shown.map(
     ({ to, sent, outcome }) =>
       `to ${to} at ${formatMoment(sent)} (${outcome === "done" ? "acknowledged" : "no response"})`,
   );
   const left = possible.length - shown.length;
   const more = left === 0 ? "" : ` and ${left} more`;
-  return `the request had been sent ${told.join(", ")}${more}`;
+  return `the request had been sent ${attempts.join(", ")}${more}`;
 }
 
 /** A retried operation, represented by its first attempt that may have been executed. */
@@ -60,8 +57,7 @@ export function executable(
   copies: Copies | undefined,
 ): PairedOperation | null {
   const first = copiesOf(operation, copies).find(({ outcome }) => outcome !== "refused");
-  if (operation === null || first === undefined) return null;
-  return { ...operation, node: first.to, call: first.sent, return: first.back };
+  return operation === null || first === undefined ? null : asAttempt(operation, first);
 }
 
 /** An acknowledged operation, starting from when its acknowledged attempt was sent. */
@@ -70,8 +66,12 @@ export function asAcknowledged(
   copies: Copies | undefined,
 ): PairedOperation {
   const copy = copiesOf(operation, copies).find(({ outcome }) => outcome === "done");
-  if (copy === undefined) return operation;
-  return { ...operation, node: copy.to, call: copy.sent, return: copy.back };
+  return copy === undefined ? operation : asAttempt(operation, copy);
+}
+
+/** An operation with the node and the times of one of its attempts. */
+export function asAttempt(operation: PairedOperation, { to, sent, back }: Copy): PairedOperation {
+  return { ...operation, node: to, call: sent, return: back };
 }
 
 /** The first attempt that contradicts the client's report. Undefined for an operation of several requests. */
