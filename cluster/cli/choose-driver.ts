@@ -15,6 +15,11 @@ import { simDriver } from "../simulator/driver/driver.ts";
 
 export const driverNames = ["auto", "docker", "process", "sim"] as const;
 
+export const driverFlag = [
+  "--driver <name>",
+  "docker, process, sim, or auto, which uses Docker if it is available and local processes otherwise",
+] as const;
+
 /**
  * Chooses the driver. `auto` uses Docker if it is available and otherwise local processes, and prints the choice and the
  * reason. Throws a `ClusterError` if the requested driver cannot work here.
@@ -27,28 +32,26 @@ export async function chooseDriver(
   checkDriverName(choice, options);
   if (choice === "sim") return simDriver();
   if (choice === "process") return requireProcessDriver();
-  const isDockerOnly = options.image !== undefined || options.base !== undefined;
   const docker = await loadDockerDriver(options);
   const reason = await docker.unavailable();
-  if (choice === "auto") {
-    if (reason !== null && isDockerOnly) {
-      throw new InputError(`--image and --base need Docker, but ${reason}`);
-    }
-    const driver = reason === null ? docker : await requireProcessDriver(reason);
-    if (reason === null) note("using the docker driver, because Docker is available");
-    else
-      note(
-        `using the process driver: ${reason}. Nodes run as local processes, and proxies inject the network faults.`,
-      );
-    return driver;
+  if (reason === null) {
+    if (choice === "auto") note("using the docker driver, because Docker is available");
+    return docker;
   }
-  if (reason !== null) {
-    throw new ClusterError(
-      "E_DOCKER_UNAVAILABLE",
-      `--driver docker needs Docker: ${reason}. Start Docker, or use --driver process.`,
-    );
+  if (choice === "docker") {
+    const message = `--driver docker needs Docker: ${reason}. Start Docker, or use --driver process.`;
+    throw new ClusterError("E_DOCKER_UNAVAILABLE", message);
   }
-  return docker;
+  if (hasImage(options)) throw new InputError(`--image and --base need Docker, but ${reason}`);
+  const driver = await requireProcessDriver(reason);
+  note(
+    `using the process driver: ${reason}. Nodes run as local processes, and proxies inject the network faults.`,
+  );
+  return driver;
+}
+
+function hasImage({ image, base }: ImageChoice): boolean {
+  return image !== undefined || base !== undefined;
 }
 
 /** `noDocker` is the reason why Docker was not chosen. Throws where local processes cannot be nodes. */
@@ -68,8 +71,7 @@ export function checkDriverName(choice: string, options: ImageChoice): void {
   if (!driverNames.some((name) => name === choice)) {
     throw new InputError(`--driver takes ${driverNames.join(", ")}, got ${choice}`);
   }
-  const isDockerOnly = options.image !== undefined || options.base !== undefined;
-  if (isDockerOnly && (choice === "process" || choice === "sim")) {
+  if (hasImage(options) && (choice === "process" || choice === "sim")) {
     throw new InputError("--image and --base are for --driver docker only");
   }
 }
@@ -77,9 +79,9 @@ export function checkDriverName(choice: string, options: ImageChoice): void {
 /** The driver for an existing cluster, which its system file locates. Throws an `InputError` for flags about booting. */
 export async function driverOfRunning(
   { name, running }: { readonly name: string; readonly running: RunningCluster },
-  { driver, image, base }: ImageChoice & { readonly driver: string },
+  flags: ImageChoice & { readonly driver: string },
 ): Promise<Driver> {
-  if (driver !== "auto" || image !== undefined || base !== undefined) {
+  if (flags.driver !== "auto" || hasImage(flags)) {
     throw new InputError(`${name} is an existing cluster. Remove --driver, --image and --base.`);
   }
   return (await import("../drivers/running/running-driver.ts")).runningDriver(running);
@@ -87,12 +89,8 @@ export async function driverOfRunning(
 
 /** A driver for planning runs that other machines execute, whether or not it works on this machine. */
 export async function driverElsewhere(name: DriverName): Promise<Driver> {
-  const { capabilities } =
-    name === "sim"
-      ? simDriver()
-      : name === "process"
-        ? await loadProcessDriver()
-        : await loadDockerDriver();
+  const load = name === "process" ? loadProcessDriver : loadDockerDriver;
+  const { capabilities } = name === "sim" ? simDriver() : await load();
   return {
     ...{ name, capabilities, unavailable: async () => null },
     boot: () => Promise.reject(new Error("other machines execute the runs of this campaign")),

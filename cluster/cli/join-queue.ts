@@ -25,9 +25,9 @@ export type CampaignQueue = {
   close(): void;
 };
 
-type Asked = QueuedRun["flags"] & { readonly driver: string };
+type QueueFlags = QueuedRun["flags"] & { readonly driver: string };
 
-type Playing = {
+type QueueContext = {
   readonly campaign: Campaign;
   readonly registries: WithSystems;
   readonly onNote: (line: string) => void;
@@ -39,19 +39,19 @@ type Playing = {
  */
 export async function joinQueue(
   url: string,
-  { driver: asked, image, base, skipUnsupported = false }: Asked,
-  { campaign, registries, onNote }: Playing,
+  { driver: requested, image, base, skipUnsupported = false }: QueueFlags,
+  { campaign, registries, onNote }: QueueContext,
 ): Promise<CampaignQueue> {
   const flags = {
     ...(image !== undefined && { image }),
     ...(base !== undefined && { base }),
     skipUnsupported,
   };
-  checkDriverName(asked, flags);
+  checkDriverName(requested, flags);
   const redis = await openRedis(url, onNote);
   try {
     const systemOf = await sendSystems(redis, campaign, registries);
-    const name = await driverOfWorkers(redis, asked, onNote);
+    const name = await driverOfWorkers(redis, requested, onNote);
     const command = workerCommand(redis, name);
     return {
       driver: await driverElsewhere(name),
@@ -69,11 +69,11 @@ export async function joinQueue(
 
 async function driverOfWorkers(
   redis: Redis,
-  asked: string,
+  requested: string,
   onNote: (line: string) => void,
 ): Promise<DriverName> {
-  const driver = asked === "auto" ? null : (asked as DriverName);
-  for (let isTold = false; ; await sleep(1000)) {
+  const driver = requested === "auto" ? null : (requested as DriverName);
+  for (let isWarned = false; ; await sleep(1000)) {
     const peers = await findPeers(redis.client);
     rejectOtherVersions(redis, peers, "workers");
     if (driver !== null || peers === null) return driver ?? "docker";
@@ -83,8 +83,8 @@ async function driverOfWorkers(
     );
     if (found !== undefined) return found;
     const command = workerCommand(redis, "docker");
-    if (!isTold) onNote(whyNoWorker(peers, { driver, command }) ?? "");
-    isTold = true;
+    if (!isWarned) onNote(whyNoWorker(peers, { driver, command }) ?? "");
+    isWarned = true;
   }
 }
 

@@ -66,9 +66,7 @@ export async function run(workload: string, options: RunOptions = {}): Promise<R
   if (trust !== true)
     await reviewRun(workload, { warn: (text) => process.emitWarning(visible(text)) });
   const never = new AbortController().signal;
-  const request = await prepareRun(workload, flags, {
-    ...{ soft: signal ?? never, hard: never },
-    ...{ onProgress, onNote: onProgress },
-  });
+  const watcher = { soft: signal ?? never, hard: never, onProgress, onNote: onProgress };
+  const request = await prepareRun(workload, flags, watcher);
   return (await playRun(request, flags)).outcome;
 }

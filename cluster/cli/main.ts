@@ -53,17 +53,15 @@ export async function runArguments(args: readonly string[]): Promise<void> {
   try {
     await program.parseAsync(args, { from: "user" });
   } catch (error) {
-    await fail(error);
+    process.exitCode = await fail(error);
   }
 }
 
-async function fail(error: unknown): Promise<void> {
-  if (error instanceof CommanderError) {
-    // Commander has printed its message; help and version are no errors.
-    process.exitCode = error.exitCode === 0 ? 0 : exitCodes.badInput;
-    return;
-  }
+/** Prints the error, and returns its exit code. */
+async function fail(error: unknown): Promise<number> {
+  // Commander has printed its message; help and version are no errors.
+  if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : exitCodes.badInput;
   const { errorExitCode, formatError } = await import("./terminal/errors.ts");
   process.stderr.write(`${formatError(error)}\n`);
-  process.exitCode = errorExitCode(error);
+  return errorExitCode(error);
 }

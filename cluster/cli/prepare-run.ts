@@ -35,7 +35,7 @@ export async function prepareRun(
   typed: RunFlags,
   { soft, hard, onProgress, onNote }: RunWatcher,
 ): Promise<RunRequest> {
-  const { file, text, registries, flags, isWritten } = await readPlayed(name, typed, onNote);
+  const { file, text, registries, flags, isWritten } = await readWorkload(name, typed, onNote);
   const overrides = overridesOf(flags);
   const onWarning = isWritten ? onNote : () => undefined;
   const isSimulated = flags.driver === "sim";
@@ -76,17 +76,13 @@ function warnOnce(onNote: RunWatcher["onNote"]): RunRequest["onViolation"] {
 }
 
 /** Reads the workload of a file, a system file or an earlier run. `isWritten`: the user wrote it, and gets its warnings. */
-async function readPlayed(name: string, flags: RunFlags, onNote: RunWatcher["onNote"]) {
+async function readWorkload(name: string, flags: RunFlags, onNote: RunWatcher["onNote"]) {
   const loaded = await withScheduleFile(await loadRegistries(), flags.nemesis);
-  const isFile = /\.ya?ml$/.test(flags.subject ?? "");
+  const { subject = "" } = flags;
+  const isFile = /\.ya?ml$/.test(subject);
   if (isStoredRun(name)) {
     if (isFile) {
-      const other = typedCommand(
-        "run",
-        join(name, "workload.yaml"),
-        "--subject",
-        flags.subject ?? "",
-      );
+      const other = typedCommand("run", join(name, "workload.yaml"), "--subject", subject);
       throw new InputError(
         `${name} is a stored run, which includes its system. To run its workload on another system: ${other}`,
       );
@@ -96,7 +92,7 @@ async function readPlayed(name: string, flags: RunFlags, onNote: RunWatcher["onN
     return { ...stored, flags: { ...stored.flags, ...flags, driver }, isWritten: false };
   }
   const named = await readNamed(name, "workloads");
-  const known = isFile ? addSystem(flags.subject ?? "", loaded).registries : loaded;
+  const known = isFile ? addSystem(subject, loaded).registries : loaded;
   const { text, registries } = withSystem(named, known, onNote);
   return { file: named.file, text, registries, flags, isWritten: text === named.text };
 }
@@ -126,12 +122,7 @@ function folderOf({ run, driver }: RunPlan): string {
   return driver.name === "sim" ? `${run}-${timestamp(new Date())}` : run;
 }
 
-function overridesOf(flags: RunFlags): Overrides {
-  const { subject, nemesis, duration } = flags;
-  return {
-    ...(subject === undefined ? {} : { subject }),
-    ...(nemesis === undefined ? {} : { nemesis }),
-    ...(duration === undefined ? {} : { duration }),
-    ...(flags.nodes === undefined ? {} : { nodes: parseInteger("--nodes", flags.nodes, 1, 99) }),
-  };
+function overridesOf({ subject, nemesis, duration, nodes }: RunFlags): Overrides {
+  const count = nodes === undefined ? {} : { nodes: parseInteger("--nodes", nodes, 1, 99) };
+  return { subject, nemesis, duration, ...count };
 }

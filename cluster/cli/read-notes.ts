@@ -26,8 +26,8 @@ export async function readNotes(flags: {
   readonly baseline?: string;
 }): Promise<{ readonly notes: Notes; readonly baseline: Notes }> {
   const store = flags.out === undefined ? runsFolder() : dirname(resolve(flags.out));
-  const beside = relative(".", join(dirname(resolve(store)), notesFile));
-  const notes = existsSync(beside) ? await read(beside) : {};
+  const file = relative(".", join(dirname(resolve(store)), notesFile));
+  const notes = existsSync(file) ? await read(file) : {};
   const baseline = flags.baseline === undefined ? {} : await read(flags.baseline);
   return { notes: { ...notes, ...baseline }, baseline };
 }

@@ -39,19 +39,16 @@ export function awaitHealth(
   const { env, withinMs } = options;
   const deadlineNs = env.clock.now() + withinMs * 1e6;
 
-  function look(): void {
+  function poll(): void {
     probeAll(options, (probes) => {
-      if (isHealthy(probes)) {
-        done(null);
-        return;
-      }
+      if (isHealthy(probes)) return done(null);
       const isLate = env.clock.now() > deadlineNs || probes.some(isFinal);
       const reason = options.giveUp() ?? (isLate ? unhealthy(options, probes) : null);
       if (reason !== null) done(reason);
-      else env.clock.setTimer(options.isOurs === false ? pollOthersMs : pollMs, look);
+      else env.clock.setTimer(options.isOurs === false ? pollOthersMs : pollMs, poll);
     });
   }
-  look();
+  poll();
 }
 
 /**
@@ -105,8 +102,8 @@ function isOfMachine({ isEnvironment }: ProcessExit): boolean {
 }
 
 function exitedAtStart({ node, reason, lastLines }: ProcessExit): ClusterError {
-  const said = lastLines.length === 0 ? "" : `. Its last log line: ${lastLines.at(-1)}`;
-  const message = `${node} failed to start, or the host killed it during startup: ${reason}${said}`;
+  const text = lastLines.length === 0 ? "" : `. Its last log line: ${lastLines.at(-1)}`;
+  const message = `${node} failed to start, or the host killed it during startup: ${reason}${text}`;
   return new ClusterError("E_NODE_EXITED", message, { node });
 }
 
@@ -120,14 +117,10 @@ export function probeStatus(
 
 /** Probes each node once. The results are in the order of `nodes`. */
 export function probeAll(
-  {
-    nodes,
-    subject,
-    env,
-    probeMs = probeTimeoutMs,
-  }: Pick<HealthOptions, "nodes" | "subject" | "env" | "probeMs">,
+  options: Pick<HealthOptions, "nodes" | "subject" | "env" | "probeMs">,
   done: (probes: readonly StatusProbe[]) => void,
 ): void {
+  const { nodes, subject, env, probeMs = probeTimeoutMs } = options;
   collect<NodeName, StatusProbe>(
     nodes,
     (node, next) => subject.status(env, node, probeMs, (probe) => next(null, probe)),
@@ -138,12 +131,8 @@ export function probeAll(
 /** True if all nodes respond and, if they report roles, one is the leader. */
 function isHealthy(probes: readonly StatusProbe[]): boolean {
   const roles = probes.flatMap((probe) => (probe.kind === "answers" ? [probe.status.role] : []));
-  return (
-    roles.length === probes.length &&
-    (roles.includes("leader") ||
-      roles.includes("single") ||
-      roles.every((role) => role === undefined))
-  );
+  const hasLeader = roles.includes("leader") || roles.includes("single");
+  return roles.length === probes.length && (hasLeader || roles.every((role) => role === undefined));
 }
 
 function unhealthy(
@@ -151,17 +140,15 @@ function unhealthy(
   probes: readonly StatusProbe[],
 ): ClusterError {
   const seen = nodes.map((node, at) => `${node} ${describe(probes[at])}`);
-  const remedy = isOurs === false ? remedyOf(probes) + limitsOf(probes, withinMs, probeMs) : "";
+  const hasAdvice = isOurs === false && !probes.some(isFinal);
+  const remedy = hasAdvice ? remedyOf(probes) + limitsOf(probes, withinMs, probeMs) : "";
   const place = probes
     .map((probe) => (probe.kind === "answers" ? undefined : probe.place))
     .find(Boolean);
   const within = probes.some(isFinal) ? "" : ` within ${durationText(withinMs)}`;
   const message = `the cluster did not become healthy${within}. All nodes must respond and one must be the leader, but ${seen.join(", ")}${remedy}`;
-  return new ClusterError(
-    "E_NODE_UNHEALTHY",
-    place === undefined ? message : `${place}: ${message}`,
-    { waitedMs: withinMs },
-  );
+  const located = place === undefined ? message : `${place}: ${message}`;
+  return new ClusterError("E_NODE_UNHEALTHY", located, { waitedMs: withinMs });
 }
 
 function isFinal(probe: StatusProbe): boolean {
@@ -170,7 +157,6 @@ function isFinal(probe: StatusProbe): boolean {
 
 /** Suggests which part of the system file to check. */
 function remedyOf(probes: readonly StatusProbe[]): string {
-  if (probes.some(isFinal)) return "";
   if (probes.every(({ kind }) => kind === "refused")) {
     return "\n  Nothing listens on the `port` in the system file. The system must listen on all addresses (0.0.0.0), not only on 127.0.0.1.";
   }
@@ -182,7 +168,6 @@ function remedyOf(probes: readonly StatusProbe[]): string {
 
 /** Names the keys of the limits that were reached. */
 function limitsOf(probes: readonly StatusProbe[], withinMs: number, probeMs: number): string {
-  if (probes.some(isFinal)) return "";
   const start = `\n  If the system needs longer to start, ${raiseTimeout("start", withinMs)}.`;
   const isSilent = probes.some((probe) => probe.kind === "silent" && probe.unread === undefined);
   if (!isSilent) return start;
@@ -194,8 +179,8 @@ function describe(probe: StatusProbe | undefined): string {
   if (probe.kind === "silent" && probe.unread !== undefined)
     return `sends a response that \`leader\` cannot parse (${probe.unread})`;
   if (probe.kind !== "answers") {
-    const said = probe.kind === "silent" ? "does not respond" : "refuses connections";
-    return probe.error === undefined ? said : `${said} (${probe.error})`;
+    const text = probe.kind === "silent" ? "does not respond" : "refuses connections";
+    return probe.error === undefined ? text : `${text} (${probe.error})`;
   }
   const { role, term } = probe.status;
   if (role === undefined) return "responds";

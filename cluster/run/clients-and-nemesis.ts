@@ -66,12 +66,8 @@ export function createClientsAndNemesis(options: {
   const openClient = play.bug?.openClient ?? subject.openClient;
   const rng = createRng(seed);
   const failure: ClientsAndNemesis["failure"] = { error: null };
-  const recoveryMs = checkOption(
-    workload,
-    "recovery",
-    "withinMs",
-    subject.timeouts?.recoveryMs ?? 10_000,
-  );
+  const defaultRecoveryMs = subject.timeouts?.recoveryMs ?? 10_000;
+  const recoveryMs = checkOption(workload, "recovery", "withinMs", defaultRecoveryMs);
   const leadership = new Leadership(control.nodes.length);
   const recorder = createRecorder({
     clock: env.clock,
@@ -154,20 +150,12 @@ function alsoTo(leadership: Leadership, journal: Journal): Journal {
 
 /** Built-in subjects receive admin commands as requests. */
 function postOrders({ requester }: ClientEnv): RunOrder {
-  return (node, order, done) =>
-    requester.request(
-      node,
-      { method: "POST", path: `/orders/${order}` },
-      orderTimeoutMs,
-      (outcome) => {
-        if (outcome.kind !== "response")
-          done(new Error(`${node} did not respond: ${outcome.error}`));
-        else
-          done(
-            outcome.status === 200
-              ? null
-              : new Error(`${node} responded with ${JSON.stringify(outcome.body)}`),
-          );
-      },
-    );
+  return (node, order, done) => {
+    const request = { method: "POST", path: `/orders/${order}` } as const;
+    requester.request(node, request, orderTimeoutMs, (outcome) => {
+      if (outcome.kind !== "response") done(new Error(`${node} did not respond: ${outcome.error}`));
+      else if (outcome.status === 200) done(null);
+      else done(new Error(`${node} responded with ${JSON.stringify(outcome.body)}`));
+    });
+  };
 }

@@ -1,10 +1,10 @@
 import type { Interpreter } from "../../workloads/clients/interpreter.ts";
 import { type JournalLine, nemesisLine } from "../../workloads/clients/recorder.ts";
-import type { ClientEnv, NodeName, Timer } from "../interfaces/node-env.ts";
+import type { ClientEnv, NodeName } from "../interfaces/node-env.ts";
 import type { NodeStatus, StatusProbe, Subject } from "../interfaces/subject.ts";
 import { probeAll } from "./await-health.ts";
 
-const lookAgainMs = 50;
+const pollMs = 50;
 
 export type LivenessOptions = {
   /** Nodes that are up and connected to one another. They form at least a majority. */
@@ -35,7 +35,6 @@ export function demandLiveness(options: LivenessOptions, done: () => void): void
   const { clock } = env;
   const startNs = clock.now();
   let writtenMs: number | null = null;
-  let deadline: Timer | null = null;
   /** `done` waits for two things: the outcome, and the operations that were started. */
   let pending = 2;
 
@@ -51,34 +50,24 @@ export function demandLiveness(options: LivenessOptions, done: () => void): void
   function finish(
     caughtUpMs: number | null,
     missing: string | null,
-    deposition: Deposition | null = null,
+    lost?: Deposition | null,
   ): void {
-    const tookMs = sinceStartMs();
-    const value = {
-      core,
-      others,
-      writtenMs,
-      caughtUpMs,
-      tookMs,
-      missing,
-      deposed: null,
-      ...deposition,
-    };
-    if (!isOver()) record(nemesisLine("liveness", value));
+    const value = { core, others, writtenMs, caughtUpMs, tookMs: sinceStartMs(), missing };
+    if (!isOver()) record(nemesisLine("liveness", { ...value, deposed: null, ...lost }));
     endOne();
   }
 
   /** An acknowledged write is committed, so the leader's current commit index includes it. */
-  function lookUntilCaughtUp(): void {
+  function pollUntilCaughtUp(): void {
     probeAll({ nodes: core, subject: options.subject, env }, (probes) => {
       const missing = whatIsMissing(core, probes);
-      if (missing === null) lookWhetherSteady(sinceStartMs(), statusesOf(probes));
+      if (missing === null) checkSteady(sinceStartMs(), statusesOf(probes));
       else if (isOver() || sinceStartMs() > withinMs) finish(null, missing);
-      else clock.setTimer(lookAgainMs, lookUntilCaughtUp);
+      else clock.setTimer(pollMs, pollUntilCaughtUp);
     });
   }
 
-  function lookWhetherSteady(caughtUpMs: number, before: Statuses): void {
+  function checkSteady(caughtUpMs: number, before: Statuses): void {
     const { steadyMs } = options;
     if (steadyMs === undefined) {
       finish(caughtUpMs, null);
@@ -91,15 +80,15 @@ export function demandLiveness(options: LivenessOptions, done: () => void): void
     );
   }
 
-  deadline = clock.setTimer(withinMs, interpreter.stop);
+  const deadline = clock.setTimer(withinMs, interpreter.stop);
   interpreter.runUntilWritten(
     () => {
       writtenMs = sinceStartMs();
       // Start now, because a client that waits for a lock may wait beyond the core's time limit.
-      lookUntilCaughtUp();
+      pollUntilCaughtUp();
     },
     () => {
-      deadline?.cancel();
+      deadline.cancel();
       if (writtenMs === null) finish(null, "no write had been acknowledged");
       endOne();
     },
@@ -125,7 +114,7 @@ function whatIsMissing(nodes: readonly NodeName[], probes: readonly StatusProbe[
   const silent = nodes.filter((_, at) => statuses[at] === null);
   if (silent.length > 0) return `${silent.join(", ")} did not respond`;
   const leader = leaderAmong(statuses);
-  if (leader === null) return tellRoles(statuses) ? "there was no leader" : null;
+  if (leader === null) return statuses.some((one) => one?.role) ? "there was no leader" : null;
   const { commitIndex = 0 } = leader;
   const behind = nodes.flatMap((node, at) => {
     const applied = statuses[at]?.lastApplied;
@@ -139,11 +128,6 @@ function whatIsMissing(nodes: readonly NodeName[], probes: readonly StatusProbe[
   return elsewhere.length === 0
     ? null
     : `${elsewhere.join(", ")}, but the leader was in term ${leader.term}`;
-}
-
-/** Whether any node reports its role. */
-function tellRoles(statuses: Statuses): boolean {
-  return statuses.some((status) => status?.role !== undefined);
 }
 
 function leaderAmong(statuses: Statuses): NodeStatus | null {

@@ -3,7 +3,7 @@ import type { Cluster } from "../interfaces/control.ts";
 import { ClusterError, interruptible } from "../interfaces/errors.ts";
 import type { ProcessExit } from "../interfaces/exits.ts";
 
-const lookEveryMs = 100;
+const pollMs = 100;
 
 /**
  * The error for a third-party node that exited before any operation worked. Usually the system file is wrong, so this is never
@@ -30,7 +30,7 @@ export async function whileAllLive(
     while (!over.signal.aborted) {
       const exit = cluster.unexpectedExits().find(({ isStartedAgain }) => isStartedAgain !== true);
       if (exit !== undefined) throw endedEarly(exit);
-      await sleep(lookEveryMs);
+      await sleep(pollMs);
     }
   })();
   try {

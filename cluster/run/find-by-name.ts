@@ -13,6 +13,11 @@ export function findByName<T>(kind: string, name: string, items: ReadonlyMap<str
   throw new InputError(`expected ${article} ${kind} (${known.join(", ")}), got ${name}${hint}`);
 }
 
+/** Like `findByName`, for a plain list of names. */
+export function checkName<T extends string>(kind: string, name: string, names: readonly T[]): T {
+  return findByName(kind, name, new Map(names.map((one) => [one, one])));
+}
+
 /** Finds a planted bug of a subject, ignoring case. */
 export function findBug(subject: Subject, id: string): BugInfo {
   if (subject.bugs.length === 0) {

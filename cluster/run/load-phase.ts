@@ -2,7 +2,6 @@ import { join } from "node:path";
 import type { HistoryHeader } from "porcupine-ts";
 import { readHistory } from "porcupine-ts/node";
 import { formatSchedule } from "../../nemesis/plan/format-schedule.ts";
-import { faultRecords } from "../../nemesis/verdict/fault-records.ts";
 import type { RunResult } from "../../reports/result.ts";
 import { formatCount } from "../../reports/wording/describe.ts";
 import { checkOption } from "../../workloads/check-option.ts";
@@ -20,8 +19,8 @@ import { demandLiveness } from "./demand-liveness.ts";
 import { openJournalFile } from "./journal-file.ts";
 import { describeAnomaly, watchJournal } from "./live-check.ts";
 import { voterNames } from "./node-names.ts";
-import { runPhases } from "./run-phases.ts";
-import type { Load, RunRequest } from "./run-request.ts";
+import { type PhasesOptions, runPhases } from "./run-phases.ts";
+import { type Load, loadOf, type RunRequest } from "./run-request.ts";
 import { watchHost } from "./watch-host.ts";
 import { watchRoles } from "./watch-roles.ts";
 
@@ -83,9 +82,7 @@ export async function runLoadPhase(options: LoadOptions): Promise<Load> {
 
   const { ops } = await readHistory(historyFile);
   return {
-    ops,
-    records: faultRecords(ops),
-    nodes: cluster.control.nodes,
+    ...loadOf(ops, cluster.control.nodes),
     schedule: actors.nemesis.schedule(),
     droppedArrivals: actors.interpreter.counts().droppedArrivals,
     exits: [...exits, ...cluster.unexpectedExits()],
@@ -99,18 +96,13 @@ export function emptyLoad(
   exits: readonly ProcessExit[],
 ): Load {
   openJournalFile(join(request.runDir, "history.jsonl"), header).close();
-  const { nodes } = cluster.control;
   for (const { node, reason } of exits) {
     request.onProgress(`${node} crashed during startup: ${reason}`);
   }
   return {
-    ops: [],
-    records: [],
-    nodes,
+    ...loadOf([], cluster.control.nodes),
     schedule: formatSchedule([], request.workload.nemesis),
-    droppedArrivals: 0,
     exits: [...exits, ...cluster.unexpectedExits()],
-    machine: {},
   };
 }
 
@@ -160,32 +152,17 @@ async function runUntilEnd(
     }
     if (isOver()) end();
   }, 500);
+  const liveness = {
+    ...{ core: voterNames(workload), subject, env, interpreter, record: recorder.record, isOver },
+    withinMs: checkOption(workload, "liveness", "withinMs", 10_000),
+  };
+  const phases: PhasesOptions = {
+    ...{ actors, workload, clock: env.clock, isOver, onProgress: request.onProgress },
+    demandLiveness: (done) => demandLiveness(liveness, done),
+  };
   try {
     await new Promise<void>((resolve) => {
-      const phases = runPhases(
-        {
-          actors,
-          workload,
-          clock: env.clock,
-          demandLiveness: (done) =>
-            demandLiveness(
-              {
-                core: voterNames(workload),
-                subject,
-                env,
-                interpreter,
-                record: recorder.record,
-                withinMs: checkOption(workload, "liveness", "withinMs", 10_000),
-                isOver,
-              },
-              done,
-            ),
-          isOver,
-          onProgress: request.onProgress,
-        },
-        resolve,
-      );
-      end = phases.end;
+      end = runPhases(phases, resolve).end;
       soft.addEventListener("abort", end, { once: true });
       if (soft.aborted) end();
     });

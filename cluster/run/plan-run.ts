@@ -49,9 +49,9 @@ export function planRun(options: {
   }
   const { needs, unsupported } = splitFaults(workload, { driver, subject, faults });
   // The default faults of a system file were not requested by the user.
-  const isAsked =
+  const isRequested =
     flags.nemesis !== undefined || registries.systemFiles?.has(resolve(source)) !== true;
-  if (unsupported.length > 0 && isAsked && flags.skipUnsupported !== true) {
+  if (unsupported.length > 0 && isRequested && flags.skipUnsupported !== true) {
     throw new InputError(whyUnsupported(unsupported, { source, driver, subject, faults }));
   }
   const bug = flags.bug === undefined ? null : findBug(subject, flags.bug);
@@ -101,10 +101,8 @@ export function whyNot(
     return subject.order === null ? `${subject.name} does not support admin commands` : null;
   }
   if (need === "written-orders") {
-    return (isShipped(subject) ? subject.writtenOrders : (subject.protocol?.orders ?? [])).length >
-      0
-      ? null
-      : `${subject.name} has no admin commands in a system file`;
+    const orders = isShipped(subject) ? subject.writtenOrders : (subject.protocol?.orders ?? []);
+    return orders.length > 0 ? null : `${subject.name} has no admin commands in a system file`;
   }
   if (need === "crash-step" && subject.protocol === undefined)
     return `${subject.name} defines no crash steps`;
@@ -126,19 +124,19 @@ function whyUnsupported(
   kinds: readonly string[],
   run: Pick<RunPlan, "driver" | "subject" | "faults"> & { readonly source: string },
 ): string {
-  const asked = new Map<string, string[]>();
+  const kindsByReason = new Map<string, string[]>();
   const instead = new Set<string>();
   for (const kind of kinds) {
     const fault = run.faults.get(kind);
     const why = whyNot(fault, run) ?? "";
-    asked.set(why, [...(asked.get(why) ?? []), kind]);
+    kindsByReason.set(why, [...(kindsByReason.get(why) ?? []), kind]);
     if (["orders", "written-orders", "crash-step"].includes(fault?.needs ?? ""))
       instead.add("another subject");
     else if (!isShipped(run.subject)) instead.add("another driver");
   }
-  const told = [...asked].map(([why, them]) => `${them.join(", ")}: ${why}`);
+  const lines = [...kindsByReason].map(([why, them]) => `${them.join(", ")}: ${why}`);
   const ways = [...instead, "--skip-unsupported to run without these faults"];
-  return `${run.source} uses unsupported faults. Use ${ways.join(", or ")}.\n  ${told.join("\n  ")}`;
+  return `${run.source} uses unsupported faults. Use ${ways.join(", or ")}.\n  ${lines.join("\n  ")}`;
 }
 
 /** The driver capabilities that the schedule needs, and the fault kinds that the driver or subject does not support. */

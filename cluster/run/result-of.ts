@@ -5,14 +5,14 @@ import type { RunRequest } from "./run-request.ts";
 import type { Judged } from "./verdict/judged.ts";
 import { hostProvenance } from "./watch-host.ts";
 
-type Played = Pick<
+type Plan = Pick<
   RunRequest,
   "run" | "workload" | "subject" | "driver" | "seed" | "bug" | "repeat" | "faults" | "skippedFaults"
 >;
 
 /** Builds `result.json`: what ran, in which environment, and with which verdict. */
 export async function resultOf(
-  played: Played,
+  plan: Plan,
   of: Pick<RunResult, "nodes" | "durationMs" | "interrupted" | "provenance"> & {
     readonly judged: Judged;
     readonly startedAt: Date;
@@ -20,24 +20,25 @@ export async function resultOf(
     readonly clockErrorNs: number;
   },
 ): Promise<RunResult> {
-  const { workload, subject, clockErrorNs: errorNs } = { ...played, ...of };
+  const { workload, subject } = plan;
+  const { clockErrorNs: errorNs } = of;
   const { vacuousCodes: _, ...judged } = of.judged;
   return {
     whitewater: 1,
-    run: played.run,
+    run: plan.run,
     ...judged,
-    ...(judged.exercised && { exercised: withPlannedSkips(judged.exercised, played) }),
+    ...(judged.exercised && { exercised: withPlannedSkips(judged.exercised, plan) }),
     workload: workload.name,
     subject: subject.name,
-    driver: played.driver.name,
+    driver: plan.driver.name,
     nodes: of.nodes,
     options: workload.options,
-    seed: played.seed,
-    bug: played.bug?.id ?? null,
+    seed: plan.seed,
+    bug: plan.bug?.id ?? null,
     startedAt: of.startedAt.toISOString(),
     durationMs: of.durationMs,
-    repeat: played.repeat,
-    skippedFaults: played.skippedFaults,
+    repeat: plan.repeat,
+    skippedFaults: plan.skippedFaults,
     interrupted: of.interrupted,
     ...(errorNs > 0 && { clockErrorNs: errorNs }),
     provenance: {
@@ -52,11 +53,11 @@ export async function resultOf(
 }
 
 /** Adds the faults that were left out before the boot. */
-function withPlannedSkips(exercised: Exercised, played: Played): Exercised {
-  const { subject, workload, faults, skippedFaults } = played;
+function withPlannedSkips(exercised: Exercised, plan: Plan): Exercised {
+  const { subject, workload, faults, skippedFaults } = plan;
   const skipped = skippedFaults.map((fault) => ({
     fault,
-    reason: whyNot(faults.get(fault), played) ?? "",
+    reason: whyNot(faults.get(fault), plan) ?? "",
   }));
   const isOptedOut = isShipped(subject) && !subject.allowsRestartAll && workload.nodes > 1;
   if (isOptedOut && workload.nemesis.sequential === true && exercised.fullRestarts === 0) {

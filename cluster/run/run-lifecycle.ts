@@ -30,8 +30,7 @@ import { judge } from "./verdict/judge.ts";
 import { namedMoments } from "./verdict/named-moments.ts";
 import { exitsResult, startsAgain } from "./verdict/node-exits.ts";
 
-const checkTimeoutMs = 60_000;
-const checkMemoryBytes = 2 * 2 ** 30;
+const checkLimits = { timeoutMs: 60_000, memoryBytes: 2 * 2 ** 30 };
 
 /**
  * One run from boot to report: up, healthy, workload and nemesis, heal, final reads, down, check.
@@ -59,7 +58,7 @@ export async function runLifecycle(request: RunRequest): Promise<RunResult> {
   onProgress(`checking ${plural(load.ops.length, "history line")}`);
   const durationMs = driven.durationMs ?? Math.round(performance.now() - startedMs);
   const { checks, environment } = await checkAndRelease(request, driven);
-  const traces = await tracesToTell(runDir, checks);
+  const traces = await tracesForAnomaly(runDir, checks);
   const { clockErrorNs = 0 } = driven;
   const judged = judge({
     ...{ workload, load, checks, durationMs, environment, clockErrorNs },
@@ -125,12 +124,7 @@ async function checkAll(request: RunRequest, driven: Driven): Promise<CheckerRes
 /** Runs in a worker with time and memory limits. The second Ctrl-C aborts it. */
 async function checkHistory(request: RunRequest, ops: readonly Op[]): Promise<CheckerResult[]> {
   if (request.hard.aborted) return [];
-  const checks = runChecks({
-    ops,
-    checks: request.workload.check,
-    timeoutMs: checkTimeoutMs,
-    memoryBytes: checkMemoryBytes,
-  });
+  const checks = runChecks({ ops, checks: request.workload.check, ...checkLimits });
   return Promise.race([checks, once(request.hard, "abort").then(() => [])]);
 }
 
@@ -166,12 +160,12 @@ function checkExits(exits: Load["exits"], ops: readonly Op[]): CheckerResult[] {
 }
 
 /** Loads the nodes' roles and uptimes for describing an anomaly, if their traces are readable. */
-async function tracesToTell(
+async function tracesForAnomaly(
   runDir: string,
   checks: readonly CheckerResult[],
 ): Promise<{ readonly traces: RunFiles["trace"]; readonly lives: Lives }> {
-  const isTold = checks.some(({ verdict }) => verdict === "invalid");
-  const traces = isTold ? await readTraces(runDir).catch(() => ({})) : {};
+  const hasAnomaly = checks.some(({ verdict }) => verdict === "invalid");
+  const traces = hasAnomaly ? await readTraces(runDir).catch(() => ({})) : {};
   return { traces: linesOf(traces), lives: livesOf(traces) };
 }
 
@@ -268,11 +262,8 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<Driven>
 }
 
 /** The software that runs on the nodes. Client bugs are planted where the client is opened. */
-function softwareOf({
-  subject,
-  workload,
-  bug,
-}: RunRequest): Software & Pick<BootOptions, "timeouts" | "ready"> {
+function softwareOf(request: RunRequest): Software & Pick<BootOptions, "timeouts" | "ready"> {
+  const { subject, workload, bug } = request;
   if (isShipped(subject)) {
     const { timeouts, ready } = subject;
     const nodes =

@@ -1,6 +1,6 @@
 import type { HistoryHeader, Op } from "porcupine-ts";
 import type { Fault } from "../../nemesis/fault.ts";
-import type { FaultRecord } from "../../nemesis/verdict/fault-records.ts";
+import { type FaultRecord, faultRecords } from "../../nemesis/verdict/fault-records.ts";
 import type { RoleTurns } from "../../reports/campaign/coverage.ts";
 import type { HistoryFigures } from "../../reports/campaign/history-figures.ts";
 import type { CheckerResult, RunResult } from "../../reports/result.ts";
@@ -109,12 +109,12 @@ export type Load = {
   readonly machine: Readonly<Record<string, string>>;
 };
 
-export function headerOf(request: RunRequest): HistoryHeader {
-  return {
-    whitewater: 1,
-    run: request.run,
-    seed: request.seed,
-    subject: request.subject.name,
-    model: request.model,
-  };
+/** A load of which only the history is known. */
+export function loadOf(ops: readonly Op[], nodes: readonly NodeName[]): Load {
+  const records = faultRecords(ops);
+  return { ops, records, nodes, schedule: "", droppedArrivals: 0, exits: [], machine: {} };
+}
+
+export function headerOf({ run, seed, subject, model }: RunRequest): HistoryHeader {
+  return { whitewater: 1, run, seed, subject: subject.name, model };
 }

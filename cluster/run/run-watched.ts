@@ -33,10 +33,8 @@ export function runWatched(
     .finally(watch.end)
     .catch(async (error: unknown) => {
       if (onSalvaged === undefined || !isDiskFull(error)) throw error;
-      const found = await findingInPrefix(request, request.runDir, {
-        startedAt,
-        reason: error.message,
-      });
+      const reason = error.message;
+      const found = await findingInPrefix(request, request.runDir, { startedAt, reason });
       if (found === null) throw error;
       onSalvaged(error);
       return found;

@@ -12,11 +12,11 @@ let provenance: Promise<Record<string, string>> | undefined;
 
 /** The host and versions of a run, for `result.json`. Computed once, because this process's code does not change. */
 export function hostProvenance(): Promise<Record<string, string>> {
-  provenance ??= askHost();
+  provenance ??= describeHost();
   return provenance;
 }
 
-async function askHost(): Promise<Record<string, string>> {
+async function describeHost(): Promise<Record<string, string>> {
   const describe = ["describe", "--always", "--dirty", "--abbrev=12"];
   const commit = await promisify(execFile)("git", describe, {
     cwd: projectRoot,
@@ -41,7 +41,7 @@ export type HostWatch = {
 };
 
 const sampleMs = 100;
-const samplesALook = 10;
+const samplesPerCheck = 10;
 /** Shorter stalls are normal on a busy machine. */
 const stallMsMin = 500;
 /** Nodes that saturate two cores occasionally wait half a second, and still recover. */
@@ -69,7 +69,7 @@ export function watchHost(
     expectedAt = performance.now() + sampleMs;
     if (lateMs > stallMsMin) onStall({ ms: Math.round(lateMs) });
     samples += 1;
-    if (samples % samplesALook !== 0) return;
+    if (samples % samplesPerCheck !== 0) return;
     for (const [node, ms] of waits.look(pids())) {
       if (ms > waitMsMin) onStall({ ms: Math.round(ms), node });
     }

@@ -32,10 +32,8 @@ export function watchRoles(options: {
 
   function poll(node: NodeName, misses: number): void {
     const again = (next: number): void => {
-      timers.set(
-        node,
-        clock.setTimer(everyMs, () => poll(node, next)),
-      );
+      const timer = clock.setTimer(everyMs, () => poll(node, next));
+      timers.set(node, timer);
     };
     if (options.isPaused()) {
       again(misses);

@@ -27,7 +27,7 @@ import { shardOf } from "../../run/campaign/shards.ts";
 import { fillAddresses } from "../../run/tell/fill-addresses.ts";
 import { tellOthers } from "../../run/tell/tell-others.ts";
 import { campaignDrivers, parseJobs } from "../campaign-drivers.ts";
-import { onThisMachine } from "../choose-driver.ts";
+import { driverFlag, onThisMachine } from "../choose-driver.ts";
 import type { CampaignQueue } from "../join-queue.ts";
 import { readCampaign } from "../read-campaign.ts";
 import { notesFile, readNotes } from "../read-notes.ts";
@@ -37,10 +37,11 @@ import { errorExitCode, formatError } from "../terminal/errors.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
 import { parseInteger, parseTime, readNamed } from "../terminal/inputs.ts";
 import { watchInterrupts, wordsOfQueue, wordsOfRun } from "../terminal/interrupt.ts";
+import type { OutputFlags } from "../terminal/output.ts";
 import { createOutput, type Output, quietFlag } from "../terminal/output.ts";
 import type { WithSystems } from "../with-system.ts";
 
-type CampaignFlags = {
+type CampaignFlags = OutputFlags & {
   readonly driver: string;
   readonly seeds?: string;
   readonly shard?: string;
@@ -54,11 +55,9 @@ type CampaignFlags = {
   readonly image?: string;
   readonly base?: string;
   readonly skipUnsupported?: boolean;
-  readonly quiet?: boolean;
-  readonly json?: boolean;
 };
 
-type Asked = Pick<CampaignMeans, "budgetMs" | "driver" | "existing" | "jobs"> & {
+type CampaignSetup = Pick<CampaignMeans, "budgetMs" | "driver" | "existing" | "jobs"> & {
   readonly campaign: FolderCampaign;
   readonly registries: WithSystems;
   readonly addresses: ReturnType<typeof fillAddresses>;
@@ -72,11 +71,7 @@ const queuedDefault = 200;
 export function declareCampaign(command: Command): void {
   command
     .argument("<file>", "a campaign file or a built-in campaign")
-    .option(
-      "--driver <name>",
-      "docker, process, sim, or auto, which uses Docker if it is available and local processes otherwise",
-      "auto",
-    )
+    .option(...driverFlag, "auto")
     .option(
       "--seeds <seeds>",
       "a range such as 1..5 or a list such as 3,7 (default: set by the file)",
@@ -127,12 +122,7 @@ Example:
   whitewater campaign smoke --seeds 1..5 --dry-run`,
     )
     .action(async (file: string, flags: CampaignFlags) => {
-      const { json = false, quiet = false } = flags;
-      process.exitCode = await campaignCommand(
-        createOutput({ json, quiet, ...process }),
-        file,
-        flags,
-      );
+      process.exitCode = await campaignCommand(createOutput(flags), file, flags);
     });
 }
 
@@ -153,37 +143,37 @@ export async function campaignCommand(
   const campaign = shardOf(whole, flags.shard);
   const budgetMs = budgetOf(flags.budget) ?? campaign.budgetMs ?? Number.POSITIVE_INFINITY;
   const addresses = fillAddresses(campaign.addresses, process.env, output.warn);
-  const asked = { campaign, registries, budgetMs, addresses };
+  const setup = { campaign, registries, budgetMs, addresses };
   // A dry run is always planned for this machine.
   if (flags.queue === undefined || flags.dryRun === true) {
     const drivers = await chooseDrivers(campaign, registries, flags, output.note);
     const jobs =
       parseJobs(flags.jobs, drivers.driver.name) ?? (await defaultJobs(drivers, campaign));
-    return playCampaign(output, flags, { ...asked, ...drivers, jobs, queue: null });
+    return executeCampaign(output, flags, { ...setup, ...drivers, jobs, queue: null });
   }
   const { joinQueue } = await import("../join-queue.ts");
-  const queue = await joinQueue(flags.queue, flags, { ...asked, onNote: output.warn });
+  const queue = await joinQueue(flags.queue, flags, { ...setup, onNote: output.warn });
   try {
     const jobs =
       flags.jobs === undefined ? queuedDefault : parseInteger("--jobs", flags.jobs, 1, 256);
-    return await playCampaign(output, flags, { ...asked, driver: queue.driver, jobs, queue });
+    return await executeCampaign(output, flags, { ...setup, driver: queue.driver, jobs, queue });
   } finally {
     queue.close();
   }
 }
 
-async function playCampaign(
+async function executeCampaign(
   output: Output,
   flags: CampaignFlags,
-  { campaign, addresses, queue, ...asked }: Asked,
+  { campaign, addresses, queue, ...setup }: CampaignSetup,
 ): Promise<number> {
-  const { registries, budgetMs } = asked;
-  const means = { ...asked, flags };
+  const { registries, budgetMs } = setup;
+  const means = { ...setup, flags };
   if (flags.dryRun === true) {
     announcePlan(output, planCampaign(campaign, means), means);
     return exitCodes.valid;
   }
-  rejectUnplayable(planCampaign(campaign, means));
+  rejectUnsupported(planCampaign(campaign, means));
   const known = await readNotes(flags);
   // Nothing exists yet that an interruption would leave behind.
   const { signal } = new AbortController();
@@ -218,20 +208,11 @@ async function playCampaign(
     const nothingRan = opened.isRebuilding ? "rebuilt" : "finished";
     if (lacksAnyReport(folder, result)) output.warn(reportsMissing);
     const codes = errorCodesOf(played, soft.aborted);
-    const code = announceCampaign(output, folder, {
-      ...played,
-      codes,
-      ...(isIdle && { nothingRan }),
-    });
-    const problems = problemsOf(folder, played);
+    const ended = { ...played, codes, ...(isIdle && ({ nothingRan } as const)) };
+    const code = announceCampaign(output, folder, ended);
+    const outcome = { ...played, problems: problemsOf(folder, played) };
     // The start that ran the campaign has already sent its result.
-    if (!isIdle) {
-      await tellOthers(
-        addresses,
-        { ...played, problems },
-        { signal: hard, onWarning: output.warn },
-      );
-    }
+    if (!isIdle) await tellOthers(addresses, outcome, { signal: hard, onWarning: output.warn });
     return soft.aborted ? worstExitCode([code, exitCodes.interrupted]) : code;
   } finally {
     await elsewhere?.close().catch(onError);
@@ -246,7 +227,7 @@ function heading({ name, runs, seeds }: FolderCampaign, { driver, jobs }: Campai
 }
 
 /** Rejects a matrix in which the driver supports no run, before anything is written. */
-function rejectUnplayable({ played, cells }: CampaignPlan): void {
+function rejectUnsupported({ played, cells }: CampaignPlan): void {
   const reason = cells.find(({ skipped }) => skipped !== undefined)?.skipped;
   if (played === 0 && reason !== undefined) {
     throw new InputError(`the campaign has no run that can start: ${reason}`);

@@ -79,9 +79,8 @@ async function casesOf(command: Command): Promise<string> {
   const lines: string[] = [];
   const add = (pattern: string, then: string): number =>
     lines.push(`      ${pattern}) ${then} ;;\n`);
-  const taking = command.options.filter((option) => option.required);
   const free: string[] = [];
-  for (const { long, flags, argChoices } of taking) {
+  for (const { long, flags, argChoices } of command.options.filter((option) => option.required)) {
     const names = argChoices ?? (await namesOf(flags));
     const pattern = `"${name} ${long} "*`;
     if (names.length === 0) free.push(pattern);
@@ -94,8 +93,7 @@ async function casesOf(command: Command): Promise<string> {
   let files = "";
   for (const argument of command.registeredArguments) {
     const choices = argument.description.split(" | ");
-    const known = choices.length > 1 ? choices : await namesOf(argument.name());
-    names.push(...known);
+    names.push(...(choices.length > 1 ? choices : await namesOf(argument.name())));
     if (choices.length === 1 && argument.name() !== "name") files = " files=too";
   }
   if (names.length > 0) add(`"${name} "*`, `names="${names.join(" ")}"${files}`);

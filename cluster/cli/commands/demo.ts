@@ -37,13 +37,13 @@ Docker is not needed. Exits with code 0 if the bug is found.
 Example:
   whitewater demo --open`,
     )
-    .action(async ({ open = false, json = false }: DemoFlags) => {
-      process.exitCode = await demoCommand(open, json);
+    .action(async (options: DemoFlags) => {
+      process.exitCode = await demoCommand(options);
     });
 }
 
-async function demoCommand(open: boolean, json: boolean): Promise<number> {
-  const output = createOutput({ json, ...process });
+async function demoCommand(options: DemoFlags): Promise<number> {
+  const output = createOutput(options);
   const registries = await loadRegistries();
   const named = await readNamed(workloadName, "workloads");
   const workload = loadWorkload({ ...named, registries });
@@ -72,7 +72,7 @@ async function demoCommand(open: boolean, json: boolean): Promise<number> {
   for (const [words, what] of next) output.say(`  # ${what}\n  ${typedCommand(...words)}`);
   const { sentence } = result;
   output.json({ planted: bug.breaks, sentence, report: relative(".", page) });
-  if (open) await openInBrowser(resolve(page), output.note);
+  if (options.open) await openInBrowser(resolve(page), output.note);
   return exitCodes.valid;
 }
 

@@ -12,6 +12,7 @@ import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { viewModel } from "../../../reports/view-model.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import { InputError } from "../../interfaces/errors.ts";
+import { codeOf } from "../terminal/errors.ts";
 import { createOutput, visiblePath } from "../terminal/output.ts";
 
 type ExportFlags = {
@@ -51,22 +52,22 @@ Example:
 
 async function exportCommand(input: string, flags: ExportFlags): Promise<void> {
   const { out, json } = flags;
-  const output = createOutput({ json: json === true, ...process });
+  const output = createOutput(flags);
   if (out === "-" && json === true) {
     throw new InputError("--json and --out - both write to stdout. Use only one of them.");
   }
+  const fail = (error: unknown) => Promise.reject(explain(error, input, out));
   if (out === "-") {
-    await ofNamed(input, out, () => write(input, process.stdout, flags));
+    await write(input, process.stdout, flags).catch(fail);
     return;
   }
   const stream = createWriteStream(out, { flags: "wx" });
   // Open the output first. An error during reading would go unhandled, and only a file opened here may be removed.
-  await ofNamed(input, out, () => once(stream, "open"));
+  await once(stream, "open").catch(fail);
   try {
-    const count = await ofNamed(input, out, () => write(input, stream, flags));
-    output.note(
-      `wrote ${plural(count, flags.format === "edn" ? "history line" : "operation")} to ${visiblePath(out)}`,
-    );
+    const count = await write(input, stream, flags).catch(fail);
+    const unit = flags.format === "edn" ? "history line" : "operation";
+    output.note(`wrote ${plural(count, unit)} to ${visiblePath(out)}`);
     output.json({ [flags.format === "edn" ? "ops" : "operations"]: count, out });
   } catch (error) {
     rmSync(out, { force: true });
@@ -88,19 +89,12 @@ async function write(input: string, stream: Writable, flags: ExportFlags): Promi
   return files.table.size;
 }
 
-async function ofNamed<T>(input: string, out: string, task: () => Promise<T>): Promise<T> {
-  try {
-    return await task();
-  } catch (error) {
-    if (error instanceof Error && "code" in error && error.code === "EEXIST") {
-      throw new InputError(`${out} already exists. Choose another name for --out.`, {
-        cause: error,
-      });
-    }
-    if (error instanceof Error && "syscall" in error) {
-      const message = `cannot export ${input} to ${out}: expected a readable history.jsonl and a writable output file`;
-      throw new InputError(message, { cause: error });
-    }
-    throw error;
+/** Turns a file system error into an input error. */
+function explain(cause: unknown, input: string, out: string): unknown {
+  if (codeOf(cause) === "EEXIST") {
+    return new InputError(`${out} already exists. Choose another name for --out.`, { cause });
   }
+  if (!(cause instanceof Error && "syscall" in cause)) return cause;
+  const message = `cannot export ${input} to ${out}: expected a readable history.jsonl and a writable output file`;
+  return new InputError(message, { cause });
 }

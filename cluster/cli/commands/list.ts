@@ -41,7 +41,7 @@ export function declareList(command: Command): void {
     .option("--json", "print the result as JSON")
     .addHelpText("after", "\nExample:\n  whitewater list faults\n  whitewater list faults kill")
     .action(async (what: string, only: string | undefined, flags: { readonly json?: boolean }) => {
-      const output = createOutput({ json: flags.json === true, ...process });
+      const output = createOutput(flags);
       const all = await findByName("list", what, lists)();
       const byName = new Map(all.map((entry) => [entry.name, entry]));
       const entries = only === undefined ? all : [findByName(what.slice(0, -1), only, byName)];
@@ -83,24 +83,17 @@ async function listModels(): Promise<Entry[]> {
     summary: known[name]?.summary ?? "",
     ...model,
     details: [
-      `choose this model when ${model.chooseWhen}`.replaceAll("`", ""),
-      ...Object.entries(model.operations).map(describeModelOperation),
-    ],
+      `choose this model when ${model.chooseWhen}`,
+      ...Object.entries(model.operations).map((entry) => describeModelOperation(...entry)),
+    ].map((line) => line.replaceAll("`", "")),
   }));
 }
 
-function describeModelOperation([f, { given, answers, refusals }]: [
-  string,
-  ModelOperation,
-]): string {
-  const words = Object.entries(refusals).map(([error, says]) => `${error} (${says})`);
-  return [
-    given === "" ? f : `${f}: ${given}`,
-    answers === "" ? "" : ` -> ${answers}`,
-    words.length === 0 ? "" : `; rejections: ${words.join(", ")}`,
-  ]
-    .join("")
-    .replaceAll("`", "");
+function describeModelOperation(f: string, { given, answers, refusals }: ModelOperation): string {
+  const errors = Object.entries(refusals).map(([error, meaning]) => `${error} (${meaning})`);
+  const call = given === "" ? f : `${f}: ${given}`;
+  const result = answers === "" ? "" : ` -> ${answers}`;
+  return call + result + (errors.length === 0 ? "" : `; rejections: ${errors.join(", ")}`);
 }
 
 /** The `summary:` of each file, or its leading comment. */

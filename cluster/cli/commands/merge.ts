@@ -3,14 +3,10 @@ import { mergeCampaigns } from "../../run/campaign/merge-campaigns.ts";
 import { readNotes } from "../read-notes.ts";
 import { announceCampaign } from "../terminal/announce-campaign.ts";
 import { errorExitCode, formatError } from "../terminal/errors.ts";
+import type { OutputFlags } from "../terminal/output.ts";
 import { createOutput, quietFlag } from "../terminal/output.ts";
 
-type MergeFlags = {
-  readonly out?: string;
-  readonly baseline?: string;
-  readonly quiet?: boolean;
-  readonly json?: boolean;
-};
+type MergeFlags = OutputFlags & { readonly out?: string; readonly baseline?: string };
 
 export function declareMerge(command: Command): void {
   command
@@ -35,8 +31,7 @@ Example:
 }
 
 async function mergeCommand(folders: readonly string[], flags: MergeFlags): Promise<number> {
-  const { json = false, quiet = false } = flags;
-  const output = createOutput({ json, quiet, ...process });
+  const output = createOutput(flags);
   const known = await readNotes(flags);
   const merged = await mergeCampaigns(folders, { out: flags.out, ...known });
   const { result, errors } = merged;

@@ -15,16 +15,13 @@ export function declareReport(command: Command): void {
     .option("--json", "print the result as JSON")
     .addHelpText("after", `\nExample:\n  whitewater report ${runsFolder()}/RUN`)
     .action(async (runDir: string, flags: ReportFlags) => {
-      const output = createOutput({ json: flags.json === true, ...process });
+      const output = createOutput(flags);
       const page = await writeReport(runDir);
-      const report = relative(".", page);
       const result = await readResult(runDir);
       // The run's exit code is not this command's.
-      await announceRun(output, runDir, result, {
-        label: "Verdict",
-        text: result.verdict.toUpperCase(),
-      });
-      output.json({ report });
+      const verdict = { label: "Verdict", text: result.verdict.toUpperCase() };
+      await announceRun(output, runDir, result, verdict);
+      output.json({ report: relative(".", page) });
       if (flags.open === true) await openInBrowser(resolve(page), output.note);
     });
 }

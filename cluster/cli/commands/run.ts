@@ -7,6 +7,7 @@ import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import type { Driver, KeptNode } from "../../interfaces/control.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { RunRequest } from "../../run/run-request.ts";
+import { driverFlag } from "../choose-driver.ts";
 import { playRun, removalOf } from "../play-run.ts";
 import { prepareRun, type RunFlags } from "../prepare-run.ts";
 import { reviewRun } from "../review-run.ts";
@@ -16,6 +17,7 @@ import { exitCodes, runExitCode } from "../terminal/exit-code.ts";
 import { tellGitHub } from "../terminal/github.ts";
 import { watchInterrupts } from "../terminal/interrupt.ts";
 import { verdictRow } from "../terminal/layout.ts";
+import type { OutputFlags } from "../terminal/output.ts";
 import {
   createOutput,
   type Output,
@@ -24,16 +26,10 @@ import {
   visiblePath,
 } from "../terminal/output.ts";
 
-/** Flags of `run`, as typed. */
-type SpokenFlags = RunFlags & {
-  readonly quiet?: boolean;
-  readonly verbose?: boolean;
-  readonly json?: boolean;
-  readonly trust?: boolean;
-};
+type CommandFlags = RunFlags & OutputFlags & { readonly trust?: boolean };
 
 /** The value after `--keep` may have been meant as the argument. */
-type TypedFlags = Omit<SpokenFlags, "keep"> & { readonly keep?: true | string };
+type TypedFlags = Omit<CommandFlags, "keep"> & { readonly keep?: true | string };
 
 export function declareRun(command: Command): void {
   command
@@ -46,11 +42,7 @@ export function declareRun(command: Command): void {
       "--subject <name>",
       "the system to test: a built-in system or a system file (default: set by the workload)",
     )
-    .option(
-      "--driver <name>",
-      "docker, process, sim, or auto, which uses Docker if it is available and local processes otherwise",
-      "auto",
-    )
+    .option(...driverFlag, "auto")
     .option("--nodes <count>", "the number of nodes (default: set by the workload)")
     .option(
       "--nemesis <schedule>",
@@ -106,10 +98,10 @@ Example:
 /** `amend` lets another command adjust the run beyond its flags. */
 export async function runCommand(
   name: string,
-  flags: SpokenFlags,
+  flags: CommandFlags,
   amend: (request: RunRequest) => RunRequest = (request) => request,
 ): Promise<number> {
-  const output = createOutput({ ...flags, ...process });
+  const output = createOutput(flags);
   const interrupt = watchInterrupts(output.warn);
   try {
     if (flags.trust !== true) {
@@ -117,14 +109,12 @@ export async function runCommand(
       const ask = (question: string) => confirm(question, interrupt.soft);
       await reviewRun(name, { warn: output.warn, ...(isTerminal && { ask }) });
     }
-    const prepared = await prepareRun(name, flags, {
-      ...{ soft: interrupt.soft, hard: interrupt.hard },
-      ...{ onProgress: output.progress, onNote: output.note },
-    });
+    const watcher = { ...interrupt, onProgress: output.progress, onNote: output.note };
+    const prepared = await prepareRun(name, flags, watcher);
     const request = withDetails(amend(prepared), output);
     output.note(`running with seed ${request.seed} in ${visiblePath(request.runDir)}`);
     const { result, outcome } = await playRun(request, flags, (nodes) =>
-      tellKept(output, request.run, nodes),
+      printKept(output, request.run, nodes),
     );
     const exitCode = runExitCode(result);
     for (const problem of result.environment) output.warn(`error: environment failure: ${problem}`);
@@ -153,7 +143,7 @@ function withDetails(request: RunRequest, { detail: onDetail }: Output): RunRequ
   return { ...request, driver: { ...driver, boot } };
 }
 
-function tellKept(output: Output, run: string, nodes: readonly KeptNode[]): void {
+function printKept(output: Output, run: string, nodes: readonly KeptNode[]): void {
   output.warn(`The cluster is still running. To remove it, run: ${removalOf(run)}`);
   for (const { node, address, look } of nodes) {
     output.warn(`  ${node}  ${address ?? "exited"}  ${look}`);

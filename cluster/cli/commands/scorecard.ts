@@ -58,7 +58,7 @@ Example:
 }
 
 async function scorecardCommand(flags: ScorecardFlags): Promise<number> {
-  const output = createOutput({ json: flags.json === true, ...process });
+  const output = createOutput(flags);
   const isSimulated = flags.driver === "sim";
   if (!isSimulated && flags.driver !== "docker" && flags.driver !== "process") {
     throw new InputError(`--driver must be sim, docker or process, got ${flags.driver}`);
@@ -77,25 +77,13 @@ async function scorecardCommand(flags: ScorecardFlags): Promise<number> {
 
   const interrupt = watchInterrupts(output.note, ...(isSimulated ? [wordsOfSweep] : []));
   try {
+    const { soft, hard } = interrupt;
+    const driver = isSimulated ? null : await chooseDriver(flags.driver, {}, output.note);
+    const onProgress = output.progress;
+    const play =
+      driver === null ? playSimulated : playReal({ registries, driver, folder, onProgress });
     return await playScorecard(
-      {
-        entrants,
-        play: isSimulated
-          ? playSimulated
-          : playReal({
-              registries,
-              driver: await chooseDriver(flags.driver, {}, output.note),
-              folder,
-              interrupt,
-              onProgress: output.progress,
-            }),
-        budgetSeconds,
-        ...runsMax,
-        jobs,
-        witness,
-        soft: interrupt.soft,
-        hard: interrupt.hard,
-      },
+      { entrants, play, budgetSeconds, ...runsMax, jobs, witness, soft, hard },
       { driver: flags.driver, totalBugs, hasAblation: flags.ablation === true, folder, output },
     );
   } finally {

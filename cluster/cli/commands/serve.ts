@@ -2,10 +2,10 @@ import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Command } from "commander";
 import { isLoopback } from "../../../reports/server/host.ts";
-import { type StoreServer, serveStore } from "../../../reports/server/server.ts";
+import { serveStore } from "../../../reports/server/server.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { ClusterError, InputError } from "../../interfaces/errors.ts";
-import { formatError } from "../terminal/errors.ts";
+import { codeOf, formatError } from "../terminal/errors.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
 import { parseInteger } from "../terminal/inputs.ts";
 import { onStopSignal } from "../terminal/interrupt.ts";
@@ -44,17 +44,13 @@ export function declareServe(command: Command): void {
 
 /** Serves until a signal arrives. Exits with 130 after Ctrl-C, like every command, and with 0 after SIGTERM. */
 async function serveCommand(flags: ServeFlags): Promise<number> {
-  const output = createOutput({ json: flags.json === true, ...process });
+  const output = createOutput(flags);
   const port = parseInteger("--port", flags.port, 0, 65_535);
   const store = storeFolder(flags.store);
-  const signal = new Promise<"SIGINT" | "SIGTERM">((resolve) => {
-    onStopSignal(resolve);
-  });
-  const server = await listen({
-    store,
-    host: flags.host,
-    port,
-    onError: (error) => output.note(formatError(error)),
+  const signal = new Promise<string>((resolve) => onStopSignal(resolve));
+  const onError = (error: unknown): void => output.note(formatError(error));
+  const server = await serveStore({ store, host: flags.host, port, onError }).catch((error) => {
+    throw listenError(error, flags.host, port);
   });
   if (!isLoopback(flags.host)) {
     output.note(
@@ -80,28 +76,14 @@ function storeFolder(flag: string | undefined): string {
   throw new InputError(`--store must be a folder of runs and campaigns, but "${flag}" ${got}`);
 }
 
-async function listen(at: {
-  readonly store: string;
-  readonly host: string;
-  readonly port: number;
-  readonly onError: (error: unknown) => void;
-}): Promise<StoreServer> {
-  try {
-    return await serveStore(at);
-  } catch (error) {
-    const code = error instanceof Error && "code" in error ? String(error.code) : "";
-    const where = `${at.host}:${at.port}`;
-    if (code === "ENOTFOUND" || code === "EADDRNOTAVAIL" || code === "EAI_AGAIN") {
-      throw new InputError(`--host must be an address of this machine, got ${at.host}`, {
-        cause: error,
-      });
-    }
-    const reason =
-      code === "EADDRINUSE"
-        ? "the port is in use. Choose another --port, or 0 for any free port"
-        : code === "EACCES"
-          ? "permission denied. Choose a --port above 1023"
-          : String(error);
-    throw new ClusterError("E_PORT_IN_USE", `cannot listen on ${where}: ${reason}`, {});
+function listenError(cause: unknown, host: string, port: number): Error {
+  const code = codeOf(cause);
+  if (code === "ENOTFOUND" || code === "EADDRNOTAVAIL" || code === "EAI_AGAIN") {
+    return new InputError(`--host must be an address of this machine, got ${host}`, { cause });
   }
+  const reason = {
+    EADDRINUSE: "the port is in use. Choose another --port, or 0 for any free port",
+    EACCES: "permission denied. Choose a --port above 1023",
+  }[code];
+  return new ClusterError("E_PORT_IN_USE", `cannot listen on ${host}:${port}: ${reason ?? cause}`);
 }

@@ -11,11 +11,11 @@ import { readCampaign } from "../read-campaign.ts";
 import { errorExitCode, formatError } from "../terminal/errors.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
 import { type NamedFile, readNamed } from "../terminal/inputs.ts";
-import { createOutput } from "../terminal/output.ts";
+import { createOutput, type OutputFlags } from "../terminal/output.ts";
 import { withSystem } from "../with-system.ts";
 
 /** A file's short description, and its value with defaults applied. */
-type Content = { readonly told: string; readonly value: unknown };
+type Content = { readonly description: string; readonly value: unknown };
 
 const jsonHelp = "print the file as JSON with its defaults filled in, or a list for several files";
 
@@ -35,13 +35,13 @@ probably unintended.
 Example:
   whitewater validate kv-contended my-campaign.yaml`,
     )
-    .action(async (names: readonly string[], flags: { readonly json?: boolean }) => {
-      process.exitCode = await validateCommand(names, flags.json === true);
+    .action(async (names: readonly string[], flags: OutputFlags) => {
+      process.exitCode = await validateCommand(names, flags);
     });
 }
 
-async function validateCommand(names: readonly string[], json: boolean): Promise<number> {
-  const output = createOutput({ json, ...process });
+async function validateCommand(names: readonly string[], flags: OutputFlags): Promise<number> {
+  const output = createOutput(flags);
   const registries = await loadRegistries();
   const codes: number[] = [exitCodes.valid];
   const all: object[] = [];
@@ -50,8 +50,8 @@ async function validateCommand(names: readonly string[], json: boolean): Promise
       const named = await readNamed(name, "workloads");
       const { file } = named;
       const kind = kindOf(named);
-      const { told, value } = await readers[kind](named, registries, output.note);
-      output.say(`${file}: valid ${kind}, ${told}`);
+      const { description, value } = await readers[kind](named, registries, output.note);
+      output.say(`${file}: valid ${kind}, ${description}`);
       all.push({ file, kind, value });
       if (names.length === 1) output.json(value);
     } catch (error) {
@@ -79,7 +79,10 @@ const readers: Readonly<
     const runnable = withSystem(named, registries, onWarning);
     const workload = loadWorkload({ ...runnable, file: named.file, onWarning });
     const { subject, nodes, summary } = workload;
-    return { told: sentence(`${subject} with ${plural(nodes, "node")}`, summary), value: workload };
+    return {
+      description: sentence(`${subject} with ${plural(nodes, "node")}`, summary),
+      value: workload,
+    };
   },
   campaign: async (named, registries, onWarning) => {
     const { runs, ...campaign } = (await readCampaign(named, registries, { onWarning })).campaign;
@@ -87,18 +90,18 @@ const readers: Readonly<
       return { workload: name, subject, schedule, bug, image: image?.name, seed };
     });
     return {
-      told: sentence(plural(runs.length, "run"), campaign.summary),
+      description: sentence(plural(runs.length, "run"), campaign.summary),
       value: { ...campaign, runs: cells },
     };
   },
   schedule: async (named, registries, onWarning) => {
     const schedule = loadSchedule(named, registries, onWarning);
     const { faults, script } = schedule;
-    const told =
+    const description =
       script === undefined
         ? plural(faults.length, "fault")
         : `a script of ${plural(script.length, "step")}`;
-    return { told, value: schedule };
+    return { description, value: schedule };
   },
   system: async ({ file }, { models }, onWarning) => {
     const system = readSystem(file, models, onWarning);
@@ -112,7 +115,7 @@ const readers: Readonly<
             port: software.containers.port,
           };
     return {
-      told: sentence(`${name} with ${plural(nodesDefault, "node")}, ${model}`, summary),
+      description: sentence(`${name} with ${plural(nodesDefault, "node")}, ${model}`, summary),
       value: { system: name, summary, ...place, model, promise },
     };
   },

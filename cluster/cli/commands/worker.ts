@@ -8,22 +8,21 @@ import { openRedis } from "../../run/queue/open-redis.ts";
 import type { QueuedRun } from "../../run/queue/queued-run.ts";
 import { takeRuns } from "../../run/queue/take-runs.ts";
 import { parseJobs } from "../campaign-drivers.ts";
-import { chooseDriver, onThisMachine } from "../choose-driver.ts";
+import { chooseDriver, driverFlag, onThisMachine } from "../choose-driver.ts";
 import { withSentSystem } from "../send-system.ts";
 import { runLine } from "../terminal/campaign-progress.ts";
 import { formatError } from "../terminal/errors.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
 import { parseTime } from "../terminal/inputs.ts";
 import { type InterruptWords, onStopSignal, watchInterrupts } from "../terminal/interrupt.ts";
+import type { OutputFlags } from "../terminal/output.ts";
 import { createOutput, quietFlag } from "../terminal/output.ts";
 
-type WorkerFlags = {
+type WorkerFlags = OutputFlags & {
   readonly queue: string;
   readonly driver: string;
   readonly jobs?: string;
   readonly goneAfter: string;
-  readonly quiet?: boolean;
-  readonly json?: boolean;
 };
 
 const words: InterruptWords = {
@@ -35,11 +34,7 @@ const words: InterruptWords = {
 export function declareWorker(command: Command): void {
   command
     .requiredOption("--queue <url>", "the Redis server that holds the queue, as redis://HOST:PORT")
-    .option(
-      "--driver <name>",
-      "docker, process, sim, or auto, which uses Docker if it is available and local processes otherwise",
-      "docker",
-    )
+    .option(...driverFlag, "docker")
     .option(
       "--jobs <count>",
       "the number of parallel runs (default: 1, or one per core in the simulator)",
@@ -68,8 +63,7 @@ Example:
 }
 
 async function workerCommand(flags: WorkerFlags): Promise<number> {
-  const { json = false, quiet = false } = flags;
-  const output = createOutput({ json, quiet, ...process });
+  const output = createOutput(flags);
   const driver = await chooseDriver(flags.driver, {}, output.note);
   const jobs =
     parseJobs(flags.jobs, driver.name) ?? (driver.name === "sim" ? availableParallelism() : 1);
@@ -86,9 +80,9 @@ async function workerCommand(flags: WorkerFlags): Promise<number> {
   const meansOf = async (run: QueuedRun, folder: string): Promise<CampaignMeans> => {
     const known = withSentSystem(registries, run, folder);
     const chosen = await chooseDriver(driver.name, run.flags, output.note);
-    const asked = { ...known, signal: soft, onProgress: output.progress };
-    const able = await onThisMachine(chosen, [run.cell.workload], asked);
-    return { driver: able, registries: known, flags: run.flags, jobs, budgetMs: Infinity };
+    const options = { ...known, signal: soft, onProgress: output.progress };
+    const supported = await onThisMachine(chosen, [run.cell.workload], options);
+    return { driver: supported, registries: known, flags: run.flags, jobs, budgetMs: Infinity };
   };
   try {
     rejectOtherVersions(redis, await findPeers(redis.client), "campaigns");

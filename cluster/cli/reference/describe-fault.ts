@@ -36,11 +36,9 @@ async function driverSupport(
   fault: Fault,
   builtIn: readonly Subject[],
 ): Promise<Record<string, string>> {
-  const [sim, local, docker] = await Promise.all([
-    driverElsewhere("sim"),
-    driverElsewhere("process"),
-    driverElsewhere("docker"),
-  ]);
+  const sim = await driverElsewhere("sim");
+  const local = await driverElsewhere("process");
+  const docker = await driverElsewhere("docker");
   const onBuiltIn = (driver: typeof sim): string => {
     const able = builtIn.filter((subject) => whyNot(fault, { driver, subject }) === null);
     if (able.length === builtIn.length) return "yes";
@@ -48,13 +46,8 @@ async function driverSupport(
   };
   // A stand-in for a system file, with only the fields that `whyNot` reads.
   const works = (driver: typeof sim, software: object, writtenOrders: string[] = []): boolean => {
-    const subject = {
-      systemText: "",
-      order: null,
-      writtenOrders,
-      ...software,
-    } as unknown as Subject;
-    return whyNot(fault, { driver, subject }) === null;
+    const subject = { systemText: "", order: null, writtenOrders, ...software };
+    return whyNot(fault, { driver, subject: subject as unknown as Subject }) === null;
   };
   const worksOnExisting = (...names: string[]): boolean => {
     const running = { commands: Object.fromEntries(names.map((name) => [name, {}])) };

@@ -164,21 +164,16 @@ function commandSection(command: Command, { call, description, manual }: Command
     ];
   });
   // Commander has no getter for the text after the options, so print the help without its main part.
-  let notes = "";
+  const notes: string[] = [];
   command.helpInformation = () => "";
-  command
-    .configureOutput({
-      writeOut: (text) => {
-        notes += text;
-      },
-    })
-    .outputHelp();
+  command.configureOutput({ writeOut: (text) => notes.push(text) }).outputHelp();
   const page = manual.endsWith("cli-reference.md") ? "" : ` See the [guide](../../${manual}).`;
   return [
     `### whitewater ${command.name()}`,
     `\`whitewater ${call}\`: ${description}.${page}`,
     table(["Argument or option", "Default", "Description"], rows),
     notes
+      .join("")
       .replace(
         /(^ {2}.*\n)+/gm,
         (block) => `\n${fenced("text", block.replace(/^ {2}/gm, "").trimEnd())}\n`,

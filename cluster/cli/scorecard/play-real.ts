@@ -7,7 +7,6 @@ import type { FullRegistries } from "../../registry/registry.ts";
 import { planRun } from "../../run/plan-run.ts";
 import { runLifecycle } from "../../run/run-lifecycle.ts";
 import type { AnyDriver } from "../../run/run-request.ts";
-import type { Interrupt } from "../terminal/interrupt.ts";
 import type { PlayTrials } from "./trials.ts";
 
 /** Executes trials as whole runs on a real driver, each in a subfolder of `folder`. */
@@ -15,11 +14,11 @@ export function playReal(context: {
   readonly registries: FullRegistries;
   readonly driver: AnyDriver;
   readonly folder: string;
-  readonly interrupt: Interrupt;
   readonly onProgress: (line: string) => void;
 }): PlayTrials {
+  const { registries, driver, folder, onProgress } = context;
   return async ({ workloads, bug }, seeds, limits) => {
-    const { budgetSeconds, runsMax = Number.POSITIVE_INFINITY, soft } = limits;
+    const { budgetSeconds, runsMax = Number.POSITIVE_INFINITY, soft, hard } = limits;
     const trials: Trial[] = [];
     const startMs = performance.now();
     const isSpent = (): boolean => (performance.now() - startMs) / 1000 >= budgetSeconds;
@@ -29,7 +28,12 @@ export function playReal(context: {
       if (workload === undefined) throw new RangeError("a scorecard needs a workload");
       const beganMs = performance.now();
       try {
-        const result = await playOne(context, { workload, bug, seed });
+        const runDir = join(folder, `${bug ?? "correct"}-${workload.name}-${seed}`);
+        await mkdir(runDir, { recursive: true });
+        const flags = bug === null ? {} : { bug };
+        const plan = planRun({ workload, source: workload.name, flags, registries, driver, seed });
+        const request = { ...plan, runDir, soft, hard, onProgress, onViolation: onProgress };
+        const result = await runLifecycle(request);
         trials.push(trialOf(result, workload.name, (performance.now() - beganMs) / 1000));
       } catch (error) {
         limits.onError(seed, messageOf(error));
@@ -38,27 +42,6 @@ export function playReal(context: {
     }
     return trials;
   };
-}
-
-async function playOne(
-  { registries, driver, folder, interrupt, onProgress }: Parameters<typeof playReal>[0],
-  {
-    workload,
-    bug,
-    seed,
-  }: { workload: Parameters<typeof planRun>[0]["workload"]; bug: string | null; seed: number },
-): Promise<RunResult> {
-  const runDir = join(folder, `${bug ?? "correct"}-${workload.name}-${seed}`);
-  await mkdir(runDir, { recursive: true });
-  const flags = bug === null ? {} : { bug };
-  return runLifecycle({
-    ...planRun({ workload, source: workload.name, flags, registries, driver, seed }),
-    runDir,
-    soft: interrupt.soft,
-    hard: interrupt.hard,
-    onProgress,
-    onViolation: onProgress,
-  });
 }
 
 function trialOf(result: RunResult, workload: string, seconds: number): Trial {

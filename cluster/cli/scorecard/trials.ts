@@ -66,17 +66,8 @@ export async function measureBugs(options: MeasureOptions): Promise<BugScore[]> 
     const { id, family, breaks, guided } = bug;
     const trials = await options.play({ workloads, bug: id }, { first: 1, step: 1 }, options);
     if (trials.length === 0 && options.soft.aborted) return;
-    const score = scoreBug(
-      {
-        id,
-        subject,
-        family,
-        breaks,
-        witness: options.witness(bug),
-        ...(guided !== null && { guided }),
-      },
-      trials,
-    );
+    const facts = { id, subject, family, breaks, witness: options.witness(bug) };
+    const score = scoreBug({ ...facts, ...(guided !== null && { guided }) }, trials);
     scores[at] = score;
     options.onBug(score, ++done, tasks.length);
   });
@@ -117,15 +108,11 @@ export async function measureAblation(
   onFamily: (ablation: Ablation) => void,
 ): Promise<Ablation[]> {
   const caught = new Set(scores.filter((score) => score.caught > 0).map(({ id }) => id));
-  const families = new Set(
-    options.entrants.flatMap(({ workloads }) =>
-      workloads.flatMap(({ nemesis }) => faultKinds(nemesis)),
-    ),
-  );
+  const families = new Set(options.entrants.flatMap(({ workloads }) => kindsIn(workloads)));
   const ablations: Ablation[] = [];
   for (const without of [...families].sort()) {
     const entrants = options.entrants
-      .filter(({ workloads }) => workloads.some((workload) => isPlayed(workload, without)))
+      .filter(({ workloads }) => kindsIn(workloads).includes(without))
       .map(({ subject, bugs, workloads }) => ({
         subject,
         bugs: bugs.filter(({ id }) => caught.has(id)),
@@ -142,8 +129,8 @@ export async function measureAblation(
   return ablations;
 }
 
-function isPlayed({ nemesis }: Workload, fault: string): boolean {
-  return faultKinds(nemesis).includes(fault);
+function kindsIn(workloads: readonly Workload[]): string[] {
+  return workloads.flatMap(({ nemesis }) => faultKinds(nemesis));
 }
 
 function leaveOut(workload: Workload, without: string): Workload {
@@ -156,9 +143,9 @@ async function inLanes<T>(
   items: readonly T[],
   work: (item: T, at: number) => Promise<void>,
 ): Promise<void> {
-  let next = 0;
+  const queue = items.entries();
   const lane = async (): Promise<void> => {
-    for (let at = next++; at < items.length; at = next++) await work(items[at] as T, at);
+    for (const [at, item] of queue) await work(item, at);
   };
   await Promise.all(Array.from({ length: Math.min(lanes, items.length) }, lane));
 }

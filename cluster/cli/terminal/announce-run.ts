@@ -36,11 +36,8 @@ export async function announceRun(
   if (output.isTerse) return output.verdict(result.verdict, result.sentence);
   const { workload, subject, bug, nodes, driver, seed, checks } = result;
   const system = bug === null ? subject : `${subject} with planted bug ${bug}`;
-  output.paragraph(
-    [workload, system, plural(nodes.length, "node"), `${driver} driver`, `seed ${seed}`].join(
-      " · ",
-    ),
-  );
+  const size = plural(nodes.length, "node");
+  output.paragraph(`${workload} · ${system} · ${size} · ${driver} driver · seed ${seed}`);
   // After a disk error the files may be incomplete, and that must not hide the verdict.
   const focus = await firstAnomaly(runDir, result).catch(() => undefined);
   const rejections = await expectedRejections(runDir, result).catch(() => "");

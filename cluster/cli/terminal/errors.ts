@@ -12,7 +12,7 @@ const exitCodeOfName: ReadonlyMap<string, number> = new Map([
 ]);
 
 /** Operating system errors that no change to Whitewater can fix. */
-const ofTheMachine: ReadonlyMap<string, string> = new Map([
+const systemErrorAdvice: ReadonlyMap<string, string> = new Map([
   ["ENOSPC", "Free some disk space, or use --out with a folder on another disk."],
   [
     "EDQUOT",
@@ -36,7 +36,7 @@ export function errorExitCode(error: unknown): number {
   if (!(error instanceof Error)) return exitCodes.ourBug;
   const code = codeOf(error);
   if (code === "E_INTERRUPTED") return exitCodes.interrupted;
-  if (ofTheMachine.has(code)) return exitCodes.environment;
+  if (systemErrorAdvice.has(code)) return exitCodes.environment;
   return exitCodeOfName.get(error.name) ?? exitCodes.ourBug;
 }
 
@@ -78,10 +78,10 @@ function causes(error: unknown): string[] {
 /** Advice for an operating system error. */
 function remedy(error: unknown): string[] {
   const refusal = codeOf(error) === "E_DISK" ? (error as Error).cause : error;
-  const known = ofTheMachine.get(codeOf(refusal));
+  const known = systemErrorAdvice.get(codeOf(refusal));
   return known === undefined ? [] : [known];
 }
 
-function codeOf(error: unknown): string {
+export function codeOf(error: unknown): string {
   return error instanceof Error && "code" in error ? String(error.code) : "";
 }

@@ -64,15 +64,16 @@ function paint(stream: Stream, verdict: Verdict, text: string): string {
   return isPlain ? text : styleText(["bold", colours[verdict]], text);
 }
 
-export function createOutput(options: {
+export type OutputFlags = {
   readonly json?: boolean;
   readonly quiet?: boolean;
   /** Keeps every progress line, with the time of day, which cannot be mistaken for a run's own time. */
   readonly verbose?: boolean;
-  readonly stdout: Stream;
-  readonly stderr: Stream;
-}): Output {
-  const { json = false, quiet = false, verbose = false, stdout, stderr } = options;
+};
+
+export function createOutput(options: OutputFlags & { stdout?: Stream; stderr?: Stream }): Output {
+  const { json = false, quiet = false, verbose = false } = options;
+  const { stdout = process.stdout, stderr = process.stderr } = options;
   let isLineOpen = false;
   // A pipe is not wrapped, so that grep finds whole phrases.
   const width = (): number => (stdout.isTTY && stdout.columns) || Number.POSITIVE_INFINITY;
@@ -107,10 +108,7 @@ export function createOutput(options: {
     progress: (line) => {
       if (verbose) return detail(line);
       if (quiet) return;
-      if (stderr.isTTY !== true) {
-        stderr.write(`${visible(line)}\n`);
-        return;
-      }
+      if (stderr.isTTY !== true) return warn(line);
       stderr.write(`${clearLine}${visible(line).slice(0, (stderr.columns ?? 80) - 1)}`);
       isLineOpen = true;
     },

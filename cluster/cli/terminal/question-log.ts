@@ -11,14 +11,14 @@ type Last = { readonly question: string; readonly shown: string; readonly answer
  * is printed once, with the last response, the number of attempts and their duration.
  */
 export class QuestionLog {
-  readonly #say: (text: string) => void;
+  readonly #print: (text: string) => void;
   readonly #asked = new Map<string, Asked>();
   /** The requests that were printed, each with its kind of response. */
-  readonly #told = new Set<string>();
+  readonly #printed = new Set<string>();
   #last: Last | null = null;
 
-  constructor(say: (text: string) => void) {
-    this.#say = say;
+  constructor(print: (text: string) => void) {
+    this.#print = print;
   }
 
   hear(question: string, node: NodeName, invocation: Invocation, answered: Answered): void {
@@ -32,7 +32,7 @@ export class QuestionLog {
     const shown = `${question} ${answered.completion.type}`;
     const isSame = this.#last?.question === question;
     // A restarted script repeats the requests before the one that stopped it.
-    if (!isSame && this.#told.has(shown)) return;
+    if (!isSame && this.#printed.has(shown)) return;
     if (!isSame) this.end();
     this.#last = { question, shown, answer: visible(answerOf(answered)) };
   }
@@ -43,9 +43,9 @@ export class QuestionLog {
     const { question, shown, answer } = this.#last;
     const { text = "", count = 1, sinceMs = 0 } = this.#asked.get(question) ?? {};
     const seconds = ((performance.now() - sinceMs) / 1000).toFixed(1);
-    const repeated = count === 1 ? "" : `    (the last of ${count} responses in ${seconds} s)`;
-    this.#say([text, `    ${answer}`, ...(repeated === "" ? [] : [repeated])].join("\n"));
-    this.#told.add(shown);
+    const repeated = count === 1 ? "" : `\n    (the last of ${count} responses in ${seconds} s)`;
+    this.#print(`${text}\n    ${answer}${repeated}`);
+    this.#printed.add(shown);
     this.#last = null;
   }
 }

@@ -36,11 +36,9 @@ export type MergedCampaign = {
  */
 export async function mergeCampaigns(
   folders: readonly string[],
-  {
-    out,
-    ...known
-  }: { readonly out: string | undefined; readonly notes: Notes; readonly baseline: Notes },
+  options: { readonly out: string | undefined; readonly notes: Notes; readonly baseline: Notes },
 ): Promise<MergedCampaign> {
+  const { out, ...known } = options;
   const parts: Part[] = [];
   for (const part of folders) parts.push({ folder: part, result: await readPart(part) });
   const name = commonName(parts);
@@ -156,13 +154,13 @@ async function withCopies(
       return { ...run, runDir: null };
     }
   };
-  const runs: CampaignRun[] = [];
-  for (const run of result.runs) runs.push(await copied(run));
+  const copyAll = async (originals: readonly CampaignRun[]): Promise<CampaignRun[]> => {
+    const copies: CampaignRun[] = [];
+    for (const run of originals) copies.push(await copied(run));
+    return copies;
+  };
+  const runs = await copyAll(result.runs);
   const canaries: CanaryResult[] = [];
-  for (const canary of result.canaries ?? []) {
-    const own: CampaignRun[] = [];
-    for (const run of canary.runs) own.push(await copied(run));
-    canaries.push({ ...canary, runs: own });
-  }
+  for (const one of result.canaries ?? []) canaries.push({ ...one, runs: await copyAll(one.runs) });
   return { ...result, runs, canaries };
 }

@@ -35,14 +35,14 @@ export type Opened = {
  */
 export async function openFolder(
   { out, resume = false }: { readonly out?: string; readonly resume?: boolean },
-  asked: FolderCampaign,
+  requested: FolderCampaign,
   means: CampaignMeans & { readonly onNote: (line: string) => void },
 ): Promise<Opened> {
-  const begun = resume ? (out ?? (await latestFolder(asked))) : undefined;
+  const begun = resume ? (out ?? (await latestFolder(requested))) : undefined;
   if (begun !== undefined && existsSync(join(begun, "runs"))) {
     const folder = resolve(begun);
-    const stored = await readStored(folder, asked);
-    const campaign = withFreshSeeds(asked, stored?.result.seeds);
+    const stored = await readStored(folder, requested);
+    const campaign = withFreshSeeds(requested, stored?.result.seeds);
     if (stored === null) return { folder, campaign, before: null };
     const difference = whyDifferent(stored.result, campaign, means);
     if (difference === null) {
@@ -60,7 +60,7 @@ export async function openFolder(
       `starting a new campaign instead of resuming ${begun}: ${difference ?? "it has finished"}`,
     );
   }
-  const campaign = withFreshSeeds(asked);
+  const campaign = withFreshSeeds(requested);
   const run = `${campaign.name}-${timestamp(new Date())}`;
   const folder = await createRunDir(out === undefined ? { run } : { run, out });
   // If two campaigns start at once, only one succeeds in creating this folder.

@@ -46,7 +46,7 @@ export type CampaignPlan = {
 };
 
 /** The time for boot, final reads, checks and the report of a run on containers or processes. */
-const besideLoadMs = 15_000;
+const overheadMs = 15_000;
 /** How much faster than real time a run is simulated and checked. */
 const simulatedSpeed = 100;
 
@@ -59,7 +59,7 @@ export function planCampaign(
   /** The canaries run first, so they delay every parallel job. */
   const first = expected.map((canary) => ({
     name: canary.name,
-    run: firstPlayable(canary, means),
+    run: firstSupported(canary, means),
   }));
   const canariesMs = first.reduce((sum, { run }) => sum + estimateMs(run, means), 0);
   const endsMs = Array.from({ length: means.jobs }, () => canariesMs);
@@ -67,7 +67,7 @@ export function planCampaign(
   for (const run of runs) {
     const name = cellNameOf(run);
     const key = cellKey(name);
-    const cell = cells.get(key) ?? { ...name, ...lookAt(run, means), runs: 0 };
+    const cell = cells.get(key) ?? { ...name, ...previewRun(run, means), runs: 0 };
     cells.set(key, { ...cell, runs: cell.runs + 1 });
     const beginsMs = Math.min(...endsMs);
     if (cell.skipped !== undefined || beginsMs > means.budgetMs) continue;
@@ -75,17 +75,17 @@ export function planCampaign(
     played++;
   }
   const estimatedMs = Math.max(...endsMs);
-  const canaries = first.map(({ name, run }) => ({ name, ...lookAt(run, means) }));
+  const canaries = first.map(({ name, run }) => ({ name, ...previewRun(run, means) }));
   return { planned: runs.length, played, estimatedMs, canaries, cells: [...cells.values()] };
 }
 
 /** The canary's first supported run. If there is none, its first run, which supplies the reason for skipping. */
-function firstPlayable({ runs }: Canary, means: CampaignMeans): Cell {
-  const playable = runs.find((run) => lookAt(run, means).skipped === undefined);
-  return playable ?? (runs[0] as Cell);
+function firstSupported({ runs }: Canary, means: CampaignMeans): Cell {
+  const supported = runs.find((run) => previewRun(run, means).skipped === undefined);
+  return supported ?? (runs[0] as Cell);
 }
 
-function lookAt(run: Cell, means: CampaignMeans): { loadMs: number; skipped?: string } {
+function previewRun(run: Cell, means: CampaignMeans): { loadMs: number; skipped?: string } {
   const { durationMs: loadMs } = run.workload;
   try {
     planCell(run, means);
@@ -106,14 +106,14 @@ export function driverOf(
 /** Whether the driver supports at least one of these runs. */
 export function canRunAny(cells: readonly Cell[], means: CampaignMeans): boolean {
   const oneOfEach = new Map(cells.map((cell) => [cellKey(cellNameOf(cell)), cell]));
-  return [...oneOfEach.values()].some((cell) => lookAt(cell, means).skipped === undefined);
+  return [...oneOfEach.values()].some((cell) => previewRun(cell, means).skipped === undefined);
 }
 
 function estimateMs(cell: Cell, means: CampaignMeans): number {
   const { name } = driverOf(cell, means);
   const { durationMs, after } = cell.workload;
   const loadMs = durationMs + after.settleMs;
-  return name === "sim" ? loadMs / simulatedSpeed : loadMs + besideLoadMs;
+  return name === "sim" ? loadMs / simulatedSpeed : loadMs + overheadMs;
 }
 
 /** Throws an `InputError` if the driver does not support this run. */

@@ -39,7 +39,7 @@ export type CellEnd = { readonly result: RunResult } | { readonly error: unknown
 export type PlayedCell = { readonly run: CampaignRun; readonly end: CellEnd | null };
 
 const availableWithinMs = 600_000;
-const lookEveryMs = 2000;
+const pollMs = 2000;
 
 /** Executes one run of a campaign, and retries it once after an environment failure. */
 export async function playCell(request: CellRequest, cell: Cell): Promise<PlayedCell> {
@@ -59,7 +59,7 @@ async function untilAvailable(request: { driver: AnyDriver; soft: AbortSignal })
   const untilMs = performance.now() + availableWithinMs;
   while (!soft.aborted && performance.now() < untilMs) {
     if (!("boot" in driver) || (await driver.unavailable()) === null) return;
-    await sleep(lookEveryMs);
+    await sleep(pollMs);
   }
 }
 
@@ -127,11 +127,9 @@ async function playUnwritten(
 ): Promise<PlayedCell | null> {
   if (thread === null) return null;
   const startedAt = new Date();
-  const played = await thread.play({ ...plan, soft });
-  const { judged, figures, turns, ...of } = played;
+  const { figures, turns, ...outcome } = await thread.play({ ...plan, soft });
   const result = await resultOf(plan, {
-    ...of,
-    judged,
+    ...outcome,
     startedAt,
     interrupted: false,
     clockErrorNs: 0,
@@ -163,10 +161,6 @@ async function playWritten(request: CellRequest, cell: Cell, plan: RunPlan): Pro
     await keepResult(folder, runDir, { ...result, environment }).catch(request.onError);
   }
   const digest = await readDigest(runDir, result);
-  const run = {
-    ...finishedRun(cell, driver.name, result),
-    runDir: relative(folder, runDir),
-    digest,
-  };
-  return { run, end: { result } };
+  const run = { ...finishedRun(cell, driver.name, result), runDir: relative(folder, runDir) };
+  return { run: { ...run, digest }, end: { result } };
 }

@@ -20,7 +20,7 @@ export async function removeOldRuns(
   notes: Notes,
 ): Promise<number> {
   if (keep === undefined) return 0;
-  const nights = await nightsBeside(folder, name);
+  const nights = await earlierCampaigns(folder, name);
   const old = oldRuns(nights, keep, notes);
   for (const night of nights) {
     const { result } = night;
@@ -37,10 +37,10 @@ export async function removeOldRuns(
 }
 
 /** Earlier campaigns, newest first, except those that were deleted or are still running. */
-async function nightsBeside(folder: string, name: string): Promise<FoundNight[]> {
+async function earlierCampaigns(folder: string, name: string): Promise<FoundNight[]> {
   const nights: FoundNight[] = [];
   const earlier = await readEarlierNights(folder, { name, startedAt: new Date().toISOString() });
-  for (const { base } of [...earlier].reverse()) {
+  for (const { base } of earlier.toReversed()) {
     if (base === null) continue;
     const path = join(folder, decodeURIComponent(base));
     const result = (await readNow(path)) === null ? await readCampaign(path) : null;

@@ -114,15 +114,15 @@ async function rebuildRuns(
     for (const run of lacking) {
       const cell = cells.get(runKey(run));
       if (cell === undefined || soft.aborted) continue;
-      const spoken = labelled(cell, request);
-      spoken.onNote("rebuilding its report");
+      const listeners = labelled(cell, request);
+      listeners.onNote("rebuilding its report");
       const replay = async (): Promise<CampaignRun | null> => {
         const runDir = folders.get(cell);
         if (!("openThread" in driver) || runDir === undefined) return null;
         const how = { thread, isSample: true, runDir, now: record.now };
-        return (await playCell({ ...request, ...spoken, ...how }, cell)).run;
+        return (await playCell({ ...request, ...listeners, ...how }, cell)).run;
       };
-      await rebuildReports(folder, run, replay, spoken.onNote)
+      await rebuildReports(folder, run, replay, listeners.onNote)
         .then((rebuilt) => record.replace(run, rebuilt))
         .catch(onError);
     }
@@ -152,7 +152,7 @@ async function playCells(
   const hasNeighbours = jobs > 1 && elsewhere === undefined;
   const next = left.values();
   // Rethrow an error only after all jobs have ended, because each has a cluster to remove.
-  const players = await Promise.allSettled(
+  const outcomes = await Promise.allSettled(
     Array.from({ length: jobs }, () =>
       withThread(request, async (thread) => {
         for (const one of next) {
@@ -163,7 +163,7 @@ async function playCells(
       }),
     ),
   );
-  for (const player of players) if (player.status === "rejected") throw player.reason;
+  for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
   if (disturbed.length > 0) {
     await withThread(request, async (thread) => {
       for (const { one, first } of disturbed) {
@@ -204,13 +204,21 @@ function cellPlayer(request: CampaignRequest, record: CampaignRecord): PlayCell 
   };
   return async (cell, how) => {
     const reason = whyNot();
-    const spoken = labelled(cell, request);
+    const listeners = labelled(cell, request);
     const runDir = folders.get(cell) ?? folder;
     const driver = driverOf(cell, request);
-    const asked = { ...request, ...spoken, ...how, driver, runDir, now: record.now, whyNot };
+    const cellRequest = {
+      ...request,
+      ...listeners,
+      ...how,
+      driver,
+      runDir,
+      now: record.now,
+      whyNot,
+    };
     const played =
       reason === null
-        ? await (elsewhere?.play(asked, cell) ?? playCell(asked, cell))
+        ? await (elsewhere?.play(cellRequest, cell) ?? playCell(cellRequest, cell))
         : { run: skippedRun(cell, driver.name, reason), end: null };
     const { skipped, environment } = played.run;
     if (environment !== undefined && "boot" in driver) broken = await driver.unavailable();
@@ -242,13 +250,8 @@ function cellsLeft(
 }
 
 /** A failure to remove old runs is reported, and does not stop the campaign. */
-async function makeRoom({
-  folder,
-  campaign,
-  notes,
-  onNote,
-  onError,
-}: CampaignRequest): Promise<void> {
+async function makeRoom(request: CampaignRequest): Promise<void> {
+  const { folder, campaign, notes, onNote, onError } = request;
   const count = await removeOldRuns(folder, campaign, notes).catch(onError);
   if (count) onNote(`deleted ${plural(count, "run folder")} of earlier campaigns (see \`keep\`)`);
 }

@@ -2,13 +2,13 @@ import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { readHistory, runChecks } from "porcupine-ts/node";
-import { faultRecords } from "../../../nemesis/verdict/fault-records.ts";
 import type { RunResult } from "../../../reports/result.ts";
 import { removeCampaignReports } from "../../../reports/store/campaign-folder.ts";
 import { writeResult } from "../../../reports/store/run-folder.ts";
 import { nodeNames } from "../node-names.ts";
 import type { RunPlan } from "../plan-run.ts";
 import { resultOf } from "../result-of.ts";
+import { loadOf } from "../run-request.ts";
 import { judge } from "../verdict/judge.ts";
 import { soundOnPrefix } from "../verdict/sound-on-prefix.ts";
 
@@ -33,8 +33,7 @@ export async function findingInPrefix(
   const checks = all.filter(({ verdict }) => verdict === "invalid");
   if (checks.length === 0) return null;
   const nodes = nodeNames(workload.nodes);
-  const unknown = { schedule: "", droppedArrivals: 0, exits: [], machine: {} };
-  const load = { ops, records: faultRecords(ops), nodes, ...unknown };
+  const load = loadOf(ops, nodes);
   const durationMs = Date.now() - startedAt.getTime();
   const judged = judge({ workload, load, checks, durationMs, environment: [] });
   return resultOf(plan, {

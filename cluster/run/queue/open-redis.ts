@@ -69,9 +69,7 @@ async function loadPackages() {
     const [bullmq, ioredis] = await Promise.all([import("bullmq"), import("ioredis")]);
     return { bullmq, ioredis };
   } catch (cause) {
-    const isMissing =
-      cause instanceof Error && "code" in cause && /NOT_FOUND/.test(`${cause.code}`);
-    if (!isMissing) throw cause;
+    if (!/NOT_FOUND/.test(`${(cause as NodeJS.ErrnoException).code}`)) throw cause;
     throw queueError(
       "--queue needs two packages that are not installed. Run `npm install bullmq ioredis`",
     );

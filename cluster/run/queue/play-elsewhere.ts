@@ -8,7 +8,7 @@ import type { CellRequest, PlayedCell } from "../campaign/play-cell.ts";
 import { receiveFolder } from "./folders-in-redis.ts";
 import { queueError, type Redis } from "./open-redis.ts";
 import { prefix, type QueuedRun, queueName, type Returned, readEnd } from "./queued-run.ts";
-import { type WatchedRun, watchQueue } from "./watch-queue.ts";
+import { type WatchedRun, type WatchOptions, watchQueue } from "./watch-queue.ts";
 
 /** The campaign's side of the queue. */
 export type Elsewhere = {
@@ -25,26 +25,21 @@ export type ElsewhereRequest = Pick<
   readonly whyNot: () => string | null;
 };
 
-export type QueuedCampaign = {
-  readonly driver: DriverName;
+export type QueuedCampaign = WatchOptions & {
   /** Unique to the campaign, and stable across resumes. */
   readonly id: string;
   readonly flags: QueuedRun["flags"];
   /** The files of the system that a cell tests, if it has one. */
   readonly systemOf: (cell: Cell) => QueuedRun["system"];
-  /** The command that starts a worker. */
-  readonly command: string;
-  readonly onNote: (line: string) => void;
 };
 
 /** Queue events can be missed while Redis is unreachable. */
-const askEveryMs = 20_000;
+const pollMs = 20_000;
 
 export async function openElsewhere(redis: Redis, campaign: QueuedCampaign): Promise<Elsewhere> {
   const { driver, id, flags, systemOf } = campaign;
-  const queue: Queue<QueuedRun, string> = new redis.bullmq.Queue(queueName(driver), {
-    ...{ prefix, connection: redis.client },
-  });
+  const options = { prefix, connection: redis.client };
+  const queue: Queue<QueuedRun, string> = new redis.bullmq.Queue(queueName(driver), options);
   queue.on("error", () => undefined);
   const watch = await watchQueue(redis, campaign);
 
@@ -89,11 +84,11 @@ async function untilOver(
   { whyNot, hard }: ElsewhereRequest,
   watched: WatchedRun,
 ): Promise<string | null> {
-  for (let askedMs = Number.NEGATIVE_INFINITY; ; await watched.turn()) {
+  for (let polledMs = Number.NEGATIVE_INFINITY; ; await watched.turn()) {
     const reason = whyNot();
-    const isDue = watched.takeNews() || performance.now() - askedMs > askEveryMs;
+    const isDue = watched.takeNews() || performance.now() - polledMs > pollMs;
     if (!isDue && reason === null) continue;
-    askedMs = performance.now();
+    polledMs = performance.now();
     const state = await job.getState();
     if (state === "completed" || state === "failed" || state === "unknown") return null;
     if (reason === null) continue;

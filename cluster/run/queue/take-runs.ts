@@ -54,14 +54,21 @@ export async function takeRuns(redis: Redis, request: WorkerRequest): Promise<nu
   const { soft, hard, goneAfterMs } = request;
   const unable = new AbortController();
   const stop = AbortSignal.any([hard, lost, unable.signal]);
-  const player = new Player(redis, request, (error) => unable.abort(error));
+  const state: WorkerState = { client, unable, idle: [], count: 0 };
+  const active = new Set<Promise<unknown>>();
+  const execute = async (job: QueuedJob, signal: AbortSignal): Promise<string | null> => {
+    const place = await mkdtemp(join(tmpdir(), "whitewater-worker-"));
+    const running = runJob(job, place, signal, request, state);
+    active.add(running);
+    return running.finally(async () => {
+      active.delete(running);
+      await rm(place, { recursive: true, force: true });
+    });
+  };
   const worker = new bullmq.Worker<QueuedRun, string>(
     queueName(request.driver),
     async (job, token = "", signal) => {
-      const key = await player.play(
-        job,
-        signal === undefined ? stop : AbortSignal.any([stop, signal]),
-      );
+      const key = await execute(job, signal === undefined ? stop : AbortSignal.any([stop, signal]));
       if (key !== null) return key;
       await job.moveToWait(token);
       throw new bullmq.WaitingError();
@@ -90,107 +97,92 @@ export async function takeRuns(redis: Redis, request: WorkerRequest): Promise<nu
   }
   // Runs in progress must remove their containers, even if their results cannot be sent.
   await worker.close(lost.aborted);
-  await player.close();
+  await Promise.allSettled(active);
+  for (const thread of state.idle) thread.close();
   if (unable.signal.aborted || lost.aborted) throw unable.signal.reason ?? lost.reason;
-  return player.count;
+  return state.count;
 }
 
-/** Executes the jobs from the queue, several at a time. */
-class Player {
-  count = 0;
-  readonly #redis: Redis;
-  readonly #request: WorkerRequest;
-  readonly #end: (error: unknown) => void;
-  readonly #going = new Set<Promise<unknown>>();
-  readonly #idle: SimulatorThread[] = [];
+type WorkerState = {
+  readonly client: Redis["client"];
+  /** Aborted with an error that keeps this machine from executing any run. */
+  readonly unable: AbortController;
+  readonly idle: SimulatorThread[];
+  count: number;
+};
 
-  /** `end` receives an error that keeps this machine from executing any run. */
-  constructor(redis: Redis, request: WorkerRequest, end: (error: unknown) => void) {
-    this.#redis = redis;
-    this.#request = request;
-    this.#end = end;
+/** Returns the Redis key of the result, or null if another worker should take the run. */
+async function runJob(
+  job: QueuedJob,
+  place: string,
+  stop: AbortSignal,
+  request: WorkerRequest,
+  state: WorkerState,
+): Promise<string | null> {
+  const { meansOf, hard, onRun, onProgress, onNote, onError } = request;
+  const { client, unable, idle } = state;
+  const { cell, isSample, system } = job.data;
+  const files = join(place, "system");
+  if (system !== undefined && !(await receiveFolder(client, system.key, files))) {
+    throw queueError(`the files of ${system.file} are no longer in the queue`);
   }
+  const means = await meansOf(job.data, files).catch((error) => unable.abort(error));
+  if (means === undefined) return null;
+  onNote(`    ${runLabel(cellNameOf(cell), cell.seed)}: started`);
+  const { driver } = means;
+  const thread = "openThread" in driver ? (idle.pop() ?? driver.openThread(hard)) : null;
+  const played = await playCell(
+    {
+      ...{ ...means, thread, isSample, onProgress, onNote, onError },
+      ...{ folder: place, runDir: join(place, "run"), now: progressReporter(job) },
+      ...{ soft: stop, hard: stop },
+    },
+    cell,
+  );
+  if (thread !== null) idle.push(thread);
+  const { run } = played;
+  onRun(run);
+  if (stop.aborted && run.verdict !== "invalid") return null;
+  const broken =
+    outcomeOf(run) === "environment" && "boot" in driver ? await driver.unavailable() : null;
+  if (broken !== null) {
+    const message = `this worker cannot execute runs: ${broken}`;
+    unable.abort(new ClusterError("E_DOCKER_UNAVAILABLE", message));
+    return null;
+  }
+  state.count++;
+  return sendBack(client, place, played);
+}
 
-  /** Returns the Redis key of the result, or null if another worker should take the run. */
-  async play(job: QueuedJob, stop: AbortSignal): Promise<string | null> {
-    const place = await mkdtemp(join(tmpdir(), "whitewater-worker-"));
-    const playing = this.#playIn(place, job, stop);
-    this.#going.add(playing);
-    return playing.finally(async () => {
-      this.#going.delete(playing);
-      await rm(place, { recursive: true, force: true });
-    });
-  }
-
-  async close(): Promise<void> {
-    await Promise.allSettled(this.#going);
-    for (const thread of this.#idle) thread.close();
-  }
-
-  async #playIn(place: string, job: QueuedJob, stop: AbortSignal): Promise<string | null> {
-    const { meansOf, onNote } = this.#request;
-    const { cell, isSample, system } = job.data;
-    const files = join(place, "system");
-    if (system !== undefined && !(await receiveFolder(this.#redis.client, system.key, files))) {
-      throw queueError(`the files of ${system.file} are no longer in the queue`);
-    }
-    const means = await meansOf(job.data, files).catch(this.#end);
-    if (means === undefined) return null;
-    onNote(`    ${runLabel(cellNameOf(cell), cell.seed)}: started`);
-    const { driver } = means;
-    const thread =
-      "openThread" in driver ? (this.#idle.pop() ?? driver.openThread(this.#request.hard)) : null;
-    const { onProgress, onError } = this.#request;
-    const played = await playCell(
-      {
-        ...{ ...means, thread, isSample, onProgress, onNote, onError },
-        ...{ folder: place, runDir: join(place, "run"), now: tellerOf(job) },
-        ...{ soft: stop, hard: stop },
-      },
-      cell,
-    );
-    if (thread !== null) this.#idle.push(thread);
-    const { run } = played;
-    this.#request.onRun(run);
-    if (stop.aborted && run.verdict !== "invalid") return null;
-    const broken =
-      outcomeOf(run) === "environment" && "boot" in driver ? await driver.unavailable() : null;
-    if (broken !== null) {
-      this.#end(
-        new ClusterError("E_DOCKER_UNAVAILABLE", `this worker cannot execute runs: ${broken}`),
-      );
-      return null;
-    }
-    this.count++;
-    return this.#sendBack(place, played);
-  }
-
-  /** Uploads the result, and returns its Redis key. */
-  async #sendBack(place: string, { run, end }: PlayedCell): Promise<string> {
-    const send = async (returned: Returned, ...entries: string[]): Promise<string | null> => {
-      await writeFile(join(place, "played.json"), hideSecrets(JSON.stringify(returned)));
-      const what = { folder: place, entries: ["played.json", ...entries] };
-      return sendFolder(this.#redis.client, { ...what, mebibytesMax: folderMiBMax });
-    };
-    const returned = { run, end: writeEnd(end) };
-    const key = await send(returned, ...(run.runDir === null ? [] : ["run"]));
-    if (key !== null) return key;
-    const kept = `${place}-run`;
-    await rename(join(place, "run"), kept);
-    const leftAt = `${hostname()}, ${kept}`;
-    const withoutFolder = { ...returned, run: { ...run, runDir: null }, leftAt };
-    return (await send(withoutFolder)) ?? "";
-  }
+/** Uploads the result, and returns its Redis key. */
+async function sendBack(
+  client: Redis["client"],
+  place: string,
+  { run, end }: PlayedCell,
+): Promise<string> {
+  const send = async (returned: Returned, ...entries: string[]): Promise<string | null> => {
+    await writeFile(join(place, "played.json"), hideSecrets(JSON.stringify(returned)));
+    const what = { folder: place, entries: ["played.json", ...entries] };
+    return sendFolder(client, { ...what, mebibytesMax: folderMiBMax });
+  };
+  const returned = { run, end: writeEnd(end) };
+  const key = await send(returned, ...(run.runDir === null ? [] : ["run"]));
+  if (key !== null) return key;
+  const kept = `${place}-run`;
+  await rename(join(place, "run"), kept);
+  const leftAt = `${hostname()}, ${kept}`;
+  const withoutFolder = { ...returned, run: { ...run, runDir: null }, leftAt };
+  return (await send(withoutFolder)) ?? "";
 }
 
 /** Reports progress to the campaign, starting with where the run executes. */
-function tellerOf(job: QueuedJob): NowWriter {
-  const tell = (told: Told): void => void job.updateProgress(told).catch(() => undefined);
-  tell({ begun: hostname() });
+function progressReporter(job: QueuedJob): NowWriter {
+  const report = (message: Told): void => void job.updateProgress(message).catch(() => undefined);
+  report({ begun: hostname() });
   return {
     begin: () => ({
-      progress: (progress) => tell({ progress }),
-      violation: (violation) => tell({ violation }),
+      progress: (progress) => report({ progress }),
+      violation: (violation) => report({ violation }),
       end: () => undefined,
     }),
     done: () => undefined,

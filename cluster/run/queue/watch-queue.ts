@@ -22,49 +22,47 @@ export type QueueWatch = {
   close(): Promise<void>;
 };
 
+export type WatchOptions = {
+  readonly driver: DriverName;
+  /** The command that starts a worker. */
+  readonly command: string;
+  readonly onNote: (line: string) => void;
+};
+
 type RunListener = Pick<CellRequest, "now" | "onProgress" | "onNote">;
-type Heard = { tell(told: Told): void; over(): void };
+type JobListener = { onMessage(message: Told): void; over(): void };
 
 const turnMs = 1000;
 const findEveryMs = 2000;
 
 /** Follows the progress of a campaign's runs, and warns when no worker takes them. */
-export async function watchQueue(
-  redis: Redis,
-  waits: {
-    readonly driver: DriverName;
-    /** The command that starts a worker. */
-    readonly command: string;
-    readonly onNote: (line: string) => void;
-  },
-): Promise<QueueWatch> {
-  const heard = new Map<string, Heard>();
-  const events = new redis.bullmq.QueueEvents(queueName(waits.driver), {
-    ...{ prefix, connection: redis.client },
-  });
+export async function watchQueue(redis: Redis, campaign: WatchOptions): Promise<QueueWatch> {
+  const listeners = new Map<string, JobListener>();
+  const options = { prefix, connection: redis.client };
+  const events = new redis.bullmq.QueueEvents(queueName(campaign.driver), options);
   events.on("error", () => undefined);
-  events.on("progress", ({ jobId, data }) => heard.get(jobId)?.tell(data as Told));
-  events.on("completed", ({ jobId }) => heard.get(jobId)?.over());
-  events.on("failed", ({ jobId }) => heard.get(jobId)?.over());
+  events.on("progress", ({ jobId, data }) => listeners.get(jobId)?.onMessage(data as Told));
+  events.on("completed", ({ jobId }) => listeners.get(jobId)?.over());
+  events.on("failed", ({ jobId }) => listeners.get(jobId)?.over());
   await events.waitUntilReady();
 
   let missing: string | null = null;
-  const look = async (): Promise<void> => {
-    const peers = heard.size === 0 ? null : await findPeers(redis.client).catch(() => null);
+  const checkWorkers = async (): Promise<void> => {
+    const peers = listeners.size === 0 ? null : await findPeers(redis.client).catch(() => null);
     if (peers === null) return;
-    const why = whyNoWorker(peers, waits);
-    if (why !== missing) waits.onNote(why ?? "a worker is available");
+    const why = whyNoWorker(peers, campaign);
+    if (why !== missing) campaign.onNote(why ?? "a worker is available");
     missing = why;
   };
-  const timer = setInterval(look, findEveryMs);
+  const timer = setInterval(checkWorkers, findEveryMs);
   return {
     begin: (jobId, cell, listener) => {
-      const run = watchRun(cell, waits.driver, listener);
-      heard.set(jobId, run);
+      const run = watchRun(cell, campaign.driver, listener);
+      listeners.set(jobId, run);
       return {
         ...run,
         end: () => {
-          heard.delete(jobId);
+          listeners.delete(jobId);
           run.end();
         },
       };
@@ -80,7 +78,7 @@ function watchRun(
   cell: Cell,
   driver: DriverName,
   { now, onProgress, onNote }: RunListener,
-): WatchedRun & Heard {
+): WatchedRun & JobListener {
   let isNews = true;
   let wake = (): void => undefined;
   let watch: RunWatch | null = null;
@@ -102,18 +100,18 @@ function watchRun(
       isNews = true;
       wake();
     },
-    tell: (told) => {
-      if ("begun" in told) {
-        onNote(`started on ${told.begun}`);
+    onMessage: (message) => {
+      if ("begun" in message) {
+        onNote(`started on ${message.begun}`);
         watch?.end();
         const { seed, workload } = cell;
         watch = now.begin({ ...cellNameOf(cell), seed, driver, loadMs: workload.durationMs });
-      } else if ("progress" in told) {
-        watch?.progress(told.progress);
-        onProgress(told.progress);
+      } else if ("progress" in message) {
+        watch?.progress(message.progress);
+        onProgress(message.progress);
       } else {
-        watch?.violation(told.violation);
-        onProgress(told.violation);
+        watch?.violation(message.violation);
+        onProgress(message.violation);
       }
     },
     end: () => watch?.end(),

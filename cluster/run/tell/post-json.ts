@@ -29,10 +29,8 @@ async function post(
     const limit = AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]);
     const { ok, status } = await send(address, JSON.stringify(value), limit);
     if (status >= 300 && status < 400) {
-      return {
-        failure: `the server redirected with status ${status}; use the final URL`,
-        isFinal: true,
-      };
+      const failure = `the server redirected with status ${status}; use the final URL`;
+      return { failure, isFinal: true };
     }
     const isFinal = status < 500 && status !== 429;
     return { failure: ok ? null : `the server responded with status ${status}`, isFinal };
@@ -49,13 +47,8 @@ async function send(address: URL, body: string, signal: AbortSignal): Promise<Re
   let { url, authorization } = withoutLogin(address);
   for (let redirects = 0; ; redirects++) {
     const headers = { "content-type": "application/json", ...authorization };
-    const response = await fetch(url, {
-      method: "POST",
-      headers,
-      body,
-      signal,
-      redirect: "manual",
-    });
+    const options = { method: "POST", headers, body, signal, redirect: "manual" } as const;
+    const response = await fetch(url, options);
     await response.body?.cancel();
     const location = response.headers.get("location");
     const keepsBody = response.status === 307 || response.status === 308;

@@ -18,12 +18,7 @@ import { postJson } from "./post-json.ts";
  */
 export async function tellOthers(
   addresses: FilledAddresses,
-  {
-    result,
-    earlier,
-    ranNow = result.runs,
-    problems = [],
-  }: {
+  campaignEnd: {
     readonly result: CampaignResult;
     readonly earlier: readonly Night[];
     /** The runs of this start, if the campaign was resumed. */
@@ -38,6 +33,7 @@ export async function tellOthers(
     readonly waitsMs?: readonly number[];
   },
 ): Promise<void> {
+  const { result, earlier, ranNow = result.runs, problems = [] } = campaignEnd;
   const summary = campaignMessage(result, earlier);
   const message = { ...summary, news: [...problems, ...summary.news] };
   const { campaign, verdict, sentence } = message;
@@ -49,9 +45,9 @@ export async function tellOthers(
   const { ping, ...always } = addresses;
   const reason = whyNoPing(result, ranNow);
   if (ping !== undefined && reason !== null) options.onWarning(`ping was not sent: ${reason}`);
-  const told: FilledAddresses = reason === null ? addresses : always;
+  const recipients: FilledAddresses = reason === null ? addresses : always;
   await Promise.all(
-    Object.entries(told).map(async ([key, address]) => {
+    Object.entries(recipients).map(async ([key, address]) => {
       const name = key as keyof FilledAddresses;
       try {
         await postJson(address, bodies[name], options);

@@ -1,7 +1,6 @@
 import { checkers, type Op } from "porcupine-ts";
 import { stringify } from "yaml";
 import { createFakeCluster, fiveNodes } from "../../../nemesis/testing/fake-cluster.ts";
-import { faultRecords } from "../../../nemesis/verdict/fault-records.ts";
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import type { ContainerPlan } from "../../interfaces/container.ts";
@@ -15,7 +14,7 @@ import { systemSubject } from "../../systems/system-subject.ts";
 import { parseTimeouts } from "../../systems/timeouts.ts";
 import { createClientsAndNemesis } from "../clients-and-nemesis.ts";
 import { runPhases } from "../run-phases.ts";
-import type { Load } from "../run-request.ts";
+import { type Load, loadOf } from "../run-request.ts";
 import { checkAvailability } from "../verdict/availability.ts";
 import { judge } from "../verdict/judge.ts";
 import type { Judged } from "../verdict/judged.ts";
@@ -77,16 +76,7 @@ export function runVirtualSystem(
     isDone = true;
   });
   while (!isDone && clock.now() < 3600e9) clock.run(100);
-  const records = faultRecords(ops);
-  const load = {
-    ops,
-    records,
-    nodes: fiveNodes,
-    schedule: "",
-    droppedArrivals: 0,
-    exits: [],
-    machine: {},
-  };
+  const load = loadOf(ops, fiveNodes);
   const recovery = workload.check.filter(({ checker }) => checker === "recovery");
   const budget = { stepsMax: 1, configurationsMax: 1, shouldStop: () => false };
   const checks = [
@@ -98,7 +88,7 @@ export function runVirtualSystem(
   ];
   const durationMs = clock.now() / 1e6;
   const judged = judge({ workload, load, checks, durationMs, environment: [] });
-  return { ...judged, records, durationMs };
+  return { ...judged, records: load.records, durationMs };
 }
 
 function createStore(behavior: Behavior, file: Partial<System>) {

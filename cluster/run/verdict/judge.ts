@@ -60,7 +60,7 @@ export function judge(options: {
     isSequential: workload.nemesis.sequential === true,
     ops: isWhole ? ops : ops.filter(({ time }) => time < safeUntilNs),
     records: promised,
-    kinds: isWhole ? kindsAsked(workload, records) : kindsIn(promised),
+    kinds: isWhole ? kindsRequested(workload, records) : kindsIn(promised),
     voters: voterNames(workload),
     okAtLeast: checkOption(workload, "stats", "okAtLeast", 100),
     withinMs: checkOption(workload, "recovery", "withinMs", 10_000),
@@ -97,28 +97,20 @@ export function judge(options: {
       ...endedByMachine(load),
       ...outlivedHeal(load),
       ...failedOrders(load),
-      ...ranOut(load),
+      ...expiredCertificates(load),
       ...options.environment,
     ],
   };
   const { durationMs, traces = {}, lives = {}, clockErrorNs = 0 } = options;
-  const told = {
-    ...pieces,
-    ops,
-    durationMs,
-    traces,
-    lives,
-    clockErrorNs,
-    nodes: load.nodes,
-    ...known,
-  };
+  const facts = { ops, durationMs, traces, lives, clockErrorNs, nodes: load.nodes, ...known };
   const skipped = [
     ...unpromisedFaults.map((fault) => ({ fault, reason: "not in `survives` of the system file" })),
     ...records.flatMap(({ fault, skipped, missed: reason = skipped }) =>
       reason === null ? [] : { fault, reason },
     ),
   ];
-  return { ...pieces, exercised: { ...exercised, skipped }, sentence: sentenceFor(told) };
+  const sentence = sentenceFor({ ...pieces, ...facts });
+  return { ...pieces, exercised: { ...exercised, skipped }, sentence };
 }
 
 function provedNothing({ checker, verdict, summary }: CheckerResult): VacuousReason[] {
@@ -127,7 +119,7 @@ function provedNothing({ checker, verdict, summary }: CheckerResult): VacuousRea
 }
 
 /** For a random swarm, only the kinds that this run chose. Every instance leaves a record, even if skipped. */
-function kindsAsked({ nemesis }: Workload, records: readonly FaultRecord[]): string[] {
+function kindsRequested({ nemesis }: Workload, records: readonly FaultRecord[]): string[] {
   const isDrawn = nemesis.swarm === true && nemesis.script === undefined;
   return isDrawn ? kindsIn(records) : faultKinds(nemesis);
 }
@@ -163,7 +155,7 @@ function failedOrders({ records }: Load): string[] {
 }
 
 /** After a certificate expires, no request can succeed, whatever the store does. */
-function ranOut({ ops }: Load): string[] {
+function expiredCertificates({ ops }: Load): string[] {
   const first = ops.find(({ error }) => error?.includes("certificate has expired"));
   if (first === undefined) return [];
   return [
@@ -174,15 +166,13 @@ function ranOut({ ops }: Load): string[] {
 function faultResult(record: FaultRecord): FaultResult {
   const { id, fault, targets, detail, effect, skipped, evidence, leader } = record;
   const { injectedAt, healedAt, effective } = record;
-  const told = { id, fault, targets, detail, effect, ...(leader !== undefined && { leader }) };
-  return { ...told, injectedAt, healedAt, effective, evidence, skipped };
+  const fields = { id, fault, targets, detail, effect, ...(leader !== undefined && { leader }) };
+  return { ...fields, injectedAt, healedAt, effective, evidence, skipped };
 }
 
 /** Counts the operations of a fixed-rate load. Each one that was sent records its scheduled start. */
-function countArrivals({
-  ops,
-  droppedArrivals,
-}: Load): Pick<RunResult, "arrivals" | "droppedArrivals"> {
+function countArrivals(load: Load): Pick<RunResult, "arrivals" | "droppedArrivals"> {
+  const { ops, droppedArrivals } = load;
   const sent = ops.filter(({ intended }) => intended !== undefined).length;
   const arrivals = sent + droppedArrivals;
   return arrivals === 0 ? { droppedArrivals } : { arrivals, droppedArrivals };

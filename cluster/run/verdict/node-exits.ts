@@ -40,8 +40,8 @@ export function startsAgain(exits: readonly ProcessExit[]): Readonly<Record<stri
     if (isStartedAgain) counts.set(node, (counts.get(node) ?? 0) + 1);
   }
   if (counts.size === 0) return {};
-  const told = [...counts].map(([node, count]) => `${node} ${count} times`);
-  return { "ended by themselves, started again": told.join(", ") };
+  const parts = [...counts].map(([node, count]) => `${node} ${count} times`);
+  return { "ended by themselves, started again": parts.join(", ") };
 }
 
 function firstLine(text: string): string {

@@ -26,7 +26,7 @@ export type VacuousOptions = {
 
 const reads: ReadonlySet<string> = new Set(["get", "read"]);
 /** A shorter window may pass without an operation, or without one that could succeed. */
-const askedFromNs = 1e9;
+const windowMinNs = 1e9;
 const okPerKindMin = 10;
 
 /** `text` says why a run is vacuous and what to change. `code` is the same for all runs with that cause. */
@@ -48,7 +48,7 @@ export function vacuousReasons(options: VacuousOptions): VacuousReason[] {
     ...neverBegun(run),
     ...neverEffective(run),
     ...notSeen(run),
-    ...nobodyAsked(run),
+    ...noOperations(run),
     ...tooFewUnderKind(run),
     ...noneAfterOutage(run),
     ...tooFewOk(run),
@@ -71,7 +71,7 @@ function failedWithoutFaults({ calls, windows }: Run): boolean {
   const firstNs = Math.min(...windows.map(({ from }) => from));
   return [true, false].some((isRead) => {
     const early = calls.filter(({ f, at }) => at < firstNs && reads.has(f) === isRead);
-    return early.length >= okPerKindMin && early.every(({ okAt }) => okAt === null);
+    return early.length >= okPerKindMin && !early.some(isOk);
   });
 }
 
@@ -85,28 +85,20 @@ function kindsNeverBegun({ kinds, records }: Run): string[] {
 function neverBegun(run: Run): VacuousReason[] {
   const kinds = kindsNeverBegun(run);
   if (kinds.length === 0) return [];
-  return [
-    reason(
-      "not-started",
-      `the load ended before any ${kinds.join(" or ")} fault started. Set a longer \`duration\``,
-    ),
-  ];
+  const text = `the load ended before any ${kinds.join(" or ")} fault started. Set a longer \`duration\``;
+  return [reason("not-started", text)];
 }
 
 /** Fewer writes succeeded than the workload requires, or the workload reads and no read succeeded. */
 function tooFewOk({ calls, okAtLeast }: Run): VacuousReason[] {
-  const ok = calls.filter(({ okAt }) => okAt !== null);
-  const mutations = ok.filter(({ f }) => !reads.has(f)).length;
-  const asksReads = calls.some(({ f }) => reads.has(f));
-  const readCount = ok.length - mutations;
-  const few = `too few writes were acknowledged: ${formatCount(mutations)} (minimum ${formatCount(okAtLeast)})`;
+  const writeCalls = calls.filter(({ f }) => !reads.has(f));
+  const readCalls = calls.filter(({ f }) => reads.has(f));
+  const written = writeCalls.filter(isOk).length;
+  const few = `too few writes were acknowledged: ${formatCount(written)} (minimum ${formatCount(okAtLeast)})`;
+  const isUnread = readCalls.length > 0 && !readCalls.some(isOk);
   return [
-    ...(mutations < okAtLeast
-      ? [reason("too-few-writes", `${few}. ${moreOk(calls.filter(({ f }) => !reads.has(f)))}`)]
-      : []),
-    ...(asksReads && readCount === 0
-      ? [reason("no-reads", `no read succeeded. ${moreOk(calls.filter(({ f }) => reads.has(f)))}`)]
-      : []),
+    ...(written < okAtLeast ? [reason("too-few-writes", `${few}. ${moreOk(writeCalls)}`)] : []),
+    ...(isUnread ? [reason("no-reads", `no read succeeded. ${moreOk(readCalls)}`)] : []),
   ];
 }
 
@@ -122,8 +114,8 @@ function moreOk(calls: readonly Call[]): string {
   if (count * 2 <= calls.length) {
     return "Set a longer `duration`, or lower `okAtLeast` in the `stats` check";
   }
-  const said = `${formatCount(count)} of ${formatCount(calls.length)} ended with "${error.slice(0, errorLengthMax)}"`;
-  return error === "timeout" ? `${said}. Set a longer \`timeout\`` : said;
+  const text = `${formatCount(count)} of ${formatCount(calls.length)} ended with "${error.slice(0, errorLengthMax)}"`;
+  return error === "timeout" ? `${text}. Set a longer \`timeout\`` : text;
 }
 
 /** A fault kind in the schedule never had an effect that its probe observed. */
@@ -140,12 +132,10 @@ function neverEffective(run: Run): VacuousReason[] {
     const armed = kind === "crash" ? own.find(({ skipped }) => skipped === null) : undefined;
     if (armed !== undefined) {
       const missed = `${armed.targets.join(", ")} never reached ${armed.detail["point"]}`;
-      return [
-        reason(
-          "no-effect:crash",
-          `no crash took effect: ${missed}. Choose \`nodes\` whose role has that step, or set a longer \`for\``,
-        ),
-      ];
+      return reason(
+        "no-effect:crash",
+        `no crash took effect: ${missed}. Choose \`nodes\` whose role has that step, or set a longer \`for\``,
+      );
     }
     const skipped = [...new Set(own.flatMap(({ skipped }) => skipped ?? []))];
     const why = skipped.length > 0 ? ` (skipped: ${skipped.join("; ")})` : "";
@@ -153,9 +143,10 @@ function neverEffective(run: Run): VacuousReason[] {
     const remedy = isUnseen
       ? "Run `npx whitewater doctor` to see which faults work on this machine"
       : `Set a longer \`duration\` for more attempts${skipped.length > 0 ? ", unless the reason for skipping is permanent" : ""}`;
-    return [
-      reason(`no-effect:${kind}`, `no ${kind} fault had an observable effect${why}. ${remedy}`),
-    ];
+    return reason(
+      `no-effect:${kind}`,
+      `no ${kind} fault had an observable effect${why}. ${remedy}`,
+    );
   });
 }
 
@@ -189,12 +180,10 @@ function notSeen({ windows }: Run): VacuousReason[] {
     if (isExplained) return [];
     if (record.failure !== undefined) return [notInjected(record)];
     const longer = `Set a longer \`${lastingKey(record.fault)}\` to give it more time`;
-    return [
-      reason(
-        `no-effect:${record.fault}`,
-        `${record.id} was injected without effect: ${record.evidence}. ${longer}`,
-      ),
-    ];
+    return reason(
+      `no-effect:${record.fault}`,
+      `${record.id} was injected without effect: ${record.evidence}. ${longer}`,
+    );
   });
 }
 
@@ -221,9 +210,9 @@ function hides(other: FaultRecord, record: FaultRecord): boolean {
 }
 
 /** No operation was invoked during a fault that lasted at least a second. */
-function nobodyAsked({ windows, calls }: Run): VacuousReason[] {
+function noOperations({ windows, calls }: Run): VacuousReason[] {
   return windows
-    .filter(({ from, to }) => to - from >= askedFromNs)
+    .filter(({ from, to }) => to - from >= windowMinNs)
     .filter((window) => !calls.some(({ at }) => isWithin(at, window)))
     .map(({ record, from, to }) => {
       return reason(
@@ -240,31 +229,25 @@ function nobodyAsked({ windows, calls }: Run): VacuousReason[] {
  */
 function tooFewUnderKind({ windows, outages, calls, isSequential }: Run): VacuousReason[] {
   // No fault is to blame if nothing ever succeeded.
-  if (calls.every(({ okAt }) => okAt === null)) return [];
+  if (!calls.some(isOk)) return [];
   return [...new Set(windows.map(({ record }) => record.fault))].flatMap((kind) => {
     const own = windows.filter(({ record }) => record.fault === kind);
-    const isAsked = own.some(
+    const isChecked = own.some(
       ({ from, to, record: { targets, leader = "" } }) =>
         !(isSequential === true && targets.includes(leader)) &&
-        to - from >= askedFromNs &&
+        to - from >= windowMinNs &&
         !outages.some((outage) => outage.from < to && from < outage.to),
     );
-    if (!isAsked) return [];
-    const okCount = countIn(
-      calls.filter(({ okAt }) => okAt !== null),
-      own,
-      outages,
-    );
+    if (!isChecked) return [];
+    const okCount = countIn(calls.filter(isOk), own, outages);
     if (okCount >= okPerKindMin) return [];
-    const isEnoughAsked = countIn(calls, own, outages) >= okPerKindMin;
-    const remedy = isEnoughAsked ? longerFault(kind, own) : "Add `clients` to send more requests";
-    return [
-      reason(
-        `too-few-ok:${kind}`,
-        `too few operations succeeded during ${kind} faults that left a connected majority: ` +
-          `${okCount} (minimum ${okPerKindMin}). ${remedy}`,
-      ),
-    ];
+    const hasEnoughCalls = countIn(calls, own, outages) >= okPerKindMin;
+    const remedy = hasEnoughCalls ? longerFault(kind, own) : "Add `clients` to send more requests";
+    return reason(
+      `too-few-ok:${kind}`,
+      `too few operations succeeded during ${kind} faults that left a connected majority: ` +
+        `${okCount} (minimum ${okPerKindMin}). ${remedy}`,
+    );
   });
 }
 
@@ -300,13 +283,11 @@ function noneAfterOutage(run: Run): VacuousReason[] {
     const next = outages[at + 1]?.from ?? endOf(run.ops);
     const isAnswered = run.calls.some(({ okAt }) => okAt !== null && okAt >= to && okAt <= next);
     if (isAnswered || next - to < run.withinMs * 1e6) return [];
-    return [
-      reason(
-        "no-recovery",
-        `no operation succeeded in the ${formatMoment(next - to, 1)} after a majority was connected ` +
-          `again at ${formatMoment(to, 1)}. The \`recovery\` check decides whether that is too long`,
-      ),
-    ];
+    return reason(
+      "no-recovery",
+      `no operation succeeded in the ${formatMoment(next - to, 1)} after a majority was connected ` +
+        `again at ${formatMoment(to, 1)}. The \`recovery\` check decides whether that is too long`,
+    );
   });
 }
 
@@ -338,21 +319,25 @@ function windowsOf({ records, ops }: VacuousOptions): Window[] {
 
 function pairCalls(ops: readonly Op[]): Call[] {
   const calls: Call[] = [];
-  const openByProcess = new Map<Op["process"], number>();
+  const openByProcess = new Map<Op["process"], Call>();
   for (const { process, type, f, time, error } of ops) {
     if (process === "nemesis") continue;
     if (type === "invoke") {
-      openByProcess.set(process, calls.length);
-      calls.push({ f, at: time, okAt: null });
+      const call = { f, at: time, okAt: null };
+      openByProcess.set(process, call);
+      calls.push(call);
       continue;
     }
-    const at = openByProcess.get(process);
-    const call = at === undefined ? undefined : calls[at];
+    const call = openByProcess.get(process);
     if (type === "ok" && call !== undefined) call.okAt = time;
     else if (error !== undefined && call !== undefined) call.error = error;
     openByProcess.delete(process);
   }
   return calls;
+}
+
+function isOk({ okAt }: Call): boolean {
+  return okAt !== null;
 }
 
 function isWithin(at: number, { from, to }: Outage): boolean {

@@ -43,7 +43,7 @@ export async function followHistory(options: {
   const format = isAuto
     ? undefined
     : findByName("format", options.format, new Map(Object.entries(formats)));
-  const output = createOutput({ ...options, ...process });
+  const output = createOutput(options);
   const interrupt = watchInterrupts(output.warn, words);
   const known = new Map(Object.entries(models));
   const everyMs = process.stderr.isTTY === true ? 500 : 10_000;
@@ -72,17 +72,11 @@ export async function followHistory(options: {
     const read = { file, checker: "linearizable", facts: isEarly ? null : facts };
     const result = accountForTruncation(streamed, read);
     const operationCount = Number(result.stats?.["operations"] ?? 0);
-    const exitCode = worstExitCode([
-      exitCodes[result.verdict],
-      ...(isEarly ? [exitCodes.interrupted] : []),
-    ]);
+    const code = exitCodes[result.verdict];
+    const exitCode = isEarly ? worstExitCode([code, exitCodes.interrupted]) : code;
     // Reading and checking are interleaved and mostly wait, so they have no meaningful timings.
-    const checked = {
-      ...read,
-      result,
-      checkMs: null,
-      facts: { ...facts, operationCount, parseMs: null },
-    };
+    const untimed = { checkMs: null, facts: { ...facts, operationCount, parseMs: null } };
+    const checked = { ...read, result, ...untimed };
     announceCheck(output, { ...checked, name: file, exitCode });
     const peakRssBytes = Math.max(0, process.resourceUsage().maxRSS * 1024 - rssBytes);
     output.json(checkJson({ ...checked, core: result.anomalies[0]?.core ?? [], peakRssBytes }));

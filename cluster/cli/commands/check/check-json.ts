@@ -13,15 +13,8 @@ type Checked = {
 };
 
 /** What `check --json` prints, with and without `--follow`. Times in milliseconds, memory in megabytes of 2^20 bytes. */
-export function checkJson({
-  file,
-  checker,
-  result,
-  facts,
-  core,
-  checkMs,
-  peakRssBytes,
-}: Checked): object {
+export function checkJson(checked: Checked): object {
+  const { file, checker, result, facts, core, checkMs, peakRssBytes } = checked;
   const { verdict, summary, anomalies, progress, stats = {} } = result;
   return {
     verdict,

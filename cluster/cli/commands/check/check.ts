@@ -2,29 +2,29 @@ import { type Command, Option } from "commander";
 import { formats, isolationLevels, keyAssumptions } from "porcupine-ts";
 import { runsFolder } from "../../../../reports/store/runs-folder.ts";
 import { InputError } from "../../../interfaces/errors.ts";
-import { findByName } from "../../../run/find-by-name.ts";
+import { checkName } from "../../../run/find-by-name.ts";
 import { exitCodes } from "../../terminal/exit-code.ts";
 import { parseTime } from "../../terminal/inputs.ts";
+import type { OutputFlags } from "../../terminal/output.ts";
 import { createOutput, quietFlag } from "../../terminal/output.ts";
 import { followHistory } from "./check-follow.ts";
 import { type CheckerFlags, chooseChecker } from "./choose-checker.ts";
-import { type CheckRequest, judgeHistory, ofNamed } from "./judge-history.ts";
+import { type CheckRequest, judgeHistory } from "./judge-history.ts";
 import { judgeMany } from "./judge-many.ts";
-import { openHistory } from "./open-history.ts";
+import { withHistory } from "./open-history.ts";
 
-type CheckFlags = CheckerFlags & {
-  readonly format: string;
-  readonly nil: "unknown" | "absent";
-  readonly initial?: string;
-  readonly map?: readonly string[];
-  readonly ignore?: readonly string[];
-  readonly timeout: string;
-  readonly memory: string;
-  readonly follow?: boolean;
-  readonly explain?: boolean;
-  readonly quiet?: boolean;
-  readonly json?: boolean;
-};
+type CheckFlags = OutputFlags &
+  CheckerFlags & {
+    readonly format: string;
+    readonly nil: "unknown" | "absent";
+    readonly initial?: string;
+    readonly map?: readonly string[];
+    readonly ignore?: readonly string[];
+    readonly timeout: string;
+    readonly memory: string;
+    readonly follow?: boolean;
+    readonly explain?: boolean;
+  };
 
 const formatHelp = Object.values(formats)
   .map(({ name, summary }) => `  ${name.padEnd(11)} ${summary}`)
@@ -134,7 +134,7 @@ Example:
 
 async function checkCommand(names: readonly string[], flags: CheckFlags): Promise<number> {
   if (flags.follow === true) return await follow(names, flags);
-  const output = createOutput({ ...flags, ...process });
+  const output = createOutput(flags);
   const request = requestOf(flags, names.length > 1);
   const [only = ""] = names;
   if (names.length > 1) return await judgeMany(names, request, output);
@@ -145,13 +145,8 @@ async function checkCommand(names: readonly string[], flags: CheckFlags): Promis
 
 function requestOf(flags: CheckFlags, isNamed: boolean): CheckRequest {
   const chosen = chooseChecker(flags);
-  findByName(
-    "format",
-    flags.format,
-    new Map(["auto", ...Object.keys(formats)].map((name) => [name, name])),
-  );
   return {
-    format: flags.format,
+    format: checkName("format", flags.format, ["auto", ...Object.keys(formats)]),
     nil: flags.nil,
     chosen,
     initial: initialOf(flags),
@@ -176,14 +171,10 @@ async function follow(names: readonly string[], flags: CheckFlags): Promise<numb
     const got = name === "-" ? "standard input" : `${names.length} files`;
     throw new InputError(`--follow takes one file that a run is writing, got ${got}`);
   }
-  return await ofNamed(name, async () => {
-    const { file, close } = await openHistory(name);
-    try {
-      return await followHistory({ ...flags, file, functions, initial: initialOf(flags) });
-    } finally {
-      close();
-    }
-  });
+  const initial = initialOf(flags);
+  return await withHistory(name, ({ file }) =>
+    followHistory({ ...flags, file, functions, initial }),
+  );
 }
 
 /** Parses the flag as JSON, or otherwise takes it as a string: `42`, `[1,2]`, `abc`. */

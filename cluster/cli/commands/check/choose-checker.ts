@@ -1,7 +1,7 @@
-import { closeSync, openSync, readSync } from "node:fs";
 import { type CheckOptions, checkers, isolationLevels, keyAssumptions, models } from "porcupine-ts";
 import { InputError } from "../../../interfaces/errors.ts";
-import { findByName } from "../../../run/find-by-name.ts";
+import { checkName, findByName } from "../../../run/find-by-name.ts";
+import { readStart } from "./open-history.ts";
 
 export type CheckerFlags = {
   readonly checker?: string;
@@ -26,9 +26,9 @@ export function chooseChecker(flags: CheckerFlags): ChosenChecker | null {
   const { model, consistency, assume } = flags;
   const isElle = alsoTransactions.has(flags.checker) || alsoTransactions.has(model);
   const isolation = consistency !== undefined || assume !== undefined;
-  const known = new Map(Object.keys(checkers).map((name) => [name, name]));
+  const known = Object.keys(checkers);
   const named =
-    isElle || flags.checker === undefined ? undefined : findByName("checker", flags.checker, known);
+    isElle || flags.checker === undefined ? undefined : checkName("checker", flags.checker, known);
   if (isolation && named !== undefined && named !== transactions) {
     throw new InputError(`--consistency and --assume need --checker transactions, got ${named}`);
   }
@@ -50,14 +50,13 @@ function isOwnChecker(model: string): boolean {
 }
 
 function isolationOptions({ consistency, assume }: CheckerFlags): CheckOptions {
-  const levels = new Map(isolationLevels.map((level) => [level as string, level]));
-  const assumptions = new Map(Object.keys(keyAssumptions).map((name) => [name, name]));
+  const assumptions = Object.keys(keyAssumptions);
   return {
     ...(consistency !== undefined && {
-      consistency: findByName("isolation level", consistency, levels),
+      consistency: checkName("isolation level", consistency, isolationLevels),
     }),
     ...(assume !== undefined && {
-      assume: assume.split(",").map((name) => findByName("assumption", name.trim(), assumptions)),
+      assume: assume.split(",").map((name) => checkName("assumption", name.trim(), assumptions)),
     }),
   };
 }
@@ -67,15 +66,8 @@ const transaction = /"f"\s*:\s*"txn"|:f\s+:txn\b/;
 
 /** Detects the checker for a history if the user chose none. */
 export function checkerOf(file: string): ChosenChecker {
-  const start = Buffer.alloc(65_536);
-  const fd = openSync(file, "r");
-  try {
-    const length = readSync(fd, start);
-    const text = start.toString("latin1", 0, length);
-    const [, model = ""] = /^\{"whitewater".*"model":"([\w-]+)"/.exec(text) ?? [];
-    if (isOwnChecker(model)) return { checker: model, options: {} };
-    return { checker: transaction.test(text) ? transactions : linearizable, options: {} };
-  } finally {
-    closeSync(fd);
-  }
+  const text = readStart(file, 65_536).toString("latin1");
+  const [, model = ""] = /^\{"whitewater".*"model":"([\w-]+)"/.exec(text) ?? [];
+  if (isOwnChecker(model)) return { checker: model, options: {} };
+  return { checker: transaction.test(text) ? transactions : linearizable, options: {} };
 }

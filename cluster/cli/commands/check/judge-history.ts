@@ -6,14 +6,13 @@ import {
   type ReadingProgress,
 } from "porcupine-ts/node";
 import { plural } from "../../../../reports/wording/describe.ts";
-import { InputError } from "../../../interfaces/errors.ts";
 import type { Output } from "../../terminal/output.ts";
 import { announceCheck } from "./announce-check.ts";
 import { checkJson } from "./check-json.ts";
 import { type ChosenChecker, checkerOf } from "./choose-checker.ts";
 import { notesOnReading } from "./describe-reading.ts";
 import { accountForTruncation } from "./incomplete-history.ts";
-import { openHistory } from "./open-history.ts";
+import { withHistory } from "./open-history.ts";
 import { optionsOfRun } from "./options-of-run.ts";
 
 /** The check settings that apply to every history. */
@@ -30,22 +29,21 @@ export type CheckRequest = Omit<
 
 export type Judged = { readonly verdict: Verdict; readonly json: object };
 
-/** Checks the named history (see `openHistory`) and prints the result. Errors name the history. */
+/** Checks the named history (see `withHistory`) and prints the result. Errors name the history. */
 export async function judgeHistory(
   name: string,
   { isExplained, isNamed, chosen, ...request }: CheckRequest,
   output: Output,
 ): Promise<Judged> {
   const prefix = isNamed ? `${name}: ` : "";
-  const { result, checkMs, checker, ...checked } = await ofNamed(name, async () => {
-    const { file, folder, close } = await openHistory(name);
+  const checked = await withHistory(name, async ({ file, folder }) => {
     try {
       const { checker, options } = chosen ?? checkerOf(file);
       const judged = await checkFile({
         ...{ ...request, file, checker },
         options: { ...(folder !== undefined && (await optionsOfRun(folder, checker))), ...options },
-        onReading: (progress) => tellReading(output, prefix, progress),
-        onRead: (facts) => tellFacts(output, prefix, facts, checker),
+        onReading: (progress) => printReading(output, prefix, progress),
+        onRead: (facts) => printFacts(output, prefix, facts, checker),
       });
       const result = accountForTruncation(judged.result, { file, checker, facts: judged.facts });
       return { ...judged, result, checker };
@@ -53,36 +51,13 @@ export async function judgeHistory(
       // Show the user's name for the history, not the path that was actually read.
       if (error instanceof Error) error.message = error.message.replaceAll(file, name);
       throw error;
-    } finally {
-      close();
     }
   });
-  announceCheck(output, {
-    name,
-    checker,
-    result,
-    facts: checked.facts,
-    checkMs,
-    isExplained,
-    isNamed,
-  });
-  const json = checkJson({ file: name, checker, result, checkMs, ...checked });
-  return { verdict: result.verdict, json };
+  announceCheck(output, { ...checked, name, isExplained, isNamed });
+  return { verdict: checked.result.verdict, json: checkJson({ ...checked, file: name }) };
 }
 
-/** An unreadable file is an input error. */
-export async function ofNamed<T>(name: string, read: () => Promise<T>): Promise<T> {
-  try {
-    return await read();
-  } catch (error) {
-    if (error instanceof Error && "syscall" in error) {
-      throw new InputError(`cannot read ${name}: expected a history file`, { cause: error });
-    }
-    throw error;
-  }
-}
-
-function tellReading(
+function printReading(
   output: Output,
   prefix: string,
   { bytes, fileBytes, operations }: ReadingProgress,
@@ -91,7 +66,7 @@ function tellReading(
   output.progress(`${prefix}reading: ${share} %, ${plural(operations, "operation")} so far`);
 }
 
-function tellFacts(output: Output, prefix: string, facts: FileFacts, checker: string): void {
+function printFacts(output: Output, prefix: string, facts: FileFacts, checker: string): void {
   const { operationCount, lines, skipped, format } = facts;
   for (const note of notesOnReading(facts)) output.note(`${prefix}${note}`);
   const others = skipped === 0 ? "" : ` (${plural(skipped, "line")} without an operation)`;

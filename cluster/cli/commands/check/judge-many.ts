@@ -32,8 +32,8 @@ export async function judgeMany(
   const counts = [...new Set(verdicts)].sort().map((verdict) => {
     return `${verdicts.filter((one) => one === verdict).length} ${verdict}`;
   });
-  const told = [...counts, ...(refused > 0 ? [`${refused} unreadable`] : [])].join(", ");
-  output.say(`\n${plural(names.length, "history", "histories")}: ${told}`);
+  const totals = [...counts, ...(refused > 0 ? [`${refused} unreadable`] : [])].join(", ");
+  output.say(`\n${plural(names.length, "history", "histories")}: ${totals}`);
   output.json({ verdict: verdicts.length === 0 ? null : mergeVerdicts(verdicts), histories });
   const codes = verdicts.map((verdict) => exitCodes[verdict]);
   return worstExitCode([...codes, ...(refused > 0 ? [exitCodes.badInput] : [])]);

@@ -15,10 +15,11 @@ import { PassThrough } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
 import { InputError } from "../../../interfaces/errors.ts";
+import { codeOf } from "../../terminal/errors.ts";
 import { exitCodes } from "../../terminal/exit-code.ts";
 
 /** A history named on the command line, and a path from which it can be read repeatedly. */
-export type OpenHistory = {
+type OpenHistory = {
   readonly file: string;
   /** Set if the user named the folder of a run. */
   readonly folder?: string;
@@ -31,16 +32,30 @@ const historyNames = ["history.jsonl", "history.edn"];
 /** The magic bytes of a gzip file. */
 const gzipStart = Buffer.from([0x1f, 0x8b]);
 
+/** Calls `use` while the named history is open. An unreadable file is an input error. */
+export async function withHistory<T>(
+  name: string,
+  use: (history: OpenHistory) => Promise<T>,
+): Promise<T> {
+  try {
+    const history = await openHistory(name);
+    return await use(history).finally(history.close);
+  } catch (cause) {
+    if (!(cause instanceof Error && "syscall" in cause)) throw cause;
+    throw new InputError(`cannot read ${name}: expected a history file`, { cause });
+  }
+}
+
 /**
  * Opens a file (decompressing gzip), the history in a folder, or standard input for `-`. Standard input, named pipes and
  * `<(...)` are copied to a temporary file until `close`, because a history is read more than once. Throws an `InputError` for
  * a folder without a history.
  */
-export async function openHistory(name: string): Promise<OpenHistory> {
+async function openHistory(name: string): Promise<OpenHistory> {
   if (name === "-") return await keep(process.stdin);
   const stat = statSync(name, { throwIfNoEntry: false });
   if (stat?.isFIFO() === true) return await keep(createReadStream(name));
-  if (stat?.isFile() === true && isGzip(name)) {
+  if (stat?.isFile() === true && readStart(name, gzipStart.length).equals(gzipStart)) {
     return await unpack(name);
   }
   if (stat?.isDirectory() !== true) return { file: name, close: () => {} };
@@ -55,12 +70,10 @@ export async function openHistory(name: string): Promise<OpenHistory> {
 async function unpack(name: string): Promise<OpenHistory> {
   try {
     return await keep(createReadStream(name), createGunzip());
-  } catch (error) {
-    const isTorn = error instanceof Error && "code" in error && /^Z_/.test(String(error.code));
-    if (!isTorn) throw error;
-    throw new InputError(`cannot decompress ${name}: the gzip file is truncated or corrupt`, {
-      cause: error,
-    });
+  } catch (cause) {
+    if (!codeOf(cause).startsWith("Z_")) throw cause;
+    const message = `cannot decompress ${name}: the gzip file is truncated or corrupt`;
+    throw new InputError(message, { cause });
   }
 }
 
@@ -91,13 +104,12 @@ async function keep(
   }
 }
 
-function isGzip(file: string): boolean {
-  const start = Buffer.alloc(gzipStart.length);
+export function readStart(file: string, bytesMax: number): Buffer {
+  const start = Buffer.alloc(bytesMax);
   const fd = openSync(file, "r");
   try {
-    readSync(fd, start);
+    return start.subarray(0, readSync(fd, start));
   } finally {
     closeSync(fd);
   }
-  return start.equals(gzipStart);
 }

@@ -7,11 +7,8 @@ type Named = { readonly checker?: unknown };
 /** The options that a checker had in this folder's run: model, isolation level, total. Empty if they are not recorded. */
 export async function optionsOfRun(folder: string, checker: string): Promise<CheckOptions> {
   // Tolerate truncated or foreign files: the history also names a model, and everything else has defaults.
-  const [model, written] = await Promise.all(
-    [modelOfResult(folder), optionsOfWorkload(folder, checker)].map((read) =>
-      read.catch(() => ({})),
-    ),
-  );
+  const model = await modelOfResult(folder).catch(() => ({}));
+  const written = await optionsOfWorkload(folder, checker).catch(() => ({}));
   return { ...model, ...written };
 }
 
