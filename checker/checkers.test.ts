@@ -8,7 +8,10 @@ import type { Op } from "./history/history.ts";
 import { models } from "./models.ts";
 import { generateHistory } from "./testing/histories.ts";
 import { createRandom } from "./testing/random.ts";
-import { type DatabaseShape, playTransactions } from "./testing/transactions/simulated-database.ts";
+import {
+  type DatabaseShape,
+  simulateTransactions,
+} from "./testing/transactions/simulated-database.ts";
 
 const unbounded: Budget = {
   stepsMax: Infinity,
@@ -60,7 +63,7 @@ for (const [name, checker] of Object.entries(checkers)) {
     );
     const isTransactional = known?.includes(transactionFunction);
     const ops = isTransactional
-      ? playTransactions(transactional, createRandom(11))
+      ? simulateTransactions(transactional, createRandom(11))
       : own === undefined
         ? generated.map(rename)
         : generated;

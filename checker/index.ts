@@ -37,7 +37,8 @@ export { detectFormat, formats } from "./formats/detect-format.ts";
 export type { History, HistoryHeader, Op, OpType } from "./history/history.ts";
 export type { FunctionMap } from "./history/mapped-sink.ts";
 export { Names } from "./history/names.ts";
-export { onlyLooks } from "./history/only-looks.ts";
+// `onlyLooks` is the former name, which released programs use.
+export { isReadOnly, isReadOnly as onlyLooks } from "./history/only-looks.ts";
 export { formatHeader, formatOp, parseHeader, parseOp } from "./history/op-codec.ts";
 export type { Operation } from "./history/operation.ts";
 export type {

@@ -1,7 +1,7 @@
 import type { Capability, Control, Done, Link } from "../cluster/interfaces/control.ts";
 import type { Clock, Json, NodeName } from "../cluster/interfaces/node-env.ts";
 import type { Rng } from "../cluster/interfaces/rng.ts";
-import type { Membership, Order, StatusProbe } from "../cluster/interfaces/subject.ts";
+import type { AdminCommand, Membership, StatusProbe } from "../cluster/interfaces/subject.ts";
 import type { Effect } from "./effect.ts";
 
 /** The nemesis's view of the cluster when it chooses targets. */
@@ -55,7 +55,7 @@ export type Answered = { readonly by: NodeName; readonly term: number; readonly 
 export type Admin = {
   /** Finds the leader by asking all nodes. Ignores a leader whose term is lower than that of an earlier command. */
   look(done: (lead: Lead | null) => void): void;
-  order(lead: Lead, order: Order, done: (isDone: boolean) => void): void;
+  order(lead: Lead, order: AdminCommand, done: (isDone: boolean) => void): void;
   /** The responses so far, keyed by the command's text, such as `remove n3`. */
   orders(): Readonly<Record<string, Answered>>;
   /** Runs an admin command from the system file on a node. Fails if its exit code is not 0. */
@@ -77,7 +77,7 @@ export type FaultContext = {
 export type Observation = { readonly [name: string]: Json };
 
 /** The latest observation before, during and after the fault. Empty if no probe of that phase succeeded. */
-export type Looks = {
+export type Observations = {
   readonly before: Observation;
   readonly during: Observation;
   readonly after: Observation;
@@ -146,5 +146,5 @@ export type Fault = {
    */
   isClean?(look: Observation): boolean;
   /** Decides whether the fault took effect and was healed. Must be pure. */
-  judge(instance: Instance, looks: Looks): Judgement;
+  judge(instance: Instance, looks: Observations): Judgement;
 };

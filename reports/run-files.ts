@@ -4,7 +4,7 @@ import type { Messages } from "./nodes/messages.ts";
 import type { ReportedRoles } from "./nodes/reported-roles.ts";
 import type { NodeTrace } from "./nodes/trace-scan.ts";
 import type { OperationTable } from "./operations/operation-table.ts";
-import type { Copies } from "./operations/request-copies.ts";
+import type { Attempts } from "./operations/request-copies.ts";
 import type { RunResult, TraceLine } from "./result.ts";
 
 /** A run's result and the other data that its page shows. */
@@ -20,13 +20,13 @@ export type RunFiles = {
   /** The trace lines that lanes need (`role`, `start`, `status`), by node. */
   readonly trace: Readonly<Record<string, readonly TraceLine[]>>;
   /** The attempts of retried operations on keys with anomalies. */
-  readonly copies?: Copies;
+  readonly copies?: Attempts;
   /** What the nodes logged and sent around the anomalies. */
-  readonly around: Around;
+  readonly around: TraceExcerpts;
 };
 
 /** The nodes' recordings: sampled for the whole run, and complete in the windows around the anomalies. */
-export type Around = {
+export type TraceExcerpts = {
   /** Keyed by node, like the other records. */
   readonly traces: Readonly<Record<string, NodeTrace>>;
   readonly windows: readonly TimeWindow[];

@@ -2,7 +2,7 @@ import type { Draws, ModelGenerator } from "./clients/generators/model-generator
 import type { CheckSpec, OperationSpec, Workload } from "./workload.ts";
 
 /** The consistency levels that a system can guarantee, strongest first. */
-export type Promised = "linearizable" | "session" | "eventual";
+export type ConsistencyLevel = "linearizable" | "session" | "eventual";
 
 /** One operation of a model. */
 export type ModelOperation = {
@@ -61,5 +61,5 @@ export type ModelEntry = {
   /** Whether a preflight step returned the expected value. Default: deep equality. */
   readonly matches?: (got: unknown, expected: unknown) => boolean;
   /** The checks for each consistency level, or the reason why the level cannot be checked. */
-  readonly promises: Readonly<Record<Promised, readonly CheckSpec[] | string>>;
+  readonly promises: Readonly<Record<ConsistencyLevel, readonly CheckSpec[] | string>>;
 };

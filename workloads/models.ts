@@ -4,12 +4,19 @@ import { createCounter } from "./clients/generators/counter.ts";
 import { createFencedLock } from "./clients/generators/fenced-lock.ts";
 import { createMutex } from "./clients/generators/mutex.ts";
 import { createVersionedKv } from "./clients/generators/versioned-kv.ts";
-import { fails, loadOf, type ModelEntry, ok, type Promised, returns } from "./model-entry.ts";
+import {
+  type ConsistencyLevel,
+  fails,
+  loadOf,
+  type ModelEntry,
+  ok,
+  returns,
+} from "./model-entry.ts";
 import { type ServiceModelName, serviceModels } from "./service-models.ts";
 import { type TransactionModelName, transactionModels } from "./transaction-models.ts";
 import type { CheckSpec } from "./workload.ts";
 
-export type { ModelEntry, ModelOperation, Promised } from "./model-entry.ts";
+export type { ConsistencyLevel, ModelEntry, ModelOperation } from "./model-entry.ts";
 
 export type ModelName =
   | "versioned-kv"
@@ -286,7 +293,10 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
 };
 
 /** The checks for a model at a consistency level, or a string that explains why there are none. */
-export function checksFor(model: ModelName, promise: Promised): readonly CheckSpec[] | string {
+export function checksFor(
+  model: ModelName,
+  promise: ConsistencyLevel,
+): readonly CheckSpec[] | string {
   return models[model].promises[promise];
 }
 

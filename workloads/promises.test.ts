@@ -6,12 +6,12 @@ import { createGenerator } from "./clients/generator.ts";
 import { createInterpreter } from "./clients/interpreter.ts";
 import { createRecorder } from "./clients/recorder.ts";
 import {
+  type ConsistencyLevel,
   checksFor,
   hasOwnChecker,
   type ModelEntry,
   type ModelName,
   models,
-  type Promised,
 } from "./models.ts";
 import { createMemoryStore, type Freshness } from "./testing/memory-store.ts";
 
@@ -25,21 +25,21 @@ const budget = {
 };
 const loadMs = 1000;
 const settleMs = 2000;
-const promises: readonly Promised[] = ["linearizable", "session", "eventual"];
-const freshnessOf: Readonly<Record<Promised, Freshness>> = {
+const promises: readonly ConsistencyLevel[] = ["linearizable", "session", "eventual"];
+const freshnessOf: Readonly<Record<ConsistencyLevel, Freshness>> = {
   linearizable: "newest",
   session: "session",
   eventual: "any",
 };
 
-type Play = {
+type RunContext = {
   readonly model: ModelName;
   readonly freshness: Freshness;
   /** How many changes to each key are lost during and after the load, including acknowledged changes. */
   readonly forgets?: number;
 };
 
-function play({ model, freshness, forgets = 0 }: Play): Op[] {
+function play({ model, freshness, forgets = 0 }: RunContext): Op[] {
   const clock = createVirtualClock();
   const ops: Op[] = [];
   const rng = createRng(7);
@@ -71,7 +71,7 @@ function play({ model, freshness, forgets = 0 }: Play): Op[] {
   return ops;
 }
 
-function judge(model: ModelName, promise: Promised, ops: readonly Op[]): string[] {
+function judge(model: ModelName, promise: ConsistencyLevel, ops: readonly Op[]): string[] {
   const checks = checksFor(model, promise);
   if (typeof checks === "string") return [];
   return checks.map(({ checker, options }) => {

@@ -43,7 +43,7 @@ function check(ops: readonly Op[]): CheckResult {
       invocations.set(op.process, op);
       continue;
     }
-    const copies = copiesOf(op);
+    const copies = attemptsOf(op);
     const invocation = invocations.get(op.process);
     if (copies === null || invocation === undefined || !judged.has(op.f)) continue;
     judgedCount += 1;
@@ -64,7 +64,7 @@ function check(ops: readonly Op[]): CheckResult {
 }
 
 /** The `wire` of a completion; null when it has none. */
-function copiesOf(op: Op): readonly Copy[] | null {
+function attemptsOf(op: Op): readonly Copy[] | null {
   const { wire } = op as Op & { readonly wire?: unknown };
   return Array.isArray(wire) && wire.length > 0 && wire.every(isObject) ? (wire as Copy[]) : null;
 }

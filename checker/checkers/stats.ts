@@ -1,7 +1,7 @@
 import { formatCount, plural } from "../base/plural.ts";
 import type { Checker, CheckOptions, CheckResult } from "../contracts/checker.ts";
 import type { Op } from "../history/history.ts";
-import { onlyLooks } from "../history/only-looks.ts";
+import { isReadOnly } from "../history/only-looks.ts";
 import { pairOperations } from "../history/pairing.ts";
 
 type Count = { invoke: number; ok: number; fail: number; info: number };
@@ -48,13 +48,13 @@ function check(ops: readonly Op[], options: CheckOptions): CheckResult {
   for (const op of ops) {
     const { process, f, type } = op;
     if (process === "nemesis") continue;
-    if (type === "ok" && !onlyLooks(op)) okMutations += 1;
+    if (type === "ok" && !isReadOnly(op)) okMutations += 1;
     byFunction[f] ??= { invoke: 0, ok: 0, fail: 0, info: 0 };
     byFunction[f][type] += 1;
   }
   const okAtLeast = typeof options["okAtLeast"] === "number" ? options["okAtLeast"] : 100;
   const entries = Object.entries(byFunction);
-  const readCounts = entries.filter(([f]) => onlyLooks({ f })).map(([, count]) => count);
+  const readCounts = entries.filter(([f]) => isReadOnly({ f })).map(([, count]) => count);
   const isBlind = readCounts.length > 0 && readCounts.every(({ ok }) => ok === 0);
 
   const writes = `${plural(okMutations, "acknowledged write")} (minimum ${formatCount(okAtLeast)})`;

@@ -83,7 +83,10 @@ export function explainInvalid(
         ? reason
         : cutShortText(reason, notSmaller),
     ...(isShown
-      ? { core: tell(model, operations, core, culprit, expected), isMinimal: core.isMinimal }
+      ? {
+          core: describeCore(model, operations, core, culprit, expected),
+          isMinimal: core.isMinimal,
+        }
       : {}),
     ...(isShown && core.areOthersTimely ? { areOthersTimely: true } : {}),
     ...(orders === null ? {} : { orders }),
@@ -117,12 +120,12 @@ function cutOff(
     expected,
     observed: model.describeOperation(culprit),
     reason: cutShortText(reasonByOrders(model, list, null, core.isMinimal), stopped),
-    core: tell(model, operations, core, culprit, expected),
+    core: describeCore(model, operations, core, culprit, expected),
     isMinimal: core.isMinimal,
   };
 }
 
-function tell(
+function describeCore(
   model: Model,
   operations: Operations,
   core: Core,

@@ -44,14 +44,14 @@ export function progressOf(
 ): Progress {
   const { ordered, of, state, due, open } = progress;
   const rowOf = (place: number): number => rows[place] ?? 0;
-  const tell = (place: number): OpenOperation =>
+  const describeAt = (place: number): OpenOperation =>
     openOperation(model, operationAt(operations, rowOf(place)));
   const key = model.partitionByKey ? operations.keys[operations.key[rowOf(0)] ?? -1] : undefined;
   return {
     ...(key === undefined ? {} : { key }),
     ...{ ordered, of, state, undecidedKeys: undecided, openCount: open.length },
-    due: due === -1 ? null : tell(due),
-    open: Array.from(open.subarray(0, listedMax), tell),
+    due: due === -1 ? null : describeAt(due),
+    open: Array.from(open.subarray(0, listedMax), describeAt),
   };
 }
 
@@ -60,7 +60,7 @@ export function openOperation(model: Model, operation: Operation): OpenOperation
 }
 
 /** Summarizes progress: how many of the key's operations were ordered, and which were open. */
-export function tellProgress({
+export function describeProgress({
   key,
   ordered,
   of,
@@ -73,19 +73,19 @@ export function tellProgress({
   const where = key === undefined ? "" : ` on key ${key}`;
   const far = `ordered ${formatCount(ordered)} of ${plural(of, "completed operation")}${where}, state ${clip(state)}`;
   const inFlight =
-    openCount === 0 ? "nothing else in flight" : `also in flight: ${tellOpen(open, openCount)}`;
-  const next = due === null ? "" : `; next to complete: ${tellOne(due)}, ${inFlight}`;
+    openCount === 0 ? "nothing else in flight" : `also in flight: ${describeOpen(open, openCount)}`;
+  const next = due === null ? "" : `; next to complete: ${describeOperation(due)}, ${inFlight}`;
   return `${far}${next}; ${plural(undecidedKeys, "key")} undecided`;
 }
 
 /** The first few of `count` operations. */
-export function tellOpen(open: readonly OpenOperation[], count: number): string {
-  const named = open.slice(0, namedMax).map(tellOne);
+export function describeOpen(open: readonly OpenOperation[], count: number): string {
+  const named = open.slice(0, namedMax).map(describeOperation);
   const others = count - named.length;
   return others > 0 ? `${named.join(", ")} and ${others} more` : named.join(", ");
 }
 
-export function tellOne({ index, text }: OpenOperation): string {
+export function describeOperation({ index, text }: OpenOperation): string {
   return `op ${index} (${clip(text)})`;
 }
 

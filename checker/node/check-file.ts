@@ -4,7 +4,7 @@ import { plural } from "../base/plural.ts";
 import type { CheckOptions, CheckResult } from "../contracts/checker.ts";
 import type { NilReading } from "../formats/op-lines.ts";
 import type { FunctionMap } from "../history/mapped-sink.ts";
-import { tellProgress } from "../linearizability/progress.ts";
+import { describeProgress } from "../linearizability/progress.ts";
 import type {
   FileFacts,
   FileWorkerInput,
@@ -149,6 +149,6 @@ function blameMemory(result: CheckResult, wasStopped: boolean, reason: string): 
   const { progress, stats } = result;
   if (progress === undefined || stats?.["limit"] !== (wasStopped ? "time" : "memory"))
     return result;
-  const summary = `${reason}; after ${plural(Number(stats["steps"]), "step")}: ${tellProgress(progress)}`;
+  const summary = `${reason}; after ${plural(Number(stats["steps"]), "step")}: ${describeProgress(progress)}`;
   return { ...result, summary, stats: { ...stats, limit: "memory" } };
 }

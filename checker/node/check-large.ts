@@ -7,7 +7,7 @@ import type { HistoryReader, OperationSink, SinkEvent } from "../history/operati
 import { forms, type Operations } from "../history/operations.ts";
 import { OperationsBuilder } from "../history/operations-builder.ts";
 import { IntegerValues } from "../history/values.ts";
-import { tellOpen } from "../linearizability/progress.ts";
+import { describeOpen } from "../linearizability/progress.ts";
 import { HistoryStream } from "../streaming/history-stream.ts";
 import { PassingValues } from "../streaming/passing-values.ts";
 import { StreamSink } from "../streaming/stream-sink.ts";
@@ -60,7 +60,7 @@ function outOfTime(stream: HistoryStream, { bytes, fileBytes }: ReadingProgress)
   const { open, openCount } = underWay;
   const share = `${Math.floor((100 * bytes) / fileBytes)}% of the file`;
   const far = `time ran out after ${plural(operations, "operation")} (${share}), with no anomaly so far`;
-  const summary = openCount === 0 ? far : `${far}; in flight: ${tellOpen(open, openCount)}`;
+  const summary = openCount === 0 ? far : `${far}; in flight: ${describeOpen(open, openCount)}`;
   return { verdict: "unknown", summary, anomalies: [], stats: stream.result().stats ?? {} };
 }
 

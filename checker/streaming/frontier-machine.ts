@@ -3,7 +3,7 @@ import type { LookAhead, Model } from "../contracts/model.ts";
 import { refuseForeign } from "../contracts/refuse-foreign.ts";
 import type { Operation } from "../history/operation.ts";
 import { never } from "../history/operations.ts";
-import { listedMax, openOperation, tellOne } from "../linearizability/progress.ts";
+import { describeOperation, listedMax, openOperation } from "../linearizability/progress.ts";
 import { type Configuration, Frontier } from "./frontier.ts";
 import {
   invalid,
@@ -95,7 +95,7 @@ export class FrontierMachine implements KeyMachine {
     if (operation.return < never && operation.outcome !== "leftOut") this.#ended.push(operation);
     if (this.#waiting.length > waitingMax) {
       const oldest = this.#waiting.find(({ return: end }) => end === never) ?? operation;
-      const told = tellOne(openOperation(this.#model, toOperation(oldest)));
+      const told = describeOperation(openOperation(this.#model, toOperation(oldest)));
       return { verdict: "unknown", reason: `${waitingMax} operations overlap ${told}` };
     }
     if (this.#model.lookAhead === undefined) return this.#passUntil(oldest);

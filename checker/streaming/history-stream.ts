@@ -5,7 +5,7 @@ import type { Model } from "../contracts/model.ts";
 import { nothingToJudge } from "../contracts/nothing-to-judge.ts";
 import { refuseFunction } from "../contracts/refuse-foreign.ts";
 import { linearizableSummary } from "../linearizability/minimal-core/unexplained.ts";
-import { listedMax, openOperation, tellProgress } from "../linearizability/progress.ts";
+import { describeProgress, listedMax, openOperation } from "../linearizability/progress.ts";
 import { model as register } from "../models/register.ts";
 import { model as versionedKv } from "../models/versioned-kv.ts";
 import { FailedSetters } from "./failed-setters.ts";
@@ -223,7 +223,7 @@ export class HistoryStream {
         return { verdict: "unknown", summary, anomalies, stats };
       }
       const progress = { ...(key === undefined ? {} : { key }), ...known, undecidedKeys };
-      const summary = `${reason}: ${tellProgress(progress)}`;
+      const summary = `${reason}: ${describeProgress(progress)}`;
       return { verdict: "unknown", summary, anomalies, progress, stats };
     }
     if (operations === 0) {

@@ -9,7 +9,7 @@ import { explainStep } from "./explanation/explain-step.ts";
 import { findInternal } from "./findings/find-internal.ts";
 import { findLostUpdates } from "./findings/find-lost-updates.ts";
 import { findDirtyUpdates, findWrongValues } from "./findings/find-wrong-values.ts";
-import type { Finding } from "./findings/finding.ts";
+import type { IsolationFinding } from "./findings/finding.ts";
 import { type Cycle, findCycles } from "./graph/find-cycles.ts";
 import { dependencies, type Graph, GraphBuilder } from "./graph/graph.ts";
 import { type Roles, rolesOf } from "./history/roles.ts";
@@ -96,7 +96,7 @@ export function checkTransactions(
   return { verdict: "valid", summary, anomalies, stats };
 }
 
-function* findingsOf(transactions: Transactions, roles: Roles): Generator<Finding> {
+function* findingsOf(transactions: Transactions, roles: Roles): Generator<IsolationFinding> {
   yield* findWrongValues(transactions, roles);
   yield* findInternal(transactions);
   yield* findDirtyUpdates(transactions);
@@ -121,7 +121,7 @@ function isTelling({ keyKind, ending }: Transactions, graph: Graph): boolean {
   return false;
 }
 
-function ofFinding(transactions: Transactions, finding: Finding): Anomaly {
+function ofFinding(transactions: Transactions, finding: IsolationFinding): Anomaly {
   const reason = explainFinding(transactions, finding);
   return anomalyOf(transactions, finding.name, finding.transactions, { reason, key: finding.key });
 }

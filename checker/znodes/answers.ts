@@ -81,7 +81,7 @@ export function readAnswers(exchanges: readonly Exchange[]): ZnodeHistory {
 }
 
 function answerOf(call: Op, end: Op): Answer | null {
-  const told = toldBy(end);
+  const told = observationsOf(end);
   const { session, mzxid, zxid = mzxid } = told;
   if (zxid === undefined || !Number.isSafeInteger(zxid) || zxid < 0 || session === undefined)
     return null;
@@ -101,7 +101,7 @@ export function isAbsent({ value, version = -1, mzxid = 0 }: Completion): boolea
   return (value ?? null) === null && !(version >= 0 && mzxid > 0);
 }
 
-export function toldBy({ value }: Op): Completion {
+export function observationsOf({ value }: Op): Completion {
   return isObject(value) ? value : {};
 }
 

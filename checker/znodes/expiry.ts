@@ -1,5 +1,12 @@
 import type { Op } from "../history/history.ts";
-import { countUpTo, epochOf, eventsOf, lastUpTo, toldBy, type ZnodeHistory } from "./answers.ts";
+import {
+  countUpTo,
+  epochOf,
+  eventsOf,
+  lastUpTo,
+  observationsOf,
+  type ZnodeHistory,
+} from "./answers.ts";
 import type { Contradiction } from "./contradiction.ts";
 
 /**
@@ -34,7 +41,7 @@ export function* checkExpiry(
 function endsOfSessions(ops: readonly Op[]): Map<string, number> {
   const ends = new Map<string, number>();
   for (const op of ops) {
-    const { session } = toldBy(op);
+    const { session } = observationsOf(op);
     if (op.f === "drop-session" && op.type === "ok" && session != null)
       ends.set(String(session), op.time);
     for (const event of eventsOf(op)) {

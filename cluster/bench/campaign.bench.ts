@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { execa } from "execa";
 import type { CampaignResult, CampaignRun } from "../../reports/campaign/campaign.ts";
-import { appendToLedger } from "../../reports/campaign/files/ledger.ts";
-import { rememberNights } from "../../reports/campaign/files/read-campaign.ts";
+import { appendToRunLog } from "../../reports/campaign/files/ledger.ts";
+import { rememberCampaigns } from "../../reports/campaign/files/read-campaign.ts";
 import { campaignWriter } from "../../reports/store/campaign-folder.ts";
 import { projectRoot } from "../interfaces/project.ts";
 import { median } from "../testing/raft-kv-cluster.ts";
@@ -16,7 +16,7 @@ import { median } from "../testing/raft-kv-cluster.ts";
 
 const launcher = join(projectRoot, "cluster/cli/whitewater.mjs");
 const folder = mkdtempSync(join(tmpdir(), "whitewater-bench-"));
-const runsOfNight = 40;
+const runsOfCampaign = 40;
 const dayMs = 86_400_000;
 /** Use `npm run bench:campaign -- 1` for a quick estimate. */
 const rounds = Number(process.argv[2] ?? 3);
@@ -34,8 +34,8 @@ function whitewater(...args: readonly string[]): Promise<unknown> {
 /** Milliseconds per additional run. Excludes startup and the first run, which writes a report. */
 async function perRun(play: (seeds: string) => Promise<unknown>): Promise<number> {
   const few = await timed(() => play("1..2"));
-  const all = await timed(() => play(`1..${runsOfNight}`));
-  return (all - few) / (runsOfNight - 2);
+  const all = await timed(() => play(`1..${runsOfCampaign}`));
+  return (all - few) / (runsOfCampaign - 2);
 }
 
 async function compareSpeed(): Promise<void> {
@@ -69,7 +69,7 @@ async function compareSpeed(): Promise<void> {
   );
 }
 
-async function playNight(): Promise<CampaignRun[]> {
+async function runOneCampaign(): Promise<CampaignRun[]> {
   writeFileSync(
     join(folder, "bug.yaml"),
     "{ name: bug, workloads: [quickstart], bugs: [M28], seeds: 1..3 }\n",
@@ -77,10 +77,10 @@ async function playNight(): Promise<CampaignRun[]> {
   await whitewater("campaign", "bug.yaml", "--driver", "sim", "--out", "bug", "-q");
   const runsIn = (name: string): CampaignRun[] =>
     JSON.parse(readFileSync(join(folder, name, "campaign.json"), "utf8")).runs;
-  return [...runsIn(`0-1..${runsOfNight}`).slice(0, runsOfNight - 3), ...runsIn("bug")];
+  return [...runsIn(`0-1..${runsOfCampaign}`).slice(0, runsOfCampaign - 3), ...runsIn("bug")];
 }
 
-async function writeNights(
+async function writeCampaigns(
   store: string,
   count: number,
   runs: readonly CampaignRun[],
@@ -91,7 +91,7 @@ async function writeNights(
     night = `night-${startedAt.slice(0, 10)}`;
     const path = join(store, night);
     mkdirSync(path, { recursive: true });
-    for (const run of runs) appendToLedger(path, run);
+    for (const run of runs) appendToRunLog(path, run);
     const result: CampaignResult = {
       whitewater: 1,
       name: "night",
@@ -102,7 +102,7 @@ async function writeNights(
     await campaignWriter(path, [])(result, true);
   }
   // The next campaign does the same when it starts.
-  await rememberNights(join(store, night));
+  await rememberCampaigns(join(store, night));
   return night;
 }
 
@@ -128,10 +128,10 @@ async function openStore(store: string, last: string): Promise<void> {
 
 try {
   await compareSpeed();
-  const runs = await playNight();
+  const runs = await runOneCampaign();
   for (const count of [30, 365]) {
     const store = join(folder, `${count} campaigns`);
-    const last = await writeNights(store, count, runs);
+    const last = await writeCampaigns(store, count, runs);
     console.log(`${count} campaigns of ${runs.length} runs:`);
     await openStore(store, last);
   }

@@ -2,9 +2,9 @@ import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import type { CampaignRun } from "../../reports/campaign/campaign.ts";
 import { digestOf } from "../../reports/campaign/files/digest.ts";
-import { parseLedger } from "../../reports/campaign/files/ledger.ts";
+import { parseRunLog } from "../../reports/campaign/files/ledger.ts";
 import { findingsOver } from "../../reports/campaign/findings/findings-over.ts";
-import { nightOf } from "../../reports/campaign/night.ts";
+import { summaryOf } from "../../reports/campaign/night.ts";
 import type { RunResult } from "../../reports/result.ts";
 import { chooseEntrants } from "../cli/scorecard/entrants.ts";
 import { loadRegistries } from "../registry/registry.ts";
@@ -25,12 +25,12 @@ const { values } = parseArgs({
   },
 });
 const ids = values.bugs.split(",");
-const runsANight = Number(values.runs);
+const runsPerCampaign = Number(values.runs);
 
 const played = new Map<string, CampaignRun>();
 const keyOf = ({ bug, seed }: Pick<CampaignRun, "bug" | "seed">): string => `${bug} ${seed}`;
 if (values.keep !== undefined && existsSync(values.keep)) {
-  for (const run of parseLedger(readFileSync(values.keep, "utf8"))) played.set(keyOf(run), run);
+  for (const run of parseRunLog(readFileSync(values.keep, "utf8"))) played.set(keyOf(run), run);
 }
 
 const registries = await loadRegistries();
@@ -41,10 +41,10 @@ for (const { bugs, workloads } of entrants) {
   for (const { id } of bugs) {
     const plans = createPlans({ workloads, bug: id }, registries);
     const nights = [1, 2].map((night) => {
-      const seeds = Array.from({ length: runsANight }, (_, at) => night * 100_000 + at);
-      const runs = seeds.map((seed) => ({ ...playOnce(plans(seed), id, seed), bug: null }));
+      const seeds = Array.from({ length: runsPerCampaign }, (_, at) => night * 100_000 + at);
+      const runs = seeds.map((seed) => ({ ...runOnce(plans(seed), id, seed), bug: null }));
       const startedAt = `2026-01-0${night}T00:00:00.000Z`;
-      return nightOf({ whitewater: 1, name: id, startedAt, durationMs: 0, runs }, "");
+      return summaryOf({ whitewater: 1, name: id, startedAt, durationMs: 0, runs }, "");
     });
     const findings = findingsOver(nights).filter(({ runs }) => runs > 0);
     const [first, second] = nights.map(({ counts }) => counts.invalid ?? 0);
@@ -52,7 +52,7 @@ for (const { bugs, workloads } of entrants) {
     // If the first campaign missed the bug, all its findings really are new.
     const [falselyNew, falselyGone] = [first === 0 ? 0 : stateIs("new"), stateIs("gone")];
     console.log(
-      `${id}: detected in ${first} and ${second} of ${runsANight} runs; ${falselyNew} wrongly reported as new, ${falselyGone} as gone`,
+      `${id}: detected in ${first} and ${second} of ${runsPerCampaign} runs; ${falselyNew} wrongly reported as new, ${falselyGone} as gone`,
     );
     for (const { name, runs, state } of findings) {
       console.log(`  ${runs} runs: ${name} (${state})`);
@@ -71,7 +71,7 @@ console.log(
 console.log(`findings shared by more than two bugs: ${shared.length}`);
 for (const [name, bugs] of shared) console.log(`  ${name}: ${bugs.join(", ")}`);
 
-function playOnce(plan: SimPlan, bug: string, seed: number): CampaignRun {
+function runOnce(plan: SimPlan, bug: string, seed: number): CampaignRun {
   const known = played.get(keyOf({ bug, seed }));
   if (known !== undefined) return known;
   const { workload } = plan;

@@ -11,14 +11,14 @@ const folder = await mkdtemp(join(tmpdir(), "whitewater-soak-labs-"));
 
 console.log(`writing runs to ${folder}`);
 for (const bug of Object.keys(plantedBugs)) {
-  const verdicts = await playUntilFound(bug, bug);
+  const verdicts = await runUntilFound(bug, bug);
   check(`${bug}: ${verdicts.join(", ")}`, verdicts.at(-1) === "invalid");
 }
-const verdicts = await playUntilFound("correct solution");
+const verdicts = await runUntilFound("correct solution");
 const isQuiet = verdicts.includes("valid") && !verdicts.includes("invalid");
 check(`correct solution: ${verdicts.join(", ")}`, isQuiet);
 
-async function playUntilFound(name: string, bug?: string): Promise<readonly string[]> {
+async function runUntilFound(name: string, bug?: string): Promise<readonly string[]> {
   const own = join(folder, name.replace(/\W+/g, "-"));
   writeLab(join(own, "src"), bug);
   const verdicts: string[] = [];

@@ -16,7 +16,7 @@ import { simulate } from "../simulator/simulate.ts";
 // times, because JIT compilation varies between processes. Arguments: the subjects (default: all).
 
 type Speed = { readonly events: number; readonly runs: number };
-type Played = { readonly seed: number; readonly events: number; readonly seconds: number };
+type Executed = { readonly seed: number; readonly events: number; readonly seconds: number };
 
 const rounds = 5;
 const seeds = 40;
@@ -30,7 +30,7 @@ if (process.send === undefined) {
   const all = ["two-phase-commit", "primary-backup", "znodes", "gfs"];
   for (const subject of asked.length > 0 ? asked : all) await compare(subject);
 } else {
-  const takeTurn = createPlayer(process.argv[2] ?? "");
+  const takeTurn = createRunner(process.argv[2] ?? "");
   process.on("message", () => process.send?.(takeTurn()));
 }
 
@@ -72,7 +72,7 @@ async function compare(subject: string): Promise<void> {
 async function race(workloads: readonly unknown[]): Promise<Speed[]> {
   const players = workloads.map((workload) => ({
     child: fork(fileURLToPath(import.meta.url), [stringify(workload)]),
-    played: [] as Played[],
+    played: [] as Executed[],
   }));
   const isDue = (turn: number) =>
     turn < turnsMin || players.some(({ played }) => played.length < seeds);
@@ -88,7 +88,7 @@ async function race(workloads: readonly unknown[]): Promise<Speed[]> {
 }
 
 /** Each seed counts once, with its mean, because some seeds take five times as long as others. */
-function speedOf(played: readonly Played[]): Speed {
+function speedOf(played: readonly Executed[]): Speed {
   let [events, seconds] = [0, 0];
   for (const run of played) {
     const times = played.filter(({ seed }) => seed === run.seed).length;
@@ -99,12 +99,12 @@ function speedOf(played: readonly Played[]): Speed {
 }
 
 /** Each turn continues with the next seed. */
-function createPlayer(text: string): () => Played[] {
+function createRunner(text: string): () => Executed[] {
   const workload = loadWorkload({ file: "bench", text, registries });
   const plan = createPlan({ workload, bug: null }, registries);
   let seed = 0;
   return () => {
-    const played: Played[] = [];
+    const played: Executed[] = [];
     for (let left = turnSeconds; left > 0; ) {
       seed = (seed % seeds) + 1;
       const before = process.cpuUsage();

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { models } from "porcupine-ts";
 import type { Address, NodeName } from "../interfaces/node-env.ts";
 import { projectRoot } from "../interfaces/project.ts";
-import { askWhoLeads } from "../systems/clients/ask-who-leads.ts";
+import { queryLeader } from "../systems/clients/ask-who-leads.ts";
 import { Connections } from "../systems/clients/connections.ts";
 import { fillRequest, parseBody } from "../systems/clients/http-messages.ts";
 import { readSystem } from "../systems/read-system.ts";
@@ -123,7 +123,7 @@ async function isAcknowledged(
 async function leaderOf({ system, addresses }: Store): Promise<NodeName> {
   for (;;) {
     for (const [node, address] of Object.entries(addresses)) {
-      const probe = await askWhoLeads(system, { connections, node, address, timeoutMs });
+      const probe = await queryLeader(system, { connections, node, address, timeoutMs });
       if (probe.kind === "answers" && probe.status.role === "leader") return node;
     }
     await sleep(100);

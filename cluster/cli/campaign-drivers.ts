@@ -1,7 +1,7 @@
 import type { Campaign } from "../../workloads/reader/load-campaign.ts";
 import type { Driver } from "../interfaces/control.ts";
 import { InputError } from "../interfaces/errors.ts";
-import type { CampaignMeans } from "../run/campaign/plan-campaign.ts";
+import type { CampaignRunOptions } from "../run/campaign/plan-campaign.ts";
 import { chooseDriver, driverOfRunning } from "./choose-driver.ts";
 import { parseInteger } from "./terminal/inputs.ts";
 
@@ -25,10 +25,10 @@ export function parseJobs(text: string | undefined, driver: string): number | un
  */
 export async function campaignDrivers(
   { runs, canaries }: Campaign,
-  { subjects }: CampaignMeans["registries"],
+  { subjects }: CampaignRunOptions["registries"],
   flags: DriverFlags,
   onNote: (line: string) => void,
-): Promise<Pick<CampaignMeans, "driver" | "existing">> {
+): Promise<Pick<CampaignRunOptions, "driver" | "existing">> {
   const all = [...runs, ...canaries.flatMap((canary) => canary.runs)];
   const names = new Set(all.map(({ workload }) => workload.subject));
   const clusters = [...names].flatMap((name) => {

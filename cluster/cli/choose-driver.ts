@@ -88,7 +88,7 @@ export async function driverOfRunning(
 }
 
 /** A driver for planning runs that other machines execute, whether or not it works on this machine. */
-export async function driverElsewhere(name: DriverName): Promise<Driver> {
+export async function remoteDriver(name: DriverName): Promise<Driver> {
   const load = name === "process" ? loadProcessDriver : loadDockerDriver;
   const { capabilities } = name === "sim" ? simDriver() : await load();
   return {

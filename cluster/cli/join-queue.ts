@@ -7,11 +7,11 @@ import type { Driver, DriverName } from "../interfaces/control.ts";
 import { projectVersion } from "../interfaces/project.ts";
 import { findPeers, rejectOtherVersions } from "../run/queue/find-peers.ts";
 import { openRedis, type Redis } from "../run/queue/open-redis.ts";
-import { type Elsewhere, openElsewhere } from "../run/queue/play-elsewhere.ts";
+import { openRemoteExecutor, type RemoteExecutor } from "../run/queue/play-elsewhere.ts";
 import type { QueuedRun } from "../run/queue/queued-run.ts";
 import { whyNoWorker } from "../run/queue/watch-queue.ts";
 import { typedCommand } from "../run/repeat-command.ts";
-import { checkDriverName, driverElsewhere } from "./choose-driver.ts";
+import { checkDriverName, remoteDriver } from "./choose-driver.ts";
 import { sendSystems } from "./send-system.ts";
 import type { WithSystems } from "./with-system.ts";
 
@@ -20,7 +20,7 @@ export type CampaignQueue = {
   /** The workers' driver. */
   readonly driver: Driver;
   /** `folder` is the campaign's folder. */
-  open(folder: string): Promise<Elsewhere>;
+  open(folder: string): Promise<RemoteExecutor>;
   /** Ends the connection. */
   close(): void;
 };
@@ -54,10 +54,10 @@ export async function joinQueue(
     const name = await driverOfWorkers(redis, requested, onNote);
     const command = workerCommand(redis, name);
     return {
-      driver: await driverElsewhere(name),
+      driver: await remoteDriver(name),
       open: (folder) => {
         const id = campaignId(folder);
-        return openElsewhere(redis, { driver: name, id, flags, systemOf, command, onNote });
+        return openRemoteExecutor(redis, { driver: name, id, flags, systemOf, command, onNote });
       },
       close: redis.close,
     };

@@ -1,5 +1,5 @@
 import { InputError } from "../interfaces/errors.ts";
-import { playRun } from "./play-run.ts";
+import { executeRun } from "./play-run.ts";
 import { prepareRun } from "./prepare-run.ts";
 import { reviewRun } from "./review-run.ts";
 import type { RunOutcome } from "./run-outcome.ts";
@@ -66,7 +66,12 @@ export async function run(workload: string, options: RunOptions = {}): Promise<R
   if (trust !== true)
     await reviewRun(workload, { warn: (text) => process.emitWarning(visible(text)) });
   const never = new AbortController().signal;
-  const watcher = { soft: signal ?? never, hard: never, onProgress, onNote: onProgress };
+  const watcher = {
+    drainSignal: signal ?? never,
+    abortSignal: never,
+    onProgress,
+    onNote: onProgress,
+  };
   const request = await prepareRun(workload, flags, watcher);
-  return (await playRun(request, flags)).outcome;
+  return (await executeRun(request, flags)).outcome;
 }

@@ -5,7 +5,7 @@ import { newLine } from "../../workloads/clients/recorder.ts";
 import type { Driver } from "../interfaces/control.ts";
 import { ClusterError } from "../interfaces/errors.ts";
 import { openJournalFile } from "../run/journal-file.ts";
-import { playRun } from "./play-run.ts";
+import { executeRun } from "./play-run.ts";
 import { prepareRun } from "./prepare-run.ts";
 import { runExitCode } from "./terminal/exit-code.ts";
 
@@ -22,7 +22,12 @@ async function runUntilFull(t: Test, type: Op["type"], outcome: object) {
   };
   const flags = { driver: "sim", out: t.testdir() };
   const { signal } = new AbortController();
-  const watcher = { soft: signal, hard: signal, onProgress: () => {}, onNote: () => {} };
+  const watcher = {
+    drainSignal: signal,
+    abortSignal: signal,
+    onProgress: () => {},
+    onNote: () => {},
+  };
   const request = await prepareRun("sim-default", flags, watcher);
   const driver: Driver = {
     name: "process",
@@ -30,7 +35,7 @@ async function runUntilFull(t: Test, type: Op["type"], outcome: object) {
     boot,
     unavailable: async () => null,
   };
-  return (await playRun({ ...request, driver }, flags)).result;
+  return (await executeRun({ ...request, driver }, flags)).result;
 }
 
 t.test("a violation that was recorded before the disk filled up exits with 1", async (t) => {

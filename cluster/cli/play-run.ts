@@ -1,5 +1,5 @@
 import { relative } from "node:path";
-import { openNow } from "../../reports/campaign/files/now.ts";
+import { openStatusFile } from "../../reports/campaign/files/now.ts";
 import type { RunResult } from "../../reports/result.ts";
 import { writtenPage } from "../../reports/store/run-folder.ts";
 import type { KeptNode } from "../interfaces/control.ts";
@@ -10,7 +10,7 @@ import type { RunFlags } from "./prepare-run.ts";
 import type { RunOutcome } from "./run-outcome.ts";
 
 /** Executes a prepared run, and publishes its progress in its folder. */
-export async function playRun(
+export async function executeRun(
   request: RunRequest,
   { nemesis = "own" }: RunFlags,
   onKept: (nodes: readonly KeptNode[]) => void = () => undefined,
@@ -25,7 +25,7 @@ export async function playRun(
     },
   };
   const cell = { workload: workload.name, schedule: nemesis, subject: workload.subject };
-  const now = openNow(runDir, { kind: "run", name: run, total: 1 });
+  const now = openStatusFile(runDir, { kind: "run", name: run, total: 1 });
   const result = await runWatched(watched, {
     now,
     name: { ...cell, bug: bug?.id ?? null },

@@ -24,7 +24,7 @@ export type RunFlags = PlanFlags & {
 };
 
 /** The callbacks that observe a run, and the signals that end it early. */
-export type RunWatcher = Pick<RunRequest, "soft" | "hard" | "onProgress"> & {
+export type RunWatcher = Pick<RunRequest, "drainSignal" | "abortSignal" | "onProgress"> & {
   /** Receives informational messages. */
   readonly onNote: (line: string) => void;
 };
@@ -33,7 +33,7 @@ export type RunWatcher = Pick<RunRequest, "soft" | "hard" | "onProgress"> & {
 export async function prepareRun(
   name: string,
   typed: RunFlags,
-  { soft, hard, onProgress, onNote }: RunWatcher,
+  { drainSignal, abortSignal, onProgress, onNote }: RunWatcher,
 ): Promise<RunRequest> {
   const { file, text, registries, flags, isWritten } = await readWorkload(name, typed, onNote);
   const overrides = overridesOf(flags);
@@ -49,7 +49,7 @@ export async function prepareRun(
       : await onThisMachine(
           await chooseDriver(flags.driver, ofOwnNodes(flags, workload, registries), onNote),
           [workload],
-          { ...registries, signal: soft, onProgress },
+          { ...registries, signal: drainSignal, onProgress },
         );
   const plan = planRun({ workload, source: name, flags, registries, driver, seed });
   if (driver.name === "sim" && plan.keep !== "never") {
@@ -61,7 +61,7 @@ export async function prepareRun(
   return {
     ...plan,
     runDir: await createRunDir({ run: folderOf(plan), ...where }),
-    ...{ soft, hard, onProgress },
+    ...{ drainSignal, abortSignal, onProgress },
     onViolation: driver.name === "sim" ? () => undefined : warnOnce(onNote),
   };
 }

@@ -5,7 +5,7 @@ import { projectRoot } from "../interfaces/project.ts";
 import type { FullRegistries } from "../registry/registry.ts";
 import { findByName } from "../run/find-by-name.ts";
 import type { NamedFile } from "./terminal/inputs.ts";
-import { readBeside } from "./terminal/read-beside.ts";
+import { readSibling } from "./terminal/read-beside.ts";
 import { addSystem, type WithSystems, withSystem } from "./with-system.ts";
 
 export type ReadCampaign = {
@@ -21,7 +21,7 @@ export async function readCampaign(
   asked: Pick<Parameters<typeof loadCampaign>[0], "onWarning" | "overrides">,
 ): Promise<ReadCampaign> {
   const workloads = readWorkloads(join(projectRoot, "workloads"));
-  const context = await readBeside(named, { registries: shipped, workloads });
+  const context = await readSibling(named, { registries: shipped, workloads });
   let registries: WithSystems = context.registries;
   const texts = new Map(context.workloads);
   // A system file also acts as a workload that suits its model.

@@ -4,9 +4,9 @@ import { readResult } from "../../reports/store/run-folder.ts";
 import { mappingIn, parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
 import { withImagesOfRun } from "../interfaces/planned-images.ts";
 import { withImage } from "../run/with-image.ts";
-import { readKeptSystem } from "../systems/kept/kept-system.ts";
+import { readArchivedSystem } from "../systems/kept/kept-system.ts";
 import { systemSubject } from "../systems/system-subject.ts";
-import { findShipped, type NamedFile, readNamed } from "./terminal/inputs.ts";
+import { findBuiltIn, type NamedFile, readNamed } from "./terminal/inputs.ts";
 import type { WithSystems } from "./with-system.ts";
 
 /** The inputs of a stored run. */
@@ -17,7 +17,7 @@ type StoredRun = NamedFile & {
 
 /** The name of a built-in workload takes precedence over a local folder of that name. */
 export function isStoredRun(name: string): boolean {
-  return existsSync(join(name, "result.json")) && findShipped(name, "workloads") === undefined;
+  return existsSync(join(name, "result.json")) && findBuiltIn(name, "workloads") === undefined;
 }
 
 /** Reads a run from its folder alone, in order to repeat it. Throws an `InputError` or `E_RUN_DIR`. */
@@ -36,7 +36,7 @@ export async function readStoredRun(
   const { system: original } = mappingIn(parseYamlSource(file, text).value);
   if (typeof original !== "string") return { file, text, registries, flags };
 
-  const { system, otherImage } = readKeptSystem(runDir, registries.models);
+  const { system, otherImage } = readArchivedSystem(runDir, registries.models);
   for (const { path } of system.parts) {
     if (path.startsWith(resolve(runDir) + sep)) continue;
     onNote(

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { throwIfAny } from "../../workloads/yaml/workload-error.ts";
 import { mappingIn } from "../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../interfaces/errors.ts";
-import { findKeptSystem } from "../systems/kept/kept-system.ts";
+import { findArchivedSystem } from "../systems/kept/kept-system.ts";
 import { isTrustedRun, trustRun } from "../systems/kept/trusted-runs.ts";
 import { readExtended } from "../systems/read-system.ts";
 import { isStoredRun } from "./read-stored-run.ts";
@@ -25,7 +25,7 @@ type Reviewer = {
  */
 export async function reviewRun(name: string, { warn, ask }: Reviewer): Promise<void> {
   if (!isStoredRun(name)) return;
-  const { file, otherImage } = findKeptSystem(name);
+  const { file, otherImage } = findArchivedSystem(name);
   if (!existsSync(file) || (await isTrustedRun(name))) return;
   const source = readExtended(file);
   throwIfAny(source.problems);

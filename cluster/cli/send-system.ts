@@ -34,7 +34,7 @@ export async function sendSystems(
   for (const [file, name] of systemFiles) {
     if (!played.has(name)) continue;
     const { sources, software } = readSystem(file, models);
-    if ("containers" in software && software.containers.surroundings !== undefined) {
+    if ("containers" in software && software.containers.topology !== undefined) {
       const message = `cannot send ${file} to the workers, because its Compose file depends on this machine's environment and Git checkout. Run the campaign without --queue, or replace \`compose\` with \`image\` and \`command\` in the system file`;
       throw new InputError(message);
     }

@@ -2,12 +2,12 @@ import { EventEmitter, once } from "node:events";
 import { createInterface, type Interface } from "node:readline";
 
 /** A request from one process to another. Responses may arrive out of order. */
-export type Question<Command> = { readonly id: number; readonly command: Command };
+export type RpcRequest<Command> = { readonly id: number; readonly command: Command };
 export type Answer = { readonly id: number; readonly value?: unknown; readonly error?: string };
 
 const answerWithinMs = 20_000;
 
-export type Asker<Command> = {
+export type RpcClient<Command> = {
   /** Rejects if the command fails, the other process is gone, or it does not respond in time (default: 20 s). */
   ask(command: Command, withinMs?: number): Promise<unknown>;
   onAnswer(answer: Answer): void;
@@ -15,10 +15,10 @@ export type Asker<Command> = {
   onGone(reason: string): void;
 };
 
-export function createAsker<Command extends { readonly kind: string }>(
-  send: (question: Question<Command>) => void,
+export function createRpcClient<Command extends { readonly kind: string }>(
+  send: (question: RpcRequest<Command>) => void,
   errorOf: (what: string) => Error,
-): Asker<Command> {
+): RpcClient<Command> {
   const answers = new EventEmitter().setMaxListeners(0);
   let gone: Error | null = null;
   let lastId = 0;
@@ -47,7 +47,7 @@ export function createAsker<Command extends { readonly kind: string }>(
 
 /** The receiving side: builds a response from the result or error of `obey`. */
 export async function answerTo<Command>(
-  { id, command }: Question<Command>,
+  { id, command }: RpcRequest<Command>,
   obey: (command: Command) => unknown,
 ): Promise<Answer> {
   try {
@@ -61,7 +61,7 @@ export async function answerTo<Command>(
 export function serveLines<Command>(obey: (command: Command) => unknown): Interface {
   return createInterface({ input: process.stdin }).on("line", async (line) => {
     // Podman forwards the body of the attach request before the first line.
-    const question = JSON.parse(line.slice(line.indexOf('{"id":'))) as Question<Command>;
+    const question = JSON.parse(line.slice(line.indexOf('{"id":'))) as RpcRequest<Command>;
     process.stdout.write(`${JSON.stringify(await answerTo(question, obey))}\n`);
   });
 }

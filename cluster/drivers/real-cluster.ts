@@ -13,7 +13,7 @@ import type { RealNode } from "./real-node.ts";
 import { type FileSource, saveFiles } from "./save-files.ts";
 
 /** A side container, which runs next to the nodes. */
-export type Beside = FileSource & {
+export type Sidecar = FileSource & {
   /** Null while it runs or after it exits with code 0. Otherwise a clause that describes the failure. */
   findFailure(): Promise<string | null>;
 };
@@ -25,7 +25,7 @@ export type ClientContainer = ClientLauncher & { readonly startProxy: StartProxy
 export type RealCluster = {
   readonly nodes: ReadonlyMap<NodeName, RealNode>;
   /** Absent: there are no side containers. */
-  readonly beside?: ReadonlyMap<string, Beside>;
+  readonly beside?: ReadonlyMap<string, Sidecar>;
   readonly links: RealLinks;
   /** See `RunOrder`. Absent: the nodes accept no admin commands. */
   readonly runOrder?: (node: NodeName, order: string) => Promise<void>;
@@ -169,7 +169,7 @@ function readinessOf(
   return { checkReady, control: { isReady } };
 }
 
-async function findFailing(beside: ReadonlyMap<string, Beside>): Promise<string[]> {
+async function findFailing(beside: ReadonlyMap<string, Sidecar>): Promise<string[]> {
   const failures = [...beside].map(async ([name, { findFailure }]) => {
     // An unresponsive engine is reported elsewhere.
     const failure = await findFailure().catch(() => null);

@@ -103,7 +103,7 @@ export type StartsAfter = {
 };
 
 /** A side container, which no fault targets: a dependency of the nodes, or a step that bootstraps the cluster. */
-export type SideContainer = {
+export type SidecarContainer = {
   readonly name: string;
   readonly images: readonly ImageSource[];
   readonly container: NodeContainer;
@@ -112,13 +112,13 @@ export type SideContainer = {
 };
 
 /** Network and startup settings for containers that need more than name lookup and a simultaneous start. */
-export type Surroundings = {
+export type ComposeTopology = {
   /** Null lets Docker choose the subnet. */
   readonly subnet: string | null;
   /** The part of `subnet` from which Docker assigns addresses. */
   readonly ipRange?: string;
   readonly gateway?: string;
-  readonly beside: readonly SideContainer[];
+  readonly beside: readonly SidecarContainer[];
   /** Keyed by the name of a node or side container. */
   readonly places: Readonly<Record<string, NetworkPlace>>;
   /** The dependencies have no cycles. */
@@ -142,7 +142,7 @@ export type SetupStep = {
 };
 
 /** A script from a system file, with its source location, such as `system.yaml:12:3`. */
-export type WrittenCommand<Target> = {
+export type CommandConfig<Target> = {
   readonly place: string;
   readonly script: (target: Target) => string;
 };
@@ -177,7 +177,7 @@ export type ContainerPlan = {
   readonly containerOf: (place: NodePlace) => NodeContainer;
   readonly setup: (place: NodePlace) => readonly SetupStep[];
   /** Admin commands that a schedule may run on a node, by name. */
-  readonly orders?: Readonly<Record<string, WrittenCommand<NodePlace>>>;
+  readonly orders?: Readonly<Record<string, CommandConfig<NodePlace>>>;
   /** Paths or glob patterns in the container. These files are collected in addition to its output. */
   readonly logs: readonly string[];
   /** A script whose output goes into the report. If null, the report shows only the image digest. */
@@ -186,7 +186,7 @@ export type ContainerPlan = {
   readonly client: { readonly images: readonly ImageSource[]; readonly folder: string } | null;
   /** Whether a node is restarted after it exits unexpectedly. */
   readonly isRestarted: boolean;
-  readonly surroundings?: Surroundings;
+  readonly topology?: ComposeTopology;
   /** The local process that replaces a container when Docker is unavailable. If absent, Docker is required. */
   readonly localOf?: (place: LocalPlace) => LocalProgram;
 };

@@ -262,13 +262,13 @@ export type KeptNode = {
 };
 
 /** Runs an admin command from the system file on a node. A non-zero exit code or a timeout is an error. */
-export type RunOrder = (node: NodeName, order: string, done: Done) => void;
+export type RunScript = (node: NodeName, order: string, done: Done) => void;
 
 /** A booted cluster, as returned by a driver. */
 export type Cluster = {
   readonly control: Control;
   /** Absent if no system file describes the nodes. */
-  readonly runOrder?: RunOrder;
+  readonly runOrder?: RunScript;
   /** Like `Control.isReady`, with the reason. Never rejects. */
   readonly checkReady?: (node: NodeName) => Promise<Readiness>;
   /** How clients reach nodes that run a built-in program. */

@@ -12,11 +12,11 @@ export function imageFact(user: string): string {
 
 /** All images of a system, keyed by their user. */
 export function plannedImages(plan: ContainerPlan): Map<string, readonly ImageSource[]> {
-  const { images, ownImages = {}, surroundings, client } = plan;
+  const { images, ownImages = {}, topology, client } = plan;
   return new Map([
     [theNodes, images],
     ...Object.entries(ownImages),
-    ...(surroundings?.beside ?? []).map(({ name, images }) => [name, images] as const),
+    ...(topology?.beside ?? []).map(({ name, images }) => [name, images] as const),
     ...(client === null ? [] : [[theClients, client.images] as const]),
   ]);
 }
@@ -31,8 +31,8 @@ export function withImagesOfRun(
     const [platform] = sources.flatMap((source) => ("platform" in source ? source.platform : []));
     return name === undefined ? sources : [{ name, ...(platform && { platform }) }, ...sources];
   };
-  const { images, ownImages = {}, surroundings, client } = plan;
-  const beside = (surroundings?.beside ?? []).map((side) => {
+  const { images, ownImages = {}, topology, client } = plan;
+  const beside = (topology?.beside ?? []).map((side) => {
     return { ...side, images: pinned(side.name, side.images) };
   });
   return {
@@ -40,6 +40,6 @@ export function withImagesOfRun(
     images: pinned(theNodes, images),
     ownImages: mapValues(ownImages, (sources, node) => pinned(node, sources)),
     client: client && { ...client, images: pinned(theClients, client.images) },
-    ...(surroundings && { surroundings: { ...surroundings, beside } }),
+    ...(topology && { topology: { ...topology, beside } }),
   };
 }

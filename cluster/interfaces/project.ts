@@ -17,6 +17,6 @@ function findProjectRoot(from: string): string {
 }
 
 /** The path of a sibling of the module at `url`. It keeps the extension, so it works in the sources and the build. */
-export function moduleBeside(url: string, name: string): string {
+export function siblingModule(url: string, name: string): string {
   return fileURLToPath(new URL(`./${name}${extname(url)}`, url));
 }

@@ -21,13 +21,13 @@ export type Completion = {
   /** The node that responded, or the last node that was tried. */
   readonly node?: NodeName;
   /** Each attempt of a request that was sent more than once. For a lock, every request that revealed something. */
-  readonly wire?: readonly WireCopy[];
+  readonly wire?: readonly Attempt[];
   /** The events pushed to the client since its previous completion, in order. */
   readonly events?: readonly unknown[];
 };
 
 /** One attempt of a request, which got a response, was lost or was never sent. */
-export type WireCopy = {
+export type Attempt = {
   readonly to: NodeName;
   /** When the attempt was sent and when its outcome was known, in nanoseconds after the invocation. */
   readonly sent: number;
@@ -95,7 +95,7 @@ export type Membership = {
 };
 
 /** An admin command for the leader: transfer leadership to a node, or change the membership by one node. */
-export type Order = {
+export type AdminCommand = {
   readonly order: "transfer" | "add" | "promote" | "remove";
   readonly node: NodeName;
 };
@@ -167,10 +167,10 @@ export type OwnProgram = {
 };
 
 /** A system under test: what runs on a node, and how a client talks to it. */
-export type Subject = OwnSubject | (SubjectFacts & Shipped);
+export type Subject = OwnSubject | (SubjectFacts & ThirdPartySystem);
 
 /** An unmodified third-party system. */
-export type Shipped = ForeignSoftware & {
+export type ThirdPartySystem = ForeignSoftware & {
   /** The names of the system file's admin commands, for the `order` fault. */
   readonly writtenOrders: readonly string[];
   /** Faults that the system does not claim to survive. They are skipped unless a workload requests them. */
@@ -192,7 +192,7 @@ export type Shipped = ForeignSoftware & {
 };
 
 /** Whether a system file describes the subject. */
-export function isShipped(subject: Subject): subject is SubjectFacts & Shipped {
+export function isThirdParty(subject: Subject): subject is SubjectFacts & ThirdPartySystem {
   return "systemText" in subject;
 }
 
@@ -241,7 +241,7 @@ export type SubjectFacts = {
    * Checks before the load that each operation behaves as the model specifies. A rejection points to a mistake in the
    * subject's description. Absent if the subject has no such description.
    */
-  readonly checkFirst?: (
+  readonly runPreflight?: (
     env: ClientEnv,
     nodes: readonly NodeName[],
     signal: AbortSignal,
@@ -253,7 +253,7 @@ export type SubjectFacts = {
 export type GiveOrder = (
   env: ClientEnv,
   to: NodeName,
-  order: Order,
+  order: AdminCommand,
   timeoutMs: number,
   done: (answer: OrderAnswer) => void,
 ) => void;

@@ -7,7 +7,7 @@ import type { Completion } from "./subject.ts";
 export type FindingKind = "invariant" | "anomaly" | "liveness" | "exit";
 
 /** A scripted schedule that exposes one bug in virtual time, and that the correct build passes. */
-export type Witness = {
+export type BugRepro = {
   /** The kind of finding that the witness must produce. It may also produce others. */
   readonly shows: FindingKind;
   readonly nodes: number;
@@ -20,7 +20,7 @@ export type Witness = {
     readonly options: Readonly<Record<string, unknown>>;
   }[];
   /** Called at boot. When it returns, all remaining faults are healed and every node must recover. */
-  play(stage: Stage): void;
+  play(stage: ReproHarness): void;
 };
 
 /** A started operation. `completion` is null until it ends. */
@@ -39,14 +39,14 @@ export type SentFrame = {
 };
 
 /** One client process, which runs one operation at a time. */
-export type StageClient = { begin(f: string, value?: unknown, key?: string): Call };
+export type HarnessClient = { begin(f: string, value?: unknown, key?: string): Call };
 
 /**
  * A simulated cluster that a witness controls. Time advances only in methods that wait, such as `run`, `until`, `must`,
  * `leader`, `leads`, `settle` and `ok`. All others act immediately. Except in `until`, a wait that times out ends the script,
  * and the witness proves nothing for this seed.
  */
-export type Stage = {
+export type ReproHarness = {
   readonly nodes: readonly NodeName[];
   /** Advances time by `ms`. */
   run(ms: number): void;
@@ -108,7 +108,7 @@ export type Stage = {
   append(node: NodeName, timeoutMs?: number): Call;
   read(node: NodeName, timeoutMs?: number): Call;
   /** Opens a long-lived client that starts with the first of `nodes`. */
-  client(nodes: readonly NodeName[], timeoutMs?: number): StageClient;
+  client(nodes: readonly NodeName[], timeoutMs?: number): HarnessClient;
   /** Sends a GET request and waits for the response body. */
   look(node: NodeName, path: string): Json;
   /** Sends an admin command. `status` is null until a response arrives, and 0 if the request was lost. */

@@ -3,7 +3,7 @@ import type { Cluster } from "../interfaces/control.ts";
 import { ClusterError } from "../interfaces/errors.ts";
 import type { ProcessExit } from "../interfaces/exits.ts";
 import type { ClientEnv, NodeName } from "../interfaces/node-env.ts";
-import { isShipped, type StatusProbe, type Subject } from "../interfaces/subject.ts";
+import { isThirdParty, type StatusProbe, type Subject } from "../interfaces/subject.ts";
 import { durationText, raiseTimeout } from "../interfaces/timeouts.ts";
 import { awaitReady } from "./await-ready.ts";
 import { endedEarly } from "./ended-early.ts";
@@ -67,7 +67,7 @@ export async function untilHealthy(options: {
   readonly signal: AbortSignal;
 }): Promise<readonly ProcessExit[]> {
   const { cluster, subject, env, signal } = options;
-  const timeouts = isShipped(subject) ? subject.timeouts : null;
+  const timeouts = isThirdParty(subject) ? subject.timeouts : null;
   const { withinMs = timeouts?.startMs ?? ownStartMs } = options;
   const probeMs = Math.max(probeTimeoutMs, timeouts?.operationMs ?? 0);
   const exits: ProcessExit[] = [];
@@ -81,12 +81,12 @@ export async function untilHealthy(options: {
   const { nodes } = cluster.control;
   const health = { nodes, subject, env, withinMs, probeMs, giveUp, isOurs: timeouts === null };
   const { checkReady: check } = cluster;
-  const place = isShipped(subject) ? subject.ready?.place : undefined;
+  const place = isThirdParty(subject) ? subject.ready?.place : undefined;
   const unready =
     check && place !== undefined ? await awaitReady({ ...health, check, place }) : null;
   const error =
     unready ?? (await new Promise<ClusterError | null>((resolve) => awaitHealth(health, resolve)));
-  if (isShipped(subject)) {
+  if (isThirdParty(subject)) {
     const last = exits.at(-1);
     if (error !== null && last !== undefined && !signal.aborted) throw endedEarly(last);
     if (error !== null) throw error;

@@ -41,8 +41,8 @@ async function runOf(t: Test, start: string): Promise<{ runDir: string; result: 
     ...plan,
     subject: { ...plan.subject, programFile },
     runDir,
-    soft: never,
-    hard: never,
+    drainSignal: never,
+    abortSignal: never,
     onProgress: () => undefined,
     onViolation: () => undefined,
   });

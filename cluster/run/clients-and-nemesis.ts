@@ -12,20 +12,20 @@ import {
   type Recorder,
 } from "../../workloads/clients/recorder.ts";
 import { loadLimitMs, type Workload } from "../../workloads/workload.ts";
-import type { Control, RunOrder } from "../interfaces/control.ts";
+import type { Control, RunScript } from "../interfaces/control.ts";
 import type { ClientEnv } from "../interfaces/node-env.ts";
 import { createRng } from "../interfaces/rng.ts";
-import type { BugInfo, Shipped, Subject } from "../interfaces/subject.ts";
+import type { BugInfo, Subject, ThirdPartySystem } from "../interfaces/subject.ts";
 import { voterNames } from "./node-names.ts";
 import { openObserved } from "./observe-client.ts";
 
 /** The part of a run that clients and nemesis need, on any driver. */
-export type Play = {
+export type RunContext = {
   readonly workload: Workload;
   /** The model that the clients implement. */
   readonly model: string;
   readonly subject: Pick<Subject, "openClient" | "status" | "order" | "protocol"> &
-    Partial<Pick<Shipped, "timeouts">>;
+    Partial<Pick<ThirdPartySystem, "timeouts">>;
   readonly bug: Pick<BugInfo, "openClient"> | null;
   readonly faults: ReadonlyMap<string, Fault>;
   readonly seed: number;
@@ -50,10 +50,10 @@ const orderTimeoutMs = 1000;
 
 /** Creates the clients and the nemesis. The nemesis starts immediately; the caller starts the clients. */
 export function createClientsAndNemesis(options: {
-  readonly play: Play;
+  readonly play: RunContext;
   readonly control: Control;
   /** Absent: no system file describes the nodes. */
-  readonly runOrder?: RunOrder;
+  readonly runOrder?: RunScript;
   readonly env: ClientEnv;
   /** The environment for the nemesis's requests to nodes. Default: the clients' environment. */
   readonly nemesisEnv?: ClientEnv;
@@ -128,7 +128,11 @@ export function withTimestamps(
   return (line) => print(`[${(clock.now() / 1e9).toFixed(1)}s] ${line}`);
 }
 
-function requestsOf(subject: Play["subject"], env: ClientEnv, runOrder?: RunOrder): Requests {
+function requestsOf(
+  subject: RunContext["subject"],
+  env: ClientEnv,
+  runOrder?: RunScript,
+): Requests {
   return {
     status: (node, done) => subject.status(env, node, probeTimeoutMs, done),
     order: (node, order, done) => {
@@ -149,7 +153,7 @@ function alsoTo(leadership: Leadership, journal: Journal): Journal {
 }
 
 /** Built-in subjects receive admin commands as requests. */
-function postOrders({ requester }: ClientEnv): RunOrder {
+function postOrders({ requester }: ClientEnv): RunScript {
   return (node, order, done) => {
     const request = { method: "POST", path: `/orders/${order}` } as const;
     requester.request(node, request, orderTimeoutMs, (outcome) => {

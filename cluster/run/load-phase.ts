@@ -9,7 +9,7 @@ import { nemesisLine } from "../../workloads/clients/recorder.ts";
 import type { Cluster } from "../interfaces/control.ts";
 import type { ProcessExit } from "../interfaces/exits.ts";
 import type { ClientEnv } from "../interfaces/node-env.ts";
-import { isShipped } from "../interfaces/subject.ts";
+import { isThirdParty } from "../interfaces/subject.ts";
 import {
   type ClientsAndNemesis,
   createClientsAndNemesis,
@@ -60,7 +60,7 @@ export async function runLoadPhase(options: LoadOptions): Promise<Load> {
   );
   const roles = watchRoles({
     // Built-in subjects write their roles into their traces.
-    nodes: isShipped(request.subject) ? cluster.control.nodes : [],
+    nodes: isThirdParty(request.subject) ? cluster.control.nodes : [],
     clock: options.env.clock,
     status: (node, done) => request.subject.status(options.env, node, statusTimeoutMs, done),
     isPaused: () => actors.nemesis.needsQuiet(),
@@ -122,12 +122,12 @@ async function runUntilEnd(
   actors: ClientsAndNemesis,
   exits: ProcessExit[],
 ): Promise<void> {
-  const { workload, subject, soft } = request;
+  const { workload, subject, drainSignal } = request;
   const onProgress = withTimestamps(env.clock, request.onProgress);
   const { interpreter, recorder } = actors;
   let isDeserted = false;
   const isOver = (): boolean =>
-    soft.aborted || isDeserted || exits.some(({ isEnvironment }) => isEnvironment);
+    drainSignal.aborted || isDeserted || exits.some(({ isEnvironment }) => isEnvironment);
   const length =
     workload.endsWithSchedule === true ? "" : ` (load ends at ${workload.durationMs / 1000}s)`;
   const ticker = setInterval(
@@ -163,13 +163,13 @@ async function runUntilEnd(
   try {
     await new Promise<void>((resolve) => {
       end = runPhases(phases, resolve).end;
-      soft.addEventListener("abort", end, { once: true });
-      if (soft.aborted) end();
+      drainSignal.addEventListener("abort", end, { once: true });
+      if (drainSignal.aborted) end();
     });
   } finally {
     clearInterval(ticker);
     clearInterval(watcher);
-    soft.removeEventListener("abort", end);
+    drainSignal.removeEventListener("abort", end);
   }
 }
 

@@ -32,8 +32,8 @@ async function play(
   return await runLifecycle({
     ...planRun({ workload, source: "long.yaml", flags: {}, registries, driver, seed: 1 }),
     runDir,
-    soft: never,
-    hard: never,
+    drainSignal: never,
+    abortSignal: never,
     onProgress,
     onViolation: () => undefined,
   });

@@ -1,10 +1,10 @@
 import type { Json, NodeName, Outcome, Request, Requester } from "../interfaces/node-env.ts";
 import type {
+  Attempt,
   Client,
   ClientContext,
   Completion,
   OpenClient,
-  WireCopy,
 } from "../interfaces/subject.ts";
 
 /** Models whose operations consist of several requests: reads of a key, and puts that depend on them. */
@@ -106,7 +106,7 @@ class Wire implements Requester {
   }
 
   /** Null if there is nothing to report: a lock operation sent no request, or another operation sent no second copy. */
-  copies(): readonly WireCopy[] | null {
+  copies(): readonly Attempt[] | null {
     const sent = this.#sent;
     const [first, second] = sent;
     if (first === undefined) return null;

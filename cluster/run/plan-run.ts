@@ -5,7 +5,7 @@ import type { Workload } from "../../workloads/workload.ts";
 import { modelOf } from "../../workloads/workload-model.ts";
 import { type Capability, isCapability } from "../interfaces/control.ts";
 import { InputError } from "../interfaces/errors.ts";
-import { isShipped, type Subject } from "../interfaces/subject.ts";
+import { isThirdParty, type Subject } from "../interfaces/subject.ts";
 import { findBug, findByName } from "./find-by-name.ts";
 import { type PlanFlags, repeatCommand } from "./repeat-command.ts";
 import { runId } from "./run-id.ts";
@@ -21,7 +21,10 @@ export type Registries = {
 };
 
 /** A run request without its output folder, signals and callbacks. */
-export type RunPlan = Omit<RunRequest, "runDir" | "soft" | "hard" | "onProgress" | "onViolation">;
+export type RunPlan = Omit<
+  RunRequest,
+  "runDir" | "drainSignal" | "abortSignal" | "onProgress" | "onViolation"
+>;
 
 /**
  * Resolves a loaded workload and flags to a run, without booting or writing anything. Throws an `InputError` if the run is not
@@ -101,7 +104,7 @@ export function whyNot(
     return subject.order === null ? `${subject.name} does not support admin commands` : null;
   }
   if (need === "written-orders") {
-    const orders = isShipped(subject) ? subject.writtenOrders : (subject.protocol?.orders ?? []);
+    const orders = isThirdParty(subject) ? subject.writtenOrders : (subject.protocol?.orders ?? []);
     return orders.length > 0 ? null : `${subject.name} has no admin commands in a system file`;
   }
   if (need === "crash-step" && subject.protocol === undefined)
@@ -132,7 +135,7 @@ function whyUnsupported(
     kindsByReason.set(why, [...(kindsByReason.get(why) ?? []), kind]);
     if (["orders", "written-orders", "crash-step"].includes(fault?.needs ?? ""))
       instead.add("another subject");
-    else if (!isShipped(run.subject)) instead.add("another driver");
+    else if (!isThirdParty(run.subject)) instead.add("another driver");
   }
   const lines = [...kindsByReason].map(([why, them]) => `${them.join(", ")}: ${why}`);
   const ways = [...instead, "--skip-unsupported to run without these faults"];

@@ -1,5 +1,5 @@
 import type { Exercised, RunResult } from "../../reports/result.ts";
-import { isShipped } from "../interfaces/subject.ts";
+import { isThirdParty } from "../interfaces/subject.ts";
 import { whyNot } from "./plan-run.ts";
 import type { RunRequest } from "./run-request.ts";
 import type { Judged } from "./verdict/judged.ts";
@@ -59,7 +59,7 @@ function withPlannedSkips(exercised: Exercised, plan: Plan): Exercised {
     fault,
     reason: whyNot(faults.get(fault), plan) ?? "",
   }));
-  const isOptedOut = isShipped(subject) && !subject.allowsRestartAll && workload.nodes > 1;
+  const isOptedOut = isThirdParty(subject) && !subject.allowsRestartAll && workload.nodes > 1;
   if (isOptedOut && workload.nemesis.sequential === true && exercised.fullRestarts === 0) {
     skipped.push({ fault: "kill of all nodes", reason: "`restartAll` is false for this system" });
   }

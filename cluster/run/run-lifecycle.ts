@@ -14,7 +14,7 @@ import type { BootOptions, Cluster, Driver, Software } from "../interfaces/contr
 import { ClusterError } from "../interfaces/errors.ts";
 import { createHostClock } from "../interfaces/host-clock.ts";
 import type { ClientEnv } from "../interfaces/node-env.ts";
-import { isShipped } from "../interfaces/subject.ts";
+import { isThirdParty } from "../interfaces/subject.ts";
 import type { Moment } from "../interfaces/trace-check.ts";
 import { untilHealthy } from "./await-health.ts";
 import { countFromLoad } from "./count-from-load.ts";
@@ -22,7 +22,7 @@ import { whileAllLive } from "./ended-early.ts";
 import { emptyLoad, runLoadPhase } from "./load-phase.ts";
 import { nodeNames } from "./node-names.ts";
 import { resultOf } from "./result-of.ts";
-import { type Driven, headerOf, type Load, type RunRequest } from "./run-request.ts";
+import { type DriverResult, headerOf, type Load, type RunRequest } from "./run-request.ts";
 import { withSavedLogs } from "./saved-logs.ts";
 import { checkAvailability } from "./verdict/availability.ts";
 import { checkProtocol } from "./verdict/check-protocol.ts";
@@ -62,9 +62,9 @@ export async function runLifecycle(request: RunRequest): Promise<RunResult> {
   const { clockErrorNs = 0 } = driven;
   const judged = judge({
     ...{ workload, load, checks, durationMs, environment, clockErrorNs },
-    unpromisedFaults: isShipped(request.subject) ? request.subject.unpromisedFaults : [],
+    unpromisedFaults: isThirdParty(request.subject) ? request.subject.unpromisedFaults : [],
     notJudged: request.notJudged ?? [],
-    isInterrupted: request.soft.aborted,
+    isInterrupted: request.drainSignal.aborted,
     ...traces,
   });
   const result = await resultOf(request, {
@@ -72,7 +72,7 @@ export async function runLifecycle(request: RunRequest): Promise<RunResult> {
     nodes: load.nodes,
     startedAt: new Date(driven.loadAtMs ?? startedAt),
     durationMs,
-    interrupted: request.soft.aborted,
+    interrupted: request.drainSignal.aborted,
     clockErrorNs,
     provenance: { ...driven.provenance, ...load.machine },
   });
@@ -85,7 +85,7 @@ export async function runLifecycle(request: RunRequest): Promise<RunResult> {
 /** Saves the run's inputs, so that it can be inspected and repeated after the original files change. */
 async function writeInputs({ runDir, workload, subject, faults }: RunRequest): Promise<void> {
   let text = formatWorkload(workload, { faults });
-  if (isShipped(subject)) {
+  if (isThirdParty(subject)) {
     text += `system: ${JSON.stringify(subject.systemPath)}\n`;
     await writeFile(join(runDir, "system.yaml"), subject.systemText);
     await subject.keepFiles(runDir, subject.otherImage);
@@ -96,7 +96,7 @@ async function writeInputs({ runDir, workload, subject, faults }: RunRequest): P
 /** Releases a cluster that is waiting for the verdict, even if the checks throw. */
 async function checkAndRelease(
   request: RunRequest,
-  driven: Driven,
+  driven: DriverResult,
 ): Promise<{ readonly checks: readonly CheckerResult[]; readonly environment: readonly string[] }> {
   const environment: string[] = [];
   let checks = driven.checks ?? [];
@@ -110,7 +110,7 @@ async function checkAndRelease(
 }
 
 /** Checks the history before the nodes' traces, because more of a trace is kept where a client got a wrong response. */
-async function checkAll(request: RunRequest, driven: Driven): Promise<CheckerResult[]> {
+async function checkAll(request: RunRequest, driven: DriverResult): Promise<CheckerResult[]> {
   const { ops } = driven.load;
   const checks = await checkHistory(request, ops);
   const nodes = await checkNodes(request, driven, namedMoments(checks, ops));
@@ -123,19 +123,19 @@ async function checkAll(request: RunRequest, driven: Driven): Promise<CheckerRes
 
 /** Runs in a worker with time and memory limits. The second Ctrl-C aborts it. */
 async function checkHistory(request: RunRequest, ops: readonly Op[]): Promise<CheckerResult[]> {
-  if (request.hard.aborted) return [];
+  if (request.abortSignal.aborted) return [];
   const checks = runChecks({ ops, checks: request.workload.check, ...checkLimits });
-  return Promise.race([checks, once(request.hard, "abort").then(() => [])]);
+  return Promise.race([checks, once(request.abortSignal, "abort").then(() => [])]);
 }
 
 /** Checks the nodes' own traces, if the subject records traces that can be checked. */
 async function checkNodes(
   request: RunRequest,
-  driven: Driven,
+  driven: DriverResult,
   moments: readonly Moment[],
 ): Promise<CheckerResult[]> {
-  const { subject, runDir, hard } = request;
-  if (hard.aborted || driven.collectedNs === undefined) return [];
+  const { subject, runDir, abortSignal } = request;
+  if (abortSignal.aborted || driven.collectedNs === undefined) return [];
   const { nodes } = driven.load;
   const { collectedNs, clockErrorNs = 0 } = driven;
   const near = moments.map(({ node, from, to }) => ({
@@ -190,7 +190,7 @@ async function writeAll(runDir: string, schedule: string, result: RunResult): Pr
   }
 }
 
-async function withCluster(request: RunRequest, driver: Driver): Promise<Driven> {
+async function withCluster(request: RunRequest, driver: Driver): Promise<DriverResult> {
   const { subject, workload, onProgress } = request;
   const originNs = Number(process.hrtime.bigint());
   const cluster = await driver.boot({
@@ -203,19 +203,19 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<Driven>
     originNs,
     seed: request.seed,
     onProgress,
-    signal: request.soft,
+    signal: request.drainSignal,
   });
   const { requester, addresses, clientLauncher } = cluster;
   const logFolder = join(request.runDir, "logs");
   const env = { clock: createHostClock(originNs), requester, addresses, clientLauncher, logFolder };
   try {
     onProgress("waiting for all nodes to respond and elect a leader");
-    const signal = request.soft;
+    const signal = request.drainSignal;
     const exits = await untilHealthy({ cluster, subject, env, signal });
-    if (exits.length === 0 && subject.checkFirst !== undefined) {
+    if (exits.length === 0 && subject.runPreflight !== undefined) {
       onProgress("preflight check: running each operation once");
-      const { checkFirst } = subject;
-      await whileAllLive(cluster, signal, (live) => checkFirst(env, cluster.control.nodes, live));
+      const { runPreflight } = subject;
+      await whileAllLive(cluster, signal, (live) => runPreflight(env, cluster.control.nodes, live));
       await whileAllLive(cluster, signal, async (live) => {
         // Ending the clients also ends the wait for a program that starts slowly.
         const end = (): void => subject.endClients?.(env);
@@ -264,7 +264,7 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<Driven>
 /** The software that runs on the nodes. Client bugs are planted where the client is opened. */
 function softwareOf(request: RunRequest): Software & Pick<BootOptions, "timeouts" | "ready"> {
   const { subject, workload, bug } = request;
-  if (isShipped(subject)) {
+  if (isThirdParty(subject)) {
     const { timeouts, ready } = subject;
     const nodes =
       "containers" in subject ? { containers: subject.containers } : { running: subject.running };
@@ -283,12 +283,12 @@ async function collect(request: RunRequest, cluster: Cluster, env: ClientEnv): P
 
 /** Removes the cluster, or leaves it running if requested. Errors are returned, never thrown. */
 async function endCluster(
-  { keep, hard, onKept, onProgress }: RunRequest,
+  { keep, abortSignal, onKept, onProgress }: RunRequest,
   cluster: Cluster,
   isFound: boolean,
 ): Promise<string[]> {
   const errors: string[] = [];
-  if ((keep === "always" || (keep === "failed" && isFound)) && !hard.aborted) {
+  if ((keep === "always" || (keep === "failed" && isFound)) && !abortSignal.aborted) {
     try {
       onKept?.(await cluster.keep());
       return [];

@@ -31,9 +31,9 @@ export type RunRequest = {
   /** Whether the cluster is left running at the end. `failed`: only if the run found something. */
   readonly keep: Keep;
   /** The first Ctrl-C: end early and shut down gracefully. */
-  readonly soft: AbortSignal;
+  readonly drainSignal: AbortSignal;
   /** The second Ctrl-C: only clean up. */
-  readonly hard: AbortSignal;
+  readonly abortSignal: AbortSignal;
   readonly onProgress: (line: string) => void;
   /** Receives one line for each violation that is detected while the run is in progress. */
   readonly onViolation: (line: string) => void;
@@ -48,7 +48,7 @@ export type RunRequest = {
 export type Keep = "never" | "failed" | "always";
 
 /** The outcome of a run before it is checked. */
-export type Driven = {
+export type DriverResult = {
   readonly load: Load;
   readonly provenance: Readonly<Record<string, string>>;
   /** The duration in the run's own (virtual) time. Absent: real time applies. */
@@ -70,24 +70,24 @@ export type Driven = {
 /** A driver that executes the whole run itself, in virtual time. */
 export type Simulator = Pick<Driver, "name" | "capabilities" | "missing"> & {
   /** Writes `history.jsonl`, `trace/` and `logs/` into the run's folder. */
-  drive(request: RunRequest): Promise<Driven>;
-  /** Starts a thread that executes runs one at a time. Aborting `hard` abandons the current run. */
-  openThread(hard: AbortSignal): SimulatorThread;
+  drive(request: RunRequest): Promise<DriverResult>;
+  /** Starts a thread that executes runs one at a time. Aborting `abortSignal` abandons the current run. */
+  openThread(abortSignal: AbortSignal): SimulatorThread;
 };
 
 export type SimulatorThread = Pick<Simulator, "drive"> & {
   /**
    * Executes a run without writing files, one at a time. Rejects with the thread's error, or with `E_INTERRUPTED` soon after
-   * `soft` is aborted.
+   * `drainSignal` is aborted.
    */
   play(
-    run: Pick<RunRequest, "workload" | "bug" | "seed"> & { readonly soft?: AbortSignal },
-  ): Promise<UnwrittenRun>;
+    run: Pick<RunRequest, "workload" | "bug" | "seed"> & { readonly drainSignal?: AbortSignal },
+  ): Promise<InMemoryResult>;
   close(): void;
 };
 
 /** The result of a run that wrote no files, as plain JSON. */
-export type UnwrittenRun = Pick<RunResult, "nodes" | "durationMs" | "provenance"> & {
+export type InMemoryResult = Pick<RunResult, "nodes" | "durationMs" | "provenance"> & {
   readonly judged: Judged;
   readonly figures: HistoryFigures;
   readonly turns: RoleTurns;

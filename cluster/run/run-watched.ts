@@ -1,5 +1,5 @@
 import type { CellName } from "../../reports/campaign/campaign.ts";
-import type { NowWriter } from "../../reports/campaign/files/now.ts";
+import type { StatusFileWriter } from "../../reports/campaign/files/now.ts";
 import type { RunResult } from "../../reports/result.ts";
 import { findingInPrefix, isDiskFull } from "./campaign/salvage-finding.ts";
 import { runLifecycle } from "./run-lifecycle.ts";
@@ -9,7 +9,7 @@ import type { RunRequest } from "./run-request.ts";
 export function runWatched(
   request: RunRequest,
   options: {
-    readonly now: NowWriter;
+    readonly now: StatusFileWriter;
     readonly name: CellName;
     /** If present, a full disk does not hide an anomaly that was already recorded. Receives the disk error in that case. */
     readonly onSalvaged?: (error: Error) => void;

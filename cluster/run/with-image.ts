@@ -1,10 +1,10 @@
 import { parse, stringify } from "yaml";
-import { imageSchema, imageSource, type WrittenImage } from "../../workloads/reader/image.ts";
+import { type ImageConfig, imageSchema, imageSource } from "../../workloads/reader/image.ts";
 import { findSchemaProblems } from "../../workloads/yaml/schema-problems.ts";
 import { InputError } from "../interfaces/errors.ts";
-import type { Shipped, SubjectFacts } from "../interfaces/subject.ts";
+import type { SubjectFacts, ThirdPartySystem } from "../interfaces/subject.ts";
 
-type System = SubjectFacts & Extract<Shipped, { readonly containers: unknown }>;
+type System = SubjectFacts & Extract<ThirdPartySystem, { readonly containers: unknown }>;
 
 /**
  * Overrides the image of a system's nodes. `text` is an image name, or another form that a system file accepts: `{ packages:
@@ -22,7 +22,7 @@ export function withImage(system: System, text: string): System {
   };
 }
 
-function readImage(text: string): WrittenImage {
+function readImage(text: string): ImageConfig {
   if (!text.startsWith("{")) return text;
   let image: unknown;
   try {
@@ -30,6 +30,6 @@ function readImage(text: string): WrittenImage {
   } catch {
     // Invalid YAML is not a valid image either.
   }
-  if (findSchemaProblems(image, imageSchema).length === 0) return image as WrittenImage;
+  if (findSchemaProblems(image, imageSchema).length === 0) return image as ImageConfig;
   throw new InputError(`--image takes ${imageSchema["title"]}, got ${text}`);
 }

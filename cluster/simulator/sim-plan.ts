@@ -4,13 +4,13 @@ import { type NodeProgram, plantBug } from "../interfaces/program.ts";
 import { createRng } from "../interfaces/rng.ts";
 import type { Subject } from "../interfaces/subject.ts";
 import type { FullRegistries } from "../registry/registry.ts";
-import type { Play } from "../run/clients-and-nemesis.ts";
+import type { RunContext } from "../run/clients-and-nemesis.ts";
 import { drawBackgroundFaults } from "./draw-background-faults.ts";
 import type { Simulation } from "./simulate.ts";
 import { calm } from "./world/background-faults.ts";
 
 /** What all runs of a sweep have in common. */
-export type SimPlan = Omit<Play, "seed" | "onProgress" | "subject"> & {
+export type SimPlan = Omit<RunContext, "seed" | "onProgress" | "subject"> & {
   readonly subject: Pick<Subject, "openClient" | "status" | "order" | "checkTraces" | "protocol">;
   /** The program, including the planted bug if there is one. */
   readonly program: NodeProgram<unknown>;

@@ -18,7 +18,7 @@ import { awaitHealth } from "../run/await-health.ts";
 import {
   type ClientsAndNemesis,
   createClientsAndNemesis,
-  type Play,
+  type RunContext,
 } from "../run/clients-and-nemesis.ts";
 import { demandLiveness } from "../run/demand-liveness.ts";
 import { nodeNames, voterNames } from "../run/node-names.ts";
@@ -30,7 +30,7 @@ import type { BackgroundFaults } from "./world/background-faults.ts";
 import { createWorld, type World } from "./world/world.ts";
 
 /** One simulated run. All random choices are already made, except those that its seed makes during the run. */
-export type Simulation = Play & {
+export type Simulation = RunContext & {
   readonly subject: Partial<Pick<Subject, "checkTraces">>;
   /** The program, including the planted bug if there is one. */
   readonly program: NodeProgram<unknown>;
@@ -107,7 +107,7 @@ export function simulate(simulation: Simulation): Simulated {
   observer.begin(world);
   const ops: Op[] = [];
   const unhealthy = bringUp(simulation, world);
-  const played = unhealthy === null ? play(simulation, world, ops) : nothingPlayed;
+  const played = unhealthy === null ? play(simulation, world, ops) : emptyRun;
   const { schedule, droppedArrivals, okOps } = played;
   return {
     load: {
@@ -154,15 +154,15 @@ function bringUp({ subject }: Simulation, world: World): string | null {
   return outcome;
 }
 
-type Played = {
+type Executed = {
   readonly schedule: string;
   readonly droppedArrivals: number;
   readonly okOps: number;
 };
 
-const nothingPlayed: Played = { schedule: "", droppedArrivals: 0, okOps: 0 };
+const emptyRun: Executed = { schedule: "", droppedArrivals: 0, okOps: 0 };
 
-function play(simulation: Simulation, world: World, ops: Op[]): Played {
+function play(simulation: Simulation, world: World, ops: Op[]): Executed {
   const { workload, isInterrupted, onProgress } = simulation;
   const { control, clientEnv: env } = world;
   const actors = createClientsAndNemesis({

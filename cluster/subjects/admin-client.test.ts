@@ -1,10 +1,10 @@
 import t from "tap";
 import { createVirtualClock } from "../../nemesis/testing/virtual-clock.ts";
 import type { Outcome, Request } from "../interfaces/node-env.ts";
-import type { Order, OrderAnswer } from "../interfaces/subject.ts";
+import type { AdminCommand, OrderAnswer } from "../interfaces/subject.ts";
 import { giveKvOrder } from "./admin-client.ts";
 
-function give(order: Order, outcome: Outcome): { request: Request; answer: OrderAnswer } {
+function give(order: AdminCommand, outcome: Outcome): { request: Request; answer: OrderAnswer } {
   const requests: Request[] = [];
   const answers: OrderAnswer[] = [];
   const requester = {
@@ -25,7 +25,7 @@ function give(order: Order, outcome: Outcome): { request: Request; answer: Order
 const ok: Outcome = { kind: "response", status: 200, body: {} };
 
 t.test("formats admin commands as requests to the admin API", async (t) => {
-  const cases: readonly [Order, Request][] = [
+  const cases: readonly [AdminCommand, Request][] = [
     [
       { order: "transfer", node: "n3" },
       { method: "POST", path: "/transfer", body: { to: "n3" } },

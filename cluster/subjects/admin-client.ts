@@ -1,5 +1,5 @@
 import type { Outcome, Request } from "../interfaces/node-env.ts";
-import type { GiveOrder, Order, OrderAnswer } from "../interfaces/subject.ts";
+import type { AdminCommand, GiveOrder, OrderAnswer } from "../interfaces/subject.ts";
 import { fieldsOf } from "./body-fields.ts";
 
 /** Implements `Subject.order` with `POST /transfer` and `POST /members`. */
@@ -7,7 +7,7 @@ export const giveKvOrder: GiveOrder = (env, to, order, timeoutMs, done) => {
   env.requester.request(to, formatOrder(order), timeoutMs, (outcome) => done(judgeOrder(outcome)));
 };
 
-export function formatOrder({ order, node }: Order): Request {
+export function formatOrder({ order, node }: AdminCommand): Request {
   if (order === "transfer") return { method: "POST", path: "/transfer", body: { to: node } };
   return { method: "POST", path: "/members", body: { [order]: node } };
 }

@@ -14,9 +14,9 @@ export type Breach<Name extends string> = {
   readonly story: () => Story;
 };
 
-/** Builds the verdict of a `ProtocolWatch`. `promises` describes each invariant. `kept` is the summary if all hold. */
+/** Builds the verdict of a `ProtocolWatch`. `invariantTexts` describes each invariant. `kept` is the summary if all hold. */
 export function resultOfWatch<Name extends string>(
-  promises: Readonly<Record<Name, string>>,
+  invariantTexts: Readonly<Record<Name, string>>,
   breaches: readonly Breach<Name>[],
   kept: string,
 ): CheckResult {
@@ -26,8 +26,8 @@ export function resultOfWatch<Name extends string>(
   const anomalies = earliest.map(
     ({ promise: name, story, ...breach }): Anomaly => ({
       ...{ kind: "broken-invariant", related: [], ...breach },
-      expected: `${name}: ${promises[name]}`,
-      detail: { kind: "promise", name, promise: promises[name] },
+      expected: `${name}: ${invariantTexts[name]}`,
+      detail: { kind: "promise", name, promise: invariantTexts[name] },
       story: story(),
     }),
   );

@@ -1,5 +1,5 @@
 import type { Bug, BugFamily, ClientBug } from "../interfaces/program.ts";
-import { moduleBeside } from "../interfaces/project.ts";
+import { siblingModule } from "../interfaces/project.ts";
 import type { BugInfo, OwnSubject } from "../interfaces/subject.ts";
 import { type ClientRules, clientRules } from "./client-rules.ts";
 import { openKvClient } from "./kv-client.ts";
@@ -23,7 +23,7 @@ export function defineSubject(url: string, definition: Definition): OwnSubject {
     status: probeStatus,
     order: null,
     ...definition,
-    programFile: moduleBeside(url, "program"),
+    programFile: siblingModule(url, "program"),
     bugs: listBugs(url, definition.bugs),
   };
 }
@@ -37,7 +37,7 @@ function listBugs(url: string, families: Families): BugInfo[] {
         const place = {
           id,
           family: family as BugFamily,
-          file: moduleBeside(url, `bugs/${family}`),
+          file: siblingModule(url, `bugs/${family}`),
         };
         if (!("plantClient" in bug)) return { ...place, ...text, bug, openClient: null };
         const rules = bug.plantClient(clientRules);

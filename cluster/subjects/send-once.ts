@@ -52,9 +52,9 @@ export class OnceClerk {
       if (this.#isClosed) return;
       requester.request(node, request(), leftMs(), (outcome) => {
         if (this.#isClosed) return;
-        const isElsewhere =
+        const isRedirect =
           outcome.kind === "not-sent" || (outcome.kind === "response" && outcome.status === 421);
-        if (!isElsewhere || leftMs() < 2 * pauseMs) return done(answerOf(outcome, node));
+        if (!isRedirect || leftMs() < 2 * pauseMs) return done(answerOf(outcome, node));
         const { leader } = fieldsOf(outcome.kind === "response" ? outcome.body : null);
         this.moveOn(nodes.find((one) => one === leader));
         copies += 1;

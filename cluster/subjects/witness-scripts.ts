@@ -1,10 +1,10 @@
-import type { Call, Stage, StageClient, Witness } from "../interfaces/witness.ts";
+import type { BugRepro, Call, HarnessClient, ReproHarness } from "../interfaces/witness.ts";
 
 /** Builds a witness in which two clients of n1 observe an anomaly. */
 export function twoClients(
-  setting: Required<Pick<Witness, "nodes" | "model">>,
-  play: (stage: Stage, a: StageClient, b: StageClient) => void,
-): Witness {
+  setting: Required<Pick<BugRepro, "nodes" | "model">>,
+  play: (stage: ReproHarness, a: HarnessClient, b: HarnessClient) => void,
+): BugRepro {
   return {
     shows: "anomaly",
     ...setting,
@@ -14,7 +14,7 @@ export function twoClients(
 
 /** Drops one direction of the traffic between n1 and its clients while `begin` sends, and for a given time afterwards. */
 export function losing(
-  stage: Stage,
+  stage: ReproHarness,
   lost: "requests" | "replies",
   begin: () => Call,
   forMs = 50,
@@ -28,7 +28,7 @@ export function losing(
 }
 
 /** The response to a put of `a` is lost, and `b` writes before the retry. */
-export function overtakePut(stage: Stage, a: StageClient, b: StageClient): void {
+export function overtakePut(stage: ReproHarness, a: HarnessClient, b: HarnessClient): void {
   stage.ok(a.begin("put", { value: "first", version: 0 }));
   const put = losing(stage, "replies", () => a.begin("put", { value: "a", version: 1 }));
   stage.ok(b.begin("put", { value: "b", version: 2 }));

@@ -1,8 +1,8 @@
-import type { Finding, Path } from "../../workloads/yaml/finding.ts";
-import type { WrittenSystem } from "./written-system.ts";
+import type { Diagnostic, Path } from "../../workloads/yaml/finding.ts";
+import type { SystemConfig } from "./written-system.ts";
 
 /** Each request uses either HTTP or TCP. Only HTTP has headers, a body, and a status that gives the outcome. */
-export function* checkRequests(written: WrittenSystem): Generator<Finding> {
+export function* checkRequests(written: SystemConfig): Generator<Diagnostic> {
   const { operations, leader, tls, auth } = written;
   const requests = Array.isArray(operations) ? [] : Object.entries(operations);
   for (const [f, request] of requests) {
@@ -28,7 +28,7 @@ export function* checkRequests(written: WrittenSystem): Generator<Finding> {
 function* checkRequest(
   request: Readonly<Partial<Record<"http" | "tcp" | "headers" | "body", unknown>>>,
   path: Path,
-): Generator<Finding> {
+): Generator<Diagnostic> {
   const name = path.at(-1);
   const { http, tcp } = request;
   if ((http === undefined) === (tcp === undefined)) {
@@ -62,7 +62,7 @@ const ambiguous: readonly (readonly [store: string, answer: string])[] = [
 ];
 
 /** Warns about `fail` and `tryNextNode` patterns that match an ambiguous response, which would blame a correct store. */
-export function* warnAnswers(written: WrittenSystem): Generator<Finding> {
+export function* warnAnswers(written: SystemConfig): Generator<Diagnostic> {
   for (const key of ["fail", "tryNextNode"] as const) {
     for (const [at, source] of (written[key] ?? []).entries()) {
       const pattern = new RegExp(source);

@@ -1,8 +1,8 @@
 import t from "tap";
-import { compileText, TextError } from "./compile-text.ts";
+import { compileTemplate, TemplateError } from "./compile-text.ts";
 
 const values = { node: "n2", nodes: ["n1", "n2", "n3"], body: { kvs: [{ value: "djE=" }] } };
-const fill = (text: string): unknown => compileText(text, Object.keys(values))(values);
+const fill = (text: string): unknown => compileTemplate(text, Object.keys(values))(values);
 
 t.test("expressions are filled in", async (t) => {
   t.equal(fill("--name ${node} --data /data"), "--name n2 --data /data");
@@ -38,7 +38,7 @@ t.test("a mistake is reported with its location", async (t) => {
     ["${process.exit()}", 2, /^unknown variable `process`/],
   ];
   for (const [text, offset, message] of mistakes) {
-    t.throws(() => fill(text), { name: "TextError", offset, message }, text);
+    t.throws(() => fill(text), { name: "TemplateError", offset, message }, text);
   }
-  t.ok(new TextError("", 0) instanceof Error);
+  t.ok(new TemplateError("", 0) instanceof Error);
 });

@@ -7,11 +7,11 @@ import { addSecret, hideSecrets } from "../interfaces/secrets.ts";
  * A template from a system file, with `${...}` expressions. A template that is a single expression keeps the type of its
  * value; any other returns a string. Errors from expressions propagate.
  */
-export type Text = (values: Readonly<Record<string, unknown>>) => unknown;
+export type Template = (values: Readonly<Record<string, unknown>>) => unknown;
 
 /** A mistake in an expression; `offset` counts characters from the text's beginning. */
-export class TextError extends Error {
-  override readonly name = "TextError";
+export class TemplateError extends Error {
+  override readonly name = "TemplateError";
   readonly offset: number;
 
   constructor(message: string, offset: number) {
@@ -42,10 +42,10 @@ const sandbox = createContext(Object.freeze({ ...helpers }));
 
 /**
  * Compiles a template whose expressions may use `names`. `$${` produces `${`, and `$NAME` is left for the shell. Throws a
- * `TextError` if an expression is not valid JavaScript or uses another name.
+ * `TemplateError` if an expression is not valid JavaScript or uses another name.
  */
-export function compileText(text: string, names: readonly string[]): Text {
-  const parts: (string | Text)[] = [];
+export function compileTemplate(text: string, names: readonly string[]): Template {
+  const parts: (string | Template)[] = [];
   let literal = "";
   let at = 0;
   while (at < text.length) {
@@ -76,26 +76,26 @@ function compileExpression(
   text: string,
   start: number,
   names: readonly string[],
-): { readonly value: Text; readonly end: number } {
+): { readonly value: Template; readonly end: number } {
   let tree: Expression;
   try {
     tree = parseExpressionAt(text, start, { ecmaVersion: 2022 });
   } catch (error) {
-    throw new TextError(`expected JavaScript between \${ and }: ${messageOf(error)}`, start);
+    throw new TemplateError(`expected JavaScript between \${ and }: ${messageOf(error)}`, start);
   }
   const rest = /^\s*\}/.exec(text.slice(tree.end))?.[0];
   if (rest === undefined) {
-    throw new TextError("expected } to close the expression that starts with ${", tree.end);
+    throw new TemplateError("expected } to close the expression that starts with ${", tree.end);
   }
   for (const { name, offset } of freeNames(tree, new Set([...names, ...always]))) {
     const known = names.join(", ");
-    throw new TextError(
+    throw new TemplateError(
       `unknown variable \`${name}\`; expected one of ${known}. For a shell variable, write $${name}`,
       offset,
     );
   }
   const code = `"use strict"; return ({ ${names.join(", ")} }) => (${text.slice(start, tree.end)});`;
-  const value = compileFunction(code, [], { parsingContext: sandbox })() as Text;
+  const value = compileFunction(code, [], { parsingContext: sandbox })() as Template;
   return { value, end: tree.end + rest.length };
 }
 

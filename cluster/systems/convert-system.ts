@@ -1,21 +1,21 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { messageOf } from "porcupine-ts";
-import { imageSource, type WrittenImage } from "../../workloads/reader/image.ts";
+import { type ImageConfig, imageSource } from "../../workloads/reader/image.ts";
 import { nodesMax } from "../../workloads/reader/registries.ts";
-import type { Finding, Path } from "../../workloads/yaml/finding.ts";
+import type { Diagnostic, Path } from "../../workloads/yaml/finding.ts";
 import { mapValues } from "../interfaces/callbacks.ts";
 import type {
+  CommandConfig,
   ContainerPlan,
   ImageSource,
   NodeContainer,
   NodePlace,
-  WrittenCommand,
 } from "../interfaces/container.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
 import type { RunningCluster } from "../interfaces/running.ts";
 import { findExpiry, type Tls } from "./clients/tls.ts";
-import { compileText, type Text, TextError } from "./compile-text.ts";
+import { compileTemplate, type Template, TemplateError } from "./compile-text.ts";
 import type { Compose } from "./compose/read-compose.ts";
 import { parseGuarantees } from "./guarantees.ts";
 import { filledTexts, localValues, type PlaceValues, placeValues } from "./place-values.ts";
@@ -23,8 +23,8 @@ import { convertReady } from "./ready.ts";
 import { addressesOf, runningPlaces } from "./running-nodes.ts";
 import { splitWords } from "./split-words.ts";
 import type {
-  LeaderQuestion,
-  LogInQuestion,
+  LeaderRequest,
+  LoginRequest,
   RequestOperation,
   RequestText,
   System,
@@ -33,11 +33,11 @@ import type {
 import { secretProblems } from "./system-secrets.ts";
 import { parseTimeouts } from "./timeouts.ts";
 import type {
-  WrittenOperation,
-  WrittenProgram,
-  WrittenRequest,
-  WrittenSystem,
-  WrittenTexts,
+  OperationConfig,
+  ProgramConfig,
+  RequestConfig,
+  SystemConfig,
+  TemplatesConfig,
 } from "./written-system.ts";
 
 /** The names that templates can use when a node is created. */
@@ -52,12 +52,12 @@ type Context = {
   readonly folderOf: (path: Path) => string;
   readonly placeOf: System["placeOf"];
   /** Receives each mistake in a template, pattern or path. */
-  readonly report: (finding: Finding) => void;
+  readonly report: (finding: Diagnostic) => void;
 };
 
 /** The result is usable only if `report` received no mistake. `compose` is null if the system file defines what the nodes run. */
 export function convertSystem(
-  written: WrittenSystem,
+  written: SystemConfig,
   file: string,
   { compose, ...context }: Context & { readonly compose: Compose | null },
 ): Omit<
@@ -108,23 +108,23 @@ class Converter {
     this.#context.report({ path, message: `${name}: ${problem}` });
   }
 
-  text(source: string | number | boolean, names: readonly string[], path: Path): Text {
+  text(source: string | number | boolean, names: readonly string[], path: Path): Template {
     for (const problem of secretProblems(String(source))) this.#report(path, problem);
     try {
-      return compileText(String(source), names);
+      return compileTemplate(String(source), names);
     } catch (error) {
-      if (!(error instanceof TextError)) throw error;
+      if (!(error instanceof TemplateError)) throw error;
       this.#report(path, error.message);
       return () => null;
     }
   }
 
-  texts(sources: WrittenTexts | undefined, names: readonly string[], path: Path) {
+  texts(sources: TemplatesConfig | undefined, names: readonly string[], path: Path) {
     return mapValues(sources ?? {}, (source, name) => this.text(source, names, [...path, name]));
   }
 
   /** Compiles the templates at any depth of a value. */
-  value(source: unknown, names: readonly string[], path: Path): Text {
+  value(source: unknown, names: readonly string[], path: Path): Template {
     if (typeof source === "string") return this.text(source, names, path);
     if (typeof source !== "object" || source === null) return () => source;
     const parts = Object.entries(source).map(
@@ -136,7 +136,7 @@ class Converter {
     };
   }
 
-  containers(written: WrittenSystem, compose: Compose | null): ContainerPlan {
+  containers(written: SystemConfig, compose: Compose | null): ContainerPlan {
     const { image, port, version = null } = written;
     const setup = written.setup === undefined ? [] : [written.setup].flat();
     const steps = setup.map((text, at) => this.text(text, placeNames, ["setup", at]));
@@ -158,12 +158,12 @@ class Converter {
       version,
       client: this.clientPlace(written),
       isRestarted: compose?.isRestarted ?? written.restart === "always",
-      ...(compose === null ? {} : { surroundings: compose.surroundings }),
+      ...(compose === null ? {} : { topology: compose.topology }),
       ...this.local(written),
     };
   }
 
-  local({ local, env }: WrittenSystem): Pick<ContainerPlan, "localOf"> {
+  local({ local, env }: SystemConfig): Pick<ContainerPlan, "localOf"> {
     if (local === undefined) return {};
     const command = this.text(local, [...placeNames, "addresses", "folder"], ["local"]);
     const envTexts = this.texts(env, placeNames, ["env"]);
@@ -177,7 +177,7 @@ class Converter {
     };
   }
 
-  running(places: readonly string[], { port, commands }: WrittenSystem): RunningCluster {
+  running(places: readonly string[], { port, commands }: SystemConfig): RunningCluster {
     const addresses = addressesOf(places, port);
     const nodes = Object.keys(addresses);
     const values = (node: NodeName): PlaceValues => {
@@ -192,7 +192,7 @@ class Converter {
     sources: Readonly<Record<string, string>> | undefined,
     key: "admin" | "commands" | "ready",
     values: (target: Target) => PlaceValues,
-  ): Readonly<Record<string, WrittenCommand<Target>>> {
+  ): Readonly<Record<string, CommandConfig<Target>>> {
     return mapValues(sources ?? {}, (source, name) => {
       const text = this.text(source, placeNames, [key, name]);
       const script = (target: Target): string => String(text(values(target)));
@@ -201,15 +201,15 @@ class Converter {
   }
 
   images(
-    written: WrittenImage | readonly WrittenImage[],
+    written: ImageConfig | readonly ImageConfig[],
     path: Path = ["image"],
   ): readonly ImageSource[] {
-    const images = [written].flat() as readonly WrittenImage[];
+    const images = [written].flat() as readonly ImageConfig[];
     return images.map((image) => imageSource(image, this.#context.folderOf(path)));
   }
 
   /** Null: client programs run on this machine. */
-  clientPlace({ client }: WrittenSystem): ContainerPlan["client"] {
+  clientPlace({ client }: SystemConfig): ContainerPlan["client"] {
     if (typeof client !== "object" || client.image === undefined) return null;
     const images = this.images(client.image, ["client", "image"]);
     return { images, folder: this.#context.folderOf(["client", "command"]) };
@@ -220,7 +220,7 @@ class Converter {
     user,
     env,
     files = {},
-  }: WrittenSystem): (values: PlaceValues) => NodeContainer {
+  }: SystemConfig): (values: PlaceValues) => NodeContainer {
     const commandText = command === undefined ? null : this.text(command, placeNames, ["command"]);
     const isScript = command?.includes("\n") === true;
     const envTexts = this.texts(env, placeNames, ["env"]);
@@ -247,7 +247,7 @@ class Converter {
     return (values) => Buffer.from(String(text(values)));
   }
 
-  tls(written: WrittenSystem, compose: Compose | null): Tls | null {
+  tls(written: SystemConfig, compose: Compose | null): Tls | null {
     const { tls, port } = written;
     const nodes = runningPlaces(written);
     const isAsked = nodes?.some((place) => /^https:/i.test(place)) === true;
@@ -258,7 +258,7 @@ class Converter {
       return file === undefined ? null : this.certificate(file, ["tls", key]);
     };
     const hosts = nodes === null ? {} : addressesOf(nodes, port);
-    const services = compose?.surroundings.places;
+    const services = compose?.topology.places;
     const nameOf = (node: NodeName): string =>
       name ?? hosts[node]?.host ?? services?.[node]?.aliases[0] ?? node;
     return { ca: read("ca"), cert: read("cert"), key: read("key"), nameOf };
@@ -286,15 +286,15 @@ class Converter {
     }
   }
 
-  client({ operations, client, headers }: WrittenSystem): SystemClient {
+  client({ operations, client, headers }: SystemConfig): SystemClient {
     if (Array.isArray(operations)) {
       const isShort = typeof client === "string";
-      const program: Partial<WrittenProgram> = isShort ? { command: client } : (client ?? {});
+      const program: Partial<ProgramConfig> = isShort ? { command: client } : (client ?? {});
       const { command = "", shared: isShared = false, outstanding = 1 } = program;
       const folder = this.#context.folderOf(isShort ? ["client"] : ["client", "command"]);
       return { kind: "program", command, folder, operations, isShared, outstanding };
     }
-    const requests = operations as Readonly<Record<string, WrittenOperation>>;
+    const requests = operations as Readonly<Record<string, OperationConfig>>;
     return {
       kind: "http",
       headers: this.texts(headers, askNames, ["headers"]),
@@ -302,8 +302,8 @@ class Converter {
     };
   }
 
-  operation(written: WrittenOperation, path: Path): RequestOperation {
-    const reading = (key: "rejected" | "ok" | "value"): Text | null => {
+  operation(written: OperationConfig, path: Path): RequestOperation {
+    const reading = (key: "rejected" | "ok" | "value"): Template | null => {
       const { [key]: source } = written;
       return source === undefined ? null : this.text(source, answerNames, [...path, key]);
     };
@@ -315,7 +315,7 @@ class Converter {
     };
   }
 
-  request({ http = "", tcp, headers, body }: WrittenRequest, path: Path): RequestText {
+  request({ http = "", tcp, headers, body }: RequestConfig, path: Path): RequestText {
     if (tcp !== undefined) return { line: this.text(tcp, askNames, [...path, "tcp"]) };
     const space = http.indexOf(" ");
     return {
@@ -326,7 +326,7 @@ class Converter {
     };
   }
 
-  leader(written: NonNullable<WrittenSystem["leader"]>): LeaderQuestion {
+  leader(written: NonNullable<SystemConfig["leader"]>): LeaderRequest {
     const { isLeader, term } = written;
     return {
       ...this.request(written, ["leader"]),
@@ -335,7 +335,7 @@ class Converter {
     };
   }
 
-  logIn(written: NonNullable<WrittenSystem["auth"]>): LogInQuestion {
+  logIn(written: NonNullable<SystemConfig["auth"]>): LoginRequest {
     const token = this.text(written.token, answerNames, ["auth", "token"]);
     return { ...this.request(written, ["auth"]), token };
   }

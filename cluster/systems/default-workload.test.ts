@@ -1,7 +1,7 @@
 import t from "tap";
 import { stringify } from "yaml";
 import { faultKinds } from "../../nemesis/plan/fault-kinds.ts";
-import { type ModelEntry, models, type Promised } from "../../workloads/models.ts";
+import { type ConsistencyLevel, type ModelEntry, models } from "../../workloads/models.ts";
 import { loadWorkload, type Overrides } from "../../workloads/reader/load-workload.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import { modelOf } from "../../workloads/workload-model.ts";
@@ -27,7 +27,13 @@ t.test("every model and guarantee has a valid workload with its own checks", asy
     for (const [promise, checks] of Object.entries(promises)) {
       if (typeof checks === "string") continue;
       const system = {
-        ...{ name: "own", summary: "", nodesDefault: 3, model, promise: promise as Promised },
+        ...{
+          name: "own",
+          summary: "",
+          nodesDefault: 3,
+          model,
+          promise: promise as ConsistencyLevel,
+        },
         ...{ survives: null, software, models: [model], timeouts: parseTimeouts() },
         client: {
           kind: "program",

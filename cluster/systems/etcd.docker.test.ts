@@ -4,7 +4,7 @@ import t, { type Test } from "tap";
 import { requireDocker } from "../drivers/docker/testing/require-docker.ts";
 import { projectRoot } from "../interfaces/project.ts";
 import { startCli } from "../testing/cli.ts";
-import { playUntilProven } from "../testing/play-until-proven.ts";
+import { runUntilVerified } from "../testing/play-until-proven.ts";
 
 // Tests unmodified etcd against its known behavior.
 
@@ -64,13 +64,13 @@ t.test(
   "linearizable reads of etcd are valid while nodes are partitioned and killed",
   docker,
   async (t) => {
-    const { verdict, sentence } = await playUntilProven(() => run(t, "system.yaml", mixed));
+    const { verdict, sentence } = await runUntilVerified(() => run(t, "system.yaml", mixed));
     t.equal(verdict, "valid", sentence);
   },
 );
 
 t.test("serializable reads of etcd are detected as stale", docker, async (t) => {
-  const { verdict, sentence } = await playUntilProven(() => run(t, "serializable.yaml", isolated));
+  const { verdict, sentence } = await runUntilVerified(() => run(t, "serializable.yaml", isolated));
   t.equal(verdict, "invalid", sentence);
   t.match(sentence, /stale read/i);
 });

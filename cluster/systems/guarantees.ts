@@ -1,11 +1,11 @@
 import { isolationLevels } from "porcupine-ts";
-import type { Promised } from "../../workloads/models.ts";
+import type { ConsistencyLevel } from "../../workloads/models.ts";
 import { withAlias } from "../../workloads/yaml/aliases.ts";
 import { boolean, type KeySchemas, key, oneOf } from "../../workloads/yaml/schema.ts";
 import { defaultFaults } from "./default-workload.ts";
 import { runningPlaces } from "./running-nodes.ts";
 import type { System } from "./system.ts";
-import type { WrittenSystem } from "./written-system.ts";
+import type { SystemConfig } from "./written-system.ts";
 
 /** What the system guarantees, and under which faults. */
 export const guaranteeKeys: KeySchemas = {
@@ -44,12 +44,12 @@ export function isIsolationLevel(value: unknown): boolean {
 }
 
 export function parseGuarantees(
-  written: WrittenSystem,
+  written: SystemConfig,
 ): Pick<System, "promise" | "checkOptions" | "survives" | "hasFailover" | "allowsRestartAll"> {
   const { consistency = "linearizable", delivery, order } = written;
   const isLevel = isIsolationLevel(consistency);
   return {
-    promise: isLevel ? "linearizable" : (consistency as Promised),
+    promise: isLevel ? "linearizable" : (consistency as ConsistencyLevel),
     checkOptions: {
       ...(isLevel && { consistency }),
       ...(delivery && { delivery }),

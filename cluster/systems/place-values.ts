@@ -1,7 +1,7 @@
 import { mapValues } from "../interfaces/callbacks.ts";
 import type { LocalPlace, NodePlace } from "../interfaces/container.ts";
 import type { Address, NodeName } from "../interfaces/node-env.ts";
-import type { Text } from "./compile-text.ts";
+import type { Template } from "./compile-text.ts";
 import type { System } from "./system.ts";
 import { secrets } from "./system-secrets.ts";
 
@@ -28,14 +28,14 @@ export function localValues({ node, nodes, port, addresses, folder }: LocalPlace
 }
 
 export function filledTexts(
-  texts: Readonly<Record<string, Text>>,
+  texts: Readonly<Record<string, Template>>,
   values: PlaceValues,
 ): Record<string, string> {
   return mapValues(texts, (text) => String(text(values)));
 }
 
 /** The template values for requests, by target node. `ip` is the address at which clients reach it. */
-export function askedValues(
+export function requestValues(
   { software }: Pick<System, "software">,
   addresses: Readonly<Record<NodeName, Address>>,
 ): Readonly<Record<NodeName, PlaceValues>> {

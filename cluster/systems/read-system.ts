@@ -2,12 +2,21 @@ import { readFileSync } from "node:fs";
 import { basename, dirname, extname, resolve } from "node:path";
 import { decodeText, messageOf } from "porcupine-ts";
 import { stringify } from "yaml";
-import { type ModelName, type Promised, models as specifications } from "../../workloads/models.ts";
+import {
+  type ConsistencyLevel,
+  type ModelName,
+  models as specifications,
+} from "../../workloads/models.ts";
 import { resolveAliases } from "../../workloads/yaml/aliases.ts";
-import { didYouMean, type Finding, type Path, unexpected } from "../../workloads/yaml/finding.ts";
+import {
+  type Diagnostic,
+  didYouMean,
+  type Path,
+  unexpected,
+} from "../../workloads/yaml/finding.ts";
 import type { Schema } from "../../workloads/yaml/schema.ts";
 import { findSchemaProblems } from "../../workloads/yaml/schema-problems.ts";
-import { type OnWarning, tellWarnings, throwIfAny } from "../../workloads/yaml/workload-error.ts";
+import { type OnWarning, printWarnings, throwIfAny } from "../../workloads/yaml/workload-error.ts";
 import {
   isMapping,
   type Mapping,
@@ -28,7 +37,7 @@ import { systemSchema } from "./system-schema.ts";
 import { textToKeep } from "./system-secrets.ts";
 import { checkTimeouts } from "./timeouts.ts";
 import { warnCertificates } from "./warn-certificates.ts";
-import type { WrittenSystem } from "./written-system.ts";
+import type { SystemConfig } from "./written-system.ts";
 
 /** The functions of each model, by its name. */
 export type ModelFunctions = ReadonlyMap<string, { readonly functions: readonly string[] }>;
@@ -49,7 +58,7 @@ export function readSystem(
   const source = readExtended(path);
   throwIfAny(source.problems);
   throwIfAny(findSchemaProblems(source.value, schemaOf(source.value, models)).map(source.locate));
-  const written = source.value as WrittenSystem;
+  const written = source.value as SystemConfig;
   throwIfAny([...checkCompose(written)].map(source.locate));
   const problems = [
     ...checkOperations(written, models),
@@ -67,7 +76,7 @@ export function readSystem(
     const { file, line, column } = source.locate({ path, message: "", at: "key" });
     return `${file}:${line}:${column}`;
   };
-  const report = (finding: Finding): number => problems.push(finding);
+  const report = (finding: Diagnostic): number => problems.push(finding);
   const system = convertSystem(written, resolve(path), { folderOf, placeOf, report, compose });
   throwIfAny([...problems.map(source.locate), ...(compose?.problems ?? [])]);
   const text = textToKeep(written);
@@ -85,7 +94,7 @@ export function readSystem(
     ...(compose?.parts ?? []),
   ];
   const warnings = [...warnAnswers(written), ...warnCertificates(parts)].map(source.locate);
-  tellWarnings([...warnings, ...(compose?.notes ?? [])], onWarning);
+  printWarnings([...warnings, ...(compose?.notes ?? [])], onWarning);
   const sources = [...parts.map(({ path }) => path), ...namedFolders(system)];
   const { local } = written;
   const programs = [
@@ -102,7 +111,7 @@ export function readSystem(
 
 /** Null if the nodes are not Compose services. */
 function composeOf(
-  { compose, nodes, ignore = [] }: WrittenSystem,
+  { compose, nodes, ignore = [] }: SystemConfig,
   folderOf: (path: Path) => string,
   kept: System["variables"] | undefined,
 ): Compose | null {
@@ -114,7 +123,7 @@ function composeOf(
 
 /** Nodes of an existing cluster need no image, and Compose services define their own. */
 function schemaOf(value: unknown, models: ModelFunctions): Schema {
-  const written = mappingIn(value) as Partial<WrittenSystem>;
+  const written = mappingIn(value) as Partial<SystemConfig>;
   if (runningPlaces(written) !== null) return systemSchema(models.keys(), "running");
   return systemSchema(models.keys(), written.compose === undefined ? "whole" : "compose");
 }
@@ -188,9 +197,9 @@ function has(value: unknown, [step, ...rest]: Path): boolean {
 
 /** Rules that the schema cannot express: the operations match the model, and each has one kind of request. */
 function* checkOperations(
-  { model, operations, client }: WrittenSystem,
+  { model, operations, client }: SystemConfig,
   models: ModelFunctions,
-): Generator<Finding> {
+): Generator<Diagnostic> {
   const functions = [
     ...new Set([model].flat().flatMap((name) => models.get(name)?.functions ?? [])),
   ];
@@ -214,7 +223,7 @@ function* checkOperations(
 }
 
 /** A local process would skip the container's setup, and so behave as a different store. */
-function* checkLocal(written: WrittenSystem): Generator<Finding> {
+function* checkLocal(written: SystemConfig): Generator<Diagnostic> {
   if (written.local === undefined) return;
   const paths = [["compose"], ["files"], ["setup"], ["admin"], ["restart"], ["client", "image"]];
   for (const path of paths.filter((path) => has(written, path))) {
@@ -224,7 +233,7 @@ function* checkLocal(written: WrittenSystem): Generator<Finding> {
 }
 
 /** For some models, no checker can verify a weak guarantee. */
-function* checkGuarantees(written: WrittenSystem): Generator<Finding> {
+function* checkGuarantees(written: SystemConfig): Generator<Diagnostic> {
   const { promise } = parseGuarantees(written);
   const [model] = [written.model].flat();
   const { promises, operations } = specifications[model as ModelName];
@@ -240,7 +249,7 @@ function* checkGuarantees(written: WrittenSystem): Generator<Finding> {
   const why = promises[promise];
   if (typeof why !== "string") return;
   const known = Object.keys(promises).filter(
-    (name) => typeof promises[name as Promised] !== "string",
+    (name) => typeof promises[name as ConsistencyLevel] !== "string",
   );
   yield unexpected(["consistency"], `${known.join(" or ")} with model ${model} (${why})`, promise);
 }

@@ -1,27 +1,27 @@
 import { messageOf } from "porcupine-ts";
-import { type Finding, type Path, unexpected } from "../../workloads/yaml/finding.ts";
+import { type Diagnostic, type Path, unexpected } from "../../workloads/yaml/finding.ts";
 import { parseDurationMs } from "../../workloads/yaml/units.ts";
-import type { NodePlace, WrittenCommand } from "../interfaces/container.ts";
+import type { CommandConfig, NodePlace } from "../interfaces/container.ts";
 import type { Readiness, ReadyProbe } from "../interfaces/ready.ts";
 import { durationText } from "../interfaces/timeouts.ts";
 import { Connections } from "./clients/connections.ts";
 import type { TextOutcome } from "./clients/exchange-text.ts";
 import { fillRequest, isSuccess, responseValues } from "./clients/http-messages.ts";
-import { askedValues, type PlaceValues, placeValues } from "./place-values.ts";
+import { type PlaceValues, placeValues, requestValues } from "./place-values.ts";
 import { runningPlaces } from "./running-nodes.ts";
 import type { RequestOperation, System } from "./system.ts";
 import { checkLimit } from "./timeouts.ts";
-import type { WrittenOperation, WrittenSystem } from "./written-system.ts";
+import type { OperationConfig, SystemConfig } from "./written-system.ts";
 
 export const readyTimeoutDefault = "10s";
 
 const kinds = ["command", "http", "log"] as const;
 
 /** The rules for `ready` that its schema cannot express. */
-export function* checkReady(written: WrittenSystem): Generator<Finding> {
+export function* checkReady(written: SystemConfig): Generator<Diagnostic> {
   const { ready, local } = written;
   if (ready === undefined || ready === false) return;
-  const problem = (key: string, text: string): Finding => {
+  const problem = (key: string, text: string): Diagnostic => {
     return { path: ["ready", key], message: `ready.${key}: ${text}`, at: "key" };
   };
   const given = kinds.filter((kind) => ready[kind] !== undefined);
@@ -57,21 +57,21 @@ export function* checkReady(written: WrittenSystem): Generator<Finding> {
 
 /** Compiles parts of a system file, and reports their mistakes. */
 type Compiler = {
-  operation(written: WrittenOperation, path: Path): RequestOperation;
+  operation(written: OperationConfig, path: Path): RequestOperation;
   commands(
     sources: Readonly<Record<string, string>>,
     key: "ready",
     values: (place: NodePlace) => PlaceValues,
-  ): Readonly<Record<string, WrittenCommand<NodePlace>>>;
+  ): Readonly<Record<string, CommandConfig<NodePlace>>>;
 };
 
 type Context = Pick<System, "software" | "tls" | "placeOf"> & {
   readonly compile: Compiler;
-  readonly report: (finding: Finding) => void;
+  readonly report: (finding: Diagnostic) => void;
 };
 
 /** Null when the file has no probe, or its probe has a mistake. */
-export function convertReady({ ready, port }: WrittenSystem, context: Context): ReadyProbe | null {
+export function convertReady({ ready, port }: SystemConfig, context: Context): ReadyProbe | null {
   if (ready === undefined || ready === false) return null;
   const { compile, placeOf, report } = context;
   const { command, log, timeout = readyTimeoutDefault } = ready;
@@ -101,7 +101,7 @@ function httpCheck(
   return async (node, addresses, signal) => {
     const address = addresses[node];
     if (address === undefined) throw new RangeError(`no node ${node}`);
-    const values = askedValues(system, addresses)[node] ?? {};
+    const values = requestValues(system, addresses)[node] ?? {};
     // A new connection each time: one that was opened before a restart would fail once.
     const connections = new Connections(system.tls);
     const close = (): void => connections.close();

@@ -1,6 +1,6 @@
-import { type Finding, unexpected } from "../../workloads/yaml/finding.ts";
+import { type Diagnostic, unexpected } from "../../workloads/yaml/finding.ts";
 import type { Address, NodeName } from "../interfaces/node-env.ts";
-import type { WrittenSystem } from "./written-system.ts";
+import type { SystemConfig } from "./written-system.ts";
 
 /** The addresses of an existing cluster's nodes, by their names in a run: n1, n2, ... */
 export function addressesOf(
@@ -19,14 +19,14 @@ export function addressesOf(
 export function runningPlaces({
   nodes,
   compose,
-}: Pick<WrittenSystem, "nodes" | "compose">): readonly string[] | null {
+}: Pick<SystemConfig, "nodes" | "compose">): readonly string[] | null {
   if (!Array.isArray(nodes)) return null;
   const isAddress = (place: unknown): boolean => /:/.test(String(place));
   return compose === undefined || nodes.some(isAddress) ? nodes : null;
 }
 
 /** Rules that the schema cannot express, for the nodes of an existing cluster. */
-export function* checkRunningNodes(written: WrittenSystem): Generator<Finding> {
+export function* checkRunningNodes(written: SystemConfig): Generator<Diagnostic> {
   const { port, commands = {}, client } = written;
   const nodes = runningPlaces(written);
   if (nodes === null) {

@@ -2,7 +2,7 @@ import { type ModelName, models } from "../../workloads/models.ts";
 import { InputError } from "../interfaces/errors.ts";
 import type { ClientEnv, NodeName } from "../interfaces/node-env.ts";
 import { plainText } from "../interfaces/plain-text.ts";
-import { ordersAmong } from "../interfaces/running.ts";
+import { adminCommandsAmong } from "../interfaces/running.ts";
 import type { StatusProbe, Subject } from "../interfaces/subject.ts";
 import type { ProgramUser } from "./clients/client-programs.ts";
 import { summaryOf } from "./clients/open-http-client.ts";
@@ -10,9 +10,9 @@ import { RunClients } from "./clients/run-clients.ts";
 import { defaultSchedules, unpromisedFaults } from "./default-workload.ts";
 import {
   type Answered,
-  checkFirst,
   type FirstCheck,
   operationLimitMs,
+  runPreflight,
 } from "./first-check/check-first.ts";
 import { keepSystem } from "./kept/kept-system.ts";
 import { trustRun } from "./kept/trusted-runs.ts";
@@ -66,7 +66,7 @@ export function systemSubject(system: System): Subject {
       runs.get(env.addresses)?.end();
       runs.delete(env.addresses);
     },
-    checkFirst: (env, nodes, signal) =>
+    runPreflight: (env, nodes, signal) =>
       checkSystem({ system, env, nodes, signal, clients: clientsOf(env) }),
     status: (env, node, timeoutMs, done) => {
       clientsOf(env)
@@ -78,7 +78,7 @@ export function systemSubject(system: System): Subject {
 }
 
 function writtenOrders({ software }: System): readonly string[] {
-  if ("running" in software) return ordersAmong(software.running.commands);
+  if ("running" in software) return adminCommandsAmong(software.running.commands);
   return Object.keys(software.containers.orders ?? {});
 }
 
@@ -142,7 +142,7 @@ export async function checkSystem(options: {
   options.signal.addEventListener("abort", end, { once: true });
   try {
     for (const model of system.models)
-      await checkFirst({ ...options, system: { ...system, model }, ask });
+      await runPreflight({ ...options, system: { ...system, model }, ask });
   } finally {
     options.signal.removeEventListener("abort", end);
     if (options.clients === undefined) end();

@@ -1,21 +1,21 @@
-import type { Promised } from "../../workloads/models.ts";
+import type { ConsistencyLevel } from "../../workloads/models.ts";
 import type { Path } from "../../workloads/yaml/finding.ts";
 import type { ForeignSoftware } from "../interfaces/control.ts";
 import type { ReadyProbe } from "../interfaces/ready.ts";
 import type { Timeouts } from "../interfaces/timeouts.ts";
 import type { Tls } from "./clients/tls.ts";
-import type { Text } from "./compile-text.ts";
+import type { Template } from "./compile-text.ts";
 
 /** An HTTP request or a TCP line, as templates that are filled in for each operation. */
-export type RequestText = HttpRequestText | { readonly line: Text };
+export type RequestText = HttpRequestText | { readonly line: Template };
 
 export type HttpRequestText = {
   readonly method: string;
-  readonly path: Text;
+  readonly path: Template;
   /** A header whose template returns null is omitted. */
-  readonly headers: Readonly<Record<string, Text>>;
+  readonly headers: Readonly<Record<string, Template>>;
   /** Returns a string, which is sent as is, or another value, which is sent as JSON. Null: no body. */
-  readonly body: Text | null;
+  readonly body: Template | null;
 };
 
 /**
@@ -24,11 +24,11 @@ export type HttpRequestText = {
  */
 export type RequestOperation = RequestText & {
   /** Returns a rejection code such as `ErrVersion`, or null if the response is not a rejection. */
-  readonly refused: Text | null;
+  readonly refused: Template | null;
   /** Whether the response confirms success. Null: any status from 200 to 299 does. Never null for a line. */
-  readonly ok: Text | null;
+  readonly ok: Template | null;
   /** Extracts the value that was read. Null: the operation returns its own argument. */
-  readonly value: Text | null;
+  readonly value: Template | null;
 };
 
 /** How operations reach the store: through a table of requests, or through the user's program. */
@@ -37,7 +37,7 @@ export type SystemClient =
       readonly kind: "http";
       readonly operations: Readonly<Record<string, RequestOperation>>;
       /** Sent with each request over HTTP. */
-      readonly headers: Readonly<Record<string, Text>>;
+      readonly headers: Readonly<Record<string, Template>>;
     }
   | {
       readonly kind: "program";
@@ -52,13 +52,13 @@ export type SystemClient =
     };
 
 /** The request that shows whether a node is the leader. */
-export type LeaderQuestion = RequestText & {
-  readonly isLeader: Text;
-  readonly term: Text | null;
+export type LeaderRequest = RequestText & {
+  readonly isLeader: Template;
+  readonly term: Template | null;
 };
 
 /** The login request, and how to extract the token from its response. */
-export type LogInQuestion = RequestText & { readonly token: Text };
+export type LoginRequest = RequestText & { readonly token: Template };
 
 /** A file or folder that a system needs. Each run stores a copy. */
 export type SystemPart = {
@@ -100,7 +100,7 @@ export type System = {
   readonly models: readonly string[];
   /** Checker options that the file states: `consistency` for transactions, `delivery` and `order` for a queue. */
   readonly checkOptions: Readonly<Record<string, string>>;
-  readonly promise: Promised;
+  readonly promise: ConsistencyLevel;
   /** The default faults that the store promises to survive; null: all of them. */
   readonly survives: readonly string[] | null;
   /** Whether another node takes over automatically when the leader is lost. */
@@ -118,9 +118,9 @@ export type System = {
   /** Like `fail`, but another node may accept the operation, so the client tries that node next. */
   readonly tryNextNode: readonly RegExp[];
   /** Null: the nodes do not report the leader. */
-  readonly leader: LeaderQuestion | null;
+  readonly leader: LeaderRequest | null;
   /** Null: requests need no token. */
-  readonly logIn: LogInQuestion | null;
+  readonly logIn: LoginRequest | null;
 };
 
 /** The names of the operations that a system's clients support. */

@@ -1,11 +1,11 @@
-import { type Finding, type Path, unexpected } from "../../workloads/yaml/finding.ts";
+import { type Diagnostic, type Path, unexpected } from "../../workloads/yaml/finding.ts";
 import { duration, key, mapping, type Schema, withDefaults } from "../../workloads/yaml/schema.ts";
 import { parseDurationMs } from "../../workloads/yaml/units.ts";
 import { defaultStartMs, durationText, type Timeouts } from "../interfaces/timeouts.ts";
 
 type WithDefault = Record<"setup" | "restart" | "failover", string>;
 
-export type WrittenTimeouts = Readonly<
+export type TimeoutsConfig = Readonly<
   Partial<WithDefault & Record<"start" | "operation" | "recovery", string>>
 >;
 
@@ -42,7 +42,7 @@ export const timeoutsSchema: Schema = mapping(
 );
 
 export function parseTimeouts(
-  written: WrittenTimeouts = {},
+  written: TimeoutsConfig = {},
   compose: { readonly healthyWithinMs: number } | null = null,
 ): Timeouts {
   const { setup, restart, failover } = withDefaults<WithDefault>(written, keys);
@@ -64,11 +64,11 @@ export function parseTimeouts(
 /** Timers overflow after 24 days and then fire at once, so the limit stays well below that. */
 const longestMs = 24 * 3_600_000;
 
-export function* checkTimeouts(written: WrittenTimeouts = {}): Generator<Finding> {
+export function* checkTimeouts(written: TimeoutsConfig = {}): Generator<Diagnostic> {
   for (const [name, text] of Object.entries(written)) yield* checkLimit(["timeouts", name], text);
 }
 
-export function* checkLimit(path: Path, text: string): Generator<Finding> {
+export function* checkLimit(path: Path, text: string): Generator<Diagnostic> {
   const ms = parseDurationMs(text);
   if (ms < 1 || ms > longestMs) yield unexpected(path, "1ms to 24h", text);
 }

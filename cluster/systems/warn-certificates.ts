@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
-import type { Finding } from "../../workloads/yaml/finding.ts";
+import type { Diagnostic } from "../../workloads/yaml/finding.ts";
 import { findExpiry } from "./clients/tls.ts";
 import type { SystemPart } from "./system.ts";
 
@@ -11,7 +11,7 @@ const soonMs = 3_600_000;
  * Warns about certificates in a system's files that have expired or soon will. Whitewater cannot know which ones the nodes
  * use, and the resulting failures show only in the nodes' logs, if at all.
  */
-export function* warnCertificates(parts: readonly SystemPart[]): Generator<Finding> {
+export function* warnCertificates(parts: readonly SystemPart[]): Generator<Diagnostic> {
   const files = new Set(parts.flatMap(filesOf).filter((file) => /\.(pem|crt|cer)$/i.test(file)));
   for (const file of files) {
     const end = expiryOf(file);

@@ -1,29 +1,29 @@
-import type { WrittenImage } from "../../workloads/reader/image.ts";
-import type { WrittenTimeouts } from "./timeouts.ts";
+import type { ImageConfig } from "../../workloads/reader/image.ts";
+import type { TimeoutsConfig } from "./timeouts.ts";
 
-export type WrittenTexts = Readonly<Record<string, string | number | boolean>>;
-export type WrittenRequest = {
+export type TemplatesConfig = Readonly<Record<string, string | number | boolean>>;
+export type RequestConfig = {
   /** Exactly one of `http` and `tcp` is set. */
   readonly http?: string;
   readonly tcp?: string;
-  readonly headers?: WrittenTexts;
+  readonly headers?: TemplatesConfig;
   readonly body?: unknown;
 };
-export type WrittenOperation = WrittenRequest & {
+export type OperationConfig = RequestConfig & {
   readonly rejected?: string;
   readonly ok?: string;
   readonly value?: string;
 };
 
-export type WrittenProgram = {
+export type ProgramConfig = {
   readonly command: string;
-  readonly image?: WrittenImage | readonly WrittenImage[];
+  readonly image?: ImageConfig | readonly ImageConfig[];
   readonly shared?: boolean;
   readonly outstanding?: number;
 };
 
 /** Has exactly one of `command`, `http` and `log`. */
-export type WrittenReady = Omit<WrittenRequest, "tcp"> & {
+export type ReadyConfig = Omit<RequestConfig, "tcp"> & {
   readonly command?: string;
   readonly log?: string;
   readonly port?: number;
@@ -32,16 +32,16 @@ export type WrittenReady = Omit<WrittenRequest, "tcp"> & {
 };
 
 /** A system file that fits its schema, with the current name of each key. */
-export type WrittenSystem = {
+export type SystemConfig = {
   readonly system: string;
   readonly summary?: string;
-  readonly image: WrittenImage | readonly WrittenImage[];
+  readonly image: ImageConfig | readonly ImageConfig[];
   readonly compose?: string;
   readonly ignore?: readonly string[];
   readonly command?: string;
   readonly local?: string;
   readonly user?: string;
-  readonly env?: WrittenTexts;
+  readonly env?: TemplatesConfig;
   readonly files?: Readonly<
     Record<string, string | { readonly from: string; readonly template?: boolean }>
   >;
@@ -50,9 +50,9 @@ export type WrittenSystem = {
   readonly commands?: Readonly<Record<string, string>>;
   readonly admin?: Readonly<Record<string, string>>;
   readonly setup?: string | readonly string[];
-  readonly ready?: WrittenReady | false;
+  readonly ready?: ReadyConfig | false;
   readonly restart?: "always";
-  readonly leader?: WrittenRequest & { readonly isLeader: string; readonly term?: string };
+  readonly leader?: RequestConfig & { readonly isLeader: string; readonly term?: string };
   readonly model: string | readonly string[];
   /** A consistency model, or an isolation level. */
   readonly consistency?: string;
@@ -61,12 +61,12 @@ export type WrittenSystem = {
   readonly survives?: readonly string[];
   readonly failover?: boolean;
   readonly restartAll?: boolean;
-  readonly timeouts?: WrittenTimeouts;
-  readonly headers?: WrittenTexts;
-  readonly auth?: Omit<WrittenRequest, "tcp"> & { readonly token: string };
+  readonly timeouts?: TimeoutsConfig;
+  readonly headers?: TemplatesConfig;
+  readonly auth?: Omit<RequestConfig, "tcp"> & { readonly token: string };
   readonly tls?: boolean | Readonly<Partial<Record<"ca" | "cert" | "key" | "name", string>>>;
-  readonly operations: Readonly<Record<string, WrittenOperation>> | readonly string[];
-  readonly client?: string | WrittenProgram;
+  readonly operations: Readonly<Record<string, OperationConfig>> | readonly string[];
+  readonly client?: string | ProgramConfig;
   readonly fail?: readonly string[];
   readonly tryNextNode?: readonly string[];
   readonly logs?: readonly string[];

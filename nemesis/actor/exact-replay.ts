@@ -1,4 +1,4 @@
-import type { RunOrder } from "../../cluster/interfaces/control.ts";
+import type { RunScript } from "../../cluster/interfaces/control.ts";
 import type { Clock, Timer } from "../../cluster/interfaces/node-env.ts";
 import type { SendOrder } from "../admin/admin.ts";
 import type { FaultContext } from "../fault.ts";
@@ -11,7 +11,7 @@ import { atMoment, type FaultRun } from "./fault-run.ts";
 export type Requests = {
   readonly status: FaultContext["status"];
   readonly order: SendOrder;
-  readonly runOrder: RunOrder;
+  readonly runOrder: RunScript;
 };
 
 /** What the simulator records of the requests of one fault. See `SimulatorTiming`. */
@@ -63,7 +63,7 @@ export function recordedScript(
 
 /**
  * Replays the steps that came from a step-by-step script. Each waits until the previous one is done, as
- * in `StepsPlayer`: this decides the order of events that happen in the same nanosecond.
+ * in `StepsRunner`: this decides the order of events that happen in the same nanosecond.
  */
 export function replaySteps(options: {
   readonly script: readonly ScriptStep[];

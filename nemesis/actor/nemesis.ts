@@ -10,7 +10,7 @@ import type { PlannedFault } from "../plan/planned-fault.ts";
 import { RetryPlanner } from "../plan/retry-planner.ts";
 import { withoutLeader } from "../plan/sequence.ts";
 import { varySchedule } from "../plan/vary-schedule.ts";
-import { askLeader, type Known, viewCluster, wholeView } from "../probes/view-cluster.ts";
+import { findLeader, type Known, viewCluster, wholeView } from "../probes/view-cluster.ts";
 import { hasConnectedMajority } from "../verdict/connected-majority.ts";
 import { type FaultRecord, faultRecords, type NemesisLine } from "../verdict/fault-records.ts";
 import { whyNotRestarted, whyNotSurvivable } from "../verdict/survivable.ts";
@@ -21,7 +21,7 @@ import type { NemesisOptions } from "./nemesis-options.ts";
 import { progressText } from "./progress-text.ts";
 import { SequenceRunner } from "./sequence-runner.ts";
 import { createSharedControl, type SharedControl } from "./shared-control.ts";
-import { type Asked, StepsPlayer } from "./steps-player.ts";
+import { type Asked, StepsRunner } from "./steps-player.ts";
 
 /** The minimum time to search for a target, even if the fault's window is shorter. */
 const patienceMs = 1000;
@@ -148,20 +148,20 @@ class Actor implements Nemesis {
     return timing?.seed === this.#options.simulated?.seed ? timing : undefined;
   }
 
-  #playSteps(): StepsPlayer | null {
+  #playSteps(): StepsRunner | null {
     const { steps, everyMs, quiet } = this.#spec;
     if (steps === undefined) return null;
     const { clock, durationMs, rng: ofRun } = this.#options;
     const rng = ofRun.fork("steps");
-    const player = new StepsPlayer({
+    const player = new StepsRunner({
       steps,
       ...(everyMs && { everyMs }),
       endMs: this.#startedNs / 1e6 + (durationMs - quiet.lastMs),
       nodes: this.#known.nodes,
       clock,
       rng,
-      askLeader: (but, done) =>
-        askLeader({ ...this.#known, effects: this.#begun }, this.#options, but, done),
+      findLeader: (but, done) =>
+        findLeader({ ...this.#known, effects: this.#begun }, this.#options, but, done),
       prepare: (asked) => this.#prepare("told", { ...asked, target: asked.leader }, rng),
     });
     player.start(quiet.firstMs);

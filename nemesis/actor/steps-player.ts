@@ -9,7 +9,7 @@ import type { FaultRun } from "./fault-run.ts";
 /** The polling interval while waiting for a leader. */
 const pollMs = 50;
 
-export type StepsPlayerOptions = Required<Pick<NemesisSpec, "steps">> &
+export type StepsRunnerOptions = Required<Pick<NemesisSpec, "steps">> &
   Pick<NemesisSpec, "everyMs"> & {
     /** No repetition starts after this time, in clock milliseconds. */
     readonly endMs: number;
@@ -17,7 +17,7 @@ export type StepsPlayerOptions = Required<Pick<NemesisSpec, "steps">> &
     readonly clock: Clock;
     readonly rng: Rng;
     /** Finds the leader, ignoring the node `but`. The result is null if no leader is known. */
-    readonly askLeader: (but: NodeName | null, done: (leader: NodeName | null) => void) => void;
+    readonly findLeader: (but: NodeName | null, done: (leader: NodeName | null) => void) => void;
     /** Creates a fault that waits for its `begin` call. Returns null if the fault has no target. */
     readonly prepare: (asked: Asked) => FaultRun | null;
   };
@@ -34,8 +34,8 @@ export type Asked = {
  * Runs the steps of a script in order, each when the previous one is done, and then repeats the script. All faults up to the
  * next leader change start their baseline probes before the first is injected, so that probing does not delay a step.
  */
-export class StepsPlayer {
-  readonly #options: StepsPlayerOptions;
+export class StepsRunner {
+  readonly #options: StepsRunnerOptions;
   readonly #runs = new Map<string, FaultRun>();
   #timer: Timer | null = null;
   #isStopped = false;
@@ -43,7 +43,7 @@ export class StepsPlayer {
   #startedMs = 0;
   #leader: NodeName | null = null;
 
-  constructor(options: StepsPlayerOptions) {
+  constructor(options: StepsRunnerOptions) {
     this.#options = options;
   }
 
@@ -56,7 +56,7 @@ export class StepsPlayer {
       this.#runStep(0);
     };
     this.#after(delayMs, () =>
-      this.#options.askLeader(null, (leader) => {
+      this.#options.findLeader(null, (leader) => {
         if (this.#isStopped) return;
         if (leader !== null || !this.#options.steps.some(isAboutLeaders)) begin(leader);
         else this.#after(pollMs, () => this.#untilLeader(null, begin));
@@ -135,7 +135,7 @@ export class StepsPlayer {
   }
 
   #untilLeader(but: NodeName | null, done: (leader: NodeName) => void): void {
-    this.#options.askLeader(but, (leader) => {
+    this.#options.findLeader(but, (leader) => {
       if (this.#isStopped) return;
       if (leader !== null) done(leader);
       else this.#after(pollMs, () => this.#untilLeader(but, done));

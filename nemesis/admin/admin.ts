@@ -1,17 +1,21 @@
-import type { RunOrder } from "../../cluster/interfaces/control.ts";
+import type { RunScript } from "../../cluster/interfaces/control.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
-import type { Order, OrderAnswer } from "../../cluster/interfaces/subject.ts";
+import type { AdminCommand, OrderAnswer } from "../../cluster/interfaces/subject.ts";
 import { marked } from "../effect.ts";
 import type { Admin, Answered, FaultContext } from "../fault.ts";
-import { askAll, type Known, leaderAmong } from "../probes/view-cluster.ts";
+import { type Known, leaderAmong, queryAll } from "../probes/view-cluster.ts";
 
 /** Sends one admin command to one node. Calls `done` exactly once, within a time limit. */
-export type SendOrder = (to: NodeName, order: Order, done: (answer: OrderAnswer) => void) => void;
+export type SendOrder = (
+  to: NodeName,
+  order: AdminCommand,
+  done: (answer: OrderAnswer) => void,
+) => void;
 
 export function createAdmin(
   known: Pick<Known, "nodes" | "effects">,
   context: Pick<FaultContext, "status" | "clock">,
-  { order: send, runOrder }: { readonly order: SendOrder; readonly runOrder: RunOrder },
+  { order: send, runOrder }: { readonly order: SendOrder; readonly runOrder: RunScript },
 ): Admin {
   const answers: Record<string, Answered> = {};
   const carriedOut: NodeName[] = [];
@@ -19,7 +23,7 @@ export function createAdmin(
   return {
     // Skip paused nodes, which would delay the probe.
     look: (done) =>
-      askAll(known.nodes, new Set(marked(known.effects(), "paused")), context, (probes) => {
+      queryAll(known.nodes, new Set(marked(known.effects(), "paused")), context, (probes) => {
         const lead = leaderAmong(probes);
         done(lead === null || lead.term < termMin ? null : lead);
       }),
@@ -40,7 +44,7 @@ export function createAdmin(
   };
 }
 
-export function wordsOf({ order, node }: Order): string {
+export function wordsOf({ order, node }: AdminCommand): string {
   return `${order} ${node}`;
 }
 

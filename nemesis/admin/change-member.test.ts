@@ -1,5 +1,5 @@
 import t from "tap";
-import type { Order } from "../../cluster/interfaces/subject.ts";
+import type { AdminCommand } from "../../cluster/interfaces/subject.ts";
 import type { Admin, Lead } from "../fault.ts";
 import { createFakeCluster, type FakeCluster, fiveNodes } from "../testing/fake-cluster.ts";
 import { createVirtualClock } from "../testing/virtual-clock.ts";
@@ -80,7 +80,7 @@ t.test("an uncommitted membership does not complete a change", async (t) => {
 t.test("a leader with a lower term than that of an earlier command is ignored", async (t) => {
   const clock = createVirtualClock();
   let term = 4;
-  const given: Order[] = [];
+  const given: AdminCommand[] = [];
   const admin = createAdmin(
     { nodes: ["n1"], effects: () => [] },
     {

@@ -1,5 +1,5 @@
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
-import type { Order } from "../../cluster/interfaces/subject.ts";
+import type { AdminCommand } from "../../cluster/interfaces/subject.ts";
 import type { Admin, FaultContext, Lead } from "../fault.ts";
 
 /** A node's membership state. */
@@ -41,8 +41,8 @@ export function changeMember(
       } else {
         const heir = hasHandedOver ? null : heirOf(lead, node);
         hasHandedOver ||= heir !== null;
-        const change: Order = { order: nextOrder(standing, wanted), node };
-        const order: Order = heir === null ? change : { order: "transfer", node: heir };
+        const change: AdminCommand = { order: nextOrder(standing, wanted), node };
+        const order: AdminCommand = heir === null ? change : { order: "transfer", node: heir };
         admin.order(lead, order, (isDone) => {
           if (isDone) again();
           else clock.setTimer(pauseMs, again);
@@ -70,7 +70,7 @@ export function standingOf(lead: Lead | null, node: NodeName): Standing | null {
 }
 
 /** A voter must be removed before it becomes a learner. A removed node must be a learner before it becomes a voter. */
-function nextOrder(standing: Standing, wanted: Standing): Order["order"] {
+function nextOrder(standing: Standing, wanted: Standing): AdminCommand["order"] {
   if (standing === "voter" || wanted === "removed") return "remove";
   return standing === "learner" ? "promote" : "add";
 }

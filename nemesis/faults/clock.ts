@@ -2,7 +2,7 @@ import { byName, collectByName, forEach } from "../../cluster/interfaces/callbac
 import type { ClockSetting, Done } from "../../cluster/interfaces/control.ts";
 import type { Json, NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Fault, FaultContext, Instance } from "../fault.ts";
-import { askStatus } from "../probes/status-probe.ts";
+import { queryStatus } from "../probes/status-probe.ts";
 import {
   amountSchema,
   drawNumber,
@@ -194,7 +194,7 @@ function readOnce(context: FaultContext, node: NodeName, done: (read: Read | nul
   };
   if (control.readClock !== undefined) control.readClock(node, (_error, wallMs) => onRead(wallMs));
   else
-    askStatus(context, node, (probe) =>
+    queryStatus(context, node, (probe) =>
       onRead(probe.kind === "answers" ? probe.status.wallMs : null),
     );
 }

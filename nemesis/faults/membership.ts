@@ -2,7 +2,12 @@ import { forEach } from "../../cluster/interfaces/callbacks.ts";
 import type { Done } from "../../cluster/interfaces/control.ts";
 import { changeMember, type Standing, standingOf } from "../admin/change-member.ts";
 import type { ClusterView, Fault, Instance, Observation } from "../fault.ts";
-import { describeOrders, doneIn, leadIn, probeOrders } from "../probes/order-probe.ts";
+import {
+  describeAdminCommands,
+  doneIn,
+  leadIn,
+  probeAdminCommands,
+} from "../probes/order-probe.ts";
 import { drawWord, wordsSchema } from "../targets/draw-words.ts";
 import { majoritySize } from "../targets/majority-size.ts";
 import { drawNodes, nodesSchema, whyNoVoter } from "../targets/select-nodes.ts";
@@ -56,7 +61,7 @@ export const fault: Fault = {
     forEach(targets, (node, next) => changeMember(context, node, "voter", next), done);
   },
 
-  probe: probeOrders,
+  probe: probeAdminCommands,
 
   judge(instance, { before, during, after }) {
     const looks = { before, during, after };
@@ -64,7 +69,7 @@ export const fault: Fault = {
     return {
       effective: isChanged(instance, before, during),
       healed: areAll(instance, after, "voter"),
-      evidence: () => `${seen.join("; ")}; ${describeOrders(during)}`,
+      evidence: () => `${seen.join("; ")}; ${describeAdminCommands(during)}`,
     };
   },
 };

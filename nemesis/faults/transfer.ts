@@ -1,7 +1,12 @@
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
-import type { Order } from "../../cluster/interfaces/subject.ts";
+import type { AdminCommand } from "../../cluster/interfaces/subject.ts";
 import type { Fault, Instance, Lead } from "../fault.ts";
-import { describeOrders, doneIn, leadIn, probeOrders } from "../probes/order-probe.ts";
+import {
+  describeAdminCommands,
+  doneIn,
+  leadIn,
+  probeAdminCommands,
+} from "../probes/order-probe.ts";
 import { drawNodes, nodesSchema, whyNoVoter } from "../targets/select-nodes.ts";
 
 /**
@@ -46,7 +51,7 @@ export const fault: Fault = {
     done(null);
   },
 
-  probe: probeOrders,
+  probe: probeAdminCommands,
 
   judge(instance, { before, during, after }) {
     const ordered = doneIn(during, orderOf(instance));
@@ -56,7 +61,7 @@ export const fault: Fault = {
     return {
       effective: ordered === null ? null : isFollowed(ordered.term, lead, instance),
       healed: seen.after !== null,
-      evidence: () => `${leads.join(", ")}; ${describeOrders(during)}`,
+      evidence: () => `${leads.join(", ")}; ${describeAdminCommands(during)}`,
     };
   },
 };
@@ -68,7 +73,7 @@ function isFollowed(term: number, lead: Lead | null, { targets }: Instance): boo
   return targets.includes(lead.leader) ? true : null;
 }
 
-function orderOf({ targets }: Instance): Order {
+function orderOf({ targets }: Instance): AdminCommand {
   return { order: "transfer", node: targets[0] ?? "" };
 }
 

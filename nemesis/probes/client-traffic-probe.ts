@@ -1,7 +1,7 @@
 import { collect } from "../../cluster/interfaces/callbacks.ts";
 import type { ClientTraffic, Control } from "../../cluster/interfaces/control.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
-import type { Judgement, Looks, Observation } from "../fault.ts";
+import type { Judgement, Observation, Observations } from "../fault.ts";
 
 /** Reads how many client requests have passed the proxies of these nodes, and how many lost a message. */
 export function probeClientTraffic(
@@ -19,7 +19,7 @@ export function probeClientTraffic(
 /** Returns null if the observations did not come from `probeClientTraffic`. */
 export function judgeClientTraffic(
   targets: readonly NodeName[],
-  { before, during, after }: Looks,
+  { before, during, after }: Observations,
 ): Judgement | null {
   const [from, to, last] = [before, during, after].map(
     (look) => look["traffic"] as ClientTraffic | undefined,

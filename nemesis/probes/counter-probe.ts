@@ -2,7 +2,7 @@ import { byName, collect } from "../../cluster/interfaces/callbacks.ts";
 import type { Counter, Counters } from "../../cluster/interfaces/control.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import { marked } from "../effect.ts";
-import type { Fault, FaultContext, Looks, Observation } from "../fault.ts";
+import type { Fault, FaultContext, Observation, Observations } from "../fault.ts";
 
 /** The time between the two counter reads that show whether traffic still reaches a fault. */
 const readsApartMs = 100;
@@ -63,7 +63,7 @@ function sum(counters: Counters, names: readonly Counter[]): number {
  * Returns true if there were hits since the baseline. Returns null if there was too little traffic to decide, that is, fewer
  * than 20 expected hits at this probability (in thousandths).
  */
-export function wasHit(looks: Looks, chancePermille: number): boolean | null {
+export function wasHit(looks: Observations, chancePermille: number): boolean | null {
   const { met, hit } = sinceBefore(looks);
   if (hit > 0) return true;
   return met * chancePermille < hitsExpectedMin * 1000 ? null : false;
@@ -76,13 +76,16 @@ export function isQuiet(look: Observation): boolean {
 }
 
 /** Formats the hits since the baseline: `12 of 340`, or `12` if everything was hit. */
-export function describeHits(looks: Looks): string {
+export function describeHits(looks: Observations): string {
   const { met, hit } = sinceBefore(looks);
   return met === hit ? String(hit) : `${hit} of ${met}`;
 }
 
 /** Sums over the nodes that are in both observations. */
-function sinceBefore({ before, during }: Looks): { readonly met: number; readonly hit: number } {
+function sinceBefore({ before, during }: Observations): {
+  readonly met: number;
+  readonly hit: number;
+} {
   let met = 0;
   let hit = 0;
   for (const [node, later] of Object.entries(during) as [string, Count][]) {

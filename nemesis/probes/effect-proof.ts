@@ -1,5 +1,12 @@
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
-import type { Fault, FaultContext, Instance, Judgement, Looks, Observation } from "../fault.ts";
+import type {
+  Fault,
+  FaultContext,
+  Instance,
+  Judgement,
+  Observation,
+  Observations,
+} from "../fault.ts";
 import { visiblePart, withoutGone } from "./visible-part.ts";
 
 export type ProofOptions = {
@@ -15,7 +22,7 @@ export type ProofOptions = {
 /** Verifies one instance by probing before, during and after it, and evaluating the observations. */
 export class EffectProof {
   /** The latest successful observation of each phase. */
-  readonly looks: { -readonly [when in keyof Looks]?: Looks[when] } = {};
+  readonly looks: { -readonly [when in keyof Observations]?: Observations[when] } = {};
   readonly #options: ProofOptions;
 
   constructor(options: ProofOptions) {
@@ -46,13 +53,17 @@ export class EffectProof {
   }
 
   /** Evaluates the observations so far. Those in `given` override the recorded ones. */
-  judge(given: Partial<Looks> = {}, instance: Instance = this.#options.instance): Judgement {
+  judge(given: Partial<Observations> = {}, instance: Instance = this.#options.instance): Judgement {
     const nothing = { before: {}, during: {}, after: {} };
     return this.#options.fault.judge(instance, { ...nothing, ...this.looks, ...given });
   }
 
   /** Passes null if the probe failed. The caller decides what that means. */
-  #probe(instance: Instance, when: keyof Looks, done: (look: Observation | null) => void): void {
+  #probe(
+    instance: Instance,
+    when: keyof Observations,
+    done: (look: Observation | null) => void,
+  ): void {
     const { context, fault, others, gone } = this.#options;
     const left = withoutGone(instance, gone()) ?? instance;
     fault.probe(context, visiblePart(left, others()), (error, look) => {

@@ -1,9 +1,9 @@
-import type { Order } from "../../cluster/interfaces/subject.ts";
+import type { AdminCommand } from "../../cluster/interfaces/subject.ts";
 import { doneWord, wordsOf } from "../admin/admin.ts";
 import type { Answered, Fault, Lead, Observation } from "../fault.ts";
 
 /** The probe for faults that send admin commands. It records the leader, the members and the responses. */
-export const probeOrders: Fault["probe"] = ({ admin }, _instance, done) => {
+export const probeAdminCommands: Fault["probe"] = ({ admin }, _instance, done) => {
   admin.look((lead) => done(null, { lead, orders: admin.orders() }));
 };
 
@@ -13,13 +13,13 @@ export function leadIn(look: Observation): Lead | null {
 }
 
 /** The response to the command if it succeeded, otherwise null. */
-export function doneIn(look: Observation, order: Order): Answered | null {
+export function doneIn(look: Observation, order: AdminCommand): Answered | null {
   const answered = ordersIn(look)[wordsOf(order)];
   return answered?.answer === doneWord ? answered : null;
 }
 
 /** For instance `remove n3: refused (busy) by n1 in term 4`. */
-export function describeOrders(look: Observation): string {
+export function describeAdminCommands(look: Observation): string {
   const all = Object.entries(ordersIn(look)).map(
     ([words, { by, term, answer }]) => `${words}: ${answer} by ${by} in term ${term}`,
   );

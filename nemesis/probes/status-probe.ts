@@ -1,7 +1,7 @@
 import { collectByName } from "../../cluster/interfaces/callbacks.ts";
 import type { Json, Timer } from "../../cluster/interfaces/node-env.ts";
 import type { StatusProbe } from "../../cluster/interfaces/subject.ts";
-import type { Fault, FaultContext, Looks, Observation } from "../fault.ts";
+import type { Fault, FaultContext, Observation, Observations } from "../fault.ts";
 
 const copies = 3;
 /** The interval between copies of a request. It is far longer than a normal response time. */
@@ -11,7 +11,7 @@ const copiesApartMs = 100;
  * Requests a node's status, and resends while there is no response, because another fault may drop some requests. The result
  * is `silent` if no request got a response.
  */
-export function askStatus(
+export function queryStatus(
   { status, clock }: Pick<FaultContext, "status" | "clock">,
   node: string,
   done: (probe: StatusProbe) => void,
@@ -41,13 +41,13 @@ export function askStatus(
 export const probeStatus: Fault["probe"] = (context, { targets }, done) => {
   collectByName<string>(
     targets,
-    (node, next) => askStatus(context, node, ({ kind }) => next(kind)),
+    (node, next) => queryStatus(context, node, ({ kind }) => next(kind)),
     (kinds) => done(null, kinds),
   );
 };
 
 /** For instance `status probes: before n1 responded; during n1 silent; after n1 responded`. */
-export function describeAnswers({ before, during, after }: Looks): string {
+export function describeAnswers({ before, during, after }: Observations): string {
   const seen = Object.entries({ before, during, after }).map(([when, answers]) => {
     const words = Object.entries(answers).map(
       ([node, answer]) => `${node} ${answer === "answers" ? "responded" : answer}`,

@@ -1,5 +1,5 @@
 import { collect } from "../../cluster/interfaces/callbacks.ts";
-import type { Fault, Looks, Observation } from "../fault.ts";
+import type { Fault, Observation, Observations } from "../fault.ts";
 import { type Counted, probeCounters } from "./counter-probe.ts";
 import { probeStatus } from "./status-probe.ts";
 
@@ -21,7 +21,7 @@ export function probeStops(countedOf: (detail: Observation) => Counted): Fault["
 }
 
 /** Selects the same part from all three observations. */
-export function partOf(looks: Looks, part: Part): Looks {
+export function partOf(looks: Observations, part: Part): Observations {
   const of = (look: Observation): Observation => (look[part] ?? {}) as Observation;
   return { before: of(looks.before), during: of(looks.during), after: of(looks.after) };
 }

@@ -3,7 +3,7 @@ import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { StatusProbe } from "../../cluster/interfaces/subject.ts";
 import { type Effect, marked } from "../effect.ts";
 import type { AtlasMode, ClusterView, FaultContext, Lead } from "../fault.ts";
-import { askStatus } from "./status-probe.ts";
+import { queryStatus } from "./status-probe.ts";
 
 /** What the nemesis knows without contacting the nodes. */
 export type Known = {
@@ -24,11 +24,11 @@ export function viewCluster(
   context: Pick<FaultContext, "status" | "clock">,
   done: (view: ClusterView) => void,
 ): void {
-  askAll(known.nodes, muteOf(known), context, (probes) => done(viewOf(known, probes)));
+  queryAll(known.nodes, muteOf(known), context, (probes) => done(viewOf(known, probes)));
 }
 
 /** Finds the node that claims to lead in the highest term, ignoring `but`. Null if there is none. */
-export function askLeader(
+export function findLeader(
   known: Known,
   context: Pick<FaultContext, "status" | "clock">,
   but: NodeName | null,
@@ -36,7 +36,7 @@ export function askLeader(
 ): void {
   const mute = muteOf(known);
   if (but !== null) mute.add(but);
-  askAll(known.nodes, mute, context, (probes) => done(leaderAmong(probes)?.leader ?? null));
+  queryAll(known.nodes, mute, context, (probes) => done(leaderAmong(probes)?.leader ?? null));
 }
 
 /** The nodes that are known not to respond. */
@@ -46,14 +46,14 @@ function muteOf(known: Known): Set<NodeName> {
 }
 
 /** Collects the status of all nodes, in order. Nodes in `mute` get no request and count as silent. */
-export function askAll(
+export function queryAll(
   nodes: readonly NodeName[],
   mute: ReadonlySet<NodeName>,
   context: Pick<FaultContext, "status" | "clock">,
   done: (probes: Probes) => void,
 ): void {
   const request = (node: NodeName, next: (probe: StatusProbe) => void): void =>
-    mute.has(node) ? next({ kind: "silent" }) : askStatus(context, node, next);
+    mute.has(node) ? next({ kind: "silent" }) : queryStatus(context, node, next);
   collectByName(nodes, request, done);
 }
 

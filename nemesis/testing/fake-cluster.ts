@@ -9,11 +9,11 @@ import {
   type LinkShape,
   linkKey,
   type MessageLoss,
-  type RunOrder,
+  type RunScript,
 } from "../../cluster/interfaces/control.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import { createRng } from "../../cluster/interfaces/rng.ts";
-import type { Order } from "../../cluster/interfaces/subject.ts";
+import type { AdminCommand } from "../../cluster/interfaces/subject.ts";
 import { createAdmin, type SendOrder, wordsOf } from "../admin/admin.ts";
 import type { Standing } from "../admin/change-member.ts";
 import type { FaultContext } from "../fault.ts";
@@ -33,7 +33,7 @@ const probeTimeoutMs = 1000;
 /** A cluster without processes that tracks every fault: what is down, paused, cut, skewed or lossy. */
 export type FakeCluster = FaultContext & {
   readonly order: SendOrder;
-  readonly runOrder: RunOrder;
+  readonly runOrder: RunScript;
   readonly clock: VirtualClock;
   /** Every driver call except probes, in order, such as `kill n1` or `cut n1>n2`. */
   readonly calls: readonly string[];
@@ -268,7 +268,7 @@ export function createFakeCluster(seed: number | string = 1): FakeCluster {
   }
 
   /** The leader runs the admin command, and all nodes learn the result immediately. */
-  function order(to: NodeName, command: Order, done: Parameters<SendOrder>[2]): void {
+  function order(to: NodeName, command: AdminCommand, done: Parameters<SendOrder>[2]): void {
     const { order: what, node: name } = command;
     const node = nodeOf(name);
     if (to !== leader || !isAwake(to)) {

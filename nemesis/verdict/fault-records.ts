@@ -1,6 +1,6 @@
 import type { Op } from "porcupine-ts";
 import type { Effect } from "../effect.ts";
-import type { Looks, Observation } from "../fault.ts";
+import type { Observation, Observations } from "../fault.ts";
 
 /**
  * The outcome of one fault instance, for the report and the vacuity rules. `faultRecords` derives the records from the nemesis
@@ -32,7 +32,7 @@ export type FaultRecord = {
   readonly missed?: string;
   /** One sentence: what the probes saw. */
   readonly evidence: string;
-  readonly looks: Partial<Looks>;
+  readonly looks: Partial<Observations>;
   /** The reason why the instance was skipped, or null. */
   readonly skipped: string | null;
 };

@@ -1,4 +1,4 @@
-import { type Op, onlyLooks } from "porcupine-ts";
+import { isReadOnly, type Op } from "porcupine-ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Effect } from "../effect.ts";
 
@@ -85,7 +85,7 @@ export class Leadership {
       return;
     }
     if (op.type === "invoke") {
-      if (!onlyLooks(op)) this.#invokedAt.set(op.process, op.time);
+      if (!isReadOnly(op)) this.#invokedAt.set(op.process, op.time);
       return;
     }
     const invokedAt = this.#invokedAt.get(op.process);

@@ -4,10 +4,10 @@ import { cellKey, cellName, cellsOf, gridOf } from "./cells.ts";
 import { compareRuns } from "./compare-runs.ts";
 import { coverageGrid } from "./coverage-grid.ts";
 import type { RunDigest } from "./files/digest.ts";
-import { parseLedger } from "./files/ledger.ts";
+import { parseRunLog } from "./files/ledger.ts";
 import { flakinessOf } from "./flakiness.ts";
 import { createFigureReader } from "./history-figures.ts";
-import { cellsOverNights, nightOf } from "./night.ts";
+import { cellsOverCampaigns, summaryOf } from "./night.ts";
 
 const digest: RunDigest = {
   run: "r",
@@ -61,10 +61,10 @@ t.test("a run from an earlier version still gets its own cell", async (t) => {
 
 t.test("a cell is flaky if its decided runs differ across seeds and campaigns", async (t) => {
   const nights = [
-    nightOf(night(1, [run(1, "valid"), run(2, "valid"), run(3, "unknown")]), "../a/"),
-    nightOf(night(2, [run(1, "invalid"), run(1, "valid", { workload: "lock" })]), ""),
+    summaryOf(night(1, [run(1, "valid"), run(2, "valid"), run(3, "unknown")]), "../a/"),
+    summaryOf(night(2, [run(1, "invalid"), run(1, "valid", { workload: "lock" })]), ""),
   ];
-  const [mixed, steady] = flakinessOf(cellsOverNights(nights).values());
+  const [mixed, steady] = flakinessOf(cellsOverCampaigns(nights).values());
 
   t.match(mixed, { kind: "mixed", invalid: 1, decided: 3, undecided: { unknown: 1 }, nights: 2 });
   const [low = 1, high = 0] = mixed?.interval ?? [];
@@ -73,8 +73,8 @@ t.test("a cell is flaky if its decided runs differ across seeds and campaigns", 
 });
 
 t.test("a cell with one verdict and some inconclusive runs is undecided, not mixed", async (t) => {
-  const one = nightOf(night(1, [run(1, "valid"), run(2, "vacuous")]), "");
-  t.match(flakinessOf(cellsOverNights([one]).values()), [{ kind: "undecided", decided: 1 }]);
+  const one = summaryOf(night(1, [run(1, "valid"), run(2, "vacuous")]), "");
+  t.match(flakinessOf(cellsOverCampaigns([one]).values()), [{ kind: "undecided", decided: 1 }]);
 });
 
 t.test("coverage counts combinations that were never hit, but not impossible ones", async (t) => {
@@ -119,6 +119,6 @@ t.test("figures use nearest-rank latency and whole seconds only", async (t) => {
 
 t.test("a torn line in progress.jsonl is skipped", async (t) => {
   const line = JSON.stringify(run(1, "valid"));
-  t.equal(parseLedger(`${line}\n{"a":1}\nnull\n${line.slice(0, 40)}`).length, 1);
+  t.equal(parseRunLog(`${line}\n{"a":1}\nnull\n${line.slice(0, 40)}`).length, 1);
   t.not(cellKey(cellName(run(1, "valid"))), cellKey(cellName(run(1, "valid", { bug: "M1" }))));
 });

@@ -3,7 +3,7 @@ import { cellName, scheduleName } from "./cells.ts";
 import type { NotedFinding } from "./findings/notes.ts";
 
 /** The run to investigate first. */
-export type FirstLook = {
+export type StartingPoint = {
   /** `kv, partitions, seed 3`. */
   readonly run: string;
   readonly sentence: string;
@@ -18,10 +18,10 @@ const undecided: readonly Outcome[] = ["environment", "unknown", "vacuous"];
  * Returns a run of the first finding without a note, or failing that a run that proved nothing. Null if nothing needs
  * attention. `findings` must list changes first.
  */
-export function firstLook(
+export function startingPoint(
   { runs }: Pick<CampaignResult, "runs">,
   findings: readonly NotedFinding[],
-): FirstLook | null {
+): StartingPoint | null {
   const finding = findings.find(
     ({ runsNow, note, state }) => runsNow > 0 && (note === null || state === "back"),
   );

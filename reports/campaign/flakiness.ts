@@ -1,9 +1,9 @@
 import type { OutcomeCounts } from "./cells.ts";
-import type { OverNights } from "./night.ts";
+import type { OverCampaigns } from "./night.ts";
 import { type Interval, wilsonInterval } from "./scorecard.ts";
 
 /** How a cell's runs differ in their verdicts. */
-export type Flakiness = OverNights & {
+export type Flakiness = OverCampaigns & {
   /** The number of invalid runs, out of the valid and invalid runs. */
   readonly invalid: number;
   readonly decided: number;
@@ -16,7 +16,7 @@ export type Flakiness = OverNights & {
 };
 
 /** Sorts mixed cells first, the most evenly mixed at the top, and the rest by how much is undecided. */
-export function flakinessOf(cells: Iterable<OverNights>): Flakiness[] {
+export function flakinessOf(cells: Iterable<OverCampaigns>): Flakiness[] {
   return [...cells]
     .map(judge)
     .sort(
@@ -27,7 +27,7 @@ export function flakinessOf(cells: Iterable<OverNights>): Flakiness[] {
 
 const order = { mixed: 0, undecided: 1, steady: 2 } as const;
 
-function judge(cell: OverNights): Flakiness {
+function judge(cell: OverCampaigns): Flakiness {
   const { valid = 0, invalid = 0, skipped: _, ...rest } = cell.counts;
   const decided = valid + invalid;
   const isPartlyDecided = undecided(cell) > 0 && decided > 0;
@@ -41,6 +41,6 @@ function evenness({ invalid, decided }: Flakiness): number {
   return decided === 0 ? 0 : Math.min(invalid, decided - invalid) / decided;
 }
 
-function undecided({ counts }: OverNights): number {
+function undecided({ counts }: OverCampaigns): number {
   return (counts.unknown ?? 0) + (counts.vacuous ?? 0) + (counts.environment ?? 0);
 }

@@ -1,11 +1,11 @@
 import t from "tap";
-import { missingNights, nightsOverdue } from "./missing-nights.ts";
+import { campaignsOverdue, missedCampaigns } from "./missing-nights.ts";
 
 /** Noon on days in December 2026, which starts on a Tuesday. Noon is the same day in most time zones. */
 const december = (...days: number[]): string[] =>
   days.map((day) => `2026-12-${String(day).padStart(2, "0")}T12:00:00.000Z`);
 const missing = (nights: readonly number[], until: number): number[] =>
-  missingNights(december(...nights), december(until)[0] ?? "").map((day) => Number(day.slice(8)));
+  missedCampaigns(december(...nights), december(until)[0] ?? "").map((day) => Number(day.slice(8)));
 
 t.test("a daily campaign reports every skipped day as missing", async (t) => {
   t.same(missing([1, 2, 3, 4, 5], 6), []);
@@ -15,8 +15,8 @@ t.test("a daily campaign reports every skipped day as missing", async (t) => {
 
 t.test("a start that is hours late counts for its scheduled day", async (t) => {
   const nights = ["2026-12-01T01:00:00Z", "2026-12-02T09:00:00Z", "2026-12-03T01:00:00Z"];
-  t.same(missingNights(nights, "2026-12-04T10:00:00Z"), []);
-  t.same(missingNights(nights, "2026-12-06T01:00:00Z"), ["2026-12-04", "2026-12-05"]);
+  t.same(missedCampaigns(nights, "2026-12-04T10:00:00Z"), []);
+  t.same(missedCampaigns(nights, "2026-12-06T01:00:00Z"), ["2026-12-04", "2026-12-05"]);
 });
 
 t.test("days that never have a campaign are not missing", async (t) => {
@@ -37,12 +37,12 @@ t.test("nothing is missing without a regular schedule", async (t) => {
 
 t.test("a campaign is overdue from hours after its usual start until a month later", async (t) => {
   const starts = december(1, 2, 3, 4);
-  const overdue = (now: string): number => nightsOverdue(starts, Date.parse(now)).length;
+  const overdue = (now: string): number => campaignsOverdue(starts, Date.parse(now)).length;
   t.same(overdue("2026-12-05T13:00:00Z"), 0, "late");
-  t.same(nightsOverdue(december(7, 8, 9), Date.parse("2026-12-11T20:00:00Z")), [
+  t.same(campaignsOverdue(december(7, 8, 9), Date.parse("2026-12-11T20:00:00Z")), [
     "2026-12-10",
     "2026-12-11",
   ]);
   t.same(overdue("2027-03-01T12:00:00Z"), 0, "given up");
-  t.same(nightsOverdue([], 0), []);
+  t.same(campaignsOverdue([], 0), []);
 });

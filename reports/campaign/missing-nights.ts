@@ -9,7 +9,7 @@ const weeksMax = 4;
  * is due on weekdays on which it usually ran. With under two weeks of data, only mostly daily campaigns are due, and on
  * weekends only if they ever ran on a weekend. Weekdays use the local time zone, as cron does.
  */
-export function missingNights(starts: readonly string[], until: string): string[] {
+export function missedCampaigns(starts: readonly string[], until: string): string[] {
   const untilMs = Date.parse(until);
   // Round the ages, so that a start that is hours late still counts for its scheduled day.
   const ages = starts.map((start) => Math.round((untilMs - Date.parse(start)) / dayMs));
@@ -34,14 +34,14 @@ const lateMs = 6 * 3_600_000;
 const givenUpAfter = 30;
 
 /**
- * Like `missingNights`, for the time since the latest campaign. After a month without a campaign, it is considered
+ * Like `missedCampaigns`, for the time since the latest campaign. After a month without a campaign, it is considered
  * discontinued and nothing is missing.
  */
-export function nightsOverdue(starts: readonly string[], nowMs: number): string[] {
+export function campaignsOverdue(starts: readonly string[], nowMs: number): string[] {
   const latestMs = Math.max(...starts.map((start) => Date.parse(start)));
   const nights = Math.floor((nowMs - lateMs - latestMs) / dayMs);
   if (!(nights > 0 && nights <= givenUpAfter)) return [];
-  return missingNights(starts, new Date(latestMs + (nights + 1) * dayMs).toISOString());
+  return missedCampaigns(starts, new Date(latestMs + (nights + 1) * dayMs).toISOString());
 }
 
 /** The ages of the same weekday in recent weeks, from `latest` back to the oldest campaign at most. */

@@ -7,8 +7,8 @@ import { suiteOfCampaign } from "../exports/suite.ts";
 import { campaignHeader } from "../html/campaign-header.ts";
 import { syntheticCampaign } from "../testing/synthetic-campaign.ts";
 import { type CampaignResult, type CampaignRun, campaignVerdict } from "./campaign.ts";
-import { nightOf } from "./night.ts";
-import { nightNews } from "./night-news.ts";
+import { summaryOf } from "./night.ts";
+import { alertsOf } from "./night-news.ts";
 
 const all = syntheticCampaign({ startedAt: "2026-12-01T12:00:00.000Z", seeds: 1 });
 const runs = all.runs.filter(({ verdict }) => verdict === "valid");
@@ -19,9 +19,9 @@ const night = (day: number, more: Partial<CampaignResult> = {}): CampaignResult 
   ...more,
 });
 const texts = (result: CampaignResult, ...earlier: CampaignResult[]): string[] =>
-  nightNews(
+  alertsOf(
     result,
-    earlier.map((one) => nightOf(one, "../")),
+    earlier.map((one) => summaryOf(one, "../")),
   ).map(({ text }) => text);
 
 t.test("a missed canary makes a campaign vacuous, unless it found an anomaly", async (t) => {
@@ -72,7 +72,7 @@ t.test(
 
     const blindCell = night(1, { runs: [...cell("own", 100, 0), ...cell("clocks", 2, 2)] });
     t.equal(campaignVerdict({ ...blindCell, maxVacuousPercent: 100 }), "vacuous");
-    t.match(nightNews(blindCell, []), [{ text: /vacuous in .*clocks/, isAlarm: true }]);
+    t.match(alertsOf(blindCell, []), [{ text: /vacuous in .*clocks/, isAlarm: true }]);
     t.match(formatJUnit(suiteOfCampaign(blindCell)), ' errors="2"');
   },
 );

@@ -2,11 +2,11 @@ import { plural } from "../wording/describe.ts";
 import { type CampaignResult, campaignVerdict, type Evidence, isCaught } from "./campaign.ts";
 import { canaryInWords } from "./canary-in-words.ts";
 import { budgetInWords, incompleteInWords, vacuousInWords } from "./evidence-gaps.ts";
-import { missingNights } from "./missing-nights.ts";
-import type { Night } from "./night.ts";
+import { missedCampaigns } from "./missing-nights.ts";
+import type { CampaignSummary } from "./night.ts";
 
 /** A notice that is shown above everything else about a campaign. */
-export type NightNews = {
+export type CampaignAlerts = {
   readonly text: string;
   /** The campaign's findings, or their absence, are unreliable. */
   readonly isAlarm: boolean;
@@ -18,14 +18,14 @@ const datesMax = 4;
  * Whether this campaign and the earlier ones are reliable: a spent budget, missing shards, missed canaries, vacuous runs, and campaigns that
  * are missing or proved nothing. Otherwise, how many passed in a row. `earlier` is in time order.
  */
-export function nightNews(
+export function alertsOf(
   result: Evidence & Pick<CampaignResult, "startedAt">,
-  earlier: readonly Pick<Night, "startedAt" | "counts" | "isBlind" | "verdict">[],
-): NightNews[] {
+  earlier: readonly Pick<CampaignSummary, "startedAt" | "counts" | "isBlind" | "verdict">[],
+): CampaignAlerts[] {
   const alarms = [
     ...incompleteInWords(result),
     ...missedCanaries(result),
-    ...lostNights(result, earlier),
+    ...lostCampaigns(result, earlier),
   ];
   const warnings = [...budgetInWords(result), ...alarms].map((text) => ({ text, isAlarm: true }));
   const news = [...warnings, ...vacuousInWords(result)];
@@ -40,7 +40,7 @@ function isGreen({
   counts,
   isBlind,
   verdict,
-}: Pick<Night, "counts" | "isBlind" | "verdict">): boolean {
+}: Pick<CampaignSummary, "counts" | "isBlind" | "verdict">): boolean {
   if (verdict !== undefined) return verdict === "valid";
   const { valid = 0, skipped: _, ...others } = counts;
   return valid > 0 && Object.keys(others).length === 0 && isBlind === undefined;
@@ -52,12 +52,12 @@ function missedCanaries({ canaries = [] }: Pick<CampaignResult, "canaries">): st
     .map((canary) => `The ${canaryInWords(canary)}. Other bugs may have been missed, too.`);
 }
 
-function lostNights(
+function lostCampaigns(
   { startedAt }: Pick<CampaignResult, "startedAt">,
-  earlier: readonly Pick<Night, "startedAt" | "counts">[],
+  earlier: readonly Pick<CampaignSummary, "startedAt" | "counts">[],
 ): string[] {
   const starts = earlier.map((night) => night.startedAt);
-  const missing = missingNights(starts, startedAt);
+  const missing = missedCampaigns(starts, startedAt);
   const idle = countLatest(earlier, ({ counts }) => !counts.valid && !counts.invalid);
   return [
     ...(missing.length === 0 ? [] : [missingInWords(missing)]),

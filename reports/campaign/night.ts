@@ -21,7 +21,7 @@ import type { Symptom } from "./findings/name-finding.ts";
 import { type Medians, mediansOf } from "./run-figures.ts";
 
 /** The summary of one campaign, for comparison with other campaigns of the same name. */
-export type Night = {
+export type CampaignSummary = {
   /** The folder's URL relative to the page, ending in a slash. Empty for the page's own folder, and null if deleted. */
   readonly base: string | null;
   /** ISO 8601. */
@@ -38,13 +38,13 @@ export type Night = {
     /** Absent in files of earlier versions. */
     readonly medians?: Medians;
   }[];
-  readonly sightings: readonly Sighting[];
+  readonly sightings: readonly Occurrence[];
   /** The tested version as its runs report it, or null if no run does. */
   readonly version: string | null;
 };
 
 /** Runs of one cell with the same symptoms, represented by the first of them. */
-export type Sighting = {
+export type Occurrence = {
   readonly cell: CellName;
   readonly symptoms: readonly Symptom[];
   readonly count: number;
@@ -55,7 +55,7 @@ export type Sighting = {
 
 const sentenceCharactersMax = 300;
 
-export function nightOf(result: CampaignResult, base: string): Night {
+export function summaryOf(result: CampaignResult, base: string): CampaignSummary {
   const { runs } = result;
   return {
     base,
@@ -67,13 +67,13 @@ export function nightOf(result: CampaignResult, base: string): Night {
     cells: cellsOf(runs).map(({ name, counts, runs: ofCell }) => {
       return { name, counts, medians: mediansOf(ofCell) };
     }),
-    sightings: sightingsOf(runs),
+    sightings: occurrencesOf(runs),
     version: versionOf(runs.find(({ digest }) => digest !== undefined)?.digest),
   };
 }
 
-function sightingsOf(runs: readonly CampaignRun[]): Sighting[] {
-  const alike = new Map<string, Sighting>();
+function occurrencesOf(runs: readonly CampaignRun[]): Occurrence[] {
+  const alike = new Map<string, Occurrence>();
   for (const run of runs) {
     const symptoms = run.digest?.symptoms ?? [];
     if (outcomeOf(run) !== "invalid" || symptoms.length === 0) continue;
@@ -94,7 +94,7 @@ function versionOf(digest: RunDigest | undefined): string | null {
 }
 
 /** The counts of each cell across all campaigns, by `cellKey`. */
-export function cellsOverNights(nights: readonly Night[]): Map<string, OverNights> {
+export function cellsOverCampaigns(nights: readonly CampaignSummary[]): Map<string, OverCampaigns> {
   const all = nights.flatMap(({ cells }) => cells);
   return new Map(
     groupBy(all, ({ name }) => cellKey(name)).map((same) => {
@@ -105,7 +105,7 @@ export function cellsOverNights(nights: readonly Night[]): Map<string, OverNight
   );
 }
 
-export type OverNights = {
+export type OverCampaigns = {
   readonly name: CellName;
   readonly key: string;
   readonly counts: OutcomeCounts;

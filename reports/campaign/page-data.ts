@@ -1,7 +1,7 @@
 import type { AnomalyClass } from "../explanation/anomaly-classes.ts";
 import type { CampaignResult, CampaignRun, Outcome } from "./campaign.ts";
-import type { Now } from "./files/now.ts";
-import type { Night } from "./night.ts";
+import type { CampaignStatus } from "./files/now.ts";
+import type { CampaignSummary } from "./night.ts";
 
 /** The data for the script of a multi-run page. */
 export type ManyData = CampaignData | HomeData | CompareData;
@@ -11,16 +11,19 @@ export type CampaignData = {
   readonly kind: "campaign";
   readonly result: CampaignResult;
   /** Earlier campaigns of the same name, in the order of time. */
-  readonly earlier: readonly Night[];
+  readonly earlier: readonly CampaignSummary[];
   /** Set only on a server: the URL to poll for updates, and the link back. */
   readonly server: ServerLinks | null;
-  readonly now: Now | null;
+  readonly now: CampaignStatus | null;
 };
 
 export type ServerLinks = { readonly news: string; readonly home: string };
 
 /** The update that a campaign's page polls for: new runs and the live status. */
-export type CampaignNews = { readonly runs: readonly CampaignRun[]; readonly now: Now | null };
+export type CampaignNews = {
+  readonly runs: readonly CampaignRun[];
+  readonly now: CampaignStatus | null;
+};
 
 export type HomeData = { readonly kind: "home"; readonly listing: Listing };
 
@@ -38,12 +41,16 @@ export type Listing = {
   readonly campaigns: readonly ListedCampaign[];
   readonly runs: readonly ListedRun[];
   /** The campaigns and runs in progress, with the URLs of their pages. */
-  readonly now: readonly { readonly path: string; readonly href: string; readonly now: Now }[];
+  readonly now: readonly {
+    readonly path: string;
+    readonly href: string;
+    readonly now: CampaignStatus;
+  }[];
   /** Folders whose campaign or result is truncated, damaged, too large or from another version. */
   readonly unreadable: readonly string[];
 };
 
-export type ListedCampaign = Omit<Night, "base"> & {
+export type ListedCampaign = Omit<CampaignSummary, "base"> & {
   /** Relative to the store. */
   readonly path: string;
   readonly href: string;

@@ -2,7 +2,7 @@ import t from "tap";
 import { campaignHeader } from "../html/campaign-header.ts";
 import { syntheticCampaign } from "../testing/synthetic-campaign.ts";
 import type { CampaignResult } from "./campaign.ts";
-import { nightOf } from "./night.ts";
+import { summaryOf } from "./night.ts";
 import { slowdowns } from "./slower-night.ts";
 
 // A fixed sequence keeps the test deterministic.
@@ -31,7 +31,7 @@ const days = Array.from({ length: 10 }, (_, at) => at + 1);
 const before = days.map((day) => night(day));
 
 function changes(result: CampaignResult, earlier: readonly CampaignResult[] = before): string {
-  const nights = earlier.map((one) => nightOf(one, "../"));
+  const nights = earlier.map((one) => summaryOf(one, "../"));
   return /<p class="changes">(.*?)</.exec(campaignHeader(result, nights))?.[1] ?? "";
 }
 
@@ -52,8 +52,8 @@ t.test("nothing is reported with too few campaigns or too few runs", async (t) =
   t.notMatch(changes(slow, before.slice(0, 6)), "Slower");
   t.notMatch(changes({ ...slow, runs: slow.runs.slice(0, 8) }), "Slower", "it has just begun");
   const unmeasured = before.map((one) => {
-    const { cells, ...known } = nightOf(one, "");
+    const { cells, ...known } = summaryOf(one, "");
     return { ...known, cells: cells.map(({ medians: _, ...cell }) => cell) };
   });
-  t.same(slowdowns([...unmeasured, nightOf(slow, "")]), [], "nights of an earlier version");
+  t.same(slowdowns([...unmeasured, summaryOf(slow, "")]), [], "nights of an earlier version");
 });

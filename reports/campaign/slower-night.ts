@@ -1,7 +1,7 @@
 import { median } from "../median.ts";
 import { subjectName } from "./cells.ts";
 import { some } from "./evidence-gaps.ts";
-import type { Night } from "./night.ts";
+import type { CampaignSummary } from "./night.ts";
 import { type Figure, figures } from "./run-figures.ts";
 
 /** How many earlier campaigns are used to estimate normal variation. Older campaigns are not representative. */
@@ -25,24 +25,24 @@ export type Slowdown = {
   readonly ratio: number;
 };
 
-type Played = Pick<Night, "counts" | "cells">;
+type Executed = Pick<CampaignSummary, "counts" | "cells">;
 
 /** Compares the last campaign with the earlier campaigns. `all` is in time order. */
-export function slowdowns(all: readonly Played[]): Slowdown[] {
+export function slowdowns(all: readonly Executed[]): Slowdown[] {
   const [tonight, before] = [all.at(-1), all.slice(0, -1).slice(-nights.max)];
   // A campaign that has just started has few runs per cell, so it varies more than complete campaigns do.
   if (tonight === undefined || runsIn(tonight) < median(before.map(runsIn)) / 2) return [];
   const slower = figures.filter(({ isMoreBetter }) => !isMoreBetter);
   return [...new Set(tonight.cells.map(testedIn))].flatMap((subject) =>
     slower.flatMap(({ id, label }) => {
-      const levels = (night: Played) => levelsOf(night, subject, id);
+      const levels = (night: Executed) => levelsOf(night, subject, id);
       const ratio = beyondNoise(levels(tonight), before.map(levels));
       return ratio < noticedRatio ? [] : [{ subject, figure: label, ratio }];
     }),
   );
 }
 
-function runsIn({ counts: { skipped: _, ...played } }: Played): number {
+function runsIn({ counts: { skipped: _, ...played } }: Executed): number {
   return Object.values(played).reduce((sum, count) => sum + count, 0);
 }
 
@@ -63,7 +63,7 @@ export function slowdownsInWords(found: readonly Slowdown[]): string[] {
 /** Logarithms of times by cell, so that a doubling counts equally in fast and slow cells. */
 type Levels = ReadonlyMap<string, number>;
 
-function levelsOf({ cells }: Played, subject: string, id: Figure["id"]): Levels {
+function levelsOf({ cells }: Executed, subject: string, id: Figure["id"]): Levels {
   const levels = new Map<string, number>();
   for (const cell of cells) {
     const value = cell.medians?.[id];
@@ -74,7 +74,7 @@ function levelsOf({ cells }: Played, subject: string, id: Figure["id"]): Levels 
   return levels;
 }
 
-function testedIn({ name: { subject, bug } }: Night["cells"][number]): string {
+function testedIn({ name: { subject, bug } }: CampaignSummary["cells"][number]): string {
   return subjectName({ subject, bug });
 }
 

@@ -1,7 +1,7 @@
 import t from "tap";
 import type { AnomalyClass } from "../explanation/anomaly-classes.ts";
 import type { ListedCampaign } from "./page-data.ts";
-import { nightsByPath, trendsOf } from "./trend-over-nights.ts";
+import { campaignsByPath, trendsOf } from "./trend-over-nights.ts";
 
 function campaign(path: string, day: number, found: readonly AnomalyClass[]): ListedCampaign {
   const cell = { workload: "kv", schedule: "own", subject: "etcd", bug: null };
@@ -53,5 +53,5 @@ t.test("sibling campaigns of one name form a trend, and the latest trend is firs
       ["nightly", "", 1],
     ],
   );
-  t.equal(nightsByPath(trends).get("old/b")?.campaign, all[2]);
+  t.equal(campaignsByPath(trends).get("old/b")?.campaign, all[2]);
 });

@@ -1,5 +1,5 @@
 import { groupBy } from "./cells.ts";
-import { type Finding, findingsByNight } from "./findings/findings-over.ts";
+import { type Finding, findingsByCampaign } from "./findings/findings-over.ts";
 import type { ListedCampaign } from "./page-data.ts";
 
 /** A series of campaigns with the same name, as shown on a store's home page. */
@@ -8,10 +8,10 @@ export type Trend = {
   /** The parent folder of the campaigns, relative to the store. */
   readonly folder: string;
   /** In time order, and never empty. */
-  readonly nights: readonly TrendNight[];
+  readonly nights: readonly TrendCampaign[];
 };
 
-export type TrendNight = {
+export type TrendCampaign = {
   readonly campaign: ListedCampaign;
   /** The main findings of the campaign's runs. */
   readonly findings: readonly Finding[];
@@ -28,7 +28,7 @@ export function trendsOf(campaigns: readonly ListedCampaign[]): Trend[] {
 }
 
 /** Each campaign's entry in its trend, by the campaign's path. */
-export function nightsByPath(trends: readonly Trend[]): Map<string, TrendNight> {
+export function campaignsByPath(trends: readonly Trend[]): Map<string, TrendCampaign> {
   return new Map(
     trends.flatMap(({ nights }) => nights.map((night) => [night.campaign.path, night] as const)),
   );
@@ -45,7 +45,7 @@ function startOf({ nights }: Trend): string {
 function trendOf(campaigns: readonly [ListedCampaign, ...ListedCampaign[]]): Trend {
   const [first] = campaigns;
   const inOrder = [...campaigns].sort((a, b) => (a.startedAt < b.startedAt ? -1 : 1));
-  const known = findingsByNight(inOrder.map((campaign) => ({ ...campaign, base: null })));
+  const known = findingsByCampaign(inOrder.map((campaign) => ({ ...campaign, base: null })));
   const nights = inOrder.map((campaign, place) => {
     const findings = known[place] ?? [];
     const beforeMs = inOrder[place - 1]?.durationMs ?? 0;

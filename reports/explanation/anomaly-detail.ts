@@ -48,12 +48,12 @@ function answerIn(expected: string, observed: string): AnomalyDetail | null {
     kind: "answer",
     due: due as AnswerDetail["due"],
     why,
-    copies: copiesIn(observed.split("its copies: ")[1] ?? ""),
+    copies: attemptsIn(observed.split("its copies: ")[1] ?? ""),
   };
 }
 
 /** Returns an empty list if the stored sentence was truncated. */
-function copiesIn(list: string): readonly AnsweredCopy[] {
+function attemptsIn(list: string): readonly AnsweredCopy[] {
   try {
     return JSON.parse(`[${list}]`) as readonly AnsweredCopy[];
   } catch {

@@ -2,21 +2,21 @@ import type { Anomaly } from "porcupine-ts";
 import { type FaultBand, heldDuring, type NodeEffect } from "../nodes/fault-bands.ts";
 import { reportedRoleClause } from "../nodes/reported-roles.ts";
 import type { PairedOperation } from "../operations/operation.ts";
-import type { Copies } from "../operations/request-copies.ts";
+import type { Attempts } from "../operations/request-copies.ts";
 import type { CheckerResult } from "../result.ts";
 import { formatMoment, isRead } from "../wording/describe.ts";
-import { isToldByChecker, tellByChecker } from "./by-checker/explain-by-checker.ts";
+import { describeByChecker, isDescribedByChecker } from "./by-checker/explain-by-checker.ts";
 import { explainAnomaly } from "./explain-anomaly.ts";
-import { endOf, type Finding, overlapOf } from "./finding.ts";
+import { type AnomalyAnalysis, endOf, overlapOf } from "./finding.ts";
 import { joinClauses } from "./join-clauses.ts";
 import { withMistake } from "./locks/lock-mistakes.ts";
 import {
-  type InsideAnomaly,
+  type InvariantViolation,
   insideClause,
   isInside,
   withRecord,
 } from "./nodes/broken-invariant.ts";
-import { tellStuck } from "./nodes/explain-stuck.ts";
+import { describeStall } from "./nodes/explain-stuck.ts";
 import { duringBand, faultNear, type NearFault } from "./nodes/nearest-fault.ts";
 import {
   gapClause,
@@ -26,18 +26,24 @@ import {
   servingClause,
   servingOf,
 } from "./nodes/serving-role.ts";
-import { lastDown, tellExit, tellInside } from "./nodes/tell-invariant.ts";
+import { describeExit, describeInvariantViolation, lastDown } from "./nodes/tell-invariant.ts";
 import { ruleOf, ruleOfMistake } from "./rules.ts";
 import type { Explained, RunFacts } from "./run-facts.ts";
 import { killClause, lostAtKill } from "./values/lost-at-kill.ts";
 import { activeClause, lostAtOrder } from "./values/lost-at-order.ts";
 import { withLoss } from "./values/lost-write.ts";
 import { answeredFrom, bearingOn, type Served } from "./values/related-violation.ts";
-import { asAttempt, copiesClause, copiesOf, decisiveCopy, executable } from "./values/resends.ts";
+import {
+  asAttempt,
+  attemptsClause,
+  attemptsOf,
+  decisiveCopy,
+  executable,
+} from "./values/resends.ts";
 import { refusalClause } from "./values/taken-for-refusal.ts";
 
 /** The first anomaly of the check that examined the nodes' traces. */
-export function insideOf(checks: readonly CheckerResult[]): InsideAnomaly | null {
+export function insideOf(checks: readonly CheckerResult[]): InvariantViolation | null {
   const check = checks.find(isInside);
   const anomaly = check?.anomalies[0];
   return check === undefined || anomaly === undefined ? null : withRecord(check, anomaly);
@@ -61,16 +67,20 @@ export function dataSoundIn(checks: readonly CheckerResult[]): boolean {
 }
 
 /** Explains one anomaly in one sentence of at most about 350 characters. */
-export function tellAnomaly(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Explained {
-  if (isToldByChecker(anomaly)) return tellByChecker(anomaly, facts);
+export function describeAnomaly(
+  check: CheckerResult,
+  anomaly: Anomaly,
+  facts: RunFacts,
+): Explained {
+  if (isDescribedByChecker(anomaly)) return describeByChecker(anomaly, facts);
   const { lookup, traces } = facts;
   const plain = withLoss(explainAnomaly(check, anomaly, lookup, facts.copies), lookup, traces);
   const finding = withMistake(plain, lookup, facts.copies);
   if (anomaly.kind === "broken-invariant") {
-    return tellInside(finding, withRecord(check, anomaly), facts);
+    return describeInvariantViolation(finding, withRecord(check, anomaly), facts);
   }
-  if (anomaly.kind === "gave-up") return tellExit(finding, anomaly, facts);
-  if (anomaly.kind === "stuck") return tellStuck(finding, anomaly, facts);
+  if (anomaly.kind === "gave-up") return describeExit(finding, anomaly, facts);
+  if (anomaly.kind === "stuck") return describeStall(finding, anomaly, facts);
   const served = [finding.culprit, finding.rival].map((operation) =>
     operation === null ? { operation, serving: null } : anchored(operation, facts),
   );
@@ -86,7 +96,7 @@ export function tellAnomaly(check: CheckerResult, anomaly: Anomaly, facts: RunFa
   const found =
     lost ?? lostAtOrder(finding, facts.bands) ?? down ?? faultDuring(anchor, facts.bands);
   const fault = found?.effect === null && needsNoFault(finding, facts.copies) ? null : found;
-  const sent = copiesClause(finding, facts.copies);
+  const sent = attemptsClause(finding, facts.copies);
   const isDecided = finding.class === "wrong-error" || (serving !== null && isDeposed(serving));
   const gap = near === null || isDecided ? "" : gapClause(facts.missing ?? [], node);
   const broke =
@@ -131,7 +141,10 @@ export function tellAnomaly(check: CheckerResult, anomaly: Anomaly, facts: RunFa
 }
 
 /** The key in an anomaly's headline. The key of an operation that waited for a stalled cluster is irrelevant. */
-export function keyOf(anomaly: Anomaly, { class: kind, culprit, rival }: Finding): string | null {
+export function keyOf(
+  anomaly: Anomaly,
+  { class: kind, culprit, rival }: AnomalyAnalysis,
+): string | null {
   return kind === "stuck" ? null : (anomaly.key ?? culprit?.key ?? rival?.key ?? null);
 }
 
@@ -144,11 +157,11 @@ function faultDuring({ operation, node }: Anchor, bands: readonly FaultBand[]): 
  * Concurrent calls on one node can race without any fault. Likewise, a stale write that was not rejected first needs no fault
  * to be accepted.
  */
-function needsNoFault(finding: Finding, copies: Copies | undefined): boolean {
+function needsNoFault(finding: AnomalyAnalysis, copies: Attempts | undefined): boolean {
   const { class: kind, culprit, rival } = finding;
   if (culprit === null || rival === null || culprit.node !== rival.node) return false;
   if (kind === "torn-read") return true;
-  if (kind === "stale-write") return copiesClause(finding, copies) === "";
+  if (kind === "stale-write") return attemptsClause(finding, copies) === "";
   return kind === "duplicate-version" && overlapOf(culprit, rival) > 0;
 }
 
@@ -166,10 +179,10 @@ type Anchor = Served & { readonly node: string | null };
  * Picks the operation whose node and time matter. It prefers one that a deposed leader served, then the write if the anomaly
  * is about its fate, and finally the operation that cannot be ordered.
  */
-function anchorOf({ class: kind, culprit, rival }: Finding, facts: RunFacts): Anchor {
+function anchorOf({ class: kind, culprit, rival }: AnomalyAnalysis, facts: RunFacts): Anchor {
   const { bands, missing = [] } = facts;
   const copy =
-    kind === "wrong-error" ? decisiveCopy(culprit, copiesOf(culprit, facts.copies)) : undefined;
+    kind === "wrong-error" ? decisiveCopy(culprit, attemptsOf(culprit, facts.copies)) : undefined;
   if (culprit !== null && copy !== undefined) {
     // The client's interpretation is irrelevant here. The real outcome depends on the node that got the attempt.
     return anchored(asAttempt(culprit, copy), facts);

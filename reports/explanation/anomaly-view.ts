@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Anomaly, Dependency, Story } from "porcupine-ts";
 import type { PairedOperation } from "../operations/operation.ts";
-import { type Copy, versionStated } from "../operations/request-copies.ts";
+import { type RecordedAttempt, versionStated } from "../operations/request-copies.ts";
 import type { CheckerResult } from "../result.ts";
 import {
   asVersioned,
@@ -15,8 +15,8 @@ import {
   writtenVersion,
 } from "../wording/describe.ts";
 import type { AnomalyClass } from "./anomaly-classes.ts";
-import { keyOf, tellAnomaly } from "./anomaly-sentence.ts";
-import { headOf, isToldByChecker, variedFirst } from "./by-checker/explain-by-checker.ts";
+import { describeAnomaly, keyOf } from "./anomaly-sentence.ts";
+import { headOf, isDescribedByChecker, variedFirst } from "./by-checker/explain-by-checker.ts";
 import { answerComparison, type Comparison, comparisonOf } from "./core/comparison.ts";
 import { coreLabel } from "./core/core-labels.ts";
 import { type CoreLine, coreLines } from "./core/core-lines.ts";
@@ -32,7 +32,7 @@ import type { Serving } from "./nodes/serving-role.ts";
 import type { Rule } from "./rules.ts";
 import type { Explained, RunFacts } from "./run-facts.ts";
 import { leadingCheck } from "./run-sentence.ts";
-import { copiesOf, decisiveCopy } from "./values/resends.ts";
+import { attemptsOf, decisiveCopy } from "./values/resends.ts";
 
 const anomaliesMax = 20;
 const contextMax = 8;
@@ -96,7 +96,7 @@ export type FocusOperation = PairedOperation & {
   readonly asked: string;
   readonly answered: string;
   /** The attempts, if the request was sent more than once. */
-  readonly copies: readonly Copy[];
+  readonly copies: readonly RecordedAttempt[];
   /** For a lock that was granted more than once, how long this client held it. */
   readonly held: Holding | null;
   /** The lines below the operation's bar. */
@@ -122,7 +122,7 @@ export function focuses(checks: readonly CheckerResult[], facts: RunFacts): Focu
 
 function focusOn(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Focus {
   const { lookup } = facts;
-  const explained = tellAnomaly(check, anomaly, facts);
+  const explained = describeAnomaly(check, anomaly, facts);
   const operation = explained.mistake === undefined ? anomaly.operation : explained.culprit?.index;
   const named = namedBy(anomaly, explained, lookup);
   const key = keyOf(anomaly, explained);
@@ -165,7 +165,7 @@ function focusOn(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Focus
     }),
     comparison:
       (explained.culprit === null ? null : answerComparison(anomaly, explained.culprit)) ??
-      (isToldByChecker(anomaly) ? null : comparisonOf(explained)),
+      (isDescribedByChecker(anomaly) ? null : comparisonOf(explained)),
     writer: writerOf(explained.culprit, named, lookup),
     // For a lock, the clients' requests explain more than the failed orderings do.
     orders: explained.mistake === undefined ? struckOrders(anomaly, lettered) : null,
@@ -181,7 +181,7 @@ function focusOperation(
   explained: Explained,
   { copies: known, lookup, changes }: RunFacts & { readonly changes: LockChanges },
 ): FocusOperation {
-  const copies = copiesOf(operation, known);
+  const copies = attemptsOf(operation, known);
   const worded = copies.map((copy) => withRequest(copy, operation.process, changes));
   const held = explained.class === "broken-lock" ? holdingOf(operation, lookup, changes) : null;
   const decisive =
@@ -205,7 +205,7 @@ function focusOperation(
 /** The operation's result. For a put, the version that it really created, if a response to an attempt states it. */
 function answerOf(
   operation: PairedOperation,
-  copies: readonly Copy[],
+  copies: readonly RecordedAttempt[],
   { class: kind, culprit, isByChecker }: Explained,
 ): string {
   if (Array.isArray(operation.output) && isByChecker !== true) return seenBy(operation);

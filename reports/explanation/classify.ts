@@ -1,5 +1,5 @@
 import type { Anomaly } from "porcupine-ts";
-import type { Copies } from "../operations/request-copies.ts";
+import type { Attempts } from "../operations/request-copies.ts";
 import type { CheckerResult } from "../result.ts";
 import { type AnomalyClass, classOfKind } from "./anomaly-classes.ts";
 import { explainAnomaly } from "./explain-anomaly.ts";
@@ -12,7 +12,7 @@ export function classified(
   checks: readonly CheckerResult[],
   lookup: Lookup,
   traces: Traces = {},
-  copies?: Copies,
+  copies?: Attempts,
 ): CheckerResult[] {
   return checks.map((check) => {
     const anomaly = leadingAnomaly(check);

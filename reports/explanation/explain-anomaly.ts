@@ -1,10 +1,10 @@
 import type { Anomaly } from "porcupine-ts";
-import type { Copies } from "../operations/request-copies.ts";
+import type { Attempts } from "../operations/request-copies.ts";
 import type { CheckerResult } from "../result.ts";
 import { classOfKind } from "./anomaly-classes.ts";
-import { explainByChecker, isToldByChecker } from "./by-checker/explain-by-checker.ts";
+import { explainByChecker, isDescribedByChecker } from "./by-checker/explain-by-checker.ts";
 import { explainAny, inWords } from "./explain-any.ts";
-import { caseOf, type Finding, type Lookup } from "./finding.ts";
+import { type AnomalyAnalysis, caseOf, type Lookup } from "./finding.ts";
 import { explainLock } from "./locks/explain-lock.ts";
 import { exitClaim, insideClaim } from "./nodes/broken-invariant.ts";
 import { explainStuck, lastServed } from "./nodes/explain-stuck.ts";
@@ -23,15 +23,15 @@ export function explainAnomaly(
   check: Pick<CheckerResult, "summary" | "checker">,
   anomaly: Anomaly,
   lookup: Lookup,
-  copies?: Copies,
-): Finding {
+  copies?: Attempts,
+): AnomalyAnalysis {
   if (anomaly.kind === "broken-invariant") {
     return { class: "broken-invariant", text: insideClaim(anomaly), culprit: null, rival: null };
   }
   if (anomaly.kind === "gave-up") {
     return { class: "gave-up", text: exitClaim(anomaly), culprit: null, rival: null };
   }
-  if (isToldByChecker(anomaly)) return explainByChecker(anomaly, lookup);
+  if (isDescribedByChecker(anomaly)) return explainByChecker(anomaly, lookup);
   const one = caseOf(anomaly, lookup, copies);
   if (one === null) {
     const text = inWords(check.summary);

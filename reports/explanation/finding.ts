@@ -1,7 +1,7 @@
 import type { Anomaly } from "porcupine-ts";
 import type { PairedOperation } from "../operations/operation.ts";
 import type { OperationTable } from "../operations/operation-table.ts";
-import type { Copies, LockCopy } from "../operations/request-copies.ts";
+import type { Attempts, LockCopy } from "../operations/request-copies.ts";
 import {
   asVersioned,
   describeState,
@@ -21,7 +21,7 @@ export type Lookup = {
 };
 
 /** The essence of an anomaly: its class and two operations that contradict each other. */
-export type Finding = {
+export type AnomalyAnalysis = {
   readonly class: AnomalyClass;
   /** One sentence without a period, giving the result and what it contradicts. */
   readonly text: string;
@@ -38,7 +38,7 @@ export type Finding = {
 };
 
 /** What an explainer adds to the culprit that it was given. */
-export type Explanation = Omit<Finding, "culprit">;
+export type Explanation = Omit<AnomalyAnalysis, "culprit">;
 
 /** What the client of a lock got wrong. */
 export type LockMistake = {
@@ -63,7 +63,7 @@ export type Case = {
   /** The core's and the related operations, without the culprit, in the order of calls. */
   readonly others: readonly PairedOperation[];
   readonly lookup: Lookup;
-  readonly copies: Copies | undefined;
+  readonly copies: Attempts | undefined;
 };
 
 /** The operation objects for a key are created on first use. */
@@ -89,7 +89,11 @@ function operationsOn(table: OperationTable, key: string): PairedOperation[] {
 }
 
 /** Null where the anomaly names no operation that is in the history. */
-export function caseOf(anomaly: Anomaly, lookup: Lookup, copies: Copies | undefined): Case | null {
+export function caseOf(
+  anomaly: Anomaly,
+  lookup: Lookup,
+  copies: Attempts | undefined,
+): Case | null {
   const culprit = anomaly.operation === undefined ? undefined : lookup.at(anomaly.operation);
   if (culprit === undefined) return null;
   const indexes = [...anomaly.related, ...(anomaly.core ?? []).map(({ index }) => index)];

@@ -1,7 +1,7 @@
 import t from "tap";
 import type { PairedOperation } from "../operations/operation.ts";
-import { type Copies, type Copy, copiesKey } from "../operations/request-copies.ts";
-import type { Finding } from "./finding.ts";
+import { type Attempts, attemptsKey, type RecordedAttempt } from "../operations/request-copies.ts";
+import type { AnomalyAnalysis } from "./finding.ts";
 import type { Serving } from "./nodes/serving-role.ts";
 import { ruleOf } from "./rules.ts";
 
@@ -14,16 +14,26 @@ const put: PairedOperation = {
   ...{ index: 0, process: 3, f: "put", key: "k1", input: { value: "a", version: 1 }, node: "n1" },
   ...{ output: null, outcome: "ok", error: null, call: 1e9, return: 2e9 },
 };
-const lost: Copy = { to: "n1", sent: 1e9, back: 1.5e9, answer: "no answer", outcome: "unknown" };
-const refused: Copy = { ...lost, answer: "409 ErrVersion", outcome: "refused" };
+const lost: RecordedAttempt = {
+  to: "n1",
+  sent: 1e9,
+  back: 1.5e9,
+  answer: "no answer",
+  outcome: "unknown",
+};
+const refused: RecordedAttempt = { ...lost, answer: "409 ErrVersion", outcome: "refused" };
 
-function found(kind: Finding["class"], culprit: PairedOperation, rival: PairedOperation): Finding {
+function found(
+  kind: AnomalyAnalysis["class"],
+  culprit: PairedOperation,
+  rival: PairedOperation,
+): AnomalyAnalysis {
   return { class: kind, text: "", culprit, rival };
 }
 
 /** The attempts of `put`. */
-function sent(...copies: Copy[]): { readonly copies: Copies } {
-  return { copies: new Map([[copiesKey(put.process, put.return ?? 0), copies]]) };
+function sent(...copies: RecordedAttempt[]): { readonly copies: Attempts } {
+  return { copies: new Map([[attemptsKey(put.process, put.return ?? 0), copies]]) };
 }
 
 t.test("reading a failed write blames the store only if the store rejected it", async (t) => {

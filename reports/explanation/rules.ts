@@ -1,10 +1,10 @@
 import type { PairedOperation } from "../operations/operation.ts";
-import type { Copies } from "../operations/request-copies.ts";
+import type { Attempts } from "../operations/request-copies.ts";
 import { asVersioned, isRead, type Versioned } from "../wording/describe.ts";
-import { type Finding, overlapOf, who } from "./finding.ts";
-import { type InsideAnomaly, proofClause, ruleOfInvariant } from "./nodes/broken-invariant.ts";
+import { type AnomalyAnalysis, overlapOf, who } from "./finding.ts";
+import { type InvariantViolation, proofClause, ruleOfInvariant } from "./nodes/broken-invariant.ts";
 import { isDeposed, type Serving } from "./nodes/serving-role.ts";
-import { copiesClause, copiesOf } from "./values/resends.ts";
+import { attemptsClause, attemptsOf } from "./values/resends.ts";
 import { areApart, versionKnown } from "./values/versions.ts";
 
 /** The rule that the facts point to. */
@@ -20,11 +20,11 @@ const freshNs = 2e9;
 
 /** What is known about the nodes' internals. */
 type Known = {
-  readonly inside: InsideAnomaly | null;
+  readonly inside: InvariantViolation | null;
   readonly raftHeld: boolean;
   /** Nodes without a trace in a run that has traces. Nothing is concluded from the absence of their records. */
   readonly missing?: readonly string[];
-  readonly copies?: Copies;
+  readonly copies?: Attempts;
   /** The operation that the node with the known role served. Defaults to the culprit. */
   readonly served?: PairedOperation | null;
 };
@@ -34,7 +34,7 @@ type Known = {
  * the serving node's role suggests. Returns null if the facts suggest no rule.
  */
 export function ruleOf(
-  finding: Finding,
+  finding: AnomalyAnalysis,
   serving: Serving | null,
   { inside, raftHeld, missing = [], copies, served = finding.culprit }: Known,
 ): Rule | null {
@@ -51,9 +51,9 @@ export function ruleOf(
 }
 
 /** The rule that a client's mistake violates, or null for any other finding. */
-export function ruleOfMistake(finding: Finding, copies: Copies | undefined): Rule | null {
+export function ruleOfMistake(finding: AnomalyAnalysis, copies: Attempts | undefined): Rule | null {
   const { mistake, culprit, rival } = finding;
-  const refused = finding.class === "stale-write" ? copiesClause(finding, copies) : "";
+  const refused = finding.class === "stale-write" ? attemptsClause(finding, copies) : "";
   if (refused !== "") {
     return likely(
       "a client must not retry a rejected put with a newer version, because the put was based on the version that the client had seen",
@@ -89,7 +89,7 @@ export function likely(text: string, because: string): Rule {
 }
 
 function byRole(
-  finding: Finding,
+  finding: AnomalyAnalysis,
   served: PairedOperation | null,
   serving: Serving | null,
   missing: readonly string[],
@@ -145,15 +145,15 @@ const promisesOf: Readonly<Record<PairedOperation["outcome"], string>> = {
 type Circumstances = {
   readonly hasRoles: boolean;
   readonly raftHeld: boolean;
-  readonly copies: Copies | undefined;
+  readonly copies: Attempts | undefined;
 };
 
 /** Rules that apply to any store. */
-function byClass(finding: Finding, known: Circumstances): Rule | null {
+function byClass(finding: AnomalyAnalysis, known: Circumstances): Rule | null {
   switch (finding.class) {
     case "duplicate":
       // If the request was sent only once, a retry cannot explain its double execution.
-      return copiesClause(finding, known.copies) === ""
+      return attemptsClause(finding, known.copies) === ""
         ? null
         : likely(
             "a retried request is executed only once, because the state machine deduplicates requests by session (Raft paper §8)",
@@ -197,7 +197,7 @@ function byClass(finding: Finding, known: Circumstances): Rule | null {
 }
 
 /** Returns null if all responses support the reported failure. Then the store was wrong, and nothing shows how. */
-function ruleOfReport(reported: PairedOperation | null, copies: Copies | undefined): Rule | null {
+function ruleOfReport(reported: PairedOperation | null, copies: Attempts | undefined): Rule | null {
   if (reported === null || (reported.outcome === "fail" && !isInDoubt(reported, copies))) {
     return null;
   }
@@ -210,7 +210,7 @@ function ruleOfReport(reported: PairedOperation | null, copies: Copies | undefin
 /** The rule for a write that was read although the store, or only its client, reported it as rejected. */
 function ruleOfRefusedWrite(
   write: PairedOperation | null,
-  copies: Copies | undefined,
+  copies: Attempts | undefined,
 ): Rule | null {
   if (write === null) return null;
   if (isInDoubt(write, copies)) {
@@ -229,17 +229,17 @@ const refusals: ReadonlySet<string> = new Set([
   "not-leader",
 ]);
 
-function isInDoubt(operation: PairedOperation, copies: Copies | undefined): boolean {
-  return copiesOf(operation, copies).some(({ outcome }) => outcome !== "refused");
+function isInDoubt(operation: PairedOperation, copies: Attempts | undefined): boolean {
+  return attemptsOf(operation, copies).some(({ outcome }) => outcome !== "refused");
 }
 
-function holdersClause({ culprit, rival }: Finding): string {
+function holdersClause({ culprit, rival }: AnomalyAnalysis): string {
   return culprit?.f === "acquire" && rival?.f === "acquire"
     ? `${who(rival)} and ${who(culprit)} were both granted the lock`
     : "the responses disagree on which client holds the lock";
 }
 
-function byContents(finding: Finding, { hasRoles, raftHeld }: Circumstances): Rule | null {
+function byContents(finding: AnomalyAnalysis, { hasRoles, raftHeld }: Circumstances): Rule | null {
   const { culprit, rival } = finding;
   if (culprit === null || rival === null) return null;
   if (rival.f === "append" && raftHeld) {

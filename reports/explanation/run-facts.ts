@@ -1,8 +1,8 @@
 import type { FaultBand } from "../nodes/fault-bands.ts";
 import type { ReportedRoles } from "../nodes/reported-roles.ts";
-import type { Copies } from "../operations/request-copies.ts";
-import type { Finding, Lookup } from "./finding.ts";
-import type { InsideAnomaly } from "./nodes/broken-invariant.ts";
+import type { Attempts } from "../operations/request-copies.ts";
+import type { AnomalyAnalysis, Lookup } from "./finding.ts";
+import type { InvariantViolation } from "./nodes/broken-invariant.ts";
 import type { NearFault } from "./nodes/nearest-fault.ts";
 import type { Serving, Traces } from "./nodes/serving-role.ts";
 import type { Rule } from "./rules.ts";
@@ -23,17 +23,17 @@ export type RunFacts = {
   /** Nodes without a trace, if other nodes have one. */
   readonly missing?: readonly string[];
   /** The first invariant violation in the traces. */
-  readonly inside: InsideAnomaly | null;
+  readonly inside: InvariantViolation | null;
   /** The traces of all nodes were checked and satisfy the Raft invariants. */
   readonly raftHeld: boolean;
   /** An order of all operations was found. */
   readonly isDataSound?: boolean;
   /** The attempts of retried operations on keys with anomalies. */
-  readonly copies?: Copies;
+  readonly copies?: Attempts;
 };
 
 /** An anomaly, explained. */
-export type Explained = Finding & {
+export type Explained = AnomalyAnalysis & {
   readonly sentence: string;
   /** The summary without its claim: the roles, retries and faults that led to the anomaly. */
   readonly cause?: string;

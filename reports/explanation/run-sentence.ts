@@ -3,7 +3,7 @@ import { faultBands } from "../nodes/fault-bands.ts";
 import { asFelt, type Lives } from "../nodes/fault-holds.ts";
 import { reportedRoles } from "../nodes/reported-roles.ts";
 import type { OperationTable } from "../operations/operation-table.ts";
-import { type Copies, copiesIn } from "../operations/request-copies.ts";
+import { type Attempts, attemptsIn } from "../operations/request-copies.ts";
 import { tableOf } from "../operations/table-builder.ts";
 import type { CheckerResult, FaultResult, RunResult } from "../result.ts";
 import {
@@ -18,10 +18,10 @@ import { headlineOf } from "./anomaly-classes.ts";
 import {
   anomalyKeys,
   dataSoundIn,
+  describeAnomaly,
   insideOf,
   keyOf,
   raftHeldIn,
-  tellAnomaly,
 } from "./anomaly-sentence.ts";
 import { headOf } from "./by-checker/explain-by-checker.ts";
 import { lookupOf } from "./finding.ts";
@@ -38,7 +38,7 @@ export type SentencePieces = ResultPieces & {
   /** Built from `ops` if absent. */
   readonly table?: OperationTable;
   /** Extracted from `ops` if absent. */
-  readonly copies?: Copies;
+  readonly copies?: Attempts;
   /** The nodes' role and start lines. If absent, no role is named. */
   readonly traces?: Traces;
   /** When each node was up. If absent, faults are reported with their requested times. */
@@ -71,7 +71,7 @@ export function sentenceFor(pieces: SentencePieces): string {
       inside: insideOf(checks),
       raftHeld: raftHeldIn(checks),
       isDataSound: dataSoundIn(checks),
-      copies: pieces.copies ?? copiesIn(ops, anomalyKeys(checks)),
+      copies: pieces.copies ?? attemptsIn(ops, anomalyKeys(checks)),
     };
   });
 }
@@ -188,7 +188,7 @@ function exampleOf(check: CheckerResult, lost: string, facts: () => RunFacts): s
   const [anomaly] = check.anomalies;
   const total = lost === "" ? "" : ` (${lost})`;
   if (anomaly === undefined) return withoutRepeats(withoutStop(withClients(check.summary))) + total;
-  const explained = tellAnomaly(check, anomaly, facts());
+  const explained = describeAnomaly(check, anomaly, facts());
   const { title } = headOf(explained.class, anomaly.isolation);
   return `${headlineOf(title, keyOf(anomaly, explained))}${total}: ${explained.sentence}`;
 }

@@ -2,7 +2,7 @@ import type { PhrasingContent } from "mdast";
 import type { Focus, FocusOperation } from "../explanation/anomaly-view.ts";
 import type { Side } from "../explanation/core/comparison.ts";
 import { letterOf } from "../explanation/core/core-orders.ts";
-import { aboutRecords, isToldByRule } from "../explanation/nodes/context-records.ts";
+import { aboutRecords, isDescribedByRule } from "../explanation/nodes/context-records.ts";
 import { type FaultBand, formatTimes } from "../nodes/fault-bands.ts";
 import {
   asSentence,
@@ -71,7 +71,7 @@ function rule({ rule: one, gap }: Focus): Words[] {
 
 function against(focus: Focus): Words[] {
   const { comparison, expected, observed } = focus;
-  if (isToldByRule(focus)) return [];
+  if (isDescribedByRule(focus)) return [];
   if (comparison !== null) return [side(comparison.expected), side(comparison.observed)];
   if (expected === null && observed === null) return [];
   return [

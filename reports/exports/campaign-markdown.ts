@@ -2,9 +2,9 @@ import { buildsInWords } from "../campaign/builds/comparison-in-words.ts";
 import { type CampaignResult, campaignVerdict, type Outcome } from "../campaign/campaign.ts";
 import { countsInWords } from "../campaign/count-runs.ts";
 import { campaignFindings, changesInWords } from "../campaign/findings/campaign-findings.ts";
-import { firstLook } from "../campaign/first-look.ts";
-import type { Night } from "../campaign/night.ts";
-import { nightNews } from "../campaign/night-news.ts";
+import { startingPoint } from "../campaign/first-look.ts";
+import type { CampaignSummary } from "../campaign/night.ts";
+import { alertsOf } from "../campaign/night-news.ts";
 import { classes } from "../explanation/anomaly-classes.ts";
 import { formatDuration } from "../page/campaigns/format.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";
@@ -31,15 +31,15 @@ const marks = { ...verdictMarks, environment: "!", skipped: "–" } satisfies Re
 export function formatCampaignMarkdown(
   campaign: CampaignResult,
   bytesMax = 60_000,
-  earlier: readonly Night[] = [],
+  earlier: readonly CampaignSummary[] = [],
 ): string {
   const { cases } = suiteOfCampaign(campaign);
   const verdict = campaignVerdict(campaign);
   const findings = campaignFindings(campaign, earlier);
-  const first = firstLook(campaign, findings);
+  const first = startingPoint(campaign, findings);
   const head: Block[] = [
     heading(1, text(`${verdictMarks[verdict]} ${verdict}: campaign ${campaign.name}`)),
-    ...nightNews(campaign, earlier).map((one) =>
+    ...alertsOf(campaign, earlier).map((one) =>
       paragraph(one.isAlarm ? strong(one.text) : text(one.text)),
     ),
     paragraph(

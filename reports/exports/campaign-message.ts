@@ -5,8 +5,8 @@ import { countsInWords } from "../campaign/count-runs.ts";
 import { runTitle } from "../campaign/evidence-gaps.ts";
 import { campaignFindings } from "../campaign/findings/campaign-findings.ts";
 import type { NotedFinding } from "../campaign/findings/notes.ts";
-import type { Night } from "../campaign/night.ts";
-import { nightNews } from "../campaign/night-news.ts";
+import type { CampaignSummary } from "../campaign/night.ts";
+import { alertsOf } from "../campaign/night-news.ts";
 import { plural } from "../wording/describe.ts";
 import { pasteable } from "../wording/pasteable.ts";
 
@@ -43,20 +43,20 @@ const findingsMax = 10;
 /** `earlier` is in time order. */
 export function campaignMessage(
   result: CampaignResult,
-  earlier: readonly Night[],
+  earlier: readonly CampaignSummary[],
 ): CampaignMessage {
   const { name: campaign, startedAt, durationMs } = result;
   return {
     ...{ campaign, startedAt, durationMs },
     verdict: campaignVerdict(result),
     sentence: countsInWords(result) || "nothing was run",
-    news: nightNews(result, earlier).map(({ text }) => text),
+    news: alertsOf(result, earlier).map(({ text }) => text),
     findings: newFindings(result, earlier),
     vacuousRuns: vacuousRuns(result).runs.map(runTitle),
   };
 }
 
-function newFindings(result: CampaignResult, earlier: readonly Night[]): NewFinding[] {
+function newFindings(result: CampaignResult, earlier: readonly CampaignSummary[]): NewFinding[] {
   // Runs are not keyed by folder, because a run has no folder after a full disk.
   const repeats = new Map(result.runs.map((run) => [runTitle(run), run.digest?.repeat]));
   return campaignFindings(result, earlier).flatMap((finding) => {

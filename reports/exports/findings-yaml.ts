@@ -3,7 +3,7 @@ import type { CampaignResult, Notes } from "../campaign/campaign.ts";
 import { campaignFindings } from "../campaign/findings/campaign-findings.ts";
 import { type Finding, rateOf } from "../campaign/findings/findings-over.ts";
 import { findingId } from "../campaign/findings/name-finding.ts";
-import type { Night } from "../campaign/night.ts";
+import type { CampaignSummary } from "../campaign/night.ts";
 
 const head = `# The findings of this campaign, by name. Replace the notes with your own, such as "known, ticket 123" or "fixed in v2.3".
 # To show your notes in later campaigns, copy this file to whitewater-findings.yaml next to the folder that holds the campaigns.
@@ -14,7 +14,10 @@ const head = `# The findings of this campaign, by name. Replace the notes with y
 const generated = "seen in ";
 
 /** A campaign's `findings.yaml`: all findings of this campaign and the earlier campaigns. */
-export function formatFindings(campaign: CampaignResult, earlier: readonly Night[]): string {
+export function formatFindings(
+  campaign: CampaignResult,
+  earlier: readonly CampaignSummary[],
+): string {
   const findings = campaignFindings(campaign, earlier);
   const entries = findings.map((finding) => {
     const note = finding.note ?? generated;

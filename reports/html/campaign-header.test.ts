@@ -1,6 +1,6 @@
 import t from "tap";
 import type { CampaignResult } from "../campaign/campaign.ts";
-import { nightOf } from "../campaign/night.ts";
+import { summaryOf } from "../campaign/night.ts";
 import { syntheticCampaign } from "../testing/synthetic-campaign.ts";
 import { campaignHeader } from "./campaign-header.ts";
 
@@ -17,7 +17,7 @@ function night(day: number, planted: string | null): CampaignResult {
 t.test("a page starts with the campaign's result and what is new or gone", async (t) => {
   const results = [night(1, null), night(2, "M28"), night(3, null)];
   const headers = results.map((result, place) => {
-    const earlier = results.slice(0, place).map((one) => nightOf(one, "../"));
+    const earlier = results.slice(0, place).map((one) => summaryOf(one, "../"));
     return campaignHeader(result, earlier);
   });
 

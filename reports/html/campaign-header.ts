@@ -1,9 +1,9 @@
 import { type CampaignResult, campaignVerdict, isCaught } from "../campaign/campaign.ts";
 import { countsInWords } from "../campaign/count-runs.ts";
 import { campaignFindings, changesInWords } from "../campaign/findings/campaign-findings.ts";
-import { type FirstLook, firstLook } from "../campaign/first-look.ts";
-import type { Night } from "../campaign/night.ts";
-import { nightNews } from "../campaign/night-news.ts";
+import { type StartingPoint, startingPoint } from "../campaign/first-look.ts";
+import type { CampaignSummary } from "../campaign/night.ts";
+import { alertsOf } from "../campaign/night-news.ts";
 import { fileHref, formatDuration } from "../page/campaigns/format.ts";
 import { formatCount, plural } from "../wording/describe.ts";
 import { escapeHtml } from "../wording/escape-html.ts";
@@ -13,11 +13,14 @@ import { verdictMarks } from "../wording/verdict-mark.ts";
  * The HTML header of a campaign's page: whether the campaign is reliable, the verdict, what is new, and where to start. The
  * page of a running campaign re-renders it.
  */
-export function campaignHeader(result: CampaignResult, earlier: readonly Night[]): string {
+export function campaignHeader(
+  result: CampaignResult,
+  earlier: readonly CampaignSummary[],
+): string {
   const verdict = campaignVerdict(result);
   const findings = campaignFindings(result, earlier);
   const changes = changesInWords(findings, { result, earlier });
-  const news = nightNews(result, earlier)
+  const news = alertsOf(result, earlier)
     .map(({ text, isAlarm }) => `<p class="${isAlarm ? "alarm" : "news"}">${escapeHtml(text)}</p>`)
     .join("");
   const lines = facts(result)
@@ -28,11 +31,11 @@ export function campaignHeader(result: CampaignResult, earlier: readonly Night[]
 <span class="mark" aria-hidden="true">${verdictMarks[verdict]}</span> <span class="word">${verdict}</span></p>
 <h1>${escapeHtml(headline(result))}</h1>
 <p class="changes">${escapeHtml(changes)}</p>
-${firstLookHtml(firstLook(result, findings))}<ul class="facts">${lines}</ul>
+${startingPointHtml(startingPoint(result, findings))}<ul class="facts">${lines}</ul>
 </header>`;
 }
 
-function firstLookHtml(first: FirstLook | null): string {
+function startingPointHtml(first: StartingPoint | null): string {
   if (first === null) return "";
   const { run, sentence, runDir } = first;
   const name = escapeHtml(run);

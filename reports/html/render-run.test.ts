@@ -1,6 +1,6 @@
 import t from "tap";
 import { formatRunMarkdown } from "../exports/run-markdown.ts";
-import { type Copies, copiesKey } from "../operations/request-copies.ts";
+import { type Attempts, attemptsKey } from "../operations/request-copies.ts";
 import { hostileRun, hostileText } from "../testing/hostile-run.ts";
 import { syntheticRun } from "../testing/synthetic-run.ts";
 import { viewModel } from "../view-model.ts";
@@ -72,7 +72,7 @@ t.test("the no-script page and the Markdown report show the page's finding", asy
   const { process, call } = culprit;
   const copy = { to: "n2", sent: call, back: call + 1e6, answer: "421 <b>", outcome: "refused" };
   const other = { ...copy, to: "n4", answer: "200", outcome: "done" };
-  const copies = new Map([[copiesKey(process, culprit.return ?? 0), [copy, other]]]) as Copies;
+  const copies = new Map([[attemptsKey(process, culprit.return ?? 0), [copy, other]]]) as Attempts;
   const view = viewModel({ ...files, copies });
   const [focus] = view.focuses;
   if (!focus?.rule || !focus.comparison) throw new Error("expected a rule and a comparison");

@@ -4,7 +4,7 @@ import { stripVTControlCharacters } from "node:util";
 import { hasCode } from "../errors.ts";
 import type { OperationTable } from "../operations/operation-table.ts";
 import type { RunResult } from "../result.ts";
-import type { Around, RunFiles } from "../run-files.ts";
+import type { RunFiles, TraceExcerpts } from "../run-files.ts";
 import { anomalyWindows } from "./anomaly-windows.ts";
 import { parseJsonLine, type TakeLine } from "./byte-lines.ts";
 import { eachLine } from "./file-lines.ts";
@@ -43,7 +43,7 @@ export async function readInside(
 }
 
 /** Reads the run-wide parts of each node's trace. Empty if the nodes left no traces. */
-export async function readTraces(folder: string): Promise<Around["traces"]> {
+export async function readTraces(folder: string): Promise<TraceExcerpts["traces"]> {
   return readEach(join(folder, "trace"), ".jsonl", (file) => scanned(file, new TraceScan([], 1)));
 }
 
@@ -69,7 +69,7 @@ async function scanned<T>(file: string, scan: LineScan<T>): Promise<T> {
 }
 
 /** The lines of each trace that the report uses. */
-export function linesOf(traces: Around["traces"]): RunFiles["trace"] {
+export function linesOf(traces: TraceExcerpts["traces"]): RunFiles["trace"] {
   return Object.fromEntries(Object.entries(traces).map(([node, { lines }]) => [node, lines]));
 }
 

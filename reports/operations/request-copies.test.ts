@@ -2,7 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Op } from "porcupine-ts";
 import t from "tap";
-import { copiesIn, copiesKey, readCopies } from "./request-copies.ts";
+import { attemptsIn, attemptsKey, readAttempts } from "./request-copies.ts";
 
 const lost = { to: "n1", sent: 0, back: 100, lost: "timeout" };
 const answered = { to: "n2", sent: 150, back: 200, status: 409, error: "ErrVersion" };
@@ -20,17 +20,17 @@ const expected = [
 ];
 
 t.test("attempts on the requested keys are listed with their targets and times", async (t) => {
-  const found = copiesIn(ops, new Set(["a"]));
-  t.same([...found.keys()], [copiesKey(4, 1200)], "others and older histories have none");
-  t.same(found.get(copiesKey(4, 1200)), expected);
+  const found = attemptsIn(ops, new Set(["a"]));
+  t.same([...found.keys()], [attemptsKey(4, 1200)], "others and older histories have none");
+  t.same(found.get(attemptsKey(4, 1200)), expected);
 });
 
 t.test("a file gives the same attempts, and a torn line is ignored", async (t) => {
   const file = join(t.testdir(), "history.jsonl");
   const lines = ['{"whitewater":1}', ...ops.map((op) => JSON.stringify(op)), '{"wire":[,"key":"a"'];
   await writeFile(file, lines.join("\n"));
-  t.same(await readCopies(file, new Set(["a"])), copiesIn(ops, new Set(["a"])));
-  t.equal((await readCopies(file, new Set())).size, 0);
+  t.same(await readAttempts(file, new Set(["a"])), attemptsIn(ops, new Set(["a"])));
+  t.equal((await readAttempts(file, new Set())).size, 0);
 });
 
 t.test("every lock request is listed with its arguments and what a read saw", async (t) => {
@@ -46,7 +46,7 @@ t.test("every lock request is listed with its arguments and what a read saw", as
   const sent = (...requests: readonly unknown[]) => {
     const call = { index: 0, time: 0, process: 4, type: "invoke", f: "acquire", key: "a" };
     const end = { ...call, index: 1, time: 9, type: "fail", wire: requests };
-    return copiesIn([call, end] as unknown as Op[], new Set(["a"])).get(copiesKey(4, 9));
+    return attemptsIn([call, end] as unknown as Op[], new Set(["a"])).get(attemptsKey(4, 9));
   };
   t.match(sent(...wire), [
     { outcome: "done", request: { f: "get", value: null, versionAfter: 0 } },

@@ -3,7 +3,7 @@ import { parseJsonLine } from "../nodes/byte-lines.ts";
 import { eachLine } from "../nodes/file-lines.ts";
 
 /** One attempt of a request: its target, its times and its response. */
-export type Copy = {
+export type RecordedAttempt = {
   readonly to: string;
   /** Nanoseconds since the run began. `back` is when the outcome was known. */
   readonly sent: number;
@@ -27,32 +27,32 @@ export type LockRequest = {
   readonly versionAfter: number | null;
 };
 
-export type LockCopy = Copy & { readonly request: LockRequest };
+export type LockCopy = RecordedAttempt & { readonly request: LockRequest };
 
-/** The attempts of retried operations and of lock operations, keyed by `copiesKey`. */
-export type Copies = ReadonlyMap<string, readonly Copy[]>;
+/** The attempts of retried operations and of lock operations, keyed by `attemptsKey`. */
+export type Attempts = ReadonlyMap<string, readonly RecordedAttempt[]>;
 
 const mark = '"wire":[';
 
 /** A node that redirects the client has not processed the request. */
-export function isElsewhere({ outcome, answer }: Copy): boolean {
+export function isRedirect({ outcome, answer }: RecordedAttempt): boolean {
   return outcome === "refused" && /not.?leader|wrong.?leader/i.test(answer);
 }
 
 /** The version that a put created according to its acknowledged attempt, or null if no attempt states it. */
-export function versionStated(copies: readonly Copy[]): number | null {
+export function versionStated(copies: readonly RecordedAttempt[]): number | null {
   return copies.find(({ outcome }) => outcome === "done")?.version ?? null;
 }
 
 /** Identifies an operation by its client and its return time. */
-export function copiesKey(process: number, returned: number): string {
+export function attemptsKey(process: number, returned: number): string {
   return `${process} ${returned}`;
 }
 
 /** Collects the attempts of the operations on these keys from an in-memory history. */
-export function copiesIn(ops: Iterable<Op>, keys: ReadonlySet<string>): Copies {
+export function attemptsIn(ops: Iterable<Op>, keys: ReadonlySet<string>): Attempts {
   const calls = new Map<Op["process"], number>();
-  const found = new Map<string, readonly Copy[]>();
+  const found = new Map<string, readonly RecordedAttempt[]>();
   for (const op of ops) {
     if (op.type === "invoke") calls.set(op.process, op.time);
     else note(found, op, calls.get(op.process), keys);
@@ -60,9 +60,9 @@ export function copiesIn(ops: Iterable<Op>, keys: ReadonlySet<string>): Copies {
   return found;
 }
 
-/** Like `copiesIn`, for a history file. Lines that are not operations are skipped. */
-export async function readCopies(file: string, keys: ReadonlySet<string>): Promise<Copies> {
-  const found = new Map<string, readonly Copy[]>();
+/** Like `attemptsIn`, for a history file. Lines that are not operations are skipped. */
+export async function readAttempts(file: string, keys: ReadonlySet<string>): Promise<Attempts> {
+  const found = new Map<string, readonly RecordedAttempt[]>();
   if (keys.size === 0) return found;
   /** Tracks only the clients with a call on those keys. Other lines are not parsed. */
   const calls = new Map<Op["process"], number>();
@@ -81,7 +81,7 @@ export async function readCopies(file: string, keys: ReadonlySet<string>): Promi
 }
 
 function note(
-  found: Map<string, readonly Copy[]>,
+  found: Map<string, readonly RecordedAttempt[]>,
   op: Op,
   call: number | undefined,
   keys: ReadonlySet<string>,
@@ -91,13 +91,13 @@ function note(
   if (op.key === undefined || !keys.has(op.key)) return;
   const copies = wire.flatMap((copy: unknown) => copyOf(copy, call) ?? []);
   if (copies.length > 1 || copies[0]?.request !== undefined)
-    found.set(copiesKey(op.process, op.time), copies);
+    found.set(attemptsKey(op.process, op.time), copies);
 }
 
 type Fields = Readonly<Record<string, unknown>>;
 
 /** Returns null if the history does not record the attempt's target and times. */
-function copyOf(value: unknown, call: number): Copy | null {
+function copyOf(value: unknown, call: number): RecordedAttempt | null {
   if (!isObject(value)) return null;
   const { to, sent, back } = value;
   if (typeof to !== "string" || typeof sent !== "number" || typeof back !== "number") return null;
@@ -109,7 +109,7 @@ function copyOf(value: unknown, call: number): Copy | null {
   return { ...copy, request, outcome: hasSeen ? "done" : copy.outcome };
 }
 
-type Answer = Pick<Copy, "answer" | "outcome" | "version">;
+type Answer = Pick<RecordedAttempt, "answer" | "outcome" | "version">;
 
 function answerOf({ status, error, lost, notSent, ...answer }: Fields): Answer {
   if (lost !== undefined) return { answer: `no response (${lost})`, outcome: "unknown" };

@@ -3,12 +3,12 @@ import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { symptomsOf } from "../campaign/files/digest.ts";
 import { folderStamp } from "../campaign/files/folder-stamp.ts";
-import { type RememberedNight, readNights } from "../campaign/files/nights.ts";
-import { type Now, nowFile } from "../campaign/files/now.ts";
+import { type RememberedCampaign, readCampaignLog } from "../campaign/files/nights.ts";
+import { type CampaignStatus, statusFile } from "../campaign/files/now.ts";
 import { readCampaign } from "../campaign/files/read-campaign.ts";
 import { readResultFile } from "../campaign/files/read-digest.ts";
-import { readNow } from "../campaign/files/read-now.ts";
-import { nightOf } from "../campaign/night.ts";
+import { readStatusFile } from "../campaign/files/read-now.ts";
+import { summaryOf } from "../campaign/night.ts";
 import type { ListedCampaign, ListedRun, Listing } from "../campaign/page-data.ts";
 import type { RunResult } from "../result.ts";
 import { isName, storeHref } from "./store-path.ts";
@@ -50,21 +50,21 @@ export class StoreScanner {
   async #look(
     names: readonly string[],
     found: Found[],
-    remember: () => Promise<RememberedNight | undefined> = async () => undefined,
+    remember: () => Promise<RememberedCampaign | undefined> = async () => undefined,
   ): Promise<void> {
     const folder = join(this.#store, ...names);
     const entries = await readdir(folder, { withFileTypes: true }).catch(() => []);
     const files = new Set(entries.flatMap((entry) => (entry.isFile() ? [entry.name] : [])));
-    if (["campaign.json", "result.json", nowFile].some((file) => files.has(file))) {
-      const now = files.has(nowFile) ? await readNow(folder) : null;
+    if (["campaign.json", "result.json", statusFile].some((file) => files.has(file))) {
+      const now = files.has(statusFile) ? await readStatusFile(folder) : null;
       found.push(await this.#read(names, now, remember));
       return;
     }
     if (names.length >= depthMax) return;
     // Loaded lazily, only if the scan finds something new.
-    let nights: ReturnType<typeof readNights> | undefined;
+    let nights: ReturnType<typeof readCampaignLog> | undefined;
     const remembered = (name: string) => async () => {
-      nights ??= readNights(folder);
+      nights ??= readCampaignLog(folder);
       return (await nights).get(name);
     };
     for (const entry of entries) {
@@ -76,8 +76,8 @@ export class StoreScanner {
 
   async #read(
     names: readonly string[],
-    now: Now | null,
-    remember: () => Promise<RememberedNight | undefined>,
+    now: CampaignStatus | null,
+    remember: () => Promise<RememberedCampaign | undefined>,
   ): Promise<Found> {
     const folder = join(this.#store, ...names);
     const stamp = folderStamp(folder);
@@ -107,7 +107,7 @@ type Found = {
 async function readFolder(names: readonly string[], folder: string): Promise<Found> {
   const campaign = await readCampaign(folder);
   if (campaign !== null) {
-    const { base: _, ...night } = nightOf(campaign, "");
+    const { base: _, ...night } = summaryOf(campaign, "");
     return { campaign: listCampaign(names, { name: campaign.name, night }) };
   }
   const result = await readResultFile(join(folder, "result.json"));
@@ -118,7 +118,7 @@ async function readFolder(names: readonly string[], folder: string): Promise<Fou
 
 function listCampaign(
   names: readonly string[],
-  { name, night }: Pick<RememberedNight, "name" | "night">,
+  { name, night }: Pick<RememberedCampaign, "name" | "night">,
 ): ListedCampaign {
   const distinct = (values: readonly string[]) => [...new Set(values)].sort();
   const cells = night.cells.map((cell) => cell.name);

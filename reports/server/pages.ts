@@ -1,7 +1,7 @@
 import { join } from "node:path";
-import { readCampaign, readEarlierNights } from "../campaign/files/read-campaign.ts";
+import { readCampaign, readEarlierCampaigns } from "../campaign/files/read-campaign.ts";
 import { readDigest, readResultFile } from "../campaign/files/read-digest.ts";
-import { readNow } from "../campaign/files/read-now.ts";
+import { readStatusFile } from "../campaign/files/read-now.ts";
 import type { ComparedRun, Listing } from "../campaign/page-data.ts";
 import { renderCampaignPage } from "../html/campaign-page.ts";
 import { type ManyPage, renderMany } from "../html/render-many.ts";
@@ -33,9 +33,9 @@ export async function renderLiveCampaign(
   return renderCampaignPage({
     result,
     // If the store itself is a campaign, its sibling folders are outside the store.
-    earlier: names.length === 0 ? [] : await readEarlierNights(folder, result),
+    earlier: names.length === 0 ? [] : await readEarlierCampaigns(folder, result),
     server: { news: `/news.json?${new URLSearchParams({ path: names.join("/") })}`, home: "/" },
-    now: await readNow(folder),
+    now: await readStatusFile(folder),
   });
 }
 

@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { readLedger } from "../campaign/files/ledger.ts";
-import { readNow } from "../campaign/files/read-now.ts";
+import { readRunLog } from "../campaign/files/ledger.ts";
+import { readStatusFile } from "../campaign/files/read-now.ts";
 import type { CampaignNews } from "../campaign/page-data.ts";
 import { writeReport } from "../store/run-folder.ts";
 import { answerJson, answerPage, answerText } from "./answer.ts";
@@ -176,7 +176,7 @@ async function campaignNews(
   const folder = names === null ? null : await resolveInStore(store, names);
   if (folder === null) return answerText(response, 404, notThere);
   const from = Number(query.get("from")) || 0;
-  const [runs, now] = await Promise.all([readLedger(folder), readNow(folder)]);
+  const [runs, now] = await Promise.all([readRunLog(folder), readStatusFile(folder)]);
   const news: CampaignNews = { runs: runs.slice(Math.max(0, from)), now };
   return answerJson(response, news);
 }

@@ -2,9 +2,9 @@ import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { CampaignResult } from "../campaign/campaign.ts";
-import type { Night } from "../campaign/night.ts";
+import type { CampaignSummary } from "../campaign/night.ts";
 import { renderCampaignPage } from "../html/campaign-page.ts";
-import { writeCampaignTwins } from "./write-exports.ts";
+import { writeCampaignExports } from "./write-exports.ts";
 import { writeWhole } from "./write-whole.ts";
 
 const reports = ["findings.yaml", "report.md", "junit.xml", "ctrf.json", "index.html"];
@@ -25,7 +25,7 @@ export type WriteCampaign = (result: CampaignResult, isLast: boolean) => Promise
  * runs, writing costs more than simulating a run, and the run log has every run anyway. Writes for parallel runs are
  * serialized.
  */
-export function campaignWriter(folder: string, earlier: readonly Night[]): WriteCampaign {
+export function campaignWriter(folder: string, earlier: readonly CampaignSummary[]): WriteCampaign {
   let dueMs = 0;
   let before = Promise.resolve();
   const write: WriteCampaign = async (result, isLast) => {
@@ -52,10 +52,10 @@ export function campaignWriter(folder: string, earlier: readonly Night[]): Write
 async function writeCampaign(
   folder: string,
   result: CampaignResult,
-  earlier: readonly Night[],
+  earlier: readonly CampaignSummary[],
 ): Promise<void> {
   await writeWhole(join(folder, "campaign.json"), `${JSON.stringify(result, null, 1)}\n`);
-  await writeCampaignTwins(folder, result, earlier);
+  await writeCampaignExports(folder, result, earlier);
   // The largest file goes last, so that a nearly full disk still gets the others.
   const page = await renderCampaignPage({ result, earlier, server: null, now: null });
   await writeWhole(join(folder, "index.html"), page.html);

@@ -2,7 +2,7 @@ import { existsSync, statSync } from "node:fs";
 import { mkdir, readdir, readFile, stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { messageOf } from "porcupine-ts";
-import { misfit } from "../campaign/files/parse-result.ts";
+import { schemaError } from "../campaign/files/parse-result.ts";
 import { isRecord } from "../campaign/files/shapes.ts";
 import { hasCode, ReportError } from "../errors.ts";
 import { anomalyKeys } from "../explanation/anomaly-sentence.ts";
@@ -13,12 +13,12 @@ import { renderReport } from "../html/render-run.ts";
 import { readLogs } from "../nodes/read-logs.ts";
 import { readInside, readReportedRoles } from "../nodes/read-recordings.ts";
 import { readTable } from "../operations/read-table.ts";
-import { readCopies } from "../operations/request-copies.ts";
+import { readAttempts } from "../operations/request-copies.ts";
 import type { RunResult } from "../result.ts";
 import type { RunFiles } from "../run-files.ts";
 import { factsOf, viewModel } from "../view-model.ts";
 import { runsFolder } from "./runs-folder.ts";
-import { writeRunTwins } from "./write-exports.ts";
+import { writeRunExports } from "./write-exports.ts";
 import { writeWhole } from "./write-whole.ts";
 
 // Writes and reads the folder of a run.
@@ -89,10 +89,10 @@ export async function writeResult(runDir: string, result: RunResult): Promise<vo
 export async function writeReport(runDir: string, result?: RunResult): Promise<string> {
   const page = join(runDir, "report.html");
   const stored = await readRun(runDir, result);
-  const files = { ...stored, result: retold(stored) };
+  const files = { ...stored, result: recomputeSummary(stored) };
   const view = viewModel(files);
   await writeWhole(page, await renderReport(files, view));
-  await writeRunTwins(runDir, files.result, view);
+  await writeRunExports(runDir, files.result, view);
   if (files.result !== stored.result) await writeResult(runDir, files.result);
   return page;
 }
@@ -107,7 +107,7 @@ export function writtenPage(runDir: string): string | null {
  * Returns the result with this version's summary and classes. Returns the same object if they are unchanged, or if the history
  * or traces are incomplete and would show less than when the run ended.
  */
-function retold(files: RunFiles): RunResult {
+function recomputeSummary(files: RunFiles): RunResult {
   const { result } = files;
   const isWhole =
     historyGap(files) === null && missingTraces(result.nodes, files.trace).length === 0;
@@ -134,7 +134,7 @@ export async function readRun(runDir: string, written?: RunResult): Promise<RunF
   const history = join(folder, "history.jsonl");
   await expectHistory(folder, history);
   const table = await readTable(history);
-  const copies = await readCopies(history, anomalyKeys(result.checks));
+  const copies = await readAttempts(history, anomalyKeys(result.checks));
   const inside = await readInside(folder, result, table);
   const hasTraces = Object.values(inside.trace).some((lines) => lines.length > 0);
   return {
@@ -171,7 +171,7 @@ export async function readResult(folder: string): Promise<RunResult> {
   if (!isRecord(result) || result["whitewater"] !== 1) {
     throw notARun(folder, 'its result.json is not a result of this version ("whitewater": 1)');
   }
-  const wrong = misfit(result);
+  const wrong = schemaError(result);
   if (wrong !== null) throw notARun(folder, `its ${wrong} (reports/result.schema.json)`);
   return result as unknown as RunResult;
 }

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import type { CampaignResult } from "../campaign/campaign.ts";
-import type { Night } from "../campaign/night.ts";
+import type { CampaignSummary } from "../campaign/night.ts";
 import { formatCampaignMarkdown } from "../exports/campaign-markdown.ts";
 import { formatCtrf } from "../exports/ctrf.ts";
 import { formatFindings } from "../exports/findings-yaml.ts";
@@ -12,7 +12,7 @@ import type { ViewModel } from "../view-model.ts";
 import { writeWhole } from "./write-whole.ts";
 
 /** Writes `report.md`, `junit.xml` and `ctrf.json` next to a run's page. */
-export async function writeRunTwins(
+export async function writeRunExports(
   folder: string,
   result: RunResult,
   view: ViewModel,
@@ -22,10 +22,10 @@ export async function writeRunTwins(
 }
 
 /** Writes `report.md`, `findings.yaml`, `junit.xml` and `ctrf.json` next to a campaign's index. */
-export async function writeCampaignTwins(
+export async function writeCampaignExports(
   folder: string,
   campaign: CampaignResult,
-  earlier: readonly Night[],
+  earlier: readonly CampaignSummary[],
 ): Promise<void> {
   await writeWhole(join(folder, "findings.yaml"), formatFindings(campaign, earlier));
   const markdown = formatCampaignMarkdown(campaign, undefined, earlier);

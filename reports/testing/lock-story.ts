@@ -1,10 +1,10 @@
 import type { Lookup } from "../explanation/finding.ts";
 import type { PairedOperation } from "../operations/operation.ts";
 import {
-  type Copies,
-  type Copy,
-  copiesKey,
+  type Attempts,
+  attemptsKey,
   type LockRequest,
+  type RecordedAttempt,
 } from "../operations/request-copies.ts";
 import { lookupIn } from "./lookup.ts";
 
@@ -12,12 +12,12 @@ import { lookupIn } from "./lookup.ts";
 export type LockStory = {
   readonly operations: readonly PairedOperation[];
   readonly lookup: Lookup;
-  readonly copies: Copies;
+  readonly copies: Attempts;
 };
 
-type Step = Pick<Copy, "answer" | "outcome"> & { readonly request: LockRequest };
+type Step = Pick<RecordedAttempt, "answer" | "outcome"> & { readonly request: LockRequest };
 /** An operation and its requests. */
-export type Told = readonly [
+export type LockStep = readonly [
   process: number,
   f: string,
   outcome: PairedOperation["outcome"],
@@ -44,7 +44,7 @@ export function put(value: string, version: number, end: "done" | "lost" | { is:
   return { ...refused, request: { ...request, versionAfter: end.is } };
 }
 
-export function lockStory(...entries: readonly Told[]): LockStory {
+export function lockStory(...entries: readonly LockStep[]): LockStory {
   const operations = entries.map(
     ([process, f, outcome], index): PairedOperation => ({
       index,
@@ -61,11 +61,11 @@ export function lockStory(...entries: readonly Told[]): LockStory {
     }),
   );
   const copies = entries.map(([process, , , ...steps], index) => {
-    const sent = steps.map((step, place): Copy => {
+    const sent = steps.map((step, place): RecordedAttempt => {
       const at = index * 1e9 + place * 1e8;
       return { to: "n1", sent: at, back: at + 5e7, ...step };
     });
-    return [copiesKey(process, index * 1e9 + 9e8), sent] as const;
+    return [attemptsKey(process, index * 1e9 + 9e8), sent] as const;
   });
   return { operations, lookup: lookupIn(operations), copies: new Map(copies) };
 }

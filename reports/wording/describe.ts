@@ -1,6 +1,6 @@
 import type { MicroOperation } from "porcupine-ts";
 import type { PairedOperation } from "../operations/operation.ts";
-import type { Copy } from "../operations/request-copies.ts";
+import type { RecordedAttempt } from "../operations/request-copies.ts";
 
 const valueCharactersMax = 60;
 const reads = new Set(["get", "read"]);
@@ -184,7 +184,7 @@ export function asSentence(clause: string): string {
 }
 
 /** `sent 3 times`. Empty for a request that was sent once, and for locks, whose requests differ. */
-export function formatResent(copies: readonly Copy[]): string {
+export function formatResent(copies: readonly RecordedAttempt[]): string {
   const isOneRequest = copies[0]?.request === undefined;
   return copies.length > 1 && isOneRequest ? `sent ${copies.length} times` : "";
 }

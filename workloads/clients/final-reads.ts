@@ -1,4 +1,4 @@
-import { isServed, onlyLooks } from "porcupine-ts";
+import { isReadOnly, isServed } from "porcupine-ts";
 import type { Invocation } from "../../cluster/interfaces/subject.ts";
 import { type ClosedLoopOptions, type Phase, runClosedLoop } from "./closed-loop.ts";
 
@@ -57,7 +57,7 @@ export function runFinalReads(options: FinalReadsOptions): Phase {
         }
         failures = 0;
         servedNs = clock.now();
-        if (completion.type === "ok" && !onlyLooks(read) && servedNs < drainEndNs)
+        if (completion.type === "ok" && !isReadOnly(read) && servedNs < drainEndNs)
           waiting.push(read);
       },
       onEnd: () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { onlyLooks } from "porcupine-ts";
+import { isReadOnly } from "porcupine-ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Completion, Invocation } from "../../cluster/interfaces/subject.ts";
 import { type ModelName, models } from "../models.ts";
@@ -103,6 +103,6 @@ export function createGenerator(
 
 /** The default generator: every write uses a new value. */
 function createUniqueValues({ uniqueValue }: Draws): ModelGenerator {
-  const isRead = (f: string): boolean => onlyLooks({ f }) || f === "dequeue";
+  const isRead = (f: string): boolean => isReadOnly({ f }) || f === "dequeue";
   return { build: ({ f }, key) => (isRead(f) ? { f, key } : { f, key, value: uniqueValue() }) };
 }

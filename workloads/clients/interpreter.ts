@@ -1,4 +1,4 @@
-import { isServed, onlyLooks } from "porcupine-ts";
+import { isReadOnly, isServed } from "porcupine-ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import { loadLimitMs, type Workload } from "../workload.ts";
 import { type ClosedLoopOptions, type Phase, runClosedLoop } from "./closed-loop.ts";
@@ -60,7 +60,7 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
   let hasWrites = false;
   let servedNs = Number.NEGATIVE_INFINITY;
   const observe: typeof generator.observe = (caller, invocation, completion) => {
-    const isWrite = !onlyLooks(invocation);
+    const isWrite = !isReadOnly(invocation);
     hasWrites ||= isWrite;
     if (isWrite === hasWrites && isServed(completion)) servedNs = clock.now();
     generator.observe(caller, invocation, completion);
@@ -112,7 +112,7 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
     stop: () => phase?.stop(),
     runUntilWritten: (onWritten, onEnd) =>
       resume((invocation, { type }) => {
-        const isWritten = type === "ok" && !onlyLooks(invocation);
+        const isWritten = type === "ok" && !isReadOnly(invocation);
         if (isWritten) onWritten();
         return isWritten;
       }, onEnd),

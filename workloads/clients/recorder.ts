@@ -1,6 +1,6 @@
 import type { Op, OpType } from "porcupine-ts";
 import type { Clock } from "../../cluster/interfaces/node-env.ts";
-import type { Completion, WireCopy } from "../../cluster/interfaces/subject.ts";
+import type { Attempt, Completion } from "../../cluster/interfaces/subject.ts";
 
 /**
  * A line of the history. All lines have the same fields in the same order, which speeds up code that reads millions of them.
@@ -19,7 +19,7 @@ export type JournalLine = {
   readonly node: string | undefined;
   /** When an open loop wanted the operation to start, nanoseconds since the run's origin. */
   readonly intended: number | undefined;
-  readonly wire: readonly WireCopy[] | undefined;
+  readonly wire: readonly Attempt[] | undefined;
   readonly events: readonly unknown[] | undefined;
 };
 

@@ -1,6 +1,6 @@
 import { formatCount } from "../../cluster/interfaces/format-count.ts";
 import { operationsMax } from "../workload.ts";
-import { type Finding, type Path, unexpected } from "../yaml/finding.ts";
+import { type Diagnostic, type Path, unexpected } from "../yaml/finding.ts";
 import { withDefaults } from "../yaml/schema.ts";
 import { durationIn, durationRangeIn, formatDuration, rateIn } from "../yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
@@ -32,7 +32,7 @@ export function* checkLoadLimits(
   written: unknown,
   { subjects, systemFiles }: Registries,
   isSimulated: boolean,
-): Generator<Finding> {
+): Generator<Diagnostic> {
   const load = withDefaults<Mapping>(mappingIn(written), loadKeys);
   const { subject, duration, rate, clients, after } = load;
   const { settle } = mappingIn(after);
@@ -74,7 +74,7 @@ export function* checkLoadLimits(
 export function* checkScheduleLimits(
   written: Mapping,
   durationMs: number = defaultDurationMs,
-): Generator<Finding> {
+): Generator<Diagnostic> {
   yield* checkLengths({ every: written["every"] }, []);
   yield* checkEvery(written["every"], 0, ["every"], durationMs);
   for (const list of ["faults", "script"]) {
@@ -91,7 +91,7 @@ function* checkEvery(
   lengthMs: number,
   path: Path,
   durationMs: number,
-): Generator<Finding> {
+): Generator<Diagnostic> {
   const everyMs = meanMs(every);
   if (everyMs === undefined || durationMs > dayMs) return;
   const shortestMs = Math.ceil(durationMs / instancesMax);
@@ -101,7 +101,7 @@ function* checkEvery(
   yield unexpected(path, expected, every);
 }
 
-function* checkLengths(entry: Mapping, path: Path): Generator<Finding> {
+function* checkLengths(entry: Mapping, path: Path): Generator<Diagnostic> {
   for (const [key, value] of Object.entries(entry)) {
     if ((durationRangeIn(value)?.to ?? 0) <= durationHoursMax * 3_600_000) continue;
     yield unexpected([...path, key], `at most ${durationHoursMax}h`, value);

@@ -2,7 +2,7 @@ import type { Observation } from "../../nemesis/fault.ts";
 import { namesLeader } from "../../nemesis/plan/sequence.ts";
 import { nodeParameters, roles } from "../../nemesis/targets/roles.ts";
 import { leaderNames, selectors } from "../../nemesis/targets/select-nodes.ts";
-import { type Finding, type Path, unexpected } from "../yaml/finding.ts";
+import { type Diagnostic, type Path, unexpected } from "../yaml/finding.ts";
 import { durationIn, durationRangeIn, parseDurationRange } from "../yaml/units.ts";
 import { isMapping, listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
 import { checkScheduleLimits } from "./check-limits.ts";
@@ -12,7 +12,7 @@ import type { NemesisContext } from "./nemesis-context.ts";
 import { lastingKey } from "./nemesis-schema.ts";
 
 /** Checks the nemesis rules that a schema cannot express. Takes the unvalidated value, as `checkWorkload` does. */
-export function* checkNemesis(written: unknown, context: NemesisContext): Generator<Finding> {
+export function* checkNemesis(written: unknown, context: NemesisContext): Generator<Diagnostic> {
   if (!isMapping(written)) return;
   const { faults, script, quiet } = written;
   if ((faults === undefined) === (script === undefined)) {
@@ -53,14 +53,14 @@ export function* checkNemesis(written: unknown, context: NemesisContext): Genera
   }
 }
 
-function* checkSequential(written: Mapping): Generator<Finding> {
+function* checkSequential(written: Mapping): Generator<Diagnostic> {
   const isSequential = written["sequential"] === true;
   for (const key of isSequential ? ["overlap", "swarm", "script"] : []) {
     if ((written[key] ?? false) === false) continue;
     yield { path: [key], message: `${key}: cannot be combined with sequential`, at: "key" };
   }
   for (const [at, fault] of listIn(written["faults"]).map(mappingIn).entries()) {
-    const wrong = (key: string, message: string): Finding => ({
+    const wrong = (key: string, message: string): Diagnostic => ({
       path: ["faults", at, key],
       message: `${key}: ${message}`,
       at: "key",
@@ -84,7 +84,7 @@ function* checkFault(
   path: Path,
   { nodes, orders = [], steps }: NemesisContext,
   others: readonly string[] = [],
-): Generator<Finding> {
+): Generator<Diagnostic> {
   for (const [key, value] of Object.entries(fault)) {
     if (typeof value !== "string" || !value.includes("..")) continue;
     const { from, to } = parseDurationRange(value);
@@ -129,7 +129,7 @@ function* checkNodes(
   path: Path,
   names: readonly string[],
   known: readonly string[],
-): Generator<Finding> {
+): Generator<Diagnostic> {
   for (const [at, entry] of listIn(value).entries()) {
     yield* checkNodes(entry, [...path, at], names, Array.isArray(entry) ? names : known);
   }

@@ -1,6 +1,6 @@
 import type { Mark } from "../../nemesis/effect.ts";
 import type { Fault } from "../../nemesis/fault.ts";
-import { type Finding, unexpected } from "../yaml/finding.ts";
+import { type Diagnostic, unexpected } from "../yaml/finding.ts";
 import { type KeySchemas, mapping, oneOf, type Schema, whenTagIs } from "../yaml/schema.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
 import { formatDuration, parseExactMs } from "../yaml/units.ts";
@@ -17,7 +17,7 @@ export type ScriptContext = NemesisContext & { readonly nodes: readonly string[]
 export function* checkScript(
   script: readonly unknown[],
   { faults, nodes, durationMs }: ScriptContext,
-): Generator<Finding> {
+): Generator<Diagnostic> {
   const steps = script.filter(isMapping);
   const kinds = new Set(steps.map(({ fault }) => fault));
   const used = [...faults.values()].filter(({ name }) => kinds.has(name));
@@ -32,7 +32,7 @@ export function* checkScript(
 }
 
 /** Every fault needs a unique id, which a later step uses to heal it. */
-function* checkIds(script: readonly unknown[]): Generator<Finding> {
+function* checkIds(script: readonly unknown[]): Generator<Diagnostic> {
   const begun = new Map<string, Mapping>();
   const entries = [...script.entries()].flatMap(([at, step]) =>
     isMapping(step) && typeof step["id"] === "string" ? [{ at, step, id: step["id"] }] : [],

@@ -1,11 +1,11 @@
-import { didYouMean, type Finding, unexpected } from "../yaml/finding.ts";
+import { type Diagnostic, didYouMean, unexpected } from "../yaml/finding.ts";
 import type { Mapping } from "../yaml/yaml-source.ts";
 
 /** These roles exist only after a leader change. */
 const lateRoles: readonly string[] = ["old-leader", "new-leader"];
 
 /** Checks the rules for a step-by-step script that a schema cannot express. Takes the unvalidated steps. */
-export function* checkSteps(steps: readonly Mapping[]): Generator<Finding> {
+export function* checkSteps(steps: readonly Mapping[]): Generator<Diagnostic> {
   const begun = new Set<string>();
   let hasNewLeader = false;
   for (const [at, step] of steps.entries()) {

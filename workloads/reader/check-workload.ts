@@ -1,7 +1,7 @@
 import type { NodeOptions } from "../../cluster/interfaces/program.ts";
 import { lengthMax, lengthOf } from "../transaction-length.ts";
 import { finalFunctionOf } from "../workload-model.ts";
-import { type Finding, unexpected } from "../yaml/finding.ts";
+import { type Diagnostic, unexpected } from "../yaml/finding.ts";
 import { withDefaults } from "../yaml/schema.ts";
 import { durationIn, rateIn } from "../yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
@@ -14,7 +14,7 @@ import { loadKeys, writtenOption } from "./workload-schema.ts";
  * Takes the file's value whether or not it is well-formed, so that all mistakes are reported at once. Values that do not match
  * the schema are skipped here.
  */
-export function* checkWorkload(written: unknown, registries: Registries): Generator<Finding> {
+export function* checkWorkload(written: unknown, registries: Registries): Generator<Diagnostic> {
   const load = withDefaults<Mapping>(mappingIn(written), loadKeys);
   const { subject: name, duration, timeout, clients, clientsMax } = load;
   const subject = registries.subjects.get(name as string);
@@ -34,7 +34,7 @@ export function* checkWorkload(written: unknown, registries: Registries): Genera
 }
 
 /** A check cannot require a higher rate than the clients send. */
-function* checkRate({ rate, check }: Mapping): Generator<Finding> {
+function* checkRate({ rate, check }: Mapping): Generator<Diagnostic> {
   for (const [at, { rateAtLeast }] of listIn(check).map(mappingIn).entries()) {
     if ((rateIn(rateAtLeast) ?? 0) <= (rateIn(rate) ?? Number.POSITIVE_INFINITY)) continue;
     const expected = `at most the workload's rate (${rate})`;
@@ -47,7 +47,7 @@ function* checkModel(
   written: Mapping,
   subject: RegisteredSubject | undefined,
   { models }: Registries,
-): Generator<Finding> {
+): Generator<Diagnostic> {
   const checks = listIn(written["check"]).map(mappingIn);
   const at = checks.findIndex(({ model }) => typeof model === "string");
   const isOwn = typeof written["model"] === "string";
@@ -80,7 +80,7 @@ function* checkModel(
 }
 
 /** The `service` checker checks only its limits, and none of them has a default. */
-function* checkService({ check }: Mapping, { checkers }: Registries): Generator<Finding> {
+function* checkService({ check }: Mapping, { checkers }: Registries): Generator<Diagnostic> {
   const bounds = Object.keys(checkers.get("service")?.options ?? {}).map(writtenOption);
   for (const [at, written] of listIn(check).map(mappingIn).entries()) {
     if (written["checker"] !== "service" || bounds.some((bound) => bound in written)) continue;
@@ -92,7 +92,7 @@ function* checkService({ check }: Mapping, { checkers }: Registries): Generator<
 function* checkSubject(
   { options: given, nodes }: Mapping,
   { name, nodeCounts, options: schemas, findOptionProblem }: RegisteredSubject,
-): Generator<Finding> {
+): Generator<Diagnostic> {
   const options = withDefaults(mappingIn(given) as NodeOptions, schemas);
   const isWellFormed = Object.entries(options).every(
     ([name, value]) => typeof value === typeof schemas[name]?.default,
@@ -113,7 +113,7 @@ function* checkTransactions(
   { operations, check, model }: Mapping,
   { checkers }: Registries,
   keysMax: number = lengthMax,
-): Generator<Finding> {
+): Generator<Diagnostic> {
   const written = listIn(operations).map(mappingIn);
   for (const [at, operation] of written.entries()) yield* checkOperation(operation, at, keysMax);
   const hasTransactions = written.some(({ f }) => f === "txn");
@@ -133,7 +133,7 @@ function* checkTransactions(
   }
 }
 
-function* checkOperation(operation: Mapping, at: number, keysMax: number): Generator<Finding> {
+function* checkOperation(operation: Mapping, at: number, keysMax: number): Generator<Diagnostic> {
   const { f, length } = operation;
   if (f !== "txn") {
     for (const key of ["length", "keys", "shape"].filter((name) => name in operation)) {

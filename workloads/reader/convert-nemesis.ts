@@ -16,18 +16,18 @@ import { lastingKey } from "./nemesis-schema.ts";
 import type { Registries } from "./registries.ts";
 
 /** A `nemesis:` mapping, or a schedule's file, after the schema accepted it. */
-export type WrittenNemesis = Partial<Pick<NemesisSpec, "overlap" | "sequential" | "swarm">> & {
+export type NemesisConfig = Partial<Pick<NemesisSpec, "overlap" | "sequential" | "swarm">> & {
   readonly faultLimits?: NemesisSpec["atlas"];
   readonly quiet?: { readonly first?: string; readonly last?: string };
   readonly faults?: readonly WrittenFault[];
-  readonly script?: readonly WrittenMoment<ScriptStep>[] | readonly WrittenStep[];
+  readonly script?: readonly WrittenMoment<ScriptStep>[] | readonly StepConfig[];
   readonly every?: string;
   readonly end?: string;
 };
 type WrittenMoment<Step> = Step extends ScriptStep
   ? Omit<Step, "atMs"> & { readonly at: string }
   : never;
-export type WrittenStep = Observation & {
+export type StepConfig = Observation & {
   readonly until?: "new leader";
   readonly after?: string;
   readonly fault?: string;
@@ -36,7 +36,7 @@ export type WrittenStep = Observation & {
 };
 type WrittenFault = { readonly fault: string } & Observation;
 
-export function parseNemesis(written: WrittenNemesis): NemesisSpec {
+export function parseNemesis(written: NemesisConfig): NemesisSpec {
   const { quiet = {}, overlap = false, faultLimits, swarm, faults = [], script, every } = written;
   return {
     quiet: {
@@ -58,7 +58,7 @@ export function parseNemesis(written: WrittenNemesis): NemesisSpec {
 }
 
 function isByMoments(
-  script: NonNullable<WrittenNemesis["script"]>,
+  script: NonNullable<NemesisConfig["script"]>,
 ): script is readonly WrittenMoment<ScriptStep>[] {
   return script.every((step) => "at" in step);
 }
@@ -67,7 +67,7 @@ function parseMoment({ at, ...step }: WrittenMoment<ScriptStep>): ScriptStep {
   return { atMs: parseExactMs(at), ...step };
 }
 
-function parseStep({ until, after = "0s", fault, heal, id, ...written }: WrittenStep): Step {
+function parseStep({ until, after = "0s", fault, heal, id, ...written }: StepConfig): Step {
   const parameters = parseParameter(written) as Observation;
   return {
     ...(until && { until }),

@@ -10,7 +10,7 @@ import type { Registries } from "./registries.ts";
 import { afterKeys, loadKeys, operationKeys, storeKeys, writtenOption } from "./workload-schema.ts";
 
 /** A workload file's value after the schema accepted it. */
-export type WrittenWorkload = Pick<Workload, "name" | "subject"> &
+export type WorkloadConfig = Pick<Workload, "name" | "subject"> &
   Partial<Pick<Workload, "summary" | "nodes" | "options" | "model">> &
   Partial<WrittenLoad> & {
     readonly keys?: Partial<Workload["keys"]>;
@@ -31,7 +31,7 @@ type WrittenAfter = { readonly settle: string; readonly readEveryKey?: boolean }
 
 /** Turns units into numbers and fills in the defaults. */
 export function parseWorkload(
-  written: WrittenWorkload,
+  written: WorkloadConfig,
   nemesis: NemesisSpec,
   { subjects, checkers }: Registries,
 ): Workload {

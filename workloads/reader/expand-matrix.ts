@@ -1,5 +1,5 @@
 import type { Workload } from "../workload.ts";
-import type { WrittenImage } from "./image.ts";
+import type { ImageConfig } from "./image.ts";
 import type { RawKeep } from "./keep.ts";
 import type { Overrides } from "./load-workload.ts";
 
@@ -12,7 +12,7 @@ export type RawCampaign = {
   readonly systems?: readonly string[];
   readonly schedules?: readonly string[];
   readonly bugs?: readonly string[];
-  readonly images?: readonly WrittenImage[];
+  readonly images?: readonly ImageConfig[];
   readonly seeds: string | readonly number[] | { readonly count: number };
   readonly maxVacuous?: string;
   readonly duration?: string;

@@ -1,4 +1,4 @@
-import type { Finding } from "../yaml/finding.ts";
+import type { Diagnostic } from "../yaml/finding.ts";
 import { WorkloadError } from "../yaml/workload-error.ts";
 import { isMapping, mappingIn, type YamlSource } from "../yaml/yaml-source.ts";
 
@@ -52,7 +52,7 @@ export function fileKindOf({ value, locate }: YamlSource): FileKind {
 }
 
 /** If a file is certainly not of the `expected` kind, reports its real kind and the command that takes it. */
-export function findOtherKind(value: unknown, expected: FileKind): Finding[] {
+export function findOtherKind(value: unknown, expected: FileKind): Diagnostic[] {
   if (isCompose(value)) return [{ path: [], message: aboutCompose }];
   const kind = kindByKeys(value);
   if (kind === undefined || kind === expected) return [];

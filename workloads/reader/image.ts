@@ -3,7 +3,7 @@ import type { ImageSource } from "../../cluster/interfaces/container.ts";
 import { key, mapping, type Schema, sentence as text } from "../yaml/schema.ts";
 
 /** An image as the user writes it: a name, a folder with a Dockerfile, or Debian packages. */
-export type WrittenImage =
+export type ImageConfig =
   | string
   | { readonly build: string }
   | { readonly packages: readonly string[] };
@@ -40,13 +40,13 @@ export const imageSchema: Schema = {
 };
 
 /** A name that is unique to the image, such as `store:2.4`, `build ./store` or `packages etcd-server etcd-client`. */
-export function imageName(image: WrittenImage): string {
+export function imageName(image: ImageConfig): string {
   if (typeof image === "string") return image;
   return "build" in image ? `build ${image.build}` : `packages ${image.packages.join(" ")}`;
 }
 
 /** `folder` is the folder of the file that names the image. */
-export function imageSource(image: WrittenImage, folder: string): ImageSource {
+export function imageSource(image: ImageConfig, folder: string): ImageSource {
   if (typeof image === "string") return { name: image };
   return "build" in image ? { build: resolve(folder, image.build) } : image;
 }

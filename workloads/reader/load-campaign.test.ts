@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import t from "tap";
-import { readBeside } from "../../cluster/cli/terminal/read-beside.ts";
+import { readSibling } from "../../cluster/cli/terminal/read-beside.ts";
 import { loadRegistries } from "../../cluster/registry/registry.ts";
 import { type Campaign, loadCampaign } from "./load-campaign.ts";
 
@@ -114,7 +114,7 @@ t.test("files next to a campaign take precedence over built-in files", async (t)
   });
   const loadBeside = async (text: string): Promise<Campaign> => {
     const named = { file: join(folder, "c.yaml"), text };
-    return loadCampaign({ ...named, ...(await readBeside(named, { registries, workloads })) });
+    return loadCampaign({ ...named, ...(await readSibling(named, { registries, workloads })) });
   };
   const { runs } = await loadBeside(`name: c
 workloads: [one, two, more/mine.yaml]

@@ -1,5 +1,5 @@
 import { dirname, join, resolve } from "node:path";
-import { didYouMean, expectedGot, type Finding, unexpected } from "../yaml/finding.ts";
+import { type Diagnostic, didYouMean, expectedGot, unexpected } from "../yaml/finding.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
 import { parseDurationMs } from "../yaml/units.ts";
 import { type OnWarning, type Problem, throwIfAny, WorkloadError } from "../yaml/workload-error.ts";
@@ -114,8 +114,8 @@ export function loadCampaign(
 function unknownFiles(
   raw: RawCampaign,
   { workloads, registries, scheduleFiles = new Map(), systems = new Map() }: CampaignContext,
-): Finding[] {
-  const unknown = (key: "workloads" | "schedules", known: readonly string[]): Finding[] =>
+): Diagnostic[] {
+  const unknown = (key: "workloads" | "schedules", known: readonly string[]): Diagnostic[] =>
     (raw[key] ?? []).flatMap((name, at) => {
       if (known.includes(name)) return [];
       const expected = expectedGot(`one of ${known.join(", ")}`, name);

@@ -1,10 +1,10 @@
 import type { NemesisSpec } from "../../nemesis/plan/nemesis-spec.ts";
 import { resolveAliases } from "../yaml/aliases.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
-import { type OnWarning, tellWarnings, throwIfAny } from "../yaml/workload-error.ts";
+import { type OnWarning, printWarnings, throwIfAny } from "../yaml/workload-error.ts";
 import { parseYamlSource, type YamlSource } from "../yaml/yaml-source.ts";
 import { checkNemesis } from "./check-nemesis.ts";
-import { parseNemesis, type WrittenNemesis } from "./convert-nemesis.ts";
+import { type NemesisConfig, parseNemesis } from "./convert-nemesis.ts";
 import { findOtherKind } from "./file-kind.ts";
 import { nemesisContext } from "./nemesis-context.ts";
 import { nemesisSchema } from "./nemesis-schema.ts";
@@ -35,7 +35,7 @@ export function loadSchedule(
   const { value, problems, locate } = readSchedule(named, registries);
   const context = nemesisContext({ nodes: nodesMax }, registries);
   throwIfAny([...problems, ...[...checkNemesis(value, context)].map(locate)]);
-  const spec = parseNemesis(value as WrittenNemesis);
-  tellWarnings([...warnNemesis(spec, context)].map(locate), onWarning);
+  const spec = parseNemesis(value as NemesisConfig);
+  printWarnings([...warnNemesis(spec, context)].map(locate), onWarning);
   return spec;
 }

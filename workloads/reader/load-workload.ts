@@ -1,15 +1,15 @@
 import { dirname, resolve } from "node:path";
 import type { Workload } from "../workload.ts";
 import { resolveAliases } from "../yaml/aliases.ts";
-import type { Finding } from "../yaml/finding.ts";
+import type { Diagnostic } from "../yaml/finding.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
-import { type OnWarning, tellWarnings, throwIfAny } from "../yaml/workload-error.ts";
+import { type OnWarning, printWarnings, throwIfAny } from "../yaml/workload-error.ts";
 import { mappingIn, parseYamlSource, type YamlSource } from "../yaml/yaml-source.ts";
 import { checkLoadLimits } from "./check-limits.ts";
 import { checkNemesis } from "./check-nemesis.ts";
 import { checkWorkload } from "./check-workload.ts";
-import { parseNemesis, type WrittenNemesis } from "./convert-nemesis.ts";
-import { parseWorkload, type WrittenWorkload } from "./convert-workload.ts";
+import { type NemesisConfig, parseNemesis } from "./convert-nemesis.ts";
+import { parseWorkload, type WorkloadConfig } from "./convert-workload.ts";
 import { findOtherKind } from "./file-kind.ts";
 import { readSchedule } from "./load-schedule.ts";
 import { nemesisContext } from "./nemesis-context.ts";
@@ -65,9 +65,9 @@ export function loadWorkload(options: LoadOptions): Workload {
     ...nemesis.problems,
     ...[...checkNemesis(nemesis.value, context)].map(nemesis.locate),
   ]);
-  const spec = parseNemesis((nemesis.value ?? {}) as WrittenNemesis);
-  tellWarnings([...warnNemesis(spec, context)].map(nemesis.locate), onWarning);
-  return parseWorkload(source.value as WrittenWorkload, spec, registries);
+  const spec = parseNemesis((nemesis.value ?? {}) as NemesisConfig);
+  printWarnings([...warnNemesis(spec, context)].map(nemesis.locate), onWarning);
+  return parseWorkload(source.value as WorkloadConfig, spec, registries);
 }
 
 /** The subject of the system file that a workload names. The path is relative to the workload's file. */
@@ -82,7 +82,8 @@ function nemesisOf({ value, locate }: YamlSource, registries: Registries): YamlS
   const { nemesis } = mappingIn(value);
   const text = typeof nemesis === "string" ? registries.schedules.get(nemesis) : undefined;
   if (typeof nemesis !== "string" || text === undefined) {
-    const inside = (finding: Finding) => locate({ ...finding, path: ["nemesis", ...finding.path] });
+    const inside = (finding: Diagnostic) =>
+      locate({ ...finding, path: ["nemesis", ...finding.path] });
     return withCrashesWrittenOut({ value: nemesis, problems: [], locate: inside });
   }
   const file = /[./]/.test(nemesis) ? nemesis : `nemesis/schedules/${nemesis}.yaml`;

@@ -1,5 +1,5 @@
 import type { Checker, Model } from "porcupine-ts";
-import type { Shipped, Subject } from "../../cluster/interfaces/subject.ts";
+import type { Subject, ThirdPartySystem } from "../../cluster/interfaces/subject.ts";
 import type { Fault } from "../../nemesis/fault.ts";
 
 /** What a workload file needs to know of a subject. */
@@ -14,7 +14,7 @@ export type RegisteredSubject = Pick<
   | "protocol"
   | "transactionKeysMax"
 > &
-  Partial<Pick<Shipped, "schedules" | "writtenOrders" | "timeouts">>;
+  Partial<Pick<ThirdPartySystem, "schedules" | "writtenOrders" | "timeouts">>;
 
 /** Everything that a workload file can refer to, by name. */
 export type Registries = {

@@ -1,10 +1,10 @@
-import type { Finding } from "../yaml/finding.ts";
+import type { Diagnostic } from "../yaml/finding.ts";
 
 /** The third-party systems that `whitewater init system --from` has a template for. */
 const templates = /got "(etcd|redis|postgres|zookeeper|nats|mariadb|rabbitmq)[^"]*"/i;
 
 /** Extends the schema error for a subject such as `etcd`, which is not built in and needs a system file. */
-export function suggestTemplate(finding: Finding): Finding {
+export function suggestTemplate(finding: Diagnostic): Diagnostic {
   const [key] = finding.path;
   const name = templates.exec(finding.message)?.[1]?.toLowerCase();
   if (name === undefined || (key !== "subject" && key !== "subjects")) return finding;

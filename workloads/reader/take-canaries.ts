@@ -1,4 +1,4 @@
-import { type Finding, unexpected } from "../yaml/finding.ts";
+import { type Diagnostic, unexpected } from "../yaml/finding.ts";
 import { type CampaignRun, type RawCampaign, seedsOf } from "./expand-matrix.ts";
 import { imageName } from "./image.ts";
 
@@ -25,7 +25,7 @@ export function takeCanaries(
 ): {
   readonly tested: readonly Combination[];
   readonly canaries: readonly Canary[];
-  readonly problems: readonly Finding[];
+  readonly problems: readonly Diagnostic[];
 } {
   const names = Object.keys(raw.expect ?? {});
   const expected = (combination: Combination): string[] =>
@@ -55,7 +55,7 @@ function isEntry(
   return entries.includes(name) || bug === name.toUpperCase();
 }
 
-function notThere(name: string, raw: RawCampaign): Finding {
+function notThere(name: string, raw: RawCampaign): Diagnostic {
   const { workloads, subjects = [], systems = [], schedules = [], bugs = [] } = raw;
   const images = (raw.images ?? []).map(imageName);
   const known = [...workloads, ...subjects, ...systems, ...schedules, ...bugs, ...images];

@@ -1,7 +1,7 @@
 import type { FaultSpec, NemesisSpec, ScriptStep } from "../../nemesis/plan/nemesis-spec.ts";
 import type { PlannedFault } from "../../nemesis/plan/planned-fault.ts";
 import { replaySchedule } from "../../nemesis/plan/replay-schedule.ts";
-import { didYouMean, type Finding, type Path } from "../yaml/finding.ts";
+import { type Diagnostic, didYouMean, type Path } from "../yaml/finding.ts";
 import { formatDuration, formatDurationRange } from "../yaml/units.ts";
 import type { NemesisContext } from "./nemesis-context.ts";
 import { lastingKey } from "./nemesis-schema.ts";
@@ -10,7 +10,7 @@ import { lastingKey } from "./nemesis-schema.ts";
  * Warns about nemesis settings that are valid but probably unintended, and names the consequence of each. They are not errors,
  * because a schedule that was once accepted must keep working.
  */
-export function* warnNemesis(nemesis: NemesisSpec, context: NemesisContext): Generator<Finding> {
+export function* warnNemesis(nemesis: NemesisSpec, context: NemesisContext): Generator<Diagnostic> {
   const { faults, script, quiet, overlap } = nemesis;
   if (script !== undefined) {
     if (quiet.firstMs + quiet.lastMs > 0) {
@@ -36,7 +36,7 @@ function busyShare({ everyMs, forMs }: FaultSpec): number {
   return everyMs === undefined ? 0 : forMs.from / everyMs.to;
 }
 
-function warnEndless({ fault, everyMs, forMs }: FaultSpec, at: number): Finding {
+function warnEndless({ fault, everyMs, forMs }: FaultSpec, at: number): Diagnostic {
   const every = everyMs === undefined ? "" : formatDurationRange(everyMs);
   const lasting = `${lastingKey(fault)} (${formatDurationRange(forMs)})`;
   const message = `every: expected more than ${lasting}, got ${every}. ${noRecovery}`;
@@ -50,7 +50,7 @@ const counted: ReadonlySet<string> = new Set(["slow-links", "lossy-links", "rese
 function* warnScript(
   script: readonly ScriptStep[],
   { faults, nodes = [], durationMs = Number.POSITIVE_INFINITY }: NemesisContext,
-): Generator<Finding> {
+): Generator<Diagnostic> {
   const planned = replaySchedule(script, durationMs);
   const pathOf = ({ id }: PlannedFault, key: string): Path => {
     const at = script.findIndex((step) => step.action === "inject" && step.id === id);

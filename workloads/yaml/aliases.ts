@@ -1,4 +1,4 @@
-import type { Finding, Path } from "./finding.ts";
+import type { Diagnostic, Path } from "./finding.ts";
 import type { KeySchemas, Schema } from "./schema.ts";
 import { isMapping, listIn, mappingIn, type YamlSource } from "./yaml-source.ts";
 
@@ -13,7 +13,7 @@ export function withAlias(alias: string, schema: Schema): Schema {
  */
 export function resolveAliases<Source extends YamlSource>(source: Source, root: Schema): Source {
   const aliases = new Map<string, string>();
-  const conflicts: Finding[] = [];
+  const conflicts: Diagnostic[] = [];
 
   function rename(value: unknown, schemas: readonly unknown[], path: Path): unknown {
     const forms = schemas.flatMap((schema) => formsOf(schema, value, root));
@@ -38,7 +38,7 @@ export function resolveAliases<Source extends YamlSource>(source: Source, root: 
     return Object.fromEntries(entries);
   }
 
-  function asWritten(finding: Finding): Finding {
+  function asWritten(finding: Diagnostic): Diagnostic {
     let { message } = finding;
     const path = finding.path.map((step, depth) => {
       const alias = aliases.get(finding.path.slice(0, depth + 1).join("/"));

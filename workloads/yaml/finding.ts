@@ -4,7 +4,7 @@ import { nearestName } from "./nearest-name.ts";
 export type Path = readonly (string | number)[];
 
 /** A mistake in a value, before its place in the file is looked up. */
-export type Finding = {
+export type Diagnostic = {
   readonly path: Path;
   readonly message: string;
   /** Set if the key itself is wrong, rather than its value. */
@@ -17,7 +17,7 @@ export function unexpected(
   expected: string,
   got: unknown,
   names: Iterable<string> = [],
-): Finding {
+): Diagnostic {
   const key = path.findLast((step) => typeof step === "string");
   return { path, message: `${key}: ${expectedGot(expected, got)}${didYouMean(got, names)}` };
 }

@@ -1,10 +1,10 @@
 import { Ajv, type ErrorObject } from "ajv";
-import { didYouMean, expectedGot, type Finding, type Path, unexpected } from "./finding.ts";
+import { type Diagnostic, didYouMean, expectedGot, type Path, unexpected } from "./finding.ts";
 import { onlyWhatOccurs } from "./only-what-occurs.ts";
 import type { Schema } from "./schema.ts";
 
 /** Lists every schema violation of a value as a readable message. */
-export function findSchemaProblems(value: unknown, schema: Schema): Finding[] {
+export function findSchemaProblems(value: unknown, schema: Schema): Diagnostic[] {
   const ajv = new Ajv({
     allErrors: true,
     verbose: true,
@@ -44,7 +44,7 @@ function withoutBranches(errors: readonly ErrorObject[]): ErrorObject[] {
   );
 }
 
-function describeError(error: ErrorObject, path: Path): Finding {
+function describeError(error: ErrorObject, path: Path): Diagnostic {
   const parent = error.parentSchema as Schema;
   const params = error.params as Record<string, unknown>;
   switch (error.keyword) {

@@ -41,6 +41,6 @@ export function throwIfAny(problems: readonly Problem[]): void {
 /** Receives a one-line warning about a setting that is valid but probably unintended. */
 export type OnWarning = (warning: string) => void;
 
-export function tellWarnings(warnings: readonly Problem[], onWarning?: OnWarning): void {
+export function printWarnings(warnings: readonly Problem[], onWarning?: OnWarning): void {
   for (const warning of warnings) onWarning?.(`warning: ${formatProblem(warning)}`);
 }

@@ -11,7 +11,7 @@ import {
   parseDocument,
   visit,
 } from "yaml";
-import type { Finding, Path } from "./finding.ts";
+import type { Diagnostic, Path } from "./finding.ts";
 import { findDeepText, findDeepValue } from "./nesting.ts";
 import { oddSpace } from "./odd-space.ts";
 import type { Problem } from "./workload-error.ts";
@@ -22,7 +22,7 @@ export type YamlSource = {
   /** Syntax errors and duplicate keys; the value is usable only when there are none. */
   readonly problems: readonly Problem[];
   /** Adds the position of the value or its key. If the path does not exist, uses the nearest existing parent. */
-  locate(finding: Finding): Problem;
+  locate(finding: Diagnostic): Problem;
 };
 
 /** `merge` enables the `<<` key, which merges one mapping into another as defaults. */

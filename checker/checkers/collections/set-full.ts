@@ -124,14 +124,14 @@ function classify(operations: Operations, set: SetTimeline, tally: Tally): void 
   }
 }
 
-type Sightings = {
+type Occurrences = {
   /** The row of the add or read whose return first made the element known; -1 for none. */
   readonly knownBy: Int32Array;
   /** Row of the read that lists it and returned last; -1 for none. */
   readonly presentAt: Int32Array;
 };
 
-function sightings({ return: returned }: Operations, set: SetTimeline): Sightings {
+function sightings({ return: returned }: Operations, set: SetTimeline): Occurrences {
   for (const read of set.reads) set.listAt(read);
   const knownBy = Int32Array.from(set.acknowledged);
   const presentAt = new Int32Array(knownBy.length).fill(-1);

@@ -13,7 +13,7 @@ import {
   linearizableSummary,
   unexplained,
 } from "../../linearizability/minimal-core/unexplained.ts";
-import { progressOf, tellProgress } from "../../linearizability/progress.ts";
+import { describeProgress, progressOf } from "../../linearizability/progress.ts";
 import { models } from "../../models.ts";
 import { settledReads } from "../evidence/settled-reads.ts";
 
@@ -76,7 +76,7 @@ export function checkLinearizable(
   if (decision.verdict === "unknown") {
     const progress = progressOf(model, operations, decision);
     const ended = `${reasons[decision.reason]} ran out after ${plural(steps, "step")}`;
-    const summary = `${ended}: ${tellProgress(progress)}`;
+    const summary = `${ended}: ${describeProgress(progress)}`;
     const limited = { ...stats, limit: decision.reason };
     return { verdict: "unknown", summary, anomalies: [], progress, stats: limited };
   }

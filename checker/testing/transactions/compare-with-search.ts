@@ -7,7 +7,7 @@ import { isPossible, searchedLevels } from "./possible-levels.ts";
 import {
   type DatabaseShape,
   type Isolation,
-  playTransactions,
+  simulateTransactions,
   weaknesses,
 } from "./simulated-database.ts";
 
@@ -38,7 +38,7 @@ export function compareWithSearch(
   for (let seed = 1; seed <= seeds; seed++) {
     const random = createRandom(seed);
     const weakness = random.pick([undefined, ...weaknesses]);
-    const simulated = playTransactions(
+    const simulated = simulateTransactions(
       {
         ...{ kind, isolation: random.pick(isolations), keys: 2, length: 3, processes: 3 },
         ...{ transactions: 2 + random.below(4), unknown: random.pick([0, 0.3]) },

@@ -56,7 +56,7 @@ type Actor = {
 type Version = { readonly commit: number; readonly value: Value };
 
 /** Runs clients against a database, step by step in an order chosen by `random`, and returns their history. */
-export function playTransactions(shape: DatabaseShape, random: Random): Op[] {
+export function simulateTransactions(shape: DatabaseShape, random: Random): Op[] {
   const database = new Database(shape, random);
   const ops: Op[] = [];
   const actors: Actor[] = [];

@@ -1,5 +1,5 @@
 import type { AnomalyName } from "../anomalies.ts";
-import type { Finding } from "../findings/finding.ts";
+import type { IsolationFinding } from "../findings/finding.ts";
 import type { Transactions } from "../history/transactions.ts";
 import { nameOf, readAt, shorten, versionValue } from "./describe-transaction.ts";
 
@@ -36,7 +36,7 @@ const sentences: Partial<Record<AnomalyName, (words: Words) => string>> = {
 };
 
 /** Explains an anomaly without a cycle in one sentence. */
-export function explainFinding(transactions: Transactions, finding: Finding): string {
+export function explainFinding(transactions: Transactions, finding: IsolationFinding): string {
   const { name, key, access, version } = finding;
   const [first = 0, second = first] = finding.transactions;
   const sentence = sentences[name];

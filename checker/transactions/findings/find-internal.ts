@@ -1,12 +1,12 @@
 import { access, endings, nothing, type Transactions } from "../history/transactions.ts";
-import type { Finding } from "./finding.ts";
+import type { IsolationFinding } from "./finding.ts";
 
 /**
  * Finds committed transactions that contradict themselves: a read that does not reflect their earlier reads and writes of the
  * key (`internal`), or that shows a value they write only later (`future-read`). After an append with no earlier read, only
  * the end of the list is known.
  */
-export function* findInternal(transactions: Transactions): Generator<Finding> {
+export function* findInternal(transactions: Transactions): Generator<IsolationFinding> {
   const { count, keyKind, ending, from, to, kind, key, keyCount } = transactions;
   const isRight = keyKind === "list-append" ? isListRight : isRegisterRight;
   /** By key: its last access, valid for the transaction in `by`. */

@@ -1,13 +1,16 @@
 import { PairTable } from "../history/pair-table.ts";
 import type { Roles } from "../history/roles.ts";
 import { access, endings, type Transactions } from "../history/transactions.ts";
-import type { Finding } from "./finding.ts";
+import type { IsolationFinding } from "./finding.ts";
 
 /**
  * Finds two committed transactions that read the same version of a key and then both wrote the key, so the second did not see
  * the first (`lost-update`). This needs no version order.
  */
-export function* findLostUpdates(transactions: Transactions, roles: Roles): Generator<Finding> {
+export function* findLostUpdates(
+  transactions: Transactions,
+  roles: Roles,
+): Generator<IsolationFinding> {
   const { count, ending, from, to, kind, key, value, strays } = transactions;
   /** Each read of a key, and who then wrote the key. A list is identified by its length, because strays are skipped. */
   const seen = new PairTable();

@@ -1,13 +1,16 @@
 import type { Roles } from "../history/roles.ts";
 import { access, endings, nothing, type Transactions } from "../history/transactions.ts";
-import type { Finding } from "./finding.ts";
+import type { IsolationFinding } from "./finding.ts";
 
 /**
  * Finds committed reads of values that they should never have seen: never written (`garbage-read`), written by an aborted
  * transaction (`G1a`), overwritten by their own writer (`G1b`), repeated in a list (`duplicate-elements`), or ordered
  * differently than in other reads (`incompatible-order`).
  */
-export function* findWrongValues(transactions: Transactions, roles: Roles): Generator<Finding> {
+export function* findWrongValues(
+  transactions: Transactions,
+  roles: Roles,
+): Generator<IsolationFinding> {
   const { count, keyKind, ending, from, to, kind, key, value, strays, trunks, writer } =
     transactions;
   const isList = keyKind === "list-append";
@@ -35,7 +38,7 @@ export function* findWrongValues(transactions: Transactions, roles: Roles): Gene
   if (isList) yield* findWrongElements(transactions);
 }
 
-function* findWrongElements(transactions: Transactions): Generator<Finding> {
+function* findWrongElements(transactions: Transactions): Generator<IsolationFinding> {
   const { trunks, strays, key } = transactions;
   for (const { elements, shownBy, length } of trunks) {
     for (let place = 0; place < length; place++) {
@@ -73,7 +76,11 @@ function* findWrongElements(transactions: Transactions): Generator<Finding> {
 }
 
 /** Checks one element at the read in which it first appears. */
-function* judge(transactions: Transactions, at: number, version: number): Generator<Finding> {
+function* judge(
+  transactions: Transactions,
+  at: number,
+  version: number,
+): Generator<IsolationFinding> {
   const by = transactions.writer[version] as number;
   if (by !== -1 && transactions.ending[by] !== endings.aborted) return;
   const where = shown(transactions, at);
@@ -81,7 +88,7 @@ function* judge(transactions: Transactions, at: number, version: number): Genera
   else yield { ...where, name: "G1a", transactions: [...where.transactions, by], version };
 }
 
-function shown(transactions: Transactions, at: number): Omit<Finding, "name"> {
+function shown(transactions: Transactions, at: number): Omit<IsolationFinding, "name"> {
   const key = transactions.key[at] as number;
   return { key, transactions: [ownerOf(transactions, at)], access: at };
 }
@@ -95,7 +102,11 @@ function ownerOf({ count, from, to }: Transactions, at: number): number {
 }
 
 /** Finds lists in which a committed element follows an aborted one, so that an aborted write became permanent. */
-export function* findDirtyUpdates({ trunks, writer, ending }: Transactions): Generator<Finding> {
+export function* findDirtyUpdates({
+  trunks,
+  writer,
+  ending,
+}: Transactions): Generator<IsolationFinding> {
   for (const [key, { elements, length }] of trunks.entries()) {
     let aborted = -1;
     for (let place = 0; place < length; place++) {

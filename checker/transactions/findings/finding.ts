@@ -1,7 +1,7 @@
 import type { AnomalyName } from "../anomalies.ts";
 
 /** An anomaly that shows without a cycle of transactions. */
-export type Finding = {
+export type IsolationFinding = {
   readonly name: AnomalyName;
   readonly key: number;
   /** The transaction that shows it, then those that it contradicts. */

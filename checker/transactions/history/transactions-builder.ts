@@ -43,7 +43,7 @@ export class TransactionsBuilder extends SinkNames implements OperationSink {
   readonly #strays = new Map<number, Int32Array>();
   #keyKind: KeyKind | null = null;
   /** The operation that determined the kind of keys. */
-  #toldBy = 0;
+  #observationsOf = 0;
 
   onCall(event: SinkEvent): number {
     const f = this.functions.list[event.f] ?? "";
@@ -174,11 +174,11 @@ export class TransactionsBuilder extends SinkNames implements OperationSink {
   #takeKind(kind: KeyKind, { index }: SinkEvent): void {
     if (this.#keyKind !== null) {
       const [own, other] = [this.#keyKind, kind];
-      const message = `op ${index}: expected keys of one kind, but op ${this.#toldBy} uses ${own} and this op uses ${other}. Check them separately.`;
+      const message = `op ${index}: expected keys of one kind, but op ${this.#observationsOf} uses ${own} and this op uses ${other}. Check them separately.`;
       throw new HistoryError(message, { index });
     }
     this.#keyKind = kind;
-    this.#toldBy = index;
+    this.#observationsOf = index;
   }
 
   #addWriter(row: number, version: number, { index }: SinkEvent, isCommitted: boolean): void {

@@ -54,7 +54,7 @@ export function addRegisterOrder(
   });
   for (const [place, name] of inOrder.entries()) {
     const pairs: Pair[] = [];
-    assumptions[name].tell(transactions, roles, (key, before, after) => {
+    assumptions[name].emitOrders(transactions, roles, (key, before, after) => {
       if (before !== after && isKnown(before) && isKnown(after)) pairs.push({ key, before, after });
     });
     const bad = new Set<number>();

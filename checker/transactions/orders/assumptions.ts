@@ -2,41 +2,41 @@ import type { Roles } from "../history/roles.ts";
 import { access, endings, nothing, type Transactions } from "../history/transactions.ts";
 
 /** Records that one version of a key precedes another. */
-export type TellOrder = (key: number, before: number, after: number) => void;
+export type OnVersionOrder = (key: number, before: number, after: number) => void;
 
 export type AssumptionName = "wfr-keys" | "sequential-keys" | "linearizable-keys";
 
 type Assumption = {
   readonly summary: string;
-  tell(transactions: Transactions, roles: Roles, tell: TellOrder): void;
+  emitOrders(transactions: Transactions, roles: Roles, emit: OnVersionOrder): void;
 };
 
 /** Guarantees that users may assume for their database's registers, and the version order that each implies. */
 export const assumptions: Readonly<Record<AssumptionName, Assumption>> = {
   "wfr-keys": {
     summary: "a transaction that reads a key and then writes it overwrites the value it read",
-    tell: tellReplaced,
+    emitOrders: emitReplacedOrder,
   },
   "sequential-keys": {
     summary: "each key is sequentially consistent",
-    tell: tellSessions,
+    emitOrders: emitSessionOrder,
   },
   "linearizable-keys": {
     summary: "each key is linearizable",
-    tell: tellRealTime,
+    emitOrders: emitRealTimeOrder,
   },
 };
 
-function tellReplaced(transactions: Transactions, roles: Roles, tell: TellOrder): void {
+function emitReplacedOrder(transactions: Transactions, roles: Roles, emit: OnVersionOrder): void {
   for (let t = 0; t < transactions.count; t++) {
     if (transactions.ending[t] !== endings.committed) continue;
     for (const { key, first, last, isRead } of visitsOf(transactions, roles, t)) {
-      if (isRead) tell(key, first, last);
+      if (isRead) emit(key, first, last);
     }
   }
 }
 
-function tellSessions(transactions: Transactions, roles: Roles, tell: TellOrder): void {
+function emitSessionOrder(transactions: Transactions, roles: Roles, emit: OnVersionOrder): void {
   const { count, process, ending } = transactions;
   const lastOf = new Map<number, Map<number, number>>();
   for (let t = 0; t < count; t++) {
@@ -46,14 +46,14 @@ function tellSessions(transactions: Transactions, roles: Roles, tell: TellOrder)
     lastOf.set(own, left);
     for (const { key, first, last } of visitsOf(transactions, roles, t)) {
       const before = left.get(key);
-      if (before !== undefined) tell(key, before, first);
+      if (before !== undefined) emit(key, before, first);
       if (ending[t] === endings.committed) left.set(key, last);
     }
   }
 }
 
 /** A finished visit is kept until a later visit finishes, so a key never has more of them than there are clients. */
-function tellRealTime(transactions: Transactions, roles: Roles, tell: TellOrder): void {
+function emitRealTimeOrder(transactions: Transactions, roles: Roles, emit: OnVersionOrder): void {
   const latest = new Map<number, readonly KeyVisit[]>();
   const open = new Map<number, readonly { visit: KeyVisit; before: readonly KeyVisit[] }[]>();
   for (const { transaction, isReturn } of eventsOf(transactions)) {
@@ -62,7 +62,7 @@ function tellRealTime(transactions: Transactions, roles: Roles, tell: TellOrder)
         return { visit, before: latest.get(visit.key) ?? [] };
       });
       for (const { visit, before } of visits) {
-        for (const { last } of before) tell(visit.key, last, visit.first);
+        for (const { last } of before) emit(visit.key, last, visit.first);
       }
       open.set(transaction, visits);
       continue;

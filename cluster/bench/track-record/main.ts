@@ -9,8 +9,8 @@ import {
   exitCodeOf,
   formatScores,
   type KnownBugScore,
-  playKnownBug,
   type RunEnd,
+  reproduceKnownBug,
 } from "./play-known-bug.ts";
 
 // Runs each known bug of a released store, and its control, to check that it is still found.
@@ -19,7 +19,7 @@ import {
 //   npm run track-record -- --runs 10 redis etcd     some of them, ten times each, for the rate
 
 try {
-  process.exitCode = await playAll(readArguments());
+  process.exitCode = await runAll(readArguments());
 } catch (error) {
   console.error(messageOf(error));
   process.exitCode = exitCodes.badInput;
@@ -39,9 +39,9 @@ function readArguments(): Asked {
   };
 }
 
-async function playAll({ bugs, runs }: Asked): Promise<number> {
+async function runAll({ bugs, runs }: Asked): Promise<number> {
   const scores: KnownBugScore[] = [];
-  for (const bug of bugs) scores.push(await playKnownBug(bug, runs, play));
+  for (const bug of bugs) scores.push(await reproduceKnownBug(bug, runs, play));
   console.log(`\n${formatScores(scores)}`);
   return exitCodeOf(scores);
 }

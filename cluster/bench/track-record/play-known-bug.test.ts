@@ -1,5 +1,5 @@
 import t from "tap";
-import { exitCodeOf, formatScores, playKnownBug, type RunEnd } from "./play-known-bug.ts";
+import { exitCodeOf, formatScores, type RunEnd, reproduceKnownBug } from "./play-known-bug.ts";
 
 const bug = { name: "log/known/7", control: "log/known/7-control" };
 
@@ -9,7 +9,7 @@ async function play(
   runs: number | null = null,
 ) {
   const played = { bug: 0, control: 0 };
-  const score = await playKnownBug(bug, runs, async (workload): Promise<RunEnd> => {
+  const score = await reproduceKnownBug(bug, runs, async (workload): Promise<RunEnd> => {
     const which = workload === bug.name ? "bug" : "control";
     const code = ends[which][played[which]] ?? ends[which].at(-1) ?? 70;
     played[which] += 1;

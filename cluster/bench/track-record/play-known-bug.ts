@@ -27,17 +27,17 @@ const triesMax = 5;
  * Runs a known bug and its control `runs` times each, with seeds from 1. If `runs` is null, runs until the bug is found and
  * the control is `valid`. Skips the control if the store cannot run.
  */
-export async function playKnownBug(
+export async function reproduceKnownBug(
   { name, control }: KnownBug,
   runs: number | null,
   play: (workload: string, seed: number) => Promise<RunEnd>,
 ): Promise<KnownBugScore> {
-  const bug = await playRuns("invalid", (seed) => play(name, seed), runs);
+  const bug = await executeRuns("invalid", (seed) => play(name, seed), runs);
   if (bug.problem !== null) return { name, bug, control: bug };
-  return { name, bug, control: await playRuns("valid", (seed) => play(control, seed), runs) };
+  return { name, bug, control: await executeRuns("valid", (seed) => play(control, seed), runs) };
 }
 
-async function playRuns(
+async function executeRuns(
   expected: "valid" | "invalid",
   play: (seed: number) => Promise<RunEnd>,
   runs: number | null,

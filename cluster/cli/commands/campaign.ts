@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { messageOf } from "porcupine-ts";
 import { subjectName } from "../../../reports/campaign/cells.ts";
-import { readEarlierNights } from "../../../reports/campaign/files/read-campaign.ts";
+import { readEarlierCampaigns } from "../../../reports/campaign/files/read-campaign.ts";
 import { formatDuration } from "../../../reports/page/campaigns/format.ts";
 import { hasCampaignReports } from "../../../reports/store/campaign-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
@@ -17,15 +17,15 @@ import { getImages } from "../../run/campaign/get-images.ts";
 import { jobsByMachine } from "../../run/campaign/jobs-by-machine.ts";
 import { openFolder } from "../../run/campaign/open-folder.ts";
 import {
-  type CampaignMeans,
   type CampaignPlan,
+  type CampaignRunOptions,
   planCampaign,
 } from "../../run/campaign/plan-campaign.ts";
 import { lacksReports } from "../../run/campaign/rebuild-reports.ts";
 import { type CampaignEnd, runCampaign } from "../../run/campaign/run-campaign.ts";
 import { shardOf } from "../../run/campaign/shards.ts";
 import { fillAddresses } from "../../run/tell/fill-addresses.ts";
-import { tellOthers } from "../../run/tell/tell-others.ts";
+import { sendNotifications } from "../../run/tell/tell-others.ts";
 import { campaignDrivers, parseJobs } from "../campaign-drivers.ts";
 import { driverFlag, onThisMachine } from "../choose-driver.ts";
 import type { CampaignQueue } from "../join-queue.ts";
@@ -57,7 +57,7 @@ type CampaignFlags = OutputFlags & {
   readonly skipUnsupported?: boolean;
 };
 
-type CampaignSetup = Pick<CampaignMeans, "budgetMs" | "driver" | "existing" | "jobs"> & {
+type CampaignSetup = Pick<CampaignRunOptions, "budgetMs" | "driver" | "existing" | "jobs"> & {
   readonly campaign: FolderCampaign;
   readonly registries: WithSystems;
   readonly addresses: ReturnType<typeof fillAddresses>;
@@ -182,7 +182,7 @@ async function executeCampaign(
   const { folder, finished, before } = opened;
   if (finished !== undefined) {
     const result = { ...finished, ...known };
-    const earlier = await readEarlierNights(folder, result);
+    const earlier = await readEarlierCampaigns(folder, result);
     output.warn("to start a new campaign, omit --out or choose a new folder");
     return announceCampaign(output, folder, { result, earlier, nothingRan: "finished", codes: [] });
   }
@@ -190,16 +190,16 @@ async function executeCampaign(
 
   const elsewhere = await queue?.open(folder);
   const interrupt = watchInterrupts(output.warn, queue === null ? wordsOfRun : wordsOfQueue);
-  const { soft, hard } = interrupt;
+  const { drainSignal, abortSignal } = interrupt;
   const workloads = campaign.runs.map(({ workload }) => workload);
   const onError = (error: unknown): void => output.warn(formatError(error));
   const progress = campaignProgress(output, { ...opened, budgetMs });
   try {
     const played = await runCampaign({
-      ...{ ...means, ...opened, ...known, ...progress, soft, hard, onError },
+      ...{ ...means, ...opened, ...known, ...progress, drainSignal, abortSignal, onError },
       ...(elsewhere !== undefined && { elsewhere }),
       driver: await onThisMachine(means.driver, workloads, {
-        ...{ ...registries, signal: soft, onProgress: output.progress },
+        ...{ ...registries, signal: drainSignal, onProgress: output.progress },
       }),
       onNote: output.note,
     }).finally(progress.close);
@@ -207,13 +207,14 @@ async function executeCampaign(
     const isIdle = before !== null && ranNow.length === 0 && result.stopped === undefined;
     const nothingRan = opened.isRebuilding ? "rebuilt" : "finished";
     if (lacksAnyReport(folder, result)) output.warn(reportsMissing);
-    const codes = errorCodesOf(played, soft.aborted);
+    const codes = errorCodesOf(played, drainSignal.aborted);
     const ended = { ...played, codes, ...(isIdle && ({ nothingRan } as const)) };
     const code = announceCampaign(output, folder, ended);
     const outcome = { ...played, problems: problemsOf(folder, played) };
     // The start that ran the campaign has already sent its result.
-    if (!isIdle) await tellOthers(addresses, outcome, { signal: hard, onWarning: output.warn });
-    return soft.aborted ? worstExitCode([code, exitCodes.interrupted]) : code;
+    if (!isIdle)
+      await sendNotifications(addresses, outcome, { signal: abortSignal, onWarning: output.warn });
+    return drainSignal.aborted ? worstExitCode([code, exitCodes.interrupted]) : code;
   } finally {
     await elsewhere?.close().catch(onError);
     interrupt.dispose();
@@ -221,7 +222,10 @@ async function executeCampaign(
 }
 
 /** `nightly · 60 runs · sim driver · 2 jobs · seeds 4..23`. */
-function heading({ name, runs, seeds }: FolderCampaign, { driver, jobs }: CampaignMeans): string {
+function heading(
+  { name, runs, seeds }: FolderCampaign,
+  { driver, jobs }: CampaignRunOptions,
+): string {
   const parts = [name, plural(runs.length, "run"), `${driver.name} driver`, plural(jobs, "job")];
   return [...parts, ...(seeds === undefined ? [] : [`seeds ${seeds}`])].join(" · ");
 }
@@ -247,7 +251,7 @@ function budgetOf(text: string | undefined): number | undefined {
 }
 
 async function defaultJobs(
-  { driver: { name }, existing }: Pick<CampaignMeans, "driver" | "existing">,
+  { driver: { name }, existing }: Pick<CampaignRunOptions, "driver" | "existing">,
   { runs }: Campaign,
 ): Promise<number> {
   if (existing?.size) return 1;
@@ -257,7 +261,7 @@ async function defaultJobs(
   return name === "docker" ? jobsByMachine(nodes, machine) : 1;
 }
 
-function announcePlan(output: Output, plan: CampaignPlan, means: CampaignMeans): void {
+function announcePlan(output: Output, plan: CampaignPlan, means: CampaignRunOptions): void {
   const { driver, jobs, budgetMs } = means;
   const { planned, played, estimatedMs, canaries, cells } = plan;
   const total = plural(planned, "run");

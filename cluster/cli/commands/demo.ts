@@ -56,11 +56,18 @@ async function demoCommand(options: DemoFlags): Promise<number> {
   output.say("");
   output.progress("simulating 5 nodes and 8 clients under faults");
 
-  const { soft, hard, dispose } = watchInterrupts(output.warn);
+  const { drainSignal, abortSignal, dispose } = watchInterrupts(output.warn);
   const silent = (): void => undefined;
-  const request = { ...plan, runDir, soft, hard, onProgress: silent, onViolation: silent };
+  const request = {
+    ...plan,
+    runDir,
+    drainSignal,
+    abortSignal,
+    onProgress: silent,
+    onViolation: silent,
+  };
   const result = await runLifecycle(request).finally(dispose);
-  if (soft.aborted) return exitCodes.interrupted;
+  if (drainSignal.aborted) return exitCodes.interrupted;
   assert.equal(result.verdict, "invalid", "the planted bug is found");
 
   const page = join(runDir, "report.html");

@@ -4,7 +4,7 @@ import { dockerDriver } from "../../drivers/docker/docker-driver.ts";
 import { type Capacity, machineCapacity } from "../../drivers/machine-capacity.ts";
 import type { Capability, Driver } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
-import { moduleBeside } from "../../interfaces/project.ts";
+import { siblingModule } from "../../interfaces/project.ts";
 import { timestamp } from "../../run/run-id.ts";
 import { type Tried, tryFaults } from "../doctor/try-faults.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
@@ -71,8 +71,8 @@ async function doctorCommand(output: Output): Promise<number> {
     reason === null
       ? docker
       : (await import("../../drivers/process/process-driver.ts")).processDriver();
-  const findings = [engine, lookAtMemory(await machineCapacity(driver.name)), await lookAtDisk()];
-  findings.push(...(await lookAtFaults(driver, output)));
+  const findings = [engine, checkMemory(await machineCapacity(driver.name)), await checkDisk()];
+  findings.push(...(await checkFaults(driver, output)));
   for (const { name, works, found, advice } of findings) {
     output.say(`${works ? "ok     " : "missing"}  ${name}: ${found}`);
     if (advice !== null) output.say(`         ${advice}`);
@@ -82,7 +82,7 @@ async function doctorCommand(output: Output): Promise<number> {
   return works ? exitCodes.valid : exitCodes.environment;
 }
 
-function lookAtMemory({ freeBytes, source }: Capacity): Finding {
+function checkMemory({ freeBytes, source }: Capacity): Finding {
   const works = freeBytes >= memoryMin;
   const where = { free: "free", total: "in total", engine: "in total on the Docker host" };
   const remedy = source === "engine" ? "Give Docker more memory" : "Close other programs";
@@ -90,7 +90,7 @@ function lookAtMemory({ freeBytes, source }: Capacity): Finding {
   return { name: "memory", works, found: `${inGib(freeBytes)} ${where[source]}`, advice };
 }
 
-async function lookAtDisk(): Promise<Finding> {
+async function checkDisk(): Promise<Finding> {
   const { bavail, bsize } = await statfs(".");
   const works = bavail * bsize >= diskMin;
   const advice = works ? null : "Free some disk space, or write runs to another disk with --out.";
@@ -101,7 +101,7 @@ function inGib(bytes: number): string {
   return `${(bytes / gib).toFixed(1)} GiB`;
 }
 
-async function lookAtFaults(driver: Driver, output: Output): Promise<Finding[]> {
+async function checkFaults(driver: Driver, output: Output): Promise<Finding[]> {
   const interrupt = watchInterrupts(output.warn, {
     first: "interrupted: removing the nodes",
     second: "still removing the nodes",
@@ -111,14 +111,14 @@ async function lookAtFaults(driver: Driver, output: Output): Promise<Finding[]> 
     const cluster = await driver.boot({
       run: `doctor-${timestamp(new Date())}`,
       subject: "doctor",
-      programFile: moduleBeside(import.meta.url, "../doctor/clock-program"),
+      programFile: siblingModule(import.meta.url, "../doctor/clock-program"),
       options: {},
       nodes: ["n1", "n2"],
       needs: driver.capabilities,
       originNs: Number(process.hrtime.bigint()),
       seed: 1,
       onProgress: output.progress,
-      signal: interrupt.soft,
+      signal: interrupt.drainSignal,
     });
     try {
       output.progress("testing each fault");

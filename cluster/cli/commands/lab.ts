@@ -102,7 +102,7 @@ async function labCommand(path: string, flags: LabFlags): Promise<number> {
     createHash("sha256").update(course.folder).digest("hex").slice(0, 12),
   );
   const built = await buildFirstDone(course, cache, flags, output);
-  if ("exit" in built) return tellCrash(built.exit, output);
+  if ("exit" in built) return describeCrash(built.exit, output);
   const { lab, into, unfinished, changed } = built;
   if (flags.build !== undefined) {
     output.say(
@@ -154,7 +154,7 @@ function repeatOf(path: string, lab: Lab, flags: LabFlags, { driver, seed }: Run
 }
 
 /** There is no history, so there is no report. */
-function tellCrash({ node, reason, lastLines }: ProcessExit, output: Output): number {
+function describeCrash({ node, reason, lastLines }: ProcessExit, output: Output): number {
   const sentence = `${node} crashed during its first operations, before any fault: ${reason}.`;
   output.verdict("invalid", sentence);
   for (const line of lastLines) output.say(`  ${visible(line)}`);

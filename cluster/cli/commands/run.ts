@@ -8,13 +8,13 @@ import type { Driver, KeptNode } from "../../interfaces/control.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { RunRequest } from "../../run/run-request.ts";
 import { driverFlag } from "../choose-driver.ts";
-import { playRun, removalOf } from "../play-run.ts";
+import { executeRun, removalOf } from "../play-run.ts";
 import { prepareRun, type RunFlags } from "../prepare-run.ts";
 import { reviewRun } from "../review-run.ts";
 import { announceRun } from "../terminal/announce-run.ts";
 import { formatError } from "../terminal/errors.ts";
 import { exitCodes, runExitCode } from "../terminal/exit-code.ts";
-import { tellGitHub } from "../terminal/github.ts";
+import { writeGitHubAnnotations } from "../terminal/github.ts";
 import { watchInterrupts } from "../terminal/interrupt.ts";
 import { verdictRow } from "../terminal/layout.ts";
 import type { OutputFlags } from "../terminal/output.ts";
@@ -106,14 +106,14 @@ export async function runCommand(
   try {
     if (flags.trust !== true) {
       const isTerminal = process.stdin.isTTY && process.stderr.isTTY;
-      const ask = (question: string) => confirm(question, interrupt.soft);
+      const ask = (question: string) => confirm(question, interrupt.drainSignal);
       await reviewRun(name, { warn: output.warn, ...(isTerminal && { ask }) });
     }
     const watcher = { ...interrupt, onProgress: output.progress, onNote: output.note };
     const prepared = await prepareRun(name, flags, watcher);
     const request = withDetails(amend(prepared), output);
     output.note(`running with seed ${request.seed} in ${visiblePath(request.runDir)}`);
-    const { result, outcome } = await playRun(request, flags, (nodes) =>
+    const { result, outcome } = await executeRun(request, flags, (nodes) =>
       printKept(output, request.run, nodes),
     );
     const exitCode = runExitCode(result);
@@ -121,12 +121,12 @@ export async function runCommand(
     await announceRun(output, request.runDir, result, verdictRow(result.verdict, exitCode));
     output.json(outcome);
     const summary = await readFile(join(request.runDir, "report.md"), "utf8").catch(() => "");
-    tellGitHub(suiteOfRun(result), summary, output);
+    writeGitHubAnnotations(suiteOfRun(result), summary, output);
     // An abandoned checker is still running in its thread, so exit without waiting for it.
-    if (interrupt.hard.aborted) process.exit(exitCode);
+    if (interrupt.abortSignal.aborted) process.exit(exitCode);
     return exitCode;
   } catch (error) {
-    if (!interrupt.soft.aborted) throw error;
+    if (!interrupt.drainSignal.aborted) throw error;
     // Exit code 130 takes precedence over errors during shutdown.
     output.warn(formatError(error));
     return exitCodes.interrupted;

@@ -5,12 +5,12 @@ import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { timestamp } from "../../run/run-id.ts";
-import { playWitnesses } from "../../simulator/bug-reproductions/play-witnesses.ts";
+import { runRepros } from "../../simulator/bug-reproductions/play-witnesses.ts";
 import { chooseDriver } from "../choose-driver.ts";
 import { chooseEntrants } from "../scorecard/entrants.ts";
-import { playReal } from "../scorecard/play-real.ts";
-import { playScorecard } from "../scorecard/play-scorecard.ts";
-import { playSimulated } from "../scorecard/play-simulated.ts";
+import { runRealTrials } from "../scorecard/play-real.ts";
+import { runScorecard } from "../scorecard/play-scorecard.ts";
+import { runSimulatedTrials } from "../scorecard/play-simulated.ts";
 import { parseInteger, parseTime } from "../terminal/inputs.ts";
 import { watchInterrupts, wordsOfSweep } from "../terminal/interrupt.ts";
 import { createOutput } from "../terminal/output.ts";
@@ -71,19 +71,21 @@ async function scorecardCommand(flags: ScorecardFlags): Promise<number> {
   const registries = await loadRegistries();
   const ids = flags.bugs?.flatMap((text) => text.split(",")) ?? null;
   const { entrants, totalBugs } = await chooseEntrants(registries, ids, isSimulated);
-  const witness = playWitnesses(registries.subjects);
+  const witness = runRepros(registries.subjects);
   const run = `scorecard-${timestamp(new Date())}`;
   const folder = await createRunDir(flags.out === undefined ? { run } : { run, out: flags.out });
 
   const interrupt = watchInterrupts(output.note, ...(isSimulated ? [wordsOfSweep] : []));
   try {
-    const { soft, hard } = interrupt;
+    const { drainSignal, abortSignal } = interrupt;
     const driver = isSimulated ? null : await chooseDriver(flags.driver, {}, output.note);
     const onProgress = output.progress;
     const play =
-      driver === null ? playSimulated : playReal({ registries, driver, folder, onProgress });
-    return await playScorecard(
-      { entrants, play, budgetSeconds, ...runsMax, jobs, witness, soft, hard },
+      driver === null
+        ? runSimulatedTrials
+        : runRealTrials({ registries, driver, folder, onProgress });
+    return await runScorecard(
+      { entrants, play, budgetSeconds, ...runsMax, jobs, witness, drainSignal, abortSignal },
       { driver: flags.driver, totalBugs, hasAblation: flags.ablation === true, folder, output },
     );
   } finally {

@@ -8,7 +8,7 @@ import { loadRegistries } from "../../registry/registry.ts";
 import { planRun } from "../../run/plan-run.ts";
 import { repeatCommand } from "../../run/repeat-command.ts";
 import { simDriver } from "../../simulator/driver/driver.ts";
-import { playInWorkers, type SweepSpec } from "../../simulator/sweep/play-in-workers.ts";
+import { type SweepSpec, simulateInWorkers } from "../../simulator/sweep/play-in-workers.ts";
 import type { SeedResult } from "../../simulator/sweep/run-seed.ts";
 import {
   failureOf,
@@ -94,7 +94,8 @@ async function simCommand(name: string, flags: SimFlags): Promise<number> {
   const interrupt = watchInterrupts(output.warn, wordsOfSweep);
   const results: SeedResult[] = [];
   let seed = from;
-  const next = (): number | undefined => (seed > to || interrupt.soft.aborted ? undefined : seed++);
+  const next = (): number | undefined =>
+    seed > to || interrupt.drainSignal.aborted ? undefined : seed++;
   const onResult = (result: SeedResult): void => {
     results.push(result);
     for (const failure of failureOf(result, repeat)) printFailure(output, failure);
@@ -106,7 +107,14 @@ async function simCommand(name: string, flags: SimFlags): Promise<number> {
   const codes: number[] = [];
   try {
     // Always use workers, because a run blocks its thread, which could then not handle signals.
-    await playInWorkers({ spec, jobs, next, onResult, soft: interrupt.soft, hard: interrupt.hard });
+    await simulateInWorkers({
+      spec,
+      jobs,
+      next,
+      onResult,
+      drainSignal: interrupt.drainSignal,
+      abortSignal: interrupt.abortSignal,
+    });
   } catch (error) {
     // An error such as lack of memory must not hide what earlier seeds have found.
     if (results.length === 0) throw error;
@@ -121,7 +129,7 @@ async function simCommand(name: string, flags: SimFlags): Promise<number> {
     ...summarize(results, { jobs, repeat }),
     ...(isPartial && { interrupted: true }),
   };
-  if (isPartial && interrupt.soft.aborted) codes.push(exitCodes.interrupted);
+  if (isPartial && interrupt.drainSignal.aborted) codes.push(exitCodes.interrupted);
   const code = worstExitCode([...codesOf(summary), ...codes]);
   printTotals(output, summary, count, code);
   output.json(summary);

@@ -21,7 +21,7 @@ import { formatError, logsLine } from "../terminal/errors.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
 import { watchInterrupts } from "../terminal/interrupt.ts";
 import { createOutput, type Output, verboseFlag } from "../terminal/output.ts";
-import { QuestionLog } from "../terminal/question-log.ts";
+import { RequestLog } from "../terminal/question-log.ts";
 
 type TryFlags = { readonly driver?: string; readonly out?: string; readonly verbose?: boolean };
 
@@ -70,13 +70,13 @@ async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<nu
     further: "still removing the nodes",
   });
   try {
-    await trySystem(system, driver, { run, runDir, output, signal: interrupt.soft });
+    await trySystem(system, driver, { run, runDir, output, signal: interrupt.drainSignal });
     const logs = findSavedLogs(runDir);
     if (logs !== null) output.say(logsLine(logs));
     output.say(`All operations match the model ${system.model}. Next: whitewater run ${file}`);
     return exitCodes.valid;
   } catch (error) {
-    if (!interrupt.soft.aborted) throw withSavedLogs(error, runDir);
+    if (!interrupt.drainSignal.aborted) throw withSavedLogs(error, runDir);
     output.warn(formatError(withSavedLogs(error, runDir)));
     return exitCodes.interrupted;
   } finally {
@@ -113,7 +113,7 @@ async function trySystem(system: System, driver: Driver, trial: Trial): Promise<
   const { requester, addresses, clientLauncher, control } = cluster;
   const logFolder = join(runDir, "logs");
   const env = { clock: createHostClock(originNs), requester, addresses, clientLauncher, logFolder };
-  const questions = new QuestionLog(output.say);
+  const questions = new RequestLog(output.say);
   try {
     output.progress("waiting for all nodes to respond");
     await untilHealthy({ cluster, subject, env, signal });

@@ -2,7 +2,7 @@ import { availableParallelism } from "node:os";
 import type { Command } from "commander";
 import { plural } from "../../../reports/wording/describe.ts";
 import { loadRegistries } from "../../registry/registry.ts";
-import type { CampaignMeans } from "../../run/campaign/plan-campaign.ts";
+import type { CampaignRunOptions } from "../../run/campaign/plan-campaign.ts";
 import { findPeers, rejectOtherVersions } from "../../run/queue/find-peers.ts";
 import { openRedis } from "../../run/queue/open-redis.ts";
 import type { QueuedRun } from "../../run/queue/queued-run.ts";
@@ -76,11 +76,11 @@ async function workerCommand(flags: WorkerFlags): Promise<number> {
     signal = name;
   });
   const interrupt = watchInterrupts(output.warn, words);
-  const { soft, hard } = interrupt;
-  const meansOf = async (run: QueuedRun, folder: string): Promise<CampaignMeans> => {
+  const { drainSignal, abortSignal } = interrupt;
+  const meansOf = async (run: QueuedRun, folder: string): Promise<CampaignRunOptions> => {
     const known = withSentSystem(registries, run, folder);
     const chosen = await chooseDriver(driver.name, run.flags, output.note);
-    const options = { ...known, signal: soft, onProgress: output.progress };
+    const options = { ...known, signal: drainSignal, onProgress: output.progress };
     const supported = await onThisMachine(chosen, [run.cell.workload], options);
     return { driver: supported, registries: known, flags: run.flags, jobs, budgetMs: Infinity };
   };
@@ -90,7 +90,7 @@ async function workerCommand(flags: WorkerFlags): Promise<number> {
       `waiting for runs from ${redis.address.shown} (${driver.name} driver, ${plural(jobs, "job")})`,
     );
     const played = await takeRuns(redis, {
-      ...{ driver: driver.name, jobs, goneAfterMs, meansOf, soft, hard },
+      ...{ driver: driver.name, jobs, goneAfterMs, meansOf, drainSignal, abortSignal },
       ...{ onProgress: output.progress, onNote: output.note },
       onRun: (run) => output.note(runLine(run)),
       onError: (error) => output.warn(formatError(error)),

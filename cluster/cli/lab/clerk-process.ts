@@ -17,13 +17,13 @@ const summary =
  * checked. The verdict is `unknown` unless they show an anomaly, and the servers are not blamed for the outage.
  */
 export function stopAtClerkRestart(request: RunRequest, restart: AbortController): RunRequest {
-  const { subject, soft } = request;
+  const { subject, drainSignal } = request;
   const watch = ({ error }: Completion): void => {
     if (error?.endsWith(restartedError)) restart.abort();
   };
   return {
     ...request,
-    soft: AbortSignal.any([soft, restart.signal]),
+    drainSignal: AbortSignal.any([drainSignal, restart.signal]),
     subject: {
       ...subject,
       openClient: (model, context) => {

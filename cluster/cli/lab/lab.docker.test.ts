@@ -3,7 +3,7 @@ import { join } from "node:path";
 import t from "tap";
 import { requireDocker } from "../../drivers/docker/testing/require-docker.ts";
 import { startCli } from "../../testing/cli.ts";
-import { playUntilProven } from "../../testing/play-until-proven.ts";
+import { runUntilVerified } from "../../testing/play-until-proven.ts";
 import { contentOf } from "./testing/content-of.ts";
 import { requireGo } from "./testing/require-go.ts";
 import { useOwnCache } from "./testing/use-own-cache.ts";
@@ -36,7 +36,7 @@ t.test(
     const student = join(folder, "student");
     writeLab(student, "a persist() that saves nothing");
     const before = contentOf(student);
-    const { code, verdict, runDir, said } = await playUntilProven(async () => {
+    const { code, verdict, runDir, said } = await runUntilVerified(async () => {
       const args = ["lab", ".", "--nemesis", "../kills.yaml", "--duration", "3s", "--json"];
       const { code, stdout, stderr } = await startCli(args, student).ended;
       if (stdout === "") throw new Error(stderr);
@@ -57,7 +57,7 @@ t.test(
     writeLab(join(folder, "student"));
     const built = await startCli(["lab", "student", "--build", "."], folder).ended;
     t.equal(built.code, 0, built.stderr);
-    const { verdict, sentence, faults } = await playUntilProven(async () => {
+    const { verdict, sentence, faults } = await runUntilVerified(async () => {
       const args = ["run", "cuts.yaml", "--driver", "process", "--json"];
       const { stdout, stderr } = await startCli(args, folder).ended;
       if (stdout === "") throw new Error(stderr);

@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
 import { type CliEnd, startCli } from "../../testing/cli.ts";
-import { playUntilProven } from "../../testing/play-until-proven.ts";
+import { runUntilVerified } from "../../testing/play-until-proven.ts";
 import { callCli } from "../testing/call-cli.ts";
 import { buildLab, describeLab } from "./build-lab.ts";
 import { findLabs } from "./find-labs.ts";
@@ -53,7 +53,7 @@ t.test(
     t.same(contentOf(student), before);
 
     const longer = everLonger();
-    const { sentence, repeat } = await playUntilProven(async () =>
+    const { sentence, repeat } = await runUntilVerified(async () =>
       JSON.parse((await lab(student, ".", ...longer(), "--seed", "7", "--json")).stdout),
     );
     t.match(sentence, /Only kvsrv1 was tested, because kvraft1 is not implemented yet/);
@@ -138,7 +138,7 @@ t.test("clerks may take their ids from a package-level counter", requireGo, asyn
   writeCounterIdLab(join(folder, "src"));
   editLab(join(folder, "src"), "kvsrv/server.go", "\treturn &KV", 'println("up")\nreturn &KV');
   const longer = everLonger();
-  const { verdict, sentence, stderr } = await playUntilProven(async () => {
+  const { verdict, sentence, stderr } = await runUntilVerified(async () => {
     const flags = ["--lab", "kvsrv", ...longer(), "--json", "--verbose"];
     const { stdout, stderr } = await lab(folder, "src", ...flags);
     return { ...JSON.parse(stdout), stderr };

@@ -6,7 +6,7 @@ import type { Subject } from "../../interfaces/subject.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { findByName } from "../../run/find-by-name.ts";
 import { whyNot } from "../../run/plan-run.ts";
-import { driverElsewhere } from "../choose-driver.ts";
+import { remoteDriver } from "../choose-driver.ts";
 import { wrap } from "../terminal/layout.ts";
 import { type KeyRow, keyRows } from "./key-rows.ts";
 
@@ -36,9 +36,9 @@ async function driverSupport(
   fault: Fault,
   builtIn: readonly Subject[],
 ): Promise<Record<string, string>> {
-  const sim = await driverElsewhere("sim");
-  const local = await driverElsewhere("process");
-  const docker = await driverElsewhere("docker");
+  const sim = await remoteDriver("sim");
+  const local = await remoteDriver("process");
+  const docker = await remoteDriver("docker");
   const onBuiltIn = (driver: typeof sim): string => {
     const able = builtIn.filter((subject) => whyNot(fault, { driver, subject }) === null);
     if (able.length === builtIn.length) return "yes";

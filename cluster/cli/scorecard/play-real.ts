@@ -7,22 +7,22 @@ import type { FullRegistries } from "../../registry/registry.ts";
 import { planRun } from "../../run/plan-run.ts";
 import { runLifecycle } from "../../run/run-lifecycle.ts";
 import type { AnyDriver } from "../../run/run-request.ts";
-import type { PlayTrials } from "./trials.ts";
+import type { RunTrials } from "./trials.ts";
 
 /** Executes trials as whole runs on a real driver, each in a subfolder of `folder`. */
-export function playReal(context: {
+export function runRealTrials(context: {
   readonly registries: FullRegistries;
   readonly driver: AnyDriver;
   readonly folder: string;
   readonly onProgress: (line: string) => void;
-}): PlayTrials {
+}): RunTrials {
   const { registries, driver, folder, onProgress } = context;
   return async ({ workloads, bug }, seeds, limits) => {
-    const { budgetSeconds, runsMax = Number.POSITIVE_INFINITY, soft, hard } = limits;
+    const { budgetSeconds, runsMax = Number.POSITIVE_INFINITY, drainSignal, abortSignal } = limits;
     const trials: Trial[] = [];
     const startMs = performance.now();
     const isSpent = (): boolean => (performance.now() - startMs) / 1000 >= budgetSeconds;
-    for (let count = 0; count < runsMax && !isSpent() && !soft.aborted; count++) {
+    for (let count = 0; count < runsMax && !isSpent() && !drainSignal.aborted; count++) {
       const seed = seeds.first + count * seeds.step;
       const workload = workloads[count % workloads.length];
       if (workload === undefined) throw new RangeError("a scorecard needs a workload");
@@ -32,7 +32,14 @@ export function playReal(context: {
         await mkdir(runDir, { recursive: true });
         const flags = bug === null ? {} : { bug };
         const plan = planRun({ workload, source: workload.name, flags, registries, driver, seed });
-        const request = { ...plan, runDir, soft, hard, onProgress, onViolation: onProgress };
+        const request = {
+          ...plan,
+          runDir,
+          drainSignal,
+          abortSignal,
+          onProgress,
+          onViolation: onProgress,
+        };
         const result = await runLifecycle(request);
         trials.push(trialOf(result, workload.name, (performance.now() - beganMs) / 1000));
       } catch (error) {

@@ -5,8 +5,8 @@ import type { Trial } from "../../../reports/campaign/scorecard.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { createOutput } from "../terminal/output.ts";
 import { chooseEntrants } from "./entrants.ts";
-import { playScorecard } from "./play-scorecard.ts";
-import { measureAblation, measureBugs, type PlayTrials } from "./trials.ts";
+import { runScorecard } from "./play-scorecard.ts";
+import { measureAblation, measureBugs, type RunTrials } from "./trials.ts";
 
 // The trials are faked, but the handling of their results and errors is real.
 
@@ -22,18 +22,18 @@ function trial(seed: number, verdict: Trial["verdict"]): Trial {
 
 async function score(
   t: Test,
-  play: PlayTrials,
+  play: RunTrials,
   interrupt = new AbortController(),
   hasAblation = false,
 ) {
   const said: string[] = [];
   const stream = { write: (text: string) => said.push(text) };
   const folder = t.testdir({});
-  const code = await playScorecard(
+  const code = await runScorecard(
     {
       ...{ entrants, play, budgetSeconds: 1, jobs: 1, witness: () => null },
-      soft: interrupt.signal,
-      hard: new AbortController().signal,
+      drainSignal: interrupt.signal,
+      abortSignal: new AbortController().signal,
     },
     {
       ...{ driver: "sim", totalBugs, hasAblation, folder },
@@ -46,7 +46,7 @@ async function score(
 }
 
 /** Fake trials that catch each bug and not the correct build. Optionally, one run ends with an internal error. */
-function playing(correct: Trial["verdict"], errorOf: string | null): PlayTrials {
+function playing(correct: Trial["verdict"], errorOf: string | null): RunTrials {
   return async ({ bug }, { first }, { onError }) => {
     if (bug === errorOf) onError(first, "DivergenceError: two runs of seed 1 diverge");
     return [trial(first, bug === null ? correct : "invalid")];
@@ -80,7 +80,7 @@ t.test("a false alarm exits with 1, whatever else went wrong", async (t) => {
 
 t.test("an interrupted scorecard exits with 130, and says that it is partial", async (t) => {
   const interrupt = new AbortController();
-  const play: PlayTrials = async ({ bug }, seeds, limits) => {
+  const play: RunTrials = async ({ bug }, seeds, limits) => {
     const trials = await playing("valid", "M28")({ workloads: [], bug }, seeds, limits);
     if (bug === "M28") interrupt.abort();
     return trials;
@@ -98,7 +98,7 @@ t.test("an interrupted scorecard exits with 130, and says that it is partial", a
 
 t.test("an ablation names the bugs that are not caught without a family of faults", async (t) => {
   const stops = new Set<boolean | undefined>();
-  const play: PlayTrials = async ({ workloads, bug }, { first }, { stopsWhenCaught }) => {
+  const play: RunTrials = async ({ workloads, bug }, { first }, { stopsWhenCaught }) => {
     if (bug !== null) stops.add(stopsWhenCaught);
     const isKilled = workloads.some(({ nemesis }) =>
       nemesis.faults.some(({ fault }) => fault === "kill"),
@@ -125,12 +125,12 @@ t.test("an ablation runs nothing for a fault family that a subject's schedules l
   const played: (string | null)[] = [];
   const options = {
     ...{ entrants, jobs: 1, budgetSeconds: 1, witness: () => null, onBug: () => undefined },
-    ...{ soft: new AbortController().signal, hard: new AbortController().signal },
+    ...{ drainSignal: new AbortController().signal, abortSignal: new AbortController().signal },
     onError: () => undefined,
     play: (async ({ bug }) => {
       played.push(bug);
       return [trial(1, "invalid")];
-    }) satisfies PlayTrials,
+    }) satisfies RunTrials,
   };
   const scores = await measureBugs(options);
   const before = played.length;

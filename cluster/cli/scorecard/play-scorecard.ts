@@ -24,7 +24,7 @@ export type ScorecardPlan = {
 };
 
 /** Measures, writes and prints a scorecard, and returns the exit code. */
-export async function playScorecard(
+export async function runScorecard(
   measure: Omit<MeasureOptions, "onBug" | "onError">,
   { driver, totalBugs, hasAblation, folder, output }: ScorecardPlan,
 ): Promise<number> {
@@ -38,12 +38,12 @@ export async function playScorecard(
     },
   };
   const bugs = await measureBugs(options);
-  if (!options.soft.aborted) output.progress("testing the correct build");
+  if (!options.drainSignal.aborted) output.progress("testing the correct build");
   const correct = await measureCorrect(options, bugs);
   const ablation = hasAblation
     ? await measureAblation(options, bugs, (family) => output.note(describeAblation(family)))
     : null;
-  const isInterrupted = options.soft.aborted;
+  const isInterrupted = options.drainSignal.aborted;
   const { commit } = await hostProvenance();
   const card: Scorecard = {
     driver,

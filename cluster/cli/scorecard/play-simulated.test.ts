@@ -2,7 +2,7 @@ import t from "tap";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { loadRegistries } from "../../registry/registry.ts";
-import { playSimulated } from "./play-simulated.ts";
+import { runSimulatedTrials } from "./play-simulated.ts";
 import type { Limits } from "./trials.ts";
 
 const text = `name: short
@@ -27,14 +27,21 @@ function limits(more: Partial<Limits>): Limits {
   const onError = (seed: number, error: string): void => {
     t.fail(`seed ${seed}: ${error}`);
   };
-  return { budgetSeconds: 60, runsMax: 3, soft: never, hard: never, onError, ...more };
+  return {
+    budgetSeconds: 60,
+    runsMax: 3,
+    drainSignal: never,
+    abortSignal: never,
+    onError,
+    ...more,
+  };
 }
 
 const seeds = { first: 4, step: 2 };
 
 t.test("the requested seeds are run", async (t) => {
   const workloads = [workload("1s")];
-  const trials = await playSimulated({ workloads, bug: null }, seeds, limits({}));
+  const trials = await runSimulatedTrials({ workloads, bug: null }, seeds, limits({}));
   t.match(trials, [{ seed: 4, verdict: "valid" }, { seed: 6 }, { seed: 8 }]);
 });
 
@@ -54,7 +61,7 @@ check: [{ checker: linearizable, model: mutex }, { checker: liveness }, { checke
 `,
     registries,
   });
-  const trials = await playSimulated({ workloads: [locks], bug: null }, seeds, limits({}));
+  const trials = await runSimulatedTrials({ workloads: [locks], bug: null }, seeds, limits({}));
   t.match(trials, [{ verdict: "valid" }, { verdict: "valid" }, { verdict: "valid" }]);
 });
 
@@ -63,7 +70,7 @@ t.test("an internal error is reported with its seed, and does not count as a tri
   // No loadable workload has such a checker.
   const plain = workload("1s");
   const broken = { ...plain, check: [...plain.check, { checker: "no-such", options: {} }] };
-  const trials = await playSimulated(
+  const trials = await runSimulatedTrials(
     { workloads: [broken], bug: null },
     seeds,
     limits({ onError: (seed, error) => errors.push([seed, error]) }),
@@ -78,15 +85,15 @@ t.test("an internal error is reported with its seed, and does not count as a tri
 });
 
 t.test("a run in progress can be aborted", async (t) => {
-  const soft = new AbortController();
-  const hard = new AbortController();
+  const drainSignal = new AbortController();
+  const abortSignal = new AbortController();
   // Hours of virtual time: it does not end within this test.
-  const play = playSimulated(
+  const play = runSimulatedTrials(
     { workloads: [workload("10h")], bug: null },
     seeds,
-    limits({ soft: soft.signal, hard: hard.signal }),
+    limits({ drainSignal: drainSignal.signal, abortSignal: abortSignal.signal }),
   );
-  soft.abort();
-  hard.abort();
+  drainSignal.abort();
+  abortSignal.abort();
   t.same(await play, []);
 });

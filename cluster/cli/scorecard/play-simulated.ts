@@ -1,35 +1,35 @@
 import type { Trial } from "../../../reports/campaign/scorecard.ts";
 import type { Workload } from "../../../workloads/workload.ts";
-import { playInWorkers, type SweepSpec } from "../../simulator/sweep/play-in-workers.ts";
+import { type SweepSpec, simulateInWorkers } from "../../simulator/sweep/play-in-workers.ts";
 import type { SeedResult } from "../../simulator/sweep/run-seed.ts";
-import type { PlayTrials } from "./trials.ts";
+import type { RunTrials } from "./trials.ts";
 
 /** Runs the seeds that `next` returns, until none is left. */
-type PlaySpec = (options: {
+type TrialSpec = (options: {
   readonly spec: SweepSpec;
   readonly next: () => number | undefined;
   readonly onResult: (result: SeedResult) => void;
   /** One seed at a time: the next depends on what the one before it showed. */
   readonly isStepwise: boolean;
-  readonly hard: AbortSignal;
+  readonly abortSignal: AbortSignal;
 }) => Promise<void>;
 
 /** Runs trials in simulation, on a dedicated worker thread. */
-export const playSimulated: PlayTrials = trialsBy(({ isStepwise, ...options }) =>
-  playInWorkers({ ...options, jobs: 1, ...(isStepwise ? { seedsAtATime: 1 } : {}) }),
+export const runSimulatedTrials: RunTrials = trialsBy(({ isStepwise, ...options }) =>
+  simulateInWorkers({ ...options, jobs: 1, ...(isStepwise ? { seedsAtATime: 1 } : {}) }),
 );
 
 /** Simulated trials that `play` executes. */
-export function trialsBy(play: PlaySpec): PlayTrials {
+export function trialsBy(play: TrialSpec): RunTrials {
   return async ({ workloads, bug }, seeds, limits) => {
-    const { budgetSeconds, runsMax = Number.POSITIVE_INFINITY, soft, hard } = limits;
+    const { budgetSeconds, runsMax = Number.POSITIVE_INFINITY, drainSignal, abortSignal } = limits;
     const trials: Trial[] = [];
     let spent = 0;
     let started = 0;
     let isCaught = false;
     const next = (): number | undefined => {
       if (isCaught && limits.stopsWhenCaught === true) return undefined;
-      if (soft.aborted || spent >= budgetSeconds || started >= runsMax) return undefined;
+      if (drainSignal.aborted || spent >= budgetSeconds || started >= runsMax) return undefined;
       return seeds.first + seeds.step * started++;
     };
     let resultMs = performance.now();
@@ -48,7 +48,7 @@ export function trialsBy(play: PlaySpec): PlayTrials {
       trials.push(trial);
     };
     const spec = { workloads, bug, repeats: "none" } as const;
-    await play({ spec, next, onResult, isStepwise: limits.stopsWhenCaught === true, hard });
+    await play({ spec, next, onResult, isStepwise: limits.stopsWhenCaught === true, abortSignal });
     return trials;
   };
 }

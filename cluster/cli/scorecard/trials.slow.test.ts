@@ -1,7 +1,7 @@
 import t from "tap";
 import { loadRegistries } from "../../registry/registry.ts";
 import { createPlans } from "../../simulator/sim-plan.ts";
-import { playSeed } from "../../simulator/sweep/run-seed.ts";
+import { simulateSeed } from "../../simulator/sweep/run-seed.ts";
 import { chooseEntrants } from "./entrants.ts";
 import { trialsBy } from "./play-simulated.ts";
 import { type MeasureOptions, measureBugs, measureCorrect } from "./trials.ts";
@@ -27,7 +27,7 @@ const entrants = catalogue.map((entrant) => ({
 const play = trialsBy(async ({ spec, next, onResult }) => {
   const planOf = createPlans(spec, registries);
   for (let seed = next(); seed !== undefined; seed = next()) {
-    onResult(playSeed(planOf(seed), seed, spec.repeats));
+    onResult(simulateSeed(planOf(seed), seed, spec.repeats));
   }
 });
 const options: MeasureOptions = {
@@ -40,8 +40,8 @@ const options: MeasureOptions = {
   witness: () => null,
   onBug: () => undefined,
   onError: (seed, error) => t.fail(`seed ${seed}: ${error}`),
-  soft: new AbortController().signal,
-  hard: new AbortController().signal,
+  drainSignal: new AbortController().signal,
+  abortSignal: new AbortController().signal,
 };
 const scores = await measureBugs(options);
 

@@ -27,13 +27,13 @@ export type Limits = {
   /** Called for an internal error in a run. */
   readonly onError: (seed: number, error: string) => void;
   /** Once aborted, no new run starts. */
-  readonly soft: AbortSignal;
+  readonly drainSignal: AbortSignal;
   /** Once aborted, runs in progress are abandoned. */
-  readonly hard: AbortSignal;
+  readonly abortSignal: AbortSignal;
 };
 
 /** Runs one bug, or the correct build, with one seed after another, rotating through the workloads. */
-export type PlayTrials = (
+export type RunTrials = (
   what: { readonly workloads: readonly Workload[]; readonly bug: string | null },
   seeds: { readonly first: number; readonly step: number },
   limits: Limits,
@@ -41,7 +41,7 @@ export type PlayTrials = (
 
 export type MeasureOptions = Limits & {
   readonly entrants: readonly Entrant[];
-  readonly play: PlayTrials;
+  readonly play: RunTrials;
   readonly jobs: number;
   /** Whether a bug's own script exposes it; null if it has no script. */
   readonly witness: (bug: BugInfo) => boolean | null;
@@ -62,10 +62,10 @@ export async function measureBugs(options: MeasureOptions): Promise<BugScore[]> 
   const scores: BugScore[] = [];
   let done = 0;
   await inLanes(options.jobs, tasks, async ({ subject, bug, workloads }, at) => {
-    if (options.soft.aborted) return;
+    if (options.drainSignal.aborted) return;
     const { id, family, breaks, guided } = bug;
     const trials = await options.play({ workloads, bug: id }, { first: 1, step: 1 }, options);
-    if (trials.length === 0 && options.soft.aborted) return;
+    if (trials.length === 0 && options.drainSignal.aborted) return;
     const facts = { id, subject, family, breaks, witness: options.witness(bug) };
     const score = scoreBug({ ...facts, ...(guided !== null && { guided }) }, trials);
     scores[at] = score;
@@ -88,7 +88,7 @@ export async function measureCorrect(
       .reduce((sum, score) => sum + score.runs, 0);
     const lanes = Array.from({ length: jobs }, (_, lane) => lane);
     await inLanes(jobs, lanes, async (lane) => {
-      if (options.soft.aborted) return;
+      if (options.drainSignal.aborted) return;
       const mine = Math.floor((runs + jobs - 1 - lane) / jobs);
       const limits = { ...options, budgetSeconds: share, runsMax: mine };
       const seeds = { first: 1 + lane, step: jobs };
@@ -121,7 +121,7 @@ export async function measureAblation(
     const onBug = (): void => undefined;
     const left = await measureBugs({ ...options, entrants, onBug, stopsWhenCaught: true });
     // A family that was interrupted gives no conclusion.
-    if (options.soft.aborted) break;
+    if (options.drainSignal.aborted) break;
     const ablation = { without, ...compareAblated(scores, left) };
     ablations.push(ablation);
     onFamily(ablation);

@@ -15,14 +15,14 @@ import { runTitle } from "../../../reports/campaign/evidence-gaps.ts";
 import { campaignFindings } from "../../../reports/campaign/findings/campaign-findings.ts";
 import { mayBe } from "../../../reports/campaign/findings/name-finding.ts";
 import { isKnown, type NotedFinding } from "../../../reports/campaign/findings/notes.ts";
-import type { Night } from "../../../reports/campaign/night.ts";
-import { nightNews } from "../../../reports/campaign/night-news.ts";
+import type { CampaignSummary } from "../../../reports/campaign/night.ts";
+import { alertsOf } from "../../../reports/campaign/night-news.ts";
 import { formatCampaignMarkdown } from "../../../reports/exports/campaign-markdown.ts";
 import { suiteOfCampaign } from "../../../reports/exports/suite.ts";
 import { formatDuration } from "../../../reports/page/campaigns/format.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import { exitCodes, worstExitCode } from "./exit-code.ts";
-import { tellGitHub } from "./github.ts";
+import { writeGitHubAnnotations } from "./github.ts";
 import { type Row, verbatimRow, verdictRow } from "./layout.ts";
 import { type Output, visiblePath } from "./output.ts";
 
@@ -31,7 +31,7 @@ const vacuousShownMax = 10;
 
 type EndedCampaign = {
   readonly result: CampaignResult;
-  readonly earlier: readonly Night[];
+  readonly earlier: readonly CampaignSummary[];
   /** Set if `--resume` started no run: it rebuilt reports, or it had nothing to do. */
   readonly nothingRan?: "rebuilt" | "finished";
   /** The exit codes of errors that the result does not record. */
@@ -53,7 +53,7 @@ export function announceCampaign(output: Output, folder: string, ended: EndedCam
   const written = (file: string): string | null =>
     existsSync(join(folder, file)) ? relative(".", join(folder, file)) : null;
   const [index, junit] = [written("index.html"), written("junit.xml")];
-  const news = nightNews(result, earlier);
+  const news = alertsOf(result, earlier);
   if (nothingRan) news.unshift({ text: nothingRanInWords[nothingRan], isAlarm: true });
   const all = campaignFindings(result, earlier);
   const { runs, canaries, seeds, shard, merged, stopped, durationMs } = result;
@@ -95,7 +95,7 @@ export function announceCampaign(output: Output, folder: string, ended: EndedCam
   const details = { vacuous: vacuousJson(result), seeds, shard, merged, stopped, nothingRan };
   output.json({ ...summary, ...details, index, junit, canaries, runs });
   if (nothingRan !== "finished") {
-    tellGitHub(suite, formatCampaignMarkdown(result, undefined, earlier), output);
+    writeGitHubAnnotations(suite, formatCampaignMarkdown(result, undefined, earlier), output);
   }
   return code;
 }

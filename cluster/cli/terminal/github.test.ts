@@ -4,13 +4,13 @@ import t from "tap";
 import { stepSummaryBytesMax } from "../../../reports/exports/github-annotations.ts";
 import { suiteOfRun } from "../../../reports/exports/suite.ts";
 import { syntheticRun } from "../../../reports/testing/synthetic-run.ts";
-import { tellGitHub } from "./github.ts";
+import { writeGitHubAnnotations } from "./github.ts";
 
 const suite = suiteOfRun(syntheticRun({ verdict: "invalid", operations: 400 }).result);
 
 function tell(environment: Record<string, string>, markdown = "# invalid"): string[] {
   const lines: string[] = [];
-  tellGitHub(suite, markdown, { warn: (line) => lines.push(line) }, environment);
+  writeGitHubAnnotations(suite, markdown, { warn: (line) => lines.push(line) }, environment);
   return lines;
 }
 

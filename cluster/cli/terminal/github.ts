@@ -8,7 +8,7 @@ import type { Output } from "./output.ts";
  * In GitHub Actions, annotates results that are not valid and adds `markdown` to the step summary. Does nothing elsewhere. An
  * unwritable summary causes a note, never a failure.
  */
-export function tellGitHub(
+export function writeGitHubAnnotations(
   suite: Suite,
   markdown: string,
   output: Pick<Output, "warn">,

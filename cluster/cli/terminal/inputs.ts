@@ -11,7 +11,7 @@ import { projectRoot } from "../../interfaces/project.ts";
 export type NamedFile = { readonly file: string; readonly text: string };
 
 /** The folders of built-in files that users can name: workloads, system workloads, campaigns and schedules. */
-const shippedFolders = [
+const builtInFolders = [
   "workloads",
   "workloads/systems",
   "workloads/campaigns",
@@ -19,8 +19,8 @@ const shippedFolders = [
 ];
 
 /** Finds the built-in `NAME.yaml` in this folder, or otherwise in another built-in folder. */
-export function findShipped(name: string, folder: string): string | undefined {
-  const places = [folder, ...shippedFolders].map((at) => join(projectRoot, at, `${name}.yaml`));
+export function findBuiltIn(name: string, folder: string): string | undefined {
+  const places = [folder, ...builtInFolders].map((at) => join(projectRoot, at, `${name}.yaml`));
   return places.find((place) => existsSync(place));
 }
 
@@ -29,7 +29,7 @@ export function findShipped(name: string, folder: string): string | undefined {
  * built-in folder, in which case the loader reports the wrong kind. Throws an `InputError`.
  */
 export async function readNamed(name: string, folder: string): Promise<NamedFile> {
-  const shipped = findShipped(name, folder);
+  const shipped = findBuiltIn(name, folder);
   // Ignore a folder of that name, such as one that a run left.
   const isFree = statSync(name, { throwIfNoEntry: false })?.isDirectory() ?? true;
   const file = isFree && shipped !== undefined ? relative(".", shipped) : name;
@@ -42,10 +42,10 @@ export async function readNamed(name: string, folder: string): Promise<NamedFile
   } catch (error) {
     // This message is complete, and Node's own error would add nothing.
     if (error instanceof HistoryError) throw new InputError(`${file}, ${error.message}`);
-    const shippedNames = readdirSync(join(projectRoot, folder)).flatMap((entry) =>
+    const builtInNames = readdirSync(join(projectRoot, folder)).flatMap((entry) =>
       entry.endsWith(".yaml") ? [entry.slice(0, -".yaml".length)] : [],
     );
-    const guess = nearestName(basename(name, ".yaml"), shippedNames);
+    const guess = nearestName(basename(name, ".yaml"), builtInNames);
     const hint = guess === undefined ? "" : `; did you mean ${guess}?`;
     throw new InputError(
       `cannot read ${file}: expected a YAML file, or the name of a built-in file in ${folder}/${hint}`,

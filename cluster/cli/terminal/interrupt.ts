@@ -4,9 +4,9 @@
  */
 export type Interrupt = {
   /** Aborted by the first signal. */
-  readonly soft: AbortSignal;
+  readonly drainSignal: AbortSignal;
   /** Aborted by the second one. */
-  readonly hard: AbortSignal;
+  readonly abortSignal: AbortSignal;
   dispose(): void;
 };
 
@@ -68,18 +68,18 @@ export function watchInterrupts(
   note: (line: string) => void,
   words: InterruptWords = wordsOfRun,
 ): Interrupt {
-  const soft = new AbortController();
-  const hard = new AbortController();
+  const drainSignal = new AbortController();
+  const abortSignal = new AbortController();
   const dispose = onStopSignal(() => {
-    if (!soft.signal.aborted) {
+    if (!drainSignal.signal.aborted) {
       note(words.first);
-      soft.abort();
-    } else if (!hard.signal.aborted) {
+      drainSignal.abort();
+    } else if (!abortSignal.signal.aborted) {
       note(words.second);
-      hard.abort();
+      abortSignal.abort();
     } else {
       note(words.further);
     }
   });
-  return { soft: soft.signal, hard: hard.signal, dispose };
+  return { drainSignal: drainSignal.signal, abortSignal: abortSignal.signal, dispose };
 }

@@ -1,12 +1,12 @@
 import t from "tap";
-import { QuestionLog } from "./question-log.ts";
+import { RequestLog } from "./question-log.ts";
 
 const unserved = { completion: { type: "info", error: "503 no leader" }, said: "503 no leader" };
 const served = { completion: { type: "ok", value: 1 }, said: "" };
 
-function logged(play: (log: QuestionLog) => void): readonly string[] {
+function logged(play: (log: RequestLog) => void): readonly string[] {
   const said: string[] = [];
-  const log = new QuestionLog((text) => said.push(text));
+  const log = new RequestLog((text) => said.push(text));
   play(log);
   log.end();
   return said;

@@ -10,7 +10,7 @@ type Last = { readonly question: string; readonly shown: string; readonly answer
  * Prints the requests of the first check and their responses. A request that is repeated until it gets the expected response
  * is printed once, with the last response, the number of attempts and their duration.
  */
-export class QuestionLog {
+export class RequestLog {
   readonly #print: (text: string) => void;
   readonly #asked = new Map<string, Asked>();
   /** The requests that were printed, each with its kind of response. */

@@ -8,7 +8,7 @@ import { type NamedFile, readNamed } from "./inputs.ts";
  * The files that a campaign can refer to: the workloads and schedules of `shipped`, and files relative to the campaign's
  * folder, which take precedence. Throws an `InputError`.
  */
-export async function readBeside<Context extends CampaignContext>(
+export async function readSibling<Context extends CampaignContext>(
   campaign: NamedFile,
   shipped: Context,
 ): Promise<

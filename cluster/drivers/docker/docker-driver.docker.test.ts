@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import t from "tap";
 import type { Cluster, Link, LinkState } from "../../interfaces/control.ts";
-import { askOnce, askUntilAnswer, bootEcho, settled } from "./testing/boot-echo.ts";
+import { bootEcho, requestOnce, requestUntilResponse, settled } from "./testing/boot-echo.ts";
 import { findLabelled } from "./testing/find-labelled.ts";
 import { requireDocker } from "./testing/require-docker.ts";
 
@@ -17,7 +17,7 @@ t.test("the docker driver", await requireDocker(), async (t) => {
   const cluster = await bootEcho({ run, nodes, needs });
   t.teardown(() => cluster.down());
   const { control } = cluster;
-  for (const node of nodes) await askUntilAnswer(cluster, node);
+  for (const node of nodes) await requestUntilResponse(cluster, node);
 
   t.match(cluster.provenance, { image: /sha256:/, base: /./, engine: /./, clients: /./ });
 
@@ -43,7 +43,7 @@ t.test("the docker driver", await requireDocker(), async (t) => {
     // Behind a published port, the engine's proxy accepts and then resets, so the outcome is unknown.
     const isDialled = cluster.provenance["clients"]?.startsWith("pod addresses") === true;
     const expected = isDialled ? { kind: "not-sent", error: "ECONNREFUSED" } : { kind: "lost" };
-    t.match(await askOnce(cluster, "n2"), expected);
+    t.match(await requestOnce(cluster, "n2"), expected);
     await settled((done) => control.kill("n2", done));
     // An engine that is not on this machine shows no processes.
     if (isDialled)
@@ -51,7 +51,7 @@ t.test("the docker driver", await requireDocker(), async (t) => {
     await settled((done) => control.resume("n2", done));
     await settled((done) => control.start("n2", done));
     await settled((done) => control.start("n2", done));
-    await askUntilAnswer(cluster, "n2");
+    await requestUntilResponse(cluster, "n2");
     t.same(cluster.unexpectedExits(), [], "an end that was asked for is not reported");
     if (isDialled) t.equal(cluster.pids().size, 3);
   });
@@ -60,7 +60,7 @@ t.test("the docker driver", await requireDocker(), async (t) => {
     await settled((done) => control.cut([{ from: "n1", to: "n3" }], done));
     await settled((done) => control.kill("n3", done));
     await settled((done) => control.start("n3", done));
-    await askUntilAnswer(cluster, "n3");
+    await requestUntilResponse(cluster, "n3");
     t.same(await cutLinks(cluster), ["n1 -> n3"]);
     await settled((done) => control.join(allLinks, done));
   });
@@ -68,14 +68,14 @@ t.test("the docker driver", await requireDocker(), async (t) => {
   await t.test("a paused node does not respond, and can be killed and restarted", async (t) => {
     await settled((done) => control.pause("n1", done));
     await settled((done) => control.pause("n1", done));
-    t.match(await askOnce(cluster, "n1"), { kind: "lost" });
+    t.match(await requestOnce(cluster, "n1"), { kind: "lost" });
     await settled((done) => control.resume("n1", done));
     await settled((done) => control.resume("n1", done));
-    await askUntilAnswer(cluster, "n1");
+    await requestUntilResponse(cluster, "n1");
     await settled((done) => control.pause("n1", done));
     await settled((done) => control.kill("n1", done));
     await settled((done) => control.start("n1", done));
-    await askUntilAnswer(cluster, "n1");
+    await requestUntilResponse(cluster, "n1");
   });
 
   await t.test("a wall clock keeps its skew across a restart, until it is healed", async (t) => {
@@ -87,14 +87,14 @@ t.test("the docker driver", await requireDocker(), async (t) => {
     t.ok(before > 59_000, "a rate counts from now, not from the start of the process");
     await settled((done) => control.kill("n2", done));
     await settled((done) => control.start("n2", done));
-    await askUntilAnswer(cluster, "n2");
+    await requestUntilResponse(cluster, "n2");
     t.ok((await clockSkewMs(cluster, "n2")) > before, "the skew grows on, over a restart too");
     await settled((done) => control.setClock("n2", { offsetMs: 0, rate: 1 }, done));
     t.ok(isAbout(await clockSkewMs(cluster, "n2"), 0));
   });
 
   await t.test("an unexpected exit is reported once, with the last lines of the log", async (t) => {
-    await askOnce(cluster, "n3", "/exit");
+    await requestOnce(cluster, "n3", "/exit");
     let exits = cluster.unexpectedExits();
     for (let attempts = 0; exits.length === 0 && attempts < 100; attempts++) {
       await new Promise((resolve) => setTimeout(resolve, 50));
@@ -132,12 +132,12 @@ t.test(
       settled((done) =>
         cluster.control.loseMessages("n1", { requestsPermille, repliesPermille: 0 }, done),
       );
-    await askUntilAnswer(cluster, "n1");
+    await requestUntilResponse(cluster, "n1");
 
     await lose(1_000);
-    t.match(await askOnce(cluster, "n1"), { kind: "lost", error: "timeout" });
+    t.match(await requestOnce(cluster, "n1"), { kind: "lost", error: "timeout" });
     await lose(0);
-    await askUntilAnswer(cluster, "n1");
+    await requestUntilResponse(cluster, "n1");
 
     const { control } = cluster;
     const heal = { offsetMs: 0, rate: 1 };
@@ -163,7 +163,7 @@ async function cutLinks({ control }: Cluster): Promise<string[]> {
 }
 
 async function clockSkewMs(cluster: Cluster, node: string): Promise<number> {
-  const { wallMs } = await askUntilAnswer(cluster, node);
+  const { wallMs } = await requestUntilResponse(cluster, node);
   return wallMs - Date.now();
 }
 

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import type { Surroundings } from "../../interfaces/container.ts";
+import type { ComposeTopology } from "../../interfaces/container.ts";
 import type { BootOptions, Driver } from "../../interfaces/control.ts";
 import { interruptible } from "../../interfaces/errors.ts";
 import type { ProcessExit } from "../../interfaces/exits.ts";
@@ -24,7 +24,7 @@ import { type Holder, type Pod, type PodPlan, startHolder } from "./pod/pod.ts";
 import { createPodLinks } from "./pod/pod-links.ts";
 import type { PodSoftware } from "./pod/pod-software.ts";
 import { programSoftware } from "./pod/program-software.ts";
-import { shippedSoftware } from "./pod/shipped-software.ts";
+import { thirdPartySoftware } from "./pod/shipped-software.ts";
 import { startContainers } from "./pod/start-containers.ts";
 import { bootLabel, ownerLabels, runLabel } from "./run-labels.ts";
 
@@ -91,7 +91,7 @@ async function createContainers(
   });
   const network = `whitewater-${id}`;
   const labels = { [runLabel]: boot.run, [bootLabel]: id, ...ownerLabels(currentOwner()) };
-  const publishOn = await createNetwork(engine, { name: network, labels, ...surroundingsOf(boot) });
+  const publishOn = await createNetwork(engine, { name: network, labels, ...topologyOf(boot) });
   const leftOut = trackLeftOut(onProgress);
   const plan = {
     boot: id,
@@ -104,7 +104,7 @@ async function createContainers(
     port: software.port,
     ...(ready?.kind === "http" && ready.port !== null && { readyPort: ready.port }),
     ...wantsOf(boot),
-    surroundings: surroundingsOf(boot),
+    topology: topologyOf(boot),
     onLeftOut: leftOut.add,
   };
   const holders = await allSettled(nodes.map((node) => startHolder(engine, plan, node)));
@@ -225,7 +225,7 @@ async function softwareOf(
   if (!("containers" in boot))
     return { software: await programSoftware(engine, boot), images: new Map() };
   const images = await ensureSystemImages(engine, boot.containers, { ...boot, base });
-  return { software: shippedSoftware(engine, boot, images), images };
+  return { software: thirdPartySoftware(engine, boot, images), images };
 }
 
 type Wants = "wantsFirewall" | "wantsShaping" | "wantsClock" | "turnsClocks";
@@ -239,9 +239,9 @@ function wantsOf({ needs, ...boot }: BootOptions): Pick<PodPlan, Wants> {
   };
 }
 
-function surroundingsOf(boot: BootOptions): Surroundings {
+function topologyOf(boot: BootOptions): ComposeTopology {
   const plain = { subnet: null, beside: [], places: {}, startsAfter: {} };
-  return ("containers" in boot ? boot.containers.surroundings : undefined) ?? plain;
+  return ("containers" in boot ? boot.containers.topology : undefined) ?? plain;
 }
 
 /**

@@ -2,11 +2,11 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { ClusterError } from "../../interfaces/errors.ts";
 import type { Address } from "../../interfaces/node-env.ts";
-import { type Answer, type Asker, createAsker } from "../ask-process.ts";
+import { type Answer, createRpcClient, type RpcClient } from "../ask-process.ts";
 import { bundleModule } from "../bundle-program.ts";
 
 /** A proxy that runs in a separate process. */
-export type ProxyProcess<Command> = Pick<Asker<Command>, "ask"> & {
+export type ProxyProcess<Command> = Pick<RpcClient<Command>, "ask"> & {
   /** Its listening addresses, keyed by the names in its first command. */
   readonly addresses: Readonly<Record<string, Address>>;
   /** Ends the process; idempotent. */
@@ -44,7 +44,7 @@ export async function startProxyProcess<Command extends { readonly kind: string 
   child.stdin?.on("error", () => undefined);
   child.stdin?.end(code);
   const exited = once(child, "exit").catch(() => undefined);
-  const { ask, onAnswer, onGone } = createAsker<Command>(
+  const { ask, onAnswer, onGone } = createRpcClient<Command>(
     (question) => child.send(question),
     (what) => new ClusterError("E_PROXY", `the proxy process ${what}`),
   );

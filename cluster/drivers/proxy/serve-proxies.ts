@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import type { AddressInfo, Server } from "node:net";
 import type { Address } from "../../interfaces/node-env.ts";
-import { answerTo, type Question, serveLines } from "../ask-process.ts";
+import { answerTo, type RpcRequest, serveLines } from "../ask-process.ts";
 
 /** The main loop of a proxy process. Executes the parent's commands until the parent is gone, then calls `onGone`. */
 export function serveCommands<Command>(
@@ -14,7 +14,7 @@ export function serveCommands<Command>(
     return;
   }
   process.on("message", async (question) => {
-    const answer = await answerTo(question as Question<Command>, obey);
+    const answer = await answerTo(question as RpcRequest<Command>, obey);
     // A parent that is gone needs no response, and `disconnect` handles its exit.
     if (process.connected) process.send?.(answer, () => undefined);
   });

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { mkdtemp, open, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { WrittenCommand } from "../../interfaces/container.ts";
+import type { CommandConfig } from "../../interfaces/container.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import { raiseTimeout } from "../../interfaces/timeouts.ts";
 import { type CommandEnd, commandError, commandWithinMs } from "../command-end.ts";
@@ -11,7 +11,7 @@ import { type CommandEnd, commandError, commandWithinMs } from "../command-end.t
 export async function runCommand(
   node: NodeName,
   name: string,
-  { place, script }: WrittenCommand<NodeName>,
+  { place, script }: CommandConfig<NodeName>,
   withinMs: number = commandWithinMs,
 ): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), "whitewater-command-"));

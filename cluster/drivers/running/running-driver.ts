@@ -44,7 +44,7 @@ function unsupported(faults: string): () => Promise<never> {
   return () => Promise.reject(new Error(`${faults} are not supported on an existing cluster`));
 }
 
-type MendedNode = RealNode & {
+type RestoredNode = RealNode & {
   /** Heals any fault that is still active on the node. */
   mend(): Promise<void>;
 };
@@ -78,7 +78,7 @@ function nodeThatRuns(
   node: NodeName,
   commands: RunningCluster["commands"],
   restartMs: number | undefined,
-): MendedNode {
+): RestoredNode {
   let isDown = false;
   let isPaused = false;
 

@@ -8,16 +8,16 @@ import { createNodeNetwork } from "./node-network.ts";
 
 const local = (port: number | undefined): Address => ({ host: "127.0.0.1", port: port ?? 0 });
 
-type Heard = { readonly from: string; readonly frame: Json };
+type RunListener = { readonly from: string; readonly frame: Json };
 type Node = {
   readonly network: Network;
-  readonly heard: readonly Heard[];
+  readonly heard: readonly RunListener[];
   readonly log: readonly string[];
 };
 
 /** A network's sockets stay open until the process exits, so the test runner has to end the test process. */
 function startNode(node: string, listen: Address, peers: Readonly<Record<string, Address>>): Node {
-  const heard: Heard[] = [];
+  const heard: RunListener[] = [];
   const log: string[] = [];
   const network = createNodeNetwork({
     node,

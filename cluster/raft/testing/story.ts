@@ -2,7 +2,7 @@ import type { NodeName, TraceRecord } from "../../interfaces/node-env.ts";
 import { createInvariants, type Invariants } from "../invariants.ts";
 
 /** The state of a node in a story so far. It supplies the remaining fields of the node's records. */
-type Told = {
+type ScenarioState = {
   inc: number;
   term: number;
   votedFor: NodeName | null;
@@ -15,7 +15,7 @@ type Told = {
 };
 
 /** An empty disk. */
-export const nothing: Omit<Told, "inc"> = {
+export const nothing: Omit<ScenarioState, "inc"> = {
   term: 0,
   votedFor: null,
   last: 0,
@@ -31,7 +31,7 @@ export const nothing: Omit<Told, "inc"> = {
  */
 export class Story {
   readonly invariants: Invariants;
-  readonly #told: ReadonlyMap<NodeName, Told>;
+  readonly #told: ReadonlyMap<NodeName, ScenarioState>;
   #timeNs = 0;
 
   /** Starts all nodes with empty disks. */
@@ -41,7 +41,7 @@ export class Story {
     for (const node of nodes) this.start(node);
   }
 
-  #of(node: NodeName): Told {
+  #of(node: NodeName): ScenarioState {
     const told = this.#told.get(node);
     if (told === undefined) throw new RangeError(`no node ${node}`);
     return told;
@@ -54,7 +54,7 @@ export class Story {
   }
 
   /** Starts a node with its current state. `disk` overrides what it finds on its disk. */
-  start(node: NodeName, disk: Partial<Told> = {}): this {
+  start(node: NodeName, disk: Partial<ScenarioState> = {}): this {
     const told = Object.assign(this.#of(node), disk);
     told.inc += 1;
     const { inc: _, last: lastLogIndex, lastTerm: lastLogTerm, hash, ...found } = told;

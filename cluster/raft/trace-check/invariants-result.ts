@@ -2,7 +2,7 @@ import type { Anomaly } from "porcupine-ts";
 import type { CheckedResult } from "porcupine-ts/node";
 import { formatCount } from "../../interfaces/format-count.ts";
 import { type Moment, traceChecker } from "../../interfaces/trace-check.ts";
-import { type Invariants, invariants as promises, type Violation } from "../invariants.ts";
+import { type Invariants, invariants as invariantTexts, type Violation } from "../invariants.ts";
 import { violationsNear } from "./violations-near.ts";
 
 const anomaliesMax = 10;
@@ -81,8 +81,8 @@ function anomalyOf({ invariant, sentence, timeNs, nodes }: Violation): Anomaly {
     related: [],
     time: timeNs,
     nodes,
-    expected: `${invariant}: ${promises[invariant]}`,
+    expected: `${invariant}: ${invariantTexts[invariant]}`,
     observed: sentence,
-    detail: { kind: "promise", name: invariant, promise: promises[invariant] },
+    detail: { kind: "promise", name: invariant, promise: invariantTexts[invariant] },
   };
 }

@@ -1,9 +1,9 @@
 import t from "tap";
 import type { OutcomeCounts } from "../../../reports/campaign/cells.ts";
-import type { Night } from "../../../reports/campaign/night.ts";
+import type { CampaignSummary } from "../../../reports/campaign/night.ts";
 import { loadCampaign } from "../../../workloads/reader/load-campaign.ts";
 import { loadRegistries } from "../../registry/registry.ts";
-import { byWorth } from "./by-worth.ts";
+import { prioritizeRuns } from "./by-worth.ts";
 
 const text = `
 name: one
@@ -23,7 +23,10 @@ const { runs } = loadCampaign({
 
 const nameOf = (workload: string) => ({ workload, schedule: "own", subject: "raft-kv", bug: null });
 
-function night(cells: Readonly<Record<string, OutcomeCounts>>, found: string[] = []): Night {
+function night(
+  cells: Readonly<Record<string, OutcomeCounts>>,
+  found: string[] = [],
+): CampaignSummary {
   return {
     ...{ base: "", startedAt: "2026-01-01T00:00:00Z", durationMs: 1, counts: {}, version: null },
     cells: Object.entries(cells).map(([workload, counts]) => ({ name: nameOf(workload), counts })),
@@ -35,8 +38,8 @@ function night(cells: Readonly<Record<string, OutcomeCounts>>, found: string[] =
   };
 }
 
-const order = (...earlier: Night[]): string[] =>
-  byWorth(
+const order = (...earlier: CampaignSummary[]): string[] =>
+  prioritizeRuns(
     runs.map((cell) => ({ cell })),
     earlier,
   ).map(({ cell }) => `${cell.name} ${cell.seed}`);
@@ -71,7 +74,7 @@ t.test("runs that are compared stay together, regardless of their priorities", a
   });
   const found = night({ a: { valid: 1 }, b: { valid: 1, invalid: 1 } }, ["b 2"]);
 
-  const ordered = byWorth(
+  const ordered = prioritizeRuns(
     compared.runs.map((cell) => ({ cell })),
     [found],
   ).map(({ cell }) => `${cell.name} ${cell.seed} ${cell.bug ?? "none"}`);

@@ -1,10 +1,10 @@
 import { cellKey } from "../../../reports/campaign/cells.ts";
-import type { Night } from "../../../reports/campaign/night.ts";
+import type { CampaignSummary } from "../../../reports/campaign/night.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
 import { cellNameOf, pairKey } from "./campaign-records.ts";
 
 /** A sort key: lower values run first. */
-type Worth = readonly [urgency: number, round: number, tried: number];
+type Priority = readonly [urgency: number, round: number, tried: number];
 
 /**
  * Sorts runs to make the best use of a budget. Cells that no earlier campaign tried come first, then runs that found something
@@ -12,16 +12,16 @@ type Worth = readonly [urgency: number, round: number, tried: number];
  * campaigns did not reach. Runs that are compared stay together, at the best priority among them. Matrix order breaks ties.
  * Pure.
  */
-export function byWorth<Left extends { readonly cell: Cell }>(
+export function prioritizeRuns<Left extends { readonly cell: Cell }>(
   runs: readonly Left[],
-  earlier: readonly Night[],
+  earlier: readonly CampaignSummary[],
 ): Left[] {
   const tried = runsOfCells(earlier);
   const lately = earlier.at(-1)?.sightings ?? [];
   const found = new Set(lately.map(({ cell, seed }) => `${cellKey(cell)} ${seed}`));
   const seeds = [...new Set(runs.map(({ cell }) => cell.seed))];
   const placeOf = new Map(seeds.map((seed, place) => [seed, place]));
-  const worth = ({ cell }: Left): Worth => {
+  const worth = ({ cell }: Left): Priority => {
     const key = cellKey(cellNameOf(cell));
     const before = tried.get(key) ?? 0;
     const place = placeOf.get(cell.seed) ?? 0;
@@ -29,22 +29,22 @@ export function byWorth<Left extends { readonly cell: Cell }>(
     if (before === 0 && round === 0) return [0, 0, 0];
     return [found.has(`${key} ${cell.seed}`) ? 1 : 2, round, before];
   };
-  const best = new Map<string, Worth>();
+  const best = new Map<string, Priority>();
   for (const run of runs) {
     const key = pairKey(run.cell);
     const [own, other = own] = [worth(run), best.get(key)];
     best.set(key, byUrgency(own, other) < 0 ? own : other);
   }
-  const worthOf = ({ cell }: Left): Worth => best.get(pairKey(cell)) ?? [0, 0, 0];
-  return [...runs].sort((a, b) => byUrgency(worthOf(a), worthOf(b)));
+  const priorityOf = ({ cell }: Left): Priority => best.get(pairKey(cell)) ?? [0, 0, 0];
+  return [...runs].sort((a, b) => byUrgency(priorityOf(a), priorityOf(b)));
 }
 
-function byUrgency(a: Worth, b: Worth): number {
+function byUrgency(a: Priority, b: Priority): number {
   return a[0] - b[0] || a[1] - b[1] || a[2] - b[2];
 }
 
 /** How many runs each cell has had, by `cellKey`. */
-function runsOfCells(nights: readonly Night[]): Map<string, number> {
+function runsOfCells(nights: readonly CampaignSummary[]): Map<string, number> {
   const tried = new Map<string, number>();
   for (const { name, counts } of nights.flatMap(({ cells }) => cells)) {
     const { skipped: _, ...played } = counts;

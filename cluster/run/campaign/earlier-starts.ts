@@ -7,21 +7,21 @@ import {
   skipReasons,
 } from "../../../reports/campaign/campaign.ts";
 import { cellKey, cellName } from "../../../reports/campaign/cells.ts";
-import { readLedger } from "../../../reports/campaign/files/ledger.ts";
+import { readRunLog } from "../../../reports/campaign/files/ledger.ts";
 import { inspectCampaign } from "../../../reports/campaign/files/read-campaign.ts";
-import { readLastNow, readNow } from "../../../reports/campaign/files/read-now.ts";
+import { readLastStatus, readStatusFile } from "../../../reports/campaign/files/read-now.ts";
 import { isPlayed as isComplete } from "../../../reports/campaign/run-figures.ts";
 import { hasCampaignReports } from "../../../reports/store/campaign-folder.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { cellNameOf, plannedCells } from "./campaign-records.ts";
 import type { FolderCampaign } from "./fresh-seeds.ts";
-import { type CampaignMeans, canRunAny, driverOf } from "./plan-campaign.ts";
+import { type CampaignRunOptions, canRunAny, driverOf } from "./plan-campaign.ts";
 import { areTried } from "./play-canaries.ts";
 import { lacksReports } from "./rebuild-reports.ts";
 
 /** The state left by earlier starts of a resumed campaign. */
-export type EarlierStarts = {
+export type ResumeState = {
   /** The time of the first start, in ISO 8601. */
   readonly startedAt: string;
   /** The total duration of the earlier starts. */
@@ -54,7 +54,7 @@ export async function readStored(
   folder: string,
   campaign: FolderCampaign,
 ): Promise<StoredCampaign | null> {
-  const now = await readNow(folder);
+  const now = await readStatusFile(folder);
   if (now !== null) {
     throw new InputError(
       `${folder} is in use: process ${now.pid} on ${now.host} is running a campaign there`,
@@ -66,9 +66,9 @@ export async function readStored(
       `cannot resume ${folder}: its campaign.json is from a newer version of Whitewater or from another program; choose another folder with --out`,
     );
   }
-  const result = found ?? fromLedger(await readLedger(folder), campaign);
+  const result = found ?? fromLedger(await readRunLog(folder), campaign);
   if (result === null) return null;
-  const killed = await readLastNow(folder);
+  const killed = await readLastStatus(folder);
   const hasEnded = killed === null && result.stopped === undefined;
   const isWritten = hasEnded && file === "current" && hasCampaignReports(folder);
   return {
@@ -90,7 +90,7 @@ function fromLedger(runs: readonly CampaignRun[], campaign: FolderCampaign): Cam
 export function whyDifferent(
   found: CampaignResult,
   campaign: FolderCampaign,
-  means: CampaignMeans,
+  means: CampaignRunOptions,
 ): string | null {
   const { shard } = found;
   if (shard !== undefined && shard.index !== campaign.shard?.index) {
@@ -108,7 +108,7 @@ export function whyDifferent(
 }
 
 /** Runs that were skipped, interrupted or failed by the environment are left out, so that they run again. */
-export function earlierStarts({ result, spentMs }: StoredCampaign): EarlierStarts {
+export function resumeStateOf({ result, spentMs }: StoredCampaign): ResumeState {
   const { startedAt, runs, canaries } = result;
   // If any canary did not run, all canaries run again.
   const isTried = canaries?.every((canary) => canary.runs.some(isPlayed)) === true;
@@ -122,7 +122,7 @@ export function earlierStarts({ result, spentMs }: StoredCampaign): EarlierStart
 export function hasRunsLeft(
   { result, spentMs }: StoredCampaign,
   { runs, canaries }: FolderCampaign,
-  means: CampaignMeans & { readonly retryRejected: boolean },
+  means: CampaignRunOptions & { readonly retryRejected: boolean },
 ): boolean {
   if (spentMs >= means.budgetMs) return false;
   const temporary: readonly string[] = Object.values(skipReasons);

@@ -2,7 +2,7 @@ import type { Campaign } from "../../../workloads/reader/load-campaign.ts";
 import type { Driver } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { withImage } from "../with-image.ts";
-import type { CampaignMeans } from "./plan-campaign.ts";
+import type { CampaignRunOptions } from "./plan-campaign.ts";
 
 /**
  * Fetches or builds the images of a campaign's systems before the first run. Throws a `ClusterError` if a compared image is
@@ -10,7 +10,7 @@ import type { CampaignMeans } from "./plan-campaign.ts";
  */
 export async function getImages(
   { runs }: Pick<Campaign, "runs">,
-  { driver, registries }: Pick<CampaignMeans, "driver" | "registries">,
+  { driver, registries }: Pick<CampaignRunOptions, "driver" | "registries">,
   progress: Parameters<NonNullable<Driver["getImages"]>>[1],
 ): Promise<void> {
   if (!("boot" in driver)) return;

@@ -10,10 +10,13 @@ import type {
 } from "../../../reports/campaign/campaign.ts";
 import { cellKey, groupBy } from "../../../reports/campaign/cells.ts";
 import { writeHeader } from "../../../reports/campaign/files/header.ts";
-import { rewriteLedger } from "../../../reports/campaign/files/ledger.ts";
-import { readCampaign, readEarlierNights } from "../../../reports/campaign/files/read-campaign.ts";
-import { readNow } from "../../../reports/campaign/files/read-now.ts";
-import type { Night } from "../../../reports/campaign/night.ts";
+import { rewriteRunLog } from "../../../reports/campaign/files/ledger.ts";
+import {
+  readCampaign,
+  readEarlierCampaigns,
+} from "../../../reports/campaign/files/read-campaign.ts";
+import { readStatusFile } from "../../../reports/campaign/files/read-now.ts";
+import type { CampaignSummary } from "../../../reports/campaign/night.ts";
 import { campaignWriter } from "../../../reports/store/campaign-folder.ts";
 import { createRunDir } from "../../../reports/store/run-folder.ts";
 import { InputError } from "../../interfaces/errors.ts";
@@ -25,7 +28,7 @@ export type MergedCampaign = {
   readonly folder: string;
   readonly result: CampaignResult;
   /** Earlier campaigns, oldest first. */
-  readonly earlier: readonly Night[];
+  readonly earlier: readonly CampaignSummary[];
   /** Copy and write errors. They are not thrown, so that they cannot hide a finding. */
   readonly errors: readonly unknown[];
 };
@@ -68,16 +71,16 @@ export async function mergeCampaigns(
     runs: results.flatMap(({ runs }) => runs),
     ...(canaries.length === 0 ? {} : { canaries }),
   };
-  await rewriteLedger(folder, result.runs)
+  await rewriteRunLog(folder, result.runs)
     .then(() => writeHeader(folder, result))
     .catch(onError);
-  const earlier = await readEarlierNights(folder, result);
+  const earlier = await readEarlierCampaigns(folder, result);
   await campaignWriter(folder, earlier)(result, true).catch(onError);
   return { folder, result, earlier, errors };
 }
 
 async function readPart(folder: string): Promise<CampaignResult> {
-  const now = await readNow(folder);
+  const now = await readStatusFile(folder);
   if (now !== null) {
     throw new InputError(
       `${folder} is still running (process ${now.pid} on ${now.host}): wait until it finishes`,

@@ -1,14 +1,14 @@
 import t from "tap";
 import type { CampaignRun } from "../../../reports/campaign/campaign.ts";
-import { type KeptNight, oldRuns } from "./old-runs.ts";
+import { oldRuns, type RetainedCampaign } from "./old-runs.ts";
 
 const operations = { ok: 1, fail: 0, info: 0 };
 const common = { workload: "w", schedule: "own", sentence: "", durationMs: 1, operations };
 
 /** Builds campaigns, newest first, in which each run takes 100 bytes. */
-function nightsOf(...verdicts: CampaignRun["verdict"][][]): KeptNight[] {
-  return verdicts.map((ofNight, night) => {
-    const runs = ofNight.map((verdict, seed) => {
+function nightsOf(...verdicts: CampaignRun["verdict"][][]): RetainedCampaign[] {
+  return verdicts.map((ofCampaign, night) => {
+    const runs = ofCampaign.map((verdict, seed) => {
       const run = { ...common, seed, verdict, runDir: `runs/${night}-${seed}` };
       return { run, bytes: 100 };
     });

@@ -4,17 +4,21 @@ import { isKnown } from "../../../reports/campaign/findings/notes.ts";
 import type { Keep } from "../../../workloads/reader/keep.ts";
 
 /** A run whose folder still exists inside its campaign's folder. */
-export type KeptRun = { readonly run: CampaignRun; readonly bytes: number };
+export type RetainedRun = { readonly run: CampaignRun; readonly bytes: number };
 
 /** An earlier campaign of the same name. `bytes` includes all its runs. */
-export type KeptNight = { readonly bytes: number; readonly runs: readonly KeptRun[] };
+export type RetainedCampaign = { readonly bytes: number; readonly runs: readonly RetainedRun[] };
 
 /**
  * Selects the run folders to delete when a new campaign starts: runs that did not fail, in campaigns beyond `keep.nights` and
  * in the oldest campaigns until the total fits `keep.bytes`. `nights` is sorted newest first. If `keep` allows it, a failure
  * that `notes` mark as known expires like any other run. Pure.
  */
-export function oldRuns(nights: readonly KeptNight[], keep: Keep, notes: Notes): Set<CampaignRun> {
+export function oldRuns(
+  nights: readonly RetainedCampaign[],
+  keep: Keep,
+  notes: Notes,
+): Set<CampaignRun> {
   const isLetGo = (run: CampaignRun): boolean =>
     !keep.isNotedKept && isKnown(findingsIn(run)[0], notes);
   const old = new Set<CampaignRun>();

@@ -8,20 +8,20 @@ import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { timestamp } from "../run-id.ts";
 import {
-  type EarlierStarts,
-  earlierStarts,
   hasRunsLeft,
+  type ResumeState,
   readStored,
+  resumeStateOf,
   whyDifferent,
 } from "./earlier-starts.ts";
 import { type FolderCampaign, withFreshSeeds } from "./fresh-seeds.ts";
-import type { CampaignMeans } from "./plan-campaign.ts";
+import type { CampaignRunOptions } from "./plan-campaign.ts";
 
 export type Opened = {
   readonly folder: string;
   /** With its final seeds. */
   readonly campaign: FolderCampaign;
-  readonly before: EarlierStarts | null;
+  readonly before: ResumeState | null;
   /** An earlier start stopped early or left reports unwritten. */
   readonly isRebuilding?: true;
   /** The campaign in `out`, if it has nothing left to run or to rebuild. */
@@ -36,7 +36,7 @@ export type Opened = {
 export async function openFolder(
   { out, resume = false }: { readonly out?: string; readonly resume?: boolean },
   requested: FolderCampaign,
-  means: CampaignMeans & { readonly onNote: (line: string) => void },
+  means: CampaignRunOptions & { readonly onNote: (line: string) => void },
 ): Promise<Opened> {
   const begun = resume ? (out ?? (await latestFolder(requested))) : undefined;
   if (begun !== undefined && existsSync(join(begun, "runs"))) {
@@ -46,7 +46,7 @@ export async function openFolder(
     if (stored === null) return { folder, campaign, before: null };
     const difference = whyDifferent(stored.result, campaign, means);
     if (difference === null) {
-      const opened = { folder, campaign, before: earlierStarts(stored) };
+      const opened = { folder, campaign, before: resumeStateOf(stored) };
       if (!stored.isReported) return { ...opened, isRebuilding: true };
       const retryRejected = out !== undefined;
       if (hasRunsLeft(stored, campaign, { ...means, retryRejected })) return opened;

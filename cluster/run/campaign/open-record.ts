@@ -5,17 +5,17 @@ import type {
   Notes,
 } from "../../../reports/campaign/campaign.ts";
 import { writeHeader } from "../../../reports/campaign/files/header.ts";
-import { appendToLedger, rewriteLedger } from "../../../reports/campaign/files/ledger.ts";
-import { type NowWriter, openNow } from "../../../reports/campaign/files/now.ts";
+import { appendToRunLog, rewriteRunLog } from "../../../reports/campaign/files/ledger.ts";
+import { openStatusFile, type StatusFileWriter } from "../../../reports/campaign/files/now.ts";
 import {
-  readEarlierNights,
-  rememberNights,
+  readEarlierCampaigns,
+  rememberCampaigns,
 } from "../../../reports/campaign/files/read-campaign.ts";
-import type { Night } from "../../../reports/campaign/night.ts";
+import type { CampaignSummary } from "../../../reports/campaign/night.ts";
 import { ReportError } from "../../../reports/errors.ts";
 import { campaignWriter, removeCampaignReports } from "../../../reports/store/campaign-folder.ts";
 import { plannedCells } from "./campaign-records.ts";
-import type { EarlierStarts } from "./earlier-starts.ts";
+import type { ResumeState } from "./earlier-starts.ts";
 import type { FolderCampaign } from "./fresh-seeds.ts";
 
 /**
@@ -23,9 +23,9 @@ import type { FolderCampaign } from "./fresh-seeds.ts";
  * campaign continues in memory and each later write catches up. Only `close` throws.
  */
 export type CampaignRecord = {
-  readonly now: NowWriter;
+  readonly now: StatusFileWriter;
   /** Earlier campaigns of the same name, oldest first. */
-  readonly earlierNights: readonly Night[];
+  readonly earlierCampaigns: readonly CampaignSummary[];
   /** The total duration of all starts. */
   spentMs(): number;
   result(): CampaignResult;
@@ -43,14 +43,14 @@ export async function openRecord(
   folder: string,
   { name, runs: cells, seeds, shard, maxVacuousPercent }: FolderCampaign,
   known: {
-    readonly before: EarlierStarts | null;
+    readonly before: ResumeState | null;
     readonly notes: Notes;
     readonly baseline?: Notes;
     readonly onError: (error: unknown) => void;
   },
 ): Promise<CampaignRecord> {
   const { before, notes, baseline = {} } = known;
-  await rememberNights(folder).catch((error: unknown) => {
+  await rememberCampaigns(folder).catch((error: unknown) => {
     if (error instanceof ReportError) throw error;
     known.onError(error);
   });
@@ -61,7 +61,11 @@ export async function openRecord(
   let stopped: string | undefined;
   const planned = plannedCells(cells);
   const total = cells.length;
-  const now = openNow(folder, { kind: "campaign", name, total }, { done: runs.length, spentMs });
+  const now = openStatusFile(
+    folder,
+    { kind: "campaign", name, total },
+    { done: runs.length, spentMs },
+  );
   const spent = (): number => Math.round(performance.now() - startMs);
   const result = (): CampaignResult => ({
     ...{ whitewater: 1, name, startedAt, durationMs: spent() },
@@ -72,8 +76,8 @@ export async function openRecord(
     ...{ planned, notes, baseline, runs },
     ...(canaries !== undefined && { canaries }),
   });
-  const earlierNights = await readEarlierNights(folder, { name, startedAt });
-  const save = saver(folder, result, earlierNights);
+  const earlierCampaigns = await readEarlierCampaigns(folder, { name, startedAt });
+  const save = saver(folder, result, earlierCampaigns);
   let hasWarned = false;
   const trySave = (change: Change): Promise<void> =>
     save(change).catch((error: unknown) => {
@@ -82,7 +86,7 @@ export async function openRecord(
     });
   await trySave("all");
   return {
-    ...{ now, earlierNights, spentMs: spent, result },
+    ...{ now, earlierCampaigns, spentMs: spent, result },
     addCanaries: (played) => {
       canaries = played;
       return trySave("header");
@@ -109,7 +113,7 @@ type Change = "run" | "header" | "all";
 function saver(
   folder: string,
   result: () => CampaignResult,
-  earlier: readonly Night[],
+  earlier: readonly CampaignSummary[],
 ): (change: Change) => Promise<void> {
   const writeReports = campaignWriter(folder, earlier);
   let isHeaderDue = false;
@@ -121,11 +125,11 @@ function saver(
     isHeaderDue = false;
     if (logged === null) {
       const runs = [...current.runs];
-      await rewriteLedger(folder, runs);
+      await rewriteRunLog(folder, runs);
       logged = runs.length;
     }
     for (; logged < current.runs.length; logged++) {
-      appendToLedger(folder, current.runs[logged] as CampaignRun);
+      appendToRunLog(folder, current.runs[logged] as CampaignRun);
     }
   };
   let queue = Promise.resolve();

@@ -11,7 +11,7 @@ import type { AnyDriver } from "../run-request.ts";
 import { cellNameOf } from "./campaign-records.ts";
 
 /** The settings that all runs of a campaign share. */
-export type CampaignMeans = {
+export type CampaignRunOptions = {
   readonly driver: AnyDriver;
   /** The drivers of existing clusters, by subject. They replace `driver` for those subjects. */
   readonly existing?: ReadonlyMap<string, AnyDriver>;
@@ -53,7 +53,7 @@ const simulatedSpeed = 100;
 /** Pure: nothing is booted or written. */
 export function planCampaign(
   { runs, canaries: expected }: Campaign,
-  means: CampaignMeans,
+  means: CampaignRunOptions,
 ): CampaignPlan {
   const cells = new Map<string, CampaignPlan["cells"][number]>();
   /** The canaries run first, so they delay every parallel job. */
@@ -80,12 +80,12 @@ export function planCampaign(
 }
 
 /** The canary's first supported run. If there is none, its first run, which supplies the reason for skipping. */
-function firstSupported({ runs }: Canary, means: CampaignMeans): Cell {
+function firstSupported({ runs }: Canary, means: CampaignRunOptions): Cell {
   const supported = runs.find((run) => previewRun(run, means).skipped === undefined);
   return supported ?? (runs[0] as Cell);
 }
 
-function previewRun(run: Cell, means: CampaignMeans): { loadMs: number; skipped?: string } {
+function previewRun(run: Cell, means: CampaignRunOptions): { loadMs: number; skipped?: string } {
   const { durationMs: loadMs } = run.workload;
   try {
     planCell(run, means);
@@ -98,18 +98,18 @@ function previewRun(run: Cell, means: CampaignMeans): { loadMs: number; skipped?
 
 export function driverOf(
   { workload }: Cell,
-  { driver, existing }: Pick<CampaignMeans, "driver" | "existing">,
+  { driver, existing }: Pick<CampaignRunOptions, "driver" | "existing">,
 ): AnyDriver {
   return existing?.get(workload.subject) ?? driver;
 }
 
 /** Whether the driver supports at least one of these runs. */
-export function canRunAny(cells: readonly Cell[], means: CampaignMeans): boolean {
+export function canRunAny(cells: readonly Cell[], means: CampaignRunOptions): boolean {
   const oneOfEach = new Map(cells.map((cell) => [cellKey(cellNameOf(cell)), cell]));
   return [...oneOfEach.values()].some((cell) => previewRun(cell, means).skipped === undefined);
 }
 
-function estimateMs(cell: Cell, means: CampaignMeans): number {
+function estimateMs(cell: Cell, means: CampaignRunOptions): number {
   const { name } = driverOf(cell, means);
   const { durationMs, after } = cell.workload;
   const loadMs = durationMs + after.settleMs;
@@ -119,7 +119,7 @@ function estimateMs(cell: Cell, means: CampaignMeans): number {
 /** Throws an `InputError` if the driver does not support this run. */
 export function planCell(
   cell: Cell,
-  means: Pick<CampaignMeans, "registries" | "driver" | "existing" | "flags">,
+  means: Pick<CampaignRunOptions, "registries" | "driver" | "existing" | "flags">,
 ): RunPlan {
   const { workload, source, overrides, bug, image, seed } = cell;
   const { registries } = means;

@@ -3,7 +3,7 @@ import type { CampaignRun } from "../../../reports/campaign/campaign.ts";
 import { loadCampaign } from "../../../workloads/reader/load-campaign.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { failedRun, skippedRun } from "./campaign-records.ts";
-import { playCanaries } from "./play-canaries.ts";
+import { runCanaries } from "./play-canaries.ts";
 
 const workload = `
 name: puts
@@ -25,7 +25,7 @@ const { canaries } = loadCampaign({
 /** Runs the canary. `verdicts` gives the verdicts by start order; all other runs are valid. */
 async function played(verdicts: Readonly<Record<number, CampaignRun["verdict"] | "skipped">>) {
   const seen: string[] = [];
-  const [result] = await playCanaries(canaries, async (cell) => {
+  const [result] = await runCanaries(canaries, async (cell) => {
     seen.push(`${cell.bug?.toLowerCase()} ${cell.name} ${cell.seed}`);
     const verdict = verdicts[seen.length] ?? "valid";
     if (verdict === "skipped") return skippedRun(cell, "sim", "no such bug");

@@ -16,7 +16,7 @@ export function areTried(canaries: readonly CanaryResult[] | undefined): boolean
  * Runs the canaries one at a time, each until it is caught or at most `triesMax` times. A skipped run, such as one with a bug
  * that its subject does not have, does not count as an attempt.
  */
-export async function playCanaries(
+export async function runCanaries(
   canaries: readonly Canary[],
   play: (cell: Cell) => Promise<CampaignRun>,
   onCanary?: (canary: CanaryResult) => void,

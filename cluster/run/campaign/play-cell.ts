@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "porcupine-ts";
 import { type CampaignRun, outcomeOf, skipReasons } from "../../../reports/campaign/campaign.ts";
 import { digestOf } from "../../../reports/campaign/files/digest.ts";
-import type { NowWriter } from "../../../reports/campaign/files/now.ts";
+import type { StatusFileWriter } from "../../../reports/campaign/files/now.ts";
 import { readDigest } from "../../../reports/campaign/files/read-digest.ts";
 import type { RunResult } from "../../../reports/result.ts";
 import { createRunDir } from "../../../reports/store/run-folder.ts";
@@ -15,14 +15,14 @@ import { resultOf } from "../result-of.ts";
 import type { AnyDriver, RunRequest, SimulatorThread } from "../run-request.ts";
 import { runWatched } from "../run-watched.ts";
 import { cellNameOf, failedRun, finishedRun, skippedRun } from "./campaign-records.ts";
-import { type CampaignMeans, planCell } from "./plan-campaign.ts";
+import { type CampaignRunOptions, planCell } from "./plan-campaign.ts";
 import { isDiskFull, keepResult } from "./salvage-finding.ts";
 
-export type CellRequest = CampaignMeans &
-  Pick<RunRequest, "runDir" | "soft" | "hard" | "onProgress"> & {
+export type JobRequest = CampaignRunOptions &
+  Pick<RunRequest, "runDir" | "drainSignal" | "abortSignal" | "onProgress"> & {
     /** The campaign's folder. */
     readonly folder: string;
-    readonly now: NowWriter;
+    readonly now: StatusFileWriter;
     /** The simulator thread; null on other drivers. */
     readonly thread: SimulatorThread | null;
     /** Whether the run gets a folder and a report even if it finds nothing. */
@@ -36,51 +36,54 @@ export type CellRequest = CampaignMeans &
 export type CellEnd = { readonly result: RunResult } | { readonly error: unknown };
 
 /** The campaign's record of a run. `end` is null if the run never started. */
-export type PlayedCell = { readonly run: CampaignRun; readonly end: CellEnd | null };
+export type JobResult = { readonly run: CampaignRun; readonly end: CellEnd | null };
 
 const availableWithinMs = 600_000;
 const pollMs = 2000;
 
 /** Executes one run of a campaign, and retries it once after an environment failure. */
-export async function playCell(request: CellRequest, cell: Cell): Promise<PlayedCell> {
+export async function runJob(request: JobRequest, cell: Cell): Promise<JobResult> {
   const first = await attempt(request, cell);
   const { environment = "" } = first.run;
-  if (outcomeOf(first.run) !== "environment" || request.soft.aborted) return first;
+  if (outcomeOf(first.run) !== "environment" || request.drainSignal.aborted) return first;
   request.onNote(`retrying after an environment failure: ${environment}`);
   await untilAvailable(request);
-  if (request.soft.aborted) return first;
+  if (request.drainSignal.aborted) return first;
   const { run, end } = await attempt(request, cell);
   return { run: { ...run, failedBefore: environment }, end };
 }
 
 /** A restarted Docker engine takes a while to become available. */
-async function untilAvailable(request: { driver: AnyDriver; soft: AbortSignal }): Promise<void> {
-  const { driver, soft } = request;
+async function untilAvailable(request: {
+  driver: AnyDriver;
+  drainSignal: AbortSignal;
+}): Promise<void> {
+  const { driver, drainSignal } = request;
   const untilMs = performance.now() + availableWithinMs;
-  while (!soft.aborted && performance.now() < untilMs) {
+  while (!drainSignal.aborted && performance.now() < untilMs) {
     if (!("boot" in driver) || (await driver.unavailable()) === null) return;
     await sleep(pollMs);
   }
 }
 
-async function attempt(request: CellRequest, cell: Cell): Promise<PlayedCell> {
+async function attempt(request: JobRequest, cell: Cell): Promise<JobResult> {
   const { driver, onError } = request;
   const startMs = performance.now();
   try {
     const plan = planCell(cell, request);
-    const unwritten = await playUnwritten(request, cell, plan);
-    const isShort = unwritten !== null && !isWorthFolder(unwritten.run);
+    const unwritten = await simulateInMemory(request, cell, plan);
+    const isShort = unwritten !== null && !needsFolder(unwritten.run);
     if (isShort && !request.isSample) return unwritten;
     if (unwritten === null)
-      return await playWritten(request, cell, plan).catch(async (error: unknown) => {
+      return await runWithFiles(request, cell, plan).catch(async (error: unknown) => {
         await dropIfFull(request, error);
         throw error;
       });
     // The verdict still holds without the files, and the seed reproduces it.
-    const withoutFiles = (environment: string): PlayedCell =>
+    const withoutFiles = (environment: string): JobResult =>
       isShort ? unwritten : { ...unwritten, run: { ...unwritten.run, environment } };
     try {
-      const written = await playWritten(request, cell, plan);
+      const written = await runWithFiles(request, cell, plan);
       if (written.run.interrupted !== true || written.run.verdict === "invalid") return written;
     } catch (error) {
       await dropIfFull(request, error);
@@ -106,7 +109,7 @@ async function attempt(request: CellRequest, cell: Cell): Promise<PlayedCell> {
 }
 
 /** On a full disk, a run's partial files would leave no space for the campaign's files. */
-async function dropIfFull({ runDir }: CellRequest, error: unknown): Promise<void> {
+async function dropIfFull({ runDir }: JobRequest, error: unknown): Promise<void> {
   if (isDiskFull(error)) await rm(runDir, { recursive: true, force: true });
 }
 
@@ -115,19 +118,19 @@ function isInterruption(error: unknown): boolean {
 }
 
 /** A simulated run that found nothing needs only its line in the run log. */
-function isWorthFolder({ verdict }: CampaignRun): boolean {
+function needsFolder({ verdict }: CampaignRun): boolean {
   return verdict === "invalid" || verdict === "unknown";
 }
 
 /** Executes a run without writing files. Null if the driver cannot do that. */
-async function playUnwritten(
-  { thread, driver, soft }: CellRequest,
+async function simulateInMemory(
+  { thread, driver, drainSignal }: JobRequest,
   cell: Cell,
   plan: RunPlan,
-): Promise<PlayedCell | null> {
+): Promise<JobResult | null> {
   if (thread === null) return null;
   const startedAt = new Date();
-  const { figures, turns, ...outcome } = await thread.play({ ...plan, soft });
+  const { figures, turns, ...outcome } = await thread.play({ ...plan, drainSignal });
   const result = await resultOf(plan, {
     ...outcome,
     startedAt,
@@ -138,8 +141,8 @@ async function playUnwritten(
   return { run: { ...finishedRun(cell, driver.name, result), digest }, end: { result } };
 }
 
-async function playWritten(request: CellRequest, cell: Cell, plan: RunPlan): Promise<PlayedCell> {
-  const { folder, runDir, now, soft, hard, onProgress } = request;
+async function runWithFiles(request: JobRequest, cell: Cell, plan: RunPlan): Promise<JobResult> {
+  const { folder, runDir, now, drainSignal, abortSignal, onProgress } = request;
   // Reuse the warm thread, because code runs slowly on a new one.
   const driver = { ...request.driver, ...(request.thread && { drive: request.thread.drive }) };
   // Remove the leftovers of a killed run or an environment failure.
@@ -151,7 +154,7 @@ async function playWritten(request: CellRequest, cell: Cell, plan: RunPlan): Pro
     isCutShort = true;
   };
   const result = await runWatched(
-    { ...plan, driver, runDir, soft, hard, onProgress, onViolation: onProgress },
+    { ...plan, driver, runDir, drainSignal, abortSignal, onProgress, onViolation: onProgress },
     // The verdict of a simulated run is already known.
     { now, name: cellNameOf(cell), ...(request.thread === null && { onSalvaged }) },
   );

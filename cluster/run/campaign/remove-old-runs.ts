@@ -1,14 +1,20 @@
 import { lstat, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { CampaignResult, Notes } from "../../../reports/campaign/campaign.ts";
-import { rewriteLedger } from "../../../reports/campaign/files/ledger.ts";
-import { readCampaign, readEarlierNights } from "../../../reports/campaign/files/read-campaign.ts";
-import { readNow } from "../../../reports/campaign/files/read-now.ts";
+import { rewriteRunLog } from "../../../reports/campaign/files/ledger.ts";
+import {
+  readCampaign,
+  readEarlierCampaigns,
+} from "../../../reports/campaign/files/read-campaign.ts";
+import { readStatusFile } from "../../../reports/campaign/files/read-now.ts";
 import { campaignWriter } from "../../../reports/store/campaign-folder.ts";
 import type { Campaign } from "../../../workloads/reader/load-campaign.ts";
-import { type KeptNight, type KeptRun, oldRuns } from "./old-runs.ts";
+import { oldRuns, type RetainedCampaign, type RetainedRun } from "./old-runs.ts";
 
-type FoundNight = KeptNight & { readonly folder: string; readonly result: CampaignResult };
+type FoundCampaign = RetainedCampaign & {
+  readonly folder: string;
+  readonly result: CampaignResult;
+};
 
 /**
  * Removes run folders of earlier campaigns according to `keep`, and returns their number. The current campaign is in `folder`,
@@ -24,33 +30,33 @@ export async function removeOldRuns(
   const old = oldRuns(nights, keep, notes);
   for (const night of nights) {
     const { result } = night;
-    const ofNight = result.runs.filter((run) => old.has(run));
-    if (ofNight.length === 0) continue;
-    for (const { runDir } of ofNight)
+    const ofCampaign = result.runs.filter((run) => old.has(run));
+    if (ofCampaign.length === 0) continue;
+    for (const { runDir } of ofCampaign)
       await rm(join(night.folder, runDir ?? ""), { recursive: true });
     const runs = result.runs.map((run) => (old.has(run) ? { ...run, runDir: null } : run));
-    await rewriteLedger(night.folder, runs);
-    const write = campaignWriter(night.folder, await readEarlierNights(night.folder, result));
+    await rewriteRunLog(night.folder, runs);
+    const write = campaignWriter(night.folder, await readEarlierCampaigns(night.folder, result));
     await write({ ...result, runs }, true);
   }
   return old.size;
 }
 
 /** Earlier campaigns, newest first, except those that were deleted or are still running. */
-async function earlierCampaigns(folder: string, name: string): Promise<FoundNight[]> {
-  const nights: FoundNight[] = [];
-  const earlier = await readEarlierNights(folder, { name, startedAt: new Date().toISOString() });
+async function earlierCampaigns(folder: string, name: string): Promise<FoundCampaign[]> {
+  const nights: FoundCampaign[] = [];
+  const earlier = await readEarlierCampaigns(folder, { name, startedAt: new Date().toISOString() });
   for (const { base } of earlier.toReversed()) {
     if (base === null) continue;
     const path = join(folder, decodeURIComponent(base));
-    const result = (await readNow(path)) === null ? await readCampaign(path) : null;
+    const result = (await readStatusFile(path)) === null ? await readCampaign(path) : null;
     if (result !== null) nights.push({ folder: path, result, ...(await measured(path, result)) });
   }
   return nights;
 }
 
-async function measured(folder: string, { runs }: CampaignResult): Promise<KeptNight> {
-  const kept: KeptRun[] = [];
+async function measured(folder: string, { runs }: CampaignResult): Promise<RetainedCampaign> {
+  const kept: RetainedRun[] = [];
   // Do not follow a symlink, which may point anywhere.
   const isOwn = (await bytesIn(join(folder, "runs"))) > 0;
   for (const run of isOwn ? runs : []) {

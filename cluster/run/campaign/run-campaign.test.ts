@@ -20,7 +20,7 @@ import type { Driver } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { openJournalFile } from "../journal-file.ts";
-import type { Simulator, SimulatorThread, UnwrittenRun } from "../run-request.ts";
+import type { InMemoryResult, Simulator, SimulatorThread } from "../run-request.ts";
 import { openFolder } from "./open-folder.ts";
 import { removeOldRuns } from "./remove-old-runs.ts";
 import { runCampaign } from "./run-campaign.ts";
@@ -40,7 +40,7 @@ const campaignOf = (more: string) =>
   });
 const operations = { ok: 5, fail: 0, info: 0 };
 
-const valid: UnwrittenRun = {
+const valid: InMemoryResult = {
   judged: {
     ...{ verdict: "valid", sentence: "All is well.", operations, droppedArrivals: 0 },
     ...{ faults: [], vacuous: [], checks: [], environment: [] },
@@ -49,7 +49,7 @@ const valid: UnwrittenRun = {
   figures: { latencyMs: null, okPerSecond: null },
 };
 
-const unknown: UnwrittenRun = { ...valid, judged: { ...valid.judged, verdict: "unknown" } };
+const unknown: InMemoryResult = { ...valid, judged: { ...valid.judged, verdict: "unknown" } };
 
 t.test("a run is retried once after an environment failure, which is not a finding", async (t) => {
   const gone = (): Promise<never> => Promise.reject(new ClusterError("E_DISK", "no room is left"));
@@ -79,7 +79,13 @@ t.test("a run is retried once after an environment failure, which is not a findi
       driver,
       registries,
     },
-    ...{ flags: {}, jobs: 1, budgetMs: Number.POSITIVE_INFINITY, soft: signal, hard: signal },
+    ...{
+      flags: {},
+      jobs: 1,
+      budgetMs: Number.POSITIVE_INFINITY,
+      drainSignal: signal,
+      abortSignal: signal,
+    },
     ...{ onNote: ignore, onProgress: ignore, onError: ignore },
   });
 
@@ -108,7 +114,13 @@ t.test("a finding is reported even if the disk is too full for its files", async
   const { result } = await runCampaign({
     ...{ campaign: campaignOf("seeds: [1, 2]"), folder, before: null, notes: {}, registries },
     driver: { name: "sim", capabilities: new Set(), drive, openThread: () => thread },
-    ...{ flags: {}, jobs: 1, budgetMs: Number.POSITIVE_INFINITY, soft: signal, hard: signal },
+    ...{
+      flags: {},
+      jobs: 1,
+      budgetMs: Number.POSITIVE_INFINITY,
+      drainSignal: signal,
+      abortSignal: signal,
+    },
     ...{ onNote: ignore, onProgress: ignore, onError: (error) => errors.push(error) },
   });
 
@@ -150,7 +162,13 @@ t.test("a run that had no verdict because of parallel runs is rerun alone", asyn
   const { result } = await runCampaign({
     ...{ campaign: campaignOf("seeds: [1, 2]"), folder, before: null, notes: {}, registries },
     driver: { name: "sim", capabilities: new Set(), drive, openThread: () => thread },
-    ...{ flags: {}, jobs: 2, budgetMs: Number.POSITIVE_INFINITY, soft: signal, hard: signal },
+    ...{
+      flags: {},
+      jobs: 2,
+      budgetMs: Number.POSITIVE_INFINITY,
+      drainSignal: signal,
+      abortSignal: signal,
+    },
     ...{ onNote: ignore, onProgress: ignore, onError: (error) => t.fail(String(error)) },
   });
 
@@ -212,7 +230,7 @@ t.test(
 async function resumeIn(
   out: string,
   more: string,
-  play: (seed: number) => UnwrittenRun,
+  play: (seed: number) => InMemoryResult,
   drive: Simulator["drive"] = () => Promise.reject(new Error("ENOSPC")),
 ) {
   const thread = {
@@ -230,7 +248,13 @@ async function resumeIn(
   const ignore = (): void => undefined;
   const means = {
     ...{ driver, registries, flags: {}, jobs: 1, budgetMs: Number.POSITIVE_INFINITY, notes: {} },
-    ...{ soft: signal, hard: signal, onNote: ignore, onProgress: ignore, onError: ignore },
+    ...{
+      drainSignal: signal,
+      abortSignal: signal,
+      onNote: ignore,
+      onProgress: ignore,
+      onError: ignore,
+    },
   };
   return runCampaign({
     ...means,
@@ -321,7 +345,13 @@ t.test("a violation that was recorded before the disk filled up is a finding", a
   const { result } = await runCampaign({
     ...{ campaign: campaignOf("seeds: [1]"), folder, before: null, notes: {}, registries },
     driver: { name: "process", capabilities: new Set(), boot, unavailable: async () => null },
-    ...{ flags: {}, jobs: 1, budgetMs: Number.POSITIVE_INFINITY, soft: signal, hard: signal },
+    ...{
+      flags: {},
+      jobs: 1,
+      budgetMs: Number.POSITIVE_INFINITY,
+      drainSignal: signal,
+      abortSignal: signal,
+    },
     ...{ onNote: ignore, onProgress: ignore, onError: ignore },
   });
 
@@ -335,10 +365,10 @@ t.test("an interruption keeps a known verdict, and fails no run", async (t) => {
     Promise.reject(new ClusterError("E_INTERRUPTED", "stopped"));
   const found = { ...valid, judged: { ...valid.judged, verdict: "invalid" as const } };
   const controller = new AbortController();
-  const play: SimulatorThread["play"] = async ({ seed, soft }) => {
+  const play: SimulatorThread["play"] = async ({ seed, drainSignal }) => {
     if (seed === 1) return found;
     controller.abort();
-    return soft?.aborted ? stopped() : valid;
+    return drainSignal?.aborted ? stopped() : valid;
   };
   const thread = { drive: stopped, play, close: () => undefined };
   const ignore = (): void => undefined;
@@ -347,7 +377,7 @@ t.test("an interruption keeps a known verdict, and fails no run", async (t) => {
     ...{ campaign: campaignOf("seeds: 1..2"), before: null, notes: {}, registries, flags: {} },
     driver: { name: "sim", capabilities: new Set(), drive: stopped, openThread: () => thread },
     ...{ folder: t.testdir({ runs: {} }), jobs: 1, budgetMs: Number.POSITIVE_INFINITY },
-    ...{ soft: controller.signal, hard: new AbortController().signal },
+    ...{ drainSignal: controller.signal, abortSignal: new AbortController().signal },
     ...{ onNote: ignore, onProgress: ignore, onError: (error) => t.fail(String(error)) },
   });
 

@@ -7,19 +7,19 @@ import {
   type Notes,
   skipReasons,
 } from "../../../reports/campaign/campaign.ts";
-import type { Night } from "../../../reports/campaign/night.ts";
+import type { CampaignSummary } from "../../../reports/campaign/night.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
-import type { Elsewhere } from "../queue/play-elsewhere.ts";
+import type { RemoteExecutor } from "../queue/play-elsewhere.ts";
 import type { SimulatorThread } from "../run-request.ts";
-import { byWorth } from "./by-worth.ts";
+import { prioritizeRuns } from "./by-worth.ts";
 import { cellNameOf, runFolders, runLabel, skippedRun } from "./campaign-records.ts";
-import { type EarlierStarts, runKey } from "./earlier-starts.ts";
+import { type ResumeState, runKey } from "./earlier-starts.ts";
 import type { FolderCampaign } from "./fresh-seeds.ts";
 import { type CampaignRecord, openRecord } from "./open-record.ts";
-import { type CampaignMeans, driverOf } from "./plan-campaign.ts";
-import { areTried, playCanaries } from "./play-canaries.ts";
-import { type CellEnd, type CellRequest, type PlayedCell, playCell } from "./play-cell.ts";
+import { type CampaignRunOptions, driverOf } from "./plan-campaign.ts";
+import { areTried, runCanaries } from "./play-canaries.ts";
+import { type CellEnd, type JobRequest, type JobResult, runJob } from "./play-cell.ts";
 import { lacksReports, rebuildReports } from "./rebuild-reports.ts";
 import { removeOldRuns } from "./remove-old-runs.ts";
 
@@ -28,18 +28,18 @@ export type CampaignRequest = {
   /** An absolute path that exists and contains a `runs` folder. */
   readonly folder: string;
   /** Null unless the campaign is resumed. */
-  readonly before: EarlierStarts | null;
+  readonly before: ResumeState | null;
   /** The users' current notes on findings. */
   readonly notes: Notes;
   /** The notes of findings that do not fail the campaign. */
   readonly baseline?: Notes;
   /** Remote workers that execute the runs instead of this machine. */
-  readonly elsewhere?: Elsewhere;
+  readonly elsewhere?: RemoteExecutor;
   /** Called with the final record of each run, including skipped runs and excluding canaries. */
   readonly onRun?: (run: CampaignRun) => void;
   readonly onCanary?: (canary: CanaryResult) => void;
-} & CampaignMeans &
-  Pick<CellRequest, "soft" | "hard" | "onProgress" | "onNote" | "onError">;
+} & CampaignRunOptions &
+  Pick<JobRequest, "drainSignal" | "abortSignal" | "onProgress" | "onNote" | "onError">;
 
 /** One in this many simulated runs gets a folder and a report even if it finds nothing. */
 const sampledOf = 100;
@@ -53,7 +53,7 @@ export type CampaignEnd = {
   /** Errors that stopped the campaign or kept it from writing its files. Already passed to `onError`. */
   readonly errors: readonly unknown[];
   /** Earlier campaigns, oldest first. */
-  readonly earlier: readonly Night[];
+  readonly earlier: readonly CampaignSummary[];
 };
 
 /**
@@ -68,16 +68,16 @@ export async function runCampaign(request: CampaignRequest): Promise<CampaignEnd
   const { canaries } = campaign;
   const record = await openRecord(folder, campaign, request);
   await makeRoom(request);
-  const player = cellPlayer(request, record);
+  const player = jobRunner(request, record);
   const ranNow: CampaignRun[] = [];
-  const play: PlayCell = async (cell, how) => {
+  const play: RunJob = async (cell, how) => {
     const played = await player(cell, how);
     if (played.run.skipped === undefined) ranNow.push(played.run);
     return played;
   };
   const tryCanaries = async (thread: SimulatorThread | null): Promise<void> => {
     const attempt = async (cell: Cell) => (await play(cell, { thread, isSample: false })).run;
-    await record.addCanaries(await playCanaries(canaries, attempt, request.onCanary));
+    await record.addCanaries(await runCanaries(canaries, attempt, request.onCanary));
   };
   const ends: CellEnd[] = [];
   const errors: unknown[] = [];
@@ -90,13 +90,13 @@ export async function runCampaign(request: CampaignRequest): Promise<CampaignEnd
     if (canaries.length > 0 && !areTried(request.before?.canaries)) {
       await withThread(request, tryCanaries);
     }
-    await playCells(request, record, play, ends);
+    await runJobs(request, record, play, ends);
   } catch (error) {
     fail(error);
     record.stop(messageOf(error));
   }
   await record.close().catch(fail);
-  return { result: record.result(), ends, ranNow, errors, earlier: record.earlierNights };
+  return { result: record.result(), ends, ranNow, errors, earlier: record.earlierCampaigns };
 }
 
 /** Restores the reports that earlier starts could not write. A replay for that purpose is not a new run. */
@@ -105,7 +105,7 @@ async function rebuildRuns(
   record: CampaignRecord,
   onError: CampaignRequest["onError"],
 ): Promise<void> {
-  const { campaign, folder, before, driver, soft } = request;
+  const { campaign, folder, before, driver, drainSignal } = request;
   const lacking = before?.runs.filter((run) => lacksReports(folder, run)) ?? [];
   if (lacking.length === 0) return;
   const folders = foldersOf(request);
@@ -113,14 +113,14 @@ async function rebuildRuns(
   await withThread(request, async (thread) => {
     for (const run of lacking) {
       const cell = cells.get(runKey(run));
-      if (cell === undefined || soft.aborted) continue;
+      if (cell === undefined || drainSignal.aborted) continue;
       const listeners = labelled(cell, request);
       listeners.onNote("rebuilding its report");
       const replay = async (): Promise<CampaignRun | null> => {
         const runDir = folders.get(cell);
         if (!("openThread" in driver) || runDir === undefined) return null;
         const how = { thread, isSample: true, runDir, now: record.now };
-        return (await playCell({ ...request, ...listeners, ...how }, cell)).run;
+        return (await runJob({ ...request, ...listeners, ...how }, cell)).run;
       };
       await rebuildReports(folder, run, replay, listeners.onNote)
         .then((rebuilt) => record.replace(run, rebuilt))
@@ -133,22 +133,22 @@ async function rebuildRuns(
  * Executes the remaining runs, `jobs` at a time. A run that had no verdict because of CPU starvation is rerun alone after the
  * others. It is not recorded until then, so a killed campaign repeats it on resume.
  */
-async function playCells(
+async function runJobs(
   request: CampaignRequest,
   record: CampaignRecord,
-  play: PlayCell,
+  play: RunJob,
   ends: CellEnd[],
 ): Promise<void> {
   const { jobs, elsewhere } = request;
-  const left = cellsLeft(request, record.earlierNights);
-  const playOne = ({ cell, at }: CellLeft, thread: SimulatorThread | null): Promise<PlayedCell> =>
+  const left = cellsLeft(request, record.earlierCampaigns);
+  const runOne = ({ cell, at }: CellLeft, thread: SimulatorThread | null): Promise<JobResult> =>
     play(cell, { thread, isSample: at % sampledOf === 0 });
-  const keep = async ({ run, end }: PlayedCell): Promise<void> => {
+  const keep = async ({ run, end }: JobResult): Promise<void> => {
     if (end !== null) ends.push(end);
     await record.add(run);
     request.onRun?.(run);
   };
-  const disturbed: { readonly one: CellLeft; readonly first: PlayedCell }[] = [];
+  const disturbed: { readonly one: CellLeft; readonly first: JobResult }[] = [];
   const hasNeighbours = jobs > 1 && elsewhere === undefined;
   const next = left.values();
   // Rethrow an error only after all jobs have ended, because each has a cluster to remove.
@@ -156,7 +156,7 @@ async function playCells(
     Array.from({ length: jobs }, () =>
       withThread(request, async (thread) => {
         for (const one of next) {
-          const played = await playOne(one, thread);
+          const played = await runOne(one, thread);
           if (hasNeighbours && isDisturbed(played.run)) disturbed.push({ one, first: played });
           else await keep(played);
         }
@@ -167,7 +167,7 @@ async function playCells(
   if (disturbed.length > 0) {
     await withThread(request, async (thread) => {
       for (const { one, first } of disturbed) {
-        const { run, end } = await playOne(one, thread);
+        const { run, end } = await runOne(one, thread);
         const isPlayed = run.skipped === undefined;
         const disturbedBefore = first.run.sentence;
         await keep(isPlayed ? { run: { ...run, disturbedBefore }, end } : first);
@@ -183,23 +183,23 @@ function isDisturbed({ verdict, environment, interrupted, digest }: CampaignRun)
 
 /** The simulator has one thread per parallel job. */
 async function withThread(
-  { driver, hard }: CampaignRequest,
+  { driver, abortSignal }: CampaignRequest,
   play: (thread: SimulatorThread | null) => Promise<void>,
 ): Promise<void> {
-  const thread = "openThread" in driver ? driver.openThread(hard) : null;
+  const thread = "openThread" in driver ? driver.openThread(abortSignal) : null;
   await play(thread).finally(() => thread?.close());
 }
 
-type How = Pick<CellRequest, "thread" | "isSample">;
-type PlayCell = (cell: Cell, how: How) => Promise<PlayedCell>;
+type How = Pick<JobRequest, "thread" | "isSample">;
+type RunJob = (cell: Cell, how: How) => Promise<JobResult>;
 
 /** Returns a function that runs a cell, or skips it if the campaign is stopping. */
-function cellPlayer(request: CampaignRequest, record: CampaignRecord): PlayCell {
-  const { folder, budgetMs, soft, elsewhere } = request;
+function jobRunner(request: CampaignRequest, record: CampaignRecord): RunJob {
+  const { folder, budgetMs, drainSignal, elsewhere } = request;
   const folders = foldersOf(request);
   let broken: string | null = null;
   const whyNot = (): string | null => {
-    if (soft.aborted) return skipReasons.interrupted;
+    if (drainSignal.aborted) return skipReasons.interrupted;
     return record.spentMs() > budgetMs ? skipReasons.budget : broken;
   };
   return async (cell, how) => {
@@ -218,12 +218,12 @@ function cellPlayer(request: CampaignRequest, record: CampaignRecord): PlayCell 
     };
     const played =
       reason === null
-        ? await (elsewhere?.play(cellRequest, cell) ?? playCell(cellRequest, cell))
+        ? await (elsewhere?.play(cellRequest, cell) ?? runJob(cellRequest, cell))
         : { run: skippedRun(cell, driver.name, reason), end: null };
     const { skipped, environment } = played.run;
     if (environment !== undefined && "boot" in driver) broken = await driver.unavailable();
     const isCutShort = skipped !== undefined || played.run.interrupted || environment !== undefined;
-    if (soft.aborted && isCutShort) record.stop("it was interrupted");
+    if (drainSignal.aborted && isCutShort) record.stop("it was interrupted");
     else if (broken !== null && skipped === broken) record.stop(broken);
     return played;
   };
@@ -241,11 +241,11 @@ type CellLeft = { readonly cell: Cell; readonly at: number };
 /** Under a budget, the most valuable runs go first. */
 function cellsLeft(
   { campaign, before, budgetMs }: CampaignRequest,
-  earlierNights: readonly Night[],
+  earlierCampaigns: readonly CampaignSummary[],
 ): CellLeft[] {
   const played = new Set(before?.runs.map(runKey));
   const cells = campaign.runs.map((cell, at) => ({ cell, at }));
-  const ordered = Number.isFinite(budgetMs) ? byWorth(cells, earlierNights) : cells;
+  const ordered = Number.isFinite(budgetMs) ? prioritizeRuns(cells, earlierCampaigns) : cells;
   return ordered.filter(({ cell }) => !played.has(runKey(cell)));
 }
 

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import t from "tap";
 import { campaignVerdict } from "../../../reports/campaign/campaign.ts";
 import { readCampaign } from "../../../reports/campaign/files/read-campaign.ts";
-import { nightNews } from "../../../reports/campaign/night-news.ts";
+import { alertsOf } from "../../../reports/campaign/night-news.ts";
 import { formatJUnit } from "../../../reports/exports/junit.ts";
 import { suiteOfCampaign } from "../../../reports/exports/suite.ts";
 import { loadCampaign } from "../../../workloads/reader/load-campaign.ts";
@@ -45,7 +45,7 @@ t.test("a merge passes only with every shard, and names the missing ones", async
   const partial = await merge(two);
   t.same((await readCampaign(partial.folder))?.merged?.missing, [1, 3]);
   t.equal(campaignVerdict(partial.result), "vacuous");
-  t.match(nightNews(partial.result, []), [{ text: /1\/3, 3\/3/, isAlarm: true }]);
+  t.match(alertsOf(partial.result, []), [{ text: /1\/3, 3\/3/, isAlarm: true }]);
   t.match(formatJUnit(suiteOfCampaign(partial.result)), ' errors="1"');
 
   truncateSync(join(three, "campaign.json"), 0);

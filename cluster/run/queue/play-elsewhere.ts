@@ -4,22 +4,22 @@ import type { Job, Queue } from "bullmq";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
 import type { DriverName } from "../../interfaces/control.ts";
 import { failedRun, skippedRun, titleOf } from "../campaign/campaign-records.ts";
-import type { CellRequest, PlayedCell } from "../campaign/play-cell.ts";
+import type { JobRequest, JobResult } from "../campaign/play-cell.ts";
 import { receiveFolder } from "./folders-in-redis.ts";
 import { queueError, type Redis } from "./open-redis.ts";
 import { prefix, type QueuedRun, queueName, type Returned, readEnd } from "./queued-run.ts";
 import { type WatchedRun, type WatchOptions, watchQueue } from "./watch-queue.ts";
 
 /** The campaign's side of the queue. */
-export type Elsewhere = {
+export type RemoteExecutor = {
   /** Queues a run, unless an earlier start already did, and waits for its outcome. */
-  play(request: ElsewhereRequest, cell: Cell): Promise<PlayedCell>;
+  play(request: RemoteRequest, cell: Cell): Promise<JobResult>;
   close(): Promise<void>;
 };
 
-export type ElsewhereRequest = Pick<
-  CellRequest,
-  "folder" | "runDir" | "now" | "isSample" | "hard" | "onProgress" | "onNote" | "onError"
+export type RemoteRequest = Pick<
+  JobRequest,
+  "folder" | "runDir" | "now" | "isSample" | "abortSignal" | "onProgress" | "onNote" | "onError"
 > & {
   /** Why a run that has not started should be skipped; null if it should still run. */
   readonly whyNot: () => string | null;
@@ -36,14 +36,17 @@ export type QueuedCampaign = WatchOptions & {
 /** Queue events can be missed while Redis is unreachable. */
 const pollMs = 20_000;
 
-export async function openElsewhere(redis: Redis, campaign: QueuedCampaign): Promise<Elsewhere> {
+export async function openRemoteExecutor(
+  redis: Redis,
+  campaign: QueuedCampaign,
+): Promise<RemoteExecutor> {
   const { driver, id, flags, systemOf } = campaign;
   const options = { prefix, connection: redis.client };
   const queue: Queue<QueuedRun, string> = new redis.bullmq.Queue(queueName(driver), options);
   queue.on("error", () => undefined);
   const watch = await watchQueue(redis, campaign);
 
-  async function play(request: ElsewhereRequest, cell: Cell): Promise<PlayedCell> {
+  async function play(request: RemoteRequest, cell: Cell): Promise<JobResult> {
     const { runDir, isSample } = request;
     const jobId = `${id}-${basename(runDir)}`;
     const watched = watch.begin(jobId, cell, request);
@@ -81,7 +84,7 @@ export async function openElsewhere(redis: Redis, campaign: QueuedCampaign): Pro
 /** Resolves with null when the run ends, or with the reason for giving up on it. */
 async function untilOver(
   job: Job<QueuedRun, string>,
-  { whyNot, hard }: ElsewhereRequest,
+  { whyNot, abortSignal }: RemoteRequest,
   watched: WatchedRun,
 ): Promise<string | null> {
   for (let polledMs = Number.NEGATIVE_INFINITY; ; await watched.turn()) {
@@ -95,7 +98,7 @@ async function untilOver(
     // A worker may take the job at this moment, in which case it runs.
     const isTakenBack = state === "waiting" && (await removed(job));
     // If the run stays with its worker, the next start picks up the result.
-    if (isTakenBack || hard.aborted) return reason;
+    if (isTakenBack || abortSignal.aborted) return reason;
   }
 }
 
@@ -110,8 +113,8 @@ function removed(job: Job<QueuedRun, string>): Promise<boolean> {
 async function takeResult(
   { client }: Redis,
   job: Job<QueuedRun, string>,
-  request: ElsewhereRequest & { readonly driver: DriverName },
-): Promise<PlayedCell | null> {
+  request: RemoteRequest & { readonly driver: DriverName },
+): Promise<JobResult | null> {
   const { driver, folder, runDir, onNote, onError } = request;
   const { cell } = job.data;
   if (job.failedReason) {

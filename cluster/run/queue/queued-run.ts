@@ -3,7 +3,7 @@ import type { RunResult } from "../../../reports/result.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
 import type { DriverName } from "../../interfaces/control.ts";
 import { projectVersion } from "../../interfaces/project.ts";
-import type { CellEnd, PlayedCell } from "../campaign/play-cell.ts";
+import type { CellEnd, JobResult } from "../campaign/play-cell.ts";
 import type { PlanFlags } from "../repeat-command.ts";
 
 /** The prefix of all Whitewater keys in Redis. */
@@ -39,7 +39,7 @@ export type SentSystem = {
 };
 
 /** A progress message from a worker. */
-export type Told =
+export type ProgressMessage =
   | { readonly begun: string }
   | { readonly progress: string }
   | { readonly violation: string };
@@ -54,7 +54,7 @@ export type Returned = {
 
 type WrittenError = { readonly name: string; readonly message: string; readonly code?: unknown };
 
-export function writeEnd(end: PlayedCell["end"]): Returned["end"] {
+export function writeEnd(end: JobResult["end"]): Returned["end"] {
   if (end === null || "result" in end) return end;
   const { error } = end;
   if (!(error instanceof Error)) return { error: { name: "Error", message: String(error) } };

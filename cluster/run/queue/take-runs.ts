@@ -3,22 +3,22 @@ import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Job } from "bullmq";
 import { type CampaignRun, outcomeOf } from "../../../reports/campaign/campaign.ts";
-import type { NowWriter } from "../../../reports/campaign/files/now.ts";
+import type { StatusFileWriter } from "../../../reports/campaign/files/now.ts";
 import type { DriverName } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { hideSecrets } from "../../interfaces/secrets.ts";
 import { cellNameOf, runLabel } from "../campaign/campaign-records.ts";
-import type { CampaignMeans } from "../campaign/plan-campaign.ts";
-import { type PlayedCell, playCell } from "../campaign/play-cell.ts";
+import type { CampaignRunOptions } from "../campaign/plan-campaign.ts";
+import { type JobResult, runJob } from "../campaign/play-cell.ts";
 import type { SimulatorThread } from "../run-request.ts";
 import { folderMiBMax, keptSeconds, receiveFolder, sendFolder } from "./folders-in-redis.ts";
 import { queueError, type Redis } from "./open-redis.ts";
 import {
+  type ProgressMessage,
   prefix,
   type QueuedRun,
   queueName,
   type Returned,
-  type Told,
   writeEnd,
 } from "./queued-run.ts";
 
@@ -30,11 +30,11 @@ export type WorkerRequest = {
    * Prepares this machine for a run whose system files are in `folder`. An error counts as a problem of this machine: the
    * worker exits, and another worker takes the run.
    */
-  readonly meansOf: (run: QueuedRun, folder: string) => Promise<CampaignMeans>;
+  readonly meansOf: (run: QueuedRun, folder: string) => Promise<CampaignRunOptions>;
   /** Stops taking runs, and finishes those in progress. */
-  readonly soft: AbortSignal;
+  readonly drainSignal: AbortSignal;
   /** Returns the runs in progress to the queue. */
-  readonly hard: AbortSignal;
+  readonly abortSignal: AbortSignal;
   readonly onProgress: (line: string) => void;
   readonly onNote: (line: string) => void;
   readonly onRun: (run: CampaignRun) => void;
@@ -48,17 +48,17 @@ type QueuedJob = Job<QueuedRun, string>;
 /** How many workers may disappear while holding a run before the run counts as failed. */
 const vanishedMax = 5;
 
-/** Executes queued runs until `soft` is aborted, and returns their number. Throws if this machine cannot execute runs. */
+/** Executes queued runs until `drainSignal` is aborted, and returns their number. Throws if this machine cannot execute runs. */
 export async function takeRuns(redis: Redis, request: WorkerRequest): Promise<number> {
   const { bullmq, client, lost } = redis;
-  const { soft, hard, goneAfterMs } = request;
+  const { drainSignal, abortSignal, goneAfterMs } = request;
   const unable = new AbortController();
-  const stop = AbortSignal.any([hard, lost, unable.signal]);
+  const stop = AbortSignal.any([abortSignal, lost, unable.signal]);
   const state: WorkerState = { client, unable, idle: [], count: 0 };
   const active = new Set<Promise<unknown>>();
   const execute = async (job: QueuedJob, signal: AbortSignal): Promise<string | null> => {
     const place = await mkdtemp(join(tmpdir(), "whitewater-worker-"));
-    const running = runJob(job, place, signal, request, state);
+    const running = processJob(job, place, signal, request, state);
     active.add(running);
     return running.finally(async () => {
       active.delete(running);
@@ -91,7 +91,7 @@ export async function takeRuns(redis: Redis, request: WorkerRequest): Promise<nu
       isTaken ? "the queue reassigned a run, because this worker was unresponsive" : message,
     );
   });
-  const ending = AbortSignal.any([soft, stop]);
+  const ending = AbortSignal.any([drainSignal, stop]);
   if (!ending.aborted) {
     await new Promise((resolve) => ending.addEventListener("abort", resolve, { once: true }));
   }
@@ -112,14 +112,14 @@ type WorkerState = {
 };
 
 /** Returns the Redis key of the result, or null if another worker should take the run. */
-async function runJob(
+async function processJob(
   job: QueuedJob,
   place: string,
   stop: AbortSignal,
   request: WorkerRequest,
   state: WorkerState,
 ): Promise<string | null> {
-  const { meansOf, hard, onRun, onProgress, onNote, onError } = request;
+  const { meansOf, abortSignal, onRun, onProgress, onNote, onError } = request;
   const { client, unable, idle } = state;
   const { cell, isSample, system } = job.data;
   const files = join(place, "system");
@@ -130,12 +130,12 @@ async function runJob(
   if (means === undefined) return null;
   onNote(`    ${runLabel(cellNameOf(cell), cell.seed)}: started`);
   const { driver } = means;
-  const thread = "openThread" in driver ? (idle.pop() ?? driver.openThread(hard)) : null;
-  const played = await playCell(
+  const thread = "openThread" in driver ? (idle.pop() ?? driver.openThread(abortSignal)) : null;
+  const played = await runJob(
     {
       ...{ ...means, thread, isSample, onProgress, onNote, onError },
       ...{ folder: place, runDir: join(place, "run"), now: progressReporter(job) },
-      ...{ soft: stop, hard: stop },
+      ...{ drainSignal: stop, abortSignal: stop },
     },
     cell,
   );
@@ -158,7 +158,7 @@ async function runJob(
 async function sendBack(
   client: Redis["client"],
   place: string,
-  { run, end }: PlayedCell,
+  { run, end }: JobResult,
 ): Promise<string> {
   const send = async (returned: Returned, ...entries: string[]): Promise<string | null> => {
     await writeFile(join(place, "played.json"), hideSecrets(JSON.stringify(returned)));
@@ -176,8 +176,9 @@ async function sendBack(
 }
 
 /** Reports progress to the campaign, starting with where the run executes. */
-function progressReporter(job: QueuedJob): NowWriter {
-  const report = (message: Told): void => void job.updateProgress(message).catch(() => undefined);
+function progressReporter(job: QueuedJob): StatusFileWriter {
+  const report = (message: ProgressMessage): void =>
+    void job.updateProgress(message).catch(() => undefined);
   report({ begun: hostname() });
   return {
     begin: () => ({

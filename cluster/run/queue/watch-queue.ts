@@ -3,10 +3,10 @@ import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matri
 import type { DriverName } from "../../interfaces/control.ts";
 import { projectVersion } from "../../interfaces/project.ts";
 import { cellNameOf } from "../campaign/campaign-records.ts";
-import type { CellRequest } from "../campaign/play-cell.ts";
+import type { JobRequest } from "../campaign/play-cell.ts";
 import { findPeers, otherVersions, type Peers } from "./find-peers.ts";
 import type { Redis } from "./open-redis.ts";
-import { prefix, queueName, type Told } from "./queued-run.ts";
+import { type ProgressMessage, prefix, queueName } from "./queued-run.ts";
 
 /** A run that is queued or in progress. */
 export type WatchedRun = {
@@ -29,8 +29,8 @@ export type WatchOptions = {
   readonly onNote: (line: string) => void;
 };
 
-type RunListener = Pick<CellRequest, "now" | "onProgress" | "onNote">;
-type JobListener = { onMessage(message: Told): void; over(): void };
+type RunListener = Pick<JobRequest, "now" | "onProgress" | "onNote">;
+type JobListener = { onMessage(message: ProgressMessage): void; over(): void };
 
 const turnMs = 1000;
 const findEveryMs = 2000;
@@ -41,7 +41,9 @@ export async function watchQueue(redis: Redis, campaign: WatchOptions): Promise<
   const options = { prefix, connection: redis.client };
   const events = new redis.bullmq.QueueEvents(queueName(campaign.driver), options);
   events.on("error", () => undefined);
-  events.on("progress", ({ jobId, data }) => listeners.get(jobId)?.onMessage(data as Told));
+  events.on("progress", ({ jobId, data }) =>
+    listeners.get(jobId)?.onMessage(data as ProgressMessage),
+  );
   events.on("completed", ({ jobId }) => listeners.get(jobId)?.over());
   events.on("failed", ({ jobId }) => listeners.get(jobId)?.over());
   await events.waitUntilReady();

@@ -2,17 +2,17 @@ import { createServer, type IncomingHttpHeaders } from "node:http";
 import type { AddressInfo } from "node:net";
 import t, { type Test } from "tap";
 import type { CampaignResult } from "../../../reports/campaign/campaign.ts";
-import { nightOf } from "../../../reports/campaign/night.ts";
+import { summaryOf } from "../../../reports/campaign/night.ts";
 import { syntheticCampaign } from "../../../reports/testing/synthetic-campaign.ts";
 import { fillAddresses } from "./fill-addresses.ts";
 import { postJson } from "./post-json.ts";
-import { tellOthers } from "./tell-others.ts";
+import { sendNotifications } from "./tell-others.ts";
 
-type Heard = { path: string; headers: IncomingHttpHeaders; body: unknown };
+type RunListener = { path: string; headers: IncomingHttpHeaders; body: unknown };
 
 /** A server that records requests, and responds with these statuses in order and then with 200. */
 async function listen(t: Test, ...statuses: number[]) {
-  const heard: Heard[] = [];
+  const heard: RunListener[] = [];
   const redirect = { location: "/moved" };
   const server = createServer(async (request, response) => {
     let text = "";
@@ -39,8 +39,8 @@ async function tell(
   const warnings: string[] = [];
   const onWarning = (line: string): number => warnings.push(line);
   const filled = fillAddresses(addresses, { SECRET: secret }, onWarning);
-  const played = { result, earlier: earlier.map((one) => nightOf(one, "../")) };
-  await tellOthers(filled, played, { signal, onWarning, waitsMs: [1, 1] });
+  const played = { result, earlier: earlier.map((one) => summaryOf(one, "../")) };
+  await sendNotifications(filled, played, { signal, onWarning, waitsMs: [1, 1] });
   return warnings;
 }
 

@@ -5,7 +5,7 @@ import {
   campaignVerdict,
   isCaught,
 } from "../../../reports/campaign/campaign.ts";
-import type { Night } from "../../../reports/campaign/night.ts";
+import type { CampaignSummary } from "../../../reports/campaign/night.ts";
 import { campaignMessage, slackMessage } from "../../../reports/exports/campaign-message.ts";
 import { type FilledAddresses, labels } from "./fill-addresses.ts";
 import { postJson } from "./post-json.ts";
@@ -16,11 +16,11 @@ import { postJson } from "./post-json.ts";
  * `ping` means "this campaign tested something". Otherwise it is not sent, so that the monitoring service raises its own
  * alarm. A missing ping is the only failure signal that all such services support.
  */
-export async function tellOthers(
+export async function sendNotifications(
   addresses: FilledAddresses,
   campaignEnd: {
     readonly result: CampaignResult;
-    readonly earlier: readonly Night[];
+    readonly earlier: readonly CampaignSummary[];
     /** The runs of this start, if the campaign was resumed. */
     readonly ranNow?: readonly CampaignRun[];
     /** Sentences about errors that the result does not record, such as unwritten reports. */

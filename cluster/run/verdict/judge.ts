@@ -7,7 +7,7 @@ import { classified } from "../../../reports/explanation/classify.ts";
 import { lookupOf } from "../../../reports/explanation/finding.ts";
 import { sentenceFor } from "../../../reports/explanation/run-sentence.ts";
 import type { Lives } from "../../../reports/nodes/fault-holds.ts";
-import { copiesIn } from "../../../reports/operations/request-copies.ts";
+import { attemptsIn } from "../../../reports/operations/request-copies.ts";
 import { tableOf } from "../../../reports/operations/table-builder.ts";
 import type { CheckerResult, FaultResult, RunResult } from "../../../reports/result.ts";
 import type { RunFiles } from "../../../reports/run-files.ts";
@@ -19,7 +19,7 @@ import type { Load } from "../run-request.ts";
 import { exercisedIn } from "./exercised.ts";
 import type { Judged } from "./judged.ts";
 import { type VacuousReason, vacuousReasons } from "./vacuous-reasons.ts";
-import { sayWhichCameFirst } from "./which-came-first.ts";
+import { describeWhichCameFirst } from "./which-came-first.ts";
 
 const interrupted = {
   code: "interrupted",
@@ -48,7 +48,7 @@ export function judge(options: {
   const { workload, load, notJudged = [] } = options;
   const { ops, records } = load;
   const checks = options.checks.map((check) =>
-    sayWhichCameFirst(check, options.checks, ops, options.clockErrorNs),
+    describeWhichCameFirst(check, options.checks, ops, options.clockErrorNs),
   );
   // Nothing that happens after a node has lost its durable state proves a violation.
   const { safeUntilNs } = expectationsOf(voterNames(workload), records);
@@ -74,7 +74,7 @@ export function judge(options: {
   );
   const verdicts = checks.map(({ verdict }) => verdict);
   const known = verdicts.includes("invalid")
-    ? { table: tableOf(ops), copies: copiesIn(ops, anomalyKeys(checks)) }
+    ? { table: tableOf(ops), copies: attemptsIn(ops, anomalyKeys(checks)) }
     : null;
   const pieces = {
     verdict: mergeVerdicts([

@@ -2,7 +2,7 @@ import type { Anomaly, Op } from "porcupine-ts";
 import t from "tap";
 import type { CheckerResult } from "../../../reports/result.ts";
 import { traceChecker } from "../../interfaces/trace-check.ts";
-import { sayWhichCameFirst } from "./which-came-first.ts";
+import { describeWhichCameFirst } from "./which-came-first.ts";
 
 const get = (index: number, process: number, at: number, type: "invoke" | "ok"): Op => {
   return { index, process, time: at * 1e9, type, f: "get", key: "k4" };
@@ -25,7 +25,7 @@ t.test(
     const clients = check("linearizable", { kind: "unordered", operation: 1, related: [] });
     const said = (time: number) => {
       const inside = check(traceChecker, { kind: "broken-invariant", related: [], time });
-      return sayWhichCameFirst(inside, [inside, clients], ops).summary;
+      return describeWhichCameFirst(inside, [inside, clients], ops).summary;
     };
     t.equal(
       said(6e8),
@@ -35,7 +35,7 @@ t.test(
       said(8e9),
       "broken; this happened after the wrong response that the checks found (client 43, 7.631 s)",
     );
-    const far = sayWhichCameFirst(
+    const far = describeWhichCameFirst(
       check(traceChecker, { kind: "broken-invariant", related: [], time: 7.63e9 }),
       [clients],
       ops,
@@ -44,8 +44,8 @@ t.test(
     t.match(far, / before or after \(the nodes' clock is only accurate to 2\.0 ms\) the/);
     const alone = check(traceChecker, { kind: "broken-invariant", related: [], time: 1 });
     const silent = "broken; no client received a wrong response";
-    t.equal(sayWhichCameFirst(alone, [alone], ops).summary, silent);
+    t.equal(describeWhichCameFirst(alone, [alone], ops).summary, silent);
     const stuck = check("recovery", { kind: "stuck", operation: 1, related: [] });
-    t.equal(sayWhichCameFirst(alone, [alone, stuck], ops).summary, silent, "nobody answered");
+    t.equal(describeWhichCameFirst(alone, [alone, stuck], ops).summary, silent, "nobody answered");
   },
 );

@@ -6,7 +6,7 @@ import { traceChecker } from "../../interfaces/trace-check.ts";
  * Adds to a violation inside the nodes whether it preceded the one that a client saw, if the clocks are precise enough.
  * `clockErrorNs` is the maximum offset between the nodes' and the clients' timestamps.
  */
-export function sayWhichCameFirst(
+export function describeWhichCameFirst(
   check: CheckerResult,
   checks: readonly CheckerResult[],
   ops: readonly Op[],

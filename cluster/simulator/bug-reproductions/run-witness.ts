@@ -4,24 +4,24 @@ import { withDefaults } from "../../../workloads/yaml/schema.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import { plantBug } from "../../interfaces/program.ts";
 import type { BugInfo, OwnSubject } from "../../interfaces/subject.ts";
-import type { FindingKind, Witness } from "../../interfaces/witness.ts";
+import type { BugRepro, FindingKind } from "../../interfaces/witness.ts";
 import type { RaftRules } from "../../raft/core/raft-state.ts";
 import { nodeNames } from "../../run/node-names.ts";
 import { traceJudgeOf } from "../observe-nodes.ts";
 import { calm } from "../world/background-faults.ts";
-import { NotSetUp, Stage } from "./stage.ts";
+import { NotSetUp, ReproCluster } from "./stage.ts";
 
 type Finding = { readonly kind: FindingKind; readonly text: string };
 
-export type WitnessRun = {
+export type ReproRun = {
   /** Whether the schedule went as intended. */
   readonly isSetUp: boolean;
   /** Ordered by kind: invariants, exits, liveness, anomalies. */
   readonly findings: readonly Finding[];
 };
 
-type WitnessRequest = {
-  readonly witness: Witness;
+type ReproRequest = {
+  readonly repro: BugRepro;
   readonly subject: OwnSubject;
   /** Null for the correct build. */
   readonly bug: BugInfo | null;
@@ -33,15 +33,15 @@ const recoverWithinMs = 10_000;
 const budget = { stepsMax: 1e6, configurationsMax: 1e6, shouldStop: () => false };
 
 /** Runs one witness with one seed, heals the cluster, requires it to recover, and checks the observations. */
-export function runWitness({ witness, subject, bug, seed }: WitnessRequest): WitnessRun {
-  const model = witness.model ?? "append-list";
+export function runRepro({ repro, subject, bug, seed }: ReproRequest): ReproRun {
+  const model = repro.model ?? "append-list";
   const program = bug?.bug ? plantBug(subject.program, bug.bug) : subject.program;
   const watch = subject.protocol?.watch();
-  const stage: Stage = new Stage({
+  const stage: ReproCluster = new ReproCluster({
     program,
     rules: chooseElectionTimeouts(program.rules, (node) => stage.isFavoured(node)),
-    nodes: nodeNames(witness.nodes),
-    options: withDefaults(witness.options ?? {}, subject.options),
+    nodes: nodeNames(repro.nodes),
+    options: withDefaults(repro.options ?? {}, subject.options),
     seed,
     background: calm,
     codecs: false,
@@ -52,7 +52,7 @@ export function runWitness({ witness, subject, bug, seed }: WitnessRequest): Wit
 
   let isSetUp = true;
   try {
-    witness.play(stage);
+    repro.play(stage);
   } catch (error) {
     if (!(error instanceof NotSetUp)) throw error;
     isSetUp = false;
@@ -69,7 +69,7 @@ export function runWitness({ witness, subject, bug, seed }: WitnessRequest): Wit
   if (stuck !== null) findings.push({ kind: "liveness", text: stuck });
   const inside = watch?.judge(stage.ops);
   if (inside?.verdict === "invalid") findings.push({ kind: "invariant", text: inside.summary });
-  const promised = witness.checks ?? checksFor(model as ModelName, "linearizable");
+  const promised = repro.checks ?? checksFor(model as ModelName, "linearizable");
   const checks = [
     ...(typeof promised === "string" ? [] : promised),
     { checker: "answers", options: {} },
@@ -102,7 +102,7 @@ function chooseElectionTimeouts(
 }
 
 /** Heals the cluster. Returns what failed to recover in time, or null. */
-function findStuck(stage: Stage): string | null {
+function findStuck(stage: ReproCluster): string | null {
   stage.heal();
   const isWritable = (): boolean => {
     const leader = stage.leaderNow();

@@ -10,7 +10,7 @@ import {
 } from "../../interfaces/control.ts";
 import type { Json, NodeName, TraceRecord } from "../../interfaces/node-env.ts";
 import type { OpenClient } from "../../interfaces/subject.ts";
-import type { Call, StageClient } from "../../interfaces/witness.ts";
+import type { Call, HarnessClient } from "../../interfaces/witness.ts";
 import { openObserved } from "../../run/observe-client.ts";
 import type { TraceJudge } from "../observe-nodes.ts";
 import { check, linksBetween, ScriptedCluster } from "../scripted-cluster.ts";
@@ -20,7 +20,7 @@ import { HeldFrames } from "./held-frames.ts";
 /** The schedule could not be set up with this seed, so the run proves nothing. */
 export class NotSetUp extends Error {}
 
-export type StageOptions = Omit<WorldOptions<unknown>, "onTrace"> & {
+export type ReproClusterOptions = Omit<WorldOptions<unknown>, "onTrace"> & {
   readonly model: string;
   readonly openClient: OpenClient;
   readonly judge: TraceJudge;
@@ -30,19 +30,19 @@ export type StageOptions = Omit<WorldOptions<unknown>, "onTrace"> & {
 type Seen = { role: string; term: number; lastApplied: number };
 
 /** A simulated cluster that a witness controls through the actions in `cluster/interfaces/witness.ts`. */
-export class Stage extends ScriptedCluster {
+export class ReproCluster extends ScriptedCluster {
   /** Everything that the clients observed, in time order. */
   readonly ops: Op[] = [];
   /** The `demand` checks that failed. */
   readonly missed: string[] = [];
   readonly hold: HeldFrames["hold"];
-  readonly #options: StageOptions;
+  readonly #options: ReproClusterOptions;
   readonly #seen = new Map<NodeName, Seen>();
   readonly #leftOut = new Set<NodeName>();
   #favoured: readonly NodeName[] = [];
   #calls = 0;
 
-  constructor(options: StageOptions) {
+  constructor(options: ReproClusterOptions) {
     const held = new HeldFrames();
     super({
       ...options,
@@ -187,7 +187,7 @@ export class Stage extends ScriptedCluster {
   }
 
   /** Opens a long-lived client, which starts at the first of its nodes. */
-  client(nodes: readonly NodeName[], timeoutMs = 1000): StageClient {
+  client(nodes: readonly NodeName[], timeoutMs = 1000): HarnessClient {
     const process = this.#calls++;
     const client = openObserved(this.#options.openClient, this.#options.model, {
       env: this.world.clientEnv,

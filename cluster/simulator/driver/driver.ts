@@ -8,7 +8,7 @@ export function simDriver(): Simulator {
     name: "sim",
     capabilities,
     drive: async (request) => {
-      const thread = openThread(request.hard);
+      const thread = openThread(request.abortSignal);
       return thread.drive(request).finally(thread.close);
     },
     openThread,

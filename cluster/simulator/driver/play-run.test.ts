@@ -6,11 +6,11 @@ import t, { type Test } from "tap";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import type { NodeProgram } from "../../interfaces/program.ts";
 import { loadRegistries } from "../../registry/registry.ts";
-import type { Driven } from "../../run/run-request.ts";
+import type { DriverResult } from "../../run/run-request.ts";
 import type { SimPlan } from "../sim-plan.ts";
 import { createPlan, drawSimulation } from "../sim-plan.ts";
 import { simulate } from "../simulate.ts";
-import { playRun } from "./play-run.ts";
+import { simulateRun } from "./play-run.ts";
 import { RunFiles } from "./run-files.ts";
 
 const text = `name: short
@@ -37,7 +37,7 @@ const header = {
   model: "versioned-kv",
 } as const;
 
-type Ended = { readonly driven: Driven; readonly lines: readonly string[] };
+type Ended = { readonly driven: DriverResult; readonly lines: readonly string[] };
 
 /** Runs a simulation that `when` interrupts, based on the number of polls and the latest progress line. */
 function play(
@@ -46,7 +46,7 @@ function play(
 ): Ended {
   const lines: string[] = [];
   let asked = 0;
-  const driven = playRun(of, {
+  const driven = simulateRun(of, {
     seed: 3,
     runDir: t.testdir({}),
     header,
@@ -56,7 +56,7 @@ function play(
   return { driven, lines };
 }
 
-const verdictsOf = ({ checks = [] }: Driven): Record<string, string> =>
+const verdictsOf = ({ checks = [] }: DriverResult): Record<string, string> =>
   Object.fromEntries(checks.map(({ checker, verdict }) => [checker, verdict]));
 const isHealing = (line: string): boolean => line.includes("healing");
 const never = (): boolean => false;
@@ -67,7 +67,7 @@ t.test("a violation is reported during the run", async (t) => {
   const seeds = [6, 7];
   const found = seeds.filter((seed) => {
     const before = told.length;
-    const { checks = [] } = playRun(broken, {
+    const { checks = [] } = simulateRun(broken, {
       seed,
       runDir: t.testdir({}),
       header,
@@ -149,7 +149,7 @@ t.test("a run that differs when it is repeated is an error of the simulator", as
 t.test("history and traces go to disk while the run is simulated", async (t) => {
   const runDir = t.testdir({});
   let sizes: number[] = [];
-  playRun(
+  simulateRun(
     { ...plan, workload: { ...workload, ratePerSecond: 400 } },
     {
       ...{ seed: 3, runDir, header, isInterrupted: () => sizes.length > 0 },

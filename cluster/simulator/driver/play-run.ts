@@ -5,7 +5,7 @@ import { createFigureReader } from "../../../reports/campaign/history-figures.ts
 import type { Workload } from "../../../workloads/workload.ts";
 import { type LiveCheck, watchJournal } from "../../run/live-check.ts";
 import { voterNames } from "../../run/node-names.ts";
-import type { Driven, UnwrittenRun } from "../../run/run-request.ts";
+import type { DriverResult, InMemoryResult } from "../../run/run-request.ts";
 import { checkSimulated, simulateAndCheck } from "../check-simulated.ts";
 import { type ComparedRun, Comparison, repeat } from "../compare-runs.ts";
 import type { NodeOutput } from "../observe-nodes.ts";
@@ -15,7 +15,7 @@ import { stoppedError } from "../worker/stopping.ts";
 import { RunFiles } from "./run-files.ts";
 
 /** The output location of one run, and its listeners. */
-export type RunOrder = {
+export type SimRequest = {
   readonly seed: number;
   readonly runDir: string;
   readonly header: HistoryHeader;
@@ -30,10 +30,10 @@ export type RunOrder = {
 const interruptedLinesMax = 10_000;
 
 /** Simulates, writes and checks one run. Throws a `DivergenceError` if a repetition of the run differs. */
-export function playRun(plan: SimPlan, order: RunOrder): Driven {
+export function simulateRun(plan: SimPlan, order: SimRequest): DriverResult {
   const { seed, isInterrupted } = order;
   const comparison = new Comparison(seed);
-  const simulated = playAndWrite(plan, order, comparison.next());
+  const simulated = simulateAndWrite(plan, order, comparison.next());
   // Verify determinism, because a run that cannot be reproduced exactly is useless.
   if (!isInterrupted()) {
     order.onProgress("verifying determinism");
@@ -52,7 +52,7 @@ export function playRun(plan: SimPlan, order: RunOrder): Driven {
 }
 
 /** Simulates and checks one run once, without writing any files. Its seed reproduces the run when needed. */
-export function playUnwritten(plan: SimPlan, seed: number): UnwrittenRun {
+export function simulateInMemory(plan: SimPlan, seed: number): InMemoryResult {
   const { simulated, judged } = simulateAndCheck(plan, seed);
   const { load, turns } = simulated;
   const reader = createFigureReader();
@@ -61,7 +61,9 @@ export function playUnwritten(plan: SimPlan, seed: number): UnwrittenRun {
 }
 
 /** Returns the run's duration in virtual time, and its provenance. */
-function figuresOf({ stats }: Simulated): Required<Pick<Driven, "durationMs" | "provenance">> {
+function figuresOf({
+  stats,
+}: Simulated): Required<Pick<DriverResult, "durationMs" | "provenance">> {
   const { virtualNs, events, elections } = stats;
   return {
     durationMs: Math.round(virtualNs / 1e6),
@@ -70,7 +72,7 @@ function figuresOf({ stats }: Simulated): Required<Pick<Driven, "durationMs" | "
 }
 
 /** Writes the history, traces, logs and messages while the run is simulated. */
-function playAndWrite(plan: SimPlan, order: RunOrder, compared: ComparedRun): Simulated {
+function simulateAndWrite(plan: SimPlan, order: SimRequest, compared: ComparedRun): Simulated {
   const { seed, onProgress, onAnomaly = () => undefined } = order;
   const files = new RunFiles(order.runDir);
   files.history(formatHeader(order.header));

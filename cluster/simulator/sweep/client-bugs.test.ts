@@ -1,6 +1,6 @@
 import t from "tap";
 import { createPlan } from "../sim-plan.ts";
-import { loadShipped, registries } from "../testing/shipped-workload.ts";
+import { loadBuiltIn, registries } from "../testing/shipped-workload.ts";
 import { runSeed } from "./run-seed.ts";
 
 // Tests shortened runs of the shipped workloads. Bugs in clients, locks and the single server must be planted in the right
@@ -25,7 +25,7 @@ const bugs: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 };
 
 for (const [name, checkerOf] of Object.entries(bugs)) {
-  const loaded = loadShipped(name);
+  const loaded = loadBuiltIn(name);
   const play = (bug: string | null) => {
     const plan = createPlan({ workload: { ...loaded, durationMs }, bug }, registries);
     return (seed: number) => runSeed(plan, seed, "none").caughtBy;

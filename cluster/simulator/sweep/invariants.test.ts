@@ -9,7 +9,7 @@ import type { Rules } from "../../subjects/raft-kv/program.ts";
 import { createPlan, drawSimulation } from "../sim-plan.ts";
 import { simulate } from "../simulate.ts";
 import { memoryOutput } from "../testing/memory-output.ts";
-import { loadShipped, registries } from "../testing/shipped-workload.ts";
+import { loadBuiltIn, registries } from "../testing/shipped-workload.ts";
 
 // Tests shortened runs of the default workload with all its faults. Raft's invariants must hold in each run, and a broken rule
 // must be reported as the invariant that it violates.
@@ -17,7 +17,7 @@ import { loadShipped, registries } from "../testing/shipped-workload.ts";
 const cleanRuns = 2;
 const brokenRunsMax = 150;
 
-const workload = { ...loadShipped("sim-default"), durationMs: 10_000 };
+const workload = { ...loadBuiltIn("sim-default"), durationMs: 10_000 };
 
 function player(
   bug: string | null,

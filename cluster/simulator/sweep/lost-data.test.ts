@@ -1,14 +1,14 @@
 import t from "tap";
 import { judgedOps, simulateAndCheck } from "../check-simulated.ts";
 import { createPlan, type SimPlan } from "../sim-plan.ts";
-import { loadShipped, registries } from "../testing/shipped-workload.ts";
+import { loadBuiltIn, registries } from "../testing/shipped-workload.ts";
 import { runSeed } from "./run-seed.ts";
 
 // Under the schedule `beyond`, nodes silently lose durable data, after which no response counts as wrong. Under `safety-only`,
 // they know what they lost, so they may stop serving but must never respond incorrectly.
 
 function planOf(nemesis: string): SimPlan {
-  const workload = loadShipped("sim-default", { overrides: { nemesis } });
+  const workload = loadBuiltIn("sim-default", { overrides: { nemesis } });
   return createPlan({ workload, bug: null }, registries);
 }
 

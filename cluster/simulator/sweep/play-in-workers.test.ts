@@ -1,7 +1,7 @@
 import t from "tap";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import { loadRegistries } from "../../registry/registry.ts";
-import { playInWorkers } from "./play-in-workers.ts";
+import { simulateInWorkers } from "./play-in-workers.ts";
 
 /** The workload lasts for hours of virtual time, so it does not finish during this test. */
 const text = `name: long
@@ -14,14 +14,14 @@ nemesis: { faults: [] }
 check: [{ checker: linearizable, model: versioned-kv }]
 `;
 
-for (const signal of ["soft", "hard"]) {
+for (const signal of ["drainSignal", "abortSignal"]) {
   t.test(`a run that has begun is dropped after the ${signal} signal`, async (t) => {
     const registries = await loadRegistries();
     const workload = loadWorkload({ file: "long.yaml", text, registries });
     const stop = new AbortController();
     const asked: number[] = [];
 
-    await playInWorkers({
+    await simulateInWorkers({
       spec: { workloads: [workload], bug: null, repeats: "none" },
       jobs: 1,
       next: () => {

@@ -6,7 +6,7 @@ import type { Repeats, SeedResult } from "./run-seed.ts";
 export type SweepSpec = SimTask & { readonly repeats: Repeats };
 
 /** Runs seeds on several worker threads, which share no state. */
-export async function playInWorkers(options: {
+export async function simulateInWorkers(options: {
   readonly spec: SweepSpec;
   readonly jobs: number;
   /** The number of seeds queued per thread. With 2, the default, a thread never waits. Use 1 if the next seed depends on the previous result. */
@@ -15,9 +15,9 @@ export async function playInWorkers(options: {
   readonly next: () => number | undefined;
   readonly onResult: (result: SeedResult) => void;
   /** Aborting this signal abandons the runs in progress. */
-  readonly hard?: AbortSignal;
-  /** Like `hard`, but about a second later, so that short runs can finish. */
-  readonly soft?: AbortSignal;
+  readonly abortSignal?: AbortSignal;
+  /** Like `abortSignal`, but about a second later, so that short runs can finish. */
+  readonly drainSignal?: AbortSignal;
 }): Promise<void> {
   const { spec, jobs, seedsAtATime = 2, next, onResult } = options;
   const threads = Array.from({ length: jobs }, () => startThread(isLong(spec)));

@@ -2,7 +2,7 @@ import t from "tap";
 import type { Workload } from "../../../workloads/workload.ts";
 import { simulateAndCheck } from "../check-simulated.ts";
 import { createPlan } from "../sim-plan.ts";
-import { loadShipped, registries } from "../testing/shipped-workload.ts";
+import { loadBuiltIn, registries } from "../testing/shipped-workload.ts";
 
 // Tests the shipped workloads of the other protocols under a light load. A run with a bug ends soon after its first faults.
 
@@ -27,7 +27,7 @@ const expected: Record<string, Record<string, string>> = {
 
 for (const [name, bugs] of Object.entries(expected)) {
   t.test(`${name} is valid, and reports what its bugs break`, async (t) => {
-    const shipped = loadShipped(name);
+    const shipped = loadBuiltIn(name);
     const { verdict, sentence } = judge(shipped, null);
     t.equal(verdict, "valid", sentence);
     for (const [bug, broken] of Object.entries(bugs)) {
@@ -47,7 +47,7 @@ t.test("rejects what two-phase commit does not support before anything boots", a
     ["checker: recovery", "checker: bank", /expected transactions, the checker for txn/],
   ] as const;
   for (const [right, wrong, message] of mistakes) {
-    t.throws(() => loadShipped("two-phase-commit", {}, (text) => text.replace(right, wrong)), {
+    t.throws(() => loadBuiltIn("two-phase-commit", {}, (text) => text.replace(right, wrong)), {
       message,
     });
   }

@@ -36,7 +36,7 @@ export type FaultCount = { readonly injected: number; readonly effective: number
 export type Repeats = "none" | "failures" | "all";
 
 /** Runs and checks one seed. An internal error fails only that seed. */
-export function playSeed(plan: SimPlan, seed: number, repeats: Repeats): SeedResult {
+export function simulateSeed(plan: SimPlan, seed: number, repeats: Repeats): SeedResult {
   try {
     return runSeed(plan, seed, repeats);
   } catch (error) {

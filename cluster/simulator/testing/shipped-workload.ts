@@ -10,7 +10,7 @@ export const registries: FullRegistries = await loadRegistries();
 type Options = Partial<Parameters<typeof loadWorkload>[0]>;
 
 /** Loads `workloads/NAME.yaml`, after `edit` has changed its text. */
-export function loadShipped(
+export function loadBuiltIn(
   name: string,
   options: Options = {},
   edit = (text: string): string => text,

@@ -1,6 +1,6 @@
 import type { Anomaly } from "porcupine-ts";
-import type { Driven, UnwrittenRun } from "../../run/run-request.ts";
-import type { RunOrder } from "../driver/play-run.ts";
+import type { DriverResult, InMemoryResult } from "../../run/run-request.ts";
+import type { SimRequest } from "../driver/play-run.ts";
 import type { SimTask } from "../sim-plan.ts";
 import type { Repeats, SeedResult } from "../sweep/run-seed.ts";
 
@@ -8,7 +8,7 @@ import type { Repeats, SeedResult } from "../sweep/run-seed.ts";
 export type Job = { readonly seed: number } & (
   | { readonly kind: "sweep"; readonly repeats: Repeats }
   | { readonly kind: "memory" }
-  | (Pick<RunOrder, "runDir" | "header"> & {
+  | (Pick<SimRequest, "runDir" | "header"> & {
       readonly kind: "files";
       /** A 32-bit flag that both threads share. A nonzero value asks the run to end early. */
       readonly interrupted: SharedArrayBuffer;
@@ -17,8 +17,8 @@ export type Job = { readonly seed: number } & (
 
 export type ResultOf<Of extends Job> = {
   sweep: SeedResult;
-  memory: UnwrittenRun;
-  files: Driven;
+  memory: InMemoryResult;
+  files: DriverResult;
 }[Of["kind"]];
 
 /** What a run that keeps its files reports while it is in progress. */

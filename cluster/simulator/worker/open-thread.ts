@@ -9,7 +9,7 @@ import { isLong, startThread, type Thread } from "./start-thread.ts";
 import { stopOnSignals, stoppedError } from "./stopping.ts";
 
 /** Opens a long-lived thread, so that all runs of a campaign reuse the code that it has loaded and compiled. */
-export function openThread(hard: AbortSignal): SimulatorThread {
+export function openThread(abortSignal: AbortSignal): SimulatorThread {
   let thread: Thread | null = null;
   const close = async (): Promise<void> => {
     const closing = thread;
@@ -17,7 +17,11 @@ export function openThread(hard: AbortSignal): SimulatorThread {
     await closing?.close();
   };
   async function run<Of extends Job>(
-    { workload, bug, soft }: Pick<RunRequest, "workload" | "bug"> & { soft?: AbortSignal },
+    {
+      workload,
+      bug,
+      drainSignal,
+    }: Pick<RunRequest, "workload" | "bug"> & { drainSignal?: AbortSignal },
     job: Of,
     onEvent?: (event: JobEvent) => void,
   ): Promise<ResultOf<Of>> {
@@ -28,7 +32,7 @@ export function openThread(hard: AbortSignal): SimulatorThread {
     thread ??= startThread(isAlone);
     const result = thread.run(task, job, onEvent);
     let isStopped = false;
-    const cancelStop = stopOnSignals({ soft, hard }, () => {
+    const cancelStop = stopOnSignals({ drainSignal, abortSignal }, () => {
       isStopped = true;
       void thread?.close();
     });
@@ -49,16 +53,16 @@ export function openThread(hard: AbortSignal): SimulatorThread {
   return {
     play: (request) => run(request, { kind: "memory", seed: request.seed }),
     drive: async (request) => {
-      const { seed, runDir, soft, onProgress, onViolation } = request;
+      const { seed, runDir, drainSignal, onProgress, onViolation } = request;
       const interrupted = new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT);
       const interrupt = (): void => void Atomics.store(new Int32Array(interrupted), 0, 1);
-      if (soft.aborted) interrupt();
-      soft.addEventListener("abort", interrupt, { once: true });
+      if (drainSignal.aborted) interrupt();
+      drainSignal.addEventListener("abort", interrupt, { once: true });
       const job = { kind: "files", seed, runDir, header: headerOf(request), interrupted } as const;
       const driven = await run(request, job, (event) => {
         if ("progress" in event) onProgress(event.progress);
         else onViolation(describeAnomaly(event.anomaly));
-      }).finally(() => soft.removeEventListener("abort", interrupt));
+      }).finally(() => drainSignal.removeEventListener("abort", interrupt));
       const { ops } = await readHistory(join(runDir, "history.jsonl"));
       return { ...driven, load: { ...driven.load, ops } };
     },

@@ -5,26 +5,29 @@ import { typedCommand } from "../../run/repeat-command.ts";
 /** How long a thread may continue after the first signal. The process has to exit within 2 s. */
 const graceMs = 1200;
 
-/** Calls `stop` at once when `hard` is aborted, and shortly after `soft` is. Returns a function that cancels this. */
+/** Calls `stop` at once when `abortSignal` is aborted, and shortly after `drainSignal` is. Returns a function that cancels this. */
 export function stopOnSignals(
   {
-    soft,
-    hard,
-  }: { readonly soft?: AbortSignal | undefined; readonly hard?: AbortSignal | undefined },
+    drainSignal,
+    abortSignal,
+  }: {
+    readonly drainSignal?: AbortSignal | undefined;
+    readonly abortSignal?: AbortSignal | undefined;
+  },
   stop: () => void,
 ): () => void {
   let timer: NodeJS.Timeout | undefined;
   const stopSoon = (): void => {
     timer = setTimeout(stop, graceMs);
   };
-  soft?.addEventListener("abort", stopSoon, { once: true });
-  hard?.addEventListener("abort", stop, { once: true });
-  if (soft?.aborted === true) stopSoon();
-  if (hard?.aborted === true) stop();
+  drainSignal?.addEventListener("abort", stopSoon, { once: true });
+  abortSignal?.addEventListener("abort", stop, { once: true });
+  if (drainSignal?.aborted === true) stopSoon();
+  if (abortSignal?.aborted === true) stop();
   return () => {
     clearTimeout(timer);
-    soft?.removeEventListener("abort", stopSoon);
-    hard?.removeEventListener("abort", stop);
+    drainSignal?.removeEventListener("abort", stopSoon);
+    abortSignal?.removeEventListener("abort", stop);
   };
 }
 

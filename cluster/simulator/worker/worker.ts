@@ -1,8 +1,8 @@
 import { parentPort } from "node:worker_threads";
 import { loadRegistries } from "../../registry/registry.ts";
-import { playRun, playUnwritten } from "../driver/play-run.ts";
+import { simulateInMemory, simulateRun } from "../driver/play-run.ts";
 import { createPlans, type SimPlan } from "../sim-plan.ts";
-import { playSeed } from "../sweep/run-seed.ts";
+import { simulateSeed } from "../sweep/run-seed.ts";
 import type { FromWorker, Job, ResultOf, ToWorker } from "./jobs.ts";
 
 // The entry point of a simulator thread. It runs its jobs in order, and sends one result for each.
@@ -17,10 +17,10 @@ parentPort?.on("message", ({ job, task }: ToWorker) => {
 });
 
 function runJob(plan: SimPlan, job: Job): ResultOf<Job> {
-  if (job.kind === "sweep") return playSeed(plan, job.seed, job.repeats);
-  if (job.kind === "memory") return playUnwritten(plan, job.seed);
+  if (job.kind === "sweep") return simulateSeed(plan, job.seed, job.repeats);
+  if (job.kind === "memory") return simulateInMemory(plan, job.seed);
   const flag = new Int32Array(job.interrupted);
-  const driven = playRun(plan, {
+  const driven = simulateRun(plan, {
     ...job,
     isInterrupted: () => Atomics.load(flag, 0) !== 0,
     onProgress: (progress) => send({ progress }),

@@ -4,7 +4,7 @@ import type { ProtocolWatch } from "../../interfaces/protocol.ts";
 import { type Breach, healedAt, resultOfWatch } from "../broken-promises.ts";
 import { replicaCount } from "./messages.ts";
 
-const promises = {
+const invariantTexts = {
   "one-primary": "a chunk gets a new primary only after the old primary's lease expires",
   "replicas-restored": "every chunk has three intact replicas 4 s after all faults are healed",
   "garbage-collected": "the chunks of deleted files are removed 4 s after all faults are healed",
@@ -14,7 +14,7 @@ const roundsMax = 20;
 
 type Held = { readonly version: number; readonly isSound: boolean; readonly time: number };
 type Acted = { readonly node: NodeName; readonly version: number; readonly time: number };
-type Found = Breach<keyof typeof promises>;
+type Found = Breach<keyof typeof invariantTexts>;
 
 /** Tracks which node acts as the primary of each chunk, and which nodes store the chunk. */
 export class ChunkWatch implements ProtocolWatch {
@@ -98,7 +98,11 @@ export class ChunkWatch implements ProtocolWatch {
       const sound = held.filter(({ version, isSound }) => isSound && version === newest).length;
       if (isKnown ? sound >= replicaCount : held.length === 0) continue;
       breaches.push({
-        ...{ time: last?.time ?? 0, nodes: [...holders.keys()], story: () => tell(id, holders) },
+        ...{
+          time: last?.time ?? 0,
+          nodes: [...holders.keys()],
+          story: () => storyOfChunk(id, holders),
+        },
         promise: isKnown ? "replicas-restored" : "garbage-collected",
         observed: isKnown
           ? `chunk ${id} still had only ${sound} of ${replicaCount} intact replicas`
@@ -109,14 +113,14 @@ export class ChunkWatch implements ProtocolWatch {
       ? "replicas were restored and garbage was collected"
       : "the run ended too soon after its faults to check re-replication and garbage collection";
     return resultOfWatch(
-      promises,
+      invariantTexts,
       breaches,
       `${this.#primaries.size} chunks each had one primary at a time; bit flips: ${this.#flips}; ${restored}`,
     );
   }
 }
 
-function tell(id: number, holders: ReadonlyMap<NodeName, Held>) {
+function storyOfChunk(id: number, holders: ReadonlyMap<NodeName, Held>) {
   const events = [...holders].map(
     ([who, { time, version, isSound }]): StoryEvent =>
       isSound

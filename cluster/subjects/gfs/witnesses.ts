@@ -1,18 +1,18 @@
 import type { NodeName } from "../../interfaces/node-env.ts";
-import type { Call, Stage, StageClient, Witness } from "../../interfaces/witness.ts";
+import type { BugRepro, Call, HarnessClient, ReproHarness } from "../../interfaces/witness.ts";
 
 /** `client` has appended a record to `k`, and has cached the location of its chunk. */
 type Cast = {
-  readonly client: StageClient;
+  readonly client: HarnessClient;
   readonly primary: NodeName;
   readonly secondary: NodeName;
 };
 
-const ask = (stage: Stage, f: string, value?: unknown, key?: string): Call =>
+const ask = (stage: ReproHarness, f: string, value?: unknown, key?: string): Call =>
   stage.client(stage.nodes, 6000).begin(f, value, key);
 
 /** Returns the primary and one secondary of the first chunk of `k`. */
-function replicasAfter(stage: Stage, append: Call): Omit<Cast, "client"> {
+function replicasAfter(stage: ReproHarness, append: Call): Omit<Cast, "client"> {
   stage.ok(append);
   const read = ask(stage, "read");
   stage.ok(read);
@@ -22,10 +22,10 @@ function replicasAfter(stage: Stage, append: Call): Omit<Cast, "client"> {
 }
 
 /** Builds a witness that ends with a client reading all replicas. */
-function witness(
-  play: (stage: Stage, cast: Cast) => void,
-  shows: Witness["shows"] = "anomaly",
-): Witness {
+function repro(
+  play: (stage: ReproHarness, cast: Cast) => void,
+  shows: BugRepro["shows"] = "anomaly",
+): BugRepro {
   return {
     ...{ shows, nodes: 5, model: "records" },
     play(stage) {
@@ -39,24 +39,24 @@ function witness(
 }
 
 /** Holds back the next mutation that a primary sends to one secondary. */
-function holdMutation(stage: Stage): () => void {
+function holdMutation(stage: ReproHarness): () => void {
   let count = 0;
   return stage.hold(({ type }) => type === "mutate" && count++ === 0);
 }
 
-const loseMutation = witness((stage, { client }) => {
+const loseMutation = repro((stage, { client }) => {
   holdMutation(stage);
   stage.ok(client.begin("append", "<second>"));
 });
 
-function flipBit(stage: Stage, node: NodeName): void {
+function flipBit(stage: ReproHarness, node: NodeName): void {
   const answer = stage.order(node, "/orders/flip-bit", null);
   stage.must(() => answer.status === 200, "a bit is flipped");
 }
 
 /** The master loses contact with the primary. After a new primary accepts a record, the client reads from the old one. */
-const outliveLease = (offsetMs: number): Witness =>
-  witness((stage, { client, primary }) => {
+const outliveLease = (offsetMs: number): BugRepro =>
+  repro((stage, { client, primary }) => {
     stage.split(stage.others(primary));
     stage.clock(primary, { offsetMs, rate: 1 });
     const appends: Call[] = [];
@@ -68,26 +68,26 @@ const outliveLease = (offsetMs: number): Witness =>
   });
 
 /** The scripts that expose each bug to a client, by bug ID. */
-export const witnesses: Readonly<Record<string, Witness>> = {
+export const repros: Readonly<Record<string, BugRepro>> = {
   G1: loseMutation,
   G2: outliveLease(0),
-  G3: witness((stage, { client, secondary }) => {
+  G3: repro((stage, { client, secondary }) => {
     stage.kill(secondary);
     const later = replicasAfter(stage, client.begin("append", "<second>"));
     stage.start(secondary);
     stage.kill(later.primary, later.secondary);
     stage.run(5000);
   }),
-  G4: witness((stage, { client }) => {
+  G4: repro((stage, { client }) => {
     for (let count = 10; count < 30; count++)
       stage.ok(client.begin("append", `<record no ${count}>`));
   }),
-  G5: witness((stage, { secondary }) => flipBit(stage, secondary)),
-  G6: witness((stage, { client, secondary }) => {
+  G5: repro((stage, { secondary }) => flipBit(stage, secondary)),
+  G6: repro((stage, { client, secondary }) => {
     flipBit(stage, secondary);
     stage.ok(client.begin("append", "<second>"));
   }),
-  G7: witness((stage, { client, secondary }) => {
+  G7: repro((stage, { client, secondary }) => {
     stage.disk(secondary, { slowMs: 100 });
     stage.ok(client.begin("append", "<second>"));
     stage.losePower("none", secondary);
@@ -95,7 +95,7 @@ export const witnesses: Readonly<Record<string, Witness>> = {
     stage.start(secondary);
     stage.run(100);
   }),
-  G8: witness((stage) => {
+  G8: repro((stage) => {
     const write = (value: string): Call => ask(stage, "write", { offset: 0, value }, "blocks");
     stage.ok(write("aaaa"));
     const release = holdMutation(stage);
@@ -106,7 +106,7 @@ export const witnesses: Readonly<Record<string, Witness>> = {
     stage.settle(overtaken);
     stage.ok(ask(stage, "read", undefined, "blocks"));
   }),
-  G9: witness((stage, { client }) => {
+  G9: repro((stage, { client }) => {
     stage.split(stage.others(stage.leader()));
     stage.settle(client.begin("create", undefined, "name"));
     stage.run(3000);
@@ -115,7 +115,7 @@ export const witnesses: Readonly<Record<string, Witness>> = {
   G10: outliveLease(0),
   G11: loseMutation,
   G12: outliveLease(-60_000),
-  G13: witness((stage, { client, secondary }) => {
+  G13: repro((stage, { client, secondary }) => {
     flipBit(stage, secondary);
     const append = client.begin("append", "<second>");
     stage.settle(append);

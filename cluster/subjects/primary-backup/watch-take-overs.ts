@@ -5,7 +5,7 @@ import type { ProtocolWatch } from "../../interfaces/protocol.ts";
 import { type Breach, resultOfWatch, seenByClient } from "../broken-promises.ts";
 import type { View } from "./view.ts";
 
-const promises = {
+const invariantTexts = {
   "output-rule": "a primary responds only after any possible successor has the operation",
   "one-primary":
     "after a failover, the old primary acknowledges nothing that the new primary lacks",
@@ -46,7 +46,7 @@ export class TakeOverWatch implements ProtocolWatch {
   }
 
   judge(ops: readonly Op[]): CheckResult {
-    const breaches: Breach<keyof typeof promises>[] =
+    const breaches: Breach<keyof typeof invariantTexts>[] =
       this.#unequal === null ? [] : [this.#differ(...this.#unequal)];
     const silencesMs: number[] = [];
     // A primary that died before its first response may not remember its role, and may correctly be the backup again.
@@ -69,7 +69,7 @@ export class TakeOverWatch implements ProtocolWatch {
         ? ""
         : `, at most ${formatCount(Math.max(...silencesMs))} ms without a response`;
     return resultOfWatch(
-      promises,
+      invariantTexts,
       breaches,
       `nothing was lost in ${this.#views.length} views; failovers: ${silencesMs.length}${longest}`,
     );
@@ -79,7 +79,7 @@ export class TakeOverWatch implements ProtocolWatch {
     { record, node, time }: Seen<Answer>,
     [old, next]: readonly [Reign, Reign],
     ops: readonly Op[],
-  ): Breach<keyof typeof promises> {
+  ): Breach<keyof typeof invariantTexts> {
     const { index, f, key, value } = record;
     const what = `operation ${index} (${f} ${key})`;
     const began = `in view ${next.record.since} with operations up to ${next.record.index}`;

@@ -78,7 +78,7 @@ export class Coordinator {
     const parts = this.#split(id, steps);
     this.#open.set(id, { id, term, steps, parts, respond, ticks: 0 });
     this.#env.trace({ kind: "transaction", id, group: "coordinator", event: "begun", call });
-    for (const { site, prepare } of parts) this.#groups.tell(site, prepare);
+    for (const { site, prepare } of parts) this.#groups.notify(site, prepare);
     this.#env.reach("after-prepare");
   }
 
@@ -147,14 +147,14 @@ export class Coordinator {
   #sendCommits({ id, parts }: Open): void {
     for (const part of parts) {
       if (part === parts[1]) this.#env.reach("after-first-commit");
-      this.#groups.tell(part.site, { type: "commit", id });
+      this.#groups.notify(part.site, { type: "commit", id });
     }
   }
 
   #abort({ id, parts, respond }: Open): void {
     this.#open.delete(id);
     this.#trace(id, "given-up");
-    for (const { site } of parts) this.#groups.tell(site, { type: "abort", id });
+    for (const { site } of parts) this.#groups.notify(site, { type: "abort", id });
     respond({ status: 409, body: { error: "aborted" } });
   }
 

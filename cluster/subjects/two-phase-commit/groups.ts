@@ -39,7 +39,7 @@ export class Groups {
       const frame = json as Frame;
       if ("raft" in frame) this.#memberOf(frame.group)?.onFrame(from, frame.raft);
       else if (frame.isRelayed || this.#leaderOf(frame.group) === env.node)
-        this.tell(frame.group, frame.message);
+        this.notify(frame.group, frame.message);
       this.deliver();
     });
   }
@@ -62,18 +62,18 @@ export class Groups {
   }
 
   /** Sends a message to the leader of a group, if a leader is known. The message may be lost. */
-  tell(group: Group, message: Message): void {
+  notify(group: Group, message: Message): void {
     const leader = this.#leaderOf(group);
     if (leader === this.#env.node) this.#inbox.push([this.#memberOf(group) as Member, message]);
     else if (leader !== null)
       this.#env.network.send(leader, { type: message.type, group, message, isRelayed: false });
   }
 
-  /** Like `tell`, but relayed by every node, because two leaders may each have a majority but no link to each other. */
+  /** Like `notify`, but relayed by every node, because two leaders may each have a majority but no link to each other. */
   tellAgain(group: Group, message: Message): void {
     const { node, network } = this.#env;
     if (this.#leaderOf(group) === node) {
-      this.tell(group, message);
+      this.notify(group, message);
       return;
     }
     const frame = { type: message.type, group, message, isRelayed: true };

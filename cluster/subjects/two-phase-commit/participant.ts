@@ -42,7 +42,7 @@ export function startParticipant(
   function answer(reply: ToCoordinator, isRepeated: boolean): void {
     env.reach(reply.type === "vote" ? "before-vote" : "before-acknowledge");
     if (isRepeated) groups.tellAgain("coordinator", reply);
-    else groups.tell("coordinator", reply);
+    else groups.notify("coordinator", reply);
     if (reply.type === "vote") env.reach("after-vote");
   }
 

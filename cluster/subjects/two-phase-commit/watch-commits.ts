@@ -5,7 +5,7 @@ import type { ProtocolWatch } from "../../interfaces/protocol.ts";
 import { type Breach, healedAt, resultOfWatch, seenByClient } from "../broken-promises.ts";
 import type { Group, TransactionRecord } from "./messages.ts";
 
-const promises = {
+const invariantTexts = {
   "all-or-nothing":
     "a transaction takes effect at all of its sites or at none, as the coordinator decided",
   "durable-decision": "the decision to commit is durable before any site receives it",
@@ -20,7 +20,7 @@ type Seen = Pick<TransactionRecord, "group" | "event"> & {
   readonly time: number;
 };
 type Wrong = {
-  readonly promise: keyof typeof promises;
+  readonly promise: keyof typeof invariantTexts;
   readonly culprit: Seen;
   readonly observed: string;
 };
@@ -61,7 +61,7 @@ export function watchCommits(): ProtocolWatch {
     },
     judge(ops) {
       const healedNs = healedAt(ops);
-      const breaches: Breach<keyof typeof promises>[] = [];
+      const breaches: Breach<keyof typeof invariantTexts>[] = [];
       let [committed, open] = [0, 0];
       for (const seen of transactions.values()) {
         const doubts = seen.filter(
@@ -81,12 +81,12 @@ export function watchCommits(): ProtocolWatch {
           ...told,
           time: culprit.time,
           nodes: [culprit.node],
-          story: () => tell(seen, culprit, ops),
+          story: () => storyOfCommit(seen, culprit, ops),
         });
       }
       const aborted = transactions.size - committed - open;
       const kept = `${formatCount(committed)} transactions committed at all of their sites, ${formatCount(aborted)} aborted, and ${open} were still in flight at the end`;
-      return resultOfWatch(promises, breaches, kept);
+      return resultOfWatch(invariantTexts, breaches, kept);
     },
   };
 }
@@ -122,7 +122,7 @@ function stillInDoubt(culprit: Seen): Wrong {
   return { promise: "doubt-ends", culprit, observed };
 }
 
-function tell(seen: readonly Seen[], culprit: Seen, ops: readonly Op[]): Story {
+function storyOfCommit(seen: readonly Seen[], culprit: Seen, ops: readonly Op[]): Story {
   const [process, number = 0] = (seen[0]?.call ?? []) as readonly number[];
   const call = ops.filter((op) => op.process === process && op.type === "invoke")[number];
   const events = seen.map((one): StoryEvent => {

@@ -1,4 +1,4 @@
-import type { Call, SentFrame, Stage, Witness } from "../../interfaces/witness.ts";
+import type { BugRepro, Call, ReproHarness, SentFrame } from "../../interfaces/witness.ts";
 import type { Site, Step } from "./messages.ts";
 import { createSiteMap } from "./site-map.ts";
 
@@ -7,18 +7,18 @@ const keysAt = (site: Site): string[] =>
   Array.from({ length: 40 }, (_, at) => `k${at}`).filter((key) => siteOf(key) === site);
 const [[x = ""], [y = "", other = ""]] = [keysAt("A"), keysAt("B")];
 
-const begin = (stage: Stage, ...steps: Step[]): Call =>
+const begin = (stage: ReproHarness, ...steps: Step[]): Call =>
   stage.client(stage.nodes, 5000).begin("txn", steps);
-const writeBoth = (stage: Stage): Call =>
+const writeBoth = (stage: ReproHarness): Call =>
   begin(stage, ["append", x, "both"], ["append", y, "both"]);
-const readBoth = (stage: Stage): Call => begin(stage, ["r", x, null], ["r", y, null]);
+const readBoth = (stage: ReproHarness): Call => begin(stage, ["r", x, null], ["r", y, null]);
 const sent =
   (type: string, group: string) =>
   (frame: SentFrame): boolean =>
     frame["type"] === type && frame["group"] === group;
 
 /** n1 is the coordinator but no site's leader, so their messages cross the network. Finally, a client reads both keys. */
-function witness(play: Witness["play"], shows: Witness["shows"] = "anomaly"): Witness {
+function repro(play: BugRepro["play"], shows: BugRepro["shows"] = "anomaly"): BugRepro {
   return {
     ...{ shows, nodes: 3, model: "list-append", options: { snapshotEntriesMax: 4 } },
     play(stage) {
@@ -38,7 +38,7 @@ function witness(play: Witness["play"], shows: Witness["shows"] = "anomaly"): Wi
 
 const crashAt =
   (step: string) =>
-  (stage: Stage): void => {
+  (stage: ReproHarness): void => {
     writeBoth(stage);
     stage.crashAt("n1", step);
     stage.run(1000);
@@ -47,8 +47,8 @@ const crashAt =
 
 /** Runs `meanwhile` when site A has applied a transaction and site B is still in doubt. */
 const halfCommitted =
-  (meanwhile: Witness["play"]) =>
-  (stage: Stage): void => {
+  (meanwhile: BugRepro["play"]) =>
+  (stage: ReproHarness): void => {
     let first: unknown;
     const release = stage.hold((frame) => {
       if (!sent("commit", "B")(frame)) return false;
@@ -62,7 +62,7 @@ const halfCommitted =
     release();
   };
 
-function commitOthers(stage: Stage): void {
+function commitOthers(stage: ReproHarness): void {
   for (let count = 0; count < 8; count++) stage.ok(begin(stage, ["append", other, count]));
   stage.run(500);
 }
@@ -74,24 +74,24 @@ const restartInDoubt = halfCommitted((stage) => {
 });
 
 /** The decision reaches the other nodes, but their acknowledgements do not reach n1. */
-function logUnheard(stage: Stage): () => void {
+function logUnheard(stage: ReproHarness): () => void {
   const release = stage.hold(sent("appendEntriesReply", "coordinator"));
   stage.settle(writeBoth(stage));
   return release;
 }
 
 /** The scripts that expose each bug to a client, by bug ID. */
-export const witnesses: Readonly<Record<string, Witness>> = {
-  T1: witness(crashAt("after-first-commit")),
-  T2: witness(crashAt("after-first-commit")),
-  T3: witness((stage) => {
+export const repros: Readonly<Record<string, BugRepro>> = {
+  T1: repro(crashAt("after-first-commit")),
+  T2: repro(crashAt("after-first-commit")),
+  T3: repro((stage) => {
     const holds = [sent("prepare", "B"), sent("abort", "A")].map(stage.hold);
     stage.settle(writeBoth(stage));
     stage.run(500);
     for (const release of holds) release();
   }),
-  T4: witness(halfCommitted((stage) => stage.settle(readBoth(stage)))),
-  T5: witness((stage) => {
+  T4: repro(halfCommitted((stage) => stage.settle(readBoth(stage)))),
+  T5: repro((stage) => {
     const release = stage.hold(
       (frame) => sent("prepare", "B")(frame) && frame["isRelayed"] === false && frame.from === "n1",
     );
@@ -99,8 +99,8 @@ export const witnesses: Readonly<Record<string, Witness>> = {
     stage.run(100);
     release();
   }),
-  T6: witness(restartInDoubt),
-  T7: witness((stage) => {
+  T6: repro(restartInDoubt),
+  T7: repro((stage) => {
     let count = 0;
     const release = stage.hold((frame) => sent("prepare", "B")(frame) && count++ === 0);
     const first = begin(stage, ["r", x, null], ["append", y, "first"]);
@@ -110,7 +110,7 @@ export const witnesses: Readonly<Record<string, Witness>> = {
     release();
     stage.settle(first, second);
   }),
-  T8: witness((stage) => {
+  T8: repro((stage) => {
     const releaseAborts = stage.hold(sent("abort", "A"));
     const release = logUnheard(stage);
     stage.leads("n1");
@@ -119,14 +119,14 @@ export const witnesses: Readonly<Record<string, Witness>> = {
     stage.run(2000);
     releaseAborts();
   }),
-  T9: witness(halfCommitted(commitOthers)),
-  T10: witness((stage) => {
+  T9: repro(halfCommitted(commitOthers)),
+  T10: repro((stage) => {
     const release = stage.hold(sent("prepare", "B"));
     writeBoth(stage);
     stage.run(500);
     release();
   }),
-  T11: witness(crashAt("before-decision"), "liveness"),
-  T12: witness(restartInDoubt),
-  T13: witness((stage) => logUnheard(stage)()),
+  T11: repro(crashAt("before-decision"), "liveness"),
+  T12: repro(restartInDoubt),
+  T13: repro((stage) => logUnheard(stage)()),
 };

@@ -1,9 +1,9 @@
-import type { Stage, StageClient, Witness } from "../../interfaces/witness.ts";
+import type { BugRepro, HarnessClient, ReproHarness } from "../../interfaces/witness.ts";
 
 /** `writer` has a session at the leader, n1, and has created `k`. `reader` has a session at n2, and watches `k`. */
-type Cast = { readonly writer: StageClient; readonly reader: StageClient };
+type Cast = { readonly writer: HarnessClient; readonly reader: HarnessClient };
 
-function witness(play: (stage: Stage, cast: Cast) => void): Witness {
+function repro(play: (stage: ReproHarness, cast: Cast) => void): BugRepro {
   return {
     ...{ shows: "anomaly", nodes: 3, model: "znodes", options: { snapshotEntriesMax: 4 } },
     checks: [{ checker: "znodes", options: { fresh: "after-sync", expiresWithinMs: 4000 } }],
@@ -19,27 +19,27 @@ function witness(play: (stage: Stage, cast: Cast) => void): Witness {
 }
 
 /** Writes more entries than the log holds between two snapshots. */
-function writeMany(stage: Stage, client: StageClient, pauseMs = 0): void {
+function writeMany(stage: ReproHarness, client: HarnessClient, pauseMs = 0): void {
   for (let count = 0; count < 12; count++) {
     stage.ok(client.begin("set", { value: `v${count}` }));
     stage.run(pauseMs);
   }
 }
 
-function restartAll(stage: Stage): void {
+function restartAll(stage: ReproHarness): void {
   stage.run(200);
   stage.kill(...stage.nodes);
   stage.start(...stage.nodes);
   stage.leader();
 }
 
-const changeAndRead = witness((stage, { writer, reader }) => {
+const changeAndRead = repro((stage, { writer, reader }) => {
   writeMany(stage, writer, 20);
   stage.ok(reader.begin("sync-get"));
 });
 
-const leaveLock = (meanwhile: (stage: Stage) => void): Witness =>
-  witness((stage, { writer, reader }) => {
+const leaveLock = (meanwhile: (stage: ReproHarness) => void): BugRepro =>
+  repro((stage, { writer, reader }) => {
     stage.ok(reader.begin("create-ephemeral", { value: "held" }, "lock"));
     stage.ok(reader.begin("drop-session"));
     writeMany(stage, writer);
@@ -49,15 +49,15 @@ const leaveLock = (meanwhile: (stage: Stage) => void): Witness =>
   });
 
 /** The scripts that expose each bug to a client, by bug ID. */
-export const witnesses: Readonly<Record<string, Witness>> = {
-  Z1: witness((stage, { writer }) => {
+export const repros: Readonly<Record<string, BugRepro>> = {
+  Z1: repro((stage, { writer }) => {
     stage.cut(["n1"], ["n2"]);
     writeMany(stage, writer);
     stage.ok(writer.begin("move-session"));
     stage.ok(writer.begin("get"));
   }),
   Z2: changeAndRead,
-  Z3: witness((stage, { writer, reader }) => {
+  Z3: repro((stage, { writer, reader }) => {
     stage.favour("n2");
     stage.split(["n2", "n3"]);
     stage.leads("n2");
@@ -65,14 +65,14 @@ export const witnesses: Readonly<Record<string, Witness>> = {
     stage.settle(writer.begin("sync-get"));
   }),
   Z4: leaveLock(() => undefined),
-  Z5: witness((stage, { writer }) => {
+  Z5: repro((stage, { writer }) => {
     stage.ok(writer.begin("create-sequential", { value: "a" }, "next"));
     writeMany(stage, writer);
     restartAll(stage);
     stage.ok(writer.begin("create-sequential", { value: "b" }, "next"));
   }),
   Z6: changeAndRead,
-  Z7: witness((stage, { writer, reader }) => {
+  Z7: repro((stage, { writer, reader }) => {
     stage.cut(["n1"], ["n2"]);
     stage.ok(writer.begin("set", { value: "second" }));
     for (let count = 0; count < 12; count++) stage.ok(writer.begin("sync-get"));
@@ -81,7 +81,7 @@ export const witnesses: Readonly<Record<string, Witness>> = {
     stage.ok(reader.begin("get"));
   }),
   Z8: leaveLock(restartAll),
-  Z9: witness((stage, { writer, reader }) => {
+  Z9: repro((stage, { writer, reader }) => {
     stage.ok(reader.begin("create-ephemeral", { value: "old" }, "lock"));
     const release = stage.hold(({ type }) => type === "forward" || type === "heard");
     writeMany(stage, writer, 70);
@@ -91,7 +91,7 @@ export const witnesses: Readonly<Record<string, Witness>> = {
     release();
     stage.settle(late);
   }),
-  Z10: witness((stage, { reader }) => {
+  Z10: repro((stage, { reader }) => {
     const release = stage.hold(({ type }) => type === "forward");
     const call = reader.begin("set", { value: "second" });
     stage.run(500);
@@ -99,7 +99,7 @@ export const witnesses: Readonly<Record<string, Witness>> = {
     stage.ok(call);
     stage.ok(reader.begin("sync-get"));
   }),
-  Z11: witness((stage, { writer, reader }) => {
+  Z11: repro((stage, { writer, reader }) => {
     stage.cut(["n1"], ["n2"]);
     writeMany(stage, writer);
     stage.settle(reader.begin("sync-get"));

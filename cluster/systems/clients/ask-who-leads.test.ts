@@ -5,7 +5,7 @@ import { models } from "porcupine-ts";
 import t from "tap";
 import { readSystem } from "../read-system.ts";
 import { listen } from "../testing/etag-store.ts";
-import { askWhoLeads } from "./ask-who-leads.ts";
+import { queryLeader } from "./ask-who-leads.ts";
 import { Connections } from "./connections.ts";
 
 const queue = `system: s
@@ -30,7 +30,7 @@ t.test("a node counts as responding, however long its response is", async (t) =>
   const connections = new Connections();
   t.teardown(() => connections.close());
   const address = { host: "127.0.0.1", port };
-  const asked = await askWhoLeads(system, { connections, node: "n1", address, timeoutMs: 2_000 });
+  const asked = await queryLeader(system, { connections, node: "n1", address, timeoutMs: 2_000 });
   t.same(asked, { kind: "answers", status: {} });
 });
 
@@ -50,7 +50,7 @@ t.test("a store without reads is probed without removing any data from it", asyn
     timeoutMs: 10_000,
   };
 
-  t.same(await askWhoLeads(system, place), { kind: "answers", status: {} });
+  t.same(await queryLeader(system, place), { kind: "answers", status: {} });
   t.same(asked, []);
 });
 
@@ -71,7 +71,7 @@ operations: { read: { http: GET / } }
   const file = join(t.testdir({ "system.yaml": text }), "system.yaml");
   const system = readSystem(file, new Map(Object.entries(models)));
   const address = { host: "127.0.0.1", port };
-  const asked = await askWhoLeads(system, { connections, node: "n1", address, timeoutMs: 300 });
+  const asked = await queryLeader(system, { connections, node: "n1", address, timeoutMs: 300 });
   t.same(asked, { kind: "silent" });
 });
 
@@ -83,7 +83,7 @@ t.test("a response that `leader` cannot interpret is kept, with that key's locat
   const connections = new Connections();
   t.teardown(() => connections.close());
   const address = { host: "127.0.0.1", port };
-  t.match(await askWhoLeads(system, { connections, node: "n1", address, timeoutMs: 10_000 }), {
+  t.match(await queryLeader(system, { connections, node: "n1", address, timeoutMs: 10_000 }), {
     kind: "silent",
     unread: "404 no such page",
     place: /system\.yaml:8:1$/,

@@ -12,7 +12,7 @@ const probeKey = "whitewater-probe";
 const unreadCharsMax = 100;
 
 /** Requests a node's status. Without a `leader` request, a read shows whether the node responds; any response counts. */
-export async function askWhoLeads(
+export async function queryLeader(
   system: System,
   place: {
     readonly connections: Connections;

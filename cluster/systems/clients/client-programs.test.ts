@@ -73,7 +73,7 @@ function setUp(
     invoke,
     read,
     lines,
-    firstCheck: async () => subject.checkFirst?.(env, nodes, new AbortController().signal),
+    firstCheck: async () => subject.runPreflight?.(env, nodes, new AbortController().signal),
     start: async (count: number) => subject.startClients?.(env, nodes, count),
     hold: () => writeFileSync(join(folder, "hold"), ""),
     resume: () => writeFileSync(join(folder, "resume"), ""),

@@ -6,7 +6,7 @@ import { LineConnections } from "./line-connections.ts";
 import { createTlsAgent, optionsFor, type Tls } from "./tls.ts";
 
 /** An HTTP request, or a line to send over TCP. */
-export type Question = TextRequest | { readonly line: string };
+export type ClientRequest = TextRequest | { readonly line: string };
 
 /** The connections that a client keeps open between requests. */
 export class Connections {
@@ -24,7 +24,7 @@ export class Connections {
   exchange(
     node: NodeName,
     address: Address,
-    question: Question,
+    question: ClientRequest,
     timeoutMs: number,
   ): Promise<TextOutcome> {
     if ("line" in question) return this.#lines.exchange(address, question.line, timeoutMs);

@@ -1,6 +1,6 @@
-import type { Text } from "../compile-text.ts";
+import type { Template } from "../compile-text.ts";
 import type { RequestOperation, RequestText } from "../system.ts";
-import type { Question } from "./connections.ts";
+import type { ClientRequest } from "./connections.ts";
 import type { TextOutcome } from "./exchange-text.ts";
 
 export type Answer = Extract<TextOutcome, { readonly kind: "answer" }>;
@@ -11,9 +11,9 @@ export type Values = Readonly<Record<string, unknown>>;
 /** `always` holds the headers for every request. */
 export function fillRequest(
   request: RequestText,
-  always: Readonly<Record<string, Text>>,
+  always: Readonly<Record<string, Template>>,
   values: Values,
-): Question {
+): ClientRequest {
   if ("line" in request) return { line: oneLine(String(request.line(values))) };
   const { method, path, headers, body } = request;
   const content = body === null ? null : body(values);

@@ -1,7 +1,7 @@
 import { plainText } from "../../interfaces/plain-text.ts";
 import { addSecret, hideSecrets } from "../../interfaces/secrets.ts";
-import type { LogInQuestion } from "../system.ts";
-import type { Question } from "./connections.ts";
+import type { LoginRequest } from "../system.ts";
+import type { ClientRequest } from "./connections.ts";
 import type { TextOutcome } from "./exchange-text.ts";
 import { fillRequest, responseValues, type Values } from "./http-messages.ts";
 
@@ -10,15 +10,15 @@ export type LoggedIn =
   | { readonly token: string }
   | { readonly kind: "not-sent"; readonly error: string };
 
-type Ask = (question: Question) => Promise<TextOutcome>;
+type Ask = (question: ClientRequest) => Promise<TextOutcome>;
 
 /** The token that a store issues for a password. All clients of a run share it. */
 export class LogIn {
-  readonly #question: LogInQuestion;
+  readonly #question: LoginRequest;
   #last: Promise<LoggedIn> | null = null;
   #token: string | null = null;
 
-  constructor(question: LogInQuestion) {
+  constructor(question: LoginRequest) {
     this.#question = question;
   }
 

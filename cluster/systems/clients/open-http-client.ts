@@ -3,9 +3,9 @@ import type { Address, NodeName } from "../../interfaces/node-env.ts";
 import { plainText } from "../../interfaces/plain-text.ts";
 import { hideSecrets } from "../../interfaces/secrets.ts";
 import type { Client, Completion, Route } from "../../interfaces/subject.ts";
-import { askedValues } from "../place-values.ts";
+import { requestValues } from "../place-values.ts";
 import type { RequestOperation, RequestText, System, SystemClient } from "../system.ts";
-import { Connections, type Question } from "./connections.ts";
+import { type ClientRequest, Connections } from "./connections.ts";
 import type { TextOutcome } from "./exchange-text.ts";
 import {
   type Answer,
@@ -52,10 +52,14 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
   const connections = new Connections(system.tls);
   let isClosed = false;
   const { nodes, addresses, route, timeoutMs, versions } = place;
-  const places = askedValues(system, addresses);
+  const places = requestValues(system, addresses);
   let home = place.home;
 
-  function exchange(node: NodeName, question: Question, untilMs: number): Promise<TextOutcome> {
+  function exchange(
+    node: NodeName,
+    question: ClientRequest,
+    untilMs: number,
+  ): Promise<TextOutcome> {
     const address = addresses[node];
     if (address === undefined) throw new RangeError(`no node ${node}`);
     const timeoutMs = Math.max(untilMs - performance.now(), 0);
@@ -132,7 +136,7 @@ function redirectedTo(
   const { location = "" } = outcome.headers;
   const { hostname = "", port = "" } = URL.canParse(location) ? new URL(location) : {};
   if ("containers" in software) {
-    const places = software.containers.surroundings?.places ?? {};
+    const places = software.containers.topology?.places ?? {};
     const isNamed = (node: NodeName): boolean =>
       node === hostname || places[node]?.aliases.includes(hostname) === true;
     return nodes.find(isNamed) ?? null;

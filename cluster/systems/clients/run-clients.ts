@@ -1,9 +1,9 @@
 import { randomUUID } from "node:crypto";
 import type { Address, ClientEnv, NodeName } from "../../interfaces/node-env.ts";
 import type { Client, StatusProbe } from "../../interfaces/subject.ts";
-import { askedValues, type PlaceValues } from "../place-values.ts";
+import { type PlaceValues, requestValues } from "../place-values.ts";
 import type { System } from "../system.ts";
-import { askWhoLeads } from "./ask-who-leads.ts";
+import { queryLeader } from "./ask-who-leads.ts";
 import { ClientPrograms, type ProgramUser } from "./client-programs.ts";
 import { Connections } from "./connections.ts";
 import { withKeyPrefix } from "./key-prefix.ts";
@@ -39,7 +39,7 @@ export class RunClients {
     this.#logIn = system.logIn && new LogIn(system.logIn);
     this.#addresses = addresses;
     this.#nodes = Object.keys(addresses);
-    this.#places = askedValues(system, addresses);
+    this.#places = requestValues(system, addresses);
     this.programs =
       client.kind === "http"
         ? null
@@ -91,7 +91,7 @@ export class RunClients {
     if (address === undefined) throw new RangeError(`no node ${node}`);
     if (this.#status === null || this.#system.leader !== null) {
       const [connections, values] = [this.#connections, this.#places[node] ?? {}];
-      return askWhoLeads(this.#system, { connections, node, address, timeoutMs, values });
+      return queryLeader(this.#system, { connections, node, address, timeoutMs, values });
     }
     const untilMs = performance.now() + timeoutMs;
     const kind = await probePort(address, timeoutMs);

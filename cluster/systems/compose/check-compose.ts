@@ -1,11 +1,11 @@
-import type { Finding } from "../../../workloads/yaml/finding.ts";
-import type { WrittenSystem } from "../written-system.ts";
+import type { Diagnostic } from "../../../workloads/yaml/finding.ts";
+import type { SystemConfig } from "../written-system.ts";
 
 /** System file keys that the Compose file defines instead. */
 const saidByServices = ["command", "user", "env", "files", "restart"] as const;
 
 /** Rules that the schema cannot express, for a system whose nodes are defined in a Compose file. */
-export function* checkCompose(written: WrittenSystem): Generator<Finding> {
+export function* checkCompose(written: SystemConfig): Generator<Diagnostic> {
   const { compose, nodes, ignore } = written;
   if (compose === undefined) {
     if (ignore === undefined) return;

@@ -30,8 +30,7 @@ function sample(name: string): string {
 }
 
 const oneNode = (line: string): string => `services:\n  db1:\n    image: store\n    ${line}\n`;
-const sideNames = ({ surroundings }: Compose): string[] =>
-  surroundings.beside.map(({ name }) => name);
+const sideNames = ({ topology }: Compose): string[] => topology.beside.map(({ name }) => name);
 
 t.test("include is rejected with its line, unless it is ignored", async (t) => {
   t.throws(() => read(sample("include")), /compose\.yaml:1:1: include .*ignore: \[include\]/);
@@ -50,7 +49,7 @@ t.test("a service with a profile starts if the profile is active or a node needs
 });
 
 t.test("links and optional dependencies set the start order", async (t) => {
-  t.strictSame(read(sample("start-order")).surroundings.startsAfter["n1"], [
+  t.strictSame(read(sample("start-order")).topology.startsAfter["n1"], [
     { name: "setup", until: "ended" },
     { name: "cache", until: "healthy", isOptional: true },
     { name: "coordinator", until: "started" },
@@ -68,8 +67,8 @@ t.test("environment variables get the values that Compose gives them", async (t)
 });
 
 t.test("the top-level name is the project name", async (t) => {
-  const { run, surroundings } = read(sample("project-name"));
-  t.equal(surroundings.places["n1"]?.hostname, "my-store_7");
+  const { run, topology } = read(sample("project-name"));
+  t.equal(topology.places["n1"]?.hostname, "my-store_7");
   t.same(run.images, [{ build: join(folder, "image") }]);
 });
 
@@ -125,7 +124,7 @@ t.test("ulimits, mount options, build options and address ranges are passed on",
     secrets: { key: { file: join(folder, "cluster.key") }, npm: { value: "from-dotenv" } },
     contexts: { seed: join(folder, "data"), base: "docker-image://store:1" },
   });
-  t.has(read(sample("fixed-addresses")).surroundings, {
+  t.has(read(sample("fixed-addresses")).topology, {
     ...{ subnet: "10.99.0.0/24", ipRange: "10.99.0.128/25", gateway: "10.99.0.254" },
   });
 });
@@ -133,7 +132,7 @@ t.test("ulimits, mount options, build options and address ranges are passed on",
 t.test("restart policies come from deploy too, and on-failure is not always", async (t) => {
   t.equal(read(sample("deploy")).isRestarted, true);
   t.same(
-    read(sample("restart")).surroundings.beside.map(({ restarts }) => restarts),
+    read(sample("restart")).topology.beside.map(({ restarts }) => restarts),
     ["on-failure", "on-failure", "always"],
   );
 });

@@ -8,7 +8,7 @@ import {
   parseDocument,
   type YAMLMap,
 } from "yaml";
-import type { Finding } from "../../../workloads/yaml/finding.ts";
+import type { Diagnostic } from "../../../workloads/yaml/finding.ts";
 import { throwIfAny } from "../../../workloads/yaml/workload-error.ts";
 import { parseYamlSource, type YamlSource } from "../../../workloads/yaml/yaml-source.ts";
 
@@ -66,7 +66,7 @@ export function parseComposeYaml(file: string, text: string): Omit<YamlSource, "
     return isPlain ? readPlain(String(node.value ?? "")) : node.value;
   }
 
-  function locate({ path, message, at }: Finding): ReturnType<YamlSource["locate"]> {
+  function locate({ path, message, at }: Diagnostic): ReturnType<YamlSource["locate"]> {
     let found: Entry = { key: document.contents, value: document.contents };
     let isExact = true;
     for (const step of path) {

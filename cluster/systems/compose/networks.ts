@@ -2,11 +2,11 @@ import { isIPv4 } from "node:net";
 import { isDeepStrictEqual } from "node:util";
 import type { Path } from "../../../workloads/yaml/finding.ts";
 import { isMapping, listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
-import type { NetworkPlace, Surroundings } from "../../interfaces/container.ts";
+import type { ComposeTopology, NetworkPlace } from "../../interfaces/container.ts";
 import type { ComposeSource } from "./compose-source.ts";
 import type { Service } from "./convert-service.ts";
 
-type Addressing = Pick<Surroundings, "subnet" | "ipRange" | "gateway">;
+type Addressing = Pick<ComposeTopology, "subnet" | "ipRange" | "gateway">;
 /** An entry of a network's `ipam.config`. */
 type Pool = Addressing & { readonly subnet: string; readonly path: Path };
 
@@ -18,7 +18,7 @@ export function readPlaces(
   source: ComposeSource,
   services: readonly Service[],
   nameOf: (service: string) => string,
-): Pick<Surroundings, "places"> & Addressing {
+): Pick<ComposeTopology, "places"> & Addressing {
   const links = services.flatMap(({ written }) => listIn(written["links"]).map(String));
   const places = services.map(
     (service) => [nameOf(service.name), placeOf(service, links)] as const,

@@ -69,7 +69,7 @@ networks: { ring: { driver: bridge } }
     },
     n2: { entrypoint: ["serve", "--name"], command: ["db2"], cpus: 0.5 },
   });
-  t.match(compose.surroundings, {
+  t.match(compose.topology, {
     places: {
       n1: {
         hostname: "one.example",
@@ -277,9 +277,9 @@ t.test("fixed addresses need a range, and each belongs to one node", async (t) =
 networks: { ring: ${network} }
 `;
   const range = "{ ipam: { config: [{ subnet: 10.99.0.0/24 }] } }";
-  const { surroundings, told } = read(t, { "compose.yaml": fixed("10.99.0.3", range) });
+  const { topology, told } = read(t, { "compose.yaml": fixed("10.99.0.3", range) });
   t.same(told, []);
-  t.match(surroundings, { subnet: "10.99.0.0/24", places: { n2: { ip: "10.99.0.3" } } });
+  t.match(topology, { subnet: "10.99.0.0/24", places: { n2: { ip: "10.99.0.3" } } });
   const twice = read(t, { "compose.yaml": fixed("10.99.0.2", range) });
   t.match(twice.told, [/^3: ipv4_address: db2 and db1 both have 10\.99\.0\.2/]);
   for (const [ip, message] of [
@@ -293,7 +293,7 @@ networks: { ring: ${network} }
 });
 
 t.test("other services run next to the nodes, except those that cannot", async (t) => {
-  const { surroundings, run, problems, told } = read(
+  const { topology, run, problems, told } = read(
     t,
     {
       Dockerfile: "FROM scratch",
@@ -310,8 +310,8 @@ t.test("other services run next to the nodes, except those that cannot", async (
   t.same(problems, []);
   t.equal(run.ownImages, undefined, "own:latest is own");
   t.match(run, { images: [{ build: /read-compose/, args: { MODE: "fast" } }] });
-  t.match(surroundings.beside, [{ name: "init", images: run.images, restarts: "on-failure" }]);
-  t.equal(surroundings.beside.length, 1);
-  t.match(surroundings.startsAfter["init"], [{ name: "n1" }, { name: "n2" }]);
+  t.match(topology.beside, [{ name: "init", images: run.images, restarts: "on-failure" }]);
+  t.equal(topology.beside.length, 1);
+  t.match(topology.startsAfter["init"], [{ name: "n1" }, { name: "n2" }]);
   t.match(told, [/^5: viewer is ignored: volumes: \/dev\/null is a system path/]);
 });

@@ -3,7 +3,7 @@ import { join, parse } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { type Problem, throwIfAny } from "../../../workloads/yaml/workload-error.ts";
 import { listIn, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
-import type { ContainerPlan, NodeContainer, Surroundings } from "../../interfaces/container.ts";
+import type { ComposeTopology, ContainerPlan, NodeContainer } from "../../interfaces/container.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import type { System } from "../system.ts";
 import { ComposeSource } from "./compose-source.ts";
@@ -20,7 +20,7 @@ export type Compose = Pick<System, "parts" | "variables"> & {
   readonly isRestarted: boolean;
   /** The longest time that a health check allows a service to take. */
   readonly healthyWithinMs: number;
-  readonly surroundings: Surroundings;
+  readonly topology: ComposeTopology;
   /** Errors. Any of them makes the other fields unusable. */
   readonly problems: readonly Problem[];
   /** Differences from how Compose would run the file. */
@@ -83,7 +83,7 @@ export function readCompose(file: string, text: string, { nodes, ignored, kept }
     ),
     isRestarted: areNodesRestarted(source, services),
     healthyWithinMs: Math.max(0, ...[...checks.values()].map(healthyWithinMs)),
-    surroundings: {
+    topology: {
       ...readPlaces(source, all, nameOf),
       beside: beside.map((service) => ({
         name: service.name,

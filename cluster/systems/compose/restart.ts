@@ -1,6 +1,6 @@
 import type { Path } from "../../../workloads/yaml/finding.ts";
 import { type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
-import type { SideContainer } from "../../interfaces/container.ts";
+import type { SidecarContainer } from "../../interfaces/container.ts";
 import type { ComposeSource } from "./compose-source.ts";
 
 export type Restart = {
@@ -56,7 +56,10 @@ export function areNodesRestarted(source: ComposeSource, nodes: readonly Service
 }
 
 /** A step that forms the cluster fails until the nodes respond, so a side service is always retried. */
-export function sideRestarts(source: ComposeSource, service: Service): SideContainer["restarts"] {
+export function sideRestarts(
+  source: ComposeSource,
+  service: Service,
+): SidecarContainer["restarts"] {
   const { when, path, hasLimit } = service.restart;
   if (path !== null && (when === "never" || hasLimit)) {
     const message = `${path.at(-1)}: Whitewater retries a service that is not a node until it exits with code 0`;

@@ -7,7 +7,7 @@ import { projectRoot } from "../../interfaces/project.ts";
 import { readSystem } from "../read-system.ts";
 import { checkSystem } from "../system-subject.ts";
 import { type Answer, etagOperations, etagStore, listen } from "../testing/etag-store.ts";
-import { checkFirst } from "./check-first.ts";
+import { runPreflight } from "./check-first.ts";
 
 const head = "system: s\nimage: s\nport: 1\nmodel: versioned-kv\n";
 
@@ -144,7 +144,7 @@ t.test("a system that serves nothing in time names the limits to raise", async (
   const completion = { type: "info", error: "timeout" } as const;
   const ask = async () => ({ completion, said: "", isTimeout: true });
   await t.rejects(
-    checkFirst({ system, nodes: ["n1"], ask, signal: new AbortController().signal }),
+    runPreflight({ system, nodes: ["n1"], ask, signal: new AbortController().signal }),
     {
       code: "E_NODE_UNHEALTHY",
       message: /raise timeouts.start \(now 1ms\).\n.*more than 3s, raise timeouts.operation/,

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import { onlyLooks } from "porcupine-ts";
+import { isReadOnly } from "porcupine-ts";
 import type { PreflightStep } from "../../../workloads/model-entry.ts";
 import { type ModelEntry, type ModelName, models } from "../../../workloads/models.ts";
 import { ClusterError, InputError } from "../../interfaces/errors.ts";
@@ -10,7 +10,7 @@ import { durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
 import { operationsOf, type System } from "../system.ts";
 
 /** Runs one operation through one node, with no concurrency. */
-export type AskNode = (node: NodeName, invocation: Invocation) => Promise<Answered>;
+export type SendOperation = (node: NodeName, invocation: Invocation) => Promise<Answered>;
 
 export type Answered = {
   readonly completion: Completion;
@@ -23,7 +23,7 @@ export type Answered = {
 export type FirstCheck = {
   readonly system: System;
   readonly nodes: readonly NodeName[];
-  readonly ask: AskNode;
+  readonly ask: SendOperation;
   readonly signal: AbortSignal;
   /** Called when each operation ends. Repeats of an operation, also on other keys, have the same `question`. */
   readonly onStep?: (
@@ -50,12 +50,12 @@ export function operationLimitMs({ client, timeouts }: System): number {
  * Throws an `InputError` with the location in the system file if a response does not match the mapping, and a `ClusterError`
  * if no write is served in time.
  */
-export async function checkFirst(options: FirstCheck): Promise<void> {
+export async function runPreflight(options: FirstCheck): Promise<void> {
   const { system, signal } = options;
   const untilMs = performance.now() + system.timeouts.startMs;
   const unserved = new Map<string, number>();
   let hasTimeouts = false;
-  const ask: AskNode = async (node, invocation) => {
+  const ask: SendOperation = async (node, invocation) => {
     const answered = await options.ask(node, invocation);
     hasTimeouts ||= answered.isTimeout === true;
     return answered;
@@ -105,7 +105,7 @@ function* planSteps({ system, nodes }: FirstCheck, round: number): Generator<Pla
       const start = (at + index) % nodes.length;
       const inTurn = [...nodes.slice(start), ...nodes.slice(0, start)];
       yield { ...script, question: `${index}:${at}`, step, nodes: inTurn };
-      if (!onlyLooks(step)) script.before = `${step.f} ${JSON.stringify(step.value)}`;
+      if (!isReadOnly(step)) script.before = `${step.f} ${JSON.stringify(step.value)}`;
     }
   }
   for (const [index, script] of scripts.entries()) {
@@ -153,7 +153,7 @@ async function doStep(options: FirstCheck, planned: PlannedStep): Promise<string
       if (type !== "ok") break;
       if (!("gives" in step) || matches(got, step.gives)) return null;
       // A replica may lag slightly, so reads are retried. A write must not run twice.
-      if (performance.now() > untilMs || (value !== undefined && !onlyLooks(step))) {
+      if (performance.now() > untilMs || (value !== undefined && !isReadOnly(step))) {
         const expected = `after \`${before}\`, it returned ${JSON.stringify(got)}, expected ${JSON.stringify(step.gives)}`;
         throw mismatch(system, f, expected, answered);
       }

@@ -4,7 +4,7 @@ import { join, relative } from "node:path";
 import { models } from "porcupine-ts";
 import t, { type Test } from "tap";
 import { readSystem } from "../read-system.ts";
-import { keepSystem, readKeptSystem } from "./kept-system.ts";
+import { keepSystem, readArchivedSystem } from "./kept-system.ts";
 
 const known = new Map(Object.entries(models));
 const asked = "system: tiny\nport: 80\nmodel: register\noperations: [read, write]\n";
@@ -24,7 +24,7 @@ async function keep(t: Test, own: object, { file = "system.yaml", inGit = "" } =
     .filter((name) => statSync(join(copy, name)).isFile())
     .sort();
   const text = [...files, "../system.json"].map((name) => readFileSync(join(copy, name))).join("");
-  return { copy, files, text, read: () => readKeptSystem(run, known).system };
+  return { copy, files, text, read: () => readArchivedSystem(run, known).system };
 }
 
 function nodeOf({ software }: ReturnType<typeof readSystem>) {

@@ -60,7 +60,7 @@ export async function keepSystem(
 }
 
 /** Reads a run's system from its folder alone. Throws an `InputError` that lists any files to restore first. */
-export function readKeptSystem(
+export function readArchivedSystem(
   runDir: string,
   models: ModelFunctions,
 ): { readonly system: System; readonly otherImage: string | null } {
@@ -82,8 +82,8 @@ export function readKeptSystem(
   return { system, otherImage: contents.otherImage };
 }
 
-/** The file that `readKeptSystem` starts from, found without evaluating anything. */
-export function findKeptSystem(runDir: string): {
+/** The file that `readArchivedSystem` starts from, found without evaluating anything. */
+export function findArchivedSystem(runDir: string): {
   readonly file: string;
   readonly otherImage: string | null;
 } {

@@ -2,7 +2,7 @@ import { forEach, mapValues } from "../../../cluster/interfaces/callbacks.ts";
 import type { Control, Counter, Done } from "../../../cluster/interfaces/control.ts";
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
 import type { Effect } from "../../effect.ts";
-import type { Fault, Looks, Observation } from "../../fault.ts";
+import type { Fault, Observation, Observations } from "../../fault.ts";
 import { describeHits, wasHit } from "../../probes/counter-probe.ts";
 import { allAre, areGone, describeAnswers, probeStatus } from "../../probes/status-probe.ts";
 import { partOf, probeStops } from "../../probes/stop-probe.ts";
@@ -24,7 +24,7 @@ export type StopFault = Pick<Fault, "name" | "summary" | "examples" | "needs"> &
   /** The driver counter that distinguishes this fault from any other stop. */
   readonly counter?: Counter;
   /** Decides from the responses and the counter. `isCounted` is null if the counter did not move, and true if there is none. */
-  isStopped?(answers: Looks, isCounted: boolean | null): boolean | null;
+  isStopped?(answers: Observations, isCounted: boolean | null): boolean | null;
   /** Builds the evidence from the responses and the counter's hits. */
   evidence?(answers: string, hits: string, detail: Observation, isStopped: boolean): string;
 };

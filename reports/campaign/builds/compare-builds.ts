@@ -22,7 +22,7 @@ export type BuildComparison = {
  * How the next build compares with the old build. `slight`: significant, but negligible. `few`: there are too few pairs for
  * even a large difference to be significant.
  */
-export type Worth = "better" | "worse" | "slight" | "chance" | "few";
+export type Significance = "better" | "worse" | "slight" | "chance" | "few";
 
 /** `old`, `next`: the median across the paired runs of each build. */
 export type ComparedFigure = {
@@ -38,7 +38,7 @@ export type ComparedFigure = {
   /** The numbers of pairs in which the next build's value is higher, and lower. */
   readonly higher: number;
   readonly lower: number;
-  readonly worth: Worth;
+  readonly worth: Significance;
 };
 
 /** How often each build showed a finding, among its valid and invalid runs. */
@@ -46,7 +46,7 @@ export type ComparedFinding = {
   readonly name: string;
   readonly old: Share;
   readonly next: Share;
-  readonly worth: Exclude<Worth, "slight" | "few">;
+  readonly worth: Exclude<Significance, "slight" | "few">;
 };
 
 /** A smaller relative change of the median is `slight`. */

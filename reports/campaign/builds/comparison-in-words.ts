@@ -6,7 +6,7 @@ import {
   type ComparedFigure,
   type ComparedFinding,
   compareBuilds,
-  type Worth,
+  type Significance,
 } from "./compare-builds.ts";
 
 const shownMax = 3;
@@ -24,7 +24,7 @@ export function buildsInWords(campaign: Pick<CampaignResult, "planned" | "runs">
 /** `store:2.4 compared with store:2.3: 20 pairs of runs in 2 cells. Worse: ...`. Every finding is named, significant or not. */
 export function comparisonInWords(comparison: BuildComparison): string {
   const { old, next, pairs, cells, figures, findings } = comparison;
-  const listed = (title: string, worth: Worth, end = ""): string[] => {
+  const listed = (title: string, worth: Significance, end = ""): string[] => {
     const found = findings.filter((one) => one.worth === worth);
     const more = found.length - shownMax;
     const parts = [

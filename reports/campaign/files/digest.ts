@@ -1,7 +1,7 @@
 import type { Verdict } from "porcupine-ts";
 import { classOfIsolation } from "../../explanation/by-checker/isolation-class.ts";
 import { classOf, leadingAnomaly } from "../../explanation/classify.ts";
-import { promiseOf } from "../../explanation/nodes/broken-invariant.ts";
+import { invariantOf } from "../../explanation/nodes/broken-invariant.ts";
 import { leadingCheck } from "../../explanation/run-sentence.ts";
 import type { RunResult } from "../../result.ts";
 import { type CoverageCount, coverageOf, type RoleTurns } from "../coverage.ts";
@@ -78,7 +78,7 @@ export function symptomsOf({ checks }: Pick<RunResult, "checks">): Symptom[] {
     const others = check.anomalies.flatMap(({ isolation }) =>
       isolation === undefined ? [] : classOfIsolation(isolation),
     );
-    const rule = promiseOf(anomaly)?.name ?? null;
+    const rule = invariantOf(anomaly)?.name ?? null;
     return [...new Set([found, ...others])].map((name) => ({ checker, class: name, rule }));
   });
 }

@@ -1,8 +1,8 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import { ledgerFile } from "./ledger.ts";
+import { runLogFile } from "./ledger.ts";
 
-const files = ["campaign.json", ledgerFile, "result.json"];
+const files = ["campaign.json", runLogFile, "result.json"];
 
 /**
  * Changes whenever the relevant files of a campaign or run folder may have changed. It is synchronous because promises would

@@ -10,14 +10,14 @@ import { readPlain } from "./read-plain-file.ts";
  * The run log, with one JSON line per finished run. Each line is appended immediately, so a killed campaign loses nothing and
  * a follower reads only new lines.
  */
-export const ledgerFile = "progress.jsonl";
+export const runLogFile = "progress.jsonl";
 
 /** Enough for about fifty thousand runs. */
 const bytesMax = 256 * 2 ** 20;
 
 /** Throws if the file cannot be written. A partial line is removed, because it would spoil the next one. */
-export function appendToLedger(folder: string, run: CampaignRun): void {
-  const file = join(folder, ledgerFile);
+export function appendToRunLog(folder: string, run: CampaignRun): void {
+  const file = join(folder, runLogFile);
   const size = statSync(file, { throwIfNoEntry: false })?.size;
   try {
     appendFileSync(file, `${JSON.stringify(run)}\n`);
@@ -28,19 +28,19 @@ export function appendToLedger(folder: string, run: CampaignRun): void {
 }
 
 /** Replaces the content of the run log with these runs. */
-export function rewriteLedger(folder: string, runs: readonly CampaignRun[]): Promise<void> {
+export function rewriteRunLog(folder: string, runs: readonly CampaignRun[]): Promise<void> {
   return writeWhole(
-    join(folder, ledgerFile),
+    join(folder, runLogFile),
     runs.map((run) => `${JSON.stringify(run)}\n`).join(""),
   );
 }
 
 /** Returns the runs of a campaign so far, or an empty list if the run log is unreadable. */
-export async function readLedger(folder: string): Promise<CampaignRun[]> {
-  return parseLedger((await readPlain(join(folder, ledgerFile), bytesMax)) ?? "");
+export async function readRunLog(folder: string): Promise<CampaignRun[]> {
+  return parseRunLog((await readPlain(join(folder, runLogFile), bytesMax)) ?? "");
 }
 
 /** Parses the run log. A torn last line and damaged lines are skipped. */
-export function parseLedger(text: string): CampaignRun[] {
+export function parseRunLog(text: string): CampaignRun[] {
   return text.split("\n").flatMap((line) => parseRun(parseJsonLine(line)) ?? []);
 }

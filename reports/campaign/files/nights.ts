@@ -2,7 +2,7 @@ import { appendFile } from "node:fs/promises";
 import { join } from "node:path";
 import { hasCode, ReportError } from "../../errors.ts";
 import { parseJsonLine } from "../../nodes/byte-lines.ts";
-import type { Night } from "../night.ts";
+import type { CampaignSummary } from "../night.ts";
 import { readPlain } from "./read-plain-file.ts";
 import { isNumber, isRecord, isText } from "./shapes.ts";
 
@@ -10,7 +10,7 @@ import { isNumber, isRecord, isText } from "./shapes.ts";
  * Summarizes the campaigns in a folder, one JSON line each. The last line for a campaign folder wins. This preserves campaigns
  * whose folders are deleted, and lets many be read at once.
  */
-export const nightsFile = "nights.jsonl";
+export const campaignLogFile = "nights.jsonl";
 
 /** Written into each line. A line with a higher number comes from a later version. */
 const format = 1;
@@ -18,28 +18,28 @@ const format = 1;
 /** Enough for hundreds of thousands of campaigns. */
 const bytesMax = 512 * 2 ** 20;
 
-export type RememberedNight = {
+export type RememberedCampaign = {
   /** The campaign's name. */
   readonly name: string;
   /** The campaign's folder, which is next to the file. */
   readonly folder: string;
   /** The folder's `folderStamp` when it was read. */
   readonly stamp: string;
-  readonly night: Omit<Night, "base">;
+  readonly night: Omit<CampaignSummary, "base">;
 };
 
 /** Keyed by folder. Skips damaged lines and lines from a later version. */
-export async function readNights(parent: string): Promise<Map<string, RememberedNight>> {
+export async function readCampaignLog(parent: string): Promise<Map<string, RememberedCampaign>> {
   const lines = await readLines(parent);
   return new Map(lines.filter(isRemembered).map((line) => [line.folder, line]));
 }
 
 /** Throws a `ReportError` and writes nothing if a later version has written to the file. */
-export async function appendNights(
+export async function appendCampaignLog(
   parent: string,
-  nights: readonly RememberedNight[],
+  nights: readonly RememberedCampaign[],
 ): Promise<void> {
-  const file = join(parent, nightsFile);
+  const file = join(parent, campaignLogFile);
   const newer = (await readLines(parent)).find(({ whitewater }) => Number(whitewater) > format);
   if (newer !== undefined) {
     throw new ReportError(
@@ -57,7 +57,7 @@ export async function appendNights(
 }
 
 async function readLines(parent: string): Promise<Record<string, unknown>[]> {
-  const text = (await readPlain(join(parent, nightsFile), bytesMax)) ?? "";
+  const text = (await readPlain(join(parent, campaignLogFile), bytesMax)) ?? "";
   return text
     .split("\n")
     .map(parseJsonLine<unknown>)
@@ -66,7 +66,7 @@ async function readLines(parent: string): Promise<Record<string, unknown>[]> {
 
 function isRemembered(
   line: Record<string, unknown>,
-): line is RememberedNight & Record<string, unknown> {
+): line is RememberedCampaign & Record<string, unknown> {
   const { whitewater, name, folder, stamp, night } = line;
   return (
     whitewater === format &&

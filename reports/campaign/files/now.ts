@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { CellName } from "../campaign.ts";
 
 /** The live status in `now.json`. The file exists only while a process is working in the folder. */
-export type Now = {
+export type CampaignStatus = {
   readonly whitewater: 1;
   readonly kind: "campaign" | "run";
   readonly name: string;
@@ -20,11 +20,11 @@ export type Now = {
   /** Elapsed milliseconds, summed over all resumes. Absent in files from earlier versions. */
   readonly spentMs?: number;
   /** The runs in progress, in start order. */
-  readonly runs: readonly RunNow[];
+  readonly runs: readonly RunStatus[];
 };
 
 /** A run in progress. */
-export type RunNow = CellName & {
+export type RunStatus = CellName & {
   readonly seed: number;
   readonly driver: string;
   readonly startedAt: string;
@@ -37,11 +37,11 @@ export type RunNow = CellName & {
 };
 
 /** The name of the file, in a campaign's folder or in a RUN_DIR. */
-export const nowFile = "now.json";
+export const statusFile = "now.json";
 
 /** Publishes the live status to readers of the folder. Never throws, because a full disk must not end a run. */
-export type NowWriter = {
-  begin(run: Omit<RunNow, "startedAt" | "progress" | "violations">): RunWatch;
+export type StatusFileWriter = {
+  begin(run: Omit<RunStatus, "startedAt" | "progress" | "violations">): RunWatch;
   /** Counts a run as finished or skipped. */
   done(): void;
   /** Removes the file. */
@@ -61,14 +61,14 @@ const everyMs = 500;
 const heartbeatMs = 5000;
 const violationsMax = 20;
 
-export function openNow(
+export function openStatusFile(
   folder: string,
-  of: Pick<Now, "kind" | "name" | "total">,
-  before: Required<Pick<Now, "done" | "spentMs">> = { done: 0, spentMs: 0 },
-): NowWriter {
+  of: Pick<CampaignStatus, "kind" | "name" | "total">,
+  before: Required<Pick<CampaignStatus, "done" | "spentMs">> = { done: 0, spentMs: 0 },
+): StatusFileWriter {
   const startedAt = new Date().toISOString();
   const startMs = performance.now() - before.spentMs;
-  const runs = new Map<RunWatch, RunNow>();
+  const runs = new Map<RunWatch, RunStatus>();
   let { done } = before;
   let writtenMs = Number.NEGATIVE_INFINITY;
 
@@ -78,8 +78,15 @@ export function openNow(
     const updatedAt = new Date().toISOString();
     const who = { pid: process.pid, host: hostname(), startedAt, updatedAt };
     const spentMs = Math.round(performance.now() - startMs);
-    const now: Now = { whitewater: 1, ...of, ...who, done, spentMs, runs: [...runs.values()] };
-    const file = join(folder, nowFile);
+    const now: CampaignStatus = {
+      whitewater: 1,
+      ...of,
+      ...who,
+      done,
+      spentMs,
+      runs: [...runs.values()],
+    };
+    const file = join(folder, statusFile);
     try {
       writeFileSync(`${file}.part`, `${JSON.stringify(now)}\n`);
       renameSync(`${file}.part`, file);
@@ -88,27 +95,27 @@ export function openNow(
     }
   }
 
-  function begin(begun: Parameters<NowWriter["begin"]>[0]): RunWatch {
-    let run: RunNow = {
+  function begin(begun: Parameters<StatusFileWriter["begin"]>[0]): RunWatch {
+    let run: RunStatus = {
       ...begun,
       startedAt: new Date().toISOString(),
       progress: "",
       violations: [],
     };
-    const tell = (change: Partial<RunNow>, isUrgent: boolean): void => {
+    const updateRun = (change: Partial<RunStatus>, isUrgent: boolean): void => {
       run = { ...run, ...change };
       runs.set(watch, run);
       write(isUrgent);
     };
     const watch: RunWatch = {
-      progress: (progress) => tell({ progress }, false),
+      progress: (progress) => updateRun({ progress }, false),
       violation: (line) => {
         if (run.violations.length >= violationsMax) return;
-        tell({ violations: [...run.violations, line] }, true);
+        updateRun({ violations: [...run.violations, line] }, true);
       },
       end: () => void runs.delete(watch),
     };
-    tell({}, true);
+    updateRun({}, true);
     return watch;
   }
 
@@ -122,7 +129,8 @@ export function openNow(
     },
     close: () => {
       clearInterval(heartbeat);
-      for (const file of [nowFile, `${nowFile}.part`]) rmSync(join(folder, file), { force: true });
+      for (const file of [statusFile, `${statusFile}.part`])
+        rmSync(join(folder, file), { force: true });
     },
   };
 }

@@ -12,11 +12,11 @@ const ajv = new Ajv({
 
 /** Returns the value if it is a `result.json` of this version, or null. */
 export function parseResult(value: unknown): RunResult | null {
-  return misfit(value) === null ? (value as RunResult) : null;
+  return schemaError(value) === null ? (value as RunResult) : null;
 }
 
 /** Describes where a value differs from this version's result format and what is expected. Null if it is valid. */
-export function misfit(value: unknown): string | null {
+export function schemaError(value: unknown): string | null {
   // Ajv caches the compiled schema.
   if (!ajv.validate(resultSchema, value))
     return ajv.errorsText(ajv.errors, { dataVar: "result.json" });

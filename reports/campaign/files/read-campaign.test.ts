@@ -2,8 +2,8 @@ import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "
 import { join } from "node:path";
 import t, { type Test } from "tap";
 import { syntheticCampaign } from "../../testing/synthetic-campaign.ts";
-import { nightsFile } from "./nights.ts";
-import { readEarlierNights, rememberNights } from "./read-campaign.ts";
+import { campaignLogFile } from "./nights.ts";
+import { readEarlierCampaigns, rememberCampaigns } from "./read-campaign.ts";
 
 /** Creates a store with a campaign on each of these days of November, and the folder for a new campaign. */
 function storeWith(t: Test, days: readonly number[]) {
@@ -16,7 +16,7 @@ function storeWith(t: Test, days: readonly number[]) {
   for (const day of days) write(day, 1);
   const tonight = join(store, "tonight");
   const nights = async () => {
-    const earlier = await readEarlierNights(tonight, { name: "nightly", startedAt: startOf(9) });
+    const earlier = await readEarlierCampaigns(tonight, { name: "nightly", startedAt: startOf(9) });
     return earlier.map(({ startedAt, base, counts }) => [
       Number(startedAt.slice(8, 10)),
       base,
@@ -35,9 +35,9 @@ t.test("the latest state of a campaign is remembered after its folder is deleted
     [2, "../night-2/", 4],
   ];
   t.same(await nights(), both, "also before anything was noted");
-  await rememberNights(tonight);
-  await rememberNights(tonight);
-  t.equal(readFileSync(join(store, nightsFile), "utf8").trim().split("\n").length, 2);
+  await rememberCampaigns(tonight);
+  await rememberCampaigns(tonight);
+  t.equal(readFileSync(join(store, campaignLogFile), "utf8").trim().split("\n").length, 2);
   t.same(await nights(), both);
 
   rmSync(join(store, "night-1"), { recursive: true });
@@ -47,20 +47,20 @@ t.test("the latest state of a campaign is remembered after its folder is deleted
     [2, "../night-2/", 10],
   ];
   t.same(await nights(), changed, "one that went on is read again");
-  await rememberNights(tonight);
+  await rememberCampaigns(tonight);
   t.same(await nights(), changed);
 });
 
 t.test("damaged lines are skipped, and a file from a later version is not modified", async (t) => {
   const { store, tonight, nights } = storeWith(t, [1]);
-  await rememberNights(tonight);
-  const file = join(store, nightsFile);
+  await rememberCampaigns(tonight);
+  const file = join(store, campaignLogFile);
   appendFileSync(file, `{"torn\nnull\n{"whitewater":1}\n`);
   t.equal((await nights()).length, 1);
 
   appendFileSync(file, `{"whitewater":2}\n`);
   const before = readFileSync(file, "utf8");
-  await t.rejects(rememberNights(tonight), { code: "E_NEWER_FORMAT", message: /newer version/ });
+  await t.rejects(rememberCampaigns(tonight), { code: "E_NEWER_FORMAT", message: /newer version/ });
   t.equal(readFileSync(file, "utf8"), before);
   t.equal((await nights()).length, 1);
 });

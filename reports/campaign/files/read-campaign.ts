@@ -1,11 +1,11 @@
 import { readdir } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import type { CampaignResult, Notes, PlannedCell } from "../campaign.ts";
-import { type Night, nightOf } from "../night.ts";
+import { type CampaignSummary, summaryOf } from "../night.ts";
 import { folderStamp } from "./folder-stamp.ts";
 import { headerFile } from "./header.ts";
-import { readLedger } from "./ledger.ts";
-import { appendNights, type RememberedNight, readNights } from "./nights.ts";
+import { readRunLog } from "./ledger.ts";
+import { appendCampaignLog, type RememberedCampaign, readCampaignLog } from "./nights.ts";
 import { parseRun } from "./parse-run.ts";
 import { readJson } from "./read-plain-file.ts";
 import { isListOf, isNumber, isRecord, isText } from "./shapes.ts";
@@ -29,7 +29,7 @@ export async function inspectCampaign(folder: string): Promise<{
   const value = await readJson(join(folder, "campaign.json"), bytesMax);
   const stored = parseCampaign(value);
   if (value !== null && stored === null) return { result: null, file: "foreign" };
-  const runs = await readLedger(folder);
+  const runs = await readRunLog(folder);
   if (stored !== null && runs.length <= stored.runs.length) {
     return { result: stored, file: "current" };
   }
@@ -42,11 +42,11 @@ export async function inspectCampaign(folder: string): Promise<{
 }
 
 /** Returns the earlier campaigns with this name in sibling folders, in time order. Their `base` is relative to the folder. */
-export async function readEarlierNights(
+export async function readEarlierCampaigns(
   folder: string,
   { name, startedAt }: Pick<CampaignResult, "name" | "startedAt">,
-): Promise<Night[]> {
-  const { known, changed, folders } = await lookBeside(folder);
+): Promise<CampaignSummary[]> {
+  const { known, changed, folders } = await findSibling(folder);
   for (const night of changed) known.set(night.folder, night);
   return [...known.values()]
     .filter((one) => one.name === name && one.night.startedAt < startedAt)
@@ -60,30 +60,30 @@ export async function readEarlierNights(
  * Records the results of the campaigns in sibling folders, so that they are still known after deletion. Throws a `ReportError`
  * if a later version of Whitewater wrote the record.
  */
-export async function rememberNights(folder: string): Promise<void> {
-  const { changed } = await lookBeside(folder);
-  await appendNights(dirname(folder), changed);
+export async function rememberCampaigns(folder: string): Promise<void> {
+  const { changed } = await findSibling(folder);
+  await appendCampaignLog(dirname(folder), changed);
 }
 
 /** Returns the recorded campaigns of the sibling folders, and those that have changed since. */
-async function lookBeside(folder: string): Promise<{
-  readonly known: Map<string, RememberedNight>;
-  readonly changed: readonly RememberedNight[];
+async function findSibling(folder: string): Promise<{
+  readonly known: Map<string, RememberedCampaign>;
+  readonly changed: readonly RememberedCampaign[];
   readonly folders: ReadonlySet<string>;
 }> {
   const parent = dirname(folder);
   const entries = await readdir(parent, { withFileTypes: true }).catch(() => []);
   const folders = new Set(entries.flatMap((entry) => (entry.isDirectory() ? [entry.name] : [])));
-  const known = await readNights(parent);
+  const known = await readCampaignLog(parent);
   known.delete(basename(folder));
-  const changed: RememberedNight[] = [];
+  const changed: RememberedCampaign[] = [];
   for (const beside of folders) {
     if (beside === basename(folder)) continue;
     const stamp = folderStamp(join(parent, beside));
     if (known.get(beside)?.stamp === stamp) continue;
     const result = await readCampaign(join(parent, beside));
     if (result === null) continue;
-    const { base: _, ...night } = nightOf(result, "");
+    const { base: _, ...night } = summaryOf(result, "");
     changed.push({ name: result.name, folder: beside, stamp, night });
   }
   return { known, changed, folders };

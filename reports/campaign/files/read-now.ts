@@ -1,28 +1,28 @@
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { hasCode } from "../../errors.ts";
-import { type Now, nowFile } from "./now.ts";
+import { type CampaignStatus, statusFile } from "./now.ts";
 import { readJson } from "./read-plain-file.ts";
 import { isListOf, isNumber, isRecord, isText } from "./shapes.ts";
 
 const bytesMax = 2 ** 20;
 
 /** Returns a folder's live status, or null if nothing is running or the writing process is gone. */
-export async function readNow(folder: string): Promise<Now | null> {
-  const now = await readLastNow(folder);
+export async function readStatusFile(folder: string): Promise<CampaignStatus | null> {
+  const now = await readLastStatus(folder);
   return now !== null && isAlive(now) ? now : null;
 }
 
-/** Like `readNow`, but also returns the last status of a process that was killed. */
-export async function readLastNow(folder: string): Promise<Now | null> {
-  const now = await readJson(join(folder, nowFile), bytesMax);
+/** Like `readStatusFile`, but also returns the last status of a process that was killed. */
+export async function readLastStatus(folder: string): Promise<CampaignStatus | null> {
+  const now = await readJson(join(folder, statusFile), bytesMax);
   return isNow(now) ? now : null;
 }
 
 const silentMsMax = 3_600_000;
 const foreignSilentMsMax = 120_000;
 
-function isAlive({ pid, host, updatedAt }: Now): boolean {
+function isAlive({ pid, host, updatedAt }: CampaignStatus): boolean {
   const silentMs = Date.now() - Date.parse(updatedAt);
   if (host !== hostname()) return silentMs < foreignSilentMsMax;
   try {
@@ -33,7 +33,7 @@ function isAlive({ pid, host, updatedAt }: Now): boolean {
   return silentMs < silentMsMax;
 }
 
-function isNow(value: unknown): value is Now {
+function isNow(value: unknown): value is CampaignStatus {
   if (!isRecord(value)) return false;
   const { whitewater, kind, runs } = value;
   return (

@@ -1,7 +1,7 @@
 import { plural } from "../../wording/describe.ts";
 import type { CampaignResult } from "../campaign.ts";
 import { some } from "../evidence-gaps.ts";
-import { type Night, nightOf } from "../night.ts";
+import { type CampaignSummary, summaryOf } from "../night.ts";
 import { slowdowns, slowdownsInWords } from "../slower-night.ts";
 import { type Finding, findingsOver } from "./findings-over.ts";
 import { type NotedFinding, withNotes } from "./notes.ts";
@@ -12,9 +12,9 @@ const order = { back: 0, new: 1, worse: 2, known: 3, missing: 4, gone: 5 } as co
 /** All findings of a campaign and the earlier campaigns, with their notes. Changes come first. */
 export function campaignFindings(
   result: CampaignResult,
-  earlier: readonly Night[],
+  earlier: readonly CampaignSummary[],
 ): NotedFinding[] {
-  const findings = findingsOver([...earlier, nightOf(result, "")]);
+  const findings = findingsOver([...earlier, summaryOf(result, "")]);
   return withNotes(findings, result.notes ?? {}).sort((a, b) => order[a.state] - order[b.state]);
 }
 
@@ -23,7 +23,10 @@ const shownMax = 3;
 /** `New: raft-kv, liveness (3 runs). Gone: raft-kv, exits.` For the first campaign, lists its findings. */
 export function changesInWords(
   findings: readonly NotedFinding[],
-  { result, earlier }: { readonly result: CampaignResult; readonly earlier: readonly Night[] },
+  {
+    result,
+    earlier,
+  }: { readonly result: CampaignResult; readonly earlier: readonly CampaignSummary[] },
 ): string {
   const named = findings.filter(({ runs }) => runs > 0);
   const inState = (state: Finding["state"]) => named.filter((finding) => finding.state === state);
@@ -36,7 +39,7 @@ export function changesInWords(
     ...listed("Regressions", inState("back")),
     ...listed("New", inState("new")),
     ...listed("More frequent than before", inState("worse")),
-    ...slowdownsInWords(slowdowns([...earlier, nightOf(result, "")])),
+    ...slowdownsInWords(slowdowns([...earlier, summaryOf(result, "")])),
     ...listed(
       "Gone",
       named.filter(({ goneSince }) => goneSince === result.startedAt),

@@ -1,7 +1,7 @@
 import t from "tap";
 import type { CampaignRun } from "../campaign.ts";
 import type { RunDigest } from "../files/digest.ts";
-import { nightOf } from "../night.ts";
+import { summaryOf } from "../night.ts";
 import { type Finding, findingsOver, rateOf } from "./findings-over.ts";
 import type { Symptom } from "./name-finding.ts";
 import { withNotes } from "./notes.ts";
@@ -21,7 +21,7 @@ function night(day: number, valid: number, ...found: Symptom[][]) {
   });
   const runs = [...found, ...Array.from({ length: valid }, () => [])].map(runOf);
   const startedAt = `2026-11-${String(day).padStart(2, "0")}T01:00:00.000Z`;
-  return nightOf({ whitewater: 1, name: "nightly", startedAt, durationMs: 1, runs }, "");
+  return summaryOf({ whitewater: 1, name: "nightly", startedAt, durationMs: 1, runs }, "");
 }
 
 const states = (findings: readonly Finding[]) => findings.map(({ name, state }) => [name, state]);

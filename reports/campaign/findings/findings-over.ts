@@ -1,6 +1,6 @@
 import type { AnomalyClass } from "../../explanation/anomaly-classes.ts";
 import { cellKey, namesIn } from "../cells.ts";
-import type { Night, Sighting } from "../night.ts";
+import type { CampaignSummary, Occurrence } from "../night.ts";
 import { wilsonInterval } from "../scorecard.ts";
 import { chanceOfAbsence } from "./chance-of-absence.ts";
 import { findingId, leadingSymptom, mayBe, namesById } from "./name-finding.ts";
@@ -31,9 +31,9 @@ export type Finding = {
   readonly goneSince: string | null;
 };
 
-export type SeenAt = Pick<Night, "base" | "startedAt" | "version"> & {
+export type SeenAt = Pick<CampaignSummary, "base" | "startedAt" | "version"> & {
   /** A run that shows it. */
-  readonly run: Sighting;
+  readonly run: Occurrence;
 };
 
 /** Counts since the finding was first seen. Undecided runs and runs with other findings are not counted. */
@@ -51,8 +51,8 @@ type Known = ReadonlyMap<string, Finding>;
 const accidentBelow = 0.05;
 
 /** `nights` must be in time order. Findings of the latest campaign come first, then the most recently seen. */
-export function findingsOver(nights: readonly Night[]): Finding[] {
-  return [...(findingsByNight(nights).at(-1) ?? [])].sort(
+export function findingsOver(nights: readonly CampaignSummary[]): Finding[] {
+  return [...(findingsByCampaign(nights).at(-1) ?? [])].sort(
     (a, b) =>
       Number(isSeen(b)) - Number(isSeen(a)) ||
       (b.last.startedAt < a.last.startedAt ? -1 : b.last.startedAt > a.last.startedAt ? 1 : 0) ||
@@ -61,11 +61,11 @@ export function findingsOver(nights: readonly Night[]): Finding[] {
 }
 
 /** The findings after each campaign. Nothing counts as new in the first campaign. */
-export function findingsByNight(nights: readonly Night[]): Finding[][] {
+export function findingsByCampaign(nights: readonly CampaignSummary[]): Finding[][] {
   const fullNames = fullNamesIn(nights);
   let known: Known = new Map();
   return nights.map((night, place) => {
-    known = afterNight(known, { night, fullNames, isFirst: place === 0 });
+    known = afterCampaign(known, { night, fullNames, isFirst: place === 0 });
     return [...known.values()];
   });
 }
@@ -74,7 +74,7 @@ export function findingsByNight(nights: readonly Night[]): Finding[][] {
  * The name under which each `findingId` is listed. A finding keeps the name with which it first occurred. A less specific
  * finding joins the most frequent one that refines it.
  */
-function fullNamesIn(nights: readonly Night[]): Map<string, string> {
+function fullNamesIn(nights: readonly CampaignSummary[]): Map<string, string> {
   // Sort by seed, because parallel runs finish in any order.
   const all = nights
     .flatMap(({ sightings }) => [...sightings].sort((a, b) => a.seed - b.seed))
@@ -94,10 +94,10 @@ function fullNamesIn(nights: readonly Night[]): Map<string, string> {
   );
 }
 
-function afterNight(
+function afterCampaign(
   known: Known,
   of: {
-    readonly night: Night;
+    readonly night: CampaignSummary;
     readonly fullNames: ReadonlyMap<string, string>;
     readonly isFirst: boolean;
   },
@@ -153,7 +153,7 @@ export function rateOf({ cells }: Pick<Finding, "cells">): {
 /** The valid runs of one campaign, keyed both by `cellKey` and by its `anyBuild`. */
 type ValidRuns = ReadonlyMap<string, number>;
 
-function validRuns({ cells }: Night): ValidRuns {
+function validRuns({ cells }: CampaignSummary): ValidRuns {
   const runs = new Map<string, number>();
   for (const { name, counts } of cells) {
     const key = cellKey(name);
@@ -173,10 +173,10 @@ function anyBuild(key: string): string {
 }
 
 /** Runs that showed a finding. `others` lists their other findings, or is null if this is not their main finding. */
-type Look = { readonly sighting: Sighting; readonly others: readonly string[] | null };
+type Look = { readonly sighting: Occurrence; readonly others: readonly string[] | null };
 
 function seenIn(
-  { sightings }: Night,
+  { sightings }: CampaignSummary,
   fullNames: ReadonlyMap<string, string>,
 ): Map<string, [Look, ...Look[]]> {
   const seen = new Map<string, [Look, ...Look[]]>();
@@ -193,20 +193,24 @@ function seenIn(
   return seen;
 }
 
-function unseen(name: string, night: Night, [{ sighting }]: readonly [Look, ...Look[]]): Finding {
+function unseen(
+  name: string,
+  night: CampaignSummary,
+  [{ sighting }]: readonly [Look, ...Look[]],
+): Finding {
   const at = seenAt(night, sighting);
   const none = { nights: 0, runs: 0, runsNow: 0, classes: {}, beside: {}, cells: {} };
   return { name, first: at, last: at, ...none, state: "new", goneSince: null };
 }
 
-function seenAt({ base, startedAt, version }: Night, run: Sighting): SeenAt {
+function seenAt({ base, startedAt, version }: CampaignSummary, run: Occurrence): SeenAt {
   return { base, startedAt, version, run };
 }
 
 function withLooks(
   before: Finding,
   of: {
-    readonly night: Night;
+    readonly night: CampaignSummary;
     readonly looks: readonly [Look, ...Look[]];
     readonly valid: ValidRuns;
   },
@@ -238,7 +242,7 @@ function withLooks(
   return { ...before, ...counts, last, classes, beside, cells, goneSince: null };
 }
 
-function withoutIt(finding: Finding, night: Night, valid: ValidRuns): Finding {
+function withoutIt(finding: Finding, night: CampaignSummary, valid: ValidRuns): Finding {
   const cells: Record<string, CellRate> = {};
   let chance = 1;
   for (const [key, rate] of Object.entries(finding.cells)) {

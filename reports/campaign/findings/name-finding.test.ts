@@ -2,7 +2,7 @@ import t from "tap";
 import { parse } from "yaml";
 import { formatFindings } from "../../exports/findings-yaml.ts";
 import { syntheticCampaign } from "../../testing/synthetic-campaign.ts";
-import { nightOf } from "../night.ts";
+import { summaryOf } from "../night.ts";
 import { campaignFindings } from "./campaign-findings.ts";
 import { nameFinding, type Symptom } from "./name-finding.ts";
 import { isKnown } from "./notes.ts";
@@ -114,7 +114,7 @@ t.test("a finding keeps its name and its note when its symptom varies", async (t
   const old = `raft-kv with M28, ${contradiction("old answers")}`;
   const name = "raft-kv with M28, stale read";
   const second = { ...first, startedAt: "2026-11-02T01:00:00.000Z", runs };
-  const earlier = [nightOf(first, "../1/")];
+  const earlier = [summaryOf(first, "../1/")];
 
   for (const [note, state] of [
     ["ticket 123", "known"],

@@ -8,14 +8,14 @@ export type NotedFinding = Finding & {
 };
 
 /** Whether a note marks the defect as fixed, by starting with `fixed` or `mended`. */
-export function isMended(note: string): boolean {
+export function isFixed(note: string): boolean {
   return /^\s*(mended|fixed)\b/i.test(note);
 }
 
 /** Whether the notes mark this finding as known. */
 export function isKnown(name: string | undefined, notes: Notes = {}): boolean {
   if (name === undefined) return false;
-  return Object.entries(notes).some(([noted, note]) => mayBe(name, noted) && !isMended(note));
+  return Object.entries(notes).some(([noted, note]) => mayBe(name, noted) && !isFixed(note));
 }
 
 /** Adds the notes from before the latest campaign. A finding that recurs although noted as fixed becomes `back`. */
@@ -23,7 +23,7 @@ export function withNotes(findings: readonly Finding[], notes: Notes): NotedFind
   const byId = new Map(Object.entries(notes).map(([name, note]) => [findingId(name), note]));
   return findings.map((finding) => {
     const note = byId.get(findingId(finding.name)) ?? null;
-    const isBack = note !== null && isMended(note) && finding.runsNow > 0;
+    const isBack = note !== null && isFixed(note) && finding.runsNow > 0;
     return { ...finding, note, state: isBack ? "back" : finding.state };
   });
 }

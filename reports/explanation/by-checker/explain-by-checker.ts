@@ -1,7 +1,7 @@
 import type { Anomaly, IsolationAnomaly } from "porcupine-ts";
 import { capitalized, formatMoment, withClients } from "../../wording/describe.ts";
 import { type AnomalyClass, classes, classOfKind } from "../anomaly-classes.ts";
-import { endOf, type Finding, type Lookup } from "../finding.ts";
+import { type AnomalyAnalysis, endOf, type Lookup } from "../finding.ts";
 import { joinClauses } from "../join-clauses.ts";
 import { faultNear } from "../nodes/nearest-fault.ts";
 import type { Explained, RunFacts } from "../run-facts.ts";
@@ -12,13 +12,13 @@ import { classOfIsolation } from "./isolation-class.ts";
 const explainedEdgesMax = 3;
 
 /** Whether the checker explains the anomaly better than two operations on one key could. */
-export function isToldByChecker({ isolation, kind, story }: Anomaly): boolean {
+export function isDescribedByChecker({ isolation, kind, story }: Anomaly): boolean {
   if (story !== undefined) return kind !== "broken-invariant";
   return isolation !== undefined || kind === "wrong-total" || kind === "write-skew";
 }
 
 /** Builds a finding from the anomaly's time and the checker's reason. */
-export function explainByChecker(anomaly: Anomaly, lookup: Lookup): Finding {
+export function explainByChecker(anomaly: Anomaly, lookup: Lookup): AnomalyAnalysis {
   const { isolation, kind, operation = -1, related, reason = "" } = anomaly;
   const found = isolation === undefined ? classOfKind(kind) : classOfIsolation(isolation);
   const [culprit = null, rival = null] = [lookup.at(operation), lookup.at(related[0] ?? -1)];
@@ -31,7 +31,7 @@ export function explainByChecker(anomaly: Anomaly, lookup: Lookup): Finding {
   return { class: found, text: when + why, culprit, rival, isByChecker: true };
 }
 
-export function tellByChecker(anomaly: Anomaly, { lookup, bands }: RunFacts): Explained {
+export function describeByChecker(anomaly: Anomaly, { lookup, bands }: RunFacts): Explained {
   const finding = explainByChecker(anomaly, lookup);
   const { culprit, text } = finding;
   const fault = culprit === null ? null : faultNear([], culprit.call, endOf(culprit), bands);

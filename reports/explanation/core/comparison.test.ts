@@ -1,6 +1,6 @@
 import t from "tap";
 import type { PairedOperation } from "../../operations/operation.ts";
-import type { Finding } from "../finding.ts";
+import type { AnomalyAnalysis } from "../finding.ts";
 import { answerComparison, type Comparison, comparisonOf } from "./comparison.ts";
 
 function op(process: number, fields: Partial<PairedOperation>): PairedOperation {
@@ -28,7 +28,7 @@ function shown(found: Comparison | null): [string, string] | null {
   return [line(found.expected), line(found.observed)];
 }
 
-function compare(kind: Finding["class"], culprit: PairedOperation, rival: PairedOperation) {
+function compare(kind: AnomalyAnalysis["class"], culprit: PairedOperation, rival: PairedOperation) {
   return shown(comparisonOf({ class: kind, text: "", culprit, rival }));
 }
 

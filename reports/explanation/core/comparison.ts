@@ -9,7 +9,7 @@ import {
   isRead,
 } from "../../wording/describe.ts";
 import { detailOf } from "../anomaly-detail.ts";
-import { endOf, type Finding, isBefore, type LockMistake, nodeOf } from "../finding.ts";
+import { type AnomalyAnalysis, endOf, isBefore, type LockMistake, nodeOf } from "../finding.ts";
 import { valueWritten } from "../values/value-written.ts";
 import { knownOf } from "../values/versions.ts";
 
@@ -39,7 +39,7 @@ const around = 3;
  * Compares the result of the operation that cannot be ordered with what the rival operation established, and marks the
  * difference. Returns null if the two are not comparable.
  */
-export function comparisonOf(finding: Finding): Comparison | null {
+export function comparisonOf(finding: AnomalyAnalysis): Comparison | null {
   const { class: kind, culprit, rival, mistake } = finding;
   if (culprit !== null && mistake !== undefined) return mistaken(culprit, rival, mistake);
   if (culprit === null || rival === null || kind === "stuck") return null;
@@ -205,7 +205,11 @@ function stateAfter(operation: PairedOperation): string | null {
   return operation.f === "write" ? formatValue(operation.input) : null;
 }
 
-function lists(list: readonly string[], rival: PairedOperation, kind: Finding["class"]): Pieces {
+function lists(
+  list: readonly string[],
+  rival: PairedOperation,
+  kind: AnomalyAnalysis["class"],
+): Pieces {
   const known = listOf(rival);
   const element = formatValue(rival.input);
   if (known === null && kind === "duplicate") return repeated(list, element);

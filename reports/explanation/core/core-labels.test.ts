@@ -1,8 +1,8 @@
 import t from "tap";
 import type { PairedOperation } from "../../operations/operation.ts";
-import type { Copy } from "../../operations/request-copies.ts";
+import type { RecordedAttempt } from "../../operations/request-copies.ts";
 import type { AnomalyClass } from "../anomaly-classes.ts";
-import type { Finding, LockMistake } from "../finding.ts";
+import type { AnomalyAnalysis, LockMistake } from "../finding.ts";
 import { coreLabel } from "./core-labels.ts";
 
 /** An operation that took a second, at `index` seconds. */
@@ -22,9 +22,12 @@ function labels(
   kind: AnomalyClass,
   culprit: PairedOperation,
   rival: PairedOperation,
-  { mistake, copies = [] }: { mistake?: LockMistake["kind"]; copies?: readonly Copy[] } = {},
+  {
+    mistake,
+    copies = [],
+  }: { mistake?: LockMistake["kind"]; copies?: readonly RecordedAttempt[] } = {},
 ): string[] {
-  const plain: Finding = { class: kind, text: "", culprit, rival };
+  const plain: AnomalyAnalysis = { class: kind, text: "", culprit, rival };
   const proof = { copy: {} as LockMistake["copy"], heldSince: null };
   const finding =
     mistake === undefined ? plain : { ...plain, mistake: { kind: mistake, ...proof } };
@@ -109,7 +112,7 @@ t.test("the labels of the two contradicting operations say what each did", async
 });
 
 t.test("other core operations are labelled with their effect or their rejection", async (t) => {
-  const finding: Finding = {
+  const finding: AnomalyAnalysis = {
     class: "stale-read",
     text: "",
     culprit: get(9, 2),

@@ -1,5 +1,5 @@
 import type { PairedOperation } from "../../operations/operation.ts";
-import { type Copy, versionStated } from "../../operations/request-copies.ts";
+import { type RecordedAttempt, versionStated } from "../../operations/request-copies.ts";
 import {
   asVersioned,
   formatValue,
@@ -8,7 +8,7 @@ import {
   plural,
   writtenVersion,
 } from "../../wording/describe.ts";
-import { endOf, type Finding, isBefore, type LockMistake } from "../finding.ts";
+import { type AnomalyAnalysis, endOf, isBefore, type LockMistake } from "../finding.ts";
 
 type Part = "culprit" | "related" | "context";
 
@@ -16,8 +16,8 @@ type Part = "culprit" | "related" | "context";
 export function coreLabel(
   operation: PairedOperation,
   part: Part,
-  finding: Finding,
-  copies: readonly Copy[],
+  finding: AnomalyAnalysis,
+  copies: readonly RecordedAttempt[],
 ): string {
   if (part === "context") return "concurrent";
   if (operation.f === "txn") return `T${operation.index}`;
@@ -37,8 +37,8 @@ export function coreLabel(
 
 function culpritLabel(
   operation: PairedOperation,
-  { class: kind, rival }: Finding,
-  copies: readonly Copy[],
+  { class: kind, rival }: AnomalyAnalysis,
+  copies: readonly RecordedAttempt[],
 ): string {
   const own = did(operation, copies);
   switch (kind) {
@@ -102,8 +102,8 @@ function lockLabel({ f, outcome }: PairedOperation): string {
 
 function rivalLabel(
   rival: PairedOperation,
-  { class: kind, culprit }: Finding,
-  copies: readonly Copy[],
+  { class: kind, culprit }: AnomalyAnalysis,
+  copies: readonly RecordedAttempt[],
 ): string {
   const own = did(rival, copies);
   switch (kind) {
@@ -135,7 +135,7 @@ const lockOutcomes = {
 };
 
 /** What an operation did, or what its response shows. */
-function did(operation: PairedOperation, copies: readonly Copy[]): string {
+function did(operation: PairedOperation, copies: readonly RecordedAttempt[]): string {
   const { f, input, outcome } = operation;
   if (isRead(operation)) return saw(operation);
   const version = asVersioned(input)?.version;

@@ -1,10 +1,10 @@
 import t from "tap";
 import type { PairedOperation } from "../../operations/operation.ts";
-import type { Copy } from "../../operations/request-copies.ts";
+import type { RecordedAttempt } from "../../operations/request-copies.ts";
 import type { Holding } from "../locks/lock-holding.ts";
 import { coreLines } from "./core-lines.ts";
 
-function copy(to: string, seconds: number, answer: string): Copy {
+function copy(to: string, seconds: number, answer: string): RecordedAttempt {
   const status = Number.parseInt(answer, 10);
   const outcome = status === 200 ? "done" : status >= 400 && status < 500 ? "refused" : "unknown";
   return { to, sent: seconds * 1e9, back: seconds * 1e9 + 1e6, answer, outcome };

@@ -1,5 +1,5 @@
 import { compareNodes } from "../../nodes/node-order.ts";
-import { type Copy, isElsewhere } from "../../operations/request-copies.ts";
+import { isRedirect, type RecordedAttempt } from "../../operations/request-copies.ts";
 import { formatMoment } from "../../wording/describe.ts";
 import type { Holding } from "../locks/lock-holding.ts";
 
@@ -15,22 +15,22 @@ export type CoreMark = {
   readonly from: number;
   /** Null if it extends past the visible range. */
   readonly to: number | null;
-  readonly kind: Copy["outcome"] | "held" | "believed";
+  readonly kind: RecordedAttempt["outcome"] | "held" | "believed";
   readonly title: string;
 };
 
 type Sent = {
-  readonly copies: readonly Copy[];
+  readonly copies: readonly RecordedAttempt[];
   /** The attempt that contradicts the client's report. */
-  readonly decisive: Copy | undefined;
+  readonly decisive: RecordedAttempt | undefined;
   readonly held: Holding | null;
 };
 
 /** If a client retries for long, this many responses at each end of the list get their own line. */
 const endsMax = 4;
 /** An idle attempt changed nothing and gave its client no information. */
-const isIdle = (copy: Copy): boolean =>
-  isElsewhere(copy) || (copy.request?.f === "get" && copy.outcome === "unknown");
+const isIdle = (copy: RecordedAttempt): boolean =>
+  isRedirect(copy) || (copy.request?.f === "get" && copy.outcome === "unknown");
 
 /**
  * Returns a line for the time a lock was held, then a line per attempt with its time, target and response. Idle attempts are
@@ -58,7 +58,7 @@ export function coreLines({ copies, held, decisive }: Sent): CoreLine[] {
 }
 
 /** The key's version according to the response. Omitted for a lock request, whose text already includes it. */
-function versionOf({ version, request, outcome }: Copy): string {
+function versionOf({ version, request, outcome }: RecordedAttempt): string {
   if (version === undefined || request !== undefined) return "";
   return outcome === "refused" ? ` (now ${version})` : `, version ${version}`;
 }
@@ -81,7 +81,7 @@ function holdingLines({ from, to, refusedAt, endedBy, isMistaken }: Holding): Co
 }
 
 /** Returns one line per distinct response. */
-function together(copies: readonly Copy[]): CoreLine[] {
+function together(copies: readonly RecordedAttempt[]): CoreLine[] {
   const answers = [...new Set(copies.map(({ answer }) => answer))];
   return answers.map((answer) => {
     const group = copies.filter((copy) => copy.answer === answer);
@@ -94,7 +94,7 @@ function together(copies: readonly Copy[]): CoreLine[] {
   });
 }
 
-function markOf({ to, sent, back, answer, outcome }: Copy): CoreMark {
+function markOf({ to, sent, back, answer, outcome }: RecordedAttempt): CoreMark {
   const title = `to ${to}, ${moment(sent)} to ${moment(back)}: ${answer}`;
   return { from: sent, to: back, kind: outcome, title };
 }

@@ -1,10 +1,10 @@
 import t from "tap";
-import { lockStory, look, put, type Told } from "../../testing/lock-story.ts";
+import { type LockStep, lockStory, look, put } from "../../testing/lock-story.ts";
 import { grantOf, lockChanges } from "./lock-changes.ts";
 import { withRequest } from "./lock-words.ts";
 
 /** For each version, the client whose put created it. */
-function makersIn(...told: readonly Told[]): readonly (readonly [number, number])[] {
+function makersIn(...told: readonly LockStep[]): readonly (readonly [number, number])[] {
   const { lookup, copies } = lockStory(...told);
   return [...lockChanges("k", lookup, copies)].map(([version, { operation }]) => [
     version,

@@ -1,7 +1,7 @@
 import type { PairedOperation } from "../../operations/operation.ts";
-import type { Copies, LockCopy, LockRequest } from "../../operations/request-copies.ts";
+import type { Attempts, LockCopy, LockRequest } from "../../operations/request-copies.ts";
 import type { Lookup } from "../finding.ts";
-import { copiesOf } from "../values/resends.ts";
+import { attemptsOf } from "../values/resends.ts";
 
 /** A version of a lock's key, and the put that created it. */
 export type LockChange = {
@@ -16,8 +16,10 @@ export type LockChange = {
 export type LockChanges = ReadonlyMap<number, LockChange>;
 
 /** An operation's requests in order, or an empty list if the history does not record them. */
-export function requestsOf(operation: PairedOperation, copies: Copies | undefined): LockCopy[] {
-  return copiesOf(operation, copies).filter((copy): copy is LockCopy => copy.request !== undefined);
+export function requestsOf(operation: PairedOperation, copies: Attempts | undefined): LockCopy[] {
+  return attemptsOf(operation, copies).filter(
+    (copy): copy is LockCopy => copy.request !== undefined,
+  );
 }
 
 /**
@@ -28,7 +30,7 @@ export function requestsOf(operation: PairedOperation, copies: Copies | undefine
 export function lockChanges(
   key: string | null,
   lookup: Lookup,
-  copies: Copies | undefined,
+  copies: Attempts | undefined,
 ): LockChanges {
   const operations = key === null ? [] : lookup.onKey(key);
   const sent = operations

@@ -1,10 +1,14 @@
 import t from "tap";
 import { type LockStory, lockStory, look, put } from "../../testing/lock-story.ts";
-import type { Finding } from "../finding.ts";
+import type { AnomalyAnalysis } from "../finding.ts";
 import { withMistake } from "./lock-mistakes.ts";
 
 /** Returns the finding for a broken lock when the checker names these two operations of the story. */
-function found({ operations, lookup, copies }: LockStory, culprit: number, rival = -1): Finding {
+function found(
+  { operations, lookup, copies }: LockStory,
+  culprit: number,
+  rival = -1,
+): AnomalyAnalysis {
   const [one, other] = [operations[culprit] ?? null, operations[rival] ?? null];
   const plain = { class: "broken-lock", text: "plain", culprit: one, rival: other } as const;
   return withMistake(plain, lookup, copies);
@@ -70,13 +74,19 @@ t.test("an operation that took effect but was reported as failed is named", asyn
 t.test("a write with an older token is blamed if its client had read a newer one", async (t) => {
   const guarded = look('{"value":"v7","token":5}', 2);
   const { operations, lookup, copies } = lockStory([1, "write", "ok", guarded]);
-  const write = { ...operations[0], input: { value: "v8", token: 4 } } as Finding["culprit"];
+  const write = {
+    ...operations[0],
+    input: { value: "v8", token: 4 },
+  } as AnomalyAnalysis["culprit"];
   const plain = { class: "broken-lock", text: "plain", culprit: write, rival: null } as const;
   t.equal(
     withMistake(plain, lookup, copies).text,
     "plain; client 1 had read the newer token 5 from n1 at 0.05 s and wrote anyway",
   );
-  const newer = { ...operations[0], input: { value: "v8", token: 5 } } as Finding["culprit"];
+  const newer = {
+    ...operations[0],
+    input: { value: "v8", token: 5 },
+  } as AnomalyAnalysis["culprit"];
   t.equal(withMistake({ ...plain, culprit: newer }, lookup, copies).text, "plain");
 });
 

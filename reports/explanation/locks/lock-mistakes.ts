@@ -1,7 +1,7 @@
 import type { PairedOperation } from "../../operations/operation.ts";
-import type { Copies, LockCopy } from "../../operations/request-copies.ts";
+import type { Attempts, LockCopy } from "../../operations/request-copies.ts";
 import { formatKey, formatMoment } from "../../wording/describe.ts";
-import { type Finding, type LockMistake, type Lookup, momentOf, who } from "../finding.ts";
+import { type AnomalyAnalysis, type LockMistake, type Lookup, momentOf, who } from "../finding.ts";
 import { tokenOf } from "./explain-lock.ts";
 import {
   changedAt,
@@ -14,7 +14,7 @@ import {
 } from "./lock-changes.ts";
 
 /** The mistaken client, the real holder of the lock, and who was granted or refused the lock afterwards. */
-type Mistaken = Pick<Finding, "text" | "culprit" | "rival" | "source"> & {
+type Mistaken = Pick<AnomalyAnalysis, "text" | "culprit" | "rival" | "source"> & {
   readonly mistake: LockMistake;
 };
 
@@ -30,7 +30,11 @@ type Proof = {
  * Explains a broken lock from its clients' requests. The culprit is the mistaken client's operation, and the rival is the real
  * holder's. Other findings, and those that the requests do not explain, are returned unchanged.
  */
-export function withMistake(finding: Finding, lookup: Lookup, copies: Copies | undefined): Finding {
+export function withMistake(
+  finding: AnomalyAnalysis,
+  lookup: Lookup,
+  copies: Attempts | undefined,
+): AnomalyAnalysis {
   const { class: kind, culprit, rival } = finding;
   if (kind !== "broken-lock" || culprit?.key == null) return finding;
   const proof: Proof = {
@@ -81,7 +85,7 @@ function tookRefusal(
  * Finds the last release that freed another client's lock, or that freed its own but was reported as failed. It is either
  * between the two grants or the culprit itself.
  */
-function wrongRelease({ culprit, rival }: Finding, proof: Proof): Mistaken | null {
+function wrongRelease({ culprit, rival }: AnomalyAnalysis, proof: Proof): Mistaken | null {
   const { changes, sent, operations } = proof;
   const versions = [...changes.values()]
     .filter(({ operation: { index } }) => index === culprit?.index || index === rival?.index)
@@ -158,7 +162,7 @@ function deniedAcquire(refused: PairedOperation, { changes, sent }: Proof): Mist
 }
 
 /** For a write that was accepted with an older token, detects that its client had read the newer token. */
-function ignoredToken({ text, culprit, rival }: Finding, { sent }: Proof): Mistaken | null {
+function ignoredToken({ text, culprit, rival }: AnomalyAnalysis, { sent }: Proof): Mistaken | null {
   if (culprit?.f !== "write") return null;
   const own = tokenOf(culprit);
   const copy = sent(culprit).findLast(

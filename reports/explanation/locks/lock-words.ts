@@ -1,4 +1,4 @@
-import { type Copy, isElsewhere } from "../../operations/request-copies.ts";
+import { isRedirect, type RecordedAttempt } from "../../operations/request-copies.ts";
 import { formatValue } from "../../wording/describe.ts";
 import { isFree, type LockChanges } from "./lock-changes.ts";
 
@@ -6,9 +6,13 @@ import { isFree, type LockChanges } from "./lock-changes.ts";
  * Describes a lock request together with its response: `read lock free (version 4)`, `put version 4: outcome unknown`.
  * `process` is the sender.
  */
-export function withRequest(copy: Copy, process: number, changes: LockChanges): Copy {
+export function withRequest(
+  copy: RecordedAttempt,
+  process: number,
+  changes: LockChanges,
+): RecordedAttempt {
   const { request, outcome, answer } = copy;
-  if (request === undefined || isElsewhere(copy)) return copy;
+  if (request === undefined || isRedirect(copy)) return copy;
   const { f, value, version, versionAfter } = request;
   if (f === "put") {
     const isProven = changes.get((version ?? 0) + 1)?.copy === copy;

@@ -7,7 +7,7 @@ import { endOf } from "../finding.ts";
 import { contextRecords, recordOf, type TraceRecord } from "./context-records.ts";
 
 /** An anomaly with the trace record that violated the invariant, if the check kept it. */
-export type InsideAnomaly = Anomaly & {
+export type InvariantViolation = Anomaly & {
   readonly brokenBy?: TraceRecord;
   readonly violations?: number;
   /** Violations that the check kept because they are close to anomalies that clients saw. */
@@ -17,10 +17,13 @@ export type InsideAnomaly = Anomaly & {
 };
 
 /** A violation that concerns one election or one log entry. */
-export type NearViolation = InsideAnomaly & { readonly term?: number; readonly index?: number };
+export type NearViolation = InvariantViolation & {
+  readonly term?: number;
+  readonly index?: number;
+};
 
 /** Records are kept only for the first anomaly of a check. */
-export function withRecord(check: CheckerResult, anomaly: Anomaly): InsideAnomaly {
+export function withRecord(check: CheckerResult, anomaly: Anomaly): InvariantViolation {
   const isFirst = check.anomalies[0] === anomaly;
   const brokenBy = isFirst ? contextRecords(check, anomaly.nodes ?? []).at(-1) : undefined;
   const count = isFirst ? check.stats?.["violations"] : undefined;
@@ -54,7 +57,7 @@ function nearIn({ stats }: CheckerResult): NearViolation[] {
 }
 
 /** Says that this is one of many violations, because the first may not be the one that affected a client. */
-function ofMany({ violations, isOne }: InsideAnomaly): string {
+function ofMany({ violations, isOne }: InvariantViolation): string {
   if (violations === undefined) return "";
   return ` (${isOne === true ? "one" : "the first"} of ${plural(violations, "violation")})`;
 }
@@ -62,7 +65,7 @@ function ofMany({ violations, isOne }: InsideAnomaly): string {
 const recordMax = 140;
 
 /** The violation and its proof, for use when the summary is about a different anomaly. */
-export function proofClause(anomaly: InsideAnomaly): string {
+export function proofClause(anomaly: InvariantViolation): string {
   const { observed = "", brokenBy } = anomaly;
   const claim = `${inPast(observed)}${ofMany(anomaly)}`;
   return brokenBy === undefined ? claim : `${claim}: ${recordClause(anomaly)}`;
@@ -72,7 +75,7 @@ export function proofClause(anomaly: InsideAnomaly): string {
 const digests: ReadonlySet<string> = new Set(["hash", "hashes"]);
 
 /** The record that proves the violation: `n4 recorded at 13.184416 s: start, term 0, lastLogIndex 4`. */
-export function recordClause({ brokenBy, observed = "" }: InsideAnomaly): string {
+export function recordClause({ brokenBy, observed = "" }: InvariantViolation): string {
   if (brokenBy === undefined) return inPast(observed);
   const { node, at, kind, fields } = brokenBy;
   const summary = fields
@@ -99,7 +102,7 @@ export function exitClaim({ observed = "a node crashed", time = 0 }: Anomaly): s
 }
 
 /** Describes a violation relative to what a client saw: which came first, and when on the run's clock. */
-export function insideClause(anomaly: InsideAnomaly, culprit: PairedOperation): string {
+export function insideClause(anomaly: InvariantViolation, culprit: PairedOperation): string {
   const { observed = "", time = 0 } = anomaly;
   const order = time <= endOf(culprit) ? "earlier" : "later";
   return `the traces show that ${order}, at ${formatMoment(time)}, ${inPast(observed)}${ofMany(anomaly)}`;
@@ -120,7 +123,7 @@ function inPast(observed: string): string {
 }
 
 /** The invariant that an anomaly violates, or null if it is not an invariant violation. */
-export function promiseOf(
+export function invariantOf(
   anomaly: Anomaly,
 ): { readonly name: string; readonly promise: string } | null {
   const detail = detailOf(anomaly);
@@ -129,7 +132,7 @@ export function promiseOf(
 
 /** The rule of an invariant: `Durability: what a node had on disk is there when it starts again (fig. 2)`. */
 export function ruleOfInvariant(anomaly: Anomaly): string | null {
-  const broken = promiseOf(anomaly);
+  const broken = invariantOf(anomaly);
   if (broken === null) return null;
   const words = broken.name.split("-").map(capitalized);
   return `${words.join(" ")}: ${broken.promise}`;

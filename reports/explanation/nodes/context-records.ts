@@ -23,7 +23,7 @@ type Shown = {
 };
 
 /** Whether the rule and the summary already explain the violation, so that the expected value can be omitted. */
-export function isToldByRule({ rule, records, story = null }: Omit<Shown, "class">): boolean {
+export function isDescribedByRule({ rule, records, story = null }: Omit<Shown, "class">): boolean {
   return (records.length > 0 || story !== null) && rule !== null;
 }
 

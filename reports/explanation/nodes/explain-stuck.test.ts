@@ -5,7 +5,7 @@ import type { PairedOperation } from "../../operations/operation.ts";
 import type { FaultResult } from "../../result.ts";
 import { lookupIn } from "../../testing/lookup.ts";
 import { explainAnomaly } from "../explain-anomaly.ts";
-import { tellStuck } from "./explain-stuck.ts";
+import { describeStall } from "./explain-stuck.ts";
 
 const second = 1e9;
 const get: PairedOperation = {
@@ -51,7 +51,7 @@ t.test(
     const lookup = lookupIn([served, get]);
     const check = { checker: "recovery", summary: "" };
     const told = (some: readonly FaultResult[]): string =>
-      tellStuck(explainAnomaly(check, anomaly, lookup), anomaly, {
+      describeStall(explainAnomaly(check, anomaly, lookup), anomaly, {
         ...{
           lookup,
           traces: {},

@@ -4,10 +4,10 @@ import type { PairedOperation } from "../../operations/operation.ts";
 import { formatMoment } from "../../wording/describe.ts";
 import { inWords } from "../explain-any.ts";
 import {
+  type AnomalyAnalysis,
   type Case,
   type Explanation,
   endOf,
-  type Finding,
   type Lookup,
   named,
   outcomeOf,
@@ -43,7 +43,11 @@ const beginsNs = 1e9;
 const backNs = 0.1e9;
 
 /** Describes a stalled cluster, the nodes that were out when it stalled, and the rule that the roles suggest. */
-export function tellStuck(finding: Finding, anomaly: Anomaly, facts: RunFacts): Explained {
+export function describeStall(
+  finding: AnomalyAnalysis,
+  anomaly: Anomaly,
+  facts: RunFacts,
+): Explained {
   const { traces, bands, inside, lookup } = facts;
   const { culprit, rival } = finding;
   const deposal = deposalOf(anomaly, traces);

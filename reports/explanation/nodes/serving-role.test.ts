@@ -2,7 +2,7 @@ import type { Anomaly } from "porcupine-ts";
 import t from "tap";
 import type { PairedOperation } from "../../operations/operation.ts";
 import type { TraceLine } from "../../result.ts";
-import type { Finding } from "../finding.ts";
+import type { AnomalyAnalysis } from "../finding.ts";
 import { ruleOf } from "../rules.ts";
 import { gapClause, servingClause, servingOf, type Traces } from "./serving-role.ts";
 
@@ -60,7 +60,7 @@ const operation: PairedOperation = {
   call: 12 * second,
   return: 12.1 * second,
 };
-const stale: Finding = { class: "stale-read", text: "", culprit: operation, rival: null };
+const stale: AnomalyAnalysis = { class: "stale-read", text: "", culprit: operation, rival: null };
 const clean = { inside: null, raftHeld: true };
 
 t.test("the rule is proven by the traces or suggested by the facts", async (t) => {
@@ -112,7 +112,7 @@ t.test("a new leader that has committed in its own term is not blamed", async (t
 t.test("nothing is concluded from a missing trace", async (t) => {
   const fresh = servingOf(traces, "n2", 12 * second, 12.1 * second);
   t.equal(ruleOf(stale, fresh, { ...clean, missing: ["n1"] }), null, "n1 may have led as well");
-  const wrote: Finding = { ...stale, class: "lost-write" };
+  const wrote: AnomalyAnalysis = { ...stale, class: "lost-write" };
   t.equal(ruleOf(wrote, null, { ...clean, missing: ["n1"] }), null, "nor that nobody had a role");
   t.equal(gapClause(["n1"], "n2"), "n1 may have led a later term, but the trace of n1 is missing");
   t.equal(gapClause(["n1"], "n1"), "the role of n1 is unknown because the trace of n1 is missing");
@@ -121,7 +121,7 @@ t.test("nothing is concluded from a missing trace", async (t) => {
 
 t.test("a lost append is not blamed on the logs if the Raft invariants held", async (t) => {
   const append = { ...stale.culprit, f: "append", outcome: "ok" } as PairedOperation;
-  const lost: Finding = { ...stale, class: "lost-write", rival: append };
+  const lost: AnomalyAnalysis = { ...stale, class: "lost-write", rival: append };
   const fresh = servingOf(traces, "n3", 12 * second, 12.1 * second);
   t.match(ruleOf(lost, fresh, { ...clean, raftHeld: true }), { text: /client sessions/ });
   const unknown = { ...clean, raftHeld: false };

@@ -1,21 +1,25 @@
 import type { Anomaly } from "porcupine-ts";
 import type { FaultBand } from "../../nodes/fault-bands.ts";
 import { detailOf } from "../anomaly-detail.ts";
-import type { Finding } from "../finding.ts";
+import type { AnomalyAnalysis } from "../finding.ts";
 import { joinClauses } from "../join-clauses.ts";
 import { likely, type Rule } from "../rules.ts";
 import type { Explained, RunFacts } from "../run-facts.ts";
-import { promiseOf, recordClause, ruleOfInvariant } from "./broken-invariant.ts";
+import { invariantOf, recordClause, ruleOfInvariant } from "./broken-invariant.ts";
 import { duringBand, faultNear, heldEffects, type NearFault } from "./nearest-fault.ts";
 
 /** Invariants that a node violates by losing state across a restart. */
 const restartPromises: ReadonlySet<string> = new Set(["durability", "term-monotone"]);
 
 /** Describes a violation inside the nodes, its time, the faults on the nodes that it names, and the rule. */
-export function tellInside(finding: Finding, anomaly: Anomaly, facts: RunFacts): Explained {
+export function describeInvariantViolation(
+  finding: AnomalyAnalysis,
+  anomaly: Anomaly,
+  facts: RunFacts,
+): Explained {
   const { nodes = [], time = 0 } = anomaly;
   // State that was lost across a restart was lost when the node went down.
-  const isRestart = restartPromises.has(promiseOf(anomaly)?.name ?? "");
+  const isRestart = restartPromises.has(invariantOf(anomaly)?.name ?? "");
   const down = isRestart ? lastDown(nodes, time, facts.bands) : null;
   const fault = down ?? faultAt(nodes, time, facts.bands);
   const text = ruleOfInvariant(anomaly);
@@ -25,7 +29,11 @@ export function tellInside(finding: Finding, anomaly: Anomaly, facts: RunFacts):
 }
 
 /** Describes an unexpected exit and the earlier faults on that node. */
-export function tellExit(finding: Finding, anomaly: Anomaly, facts: RunFacts): Explained {
+export function describeExit(
+  finding: AnomalyAnalysis,
+  anomaly: Anomaly,
+  facts: RunFacts,
+): Explained {
   const { nodes = [], time = 0 } = anomaly;
   const fault = lastDown(nodes, time, facts.bands) ?? faultAt(nodes, time, facts.bands);
   const detail = detailOf(anomaly);
@@ -47,7 +55,11 @@ export function tellExit(finding: Finding, anomaly: Anomaly, facts: RunFacts): E
   return explained({ ...finding, text }, fault, likely(order, because));
 }
 
-function explained(finding: Finding, fault: NearFault | null, rule: Rule | null): Explained {
+function explained(
+  finding: AnomalyAnalysis,
+  fault: NearFault | null,
+  rule: Rule | null,
+): Explained {
   const broken = rule?.certainty === "proven" ? "violated rule" : "likely violated rule";
   const clauses = [
     finding.text,

@@ -1,6 +1,6 @@
 import t from "tap";
 import type { PairedOperation } from "../../operations/operation.ts";
-import { type Copy, copiesKey } from "../../operations/request-copies.ts";
+import { attemptsKey, type RecordedAttempt } from "../../operations/request-copies.ts";
 import { lookupIn } from "../../testing/lookup.ts";
 import { explainAnomaly } from "../explain-anomaly.ts";
 
@@ -24,19 +24,27 @@ function put(index: number, call: number, end: number, value: string): PairedOpe
   };
 }
 
-function copy(sent: number, back: number, rest: Omit<Copy, "to" | "sent" | "back">): Copy {
+function copy(
+  sent: number,
+  back: number,
+  rest: Omit<RecordedAttempt, "to" | "sent" | "back">,
+): RecordedAttempt {
   return { to: "n1", sent: sent * second, back: back * second, ...rest };
 }
 
 const lost = { answer: "no answer (timeout)", outcome: "unknown" } as const;
 const refused = { answer: "409 ErrVersion", outcome: "refused", version: 9 } as const;
 
-function explain(slow: PairedOperation, quick: PairedOperation, copies: readonly Copy[]) {
+function explain(
+  slow: PairedOperation,
+  quick: PairedOperation,
+  copies: readonly RecordedAttempt[],
+) {
   return explainAnomaly(
     { checker: "linearizable", summary: "" },
     { kind: "duplicate-version", operation: slow.index, related: [quick.index] },
     lookupIn([slow, quick]),
-    new Map([[copiesKey(slow.process, slow.return ?? 0), copies]]),
+    new Map([[attemptsKey(slow.process, slow.return ?? 0), copies]]),
   );
 }
 

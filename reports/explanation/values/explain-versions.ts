@@ -15,7 +15,7 @@ import {
   who,
 } from "../finding.ts";
 import { acceptedTwice, overtakenPut, rivalPut, staleWrite } from "./accepted-puts.ts";
-import { copiesOf } from "./resends.ts";
+import { attemptsOf } from "./resends.ts";
 import {
   areApart,
   isSame,
@@ -139,7 +139,7 @@ function phantom(one: Case, version: number): Explanation | null {
       rival: put,
     };
   }
-  if (versionStated(copiesOf(writer, one.copies)) === version) {
+  if (versionStated(attemptsOf(writer, one.copies)) === version) {
     return { ...staleWrite(one, writer, culprit), rival: writer };
   }
   const asked = asVersioned(writer.input)?.version ?? 0;

@@ -2,7 +2,7 @@ import { type FaultBand, heldDuring } from "../../nodes/fault-bands.ts";
 import { holdsWithinNs } from "../../nodes/fault-holds.ts";
 import type { PairedOperation } from "../../operations/operation.ts";
 import { formatMoment, isRead } from "../../wording/describe.ts";
-import type { Finding } from "../finding.ts";
+import type { AnomalyAnalysis } from "../finding.ts";
 import type { NearFault } from "../nodes/nearest-fault.ts";
 import type { RunFacts } from "../run-facts.ts";
 import { valueWritten } from "./value-written.ts";
@@ -14,7 +14,7 @@ import { isSame, versionKnown } from "./versions.ts";
  * unless the history and the faults show all of this.
  */
 export function lostAtKill(
-  finding: Finding,
+  finding: AnomalyAnalysis,
   { lookup, bands, nodes = [] }: RunFacts,
 ): NearFault | null {
   const culprit =
@@ -58,7 +58,7 @@ function readOfNothing(refused: PairedOperation): PairedOperation {
 }
 
 /** `n2 had been killed at 9.1 s and started again at 12.0 s, and knew less of the key than before`. */
-export function killClause({ band, effect }: NearFault, { culprit }: Finding): string {
+export function killClause({ band, effect }: NearFault, { culprit }: AnomalyAnalysis): string {
   if (effect === null) return "";
   const { from, to } = heldDuring(band, effect);
   const [killed, started] = [from, to].map((at) => formatMoment(at, 1));

@@ -1,11 +1,11 @@
 import type { FaultBand } from "../../nodes/fault-bands.ts";
 import { formatMoment } from "../../wording/describe.ts";
-import { endOf, type Finding } from "../finding.ts";
+import { type AnomalyAnalysis, endOf } from "../finding.ts";
 import { duringBand, type NearFault } from "../nodes/nearest-fault.ts";
 
 /** The last admin command, such as a promotion, between a write and the read that lacks it. */
 export function lostAtOrder(
-  { class: kind, culprit, rival }: Finding,
+  { class: kind, culprit, rival }: AnomalyAnalysis,
   bands: readonly FaultBand[],
 ): NearFault | null {
   if (kind !== "lost-write" || culprit === null || rival === null) return null;

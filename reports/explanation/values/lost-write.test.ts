@@ -2,7 +2,7 @@ import t from "tap";
 import type { PairedOperation } from "../../operations/operation.ts";
 import type { TraceLine } from "../../result.ts";
 import { lookupIn } from "../../testing/lookup.ts";
-import type { Finding } from "../finding.ts";
+import type { AnomalyAnalysis } from "../finding.ts";
 import { withLoss } from "./lost-write.ts";
 
 const second = 1e9;
@@ -23,7 +23,7 @@ function op(index: number, at: number, rest: Partial<PairedOperation>): PairedOp
 
 const put = op(0, 10, { f: "put", input: { value: "b", version: 1 } });
 const read = op(1, 40, { node: "n2", output: { value: "a", version: 1 } });
-const stale: Finding = { class: "stale-read", text: "old", culprit: read, rival: put };
+const stale: AnomalyAnalysis = { class: "stale-read", text: "old", culprit: read, rival: put };
 
 function led(node: string, at: number, term: number): Record<string, TraceLine[]> {
   return {

@@ -1,7 +1,7 @@
 import { describeState, formatTook, isRead } from "../../wording/describe.ts";
 import {
+  type AnomalyAnalysis,
   endOf,
-  type Finding,
   fromNode,
   type Lookup,
   momentOf,
@@ -19,7 +19,11 @@ const settledNs = 2e9;
  * Upgrades a stale read to a lost write if a settled leader of a later term lacks an acknowledged write, and no client saw the
  * write afterwards. Other findings are returned unchanged.
  */
-export function withLoss(finding: Finding, lookup: Lookup, traces: Traces): Finding {
+export function withLoss(
+  finding: AnomalyAnalysis,
+  lookup: Lookup,
+  traces: Traces,
+): AnomalyAnalysis {
   const { class: kind, culprit, rival } = finding;
   if (kind !== "stale-read" || culprit === null || rival === null) return finding;
   if (!isRead(culprit) || isRead(rival) || rival.outcome !== "ok") return finding;

@@ -1,6 +1,10 @@
 import t from "tap";
 import type { PairedOperation } from "../../operations/operation.ts";
-import { type InsideAnomaly, insideClause, type NearViolation } from "../nodes/broken-invariant.ts";
+import {
+  type InvariantViolation,
+  insideClause,
+  type NearViolation,
+} from "../nodes/broken-invariant.ts";
 import { answeredFrom, bearingOn, type Served } from "./related-violation.ts";
 
 const second = 1e9;
@@ -27,7 +31,7 @@ function servedBy(node: string, at: number, term: number): Served {
   return { operation, serving } as unknown as Served;
 }
 
-const first: InsideAnomaly = { ...broken(1, "n9", { term: 1 }), violations: 70 };
+const first: InvariantViolation = { ...broken(1, "n9", { term: 1 }), violations: 70 };
 const served = [servedBy("n2", 20, 4), servedBy("n4", 21, 4)];
 
 function chosen(...near: readonly NearViolation[]): string | undefined {

@@ -1,6 +1,10 @@
 import type { PairedOperation } from "../../operations/operation.ts";
 import { endOf } from "../finding.ts";
-import { type InsideAnomaly, type NearViolation, promiseOf } from "../nodes/broken-invariant.ts";
+import {
+  type InvariantViolation,
+  invariantOf,
+  type NearViolation,
+} from "../nodes/broken-invariant.ts";
 import type { Serving } from "../nodes/serving-role.ts";
 
 /** An operation with the role of the node that served it. */
@@ -11,10 +15,10 @@ export type Served = {
 
 /** The operation that a node served from a state that had already diverged. Such a state stays wrong. */
 export function answeredFrom(
-  violation: InsideAnomaly,
+  violation: InvariantViolation,
   served: readonly Served[],
 ): PairedOperation | null {
-  if (promiseOf(violation)?.name !== "equal-state") return null;
+  if (invariantOf(violation)?.name !== "equal-state") return null;
   const { nodes = [], time = 0 } = violation;
   const found = served.find(
     ({ operation }) => operation !== null && operation.node === nodes[0] && time <= operation.call,
@@ -28,7 +32,10 @@ export function answeredFrom(
  * the culprit's node wins, then the earliest, then an election over an entry. Without a candidate, it returns the run's first
  * violation, which may be unrelated.
  */
-export function bearingOn(first: InsideAnomaly, served: readonly Served[]): InsideAnomaly {
+export function bearingOn(
+  first: InvariantViolation,
+  served: readonly Served[],
+): InvariantViolation {
   if (answeredFrom(first, served) !== null) {
     // The other violations follow from this one.
     const { violations: _, ...cause } = first;

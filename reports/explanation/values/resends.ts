@@ -1,34 +1,38 @@
 import type { PairedOperation } from "../../operations/operation.ts";
-import { type Copies, type Copy, copiesKey } from "../../operations/request-copies.ts";
+import {
+  type Attempts,
+  attemptsKey,
+  type RecordedAttempt,
+} from "../../operations/request-copies.ts";
 import { formatMoment, isRead, plural } from "../../wording/describe.ts";
-import type { Finding } from "../finding.ts";
+import type { AnomalyAnalysis } from "../finding.ts";
 
 const copiesMax = 3;
 
 /** The attempts of an operation's request, or an empty list if it was sent once. */
-export function copiesOf(
+export function attemptsOf(
   operation: PairedOperation | null,
-  copies: Copies | undefined,
-): readonly Copy[] {
+  copies: Attempts | undefined,
+): readonly RecordedAttempt[] {
   if (operation === null || operation.return === null) return [];
-  return copies?.get(copiesKey(operation.process, operation.return)) ?? [];
+  return copies?.get(attemptsKey(operation.process, operation.return)) ?? [];
 }
 
 /** If the anomaly involves retries, describes where each attempt went and its response. */
-export function copiesClause(
-  { class: kind, culprit, rival }: Finding,
-  copies: Copies | undefined,
+export function attemptsClause(
+  { class: kind, culprit, rival }: AnomalyAnalysis,
+  copies: Attempts | undefined,
 ): string {
-  if (kind === "duplicate") return copiesOfOne(copiesOf(rival, copies));
-  if (kind === "wrong-error") return decisive(culprit, copiesOf(culprit, copies));
+  if (kind === "duplicate") return copiesOfOne(attemptsOf(rival, copies));
+  if (kind === "wrong-error") return decisive(culprit, attemptsOf(culprit, copies));
   if (kind !== "stale-write") return "";
   // The culprit may be a read that revealed the stale write.
   const put = culprit !== null && isRead(culprit) ? rival : culprit;
-  return refusedFirst(copiesOf(put, copies));
+  return refusedFirst(attemptsOf(put, copies));
 }
 
 /** Describes the version rejections that a put received before one of its attempts was accepted anyway. */
-function refusedFirst(copies: readonly Copy[]): string {
+function refusedFirst(copies: readonly RecordedAttempt[]): string {
   const refused = copies.filter(({ answer }) => answer.endsWith("ErrVersion"));
   const last = refused.at(-1);
   if (last === undefined) return "";
@@ -38,7 +42,7 @@ function refusedFirst(copies: readonly Copy[]): string {
 }
 
 /** Describes the attempts that may have been executed. A long list keeps its start and its last attempt. */
-function copiesOfOne(copies: readonly Copy[]): string {
+function copiesOfOne(copies: readonly RecordedAttempt[]): string {
   const possible = copies.filter(({ outcome }) => outcome !== "refused");
   if (possible.length < 2) return "";
   const shown = [...possible.slice(0, copiesMax - 1), ...possible.slice(copiesMax - 1).slice(-1)];
@@ -54,31 +58,34 @@ function copiesOfOne(copies: readonly Copy[]): string {
 /** A retried operation, represented by its first attempt that may have been executed. */
 export function executable(
   operation: PairedOperation | null,
-  copies: Copies | undefined,
+  copies: Attempts | undefined,
 ): PairedOperation | null {
-  const first = copiesOf(operation, copies).find(({ outcome }) => outcome !== "refused");
+  const first = attemptsOf(operation, copies).find(({ outcome }) => outcome !== "refused");
   return operation === null || first === undefined ? null : asAttempt(operation, first);
 }
 
 /** An acknowledged operation, starting from when its acknowledged attempt was sent. */
 export function asAcknowledged(
   operation: PairedOperation,
-  copies: Copies | undefined,
+  copies: Attempts | undefined,
 ): PairedOperation {
-  const copy = copiesOf(operation, copies).find(({ outcome }) => outcome === "done");
+  const copy = attemptsOf(operation, copies).find(({ outcome }) => outcome === "done");
   return copy === undefined ? operation : asAttempt(operation, copy);
 }
 
 /** An operation with the node and the times of one of its attempts. */
-export function asAttempt(operation: PairedOperation, { to, sent, back }: Copy): PairedOperation {
+export function asAttempt(
+  operation: PairedOperation,
+  { to, sent, back }: RecordedAttempt,
+): PairedOperation {
   return { ...operation, node: to, call: sent, return: back };
 }
 
 /** The first attempt that contradicts the client's report. Undefined for an operation of several requests. */
 export function decisiveCopy(
   operation: Pick<PairedOperation, "outcome"> | null,
-  copies: readonly Copy[],
-): Copy | undefined {
+  copies: readonly RecordedAttempt[],
+): RecordedAttempt | undefined {
   return copies.find(
     ({ outcome, request }) =>
       request === undefined &&
@@ -86,7 +93,7 @@ export function decisiveCopy(
   );
 }
 
-function decisive(operation: PairedOperation | null, copies: readonly Copy[]): string {
+function decisive(operation: PairedOperation | null, copies: readonly RecordedAttempt[]): string {
   const copy = decisiveCopy(operation, copies);
   if (copy === undefined) return "";
   const { to, sent, back, answer } = copy;

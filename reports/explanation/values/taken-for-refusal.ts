@@ -1,8 +1,8 @@
 import type { PairedOperation } from "../../operations/operation.ts";
 import { asVersioned, formatMoment, formatValue, isRead } from "../../wording/describe.ts";
 import {
+  type AnomalyAnalysis,
   endOf,
-  type Finding,
   failureOf,
   fromNode,
   type Lookup,
@@ -20,7 +20,7 @@ const ambiguous =
  * Names the read of a value whose write was recorded as failed, and adds that write to the finding. Any other finding
  * is returned as it is.
  */
-export function withFailedWrite(finding: Finding, lookup: Lookup): Finding {
+export function withFailedWrite(finding: AnomalyAnalysis, lookup: Lookup): AnomalyAnalysis {
   const { class: kind, culprit, text } = finding;
   if (culprit === null || !mayReadFailedWrite.has(kind)) return finding;
   const write = refusedBefore(culprit, lookup).findLast((one) => shows(culprit, one));
@@ -37,7 +37,7 @@ export function withFailedWrite(finding: Finding, lookup: Lookup): Finding {
   return { ...finding, text: `${text}; ${hint}`, source: write };
 }
 
-const mayReadFailedWrite: ReadonlySet<Finding["class"]> = new Set([
+const mayReadFailedWrite: ReadonlySet<AnomalyAnalysis["class"]> = new Set([
   "phantom",
   "unordered",
   "stale-read",
@@ -54,7 +54,7 @@ function claimOf(culprit: PairedOperation, write: PairedOperation): string {
  * Quotes the ambiguous error of a write that was recorded as failed, or names a version that only such a write can have
  * created. Returns an empty string if there is neither.
  */
-export function refusalClause(finding: Finding, lookup: Lookup): string {
+export function refusalClause(finding: AnomalyAnalysis, lookup: Lookup): string {
   const { culprit, text } = finding;
   if (culprit === null) return "";
   const write = refusedBefore(culprit, lookup).findLast(({ error }) => ambiguous.test(error ?? ""));

@@ -2,7 +2,7 @@ import type { PairedOperation } from "../../operations/operation.ts";
 import { versionStated } from "../../operations/request-copies.ts";
 import { asVersioned, formatValue, isRead } from "../../wording/describe.ts";
 import { type Case, endOf, fromNode, isBefore, momentOf, who } from "../finding.ts";
-import { copiesOf } from "./resends.ts";
+import { attemptsOf } from "./resends.ts";
 
 /** The version that certainly existed when the operation returned, because it read or created that version. */
 export function versionKnown(operation: PairedOperation): number {
@@ -21,7 +21,7 @@ export function valueKnown(operation: PairedOperation): unknown {
  * unique value was read. Null if unknown.
  */
 export function versionMade(put: PairedOperation, { lookup, copies }: Case): number | null {
-  const stated = versionStated(copiesOf(put, copies));
+  const stated = versionStated(attemptsOf(put, copies));
   if (stated !== null) return stated;
   const value = valueKnown(put);
   const same = lookup.onKey(put.key ?? "").filter((other) => isSame(valueKnown(other), value));

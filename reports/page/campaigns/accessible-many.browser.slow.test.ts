@@ -2,7 +2,7 @@ import { appendFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import t, { type Test } from "tap";
-import { openNow } from "../../campaign/files/now.ts";
+import { openStatusFile } from "../../campaign/files/now.ts";
 import { type StoreServer, serveStore } from "../../server/server.ts";
 import { findings } from "../../testing/axe.ts";
 import { launchBrowser, skip, type TestBrowser } from "../../testing/browser.ts";
@@ -35,7 +35,11 @@ function fillStore(): { close(): void } {
     const { result } = syntheticRun({ verdict, operations: 100 });
     writeFileSync(join(store, verdict, "result.json"), JSON.stringify(result));
   }
-  const now = openNow(join(store, "night-2"), { kind: "campaign", name: "nightly", total: 99 });
+  const now = openStatusFile(join(store, "night-2"), {
+    kind: "campaign",
+    name: "nightly",
+    total: 99,
+  });
   const run = now.begin({
     ...{ workload: "kv", schedule: "own", subject: "raft-kv", bug: "M28", seed: 4 },
     ...{ driver: "docker", loadMs: 60_000 },

@@ -1,6 +1,6 @@
 import type { VNode } from "preact";
 import { scheduleName, subjectName } from "../../campaign/cells.ts";
-import type { Now, RunNow } from "../../campaign/files/now.ts";
+import type { CampaignStatus, RunStatus } from "../../campaign/files/now.ts";
 import { plural } from "../../wording/describe.ts";
 import type { Connection } from "./news.ts";
 
@@ -8,7 +8,13 @@ import type { Connection } from "./news.ts";
 const violationsMax = 3;
 
 /** The runs in progress, their progress, and the violations found so far. */
-export function NowPanel({ now, connection }: { now: Now; connection: Connection }): VNode {
+export function StatusPanel({
+  now,
+  connection,
+}: {
+  now: CampaignStatus;
+  connection: Connection;
+}): VNode {
   const violations = now.runs.flatMap((run) => run.violations);
   const isBroken = violations.length > 0;
   const share = now.total === 0 ? 0 : now.done / now.total;
@@ -55,7 +61,7 @@ export function NowPanel({ now, connection }: { now: Now; connection: Connection
   );
 }
 
-function RunLine({ run }: { run: RunNow }): VNode {
+function RunLine({ run }: { run: RunStatus }): VNode {
   return (
     <>
       <b>{run.workload}</b>, {scheduleName(run.schedule)}, {subjectName(run)}, seed {run.seed},{" "}

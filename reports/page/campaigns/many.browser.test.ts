@@ -2,8 +2,8 @@ import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import t from "tap";
-import { nowFile, openNow } from "../../campaign/files/now.ts";
-import { nightOf } from "../../campaign/night.ts";
+import { openStatusFile, statusFile } from "../../campaign/files/now.ts";
+import { summaryOf } from "../../campaign/night.ts";
 import { renderCampaignPage } from "../../html/campaign-page.ts";
 import { serveStore } from "../../server/server.ts";
 import { launchBrowser, skip, type TestBrowser } from "../../testing/browser.ts";
@@ -26,7 +26,7 @@ async function openCampaign(options: { hash?: string; dark?: boolean; text?: str
   const { text } = options;
   const page = await renderCampaignPage({
     result: text === undefined ? result : syntheticCampaign({ ...result, seeds: 2, text }),
-    earlier: [nightOf(before, "../before/")],
+    earlier: [summaryOf(before, "../before/")],
     server: null,
     now: null,
   });
@@ -169,7 +169,7 @@ t.test("a served home page filters, and a running campaign updates", { skip }, a
   await page.goto(`${server.url}store/night/index.html`);
   await page.waitForSelector(".connection.live");
   t.equal(await page.locator("#runs tbody tr").count(), 0);
-  const now = openNow(night, { kind: "campaign", name: "nightly", total: 3 });
+  const now = openStatusFile(night, { kind: "campaign", name: "nightly", total: 3 });
   const going = now.begin({
     ...{ workload: hostileText, schedule: "own", subject: "raft-kv", bug: "M28", seed: 1 },
     ...{ driver: "docker", loadMs: 20_000 },
@@ -186,12 +186,12 @@ t.test("a served home page filters, and a running campaign updates", { skip }, a
   now.done();
   await page.waitForSelector(".now:not(.invalid)");
   t.match(await page.textContent(".now"), "1 of 3 runs done");
-  const written = JSON.parse(readFileSync(join(night, nowFile), "utf8"));
+  const written = JSON.parse(readFileSync(join(night, statusFile), "utf8"));
   now.close();
   await page.waitForSelector(".now", { state: "detached" });
   // A resumed campaign already has elapsed time.
   const startedAt = new Date(Date.parse(written.updatedAt) - 90 * 60_000).toISOString();
-  writeFileSync(join(night, nowFile), JSON.stringify({ ...written, startedAt }));
+  writeFileSync(join(night, statusFile), JSON.stringify({ ...written, startedAt }));
   await page.waitForSelector("#head .facts >> text=90 min");
   for (const run of result.runs.slice(0, 3)) {
     appendFileSync(join(night, "progress.jsonl"), `${JSON.stringify(run)}\n`);

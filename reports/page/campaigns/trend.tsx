@@ -1,6 +1,6 @@
 import type { VNode } from "preact";
 import { cellKey, scheduleName, subjectName } from "../../campaign/cells.ts";
-import { cellsOverNights, type Night } from "../../campaign/night.ts";
+import { type CampaignSummary, cellsOverCampaigns } from "../../campaign/night.ts";
 import { formatCount, plural } from "../../wording/describe.ts";
 import { formatDay, formatDuration } from "./format.ts";
 import { CampaignBar, Counts, countsInWords, outcomeMarks, present, total } from "./marks.tsx";
@@ -10,7 +10,7 @@ const barsMax = 30;
 const columnsMax = 14;
 
 /** The campaigns with this name: their run counts by outcome, and each cell's worst outcome. */
-export function TrendSection({ nights }: { nights: readonly Night[] }): VNode {
+export function TrendSection({ nights }: { nights: readonly CampaignSummary[] }): VNode {
   return (
     <Section id="trend" title="Trend" note={plural(nights.length, "campaign")}>
       {nights.length < 2 ? (
@@ -28,7 +28,7 @@ export function TrendSection({ nights }: { nights: readonly Night[] }): VNode {
   );
 }
 
-function Bars({ nights }: { nights: readonly Night[] }): VNode {
+function Bars({ nights }: { nights: readonly CampaignSummary[] }): VNode {
   const most = Math.max(1, ...nights.map(({ counts }) => total(counts)));
   return (
     <ol class="nights" aria-label="runs of each campaign by outcome">
@@ -37,7 +37,7 @@ function Bars({ nights }: { nights: readonly Night[] }): VNode {
           <a
             {...hrefOf(night)}
             aria-current={night.base === "" ? "page" : undefined}
-            title={nightInWords(night)}
+            title={describeCampaign(night)}
           >
             <CampaignBar counts={night.counts} most={most} />
             <Counts counts={night.counts} />
@@ -50,19 +50,19 @@ function Bars({ nights }: { nights: readonly Night[] }): VNode {
 }
 
 /** There is no link if only the campaign's summary remains. */
-function hrefOf({ base }: Night): { readonly href?: string } {
+function hrefOf({ base }: CampaignSummary): { readonly href?: string } {
   if (base === null) return {};
   return { href: base === "" ? "#trend" : `${base}index.html` };
 }
 
-function nightInWords({ startedAt, counts, durationMs, version }: Night): string {
+function describeCampaign({ startedAt, counts, durationMs, version }: CampaignSummary): string {
   const figures = `${formatCount(total(counts))} runs (${countsInWords(counts)})`;
   const what = version === null ? "" : `, ${version}`;
   return `${formatDay(startedAt)} UTC: ${figures} in ${formatDuration(durationMs)}${what}`;
 }
 
-function CellHistory({ nights }: { nights: readonly Night[] }): VNode {
-  const byNight = nights.map(
+function CellHistory({ nights }: { nights: readonly CampaignSummary[] }): VNode {
+  const byCampaign = nights.map(
     ({ cells }) => new Map(cells.map(({ name, counts }) => [cellKey(name), counts])),
   );
   const days = nights.map(({ startedAt }) => numeric(formatDay(startedAt).slice(5, 10)));
@@ -70,12 +70,12 @@ function CellHistory({ nights }: { nights: readonly Night[] }): VNode {
     <details>
       <summary>History of each cell</summary>
       <Table class="history" head={["Workload", "Schedule", "Subject", ...days]}>
-        {[...cellsOverNights(nights).values()].map(({ name, key }) => (
+        {[...cellsOverCampaigns(nights).values()].map(({ name, key }) => (
           <tr key={key}>
             <th scope="row">{name.workload}</th>
             <td>{scheduleName(name.schedule)}</td>
             <td>{subjectName(name)}</td>
-            {byNight.map((cells, at) => {
+            {byCampaign.map((cells, at) => {
               const counts = cells.get(key) ?? {};
               const worst = present(counts)[0];
               return (

@@ -2,7 +2,7 @@ import type { VNode } from "preact";
 import type { Focus } from "../../explanation/anomaly-view.ts";
 import type { Side } from "../../explanation/core/comparison.ts";
 import type { StruckOrders } from "../../explanation/core/core-orders.ts";
-import { aboutRecords, isToldByRule } from "../../explanation/nodes/context-records.ts";
+import { aboutRecords, isDescribedByRule } from "../../explanation/nodes/context-records.ts";
 import type { FaultBand } from "../../nodes/fault-bands.ts";
 import type { NodeLane } from "../../nodes/node-lanes.ts";
 import { asSentence, formatKey, formatMoment, plural } from "../../wording/describe.ts";
@@ -54,7 +54,7 @@ export function AnomalySection(props: Props): VNode | null {
           {focus.gap}
         </p>
       )}
-      {!isToldByRule(focus) && <Against focus={focus} />}
+      {!isDescribedByRule(focus) && <Against focus={focus} />}
       {focus.lastLines.length > 0 && (
         <>
           <p class="hint">
@@ -77,7 +77,7 @@ export function AnomalySection(props: Props): VNode | null {
       {focus.cycle.length > 0 && <Cycle cycle={focus.cycle} onSelect={onSelect} />}
       <Writer focus={focus} onSelect={onSelect} />
       {focus.orders !== null && <Struck orders={focus.orders} />}
-      <Beside focus={focus} onSelect={onSelect} />
+      <Sidecar focus={focus} onSelect={onSelect} />
       {focus.records.length > 0 && <Records focus={focus} />}
     </section>
   );
@@ -209,7 +209,7 @@ function Writer({ focus: { writer }, onSelect }: OfFocus) {
 }
 
 /** The other operations on the key, shown on click. */
-function Beside({ focus, onSelect }: OfFocus) {
+function Sidecar({ focus, onSelect }: OfFocus) {
   const others = focus.operations.filter(({ part }) => part === "context");
   if (others.length === 0) return null;
   return (

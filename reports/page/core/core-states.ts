@@ -3,7 +3,7 @@ import type { NodeLane, StateSpan } from "../../nodes/node-lanes.ts";
 import { isSeen, type Stretch } from "./core-scale.ts";
 
 /** A node's state with its label. */
-export type ToldState = StateSpan & { readonly words: string };
+export type StateText = StateSpan & { readonly words: string };
 
 /** The other states appear among the faults above. */
 const statesDrawn: ReadonlySet<StateSpan["state"]> = new Set([
@@ -20,7 +20,7 @@ export function statesSeen(
   lane: NodeLane,
   scale: readonly Stretch[],
   bands: readonly FaultBand[],
-): ToldState[] {
+): StateText[] {
   const isDrawn = ({ from, to }: StateSpan): boolean => isSeen(scale, from, to);
   // Filter before merging too, so that the label comes from a fault in the visible range.
   const seen = lane.states.filter((span) => statesDrawn.has(span.state) && isDrawn(span));
@@ -37,8 +37,8 @@ function wordsOf({ state, fault }: StateSpan, node: string, bands: readonly Faul
   return clause?.replace(/^was /, "") ?? state;
 }
 
-function united(states: readonly ToldState[]): ToldState[] {
-  const spans: ToldState[] = [];
+function united(states: readonly StateText[]): StateText[] {
+  const spans: StateText[] = [];
   for (const span of states.toSorted((a, b) => a.from - b.from)) {
     // Adjacent cuts each name their own lost peers.
     const at = spans.findIndex(

@@ -8,7 +8,7 @@ export function Figures({ stats }: { stats: CheckerResult["stats"] | undefined }
   const entries = Object.entries(stats ?? {}).filter(([name]) => name !== "context");
   const plain = entries.filter(([, value]) => isPlain(value));
   const others = entries.filter(([, value]) => !isPlain(value));
-  const told = plain.map(([name, value]) => `${inWords(name)}: ${toldValue(name, value)}`);
+  const told = plain.map(([name, value]) => `${inWords(name)}: ${formatFigure(name, value)}`);
   return (
     <>
       {entries.length === 0 ? "–" : told.join(" · ")}
@@ -31,7 +31,7 @@ function inWords(name: string): string {
   return name.replace(/Ms$/, "").replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
 }
 
-function toldValue(name: string, value: unknown): string {
+function formatFigure(name: string, value: unknown): string {
   if (value === null) return "none";
   if (typeof value !== "number") return formatValue(value);
   return name.endsWith("Ms") ? formatTook(value * 1e6) : formatCount(value);

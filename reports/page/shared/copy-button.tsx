@@ -9,10 +9,10 @@ export function CopyButton(props: {
   readonly children: ComponentChildren;
 }): VNode {
   const { text, disabled = false, title, children } = props;
-  const [said, setSaid] = useState<string | null>(null);
+  const [said, setStatus] = useState<string | null>(null);
   const say = (words: string) => {
-    setSaid(words);
-    setTimeout(() => setSaid(null), 1500);
+    setStatus(words);
+    setTimeout(() => setStatus(null), 1500);
   };
   const copy = async () => say((await copyText(text())) ? "Copied" : "Copy failed");
   return (

@@ -31,7 +31,7 @@ export function TimelineCanvas({ timeline, moves, onSearch }: Props): VNode {
     const ends = [
       keepPainted(timeline, element, pointer),
       follow(timeline, moves, { canvas: element, pointer, setPointed }),
-      tellViewport(timeline, element),
+      announceViewport(timeline, element),
     ];
     return () => {
       for (const end of ends) end();
@@ -114,14 +114,14 @@ function whereOf(timeline: Timeline, width: number) {
 }
 
 /** Exposes the viewport as attributes, for programs that inspect the page. */
-function tellViewport({ state }: Timeline, canvas: HTMLCanvasElement): () => void {
-  const tell = () => {
+function announceViewport({ state }: Timeline, canvas: HTMLCanvasElement): () => void {
+  const refresh = () => {
     const { from, to } = state.get().viewport;
     canvas.dataset["from"] = String(from);
     canvas.dataset["to"] = String(to);
   };
-  tell();
+  refresh();
   return state.subscribe((now, before) => {
-    if (now.viewport !== before.viewport) tell();
+    if (now.viewport !== before.viewport) refresh();
   });
 }

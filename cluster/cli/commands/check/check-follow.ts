@@ -59,7 +59,7 @@ export async function followHistory(options: {
       chooseModel: (named) =>
         beginWith(findByName("model", options.model ?? named ?? "", known), options.initial),
       isOver: () => existsSync(resultFile),
-      signal: interrupt.soft,
+      signal: interrupt.drainSignal,
       onAnomaly: (anomaly) => output.note(describeAnomaly(anomaly)),
       onProgress: ({ operations }) => {
         if (performance.now() - shownMs < everyMs) return;
@@ -68,7 +68,7 @@ export async function followHistory(options: {
       },
     });
     notesOnReading(facts).forEach(output.note);
-    const isEarly = interrupt.soft.aborted;
+    const isEarly = interrupt.drainSignal.aborted;
     const read = { file, checker: "linearizable", facts: isEarly ? null : facts };
     const result = accountForTruncation(streamed, read);
     const operationCount = Number(result.stats?.["operations"] ?? 0);
@@ -82,7 +82,7 @@ export async function followHistory(options: {
     output.json(checkJson({ ...checked, core: result.anomalies[0]?.core ?? [], peakRssBytes }));
     return exitCode;
   } catch (error) {
-    if (!interrupt.soft.aborted) throw error;
+    if (!interrupt.drainSignal.aborted) throw error;
     output.warn(formatError(error));
     return exitCodes.interrupted;
   } finally {

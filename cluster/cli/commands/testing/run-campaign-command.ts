@@ -1,6 +1,6 @@
 import { loadRegistries } from "../../../registry/registry.ts";
 import { headerOf, type SimulatorThread } from "../../../run/run-request.ts";
-import { playRun, playUnwritten } from "../../../simulator/driver/play-run.ts";
+import { simulateInMemory, simulateRun } from "../../../simulator/driver/play-run.ts";
 import { createPlan } from "../../../simulator/sim-plan.ts";
 import { campaignDrivers } from "../../campaign-drivers.ts";
 import { errorExitCode, formatError } from "../../terminal/errors.ts";
@@ -13,9 +13,9 @@ const planOf = ({ workload, bug }: Parameters<SimulatorThread["play"]>[0]) =>
   createPlan({ workload, bug: bug?.id ?? null }, registries);
 
 const thisThread: SimulatorThread = {
-  play: async (run) => playUnwritten(planOf(run), run.seed),
+  play: async (run) => simulateInMemory(planOf(run), run.seed),
   drive: async (run) =>
-    playRun(planOf(run), {
+    simulateRun(planOf(run), {
       ...run,
       header: headerOf(run),
       isInterrupted: () => false,

@@ -1,7 +1,7 @@
 import { createInterface } from "node:readline";
 import { type Duplex, PassThrough } from "node:stream";
 import { ClusterError } from "../../../interfaces/errors.ts";
-import { type Asker, createAsker } from "../../ask-process.ts";
+import { createRpcClient, type RpcClient } from "../../ask-process.ts";
 import type { Engine } from "../engine/engine.ts";
 import type { AgentCalls, AgentCommand, AgentKind } from "./agent-protocol.ts";
 
@@ -20,7 +20,7 @@ export function openAgent(
   engine: Engine,
   { node, stream }: { readonly node: string; readonly stream: NodeJS.ReadWriteStream },
 ): Agent {
-  const { ask, close } = askOverStream<AgentCommand>(
+  const { ask, close } = rpcOverStream<AgentCommand>(
     engine,
     stream,
     (what) => new ClusterError("E_AGENT", `the fault agent of ${node} ${what}`, { node }),
@@ -33,13 +33,13 @@ export function openAgent(
 }
 
 /** Sends commands as JSON lines. `stream` is the input and output of an attached container without a terminal. */
-export function askOverStream<Command extends { readonly kind: string }>(
+export function rpcOverStream<Command extends { readonly kind: string }>(
   engine: Engine,
   stream: NodeJS.ReadWriteStream,
   errorOf: (what: string) => Error,
-): Pick<Asker<Command>, "ask"> & { readonly close: () => void } {
+): Pick<RpcClient<Command>, "ask"> & { readonly close: () => void } {
   const complaints: string[] = [];
-  const { ask, onAnswer, onGone } = createAsker<Command>(
+  const { ask, onAnswer, onGone } = createRpcClient<Command>(
     (question) => stream.write(`${JSON.stringify(question)}\n`),
     (what) => errorOf(complaints.length === 0 ? what : `${what}: ${complaints.join(" | ")}`),
   );

@@ -7,7 +7,7 @@ import { serveLines } from "../../ask-process.ts";
 import { createTurns } from "../../in-turn.ts";
 import { readTail } from "../../read-tail.ts";
 import { type AgentCalls, type AgentCommand, agentPort, podFiles } from "./agent-protocol.ts";
-import { hearBeacons, listenForBeacons, sendBeacons } from "./beacons.ts";
+import { listenForBeacons, receiveBeacons, sendBeacons } from "./beacons.ts";
 import { formatClockFile } from "./clock-file.ts";
 import { requireFirewall, setDropped } from "./drop-packets.ts";
 import { countsOf, requireShaping, setShape } from "./shape-packets.ts";
@@ -39,7 +39,7 @@ const calls: AgentCalls = {
   shape: ({ sources, shape }) => inTurn(() => setShape(sources, shape)),
   count: async ({ source }) => countsOf(source),
   beacon: sendBeacons,
-  hear: hearBeacons,
+  hear: receiveBeacons,
   clock: ({ offsetMs, rate, sinceMs, startedAtMs }) =>
     inTurn(async () => {
       const nowMs = Date.now();

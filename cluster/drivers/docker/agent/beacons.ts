@@ -34,7 +34,7 @@ export const sendBeacons: AgentCalls["beacon"] = async ({ nonce, to, forMs }) =>
   }
 };
 
-export const hearBeacons: AgentCalls["hear"] = async ({ nonce, from, withinMs }) => {
+export const receiveBeacons: AgentCalls["hear"] = async ({ nonce, from, withinMs }) => {
   const heardNow = (): string[] => from.filter((address) => heard.get(nonce)?.has(address));
   const signal = AbortSignal.timeout(withinMs);
   while (heardNow().length < from.length && !signal.aborted) {

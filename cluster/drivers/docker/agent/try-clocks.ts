@@ -5,13 +5,15 @@ import { ProcessClock } from "./process-clock.ts";
 // Runs alone in a container. Exits with 0 if any program's clock can be skewed, or with 1 and the reason.
 
 const wrongByMs = 3_600_000;
-const tell = "process.stdin.on('data', () => process.stdout.write(String(Date.now())))";
+const clockProgram = "process.stdin.on('data', () => process.stdout.write(String(Date.now())))";
 
 async function tryClocks(): Promise<void> {
   if (process.arch !== "x64") {
     throw new Error(`the Docker host's processor is ${process.arch}, and only x86-64 is supported`);
   }
-  const program = spawn(process.execPath, ["-e", tell], { stdio: ["pipe", "pipe", "ignore"] });
+  const program = spawn(process.execPath, ["-e", clockProgram], {
+    stdio: ["pipe", "pipe", "ignore"],
+  });
   const ask = async (): Promise<number> => {
     program.stdin.write("?");
     return Number(String((await once(program.stdout, "data"))[0]));

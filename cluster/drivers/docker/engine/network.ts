@@ -1,4 +1,4 @@
-import type { Surroundings } from "../../../interfaces/container.ts";
+import type { ComposeTopology } from "../../../interfaces/container.ts";
 import type { Labels } from "../run-labels.ts";
 import { remoteHost } from "../settings/find-endpoint.ts";
 import type { Engine } from "./engine.ts";
@@ -20,7 +20,7 @@ export async function createNetwork(
     subnet,
     ipRange,
     gateway,
-  }: Pick<Surroundings, "subnet" | "ipRange" | "gateway"> & {
+  }: Pick<ComposeTopology, "subnet" | "ipRange" | "gateway"> & {
     readonly name: string;
     readonly labels: Labels;
   },

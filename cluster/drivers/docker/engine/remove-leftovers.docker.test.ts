@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import t from "tap";
-import { askUntilAnswer, bootEcho } from "../testing/boot-echo.ts";
+import { bootEcho, requestUntilResponse } from "../testing/boot-echo.ts";
 import { findLabelled } from "../testing/find-labelled.ts";
 import { requireDocker } from "../testing/require-docker.ts";
 
@@ -39,8 +39,8 @@ t.test(
 
     t.same(await findLabelled(name("dead")), [], "the dead run's are gone");
     t.same(await findLabelled(name("living")), ofLiving, "the living run's are untouched");
-    await askUntilAnswer(living, "n1");
-    await askUntilAnswer(third, "n1");
+    await requestUntilResponse(living, "n1");
+    await requestUntilResponse(third, "n1");
 
     await Promise.all([living.down(), third.down()]);
     for (const run of ["living", "dead", "third"]) t.same(await findLabelled(name(run)), [], run);

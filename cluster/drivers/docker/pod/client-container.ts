@@ -8,7 +8,7 @@ import { bundleModule } from "../../bundle-program.ts";
 import type { ProxyProcess, StartProxy } from "../../proxy/proxy-process.ts";
 import type { ClientContainer } from "../../real-cluster.ts";
 import { memberOf } from "../../real-control.ts";
-import { askOverStream } from "../agent/agent-client.ts";
+import { rpcOverStream } from "../agent/agent-client.ts";
 import type { Engine } from "../engine/engine.ts";
 import { accepting, engineError, statusOf } from "../engine/engine-error.ts";
 import { runScript } from "../engine/run-script.ts";
@@ -138,7 +138,7 @@ function proxyInContainer(engine: Engine, plan: PodPlan, clientsId: string): Sta
         },
       });
       const stream = await container.attach(allStreams);
-      const proxy = askOverStream<Command>(
+      const proxy = rpcOverStream<Command>(
         engine,
         stream,
         (what) => new ClusterError("E_PROXY", `the proxy container ${what}`),

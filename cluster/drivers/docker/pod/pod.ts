@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type Docker from "dockerode";
 import { type Pack, pack } from "tar-stream";
-import type { Surroundings } from "../../../interfaces/container.ts";
+import type { ComposeTopology } from "../../../interfaces/container.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
 import { type Agent, openAgent } from "../agent/agent-client.ts";
 import { agentPort, clockCapabilities } from "../agent/agent-protocol.ts";
@@ -44,7 +44,7 @@ export type PodPlan = {
   readonly wantsClock: boolean;
   /** Whether the agent skews clocks by patching process memory, for nodes that bring their own software. */
   readonly turnsClocks: boolean;
-  readonly surroundings: Surroundings;
+  readonly topology: ComposeTopology;
   /** Reports something that the system's files ask for and this run goes without. */
   readonly onLeftOut: (message: string) => void;
 };
@@ -155,7 +155,7 @@ function createHolder(engine: Engine, plan: PodPlan, node: string) {
     plan.publishOn === null
       ? []
       : [plan.port, plan.readyPort ?? plan.port, agentPort].map((port) => `${port}/tcp`);
-  const { [node]: place } = plan.surroundings.places;
+  const { [node]: place } = plan.topology.places;
   const endpoint = {
     Aliases: [node, ...(place?.aliases ?? [])],
     ...(place?.ip == null ? {} : { IPAMConfig: { IPv4Address: place.ip } }),

@@ -13,17 +13,17 @@ import type { PodSoftware } from "./pod-software.ts";
 import { runSetup } from "./run-setup.ts";
 
 /** Unmodified third-party nodes, with their own image, user and file system, which survive kills. */
-export function shippedSoftware(
+export function thirdPartySoftware(
   engine: Engine,
   { nodes, containers }: BootOptions & { readonly containers: ContainerPlan },
   images: SystemImages,
 ): PodSoftware {
-  const { port, version, surroundings } = containers;
+  const { port, version, topology } = containers;
   const imageOf = (node: string) => images.get(node) ?? memberOf(images, theNodes);
   const told = nodes.map(imageOf).map(({ name, id }) => `${name} ${id}`);
   const digests = [...images].map(([user, { digest }]) => [imageFact(user), digest]);
   // The user knows the nodes by their service names, not as n1, n2, ...
-  const names = nodes.map((node) => `${node} is ${surroundings?.places[node]?.aliases[0] ?? node}`);
+  const names = nodes.map((node) => `${node} is ${topology?.places[node]?.aliases[0] ?? node}`);
   const placeOf = ({ node, address: ip }: Holder) => ({ node, nodes, ip });
   return {
     port,
@@ -32,7 +32,7 @@ export function shippedSoftware(
     provenance: {
       system: [...new Set(told)].join(", "),
       ...Object.fromEntries(digests),
-      ...(surroundings === undefined ? {} : { nodes: names.join(", ") }),
+      ...(topology === undefined ? {} : { nodes: names.join(", ") }),
     },
     create: (plan, { holder }) =>
       createDescribed(engine, plan, {

@@ -1,5 +1,5 @@
 import type { NodeName } from "../../../interfaces/node-env.ts";
-import type { Beside, Creation } from "../../real-cluster.ts";
+import type { Creation, Sidecar } from "../../real-cluster.ts";
 import { memberOf } from "../../real-control.ts";
 import { readLastLines } from "../engine/container-log.ts";
 import type { Engine } from "../engine/engine.ts";
@@ -31,8 +31,8 @@ export async function startContainers(
     readonly limits: StartLimits;
     readonly creation: Creation;
   },
-): Promise<ReadonlyMap<string, Beside>> {
-  const others = await createBeside(engine, plan, images, creation);
+): Promise<ReadonlyMap<string, Sidecar>> {
+  const others = await createSidecars(engine, plan, images, creation);
   const own = pods.map(({ node, container }) => {
     return [node, { container, isRestarted, start: async () => nodes.get(node)?.start() }] as const;
   });
@@ -43,7 +43,7 @@ export async function startContainers(
     return [name, { read, findFailure: () => findFailure(container) }] as const;
   });
   for (const [name, source] of [...nodes, ...beside]) creation.sources.set(name, source);
-  await startInOrder(all, plan.surroundings.startsAfter, { ...limits, onLeftOut: plan.onLeftOut });
+  await startInOrder(all, plan.topology.startsAfter, { ...limits, onLeftOut: plan.onLeftOut });
   return new Map(beside);
 }
 
@@ -63,13 +63,13 @@ async function findFailure(container: Startable["container"]): Promise<string | 
  * Creates the side containers in the nodes' network, by name, without starting them. No fault targets them, so the engine
  * itself restarts them: a step that forms the cluster fails until the nodes respond.
  */
-async function createBeside(
+async function createSidecars(
   engine: Engine,
   plan: PodPlan,
   images: SystemImages,
   { watchOutput, detachers }: Creation,
 ): Promise<ReadonlyMap<string, Startable>> {
-  const { beside, places } = plan.surroundings;
+  const { beside, places } = plan.topology;
   const created = beside.map(async ({ name, container: described, restarts }) => {
     const { hostname = name, aliases = [name], ip = null, searchDomains = [] } = places[name] ?? {};
     const address = ip === null ? {} : { IPAMConfig: { IPv4Address: ip } };

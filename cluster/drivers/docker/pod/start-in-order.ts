@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { StartsAfter, Surroundings } from "../../../interfaces/container.ts";
+import type { ComposeTopology, StartsAfter } from "../../../interfaces/container.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
 import { durationText, raiseTimeout } from "../../../interfaces/timeouts.ts";
 import { readLastLines } from "../engine/container-log.ts";
@@ -22,12 +22,12 @@ export type StartLimits = {
 };
 
 const pauseMs = 250;
-const linesTold = 5;
+const linesShown = 5;
 
 /** Starts each container as soon as its dependencies are met. Throws E_NODE_UNHEALTHY if a dependency is never met. */
 export async function startInOrder(
   containers: ReadonlyMap<string, Startable>,
-  startsAfter: Surroundings["startsAfter"],
+  startsAfter: ComposeTopology["startsAfter"],
   limits: StartLimits,
 ): Promise<void> {
   const starts = new Map<string, Promise<unknown>>();
@@ -83,7 +83,7 @@ async function untilReached(
       return;
     }
     if (hasEnded || isLate) {
-      const log = await readLastLines(container, linesTold);
+      const log = await readLastLines(container, linesShown);
       const aim = until === "ended" ? "did not exit with code 0" : "did not become healthy";
       const how = hasEnded
         ? `exited with code ${state.ExitCode}`

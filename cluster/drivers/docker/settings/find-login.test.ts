@@ -41,11 +41,11 @@ esac
   await chmod(join(folder, "docker-credential-vault"), 0o755);
   setEnvironment(t, { DOCKER_CONFIG: folder, PATH: `${folder}:${process.env["PATH"]}` });
   const told: string[] = [];
-  const tell = (line: string): void => void told.push(line);
+  const onProblem = (line: string): void => void told.push(line);
 
-  t.match(await findLogin("known.example/a", tell), { username: "me", password: "word" });
-  t.equal(await findLogin("other.example/a", tell), null);
+  t.match(await findLogin("known.example/a", onProblem), { username: "me", password: "word" });
+  t.equal(await findLogin("other.example/a", onProblem), null);
   t.same(told, [], "no log-in is no failure");
-  t.equal(await findLogin("odd.example/a", tell), null);
+  t.equal(await findLogin("odd.example/a", onProblem), null);
   t.match(told, [/odd\.example.*docker-credential-missing/]);
 });

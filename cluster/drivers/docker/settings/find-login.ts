@@ -8,28 +8,34 @@ const notFound = /credentials not found/;
 const helperWithinMs = 10_000;
 
 /**
- * The user's `docker login` credentials for an image's registry, or null. A failure to get them only goes to `tell`, because
+ * The user's `docker login` credentials for an image's registry, or null. A failure to get them only goes to `onProblem`, because
  * the image may be public.
  */
-export function findLogin(image: string, tell: (line: string) => void): Promise<AuthConfig | null> {
-  return loginTo(registryOf(image), tell);
+export function findLogin(
+  image: string,
+  onProblem: (line: string) => void,
+): Promise<AuthConfig | null> {
+  return loginTo(registryOf(image), onProblem);
 }
 
 /** All of the user's credentials, by registry. A build needs them because its `FROM` lines may name any registry. */
-export async function findLogins(tell: (line: string) => void): Promise<RegistryConfig> {
+export async function findLogins(onProblem: (line: string) => void): Promise<RegistryConfig> {
   // `docker login` lists a registry under `auths` even when a helper stores the password.
   const { auths = {}, credHelpers = {} } = readDockerConfig();
   const logins = Object.keys({ ...auths, ...credHelpers }).map(async (registry) => {
-    const login = await loginTo(registry, tell);
+    const login = await loginTo(registry, onProblem);
     return login === null ? [] : [[registry, login]];
   });
   return Object.fromEntries((await Promise.all(logins)).flat());
 }
 
-async function loginTo(registry: string, tell: (line: string) => void): Promise<AuthConfig | null> {
+async function loginTo(
+  registry: string,
+  onProblem: (line: string) => void,
+): Promise<AuthConfig | null> {
   const { auths = {}, credsStore, credHelpers = {} } = readDockerConfig();
   const helper = credHelpers[registry] ?? credsStore;
-  if (helper) return askHelper(`docker-credential-${helper}`, registry, tell);
+  if (helper) return queryHelper(`docker-credential-${helper}`, registry, onProblem);
   const stored = Object.entries(auths).find(([name]) => hostOf(name) === hostOf(registry))?.[1];
   if (stored?.identitytoken) return withToken(registry, stored.identitytoken);
   if (!stored?.auth) return null;
@@ -49,10 +55,10 @@ function hostOf(registry: string): string {
   return registry.replace(/^https?:\/\//, "").replace(/\/.*$/, "");
 }
 
-async function askHelper(
+async function queryHelper(
   program: string,
   registry: string,
-  tell: (line: string) => void,
+  onProblem: (line: string) => void,
 ): Promise<AuthConfig | null> {
   try {
     const { execa } = await import("execa");
@@ -64,7 +70,7 @@ async function askHelper(
     const { stdout = "", message } = error as Error & { readonly stdout?: string };
     // Never include the helper's output, which may contain a password.
     const [reason] = message.split("\n");
-    if (!notFound.test(stdout)) tell(`cannot get the credentials for ${registry}: ${reason}`);
+    if (!notFound.test(stdout)) onProblem(`cannot get the credentials for ${registry}: ${reason}`);
     return null;
   }
 }

@@ -29,7 +29,7 @@ export function settled(call: (done: Done) => void): Promise<void> {
 }
 
 /** Sends one request to one node, once. */
-export function askOnce(
+export function requestOnce(
   cluster: Cluster,
   node: NodeName,
   path: `/${string}` = "/clock",
@@ -40,12 +40,12 @@ export function askOnce(
 }
 
 /** Retries until the node responds, because a node that is starting may miss a request. */
-export async function askUntilAnswer(
+export async function requestUntilResponse(
   cluster: Cluster,
   node: NodeName,
 ): Promise<{ readonly wallMs: number }> {
   for (let attempts = 0; attempts < 200; attempts++) {
-    const outcome = await askOnce(cluster, node);
+    const outcome = await requestOnce(cluster, node);
     if (outcome.kind === "response") return outcome.body as { readonly wallMs: number };
     await new Promise((resolve) => setTimeout(resolve, 50));
   }

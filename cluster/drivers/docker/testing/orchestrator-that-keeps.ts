@@ -1,7 +1,7 @@
-import { askUntilAnswer, bootEcho } from "./boot-echo.ts";
+import { bootEcho, requestUntilResponse } from "./boot-echo.ts";
 
 // An orchestrator that leaves its node running, prints how to reach it, and exits.
 
 const cluster = await bootEcho({ run: process.argv[2] ?? "orchestrator" });
-await askUntilAnswer(cluster, "n1");
+await requestUntilResponse(cluster, "n1");
 process.stdout.write(JSON.stringify(await cluster.keep()));

@@ -1,8 +1,8 @@
-import { askUntilAnswer, bootEcho } from "./boot-echo.ts";
+import { bootEcho, requestUntilResponse } from "./boot-echo.ts";
 
 // An orchestrator for tests to kill. It boots one node, prints a line, and waits.
 
 const cluster = await bootEcho({ run: process.argv[2] ?? "orchestrator" });
-await askUntilAnswer(cluster, "n1");
+await requestUntilResponse(cluster, "n1");
 process.stdout.write("booted\n");
 setInterval(() => {}, 1_000);

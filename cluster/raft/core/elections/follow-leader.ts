@@ -41,7 +41,7 @@ export function becomeFollower(raft: Raft): void {
 }
 
 /** Follows the leader of the current term. `round` is the leader's latest heartbeat round. */
-export function hearLeader(raft: Raft, leader: NodeName, round: number): void {
+export function onLeaderContact(raft: Raft, leader: NodeName, round: number): void {
   if (raft.role !== "follower") becomeFollower(raft);
   raft.leader = leader;
   raft.votedFor = raft.rules.voteUnder(raft, leader);

@@ -1,5 +1,5 @@
 import type { NodeName } from "../../../interfaces/node-env.ts";
-import { hearLeader } from "../elections/follow-leader.ts";
+import { onLeaderContact } from "../elections/follow-leader.ts";
 import type { RaftLog } from "../log.ts";
 import { onAppended, onTruncated } from "../membership/configuration.ts";
 import type { AppendEntries, AppendEntriesReply } from "../messages.ts";
@@ -13,7 +13,7 @@ export function onAppendEntries(raft: Raft, from: NodeName, whole: AppendEntries
     reply(raft, from, request, result);
     return;
   }
-  hearLeader(raft, from, request.round);
+  onLeaderContact(raft, from, request.round);
   if (!raft.rules.matchesLog(raft.log, request)) {
     reply(raft, from, request, conflictAt(raft, request.prevLogIndex));
     return;

@@ -88,7 +88,7 @@ export function broadcastHeartbeat(raft: Raft): void {
 }
 
 export function onAppendEntriesReply(raft: Raft, from: NodeName, reply: AppendEntriesReply): void {
-  const progress = hearFollower(raft, from, reply);
+  const progress = onFollowerContact(raft, from, reply);
   if (progress === null) return;
   if (reply.result.success) {
     onAgreement(raft, progress, reply.result);
@@ -103,7 +103,7 @@ export function onInstallSnapshotReply(
   from: NodeName,
   reply: InstallSnapshotReply,
 ): void {
-  const progress = hearFollower(raft, from, reply);
+  const progress = onFollowerContact(raft, from, reply);
   if (progress === null) return;
   if (reply.isHeld) {
     progress.sending = null;
@@ -122,7 +122,7 @@ function followerNamed({ followers }: Raft, peer: NodeName): Progress | null {
 }
 
 /** Records that a follower still accepted this leader after the reply's round started. Null for an outdated reply. */
-function hearFollower(
+function onFollowerContact(
   raft: Raft,
   from: NodeName,
   reply: AppendEntriesReply | InstallSnapshotReply,

@@ -6,7 +6,7 @@
  * chunks may be lost, duplicated or reordered. A new leader or a restarted follower starts over.
  */
 import type { NodeName } from "../../../interfaces/node-env.ts";
-import { hearLeader } from "../elections/follow-leader.ts";
+import { onLeaderContact } from "../elections/follow-leader.ts";
 import { restartConfigurations } from "../membership/configuration.ts";
 import type { InstallSnapshot } from "../messages.ts";
 import type { Snapshot } from "../persistent-state.ts";
@@ -17,7 +17,7 @@ export function onInstallSnapshot(raft: Raft, from: NodeName, request: InstallSn
     answerPart(raft, from, request, { offset: 0, isHeld: false });
     return;
   }
-  hearLeader(raft, from, request.round);
+  onLeaderContact(raft, from, request.round);
   receivePart(raft, from, request);
 }
 

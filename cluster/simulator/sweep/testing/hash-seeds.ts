@@ -4,11 +4,11 @@ import { formatOp } from "porcupine-ts";
 import { projectRoot } from "../../../interfaces/project.ts";
 import { createPlan, drawSimulation } from "../../sim-plan.ts";
 import { simulate } from "../../simulate.ts";
-import { loadShipped, registries } from "../../testing/shipped-workload.ts";
+import { loadBuiltIn, registries } from "../../testing/shipped-workload.ts";
 
 /** Returns a hash of the history and all traces for each of the seeds `1..count`. */
 export function hashSeeds(count: number): string[] {
-  const workload = loadShipped("sim-default", { overrides: { duration: "5s" } });
+  const workload = loadBuiltIn("sim-default", { overrides: { duration: "5s" } });
   const plan = createPlan({ workload, bug: null }, registries);
   return Array.from({ length: count }, (_, at) => {
     const hash = createHash("sha256");

@@ -2,7 +2,7 @@ import type { Op } from "porcupine-ts";
 import { judgeSimulated } from "../../check-simulated.ts";
 import { createPlan, drawSimulation } from "../../sim-plan.ts";
 import { type Simulated, simulate } from "../../simulate.ts";
-import { loadShipped, registries } from "../../testing/shipped-workload.ts";
+import { loadBuiltIn, registries } from "../../testing/shipped-workload.ts";
 
 /** The shape of the default schedule of a system file. */
 const sequential = `sequential: true
@@ -47,7 +47,7 @@ export function run({
     registries: { ...registries, schedules: given },
     overrides: { duration, nemesis: schedule === undefined ? undefined : "given" },
   };
-  const workload = loadShipped(name, options, (text) => text.replace(/^duration: .*$/m, ""));
+  const workload = loadBuiltIn(name, options, (text) => text.replace(/^duration: .*$/m, ""));
   const plan = createPlan(
     { workload: { ...workload, ...(rate && { ratePerSecond: rate }) }, bug: null },
     registries,

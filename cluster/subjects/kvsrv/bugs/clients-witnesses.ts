@@ -1,13 +1,13 @@
-import type { Witness } from "../../../interfaces/witness.ts";
+import type { BugRepro } from "../../../interfaces/witness.ts";
 import { losing, overtakePut, twoClients } from "../../witness-scripts.ts";
 
 /** The response to a put is lost, and another client writes before the retry. */
-export const K4: Witness = twoClients({ nodes: 1, model: "versioned-kv" }, (stage, a, b) => {
+export const K4: BugRepro = twoClients({ nodes: 1, model: "versioned-kv" }, (stage, a, b) => {
   overtakePut(stage, a, b);
   stage.settle(b.begin("get"));
 });
 
 /** A put request is lost, and its retry is acknowledged. */
-export const S1: Witness = twoClients({ nodes: 1, model: "versioned-kv" }, (stage, a) => {
+export const S1: BugRepro = twoClients({ nodes: 1, model: "versioned-kv" }, (stage, a) => {
   stage.settle(losing(stage, "requests", () => a.begin("put", { value: "a", version: 0 })));
 });

@@ -1,24 +1,24 @@
-import type { Stage, Witness } from "../../../interfaces/witness.ts";
+import type { BugRepro, ReproHarness } from "../../../interfaces/witness.ts";
 import { get, put, withBackup } from "./witness-scripts.ts";
 
 /** n2 and n3 cannot reach each other, but both reach the arbiter. */
-function writeToBoth(stage: Stage): void {
+function writeToBoth(stage: ReproHarness): void {
   stage.cut(["n2"], ["n3"]);
   stage.cut(["n3"], ["n2"]);
   stage.run(1000);
   stage.settle(put(stage, "n2", "of n2", 1, 300), put(stage, "n3", "of n3", 1, 300));
 }
 
-export const P6: Witness = withBackup(writeToBoth);
+export const P6: BugRepro = withBackup(writeToBoth);
 
 /** The proposal of n2 reaches the arbiter after the proposal of n3. */
-export const P7: Witness = withBackup((stage) => {
+export const P7: BugRepro = withBackup((stage) => {
   stage.shape(["n2"], ["n1"], { delayMaxMs: 250 });
   writeToBoth(stage);
 });
 
 /** n2 is killed while its state is in transit to n3. */
-export const P8: Witness = withBackup((stage) => {
+export const P8: BugRepro = withBackup((stage) => {
   stage.kill("n3");
   stage.run(1000);
   stage.ok(put(stage, "n2", "second", 1));

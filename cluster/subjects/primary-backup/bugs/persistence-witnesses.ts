@@ -1,8 +1,8 @@
-import type { Witness } from "../../../interfaces/witness.ts";
+import type { BugRepro } from "../../../interfaces/witness.ts";
 import { get, put, readWithoutN2, withBackup } from "./witness-scripts.ts";
 
 /** n3 takes over and writes. Then the arbiter and n2 restart. */
-export const P9: Witness = withBackup((stage) => {
+export const P9: BugRepro = withBackup((stage) => {
   stage.kill("n2");
   stage.leads("n3");
   stage.ok(put(stage, "n3", "second", 1));
@@ -15,7 +15,7 @@ export const P9: Witness = withBackup((stage) => {
 });
 
 /** n3 loses power before a put is on its disk. Then n2 loses power. */
-export const P10: Witness = withBackup((stage) => {
+export const P10: BugRepro = withBackup((stage) => {
   stage.disk("n3", { slowMs: 300 });
   stage.settle(put(stage, "n2", "second", 1, 200));
   stage.losePower("none", "n3");
@@ -25,7 +25,7 @@ export const P10: Witness = withBackup((stage) => {
 });
 
 /** n2 loses power before a put is on its disk, although n3 has the put. After a restart, n2 accepts another put. */
-export const P11: Witness = withBackup((stage) => {
+export const P11: BugRepro = withBackup((stage) => {
   stage.disk("n2", { slowMs: 300 });
   stage.settle(put(stage, "n2", "lost", 1, 100));
   stage.losePower("none", "n2");
@@ -38,7 +38,7 @@ export const P11: Witness = withBackup((stage) => {
 });
 
 /** n3 takes over and writes. After a restart, n3 reaches only n2, which missed the failover. */
-export const P14: Witness = withBackup((stage) => {
+export const P14: BugRepro = withBackup((stage) => {
   const release = stage.hold(({ from, to }) => from === "n2" || to === "n2");
   stage.run(1000);
   stage.ok(put(stage, "n3", "second", 1));

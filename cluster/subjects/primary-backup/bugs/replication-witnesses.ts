@@ -1,17 +1,17 @@
-import type { StageClient, Witness } from "../../../interfaces/witness.ts";
+import type { BugRepro, HarnessClient } from "../../../interfaces/witness.ts";
 import { get, put, readWithoutN2, withBackup } from "./witness-scripts.ts";
 
 /** n2 accepts a put while it is isolated. */
-export const P1: Witness = withBackup((stage) => {
+export const P1: BugRepro = withBackup((stage) => {
   stage.split(["n1", "n3"], ["n2"]);
   stage.settle(put(stage, "n2", "second", 1, 300));
   readWithoutN2(stage);
 });
 
 /** Many clients write concurrently, and half of the messages from n2 to n3 are lost. */
-export const P2: Witness = withBackup((stage) => {
+export const P2: BugRepro = withBackup((stage) => {
   const keys = ["a", "b", "c", "d", "e", "f"];
-  const client = (node: string): StageClient => stage.client([node]);
+  const client = (node: string): HarnessClient => stage.client([node]);
   stage.shape(["n2"], ["n3"], { lossPermille: 500 });
   stage.settle(...keys.map((key) => client("n2").begin("put", { value: key, version: 0 }, key)));
   readWithoutN2(stage);
@@ -19,7 +19,7 @@ export const P2: Witness = withBackup((stage) => {
 });
 
 /** Shortly after n2 accepts a put, it learns that it was deposed. */
-export const P3: Witness = withBackup((stage) => {
+export const P3: BugRepro = withBackup((stage) => {
   stage.split(["n1", "n3"], ["n2"]);
   stage.run(450);
   const call = put(stage, "n2", "second", 1, 3000);
@@ -30,7 +30,7 @@ export const P3: Witness = withBackup((stage) => {
 });
 
 /** The response to an append is lost. Then n3 joins, n2 is killed, and the client retries the append. */
-export const P4: Witness = {
+export const P4: BugRepro = {
   shows: "anomaly",
   nodes: 3,
   play(stage) {
@@ -54,7 +54,7 @@ export const P4: Witness = {
 };
 
 /** n3 rejoins, and a put completes while the state is in transit. */
-export const P12: Witness = withBackup((stage) => {
+export const P12: BugRepro = withBackup((stage) => {
   stage.kill("n3");
   stage.run(1000);
   const release = stage.hold(({ type }) => type === "state");
@@ -67,7 +67,7 @@ export const P12: Witness = withBackup((stage) => {
 });
 
 /** A key is read before and after a failover. */
-export const P13: Witness = {
+export const P13: BugRepro = {
   ...withBackup((stage) => {
     const before = JSON.stringify(stage.look("n2", "/kv/k"));
     readWithoutN2(stage);

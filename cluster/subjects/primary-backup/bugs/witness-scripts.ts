@@ -1,7 +1,7 @@
-import type { Call, Stage, Witness } from "../../../interfaces/witness.ts";
+import type { BugRepro, Call, ReproHarness } from "../../../interfaces/witness.ts";
 
 /** Builds a witness with conditional puts. It starts when n2 is primary, n3 is its backup, and one put has completed. */
-export function withBackup(play: (stage: Stage) => void): Witness {
+export function withBackup(play: (stage: ReproHarness) => void): BugRepro {
   return {
     shows: "anomaly",
     nodes: 3,
@@ -17,7 +17,7 @@ export function withBackup(play: (stage: Stage) => void): Witness {
 }
 
 export function put(
-  stage: Stage,
+  stage: ReproHarness,
   node: string,
   value: string,
   version: number,
@@ -26,12 +26,12 @@ export function put(
   return stage.client([node], timeoutMs).begin("put", { value, version });
 }
 
-export function get(stage: Stage, node: string): Call {
+export function get(stage: ReproHarness, node: string): Call {
   return stage.client([node]).begin("get");
 }
 
 /** Reads from n3 once n2 is gone. */
-export function readWithoutN2(stage: Stage): void {
+export function readWithoutN2(stage: ReproHarness): void {
   stage.kill("n2");
   stage.join();
   stage.leads("n3");
@@ -39,7 +39,7 @@ export function readWithoutN2(stage: Stage): void {
 }
 
 /** Isolates n2, so that n3 takes over. */
-export function takeOver(stage: Stage): void {
+export function takeOver(stage: ReproHarness): void {
   stage.split(["n1", "n3"], ["n2"]);
   stage.leads("n3");
 }

@@ -1,9 +1,9 @@
 import type { NodeName } from "../../../interfaces/node-env.ts";
-import type { Stage, Witness } from "../../../interfaces/witness.ts";
+import type { BugRepro, ReproHarness } from "../../../interfaces/witness.ts";
 import { goOnWithout, ledByN1 } from "./witness-scripts.ts";
 
 /** n1 and n2 campaign in the same term and cannot reach each other. The request of n2 is late, so n3 votes for n1. */
-function runTogether(stage: Stage): void {
+function runTogether(stage: ReproHarness): void {
   stage.favour("n1", "n2");
   stage.cut(["n1"], ["n2"]);
   stage.cut(["n2"], ["n1"]);
@@ -18,7 +18,7 @@ function runTogether(stage: Stage): void {
  * n1 and n2 campaign in the same term and cannot reach each other. n3 votes for n1 and is killed. After its restart, n2
  * requests its vote.
  */
-export const M1: Witness = {
+export const M1: BugRepro = {
   shows: "invariant",
   nodes: 3,
   play(stage) {
@@ -32,7 +32,7 @@ export const M1: Witness = {
 };
 
 /** After several elections, the leader is cut off. The other nodes restart and elect a leader in an old term. */
-export const M2: Witness = {
+export const M2: BugRepro = {
   shows: "anomaly",
   nodes: 3,
   play(stage) {
@@ -57,12 +57,12 @@ export const M2: Witness = {
 };
 
 /** n1 is the leader, and its vote is missing from its disk. */
-export const M3: Witness = ledByN1({ shows: "invariant" }, (stage) => {
+export const M3: BugRepro = ledByN1({ shows: "invariant" }, (stage) => {
   stage.ok(stage.append("n1"));
 });
 
 /** n3 misses a write, and starts an election when n1 is gone. */
-export const M5: Witness = ledByN1({}, (stage) => {
+export const M5: BugRepro = ledByN1({}, (stage) => {
   stage.split(["n1", "n2"]);
   stage.ok(stage.append("n1"));
   stage.favour("n3");
@@ -71,7 +71,7 @@ export const M5: Witness = ledByN1({}, (stage) => {
 });
 
 /** Messages that n1 sent as leader arrive after n2 has become leader and acknowledged a write. */
-export const M11: Witness = ledByN1({}, (stage) => {
+export const M11: BugRepro = ledByN1({}, (stage) => {
   stage.ok(stage.append("n1"));
   stage.favour("n2");
   stage.run(200);
@@ -85,7 +85,7 @@ export const M11: Witness = ledByN1({}, (stage) => {
 });
 
 /** n5 receives no messages, but its own messages reach every node. */
-export const M48: Witness = ledByN1({ shows: "liveness", nodes: 5 }, (stage) => {
+export const M48: BugRepro = ledByN1({ shows: "liveness", nodes: 5 }, (stage) => {
   stage.favour();
   stage.run(200);
   const term = stage.term("n1");
@@ -95,7 +95,7 @@ export const M48: Witness = ledByN1({ shows: "liveness", nodes: 5 }, (stage) => 
 });
 
 /** One node of five is down, and stays down. */
-export const M50: Witness = {
+export const M50: BugRepro = {
   shows: "liveness",
   nodes: 5,
   play(stage) {
@@ -109,21 +109,24 @@ export const M50: Witness = {
  * n1 transfers leadership to n2, which gets the message only after n1 has aborted the transfer. After n2 has written, n1
  * serves a read under its lease.
  */
-export const M51: Witness = ledByN1({ options: { leaseReads: true, heartbeatMs: 50 } }, (stage) => {
-  stage.ok(stage.append("n1"));
-  stage.run(200);
-  stage.clog(["n1"], ["n2"]);
-  stage.order("n1", "/transfer", { to: "n2" });
-  stage.run(650);
-  stage.cut(["n2", "n3"], ["n1"]);
-  stage.unclog(["n1"], ["n2"]);
-  stage.until(() => stage.role("n2") === "leader", 100);
-  stage.settle(stage.append("n2", 100));
-  stage.settle(stage.read("n1", 100));
-});
+export const M51: BugRepro = ledByN1(
+  { options: { leaseReads: true, heartbeatMs: 50 } },
+  (stage) => {
+    stage.ok(stage.append("n1"));
+    stage.run(200);
+    stage.clog(["n1"], ["n2"]);
+    stage.order("n1", "/transfer", { to: "n2" });
+    stage.run(650);
+    stage.cut(["n2", "n3"], ["n1"]);
+    stage.unclog(["n1"], ["n2"]);
+    stage.until(() => stage.role("n2") === "leader", 100);
+    stage.settle(stage.append("n2", 100));
+    stage.settle(stage.read("n1", 100));
+  },
+);
 
 /** n1 and n2 campaign in the same term. n2 loses, and receives a message from n1 before its next timeout. */
-export const S4: Witness = {
+export const S4: BugRepro = {
   shows: "invariant",
   nodes: 3,
   play(stage) {

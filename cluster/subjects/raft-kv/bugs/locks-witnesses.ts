@@ -1,8 +1,8 @@
-import type { Call, Witness } from "../../../interfaces/witness.ts";
+import type { BugRepro, Call } from "../../../interfaces/witness.ts";
 import { ledByN1 } from "./witness-scripts.ts";
 
 /** A slow holder writes after its lease has expired and its successor has written. */
-export const M37: Witness = ledByN1({ model: "fenced-lock" }, (stage) => {
+export const M37: BugRepro = ledByN1({ model: "fenced-lock" }, (stage) => {
   const [a, b] = [stage.client(["n1"], 2000), stage.client(["n1"], 2000)];
   const first = a.begin("acquire");
   stage.ok(first);

@@ -1,9 +1,9 @@
 import type { Json } from "../../../interfaces/node-env.ts";
-import type { Stage, Witness } from "../../../interfaces/witness.ts";
+import type { BugRepro, ReproHarness } from "../../../interfaces/witness.ts";
 import { ledByN1 } from "./witness-scripts.ts";
 
 /** Waits until the leader has changed the membership. */
-function changeMembers(stage: Stage, leader: string, change: Json): void {
+function changeMembers(stage: ReproHarness, leader: string, change: Json): void {
   const order = stage.order(leader, "/members", change);
   stage.must(() => order.status === 200, `${leader} accepts ${JSON.stringify(change)}`);
 }
@@ -12,7 +12,7 @@ function changeMembers(stage: Stage, leader: string, change: Json): void {
  * n1 starts making n5 a voter, and only n5 receives the change. The next leader, n2, removes n1 before it has committed
  * anything. Now n2 and n3 see themselves as a majority of three, while n1, n4 and n5 are a majority of five.
  */
-export const M44: Witness = ledByN1(
+export const M44: BugRepro = ledByN1(
   { shows: "invariant", nodes: 5, options: { initialVoters: 4 } },
   (stage) => {
     stage.ok(stage.append("n1"));
@@ -42,7 +42,7 @@ export const M44: Witness = ledByN1(
  * n3 is cut off while n1 and n2 remove n5 and n4, which restart and forget everything. n3 knows of neither removal, so it
  * forms a majority of five with them. None of the three has the last write.
  */
-export const M46: Witness = ledByN1({ nodes: 5 }, (stage) => {
+export const M46: BugRepro = ledByN1({ nodes: 5 }, (stage) => {
   stage.ok(stage.append("n1"));
   stage.run(300);
   stage.split(["n1", "n2", "n4", "n5"], ["n3"]);
@@ -64,7 +64,7 @@ export const M46: Witness = ledByN1({ nodes: 5 }, (stage) => {
 });
 
 /** The leader n1 and two learners are cut off from the two other voters, and a write is acknowledged. */
-export const M47: Witness = ledByN1(
+export const M47: BugRepro = ledByN1(
   { shows: "invariant", nodes: 5, options: { initialVoters: 3 } },
   (stage) => {
     stage.ok(stage.append("n1"));

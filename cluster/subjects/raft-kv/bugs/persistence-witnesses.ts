@@ -1,8 +1,8 @@
-import type { Witness } from "../../../interfaces/witness.ts";
+import type { BugRepro } from "../../../interfaces/witness.ts";
 import { goOnWithout, growTail, killAmidSnapshots, ledByN1 } from "./witness-scripts.ts";
 
 /** A write is acknowledged, and all nodes lose power before it reaches their disks. */
-export const M21: Witness = ledByN1({}, (stage) => {
+export const M21: BugRepro = ledByN1({}, (stage) => {
   stage.ok(stage.append("n1"));
   for (const node of stage.nodes) stage.disk(node, { slowMs: 50 });
   const call = stage.append("n1");
@@ -13,7 +13,7 @@ export const M21: Witness = ledByN1({}, (stage) => {
 });
 
 /** n2 cannot write to its disk, but responds as if it had. Then n2 restarts, and n1 is gone. */
-export const M22: Witness = ledByN1({}, (stage) => {
+export const M22: BugRepro = ledByN1({}, (stage) => {
   stage.ok(stage.append("n1"));
   stage.cut(["n1"], ["n3"]);
   stage.disk("n2", { isFull: true });
@@ -25,7 +25,7 @@ export const M22: Witness = ledByN1({}, (stage) => {
 });
 
 /** n2 loses power in the middle of a write. Then n2 restarts, and n1 is gone. */
-export const M23: Witness = ledByN1({}, (stage) => {
+export const M23: BugRepro = ledByN1({}, (stage) => {
   stage.split(["n1", "n2"]);
   for (let count = 0; count < 3; count++) stage.ok(stage.append("n1"));
   stage.disk("n2", { slowMs: 100 });
@@ -38,7 +38,7 @@ export const M23: Witness = ledByN1({}, (stage) => {
 });
 
 /** n2, whose disk is slow, is killed while it takes a snapshot. It becomes leader when n1 is gone. */
-export const M24: Witness = ledByN1({ options: { snapshotEntriesMax: 5 } }, (stage) => {
+export const M24: BugRepro = ledByN1({ options: { snapshotEntriesMax: 5 } }, (stage) => {
   killAmidSnapshots(stage);
   stage.disk("n2", null);
   stage.favour("n2");
@@ -47,7 +47,7 @@ export const M24: Witness = ledByN1({ options: { snapshotEntriesMax: 5 } }, (sta
 });
 
 /** n1 and n2 have a write. Then the log of n2 is corrupted, n2 restarts, and n1 is gone. */
-export const M25: Witness = ledByN1({ options: { inflightMax: 20 } }, (stage) => {
+export const M25: BugRepro = ledByN1({ options: { inflightMax: 20 } }, (stage) => {
   stage.split(["n1", "n2"]);
   for (let count = 0; count < 3; count++) stage.ok(stage.append("n1"));
   // More entries keep the corruption away from the end of the log, where it would look like a torn write.
@@ -69,7 +69,7 @@ export const M25: Witness = ledByN1({ options: { inflightMax: 20 } }, (stage) =>
 });
 
 /** n1 is cut off with a write that no other node has, and restarts. */
-export const M26: Witness = ledByN1({}, (stage) => {
+export const M26: BugRepro = ledByN1({}, (stage) => {
   growTail(stage, { uncommitted: 1, committed: 1 });
   stage.kill("n1");
   stage.start("n1");

@@ -1,11 +1,11 @@
-import type { Witness } from "../../../interfaces/witness.ts";
+import type { BugRepro } from "../../../interfaces/witness.ts";
 import { goOnWithout, growTail, ledByN1 } from "./witness-scripts.ts";
 
 /**
  * Figure 8: leader n1 has an entry on n1 and n2. n5 becomes leader and appends its own entry. n1 becomes leader again and
  * replicates its old entry to n3. n5 becomes leader again and overwrites that entry.
  */
-export const M6: Witness = ledByN1(
+export const M6: BugRepro = ledByN1(
   { shows: "invariant", nodes: 5, options: { batchEntriesMax: 1 } },
   (stage) => {
     stage.ok(stage.append("n1"));
@@ -34,7 +34,7 @@ export const M6: Witness = ledByN1(
 );
 
 /** n2 receives duplicates of requests after later requests, and n3 receives none of them. Then n1 is gone. */
-export const M7: Witness = ledByN1({}, (stage) => {
+export const M7: BugRepro = ledByN1({}, (stage) => {
   stage.cut(["n1"], ["n3"]);
   stage.shape(["n1"], ["n2"], { duplicatePermille: 1000, delayMaxMs: 40 });
   for (let round = 0; round < 3; round++) stage.settle(stage.append("n1", 300));
@@ -43,7 +43,7 @@ export const M7: Witness = ledByN1({}, (stage) => {
 });
 
 /** n1 has a divergent log tail when n2 reaches it again, over a link that drops half of the messages. */
-export const M8: Witness = ledByN1({ shows: "invariant" }, (stage) => {
+export const M8: BugRepro = ledByN1({ shows: "invariant" }, (stage) => {
   growTail(stage, { uncommitted: 4, committed: 4 });
   stage.shape(["n2"], ["n1"], { lossPermille: 500 });
   stage.join();
@@ -51,7 +51,7 @@ export const M8: Witness = ledByN1({ shows: "invariant" }, (stage) => {
 });
 
 /** n1 has a divergent log tail, which is shorter than what n2 has written when n2 reaches it again. */
-export const M9: Witness = ledByN1({}, (stage) => {
+export const M9: BugRepro = ledByN1({}, (stage) => {
   growTail(stage, { uncommitted: 2, committed: 5 });
   stage.favour("n1");
   stage.join();
@@ -63,7 +63,7 @@ export const M9: Witness = ledByN1({}, (stage) => {
 });
 
 /** n2 acknowledges one write from n1, but never receives the next. Then n1 is gone. */
-export const M13: Witness = ledByN1({}, (stage) => {
+export const M13: BugRepro = ledByN1({}, (stage) => {
   stage.ok(stage.append("n1"));
   stage.cut(["n1"], ["n3"]);
   stage.disk("n2", { slowMs: 20 });
@@ -75,7 +75,7 @@ export const M13: Witness = ledByN1({}, (stage) => {
 });
 
 /** n3 overwrites entries that n1 replicated to n2. n1 becomes leader again, and assumes that n2 still has them. */
-export const M14: Witness = ledByN1({ nodes: 5 }, (stage) => {
+export const M14: BugRepro = ledByN1({ nodes: 5 }, (stage) => {
   stage.favour("n3");
   stage.run(200);
   stage.cut(["n1"], ["n3", "n4", "n5"]);
@@ -96,7 +96,7 @@ export const M14: Witness = ledByN1({ nodes: 5 }, (stage) => {
 });
 
 /** Two of five nodes continue on their own. */
-export const M16: Witness = ledByN1({ nodes: 5 }, (stage) => {
+export const M16: BugRepro = ledByN1({ nodes: 5 }, (stage) => {
   stage.favour("n3");
   stage.run(200);
   stage.split(["n1", "n2"], ["n3", "n4", "n5"]);
@@ -106,7 +106,7 @@ export const M16: Witness = ledByN1({ nodes: 5 }, (stage) => {
 });
 
 /** n2 has a write on disk. The leader n1 only appears to have it, and loses it in a power loss. */
-export const M17: Witness = ledByN1({}, (stage) => {
+export const M17: BugRepro = ledByN1({}, (stage) => {
   stage.ok(stage.append("n1"));
   stage.cut(["n1"], ["n3"]);
   stage.disk("n1", { slowMs: 300 });
@@ -120,7 +120,7 @@ export const M17: Witness = ledByN1({}, (stage) => {
 });
 
 /** n3 catches up while clients write. */
-export const M18: Witness = ledByN1({ shows: "invariant" }, (stage) => {
+export const M18: BugRepro = ledByN1({ shows: "invariant" }, (stage) => {
   stage.split(["n1", "n2"]);
   for (let count = 0; count < 5; count++) stage.ok(stage.append("n1"));
   stage.join();
@@ -131,6 +131,6 @@ export const M18: Witness = ledByN1({ shows: "invariant" }, (stage) => {
 });
 
 /** n1 acknowledges a write while it is an isolated leader. */
-export const M20: Witness = ledByN1({}, (stage) => {
+export const M20: BugRepro = ledByN1({}, (stage) => {
   growTail(stage, { uncommitted: 1, committed: 1 });
 });

@@ -1,8 +1,8 @@
-import type { Witness } from "../../../interfaces/witness.ts";
+import type { BugRepro } from "../../../interfaces/witness.ts";
 import { goOnWithout, growTail, killAmidSnapshots, ledByN1 } from "./witness-scripts.ts";
 
 /** The response to an append is lost. All nodes take a snapshot and restart before the client retries. */
-export const M34: Witness = ledByN1({ options: { snapshotEntriesMax: 5 } }, (stage) => {
+export const M34: BugRepro = ledByN1({ options: { snapshotEntriesMax: 5 } }, (stage) => {
   stage.loseMessages("n1", { requestsPermille: 0, repliesPermille: 1000 });
   const call = stage.append("n1", 6000);
   stage.run(20);
@@ -18,7 +18,7 @@ export const M34: Witness = ledByN1({ options: { snapshotEntriesMax: 5 } }, (sta
 });
 
 /** n3 receives a snapshot, makes progress, and then receives a delayed duplicate of the snapshot. */
-export const M38: Witness = ledByN1(
+export const M38: BugRepro = ledByN1(
   { shows: "invariant", options: { snapshotEntriesMax: 10 } },
   (stage) => {
     stage.split(["n1", "n2"]);
@@ -37,7 +37,7 @@ export const M38: Witness = ledByN1(
 );
 
 /** n1 has a long divergent log tail. n2 has committed fewer entries, and has taken a snapshot of them. */
-export const M40: Witness = ledByN1(
+export const M40: BugRepro = ledByN1(
   { shows: "invariant", options: { snapshotEntriesMax: 5, inflightMax: 20 } },
   (stage) => {
     growTail(stage, { uncommitted: 30, committed: 14 });
@@ -47,7 +47,7 @@ export const M40: Witness = ledByN1(
 );
 
 /** n2, whose disk is slow, is killed in the middle of a compaction. */
-export const M42: Witness = ledByN1(
+export const M42: BugRepro = ledByN1(
   { shows: "exit", options: { snapshotEntriesMax: 5 } },
   (stage) => {
     killAmidSnapshots(stage);
@@ -58,7 +58,7 @@ export const M42: Witness = ledByN1(
  * n2 is the leader of a new term and commits the entries that n1 appended in the old term. n3 catches up one entry at a time,
  * and takes a snapshot before it reaches the entries of the new term.
  */
-export const S5: Witness = ledByN1(
+export const S5: BugRepro = ledByN1(
   {
     shows: "invariant",
     options: { heartbeatMs: 400, snapshotEntriesMax: 5, batchEntriesMax: 1, inflightMax: 20 },

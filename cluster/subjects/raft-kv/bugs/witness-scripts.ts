@@ -1,10 +1,10 @@
-import type { Stage, Witness } from "../../../interfaces/witness.ts";
+import type { BugRepro, ReproHarness } from "../../../interfaces/witness.ts";
 
 /** Builds a witness that starts when n1 is the leader. By default, it uses three nodes and shows an anomaly. */
 export function ledByN1(
-  setting: Partial<Omit<Witness, "play">>,
-  play: (stage: Stage) => void,
-): Witness {
+  setting: Partial<Omit<BugRepro, "play">>,
+  play: (stage: ReproHarness) => void,
+): BugRepro {
   return {
     shows: "anomaly",
     nodes: 3,
@@ -19,7 +19,7 @@ export function ledByN1(
 
 /** Cuts off the leader n1 with a divergent log tail, while n2 leads the other nodes and commits. */
 export function growTail(
-  stage: Stage,
+  stage: ReproHarness,
   { uncommitted, committed }: { readonly uncommitted: number; readonly committed: number },
 ): void {
   stage.favour("n2");
@@ -31,14 +31,14 @@ export function growTail(
 }
 
 /** Kills nodes and heals all links. The remaining nodes then elect a leader and write. */
-export function goOnWithout(stage: Stage, ...nodes: readonly string[]): void {
+export function goOnWithout(stage: ReproHarness, ...nodes: readonly string[]): void {
   stage.kill(...nodes);
   stage.join();
   stage.ok(stage.append(stage.leader()));
 }
 
 /** Repeatedly kills n2, whose disk is slow, while it takes a snapshot. */
-export function killAmidSnapshots(stage: Stage): void {
+export function killAmidSnapshots(stage: ReproHarness): void {
   stage.disk("n2", { slowMs: 30 });
   for (let count = 0; count < 5; count++) {
     for (let more = 0; more < 6; more++) stage.append("n1");

@@ -158,7 +158,7 @@ function fileFacts(project: Mapping, service: Mapping, env: Variables): Mapping 
 
 /** The same facts from our reader. `theirs` only supplies the order of mounts and the names of networks. */
 export function factsOfReader(read: Compose, nodes: readonly string[], theirs: Mapping): Mapping {
-  const { beside, places, startsAfter, subnet, ipRange, gateway } = read.surroundings;
+  const { beside, places, startsAfter, subnet, ipRange, gateway } = read.topology;
   const own = Object.entries(read.containers).map(([name, container]) => ({
     name,
     container,

@@ -3,7 +3,7 @@ import type {
   BuildComparison,
   ComparedFigure,
   ComparedFinding,
-  Worth,
+  Significance,
 } from "../../../campaign/builds/compare-builds.ts";
 import {
   comparisonInWords,
@@ -57,7 +57,7 @@ function ComparisonTable({ comparison }: { comparison: BuildComparison }): VNode
           <FigureCell figure={figure} side="old" />
           <FigureCell figure={figure} side="next" />
           <td>
-            <WorthMark worth={figure.worth} />: <small>{directionOf(figure)}</small>
+            <SignificanceMark worth={figure.worth} />: <small>{directionOf(figure)}</small>
           </td>
         </tr>
       ))}
@@ -65,7 +65,7 @@ function ComparisonTable({ comparison }: { comparison: BuildComparison }): VNode
   );
 }
 
-const worths: Readonly<Record<Worth, { readonly words: string; readonly tone: string }>> = {
+const worths: Readonly<Record<Significance, { readonly words: string; readonly tone: string }>> = {
   worse: { words: "worse", tone: "tone invalid" },
   better: { words: "better", tone: "tone valid" },
   slight: { words: "below 1%", tone: "hint" },
@@ -73,7 +73,7 @@ const worths: Readonly<Record<Worth, { readonly words: string; readonly tone: st
   few: { words: "too few pairs", tone: "hint" },
 };
 
-function WorthMark({ worth }: { worth: Worth }): VNode {
+function SignificanceMark({ worth }: { worth: Significance }): VNode {
   return <span class={worths[worth].tone}>{worths[worth].words}</span>;
 }
 
@@ -93,7 +93,7 @@ function FindingMark(props: { finding: ComparedFinding; comparison: BuildCompari
   if (finding.worth !== "chance") {
     return (
       <>
-        <WorthMark worth={finding.worth} />: <small>{where}</small>
+        <SignificanceMark worth={finding.worth} />: <small>{where}</small>
       </>
     );
   }

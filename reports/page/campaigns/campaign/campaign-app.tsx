@@ -4,15 +4,15 @@ import { compareBuilds } from "../../../campaign/builds/compare-builds.ts";
 import { type CampaignRun, campaignVerdict } from "../../../campaign/campaign.ts";
 import { cellsOf, gridOf } from "../../../campaign/cells.ts";
 import { coverageGrid } from "../../../campaign/coverage-grid.ts";
-import type { Now } from "../../../campaign/files/now.ts";
+import type { CampaignStatus } from "../../../campaign/files/now.ts";
 import { campaignFindings } from "../../../campaign/findings/campaign-findings.ts";
-import { cellsOverNights, nightOf } from "../../../campaign/night.ts";
+import { cellsOverCampaigns, summaryOf } from "../../../campaign/night.ts";
 import type { CampaignData, CampaignNews } from "../../../campaign/page-data.ts";
 import { campaignHeader } from "../../../html/campaign-header.ts";
 import { ComparisonSection } from "../comparison.tsx";
 import { formatDuration } from "../format.ts";
 import { useHashState } from "../hash-state.ts";
-import { ConnectionMark, NowPanel } from "../live.tsx";
+import { ConnectionMark, StatusPanel } from "../live.tsx";
 import { type Connection, useNews } from "../news.ts";
 import { comparedRuns, RunsSection } from "../runs.tsx";
 import { TrendSection } from "../trend.tsx";
@@ -29,14 +29,14 @@ export function CampaignApp({ data }: { data: CampaignData }): VNode {
   const [state, change] = useHashState();
   const analysis = useMemo(() => {
     const result = { ...data.result, runs };
-    const nights = [...data.earlier, nightOf(result, "")];
+    const nights = [...data.earlier, summaryOf(result, "")];
     const findings = campaignFindings(result, data.earlier);
     return {
       nights,
       grid: gridOf(data.result.planned ?? [], runs),
       cells: cellsOf(runs),
       findings: findings.filter((finding) => finding.runs > 0),
-      overNights: [...cellsOverNights(nights).values()],
+      overNights: [...cellsOverCampaigns(nights).values()],
       coverage: coverageGrid(runs),
       builds: compareBuilds(result),
     };
@@ -65,7 +65,7 @@ export function CampaignApp({ data }: { data: CampaignData }): VNode {
           {now === null && <ConnectionMark connection={connection} />}
         </nav>
       )}
-      {now !== null && <NowPanel now={now} connection={connection} />}
+      {now !== null && <StatusPanel now={now} connection={connection} />}
       <FindingsSection
         findings={analysis.findings}
         nights={analysis.nights.length}
@@ -89,7 +89,7 @@ export function CampaignApp({ data }: { data: CampaignData }): VNode {
 }
 
 /** The campaign's elapsed milliseconds. The live status takes precedence over the last written duration. */
-function useDuration(writtenMs: number, now: Now | null): number {
+function useDuration(writtenMs: number, now: CampaignStatus | null): number {
   const longest = useRef(writtenMs);
   if (now !== null) {
     const elapsedMs = Date.parse(now.updatedAt) - Date.parse(now.startedAt);
@@ -101,7 +101,7 @@ function useDuration(writtenMs: number, now: Now | null): number {
 /** The runs so far, with those that end while the page is open. */
 function useLive(data: CampaignData): {
   runs: readonly CampaignRun[];
-  now: Now | null;
+  now: CampaignStatus | null;
   connection: Connection;
 } {
   const [runs, setRuns] = useState(data.result.runs);

@@ -1,7 +1,7 @@
 import type { VNode } from "preact";
 import { type Cell, scheduleName, subjectName } from "../../../campaign/cells.ts";
 import { type Flakiness, flakinessOf } from "../../../campaign/flakiness.ts";
-import type { OverNights } from "../../../campaign/night.ts";
+import type { OverCampaigns } from "../../../campaign/night.ts";
 import { plural } from "../../../wording/describe.ts";
 import { formatDuration, formatShare } from "../format.ts";
 import { Counts } from "../marks.tsx";
@@ -11,7 +11,7 @@ const rowsMax = 12;
 
 /** Cells whose verdicts differ across seeds and campaigns. */
 export function FlakySection(props: {
-  readonly cells: Iterable<OverNights>;
+  readonly cells: Iterable<OverCampaigns>;
   readonly onChoose: (key: string) => void;
 }): VNode {
   const all = flakinessOf(props.cells);

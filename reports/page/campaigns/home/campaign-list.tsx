@@ -1,7 +1,7 @@
 import type { VNode } from "preact";
 import type { Finding } from "../../../campaign/findings/findings-over.ts";
 import type { ListedCampaign } from "../../../campaign/page-data.ts";
-import type { Trend, TrendNight } from "../../../campaign/trend-over-nights.ts";
+import type { Trend, TrendCampaign } from "../../../campaign/trend-over-nights.ts";
 import { formatCount, plural } from "../../../wording/describe.ts";
 import { formatDay, formatDuration } from "../format.ts";
 import {
@@ -18,12 +18,12 @@ import { numeric, Section, Table } from "../table.tsx";
 
 const barsMax = 20;
 
-type Row = { readonly campaign: ListedCampaign; readonly night: TrendNight | undefined };
+type Row = { readonly campaign: ListedCampaign; readonly night: TrendCampaign | undefined };
 
 /** Every campaign of a store, each with what changed since the earlier campaigns. */
 export function CampaignList(props: {
   readonly campaigns: readonly ListedCampaign[];
-  readonly nights: ReadonlyMap<string, TrendNight>;
+  readonly nights: ReadonlyMap<string, TrendCampaign>;
   readonly count: string;
   readonly order: string;
   readonly onOrder: (order: string) => void;
@@ -131,7 +131,7 @@ function Findings({ campaign, night }: Row): VNode {
 }
 
 /** New findings and regressions. */
-function freshOf(night: TrendNight | undefined): Finding[] {
+function freshOf(night: TrendCampaign | undefined): Finding[] {
   return (night?.findings ?? []).filter(({ state }) => state === "new" || state === "back");
 }
 
@@ -141,7 +141,7 @@ function MissedCanary(): VNode {
 }
 
 /** Shown only if the change is notable. */
-function DurationChange({ night }: { night: TrendNight | undefined }): VNode | null {
+function DurationChange({ night }: { night: TrendCampaign | undefined }): VNode | null {
   const ratio = night?.durationRatio ?? 1;
   if (ratio > 0.8 && ratio < 1.25) return null;
   const percent = Math.round((ratio - 1) * 100);
@@ -183,7 +183,7 @@ function TrendRow(props: {
   const { name, folder, nights } = props.trend;
   const shown = nights.slice(-barsMax);
   const most = Math.max(1, ...shown.map(({ campaign }) => total(campaign.counts)));
-  const last = nights.at(-1) as TrendNight;
+  const last = nights.at(-1) as TrendCampaign;
   const isChosen = props.chosen === name;
   return (
     <tr>
@@ -202,7 +202,7 @@ function TrendRow(props: {
       <td>
         <ol class="night-strip" aria-label={`history of ${name}`}>
           {shown.map(({ campaign }) => (
-            <NightBar key={campaign.path} campaign={campaign} most={most} />
+            <CampaignTick key={campaign.path} campaign={campaign} most={most} />
           ))}
         </ol>
       </td>
@@ -219,7 +219,7 @@ function TrendRow(props: {
   );
 }
 
-function NightBar(props: { readonly campaign: ListedCampaign; readonly most: number }): VNode {
+function CampaignTick(props: { readonly campaign: ListedCampaign; readonly most: number }): VNode {
   const { campaign, most } = props;
   const words = `${formatDay(campaign.startedAt)} UTC: ${countsInWords(campaign.counts)}`;
   return (
@@ -232,7 +232,7 @@ function NightBar(props: { readonly campaign: ListedCampaign; readonly most: num
   );
 }
 
-function changeInWords(night: TrendNight): VNode {
+function changeInWords(night: TrendCampaign): VNode {
   const count = (state: Finding["state"]) =>
     night.findings.filter((finding) => finding.state === state).length;
   const [fresh, back, gone] = [count("new"), count("back"), night.gone.length];

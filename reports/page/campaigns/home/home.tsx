@@ -2,15 +2,15 @@ import type { VNode } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { outcomes } from "../../../campaign/campaign.ts";
 import { namesIn, subjectName } from "../../../campaign/cells.ts";
-import { nightsOverdue } from "../../../campaign/missing-nights.ts";
+import { campaignsOverdue } from "../../../campaign/missing-nights.ts";
 import { missingInWords } from "../../../campaign/night-news.ts";
 import type { HomeData, ListedCampaign, ListedRun, Listing } from "../../../campaign/page-data.ts";
-import { nightsByPath, type Trend, trendsOf } from "../../../campaign/trend-over-nights.ts";
+import { campaignsByPath, type Trend, trendsOf } from "../../../campaign/trend-over-nights.ts";
 import { classes } from "../../../explanation/anomaly-classes.ts";
 import { plural } from "../../../wording/describe.ts";
 import { formatDay, formatRunDuration } from "../format.ts";
 import { type HashProps, type HashState, useHashState } from "../hash-state.ts";
-import { ConnectionMark, NowPanel } from "../live.tsx";
+import { ConnectionMark, StatusPanel } from "../live.tsx";
 import { OutcomeChip } from "../marks.tsx";
 import { useNews } from "../news.ts";
 import { countOf, hasWords, OutcomeFilter, Summary, toggled } from "../runs.tsx";
@@ -41,7 +41,7 @@ export function HomeApp({ data }: { data: HomeData }): VNode {
       </div>
       {listing.now.map(({ path, href, now }) => (
         <a key={path} class="plain" href={href}>
-          <NowPanel now={now} connection="off" />
+          <StatusPanel now={now} connection="off" />
         </a>
       ))}
       {isEmpty && (
@@ -64,7 +64,7 @@ export function HomeApp({ data }: { data: HomeData }): VNode {
       {listing.campaigns.length > 0 && (
         <CampaignList
           campaigns={campaigns}
-          nights={nightsByPath(trends)}
+          nights={campaignsByPath(trends)}
           count={countOf(campaigns.length, listing.campaigns.length)}
           order={state["order"] ?? "-began"}
           onOrder={(order) => change({ order })}
@@ -78,7 +78,7 @@ export function HomeApp({ data }: { data: HomeData }): VNode {
 /** An overdue campaign has no page that could report this. */
 function Overdue({ name, nights }: Trend): VNode | null {
   const starts = nights.map(({ campaign }) => campaign.startedAt);
-  const missing = nightsOverdue(starts, Date.now());
+  const missing = campaignsOverdue(starts, Date.now());
   return missing.length === 0 ? null : <p class="alarm">{`${name}: ${missingInWords(missing)}`}</p>;
 }
 

@@ -1,7 +1,7 @@
 import type { NodeLane } from "../../../nodes/node-lanes.ts";
 import type { Inside } from "../../../nodes/recordings.ts";
 import { formatCount, formatMoment } from "../../../wording/describe.ts";
-import { lookOf, type MessageKind, messageLines, visibleMessages } from "../lanes/message-kind.ts";
+import { type MessageKind, messageLines, styleOf, visibleMessages } from "../lanes/message-kind.ts";
 import { gutter, type Layout, toX } from "../model/layout.ts";
 import type { Viewport } from "../model/viewport.ts";
 import type { Palette } from "../palette.ts";
@@ -93,7 +93,7 @@ function drawArrow(
   { messages }: Inside,
   palette: Palette,
 ): void {
-  const { kind, isReply, fate } = lookOf(messages, row);
+  const { kind, isReply, fate } = styleOf(messages, row);
   const colour = colourOf(kind, palette);
   context.strokeStyle = colour;
   context.fillStyle = isReply ? palette.panel : colour;

@@ -1,6 +1,6 @@
 import t from "tap";
 import { messagesIn } from "../../../nodes/messages.ts";
-import { lookOf, messageLines, visibleMessages } from "./message-kind.ts";
+import { messageLines, styleOf, visibleMessages } from "./message-kind.ts";
 
 const windows = [{ from: 0, to: 1e9 }];
 
@@ -32,7 +32,7 @@ t.test("a message's kind follows from its type and its entries", async (t) => {
   ];
   const all = messages(frames);
   const looks = frames.map((_, row) => {
-    const { kind, isReply } = lookOf(all, row);
+    const { kind, isReply } = styleOf(all, row);
     return `${kind}${isReply ? " reply" : ""}`;
   });
   t.same(looks, [

@@ -3,14 +3,14 @@ import { type Messages, messageFates } from "../../../nodes/messages.ts";
 /** The kind of a message, which determines its colour and shape. */
 export type MessageKind = "vote" | "entries" | "heartbeat" | "snapshot" | "other";
 
-export type MessageLook = {
+export type MessageStyle = {
   readonly kind: MessageKind;
   readonly isReply: boolean;
   readonly fate: (typeof messageFates)[number];
 };
 
 /** Recognizes the message names of a Raft implementation in which replies end in `Reply`. */
-export function lookOf({ dictionary, type, fields, fate }: Messages, row: number): MessageLook {
+export function styleOf({ dictionary, type, fields, fate }: Messages, row: number): MessageStyle {
   const name = dictionary[type[row] ?? 0] ?? "";
   const lower = name.toLowerCase();
   const isReply = lower.endsWith("reply") || lower.endsWith("response");
@@ -44,7 +44,7 @@ export function messageLines(
     copy: `duplicate arrived ${moment(receivedAt)}`,
     lost: `lost: ${word(to)} has no record of it`,
     unknown: `delivery unknown: the recording of ${word(to)} does not cover that time`,
-  }[lookOf(messages, row).fate];
+  }[styleOf(messages, row).fate];
   const flight =
     sentAt >= 0 && receivedAt >= 0 ? `, ${tookText(receivedAt - sentAt)} in transit` : "";
   return [
@@ -71,7 +71,7 @@ export function visibleMessages(
   for (let row = 0; row < messages.sent.length; row++) {
     if (!isShown(messages.sent[row] as number) && !isShown(messages.received[row] as number))
       continue;
-    const { kind, fate } = lookOf(messages, row);
+    const { kind, fate } = styleOf(messages, row);
     const isRoutine = fate === "arrived" && (kind === "heartbeat" || kind === "entries");
     (isRoutine ? routine : telling).push(row);
   }

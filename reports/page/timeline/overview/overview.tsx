@@ -117,13 +117,13 @@ function keepBrush({ state, data }: Timeline, box: HTMLElement): () => void {
     if (width > 0) place();
   });
   observer.observe(box);
-  const tell = () => tellBrush(box, state.get().viewport);
-  tell();
+  const refresh = () => updateBrush(box, state.get().viewport);
+  refresh();
   const stop = state.subscribe((now, before) => {
     if (now.viewport === before.viewport) return;
     if (frame === 0) frame = requestAnimationFrame(place);
     clearTimeout(timer);
-    timer = setTimeout(tell, tellMs);
+    timer = setTimeout(refresh, tellMs);
   });
   return () => {
     cancelAnimationFrame(frame);
@@ -137,7 +137,7 @@ const brushWidthMin = 2;
 /** Throttles announcements, because nobody can listen to a new value 60 times a second. */
 const tellMs = 100;
 
-function tellBrush(box: HTMLElement, { from, to }: Viewport): void {
+function updateBrush(box: HTMLElement, { from, to }: Viewport): void {
   for (const grip of box.querySelectorAll<HTMLElement>(".grip")) {
     const part = grip.dataset["part"];
     const at = part === "to" ? to : from;
