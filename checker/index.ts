@@ -37,8 +37,6 @@ export { detectFormat, formats } from "./formats/detect-format.ts";
 export type { History, HistoryHeader, Op, OpType } from "./history/history.ts";
 export type { FunctionMap } from "./history/mapped-sink.ts";
 export { Names } from "./history/names.ts";
-// `onlyLooks` is the former name, which released programs use.
-export { isReadOnly, isReadOnly as onlyLooks } from "./history/only-looks.ts";
 export { formatHeader, formatOp, parseHeader, parseOp } from "./history/op-codec.ts";
 export type { Operation } from "./history/operation.ts";
 export type {
@@ -51,6 +49,8 @@ export type { Operations } from "./history/operations.ts";
 export { forms, outcomes } from "./history/operations.ts";
 export { operationsOf } from "./history/operations-of.ts";
 export { pairOperations } from "./history/pairing.ts";
+// `onlyLooks` is the former name, which released programs use.
+export { isReadOnly, isReadOnly as onlyLooks } from "./history/read-only.ts";
 export { isServed } from "./history/served.ts";
 export { takeApart } from "./history/value-form.ts";
 export { ValueTable } from "./history/values.ts";

@@ -4,7 +4,7 @@ import type { Messages } from "./nodes/messages.ts";
 import type { ReportedRoles } from "./nodes/reported-roles.ts";
 import type { NodeTrace } from "./nodes/trace-scan.ts";
 import type { OperationTable } from "./operations/operation-table.ts";
-import type { Attempts } from "./operations/request-copies.ts";
+import type { Attempts } from "./operations/request-attempts.ts";
 import type { RunResult, TraceLine } from "./result.ts";
 
 /** A run's result and the other data that its page shows. */

@@ -1,6 +1,6 @@
+import { lookupOf } from "./explanation/anomaly-analysis.ts";
 import { dataSoundIn, insideOf, raftHeldIn } from "./explanation/anomaly-sentence.ts";
 import { type Focus, focuses } from "./explanation/anomaly-view.ts";
-import { lookupOf } from "./explanation/finding.ts";
 import { type Evidence, evidenceOf, missingTraces } from "./explanation/missing-evidence.ts";
 import type { RunFacts } from "./explanation/run-facts.ts";
 import { type FaultBand, faultBands } from "./nodes/fault-bands.ts";

@@ -1,8 +1,8 @@
 import { formatCount, plural } from "../base/plural.ts";
 import type { Checker, CheckOptions, CheckResult } from "../contracts/checker.ts";
 import type { Op } from "../history/history.ts";
-import { isReadOnly } from "../history/only-looks.ts";
 import { pairOperations } from "../history/pairing.ts";
+import { isReadOnly } from "../history/read-only.ts";
 
 type Count = { invoke: number; ok: number; fail: number; info: number };
 

@@ -1,10 +1,10 @@
 import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import type { CampaignRun } from "../../reports/campaign/campaign.ts";
+import { summaryOf } from "../../reports/campaign/campaign-summary.ts";
 import { digestOf } from "../../reports/campaign/files/digest.ts";
-import { parseRunLog } from "../../reports/campaign/files/ledger.ts";
+import { parseRunLog } from "../../reports/campaign/files/run-log.ts";
 import { findingsOver } from "../../reports/campaign/findings/findings-over.ts";
-import { summaryOf } from "../../reports/campaign/night.ts";
 import type { RunResult } from "../../reports/result.ts";
 import { chooseEntrants } from "../cli/scorecard/entrants.ts";
 import { loadRegistries } from "../registry/registry.ts";

@@ -22,7 +22,7 @@ const clients = 32;
 const operationsEach = 10_000;
 const rounds = 5;
 const folder = mkdtempSync(join(tmpdir(), "whitewater-bench-"));
-const server = fork(join(projectRoot, "cluster/bench/at-once/server.mjs"), { execArgv: [] });
+const server = fork(join(projectRoot, "cluster/bench/stub-server/server.mjs"), { execArgv: [] });
 const [port] = (await once(server, "message")) as [number];
 const ways = [
   { name: "requests over HTTP", ...openSystem("http"), wanted: 5000 },
@@ -46,7 +46,7 @@ rmSync(folder, { recursive: true });
 
 /** The returned `run` ends soon after the given number of operations. */
 function openSystem(name: string) {
-  const file = join(projectRoot, `cluster/bench/at-once/${name}.yaml`);
+  const file = join(projectRoot, `cluster/bench/stub-server/${name}.yaml`);
   const system = readSystem(file, new Map(Object.entries(models)));
   const subject = systemSubject(system);
   const clock = createHostClock(Number(process.hrtime.bigint()));

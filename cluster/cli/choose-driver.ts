@@ -84,7 +84,7 @@ export async function driverOfRunning(
   if (flags.driver !== "auto" || hasImage(flags)) {
     throw new InputError(`${name} is an existing cluster. Remove --driver, --image and --base.`);
   }
-  return (await import("../drivers/running/running-driver.ts")).runningDriver(running);
+  return (await import("../drivers/external/external-driver.ts")).runningDriver(running);
 }
 
 /** A driver for planning runs that other machines execute, whether or not it works on this machine. */

@@ -1,5 +1,5 @@
 import { InputError } from "../interfaces/errors.ts";
-import { executeRun } from "./play-run.ts";
+import { executeRun } from "./execute-run.ts";
 import { prepareRun } from "./prepare-run.ts";
 import { reviewRun } from "./review-run.ts";
 import type { RunOutcome } from "./run-outcome.ts";

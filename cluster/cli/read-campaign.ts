@@ -5,7 +5,7 @@ import { projectRoot } from "../interfaces/project.ts";
 import type { FullRegistries } from "../registry/registry.ts";
 import { findByName } from "../run/find-by-name.ts";
 import type { NamedFile } from "./terminal/inputs.ts";
-import { readSibling } from "./terminal/read-beside.ts";
+import { readSibling } from "./terminal/read-sibling.ts";
 import { addSystem, type WithSystems, withSystem } from "./with-system.ts";
 
 export type ReadCampaign = {

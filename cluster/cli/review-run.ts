@@ -2,8 +2,8 @@ import { existsSync } from "node:fs";
 import { throwIfAny } from "../../workloads/yaml/workload-error.ts";
 import { mappingIn } from "../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../interfaces/errors.ts";
-import { findArchivedSystem } from "../systems/kept/kept-system.ts";
-import { isTrustedRun, trustRun } from "../systems/kept/trusted-runs.ts";
+import { findArchivedSystem } from "../systems/archive/archived-system.ts";
+import { isTrustedRun, trustRun } from "../systems/archive/trusted-runs.ts";
 import { readExtended } from "../systems/read-system.ts";
 import { isStoredRun } from "./read-stored-run.ts";
 

@@ -6,7 +6,7 @@ import { InputError } from "../interfaces/errors.ts";
 import { sendFolder } from "../run/queue/folders-in-redis.ts";
 import type { Redis } from "../run/queue/open-redis.ts";
 import type { QueuedRun, SentSystem } from "../run/queue/queued-run.ts";
-import { folderOfAll } from "../systems/kept/copy-system.ts";
+import { folderOfAll } from "../systems/archive/copy-system.ts";
 import { readSystem } from "../systems/read-system.ts";
 import { addSystem, type WithSystems } from "./with-system.ts";
 

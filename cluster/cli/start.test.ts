@@ -50,7 +50,7 @@ t.test("a probe that never passes names timeouts.start and the logs", async (t) 
   );
 });
 
-t.test("Ctrl-C during the first check is an interruption", async (t) => {
+t.test("Ctrl-C during the preflight check is an interruption", async (t) => {
   for (const args of [
     ["try", ...flags],
     ["run", ...runFlags, "--json"],

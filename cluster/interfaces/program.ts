@@ -44,7 +44,7 @@ type BugText = {
   readonly shownBy: string;
   /** Why generic schedules are not expected to find the bug. Absent if they are expected to find it. */
   readonly guided?: string;
-  /** Why no schedule can expose the bug in this implementation. Absent if its witness exposes it. */
+  /** Why no schedule can expose the bug in this implementation. Absent if its repro exposes it. */
   readonly equivalent?: string;
 };
 

@@ -1,6 +1,6 @@
 /** The `timeouts` of a system file, in milliseconds. */
 export type Timeouts = {
-  /** For each wait at the start: Compose dependencies, ports, the `ready` probe, a leader, and the first check. */
+  /** For each wait at the start: Compose dependencies, ports, the `ready` probe, a leader, and the preflight check. */
   readonly startMs: number;
   /** For each `setup` command. */
   readonly setupMs: number;

@@ -16,7 +16,7 @@ export function endedEarly({ node, reason, lastLines }: ProcessExit): ClusterErr
 }
 
 /**
- * Runs the first check, which needs all nodes. Rejects with `endedEarly` as soon as a node exits and is not restarted, and
+ * Runs the preflight check, which needs all nodes. Rejects with `endedEarly` as soon as a node exits and is not restarted, and
  * with E_INTERRUPTED once `signal` is aborted.
  */
 export async function whileAllLive(

@@ -1,5 +1,5 @@
 import type { CellName } from "../../reports/campaign/campaign.ts";
-import type { StatusFileWriter } from "../../reports/campaign/files/now.ts";
+import type { StatusFileWriter } from "../../reports/campaign/files/status-file.ts";
 import type { RunResult } from "../../reports/result.ts";
 import { findingInPrefix, isDiskFull } from "./campaign/salvage-finding.ts";
 import { runLifecycle } from "./run-lifecycle.ts";

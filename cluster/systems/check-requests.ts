@@ -1,5 +1,5 @@
-import type { Diagnostic, Path } from "../../workloads/yaml/finding.ts";
-import type { SystemConfig } from "./written-system.ts";
+import type { Diagnostic, Path } from "../../workloads/yaml/diagnostic.ts";
+import type { SystemConfig } from "./system-config.ts";
 
 /** Each request uses either HTTP or TCP. Only HTTP has headers, a body, and a status that gives the outcome. */
 export function* checkRequests(written: SystemConfig): Generator<Diagnostic> {

@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import { messageOf } from "porcupine-ts";
 import { type ImageConfig, imageSource } from "../../workloads/reader/image.ts";
 import { nodesMax } from "../../workloads/reader/registries.ts";
-import type { Diagnostic, Path } from "../../workloads/yaml/finding.ts";
+import type { Diagnostic, Path } from "../../workloads/yaml/diagnostic.ts";
 import { mapValues } from "../interfaces/callbacks.ts";
 import type {
   CommandConfig,
@@ -15,7 +15,7 @@ import type {
 import type { NodeName } from "../interfaces/node-env.ts";
 import type { RunningCluster } from "../interfaces/running.ts";
 import { findExpiry, type Tls } from "./clients/tls.ts";
-import { compileTemplate, type Template, TemplateError } from "./compile-text.ts";
+import { compileTemplate, type Template, TemplateError } from "./compile-template.ts";
 import type { Compose } from "./compose/read-compose.ts";
 import { parseGuarantees } from "./guarantees.ts";
 import { filledTexts, localValues, type PlaceValues, placeValues } from "./place-values.ts";
@@ -30,15 +30,15 @@ import type {
   System,
   SystemClient,
 } from "./system.ts";
-import { secretProblems } from "./system-secrets.ts";
-import { parseTimeouts } from "./timeouts.ts";
 import type {
   OperationConfig,
   ProgramConfig,
   RequestConfig,
   SystemConfig,
   TemplatesConfig,
-} from "./written-system.ts";
+} from "./system-config.ts";
+import { secretProblems } from "./system-secrets.ts";
+import { parseTimeouts } from "./timeouts.ts";
 
 /** The names that templates can use when a node is created. */
 const placeNames = ["node", "nodes", "index", "first", "others", "address", "ip", "secret"];

@@ -4,7 +4,7 @@ import t, { type Test } from "tap";
 import { requireDocker } from "../drivers/docker/testing/require-docker.ts";
 import { projectRoot } from "../interfaces/project.ts";
 import { startCli } from "../testing/cli.ts";
-import { runUntilVerified } from "../testing/play-until-proven.ts";
+import { runUntilVerified } from "../testing/run-until-verified.ts";
 
 // Tests unmodified etcd against its known behavior.
 

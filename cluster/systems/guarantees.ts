@@ -5,7 +5,7 @@ import { boolean, type KeySchemas, key, oneOf } from "../../workloads/yaml/schem
 import { defaultFaults } from "./default-workload.ts";
 import { runningPlaces } from "./running-nodes.ts";
 import type { System } from "./system.ts";
-import type { SystemConfig } from "./written-system.ts";
+import type { SystemConfig } from "./system-config.ts";
 
 /** What the system guarantees, and under which faults. */
 export const guaranteeKeys: KeySchemas = {

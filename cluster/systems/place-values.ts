@@ -1,7 +1,7 @@
 import { mapValues } from "../interfaces/callbacks.ts";
 import type { LocalPlace, NodePlace } from "../interfaces/container.ts";
 import type { Address, NodeName } from "../interfaces/node-env.ts";
-import type { Template } from "./compile-text.ts";
+import type { Template } from "./compile-template.ts";
 import type { System } from "./system.ts";
 import { secrets } from "./system-secrets.ts";
 

@@ -13,7 +13,7 @@ import {
   didYouMean,
   type Path,
   unexpected,
-} from "../../workloads/yaml/finding.ts";
+} from "../../workloads/yaml/diagnostic.ts";
 import type { Schema } from "../../workloads/yaml/schema.ts";
 import { findSchemaProblems } from "../../workloads/yaml/schema-problems.ts";
 import { type OnWarning, printWarnings, throwIfAny } from "../../workloads/yaml/workload-error.ts";
@@ -33,11 +33,11 @@ import { isIsolationLevel, parseGuarantees } from "./guarantees.ts";
 import { checkReady } from "./ready.ts";
 import { checkRunningNodes, runningPlaces } from "./running-nodes.ts";
 import type { System, SystemPart } from "./system.ts";
+import type { SystemConfig } from "./system-config.ts";
 import { systemSchema } from "./system-schema.ts";
 import { textToKeep } from "./system-secrets.ts";
 import { checkTimeouts } from "./timeouts.ts";
 import { warnCertificates } from "./warn-certificates.ts";
-import type { SystemConfig } from "./written-system.ts";
 
 /** The functions of each model, by its name. */
 export type ModelFunctions = ReadonlyMap<string, { readonly functions: readonly string[] }>;

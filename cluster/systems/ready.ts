@@ -1,5 +1,5 @@
 import { messageOf } from "porcupine-ts";
-import { type Diagnostic, type Path, unexpected } from "../../workloads/yaml/finding.ts";
+import { type Diagnostic, type Path, unexpected } from "../../workloads/yaml/diagnostic.ts";
 import { parseDurationMs } from "../../workloads/yaml/units.ts";
 import type { CommandConfig, NodePlace } from "../interfaces/container.ts";
 import type { Readiness, ReadyProbe } from "../interfaces/ready.ts";
@@ -10,8 +10,8 @@ import { fillRequest, isSuccess, responseValues } from "./clients/http-messages.
 import { type PlaceValues, placeValues, requestValues } from "./place-values.ts";
 import { runningPlaces } from "./running-nodes.ts";
 import type { RequestOperation, System } from "./system.ts";
+import type { OperationConfig, SystemConfig } from "./system-config.ts";
 import { checkLimit } from "./timeouts.ts";
-import type { OperationConfig, SystemConfig } from "./written-system.ts";
 
 export const readyTimeoutDefault = "10s";
 

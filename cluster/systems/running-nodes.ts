@@ -1,6 +1,6 @@
-import { type Diagnostic, unexpected } from "../../workloads/yaml/finding.ts";
+import { type Diagnostic, unexpected } from "../../workloads/yaml/diagnostic.ts";
 import type { Address, NodeName } from "../interfaces/node-env.ts";
-import type { SystemConfig } from "./written-system.ts";
+import type { SystemConfig } from "./system-config.ts";
 
 /** The addresses of an existing cluster's nodes, by their names in a run: n1, n2, ... */
 export function addressesOf(

@@ -4,6 +4,8 @@ import type { ClientEnv, NodeName } from "../interfaces/node-env.ts";
 import { plainText } from "../interfaces/plain-text.ts";
 import { adminCommandsAmong } from "../interfaces/running.ts";
 import type { StatusProbe, Subject } from "../interfaces/subject.ts";
+import { keepSystem } from "./archive/archived-system.ts";
+import { trustRun } from "./archive/trusted-runs.ts";
 import type { ProgramUser } from "./clients/client-programs.ts";
 import { summaryOf } from "./clients/open-http-client.ts";
 import { RunClients } from "./clients/run-clients.ts";
@@ -13,9 +15,7 @@ import {
   type FirstCheck,
   operationLimitMs,
   runPreflight,
-} from "./first-check/check-first.ts";
-import { keepSystem } from "./kept/kept-system.ts";
-import { trustRun } from "./kept/trusted-runs.ts";
+} from "./preflight/run-preflight.ts";
 import { operationsOf, type System } from "./system.ts";
 
 /** Turns a system file into a subject. Anything that its nodes do not report stays unknown. */

@@ -1,10 +1,10 @@
 import type { ConsistencyLevel } from "../../workloads/models.ts";
-import type { Path } from "../../workloads/yaml/finding.ts";
+import type { Path } from "../../workloads/yaml/diagnostic.ts";
 import type { ForeignSoftware } from "../interfaces/control.ts";
 import type { ReadyProbe } from "../interfaces/ready.ts";
 import type { Timeouts } from "../interfaces/timeouts.ts";
 import type { Tls } from "./clients/tls.ts";
-import type { Template } from "./compile-text.ts";
+import type { Template } from "./compile-template.ts";
 
 /** An HTTP request or a TCP line, as templates that are filled in for each operation. */
 export type RequestText = HttpRequestText | { readonly line: Template };

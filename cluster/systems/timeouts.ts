@@ -1,4 +1,4 @@
-import { type Diagnostic, type Path, unexpected } from "../../workloads/yaml/finding.ts";
+import { type Diagnostic, type Path, unexpected } from "../../workloads/yaml/diagnostic.ts";
 import { duration, key, mapping, type Schema, withDefaults } from "../../workloads/yaml/schema.ts";
 import { parseDurationMs } from "../../workloads/yaml/units.ts";
 import { defaultStartMs, durationText, type Timeouts } from "../interfaces/timeouts.ts";

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
-import type { Diagnostic } from "../../workloads/yaml/finding.ts";
+import type { Diagnostic } from "../../workloads/yaml/diagnostic.ts";
 import { findExpiry } from "./clients/tls.ts";
 import type { SystemPart } from "./system.ts";
 

@@ -21,7 +21,7 @@ import type { NemesisOptions } from "./nemesis-options.ts";
 import { progressText } from "./progress-text.ts";
 import { SequenceRunner } from "./sequence-runner.ts";
 import { createSharedControl, type SharedControl } from "./shared-control.ts";
-import { type Asked, StepsRunner } from "./steps-player.ts";
+import { type Asked, StepsRunner } from "./steps-runner.ts";
 
 /** The minimum time to search for a target, even if the fault's window is shorter. */
 const patienceMs = 1000;

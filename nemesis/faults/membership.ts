@@ -7,7 +7,7 @@ import {
   doneIn,
   leadIn,
   probeAdminCommands,
-} from "../probes/order-probe.ts";
+} from "../probes/admin-command-probe.ts";
 import { drawWord, wordsSchema } from "../targets/draw-words.ts";
 import { majoritySize } from "../targets/majority-size.ts";
 import { drawNodes, nodesSchema, whyNoVoter } from "../targets/select-nodes.ts";

@@ -6,7 +6,7 @@ import {
   doneIn,
   leadIn,
   probeAdminCommands,
-} from "../probes/order-probe.ts";
+} from "../probes/admin-command-probe.ts";
 import { drawNodes, nodesSchema, whyNoVoter } from "../targets/select-nodes.ts";
 
 /**

@@ -1,13 +1,13 @@
 import t from "tap";
 import type { CampaignResult, CampaignRun } from "./campaign.ts";
+import { cellsOverCampaigns, summaryOf } from "./campaign-summary.ts";
 import { cellKey, cellName, cellsOf, gridOf } from "./cells.ts";
 import { compareRuns } from "./compare-runs.ts";
 import { coverageGrid } from "./coverage-grid.ts";
 import type { RunDigest } from "./files/digest.ts";
-import { parseRunLog } from "./files/ledger.ts";
+import { parseRunLog } from "./files/run-log.ts";
 import { flakinessOf } from "./flakiness.ts";
 import { createFigureReader } from "./history-figures.ts";
-import { cellsOverCampaigns, summaryOf } from "./night.ts";
 
 const digest: RunDigest = {
   run: "r",

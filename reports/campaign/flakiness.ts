@@ -1,5 +1,5 @@
+import type { OverCampaigns } from "./campaign-summary.ts";
 import type { OutcomeCounts } from "./cells.ts";
-import type { OverCampaigns } from "./night.ts";
 import { type Interval, wilsonInterval } from "./scorecard.ts";
 
 /** How a cell's runs differ in their verdicts. */

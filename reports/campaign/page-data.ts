@@ -1,7 +1,7 @@
 import type { AnomalyClass } from "../explanation/anomaly-classes.ts";
 import type { CampaignResult, CampaignRun, Outcome } from "./campaign.ts";
-import type { CampaignStatus } from "./files/now.ts";
-import type { CampaignSummary } from "./night.ts";
+import type { CampaignSummary } from "./campaign-summary.ts";
+import type { CampaignStatus } from "./files/status-file.ts";
 
 /** The data for the script of a multi-run page. */
 export type ManyData = CampaignData | HomeData | CompareData;

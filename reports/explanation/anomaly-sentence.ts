@@ -2,12 +2,12 @@ import type { Anomaly } from "porcupine-ts";
 import { type FaultBand, heldDuring, type NodeEffect } from "../nodes/fault-bands.ts";
 import { reportedRoleClause } from "../nodes/reported-roles.ts";
 import type { PairedOperation } from "../operations/operation.ts";
-import type { Attempts } from "../operations/request-copies.ts";
+import type { Attempts } from "../operations/request-attempts.ts";
 import type { CheckerResult } from "../result.ts";
 import { formatMoment, isRead } from "../wording/describe.ts";
+import { type AnomalyAnalysis, endOf, overlapOf } from "./anomaly-analysis.ts";
 import { describeByChecker, isDescribedByChecker } from "./by-checker/explain-by-checker.ts";
 import { explainAnomaly } from "./explain-anomaly.ts";
-import { type AnomalyAnalysis, endOf, overlapOf } from "./finding.ts";
 import { joinClauses } from "./join-clauses.ts";
 import { withMistake } from "./locks/lock-mistakes.ts";
 import {
@@ -16,6 +16,7 @@ import {
   isInside,
   withRecord,
 } from "./nodes/broken-invariant.ts";
+import { describeExit, describeInvariantViolation, lastDown } from "./nodes/describe-invariant.ts";
 import { describeStall } from "./nodes/explain-stuck.ts";
 import { duringBand, faultNear, type NearFault } from "./nodes/nearest-fault.ts";
 import {
@@ -26,7 +27,6 @@ import {
   servingClause,
   servingOf,
 } from "./nodes/serving-role.ts";
-import { describeExit, describeInvariantViolation, lastDown } from "./nodes/tell-invariant.ts";
 import { ruleOf, ruleOfMistake } from "./rules.ts";
 import type { Explained, RunFacts } from "./run-facts.ts";
 import { killClause, lostAtKill } from "./values/lost-at-kill.ts";

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Anomaly, Dependency, Story } from "porcupine-ts";
 import type { PairedOperation } from "../operations/operation.ts";
-import { type RecordedAttempt, versionStated } from "../operations/request-copies.ts";
+import { type RecordedAttempt, versionStated } from "../operations/request-attempts.ts";
 import type { CheckerResult } from "../result.ts";
 import {
   asVersioned,
@@ -14,6 +14,7 @@ import {
   withClients,
   writtenVersion,
 } from "../wording/describe.ts";
+import { endOf, type Lookup, seenBy } from "./anomaly-analysis.ts";
 import type { AnomalyClass } from "./anomaly-classes.ts";
 import { describeAnomaly, keyOf } from "./anomaly-sentence.ts";
 import { headOf, isDescribedByChecker, variedFirst } from "./by-checker/explain-by-checker.ts";
@@ -22,12 +23,11 @@ import { coreLabel } from "./core/core-labels.ts";
 import { type CoreLine, coreLines } from "./core/core-lines.ts";
 import { type StruckOrders, struckOrders } from "./core/core-orders.ts";
 import { inWords } from "./explain-any.ts";
-import { endOf, type Lookup, seenBy } from "./finding.ts";
 import { type LockChanges, lockChanges } from "./locks/lock-changes.ts";
 import { type Holding, holdingOf } from "./locks/lock-holding.ts";
 import { withRequest } from "./locks/lock-words.ts";
 import { type ContextRecord, recordsUpTo } from "./nodes/context-records.ts";
-import { lastWordsOf } from "./nodes/last-words.ts";
+import { lastWordsOf } from "./nodes/last-output.ts";
 import type { Serving } from "./nodes/serving-role.ts";
 import type { Rule } from "./rules.ts";
 import type { Explained, RunFacts } from "./run-facts.ts";

@@ -1,8 +1,8 @@
 import t from "tap";
 import { syntheticRun } from "../testing/synthetic-run.ts";
 import { viewModel } from "../view-model.ts";
+import { lookupOf } from "./anomaly-analysis.ts";
 import { classified, classOf } from "./classify.ts";
-import { lookupOf } from "./finding.ts";
 
 const files = syntheticRun({ verdict: "invalid", operations: 2000 });
 const checks = files.result.checks.map((check) => ({

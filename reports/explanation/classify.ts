@@ -1,9 +1,9 @@
 import type { Anomaly } from "porcupine-ts";
-import type { Attempts } from "../operations/request-copies.ts";
+import type { Attempts } from "../operations/request-attempts.ts";
 import type { CheckerResult } from "../result.ts";
+import type { Lookup } from "./anomaly-analysis.ts";
 import { type AnomalyClass, classOfKind } from "./anomaly-classes.ts";
 import { explainAnomaly } from "./explain-anomaly.ts";
-import type { Lookup } from "./finding.ts";
 import type { Traces } from "./nodes/serving-role.ts";
 import { withLoss } from "./values/lost-write.ts";
 

@@ -1,10 +1,10 @@
 import type { Anomaly } from "porcupine-ts";
-import type { Attempts } from "../operations/request-copies.ts";
+import type { Attempts } from "../operations/request-attempts.ts";
 import type { CheckerResult } from "../result.ts";
+import { type AnomalyAnalysis, caseOf, type Lookup } from "./anomaly-analysis.ts";
 import { classOfKind } from "./anomaly-classes.ts";
 import { explainByChecker, isDescribedByChecker } from "./by-checker/explain-by-checker.ts";
 import { explainAny, inWords } from "./explain-any.ts";
-import { type AnomalyAnalysis, caseOf, type Lookup } from "./finding.ts";
 import { explainLock } from "./locks/explain-lock.ts";
 import { exitClaim, insideClaim } from "./nodes/broken-invariant.ts";
 import { explainStuck, lastServed } from "./nodes/explain-stuck.ts";

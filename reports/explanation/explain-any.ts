@@ -1,6 +1,5 @@
 import type { PairedOperation } from "../operations/operation.ts";
 import { isRead, withClients } from "../wording/describe.ts";
-import { classOfKind } from "./anomaly-classes.ts";
 import {
   type Case,
   type Explanation,
@@ -12,7 +11,8 @@ import {
   readClaim,
   seenBy,
   who,
-} from "./finding.ts";
+} from "./anomaly-analysis.ts";
+import { classOfKind } from "./anomaly-classes.ts";
 
 /** A longer reason from the checker appears only on the page. */
 const reasonMax = 180;

@@ -1,7 +1,11 @@
 import t from "tap";
 import type { PairedOperation } from "../operations/operation.ts";
-import { type Attempts, attemptsKey, type RecordedAttempt } from "../operations/request-copies.ts";
-import type { AnomalyAnalysis } from "./finding.ts";
+import {
+  type Attempts,
+  attemptsKey,
+  type RecordedAttempt,
+} from "../operations/request-attempts.ts";
+import type { AnomalyAnalysis } from "./anomaly-analysis.ts";
 import type { Serving } from "./nodes/serving-role.ts";
 import { ruleOf } from "./rules.ts";
 

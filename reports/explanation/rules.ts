@@ -1,7 +1,7 @@
 import type { PairedOperation } from "../operations/operation.ts";
-import type { Attempts } from "../operations/request-copies.ts";
+import type { Attempts } from "../operations/request-attempts.ts";
 import { asVersioned, isRead, type Versioned } from "../wording/describe.ts";
-import { type AnomalyAnalysis, overlapOf, who } from "./finding.ts";
+import { type AnomalyAnalysis, overlapOf, who } from "./anomaly-analysis.ts";
 import { type InvariantViolation, proofClause, ruleOfInvariant } from "./nodes/broken-invariant.ts";
 import { isDeposed, type Serving } from "./nodes/serving-role.ts";
 import { attemptsClause, attemptsOf } from "./values/resends.ts";

@@ -1,7 +1,7 @@
 import type { FaultBand } from "../nodes/fault-bands.ts";
 import type { ReportedRoles } from "../nodes/reported-roles.ts";
-import type { Attempts } from "../operations/request-copies.ts";
-import type { AnomalyAnalysis, Lookup } from "./finding.ts";
+import type { Attempts } from "../operations/request-attempts.ts";
+import type { AnomalyAnalysis, Lookup } from "./anomaly-analysis.ts";
 import type { InvariantViolation } from "./nodes/broken-invariant.ts";
 import type { NearFault } from "./nodes/nearest-fault.ts";
 import type { Serving, Traces } from "./nodes/serving-role.ts";

@@ -3,7 +3,7 @@ import { faultBands } from "../nodes/fault-bands.ts";
 import { asFelt, type Lives } from "../nodes/fault-holds.ts";
 import { reportedRoles } from "../nodes/reported-roles.ts";
 import type { OperationTable } from "../operations/operation-table.ts";
-import { type Attempts, attemptsIn } from "../operations/request-copies.ts";
+import { type Attempts, attemptsIn } from "../operations/request-attempts.ts";
 import { tableOf } from "../operations/table-builder.ts";
 import type { CheckerResult, FaultResult, RunResult } from "../result.ts";
 import {
@@ -14,6 +14,7 @@ import {
   printable,
   withClients,
 } from "../wording/describe.ts";
+import { lookupOf } from "./anomaly-analysis.ts";
 import { headlineOf } from "./anomaly-classes.ts";
 import {
   anomalyKeys,
@@ -24,7 +25,6 @@ import {
   raftHeldIn,
 } from "./anomaly-sentence.ts";
 import { headOf } from "./by-checker/explain-by-checker.ts";
-import { lookupOf } from "./finding.ts";
 import { missingTraces } from "./missing-evidence.ts";
 import { isInside } from "./nodes/broken-invariant.ts";
 import { type Crash, crashesOf, describeCrash } from "./nodes/crashes.ts";

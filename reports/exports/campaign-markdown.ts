@@ -1,10 +1,10 @@
+import { alertsOf } from "../campaign/alerts.ts";
 import { buildsInWords } from "../campaign/builds/comparison-in-words.ts";
 import { type CampaignResult, campaignVerdict, type Outcome } from "../campaign/campaign.ts";
+import type { CampaignSummary } from "../campaign/campaign-summary.ts";
 import { countsInWords } from "../campaign/count-runs.ts";
 import { campaignFindings, changesInWords } from "../campaign/findings/campaign-findings.ts";
-import { startingPoint } from "../campaign/first-look.ts";
-import type { CampaignSummary } from "../campaign/night.ts";
-import { alertsOf } from "../campaign/night-news.ts";
+import { startingPoint } from "../campaign/starting-point.ts";
 import { classes } from "../explanation/anomaly-classes.ts";
 import { formatDuration } from "../page/campaigns/format.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";

@@ -1,12 +1,12 @@
 import type { Verdict } from "porcupine-ts";
+import { alertsOf } from "../campaign/alerts.ts";
 import { type CampaignResult, campaignVerdict, vacuousRuns } from "../campaign/campaign.ts";
+import type { CampaignSummary } from "../campaign/campaign-summary.ts";
 import { subjectName } from "../campaign/cells.ts";
 import { countsInWords } from "../campaign/count-runs.ts";
 import { runTitle } from "../campaign/evidence-gaps.ts";
 import { campaignFindings } from "../campaign/findings/campaign-findings.ts";
 import type { NotedFinding } from "../campaign/findings/notes.ts";
-import type { CampaignSummary } from "../campaign/night.ts";
-import { alertsOf } from "../campaign/night-news.ts";
 import { plural } from "../wording/describe.ts";
 import { pasteable } from "../wording/pasteable.ts";
 

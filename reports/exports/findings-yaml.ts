@@ -1,9 +1,9 @@
 import { stringify } from "yaml";
 import type { CampaignResult, Notes } from "../campaign/campaign.ts";
+import type { CampaignSummary } from "../campaign/campaign-summary.ts";
 import { campaignFindings } from "../campaign/findings/campaign-findings.ts";
 import { type Finding, rateOf } from "../campaign/findings/findings-over.ts";
 import { findingId } from "../campaign/findings/name-finding.ts";
-import type { CampaignSummary } from "../campaign/night.ts";
 
 const head = `# The findings of this campaign, by name. Replace the notes with your own, such as "known, ticket 123" or "fixed in v2.3".
 # To show your notes in later campaigns, copy this file to whitewater-findings.yaml next to the folder that holds the campaigns.

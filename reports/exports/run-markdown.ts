@@ -1,6 +1,6 @@
 import type { Focus } from "../explanation/anomaly-view.ts";
 import type { Evidence } from "../explanation/missing-evidence.ts";
-import { type LastWords, lastWords } from "../explanation/nodes/last-words.ts";
+import { type LastWords, lastWords } from "../explanation/nodes/last-output.ts";
 import type { FaultResult, RunResult } from "../result.ts";
 import type { ViewModel } from "../view-model.ts";
 import { formatCount, formatMoment, plural, withClients } from "../wording/describe.ts";

@@ -1,6 +1,6 @@
 import t from "tap";
 import type { CampaignResult } from "../campaign/campaign.ts";
-import { summaryOf } from "../campaign/night.ts";
+import { summaryOf } from "../campaign/campaign-summary.ts";
 import { syntheticCampaign } from "../testing/synthetic-campaign.ts";
 import { campaignHeader } from "./campaign-header.ts";
 

@@ -1,9 +1,9 @@
+import { alertsOf } from "../campaign/alerts.ts";
 import { type CampaignResult, campaignVerdict, isCaught } from "../campaign/campaign.ts";
+import type { CampaignSummary } from "../campaign/campaign-summary.ts";
 import { countsInWords } from "../campaign/count-runs.ts";
 import { campaignFindings, changesInWords } from "../campaign/findings/campaign-findings.ts";
-import { type StartingPoint, startingPoint } from "../campaign/first-look.ts";
-import type { CampaignSummary } from "../campaign/night.ts";
-import { alertsOf } from "../campaign/night-news.ts";
+import { type StartingPoint, startingPoint } from "../campaign/starting-point.ts";
 import { fileHref, formatDuration } from "../page/campaigns/format.ts";
 import { formatCount, plural } from "../wording/describe.ts";
 import { escapeHtml } from "../wording/escape-html.ts";

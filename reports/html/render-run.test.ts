@@ -1,6 +1,6 @@
 import t from "tap";
 import { formatRunMarkdown } from "../exports/run-markdown.ts";
-import { type Attempts, attemptsKey } from "../operations/request-copies.ts";
+import { type Attempts, attemptsKey } from "../operations/request-attempts.ts";
 import { hostileRun, hostileText } from "../testing/hostile-run.ts";
 import { syntheticRun } from "../testing/synthetic-run.ts";
 import { viewModel } from "../view-model.ts";

@@ -1,14 +1,14 @@
 import { existsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
+import { summaryOf } from "../campaign/campaign-summary.ts";
+import { type RememberedCampaign, readCampaignLog } from "../campaign/files/campaign-log.ts";
 import { symptomsOf } from "../campaign/files/digest.ts";
 import { folderStamp } from "../campaign/files/folder-stamp.ts";
-import { type RememberedCampaign, readCampaignLog } from "../campaign/files/nights.ts";
-import { type CampaignStatus, statusFile } from "../campaign/files/now.ts";
 import { readCampaign } from "../campaign/files/read-campaign.ts";
 import { readResultFile } from "../campaign/files/read-digest.ts";
-import { readStatusFile } from "../campaign/files/read-now.ts";
-import { summaryOf } from "../campaign/night.ts";
+import { readStatusFile } from "../campaign/files/read-status-file.ts";
+import { type CampaignStatus, statusFile } from "../campaign/files/status-file.ts";
 import type { ListedCampaign, ListedRun, Listing } from "../campaign/page-data.ts";
 import type { RunResult } from "../result.ts";
 import { isName, storeHref } from "./store-path.ts";

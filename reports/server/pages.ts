@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { readCampaign, readEarlierCampaigns } from "../campaign/files/read-campaign.ts";
 import { readDigest, readResultFile } from "../campaign/files/read-digest.ts";
-import { readStatusFile } from "../campaign/files/read-now.ts";
+import { readStatusFile } from "../campaign/files/read-status-file.ts";
 import type { ComparedRun, Listing } from "../campaign/page-data.ts";
 import { renderCampaignPage } from "../html/campaign-page.ts";
 import { type ManyPage, renderMany } from "../html/render-many.ts";

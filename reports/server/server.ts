@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { readRunLog } from "../campaign/files/ledger.ts";
-import { readStatusFile } from "../campaign/files/read-now.ts";
+import { readStatusFile } from "../campaign/files/read-status-file.ts";
+import { readRunLog } from "../campaign/files/run-log.ts";
 import type { CampaignNews } from "../campaign/page-data.ts";
 import { writeReport } from "../store/run-folder.ts";
 import { answerJson, answerPage, answerText } from "./answer.ts";

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { CampaignResult } from "../campaign/campaign.ts";
-import type { CampaignSummary } from "../campaign/night.ts";
+import type { CampaignSummary } from "../campaign/campaign-summary.ts";
 import { renderCampaignPage } from "../html/campaign-page.ts";
 import { writeCampaignExports } from "./write-exports.ts";
 import { writeWhole } from "./write-whole.ts";

@@ -13,7 +13,7 @@ import { renderReport } from "../html/render-run.ts";
 import { readLogs } from "../nodes/read-logs.ts";
 import { readInside, readReportedRoles } from "../nodes/read-recordings.ts";
 import { readTable } from "../operations/read-table.ts";
-import { readAttempts } from "../operations/request-copies.ts";
+import { readAttempts } from "../operations/request-attempts.ts";
 import type { RunResult } from "../result.ts";
 import type { RunFiles } from "../run-files.ts";
 import { factsOf, viewModel } from "../view-model.ts";

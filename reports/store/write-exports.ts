@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import type { CampaignResult } from "../campaign/campaign.ts";
-import type { CampaignSummary } from "../campaign/night.ts";
+import type { CampaignSummary } from "../campaign/campaign-summary.ts";
 import { formatCampaignMarkdown } from "../exports/campaign-markdown.ts";
 import { formatCtrf } from "../exports/ctrf.ts";
 import { formatFindings } from "../exports/findings-yaml.ts";

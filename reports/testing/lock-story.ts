@@ -1,11 +1,11 @@
-import type { Lookup } from "../explanation/finding.ts";
+import type { Lookup } from "../explanation/anomaly-analysis.ts";
 import type { PairedOperation } from "../operations/operation.ts";
 import {
   type Attempts,
   attemptsKey,
   type LockRequest,
   type RecordedAttempt,
-} from "../operations/request-copies.ts";
+} from "../operations/request-attempts.ts";
 import { lookupIn } from "./lookup.ts";
 
 /** The operations of clients on the lock `k`, one per second, with their requests. */

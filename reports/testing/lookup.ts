@@ -1,4 +1,4 @@
-import type { Lookup } from "../explanation/finding.ts";
+import type { Lookup } from "../explanation/anomaly-analysis.ts";
 import type { PairedOperation } from "../operations/operation.ts";
 
 /** Builds a lookup from a list of operations in any order. */

@@ -1,6 +1,6 @@
 import type { MicroOperation } from "porcupine-ts";
 import type { PairedOperation } from "../operations/operation.ts";
-import type { RecordedAttempt } from "../operations/request-copies.ts";
+import type { RecordedAttempt } from "../operations/request-attempts.ts";
 
 const valueCharactersMax = 60;
 const reads = new Set(["get", "read"]);

@@ -1,6 +1,6 @@
 import { formatCount } from "../../cluster/interfaces/format-count.ts";
 import { operationsMax } from "../workload.ts";
-import { type Diagnostic, type Path, unexpected } from "../yaml/finding.ts";
+import { type Diagnostic, type Path, unexpected } from "../yaml/diagnostic.ts";
 import { withDefaults } from "../yaml/schema.ts";
 import { durationIn, durationRangeIn, formatDuration, rateIn } from "../yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";

@@ -2,7 +2,7 @@ import type { Observation } from "../../nemesis/fault.ts";
 import { namesLeader } from "../../nemesis/plan/sequence.ts";
 import { nodeParameters, roles } from "../../nemesis/targets/roles.ts";
 import { leaderNames, selectors } from "../../nemesis/targets/select-nodes.ts";
-import { type Diagnostic, type Path, unexpected } from "../yaml/finding.ts";
+import { type Diagnostic, type Path, unexpected } from "../yaml/diagnostic.ts";
 import { durationIn, durationRangeIn, parseDurationRange } from "../yaml/units.ts";
 import { isMapping, listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
 import { checkScheduleLimits } from "./check-limits.ts";

@@ -1,6 +1,6 @@
 import type { Mark } from "../../nemesis/effect.ts";
 import type { Fault } from "../../nemesis/fault.ts";
-import { type Diagnostic, unexpected } from "../yaml/finding.ts";
+import { type Diagnostic, unexpected } from "../yaml/diagnostic.ts";
 import { type KeySchemas, mapping, oneOf, type Schema, whenTagIs } from "../yaml/schema.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
 import { formatDuration, parseExactMs } from "../yaml/units.ts";

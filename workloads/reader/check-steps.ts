@@ -1,4 +1,4 @@
-import { type Diagnostic, didYouMean, unexpected } from "../yaml/finding.ts";
+import { type Diagnostic, didYouMean, unexpected } from "../yaml/diagnostic.ts";
 import type { Mapping } from "../yaml/yaml-source.ts";
 
 /** These roles exist only after a leader change. */

@@ -1,7 +1,7 @@
 import type { NodeOptions } from "../../cluster/interfaces/program.ts";
 import { lengthMax, lengthOf } from "../transaction-length.ts";
 import { finalFunctionOf } from "../workload-model.ts";
-import { type Diagnostic, unexpected } from "../yaml/finding.ts";
+import { type Diagnostic, unexpected } from "../yaml/diagnostic.ts";
 import { withDefaults } from "../yaml/schema.ts";
 import { durationIn, rateIn } from "../yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";

@@ -1,4 +1,4 @@
-import type { Diagnostic } from "../yaml/finding.ts";
+import type { Diagnostic } from "../yaml/diagnostic.ts";
 import { WorkloadError } from "../yaml/workload-error.ts";
 import { isMapping, mappingIn, type YamlSource } from "../yaml/yaml-source.ts";
 

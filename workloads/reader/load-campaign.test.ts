@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import t from "tap";
-import { readSibling } from "../../cluster/cli/terminal/read-beside.ts";
+import { readSibling } from "../../cluster/cli/terminal/read-sibling.ts";
 import { loadRegistries } from "../../cluster/registry/registry.ts";
 import { type Campaign, loadCampaign } from "./load-campaign.ts";
 

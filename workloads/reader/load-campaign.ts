@@ -1,5 +1,5 @@
 import { dirname, join, resolve } from "node:path";
-import { type Diagnostic, didYouMean, expectedGot, unexpected } from "../yaml/finding.ts";
+import { type Diagnostic, didYouMean, expectedGot, unexpected } from "../yaml/diagnostic.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
 import { parseDurationMs } from "../yaml/units.ts";
 import { type OnWarning, type Problem, throwIfAny, WorkloadError } from "../yaml/workload-error.ts";

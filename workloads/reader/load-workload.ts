@@ -1,7 +1,7 @@
 import { dirname, resolve } from "node:path";
 import type { Workload } from "../workload.ts";
 import { resolveAliases } from "../yaml/aliases.ts";
-import type { Diagnostic } from "../yaml/finding.ts";
+import type { Diagnostic } from "../yaml/diagnostic.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
 import { type OnWarning, printWarnings, throwIfAny } from "../yaml/workload-error.ts";
 import { mappingIn, parseYamlSource, type YamlSource } from "../yaml/yaml-source.ts";

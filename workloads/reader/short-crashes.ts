@@ -1,4 +1,4 @@
-import type { Path } from "../yaml/finding.ts";
+import type { Path } from "../yaml/diagnostic.ts";
 import { isMapping, listIn, mappingIn, type YamlSource } from "../yaml/yaml-source.ts";
 
 /** The names of the fault's keys in the short form. */

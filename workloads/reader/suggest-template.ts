@@ -1,4 +1,4 @@
-import type { Diagnostic } from "../yaml/finding.ts";
+import type { Diagnostic } from "../yaml/diagnostic.ts";
 
 /** The third-party systems that `whitewater init system --from` has a template for. */
 const templates = /got "(etcd|redis|postgres|zookeeper|nats|mariadb|rabbitmq)[^"]*"/i;

@@ -1,4 +1,4 @@
-import { type Diagnostic, unexpected } from "../yaml/finding.ts";
+import { type Diagnostic, unexpected } from "../yaml/diagnostic.ts";
 import { type CampaignRun, type RawCampaign, seedsOf } from "./expand-matrix.ts";
 import { imageName } from "./image.ts";
 

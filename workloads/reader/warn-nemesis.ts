@@ -1,7 +1,7 @@
 import type { FaultSpec, NemesisSpec, ScriptStep } from "../../nemesis/plan/nemesis-spec.ts";
 import type { PlannedFault } from "../../nemesis/plan/planned-fault.ts";
 import { replaySchedule } from "../../nemesis/plan/replay-schedule.ts";
-import { type Diagnostic, didYouMean, type Path } from "../yaml/finding.ts";
+import { type Diagnostic, didYouMean, type Path } from "../yaml/diagnostic.ts";
 import { formatDuration, formatDurationRange } from "../yaml/units.ts";
 import type { NemesisContext } from "./nemesis-context.ts";
 import { lastingKey } from "./nemesis-schema.ts";

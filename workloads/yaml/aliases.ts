@@ -1,4 +1,4 @@
-import type { Diagnostic, Path } from "./finding.ts";
+import type { Diagnostic, Path } from "./diagnostic.ts";
 import type { KeySchemas, Schema } from "./schema.ts";
 import { isMapping, listIn, mappingIn, type YamlSource } from "./yaml-source.ts";
 

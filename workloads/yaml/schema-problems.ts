@@ -1,5 +1,5 @@
 import { Ajv, type ErrorObject } from "ajv";
-import { type Diagnostic, didYouMean, expectedGot, type Path, unexpected } from "./finding.ts";
+import { type Diagnostic, didYouMean, expectedGot, type Path, unexpected } from "./diagnostic.ts";
 import { onlyWhatOccurs } from "./only-what-occurs.ts";
 import type { Schema } from "./schema.ts";
 

@@ -11,7 +11,7 @@ import {
   parseDocument,
   visit,
 } from "yaml";
-import type { Diagnostic, Path } from "./finding.ts";
+import type { Diagnostic, Path } from "./diagnostic.ts";
 import { findDeepText, findDeepValue } from "./nesting.ts";
 import { oddSpace } from "./odd-space.ts";
 import type { Problem } from "./workload-error.ts";

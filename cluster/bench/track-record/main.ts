@@ -11,7 +11,7 @@ import {
   type KnownBugScore,
   type RunEnd,
   reproduceKnownBug,
-} from "./play-known-bug.ts";
+} from "./reproduce-known-bug.ts";
 
 // Runs each known bug of a released store, and its control, to check that it is still found.
 //

@@ -24,8 +24,8 @@ import {
 import { lacksReports } from "../../run/campaign/rebuild-reports.ts";
 import { type CampaignEnd, runCampaign } from "../../run/campaign/run-campaign.ts";
 import { shardOf } from "../../run/campaign/shards.ts";
-import { fillAddresses } from "../../run/tell/fill-addresses.ts";
-import { sendNotifications } from "../../run/tell/tell-others.ts";
+import { fillAddresses } from "../../run/notify/fill-addresses.ts";
+import { sendNotifications } from "../../run/notify/send-notifications.ts";
 import { campaignDrivers, parseJobs } from "../campaign-drivers.ts";
 import { driverFlag, onThisMachine } from "../choose-driver.ts";
 import type { CampaignQueue } from "../join-queue.ts";

@@ -8,7 +8,7 @@ import type { Driver, KeptNode } from "../../interfaces/control.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { RunRequest } from "../../run/run-request.ts";
 import { driverFlag } from "../choose-driver.ts";
-import { executeRun, removalOf } from "../play-run.ts";
+import { executeRun, removalOf } from "../execute-run.ts";
 import { prepareRun, type RunFlags } from "../prepare-run.ts";
 import { reviewRun } from "../review-run.ts";
 import { announceRun } from "../terminal/announce-run.ts";

@@ -8,8 +8,8 @@ import { loadRegistries } from "../../registry/registry.ts";
 import { planRun } from "../../run/plan-run.ts";
 import { repeatCommand } from "../../run/repeat-command.ts";
 import { simDriver } from "../../simulator/driver/driver.ts";
-import { type SweepSpec, simulateInWorkers } from "../../simulator/sweep/play-in-workers.ts";
 import type { SeedResult } from "../../simulator/sweep/run-seed.ts";
+import { type SweepSpec, simulateInWorkers } from "../../simulator/sweep/simulate-in-workers.ts";
 import {
   failureOf,
   type SweepFailure,

@@ -21,7 +21,7 @@ import { formatError, logsLine } from "../terminal/errors.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
 import { watchInterrupts } from "../terminal/interrupt.ts";
 import { createOutput, type Output, verboseFlag } from "../terminal/output.ts";
-import { RequestLog } from "../terminal/question-log.ts";
+import { RequestLog } from "../terminal/request-log.ts";
 
 type TryFlags = { readonly driver?: string; readonly out?: string; readonly verbose?: boolean };
 

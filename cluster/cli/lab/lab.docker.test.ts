@@ -3,7 +3,7 @@ import { join } from "node:path";
 import t from "tap";
 import { requireDocker } from "../../drivers/docker/testing/require-docker.ts";
 import { startCli } from "../../testing/cli.ts";
-import { runUntilVerified } from "../../testing/play-until-proven.ts";
+import { runUntilVerified } from "../../testing/run-until-verified.ts";
 import { contentOf } from "./testing/content-of.ts";
 import { requireGo } from "./testing/require-go.ts";
 import { useOwnCache } from "./testing/use-own-cache.ts";

@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
 import { type CliEnd, startCli } from "../../testing/cli.ts";
-import { runUntilVerified } from "../../testing/play-until-proven.ts";
+import { runUntilVerified } from "../../testing/run-until-verified.ts";
 import { callCli } from "../testing/call-cli.ts";
 import { buildLab, describeLab } from "./build-lab.ts";
 import { findLabs } from "./find-labs.ts";

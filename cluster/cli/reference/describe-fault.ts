@@ -1,6 +1,6 @@
 import type { Fault } from "../../../nemesis/fault.ts";
 import { faultSchema } from "../../../workloads/reader/nemesis-schema.ts";
-import { runningDriver } from "../../drivers/running/running-driver.ts";
+import { runningDriver } from "../../drivers/external/external-driver.ts";
 import type { RunningCluster } from "../../interfaces/running.ts";
 import type { Subject } from "../../interfaces/subject.ts";
 import { loadRegistries } from "../../registry/registry.ts";

@@ -3,7 +3,7 @@ import { loadRegistries } from "../../registry/registry.ts";
 import { createPlans } from "../../simulator/sim-plan.ts";
 import { simulateSeed } from "../../simulator/sweep/run-seed.ts";
 import { chooseEntrants } from "./entrants.ts";
-import { trialsBy } from "./play-simulated.ts";
+import { trialsBy } from "./simulated-trials.ts";
 import { type MeasureOptions, measureBugs, measureCorrect } from "./trials.ts";
 
 // A small scorecard. Generic schedules must catch each catalogued bug within this many seeds, except the few that document why
@@ -12,7 +12,7 @@ import { type MeasureOptions, measureBugs, measureCorrect } from "./trials.ts";
 const runsMax = 15;
 /** These need 20 runs or more, which takes too long here. `whitewater scorecard` covers them. */
 const rare = new Set(["M8", "M14", "M38"]);
-/** For the same reason, only two bugs of each non-Raft store run here. Each of the others has a test of its witness. */
+/** For the same reason, only two bugs of each non-Raft store run here. Each of the others has a test of its repro. */
 const beyondSample = /^[GPTZ](?![12]$)/;
 
 const registries = await loadRegistries();

@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
+import { alertsOf } from "../../../reports/campaign/alerts.ts";
 import { compareBuilds } from "../../../reports/campaign/builds/compare-builds.ts";
 import { buildsInWords } from "../../../reports/campaign/builds/comparison-in-words.ts";
 import {
@@ -8,6 +9,7 @@ import {
   campaignVerdict,
   vacuousRuns,
 } from "../../../reports/campaign/campaign.ts";
+import type { CampaignSummary } from "../../../reports/campaign/campaign-summary.ts";
 import { canaryInWords } from "../../../reports/campaign/canary-in-words.ts";
 import { cellName, findingsIn } from "../../../reports/campaign/cells.ts";
 import { countRuns, countsInWords } from "../../../reports/campaign/count-runs.ts";
@@ -15,8 +17,6 @@ import { runTitle } from "../../../reports/campaign/evidence-gaps.ts";
 import { campaignFindings } from "../../../reports/campaign/findings/campaign-findings.ts";
 import { mayBe } from "../../../reports/campaign/findings/name-finding.ts";
 import { isKnown, type NotedFinding } from "../../../reports/campaign/findings/notes.ts";
-import type { CampaignSummary } from "../../../reports/campaign/night.ts";
-import { alertsOf } from "../../../reports/campaign/night-news.ts";
 import { formatCampaignMarkdown } from "../../../reports/exports/campaign-markdown.ts";
 import { suiteOfCampaign } from "../../../reports/exports/suite.ts";
 import { formatDuration } from "../../../reports/page/campaigns/format.ts";

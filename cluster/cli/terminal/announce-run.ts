@@ -1,8 +1,8 @@
 import { join } from "node:path";
+import { endOf, fromNode } from "../../../reports/explanation/anomaly-analysis.ts";
 import { headlineOf } from "../../../reports/explanation/anomaly-classes.ts";
 import { type Focus, focuses } from "../../../reports/explanation/anomaly-view.ts";
-import { endOf, fromNode } from "../../../reports/explanation/finding.ts";
-import { lastWords } from "../../../reports/explanation/nodes/last-words.ts";
+import { lastWords } from "../../../reports/explanation/nodes/last-output.ts";
 import { keysClause, lostWritesClause } from "../../../reports/explanation/totals.ts";
 import { outcomes } from "../../../reports/operations/operation.ts";
 import { readTable } from "../../../reports/operations/read-table.ts";

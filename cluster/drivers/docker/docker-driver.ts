@@ -24,8 +24,8 @@ import { type Holder, type Pod, type PodPlan, startHolder } from "./pod/pod.ts";
 import { createPodLinks } from "./pod/pod-links.ts";
 import type { PodSoftware } from "./pod/pod-software.ts";
 import { programSoftware } from "./pod/program-software.ts";
-import { thirdPartySoftware } from "./pod/shipped-software.ts";
 import { startContainers } from "./pod/start-containers.ts";
+import { thirdPartySoftware } from "./pod/third-party-software.ts";
 import { bootLabel, ownerLabels, runLabel } from "./run-labels.ts";
 
 /**

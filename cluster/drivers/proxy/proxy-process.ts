@@ -2,8 +2,8 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { ClusterError } from "../../interfaces/errors.ts";
 import type { Address } from "../../interfaces/node-env.ts";
-import { type Answer, createRpcClient, type RpcClient } from "../ask-process.ts";
 import { bundleModule } from "../bundle-program.ts";
+import { type Answer, createRpcClient, type RpcClient } from "../rpc.ts";
 
 /** A proxy that runs in a separate process. */
 export type ProxyProcess<Command> = Pick<RpcClient<Command>, "ask"> & {

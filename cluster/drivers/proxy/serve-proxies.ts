@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import type { AddressInfo, Server } from "node:net";
 import type { Address } from "../../interfaces/node-env.ts";
-import { answerTo, type RpcRequest, serveLines } from "../ask-process.ts";
+import { answerTo, type RpcRequest, serveLines } from "../rpc.ts";
 
 /** The main loop of a proxy process. Executes the parent's commands until the parent is gone, then calls `onGone`. */
 export function serveCommands<Command>(

@@ -8,20 +8,20 @@ import type {
   Notes,
   PlannedCell,
 } from "../../../reports/campaign/campaign.ts";
+import type { CampaignSummary } from "../../../reports/campaign/campaign-summary.ts";
 import { cellKey, groupBy } from "../../../reports/campaign/cells.ts";
 import { writeHeader } from "../../../reports/campaign/files/header.ts";
-import { rewriteRunLog } from "../../../reports/campaign/files/ledger.ts";
 import {
   readCampaign,
   readEarlierCampaigns,
 } from "../../../reports/campaign/files/read-campaign.ts";
-import { readStatusFile } from "../../../reports/campaign/files/read-now.ts";
-import type { CampaignSummary } from "../../../reports/campaign/night.ts";
+import { readStatusFile } from "../../../reports/campaign/files/read-status-file.ts";
+import { rewriteRunLog } from "../../../reports/campaign/files/run-log.ts";
 import { campaignWriter } from "../../../reports/store/campaign-folder.ts";
 import { createRunDir } from "../../../reports/store/run-folder.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { timestamp } from "../run-id.ts";
-import { runKey } from "./earlier-starts.ts";
+import { runKey } from "./resume-state.ts";
 import { isUnfinished, mergeShards, type Part } from "./shards.ts";
 
 export type MergedCampaign = {

@@ -7,15 +7,15 @@ import { createRunDir } from "../../../reports/store/run-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { timestamp } from "../run-id.ts";
+import { type FolderCampaign, withFreshSeeds } from "./fresh-seeds.ts";
+import type { CampaignRunOptions } from "./plan-campaign.ts";
 import {
   hasRunsLeft,
   type ResumeState,
   readStored,
   resumeStateOf,
   whyDifferent,
-} from "./earlier-starts.ts";
-import { type FolderCampaign, withFreshSeeds } from "./fresh-seeds.ts";
-import type { CampaignRunOptions } from "./plan-campaign.ts";
+} from "./resume-state.ts";
 
 export type Opened = {
   readonly folder: string;

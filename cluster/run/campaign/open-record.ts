@@ -4,19 +4,22 @@ import type {
   CanaryResult,
   Notes,
 } from "../../../reports/campaign/campaign.ts";
+import type { CampaignSummary } from "../../../reports/campaign/campaign-summary.ts";
 import { writeHeader } from "../../../reports/campaign/files/header.ts";
-import { appendToRunLog, rewriteRunLog } from "../../../reports/campaign/files/ledger.ts";
-import { openStatusFile, type StatusFileWriter } from "../../../reports/campaign/files/now.ts";
 import {
   readEarlierCampaigns,
   rememberCampaigns,
 } from "../../../reports/campaign/files/read-campaign.ts";
-import type { CampaignSummary } from "../../../reports/campaign/night.ts";
+import { appendToRunLog, rewriteRunLog } from "../../../reports/campaign/files/run-log.ts";
+import {
+  openStatusFile,
+  type StatusFileWriter,
+} from "../../../reports/campaign/files/status-file.ts";
 import { ReportError } from "../../../reports/errors.ts";
 import { campaignWriter, removeCampaignReports } from "../../../reports/store/campaign-folder.ts";
 import { plannedCells } from "./campaign-records.ts";
-import type { ResumeState } from "./earlier-starts.ts";
 import type { FolderCampaign } from "./fresh-seeds.ts";
+import type { ResumeState } from "./resume-state.ts";
 
 /**
  * The files that a campaign writes while it runs: header, run log, `campaign.json` and reports. If the disk is full, the

@@ -1,12 +1,12 @@
 import { lstat, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { CampaignResult, Notes } from "../../../reports/campaign/campaign.ts";
-import { rewriteRunLog } from "../../../reports/campaign/files/ledger.ts";
 import {
   readCampaign,
   readEarlierCampaigns,
 } from "../../../reports/campaign/files/read-campaign.ts";
-import { readStatusFile } from "../../../reports/campaign/files/read-now.ts";
+import { readStatusFile } from "../../../reports/campaign/files/read-status-file.ts";
+import { rewriteRunLog } from "../../../reports/campaign/files/run-log.ts";
 import { campaignWriter } from "../../../reports/store/campaign-folder.ts";
 import type { Campaign } from "../../../workloads/reader/load-campaign.ts";
 import { oldRuns, type RetainedCampaign, type RetainedRun } from "./old-runs.ts";

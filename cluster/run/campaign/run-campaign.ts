@@ -7,21 +7,21 @@ import {
   type Notes,
   skipReasons,
 } from "../../../reports/campaign/campaign.ts";
-import type { CampaignSummary } from "../../../reports/campaign/night.ts";
+import type { CampaignSummary } from "../../../reports/campaign/campaign-summary.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
-import type { RemoteExecutor } from "../queue/play-elsewhere.ts";
+import type { RemoteExecutor } from "../queue/remote-executor.ts";
 import type { SimulatorThread } from "../run-request.ts";
-import { prioritizeRuns } from "./by-worth.ts";
 import { cellNameOf, runFolders, runLabel, skippedRun } from "./campaign-records.ts";
-import { type ResumeState, runKey } from "./earlier-starts.ts";
 import type { FolderCampaign } from "./fresh-seeds.ts";
 import { type CampaignRecord, openRecord } from "./open-record.ts";
 import { type CampaignRunOptions, driverOf } from "./plan-campaign.ts";
-import { areTried, runCanaries } from "./play-canaries.ts";
-import { type CellEnd, type JobRequest, type JobResult, runJob } from "./play-cell.ts";
+import { prioritizeRuns } from "./prioritize-runs.ts";
 import { lacksReports, rebuildReports } from "./rebuild-reports.ts";
 import { removeOldRuns } from "./remove-old-runs.ts";
+import { type ResumeState, runKey } from "./resume-state.ts";
+import { areTried, runCanaries } from "./run-canaries.ts";
+import { type CellEnd, type JobRequest, type JobResult, runJob } from "./run-job.ts";
 
 export type CampaignRequest = {
   readonly campaign: FolderCampaign;

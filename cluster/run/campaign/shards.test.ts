@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
+import { alertsOf } from "../../../reports/campaign/alerts.ts";
 import { campaignVerdict } from "../../../reports/campaign/campaign.ts";
 import { readCampaign } from "../../../reports/campaign/files/read-campaign.ts";
-import { alertsOf } from "../../../reports/campaign/night-news.ts";
 import { formatJUnit } from "../../../reports/exports/junit.ts";
 import { suiteOfCampaign } from "../../../reports/exports/suite.ts";
 import { loadCampaign } from "../../../workloads/reader/load-campaign.ts";

@@ -3,7 +3,7 @@ import type { RunResult } from "../../../reports/result.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
 import type { DriverName } from "../../interfaces/control.ts";
 import { projectVersion } from "../../interfaces/project.ts";
-import type { CellEnd, JobResult } from "../campaign/play-cell.ts";
+import type { CellEnd, JobResult } from "../campaign/run-job.ts";
 import type { PlanFlags } from "../repeat-command.ts";
 
 /** The prefix of all Whitewater keys in Redis. */

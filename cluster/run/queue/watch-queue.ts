@@ -1,9 +1,9 @@
-import type { RunWatch } from "../../../reports/campaign/files/now.ts";
+import type { RunWatch } from "../../../reports/campaign/files/status-file.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
 import type { DriverName } from "../../interfaces/control.ts";
 import { projectVersion } from "../../interfaces/project.ts";
 import { cellNameOf } from "../campaign/campaign-records.ts";
-import type { JobRequest } from "../campaign/play-cell.ts";
+import type { JobRequest } from "../campaign/run-job.ts";
 import { findPeers, otherVersions, type Peers } from "./find-peers.ts";
 import type { Redis } from "./open-redis.ts";
 import { type ProgressMessage, prefix, queueName } from "./queued-run.ts";

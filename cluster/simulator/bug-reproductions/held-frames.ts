@@ -1,9 +1,9 @@
+import type { SentFrame } from "../../interfaces/bug-repro.ts";
 import type { NodeProgram } from "../../interfaces/program.ts";
-import type { SentFrame } from "../../interfaces/witness.ts";
 
 type Hold = { readonly fits: (frame: SentFrame) => boolean; readonly sends: (() => void)[] };
 
-/** Lets a witness hold back individual messages, whereas a cut link would stop all of them. */
+/** Lets a repro hold back individual messages, whereas a cut link would stop all of them. */
 export class HeldFrames {
   #holds: readonly Hold[] = [];
 

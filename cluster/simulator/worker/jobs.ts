@@ -1,6 +1,6 @@
 import type { Anomaly } from "porcupine-ts";
 import type { DriverResult, InMemoryResult } from "../../run/run-request.ts";
-import type { SimRequest } from "../driver/play-run.ts";
+import type { SimRequest } from "../driver/simulate-run.ts";
 import type { SimTask } from "../sim-plan.ts";
 import type { Repeats, SeedResult } from "../sweep/run-seed.ts";
 

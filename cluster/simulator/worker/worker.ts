@@ -1,6 +1,6 @@
 import { parentPort } from "node:worker_threads";
 import { loadRegistries } from "../../registry/registry.ts";
-import { simulateInMemory, simulateRun } from "../driver/play-run.ts";
+import { simulateInMemory, simulateRun } from "../driver/simulate-run.ts";
 import { createPlans, type SimPlan } from "../sim-plan.ts";
 import { simulateSeed } from "../sweep/run-seed.ts";
 import type { FromWorker, Job, ResultOf, ToWorker } from "./jobs.ts";

@@ -1,7 +1,7 @@
 import { type CheckResult, type Op, type StoryEvent, storyOf } from "porcupine-ts";
 import type { NodeName, TraceRecord } from "../../interfaces/node-env.ts";
 import type { ProtocolWatch } from "../../interfaces/protocol.ts";
-import { type Breach, healedAt, resultOfWatch } from "../broken-promises.ts";
+import { type Breach, healedAt, resultOfWatch } from "../invariant-violations.ts";
 import { replicaCount } from "./messages.ts";
 
 const invariantTexts = {

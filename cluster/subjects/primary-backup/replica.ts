@@ -1,7 +1,7 @@
 import type { Json, NodeEnv, NodeName, Response } from "../../interfaces/node-env.ts";
 import { notLeader } from "../responses.ts";
 import type { BadRequest, StoreCall } from "../versioned-store/store-requests.ts";
-import { HeldAnswers } from "./held-answers.ts";
+import { HeldAnswers } from "./held-responses.ts";
 import { OperationLog, type Recovered } from "./operation-log.ts";
 import type { ReplicaRules } from "./rules.ts";
 import type { StampedStore } from "./stamped-store.ts";

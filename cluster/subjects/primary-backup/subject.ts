@@ -7,7 +7,7 @@ import * as reads from "./bugs/reads.ts";
 import * as replication from "./bugs/replication.ts";
 import { program } from "./program.ts";
 import { steps } from "./view.ts";
-import { TakeOverWatch } from "./watch-take-overs.ts";
+import { TakeOverWatch } from "./watch-failovers.ts";
 
 /** The store of raft-kv, replicated by a primary and its backup. */
 export const subject: OwnSubject = defineSubject(import.meta.url, {

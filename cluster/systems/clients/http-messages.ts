@@ -1,4 +1,4 @@
-import type { Template } from "../compile-text.ts";
+import type { Template } from "../compile-template.ts";
 import type { RequestOperation, RequestText } from "../system.ts";
 import type { ClientRequest } from "./connections.ts";
 import type { TextOutcome } from "./exchange-text.ts";

@@ -14,7 +14,7 @@ import {
   responseValues,
   type Values,
 } from "./http-messages.ts";
-import type { LogIn } from "./log-in.ts";
+import type { LogIn } from "./login.ts";
 import type { VersionNumbers } from "./version-numbers.ts";
 import { perform } from "./versioned-operations.ts";
 

@@ -3,15 +3,15 @@ import type { Address, ClientEnv, NodeName } from "../../interfaces/node-env.ts"
 import type { Client, StatusProbe } from "../../interfaces/subject.ts";
 import { type PlaceValues, requestValues } from "../place-values.ts";
 import type { System } from "../system.ts";
-import { queryLeader } from "./ask-who-leads.ts";
 import { ClientPrograms, type ProgramUser } from "./client-programs.ts";
 import { Connections } from "./connections.ts";
 import { withKeyPrefix } from "./key-prefix.ts";
-import { LogIn } from "./log-in.ts";
+import { LogIn } from "./login.ts";
 import { type HttpPlace, openHttpClient } from "./open-http-client.ts";
 import { openProgramClient } from "./open-program-client.ts";
 import { probePort } from "./probe-port.ts";
 import { ProgramStatus } from "./program-status.ts";
+import { queryLeader } from "./query-leader.ts";
 import { VersionNumbers } from "./version-numbers.ts";
 
 export type ClientPlace = ProgramUser & Pick<HttpPlace, "route" | "timeoutMs" | "onAnswer">;

@@ -1,4 +1,4 @@
-import type { Path } from "../../../workloads/yaml/finding.ts";
+import type { Path } from "../../../workloads/yaml/diagnostic.ts";
 import { isMapping, listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import { mapValues } from "../../interfaces/callbacks.ts";
 import type { ImageSource } from "../../interfaces/container.ts";

@@ -1,5 +1,5 @@
-import type { Diagnostic } from "../../../workloads/yaml/finding.ts";
-import type { SystemConfig } from "../written-system.ts";
+import type { Diagnostic } from "../../../workloads/yaml/diagnostic.ts";
+import type { SystemConfig } from "../system-config.ts";
 
 /** System file keys that the Compose file defines instead. */
 const saidByServices = ["command", "user", "env", "files", "restart"] as const;

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, join, resolve, sep } from "node:path";
 import { messageOf } from "porcupine-ts";
-import type { Path } from "../../../workloads/yaml/finding.ts";
+import type { Path } from "../../../workloads/yaml/diagnostic.ts";
 import type { Problem } from "../../../workloads/yaml/workload-error.ts";
 import { isMapping, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import { mapValues } from "../../interfaces/callbacks.ts";

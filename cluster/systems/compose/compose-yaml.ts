@@ -8,7 +8,7 @@ import {
   parseDocument,
   type YAMLMap,
 } from "yaml";
-import type { Diagnostic } from "../../../workloads/yaml/finding.ts";
+import type { Diagnostic } from "../../../workloads/yaml/diagnostic.ts";
 import { throwIfAny } from "../../../workloads/yaml/workload-error.ts";
 import { parseYamlSource, type YamlSource } from "../../../workloads/yaml/yaml-source.ts";
 

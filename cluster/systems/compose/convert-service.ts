@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { posix } from "node:path";
-import type { Path } from "../../../workloads/yaml/finding.ts";
+import type { Path } from "../../../workloads/yaml/diagnostic.ts";
 import { findSchemaProblems } from "../../../workloads/yaml/schema-problems.ts";
 import { isMapping, listIn, type Mapping } from "../../../workloads/yaml/yaml-source.ts";
 import type { ContainerSettings, ImageSource, NodeContainer } from "../../interfaces/container.ts";

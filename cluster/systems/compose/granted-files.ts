@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import type { Path } from "../../../workloads/yaml/finding.ts";
+import type { Path } from "../../../workloads/yaml/diagnostic.ts";
 import { isMapping, listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import type { FileAccess, NodeContainer } from "../../interfaces/container.ts";
 import { addSecret } from "../../interfaces/secrets.ts";

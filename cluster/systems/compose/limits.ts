@@ -1,4 +1,4 @@
-import type { Path } from "../../../workloads/yaml/finding.ts";
+import type { Path } from "../../../workloads/yaml/diagnostic.ts";
 import { isMapping, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import type { ContainerSettings, Ulimit } from "../../interfaces/container.ts";
 import type { ComposeSource } from "./compose-source.ts";

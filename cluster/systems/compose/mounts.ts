@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { accessSync, constants, existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { extname, join, posix, relative } from "node:path";
 import { messageOf } from "porcupine-ts";
-import type { Path } from "../../../workloads/yaml/finding.ts";
+import type { Path } from "../../../workloads/yaml/diagnostic.ts";
 import { listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import type { ContainerSettings, Disk, FileCopy } from "../../interfaces/container.ts";
 import type { ComposeSource } from "./compose-source.ts";

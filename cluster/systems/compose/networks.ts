@@ -1,6 +1,6 @@
 import { isIPv4 } from "node:net";
 import { isDeepStrictEqual } from "node:util";
-import type { Path } from "../../../workloads/yaml/finding.ts";
+import type { Path } from "../../../workloads/yaml/diagnostic.ts";
 import { isMapping, listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import type { ComposeTopology, NetworkPlace } from "../../interfaces/container.ts";
 import type { ComposeSource } from "./compose-source.ts";

@@ -3,7 +3,7 @@ import type { CampaignResult, CampaignRun, CellName } from "../campaign.ts";
 import { cellKey, cellName, namesIn } from "../cells.ts";
 import { mayBe, namesById } from "../findings/name-finding.ts";
 import { type Figure, figures, isPlayed } from "../run-figures.ts";
-import { isShareBeyondChance, pairsMin, type Share, trendBeyondChance } from "./beyond-chance.ts";
+import { isShareBeyondChance, pairsMin, type Share, trendBeyondChance } from "./significance.ts";
 
 /** Two builds that ran the same cells and seeds: two images of a system, or a subject with and without a planted bug. */
 export type BuildComparison = {

@@ -1,6 +1,5 @@
 import { formatCount, plural } from "../../wording/describe.ts";
 import type { CampaignResult } from "../campaign.ts";
-import { pairsMin, type Share } from "./beyond-chance.ts";
 import {
   type BuildComparison,
   type ComparedFigure,
@@ -8,6 +7,7 @@ import {
   compareBuilds,
   type Significance,
 } from "./compare-builds.ts";
+import { pairsMin, type Share } from "./significance.ts";
 
 const shownMax = 3;
 

@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import { runLogFile } from "./ledger.ts";
+import { runLogFile } from "./run-log.ts";
 
 const files = ["campaign.json", runLogFile, "result.json"];
 

@@ -2,7 +2,7 @@ import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "
 import { join } from "node:path";
 import t, { type Test } from "tap";
 import { syntheticCampaign } from "../../testing/synthetic-campaign.ts";
-import { campaignLogFile } from "./nights.ts";
+import { campaignLogFile } from "./campaign-log.ts";
 import { readEarlierCampaigns, rememberCampaigns } from "./read-campaign.ts";
 
 /** Creates a store with a campaign on each of these days of November, and the folder for a new campaign. */

@@ -1,13 +1,13 @@
 import { readdir } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import type { CampaignResult, Notes, PlannedCell } from "../campaign.ts";
-import { type CampaignSummary, summaryOf } from "../night.ts";
+import { type CampaignSummary, summaryOf } from "../campaign-summary.ts";
+import { appendCampaignLog, type RememberedCampaign, readCampaignLog } from "./campaign-log.ts";
 import { folderStamp } from "./folder-stamp.ts";
 import { headerFile } from "./header.ts";
-import { readRunLog } from "./ledger.ts";
-import { appendCampaignLog, type RememberedCampaign, readCampaignLog } from "./nights.ts";
 import { parseRun } from "./parse-run.ts";
 import { readJson } from "./read-plain-file.ts";
+import { readRunLog } from "./run-log.ts";
 import { isListOf, isNumber, isRecord, isText } from "./shapes.ts";
 
 /** Enough for about fifty thousand runs. */

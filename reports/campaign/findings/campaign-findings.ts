@@ -1,8 +1,8 @@
 import { plural } from "../../wording/describe.ts";
 import type { CampaignResult } from "../campaign.ts";
+import { type CampaignSummary, summaryOf } from "../campaign-summary.ts";
 import { some } from "../evidence-gaps.ts";
-import { type CampaignSummary, summaryOf } from "../night.ts";
-import { slowdowns, slowdownsInWords } from "../slower-night.ts";
+import { slowdowns, slowdownsInWords } from "../slower-campaign.ts";
 import { type Finding, findingsOver } from "./findings-over.ts";
 import { type NotedFinding, withNotes } from "./notes.ts";
 

@@ -1,7 +1,7 @@
 import t from "tap";
 import type { CampaignRun } from "../campaign.ts";
+import { summaryOf } from "../campaign-summary.ts";
 import type { RunDigest } from "../files/digest.ts";
-import { summaryOf } from "../night.ts";
 import { type Finding, findingsOver, rateOf } from "./findings-over.ts";
 import type { Symptom } from "./name-finding.ts";
 import { withNotes } from "./notes.ts";

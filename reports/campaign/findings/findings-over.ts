@@ -1,6 +1,6 @@
 import type { AnomalyClass } from "../../explanation/anomaly-classes.ts";
+import type { CampaignSummary, Occurrence } from "../campaign-summary.ts";
 import { cellKey, namesIn } from "../cells.ts";
-import type { CampaignSummary, Occurrence } from "../night.ts";
 import { wilsonInterval } from "../scorecard.ts";
 import { chanceOfAbsence } from "./chance-of-absence.ts";
 import { findingId, leadingSymptom, mayBe, namesById } from "./name-finding.ts";

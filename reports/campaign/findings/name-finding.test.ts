@@ -2,7 +2,7 @@ import t from "tap";
 import { parse } from "yaml";
 import { formatFindings } from "../../exports/findings-yaml.ts";
 import { syntheticCampaign } from "../../testing/synthetic-campaign.ts";
-import { summaryOf } from "../night.ts";
+import { summaryOf } from "../campaign-summary.ts";
 import { campaignFindings } from "./campaign-findings.ts";
 import { nameFinding, type Symptom } from "./name-finding.ts";
 import { isKnown } from "./notes.ts";

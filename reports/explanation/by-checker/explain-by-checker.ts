@@ -1,7 +1,7 @@
 import type { Anomaly, IsolationAnomaly } from "porcupine-ts";
 import { capitalized, formatMoment, withClients } from "../../wording/describe.ts";
+import { type AnomalyAnalysis, endOf, type Lookup } from "../anomaly-analysis.ts";
 import { type AnomalyClass, classes, classOfKind } from "../anomaly-classes.ts";
-import { type AnomalyAnalysis, endOf, type Lookup } from "../finding.ts";
 import { joinClauses } from "../join-clauses.ts";
 import { faultNear } from "../nodes/nearest-fault.ts";
 import type { Explained, RunFacts } from "../run-facts.ts";

@@ -1,6 +1,6 @@
 import t from "tap";
 import type { PairedOperation } from "../../operations/operation.ts";
-import type { AnomalyAnalysis } from "../finding.ts";
+import type { AnomalyAnalysis } from "../anomaly-analysis.ts";
 import { answerComparison, type Comparison, comparisonOf } from "./comparison.ts";
 
 function op(process: number, fields: Partial<PairedOperation>): PairedOperation {

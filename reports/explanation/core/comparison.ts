@@ -8,8 +8,14 @@ import {
   formatValue,
   isRead,
 } from "../../wording/describe.ts";
+import {
+  type AnomalyAnalysis,
+  endOf,
+  isBefore,
+  type LockMistake,
+  nodeOf,
+} from "../anomaly-analysis.ts";
 import { detailOf } from "../anomaly-detail.ts";
-import { type AnomalyAnalysis, endOf, isBefore, type LockMistake, nodeOf } from "../finding.ts";
 import { valueWritten } from "../values/value-written.ts";
 import { knownOf } from "../values/versions.ts";
 

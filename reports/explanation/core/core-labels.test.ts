@@ -1,8 +1,8 @@
 import t from "tap";
 import type { PairedOperation } from "../../operations/operation.ts";
-import type { RecordedAttempt } from "../../operations/request-copies.ts";
+import type { RecordedAttempt } from "../../operations/request-attempts.ts";
+import type { AnomalyAnalysis, LockMistake } from "../anomaly-analysis.ts";
 import type { AnomalyClass } from "../anomaly-classes.ts";
-import type { AnomalyAnalysis, LockMistake } from "../finding.ts";
 import { coreLabel } from "./core-labels.ts";
 
 /** An operation that took a second, at `index` seconds. */

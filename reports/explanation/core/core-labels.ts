@@ -1,5 +1,5 @@
 import type { PairedOperation } from "../../operations/operation.ts";
-import { type RecordedAttempt, versionStated } from "../../operations/request-copies.ts";
+import { type RecordedAttempt, versionStated } from "../../operations/request-attempts.ts";
 import {
   asVersioned,
   formatValue,
@@ -8,7 +8,7 @@ import {
   plural,
   writtenVersion,
 } from "../../wording/describe.ts";
-import { type AnomalyAnalysis, endOf, isBefore, type LockMistake } from "../finding.ts";
+import { type AnomalyAnalysis, endOf, isBefore, type LockMistake } from "../anomaly-analysis.ts";
 
 type Part = "culprit" | "related" | "context";
 

@@ -1,6 +1,6 @@
 import t from "tap";
 import type { PairedOperation } from "../../operations/operation.ts";
-import type { RecordedAttempt } from "../../operations/request-copies.ts";
+import type { RecordedAttempt } from "../../operations/request-attempts.ts";
 import type { Holding } from "../locks/lock-holding.ts";
 import { coreLines } from "./core-lines.ts";
 

@@ -1,5 +1,5 @@
 import { compareNodes } from "../../nodes/node-order.ts";
-import { isRedirect, type RecordedAttempt } from "../../operations/request-copies.ts";
+import { isRedirect, type RecordedAttempt } from "../../operations/request-attempts.ts";
 import { formatMoment } from "../../wording/describe.ts";
 import type { Holding } from "../locks/lock-holding.ts";
 

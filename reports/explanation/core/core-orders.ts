@@ -7,8 +7,8 @@ import {
   isRead,
   withClients,
 } from "../../wording/describe.ts";
+import { isBefore, isOverBefore, seenBy } from "../anomaly-analysis.ts";
 import { inWords as inPageWords } from "../explain-any.ts";
-import { isBefore, isOverBefore, seenBy } from "../finding.ts";
 
 /** One possible order of the core, and the point at which it fails. */
 export type StruckOrder = {

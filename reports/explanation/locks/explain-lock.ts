@@ -8,7 +8,7 @@ import {
   nodeOf,
   outcomeOf,
   who,
-} from "../finding.ts";
+} from "../anomaly-analysis.ts";
 
 /** Explains anomalies of locks, with or without fencing tokens. */
 export function explainLock(one: Case): Explanation | null {

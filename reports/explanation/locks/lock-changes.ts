@@ -1,6 +1,6 @@
 import type { PairedOperation } from "../../operations/operation.ts";
-import type { Attempts, LockCopy, LockRequest } from "../../operations/request-copies.ts";
-import type { Lookup } from "../finding.ts";
+import type { Attempts, LockCopy, LockRequest } from "../../operations/request-attempts.ts";
+import type { Lookup } from "../anomaly-analysis.ts";
 import { attemptsOf } from "../values/resends.ts";
 
 /** A version of a lock's key, and the put that created it. */

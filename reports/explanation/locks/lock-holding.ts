@@ -1,5 +1,5 @@
 import type { PairedOperation } from "../../operations/operation.ts";
-import type { Lookup } from "../finding.ts";
+import type { Lookup } from "../anomaly-analysis.ts";
 import { tokenOf } from "./explain-lock.ts";
 import { changedAt, grantOf, type LockChanges } from "./lock-changes.ts";
 

@@ -1,6 +1,6 @@
 import t from "tap";
 import { type LockStory, lockStory, look, put } from "../../testing/lock-story.ts";
-import type { AnomalyAnalysis } from "../finding.ts";
+import type { AnomalyAnalysis } from "../anomaly-analysis.ts";
 import { withMistake } from "./lock-mistakes.ts";
 
 /** Returns the finding for a broken lock when the checker names these two operations of the story. */

@@ -1,7 +1,13 @@
 import type { PairedOperation } from "../../operations/operation.ts";
-import type { Attempts, LockCopy } from "../../operations/request-copies.ts";
+import type { Attempts, LockCopy } from "../../operations/request-attempts.ts";
 import { formatKey, formatMoment } from "../../wording/describe.ts";
-import { type AnomalyAnalysis, type LockMistake, type Lookup, momentOf, who } from "../finding.ts";
+import {
+  type AnomalyAnalysis,
+  type LockMistake,
+  type Lookup,
+  momentOf,
+  who,
+} from "../anomaly-analysis.ts";
 import { tokenOf } from "./explain-lock.ts";
 import {
   changedAt,

@@ -1,4 +1,4 @@
-import { isRedirect, type RecordedAttempt } from "../../operations/request-copies.ts";
+import { isRedirect, type RecordedAttempt } from "../../operations/request-attempts.ts";
 import { formatValue } from "../../wording/describe.ts";
 import { isFree, type LockChanges } from "./lock-changes.ts";
 

@@ -2,8 +2,8 @@ import type { Anomaly } from "porcupine-ts";
 import type { PairedOperation } from "../../operations/operation.ts";
 import type { CheckerResult } from "../../result.ts";
 import { capitalized, formatMoment, plural, truncated } from "../../wording/describe.ts";
+import { endOf } from "../anomaly-analysis.ts";
 import { detailOf } from "../anomaly-detail.ts";
-import { endOf } from "../finding.ts";
 import { contextRecords, recordOf, type TraceRecord } from "./context-records.ts";
 
 /** An anomaly with the trace record that violated the invariant, if the check kept it. */

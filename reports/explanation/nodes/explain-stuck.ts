@@ -2,7 +2,6 @@ import type { Anomaly } from "porcupine-ts";
 import type { TimeWindow } from "../../nodes/anomaly-windows.ts";
 import type { PairedOperation } from "../../operations/operation.ts";
 import { formatMoment } from "../../wording/describe.ts";
-import { inWords } from "../explain-any.ts";
 import {
   type AnomalyAnalysis,
   type Case,
@@ -11,7 +10,8 @@ import {
   type Lookup,
   named,
   outcomeOf,
-} from "../finding.ts";
+} from "../anomaly-analysis.ts";
+import { inWords } from "../explain-any.ts";
 import { joinClauses } from "../join-clauses.ts";
 import { ruleOf } from "../rules.ts";
 import type { Explained, RunFacts } from "../run-facts.ts";

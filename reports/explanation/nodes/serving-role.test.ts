@@ -2,7 +2,7 @@ import type { Anomaly } from "porcupine-ts";
 import t from "tap";
 import type { PairedOperation } from "../../operations/operation.ts";
 import type { TraceLine } from "../../result.ts";
-import type { AnomalyAnalysis } from "../finding.ts";
+import type { AnomalyAnalysis } from "../anomaly-analysis.ts";
 import { ruleOf } from "../rules.ts";
 import { gapClause, servingClause, servingOf, type Traces } from "./serving-role.ts";
 

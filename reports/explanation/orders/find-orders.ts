@@ -1,8 +1,8 @@
 import { type Model, models } from "porcupine-ts";
 import type { OperationTable } from "../../operations/operation-table.ts";
 import type { RunResult } from "../../result.ts";
+import { lookupOf } from "../anomaly-analysis.ts";
 import { anomalyKeys } from "../anomaly-sentence.ts";
-import { lookupOf } from "../finding.ts";
 import { findOrder, type Order } from "./find-order.ts";
 
 /** Limits on the total operations in a page's orders: for keys with anomalies, and when other keys are included. */

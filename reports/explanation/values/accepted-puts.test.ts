@@ -1,6 +1,6 @@
 import t from "tap";
 import type { PairedOperation } from "../../operations/operation.ts";
-import { attemptsKey, type RecordedAttempt } from "../../operations/request-copies.ts";
+import { attemptsKey, type RecordedAttempt } from "../../operations/request-attempts.ts";
 import { lookupIn } from "../../testing/lookup.ts";
 import { explainAnomaly } from "../explain-anomaly.ts";
 

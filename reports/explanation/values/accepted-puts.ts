@@ -11,7 +11,7 @@ import {
   nodeOf,
   overlapOf,
   who,
-} from "../finding.ts";
+} from "../anomaly-analysis.ts";
 import { asAcknowledged } from "./resends.ts";
 import {
   areApart,

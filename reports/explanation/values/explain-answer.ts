@@ -1,8 +1,15 @@
 import type { AnsweredCopy } from "porcupine-ts";
 import type { PairedOperation } from "../../operations/operation.ts";
 import { asVersioned, isRead } from "../../wording/describe.ts";
+import {
+  type Case,
+  type Explanation,
+  fromNode,
+  momentOf,
+  named,
+  who,
+} from "../anomaly-analysis.ts";
 import { detailOf } from "../anomaly-detail.ts";
-import { type Case, type Explanation, fromNode, momentOf, named, who } from "../finding.ts";
 import { isSame } from "./versions.ts";
 
 /** What a request's attempts show, keyed by what the client must or must not report. */

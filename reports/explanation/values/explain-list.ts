@@ -10,7 +10,7 @@ import {
   momentOf,
   outcomeOf,
   who,
-} from "../finding.ts";
+} from "../anomaly-analysis.ts";
 import { areApart } from "./versions.ts";
 
 /** The functions that add an element to a list or a set. */

@@ -1,5 +1,5 @@
 import type { PairedOperation } from "../../operations/operation.ts";
-import { versionStated } from "../../operations/request-copies.ts";
+import { versionStated } from "../../operations/request-attempts.ts";
 import { asVersioned, formatMoment, formatValue, isRead } from "../../wording/describe.ts";
 import {
   type Case,
@@ -13,7 +13,7 @@ import {
   outcomeOf,
   readClaim,
   who,
-} from "../finding.ts";
+} from "../anomaly-analysis.ts";
 import { acceptedTwice, overtakenPut, rivalPut, staleWrite } from "./accepted-puts.ts";
 import { attemptsOf } from "./resends.ts";
 import {

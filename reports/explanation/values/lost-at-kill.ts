@@ -2,7 +2,7 @@ import { type FaultBand, heldDuring } from "../../nodes/fault-bands.ts";
 import { holdsWithinNs } from "../../nodes/fault-holds.ts";
 import type { PairedOperation } from "../../operations/operation.ts";
 import { formatMoment, isRead } from "../../wording/describe.ts";
-import type { AnomalyAnalysis } from "../finding.ts";
+import type { AnomalyAnalysis } from "../anomaly-analysis.ts";
 import type { NearFault } from "../nodes/nearest-fault.ts";
 import type { RunFacts } from "../run-facts.ts";
 import { valueWritten } from "./value-written.ts";

@@ -1,6 +1,6 @@
 import type { FaultBand } from "../../nodes/fault-bands.ts";
 import { formatMoment } from "../../wording/describe.ts";
-import { type AnomalyAnalysis, endOf } from "../finding.ts";
+import { type AnomalyAnalysis, endOf } from "../anomaly-analysis.ts";
 import { duringBand, type NearFault } from "../nodes/nearest-fault.ts";
 
 /** The last admin command, such as a promotion, between a write and the read that lacks it. */

@@ -2,7 +2,7 @@ import t from "tap";
 import type { PairedOperation } from "../../operations/operation.ts";
 import type { TraceLine } from "../../result.ts";
 import { lookupIn } from "../../testing/lookup.ts";
-import type { AnomalyAnalysis } from "../finding.ts";
+import type { AnomalyAnalysis } from "../anomaly-analysis.ts";
 import { withLoss } from "./lost-write.ts";
 
 const second = 1e9;

@@ -8,7 +8,7 @@ import {
   named,
   nodeOf,
   who,
-} from "../finding.ts";
+} from "../anomaly-analysis.ts";
 import { type Serving, servingOf, type Traces } from "../nodes/serving-role.ts";
 import { isSame, valueKnown } from "./versions.ts";
 

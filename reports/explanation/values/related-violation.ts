@@ -1,5 +1,5 @@
 import type { PairedOperation } from "../../operations/operation.ts";
-import { endOf } from "../finding.ts";
+import { endOf } from "../anomaly-analysis.ts";
 import {
   type InvariantViolation,
   invariantOf,

@@ -4,7 +4,7 @@ import {
   type Attempts,
   attemptsKey,
   type RecordedAttempt,
-} from "../../operations/request-copies.ts";
+} from "../../operations/request-attempts.ts";
 import { ruleOfMistake } from "../rules.ts";
 import { attemptsClause, executable } from "./resends.ts";
 

@@ -3,9 +3,9 @@ import {
   type Attempts,
   attemptsKey,
   type RecordedAttempt,
-} from "../../operations/request-copies.ts";
+} from "../../operations/request-attempts.ts";
 import { formatMoment, isRead, plural } from "../../wording/describe.ts";
-import type { AnomalyAnalysis } from "../finding.ts";
+import type { AnomalyAnalysis } from "../anomaly-analysis.ts";
 
 const copiesMax = 3;
 

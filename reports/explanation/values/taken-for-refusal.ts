@@ -9,7 +9,7 @@ import {
   momentOf,
   named,
   readClaim,
-} from "../finding.ts";
+} from "../anomaly-analysis.ts";
 import { valueWritten } from "./value-written.ts";
 
 /** Errors from stores and clients after which a write may have taken effect. An unsent write never does. */

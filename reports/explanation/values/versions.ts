@@ -1,7 +1,7 @@
 import type { PairedOperation } from "../../operations/operation.ts";
-import { versionStated } from "../../operations/request-copies.ts";
+import { versionStated } from "../../operations/request-attempts.ts";
 import { asVersioned, formatValue, isRead } from "../../wording/describe.ts";
-import { type Case, endOf, fromNode, isBefore, momentOf, who } from "../finding.ts";
+import { type Case, endOf, fromNode, isBefore, momentOf, who } from "../anomaly-analysis.ts";
 import { attemptsOf } from "./resends.ts";
 
 /** The version that certainly existed when the operation returned, because it read or created that version. */

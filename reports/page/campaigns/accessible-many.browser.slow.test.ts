@@ -2,7 +2,7 @@ import { appendFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import t, { type Test } from "tap";
-import { openStatusFile } from "../../campaign/files/now.ts";
+import { openStatusFile } from "../../campaign/files/status-file.ts";
 import { type StoreServer, serveStore } from "../../server/server.ts";
 import { findings } from "../../testing/axe.ts";
 import { launchBrowser, skip, type TestBrowser } from "../../testing/browser.ts";

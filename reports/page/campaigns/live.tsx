@@ -1,6 +1,6 @@
 import type { VNode } from "preact";
 import { scheduleName, subjectName } from "../../campaign/cells.ts";
-import type { CampaignStatus, RunStatus } from "../../campaign/files/now.ts";
+import type { CampaignStatus, RunStatus } from "../../campaign/files/status-file.ts";
 import { plural } from "../../wording/describe.ts";
 import type { Connection } from "./news.ts";
 

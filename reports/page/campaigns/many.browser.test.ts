@@ -2,8 +2,8 @@ import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import t from "tap";
-import { openStatusFile, statusFile } from "../../campaign/files/now.ts";
-import { summaryOf } from "../../campaign/night.ts";
+import { summaryOf } from "../../campaign/campaign-summary.ts";
+import { openStatusFile, statusFile } from "../../campaign/files/status-file.ts";
 import { renderCampaignPage } from "../../html/campaign-page.ts";
 import { serveStore } from "../../server/server.ts";
 import { launchBrowser, skip, type TestBrowser } from "../../testing/browser.ts";

@@ -1,6 +1,6 @@
 import type { VNode } from "preact";
+import { type CampaignSummary, cellsOverCampaigns } from "../../campaign/campaign-summary.ts";
 import { cellKey, scheduleName, subjectName } from "../../campaign/cells.ts";
-import { type CampaignSummary, cellsOverCampaigns } from "../../campaign/night.ts";
 import { formatCount, plural } from "../../wording/describe.ts";
 import { formatDay, formatDuration } from "./format.ts";
 import { CampaignBar, Counts, countsInWords, outcomeMarks, present, total } from "./marks.tsx";

@@ -1,5 +1,5 @@
 import type { VNode } from "preact";
-import { isOverBefore } from "../../explanation/finding.ts";
+import { isOverBefore } from "../../explanation/anomaly-analysis.ts";
 import { percent } from "./core-place.ts";
 import type { CoreRowPlaces } from "./core-rows.ts";
 import { placeOn, type Stretch } from "./core-scale.ts";

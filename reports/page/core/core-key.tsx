@@ -1,5 +1,5 @@
 import type { VNode } from "preact";
-import { isOverBefore } from "../../explanation/finding.ts";
+import { isOverBefore } from "../../explanation/anomaly-analysis.ts";
 import type { NodeLane } from "../../nodes/node-lanes.ts";
 import type { CoreRowPlaces } from "./core-rows.ts";
 import type { Stretch } from "./core-scale.ts";

@@ -1,6 +1,6 @@
 import t from "tap";
+import { isOverBefore } from "../../explanation/anomaly-analysis.ts";
 import type { FocusOperation } from "../../explanation/anomaly-view.ts";
-import { isOverBefore } from "../../explanation/finding.ts";
 import { headHeight, layoutOf, lineHeight } from "./core-rows.ts";
 import { coreScale } from "./core-scale.ts";
 

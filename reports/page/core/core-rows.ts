@@ -1,5 +1,5 @@
+import { isOverBefore } from "../../explanation/anomaly-analysis.ts";
 import type { FocusOperation } from "../../explanation/anomaly-view.ts";
-import { isOverBefore } from "../../explanation/finding.ts";
 import { placeOn, type Stretch } from "./core-scale.ts";
 
 /** The layout of a row of the core, in pixels from the row's top. */

@@ -1,7 +1,7 @@
 import type { VNode } from "preact";
+import { endOf } from "../../explanation/anomaly-analysis.ts";
 import { headlineOf } from "../../explanation/anomaly-classes.ts";
 import type { Focus } from "../../explanation/anomaly-view.ts";
-import { endOf } from "../../explanation/finding.ts";
 import { formatMoment } from "../../wording/describe.ts";
 
 type Props = {

@@ -1,6 +1,6 @@
 import type { VNode } from "preact";
 import { useMemo, useState } from "preact/hooks";
-import { lookupOf } from "../../explanation/finding.ts";
+import { lookupOf } from "../../explanation/anomaly-analysis.ts";
 import type { KeyOrder } from "../../explanation/orders/find-orders.ts";
 import type { PairedOperation } from "../../operations/operation.ts";
 import {

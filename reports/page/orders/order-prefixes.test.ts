@@ -1,6 +1,6 @@
 import t from "tap";
+import { lookupOf } from "../../explanation/anomaly-analysis.ts";
 import { anomalyKeys } from "../../explanation/anomaly-sentence.ts";
-import { lookupOf } from "../../explanation/finding.ts";
 import { syntheticRun } from "../../testing/synthetic-run.ts";
 import { partialOrders } from "./order-prefixes.ts";
 

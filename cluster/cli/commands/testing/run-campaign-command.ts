@@ -1,6 +1,6 @@
 import { loadRegistries } from "../../../registry/registry.ts";
 import { headerOf, type SimulatorThread } from "../../../run/run-request.ts";
-import { simulateInMemory, simulateRun } from "../../../simulator/driver/play-run.ts";
+import { simulateInMemory, simulateRun } from "../../../simulator/driver/simulate-run.ts";
 import { createPlan } from "../../../simulator/sim-plan.ts";
 import { campaignDrivers } from "../../campaign-drivers.ts";
 import { errorExitCode, formatError } from "../../terminal/errors.ts";

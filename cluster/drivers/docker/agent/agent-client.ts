@@ -1,7 +1,7 @@
 import { createInterface } from "node:readline";
 import { type Duplex, PassThrough } from "node:stream";
 import { ClusterError } from "../../../interfaces/errors.ts";
-import { createRpcClient, type RpcClient } from "../../ask-process.ts";
+import { createRpcClient, type RpcClient } from "../../rpc.ts";
 import type { Engine } from "../engine/engine.ts";
 import type { AgentCalls, AgentCommand, AgentKind } from "./agent-protocol.ts";
 

@@ -1,7 +1,7 @@
 import type { VNode } from "preact";
+import type { OverCampaigns } from "../../../campaign/campaign-summary.ts";
 import { type Cell, scheduleName, subjectName } from "../../../campaign/cells.ts";
 import { type Flakiness, flakinessOf } from "../../../campaign/flakiness.ts";
-import type { OverCampaigns } from "../../../campaign/night.ts";
 import { plural } from "../../../wording/describe.ts";
 import { formatDuration, formatShare } from "../format.ts";
 import { Counts } from "../marks.tsx";

@@ -1,11 +1,11 @@
 import type { VNode } from "preact";
 import { useMemo, useState } from "preact/hooks";
+import { missingInWords } from "../../../campaign/alerts.ts";
 import { outcomes } from "../../../campaign/campaign.ts";
 import { namesIn, subjectName } from "../../../campaign/cells.ts";
-import { campaignsOverdue } from "../../../campaign/missing-nights.ts";
-import { missingInWords } from "../../../campaign/night-news.ts";
+import { campaignsOverdue } from "../../../campaign/missed-campaigns.ts";
 import type { HomeData, ListedCampaign, ListedRun, Listing } from "../../../campaign/page-data.ts";
-import { campaignsByPath, type Trend, trendsOf } from "../../../campaign/trend-over-nights.ts";
+import { campaignsByPath, type Trend, trendsOf } from "../../../campaign/trend.ts";
 import { classes } from "../../../explanation/anomaly-classes.ts";
 import { plural } from "../../../wording/describe.ts";
 import { formatDay, formatRunDuration } from "../format.ts";

@@ -1,0 +1,9 @@
+// The scripts that expose each planted bug, exported by bug ID.
+export * from "./bugs/clients-repros.ts";
+export * from "./bugs/elections-repros.ts";
+export * from "./bugs/locks-repros.ts";
+export * from "./bugs/membership-repros.ts";
+export * from "./bugs/persistence-repros.ts";
+export * from "./bugs/reads-repros.ts";
+export * from "./bugs/replication-repros.ts";
+export * from "./bugs/snapshots-repros.ts";

@@ -1,0 +1,161 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { models } from "porcupine-ts";
+import t, { type Test } from "tap";
+import { createHostClock } from "../../interfaces/host-clock.ts";
+import { projectRoot } from "../../interfaces/project.ts";
+import { readSystem } from "../read-system.ts";
+import { checkSystem } from "../system-subject.ts";
+import { type Answer, etagOperations, etagStore, listen } from "../testing/etag-store.ts";
+import { runPreflight } from "./run-preflight.ts";
+
+const head = "system: s\nimage: s\nport: 1\nmodel: versioned-kv\n";
+
+/** Checks a store with two nodes that respond identically. */
+async function check(
+  t: Test,
+  operations: string,
+  answer: Answer = etagStore(),
+  begin: string = head,
+): Promise<readonly string[]> {
+  const file = join(t.testdir({ "system.yaml": `${begin}${operations}` }), "system.yaml");
+  const system = readSystem(file, new Map(Object.entries(models)));
+  const address = { host: "127.0.0.1", port: await listen(t, answer) };
+  const env = {
+    clock: createHostClock(0),
+    requester: { request: () => t.fail("nothing of ours is asked") },
+    addresses: { n1: address, n2: address },
+  };
+  const steps: string[] = [];
+  await checkSystem({
+    system,
+    env,
+    nodes: ["n1", "n2"],
+    signal: new AbortController().signal,
+    onStep: (_question, node, { f, key }, { completion: { type } }) =>
+      steps.push(`${f} ${key} ${node} ${type}`),
+  });
+  return steps;
+}
+
+t.test(
+  "every operation runs on two keys, including rejections, and is read back through each node",
+  async (t) => {
+    const steps = await check(t, etagOperations);
+    for (const key of ["first-a1", "first-b1"]) {
+      const own = steps
+        .filter((step) => step.includes(key))
+        .map((step) => step.replace(` ${key}`, ""));
+      t.same(
+        own.map((step) => step.replace(/ n\d/, "")),
+        [
+          "get ok",
+          "put ok",
+          "get ok",
+          "put fail",
+          "put ok",
+          "put fail",
+          "get ok",
+          "get ok",
+          "get ok",
+        ],
+      );
+      t.same(own.slice(-2), ["get n1 ok", "get n2 ok"]);
+    }
+  },
+);
+
+t.test(
+  "the system file that `init system --from http` writes fits a store with ETags",
+  async (t) => {
+    const written = readFileSync(join(projectRoot, "workloads/systems/http/system.yaml"), "utf8");
+    const steps = await check(t, written.slice(written.indexOf("\noperations:") + 1));
+    t.equal(steps.filter((step) => step.startsWith("put")).length, 8);
+  },
+);
+
+t.test("a wrong mapping is reported with its location and the actual response", async (t) => {
+  const mistakes: readonly (readonly [string | RegExp, string, RegExp])[] = [
+    [
+      "404 ? null : body",
+      "404 ? null : 'x' + body",
+      /system\.yaml:6:3: get: after `put .*"a1-1".*`, it returned .*"xa1-1".*, expected .*"a1-1".* The response was 200 a1-1$/,
+    ],
+    [
+      / {4}rejected: .*\n/,
+      "",
+      /:10:3: put: after .*must be rejected \(model versioned-kv\)\. The response was 412$/,
+    ],
+    [
+      / {4}headers: .*\n/,
+      "",
+      /:10:3: put: after `put .*` was rejected with ErrVersion .*The response was 412/,
+    ],
+  ];
+  // A wrong read is retried for 5 s, in case the node lags. Each retry moves the clock that far ahead.
+  const now = performance.now.bind(performance);
+  let skippedMs = 0;
+  t.capture(performance, "now", () => now() + skippedMs);
+  for (const [from, to, message] of mistakes) {
+    const store = etagStore();
+    let last = "";
+    const answer: Answer = (request, ...rest) => {
+      const line = `${request.method} ${request.url}`;
+      if (line === last) skippedMs += 5_000;
+      last = line;
+      store(request, ...rest);
+    };
+    await t.rejects(
+      check(t, etagOperations.replace(from, to), answer),
+      { name: "InputError", message },
+      to,
+    );
+  }
+});
+
+t.test("an unwritten register reads as null, or is rejected as absent", async (t) => {
+  const register = `system: s
+image: s
+port: 1
+model: register
+operations:
+  write: { http: "PUT /\${key}", body: "\${value}" }
+`;
+  const values = new Map<string, string>();
+  const store: Answer = ({ method, url = "" }, response, body) => {
+    if (method === "PUT") values.set(url, body);
+    response.end(JSON.stringify({ value: values.get(url) }));
+  };
+  const reads = [
+    '  read: { http: "GET /${key}", value: "${body.value}" }\n',
+    `  read: { http: "GET /\${key}", value: "\${body.value}", rejected: "\${body.value ? null : 'ErrNoKey'}" }\n`,
+  ];
+  for (const read of reads) {
+    values.clear();
+    const steps = await check(t, read, store, register);
+    t.match(steps.at(-1), /read .* ok/, read);
+  }
+});
+
+t.test("a system that serves nothing in time names the limits to raise", async (t) => {
+  const limits = `${head}timeouts: { start: 1ms, operation: 3s }\n`;
+  const file = join(t.testdir({ "system.yaml": limits + etagOperations }), "system.yaml");
+  const system = readSystem(file, new Map(Object.entries(models)));
+  const completion = { type: "info", error: "timeout" } as const;
+  const ask = async () => ({ completion, said: "", isTimeout: true });
+  await t.rejects(
+    runPreflight({ system, nodes: ["n1"], ask, signal: new AbortController().signal }),
+    {
+      code: "E_NODE_UNHEALTHY",
+      message: /raise timeouts.start \(now 1ms\).\n.*more than 3s, raise timeouts.operation/,
+    },
+  );
+});
+
+t.test("Windows refuses a local client program", async (t) => {
+  t.intercept(process, "platform", { value: "win32" });
+  await t.rejects(check(t, "operations: [get, put]\nclient: python3 client.py\n"), {
+    name: "InputError",
+    message: /WSL 2/,
+  });
+});

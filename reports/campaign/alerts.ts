@@ -1,0 +1,84 @@
+import { plural } from "../wording/describe.ts";
+import { type CampaignResult, campaignVerdict, type Evidence, isCaught } from "./campaign.ts";
+import type { CampaignSummary } from "./campaign-summary.ts";
+import { canaryInWords } from "./canary-in-words.ts";
+import { budgetInWords, incompleteInWords, vacuousInWords } from "./evidence-gaps.ts";
+import { missedCampaigns } from "./missed-campaigns.ts";
+
+/** A notice that is shown above everything else about a campaign. */
+export type CampaignAlerts = {
+  readonly text: string;
+  /** The campaign's findings, or their absence, are unreliable. */
+  readonly isAlarm: boolean;
+};
+
+const datesMax = 4;
+
+/**
+ * Whether this campaign and the earlier ones are reliable: a spent budget, missing shards, missed canaries, vacuous runs, and campaigns that
+ * are missing or proved nothing. Otherwise, how many passed in a row. `earlier` is in time order.
+ */
+export function alertsOf(
+  result: Evidence & Pick<CampaignResult, "startedAt">,
+  earlier: readonly Pick<CampaignSummary, "startedAt" | "counts" | "isBlind" | "verdict">[],
+): CampaignAlerts[] {
+  const alarms = [
+    ...incompleteInWords(result),
+    ...missedCanaries(result),
+    ...lostCampaigns(result, earlier),
+  ];
+  const warnings = [...budgetInWords(result), ...alarms].map((text) => ({ text, isAlarm: true }));
+  const news = [...warnings, ...vacuousInWords(result)];
+  if (alarms.length > 0 || campaignVerdict(result) !== "valid") return news;
+  const green = 1 + countLatest(earlier, isGreen);
+  return green < 2
+    ? news
+    : [...news, { text: `${green} campaigns in a row have passed.`, isAlarm: false }];
+}
+
+function isGreen({
+  counts,
+  isBlind,
+  verdict,
+}: Pick<CampaignSummary, "counts" | "isBlind" | "verdict">): boolean {
+  if (verdict !== undefined) return verdict === "valid";
+  const { valid = 0, skipped: _, ...others } = counts;
+  return valid > 0 && Object.keys(others).length === 0 && isBlind === undefined;
+}
+
+function missedCanaries({ canaries = [] }: Pick<CampaignResult, "canaries">): string[] {
+  return canaries
+    .filter((canary) => !isCaught(canary))
+    .map((canary) => `The ${canaryInWords(canary)}. Other bugs may have been missed, too.`);
+}
+
+function lostCampaigns(
+  { startedAt }: Pick<CampaignResult, "startedAt">,
+  earlier: readonly Pick<CampaignSummary, "startedAt" | "counts">[],
+): string[] {
+  const starts = earlier.map((night) => night.startedAt);
+  const missing = missedCampaigns(starts, startedAt);
+  const idle = countLatest(earlier, ({ counts }) => !counts.valid && !counts.invalid);
+  return [
+    ...(missing.length === 0 ? [] : [missingInWords(missing)]),
+    ...(idle === 0 ? [] : [idleInWords(idle)]),
+  ];
+}
+
+/** `2 scheduled campaigns are missing: none ran on 2026-12-04, 2026-12-05.` */
+export function missingInWords(nights: readonly string[]): string {
+  const dates =
+    nights.length > datesMax ? `from ${nights[0]} to ${nights.at(-1)}` : `on ${nights.join(", ")}`;
+  const verb = nights.length === 1 ? "is" : "are";
+  return `${plural(nights.length, "scheduled campaign")} ${verb} missing: none ran ${dates}.`;
+}
+
+/** Counts the consecutive matching items at the end. */
+function countLatest<Item>(items: readonly Item[], isSuch: (item: Item) => boolean): number {
+  const other = items.findLastIndex((item) => !isSuch(item));
+  return items.length - 1 - other;
+}
+
+function idleInWords(nights: number): string {
+  return `The previous ${nights === 1 ? "campaign" : `${nights} campaigns`} proved nothing.`;
+}
