@@ -12,10 +12,11 @@ const layers = [
   [/^checker\//, ""],
   [/^reports\//, "node checker"],
   [/^cluster\/interfaces\//, "node checker"],
+  [/^cluster\/traces\//, "node checker interfaces"],
   [/^nemesis\//, "checker interfaces"],
   [/^workloads\//, "node checker interfaces nemesis"],
   // The built-in systems do no I/O, because the same code runs on a node and in the simulator.
-  [/^cluster\/raft\/trace-check\//, "node checker interfaces"],
+  [/^cluster\/raft\/trace-check\//, "node checker interfaces traces"],
   [/^cluster\/raft\//, "checker interfaces"],
   [/^cluster\/subjects\//, "checker interfaces raft"],
   [/^cluster\/node-runtime\//, "node checker interfaces"],
@@ -24,12 +25,12 @@ const layers = [
   [/^cluster\/drivers\/docker\//, "node checker interfaces registry dockerode"],
   [/^cluster\/drivers\//, "node checker interfaces registry"],
   [/^cluster\/systems\//, "node checker interfaces workloads"],
-  [/^cluster\/run\//, `${testbed} node`],
+  [/^cluster\/run\//, `${testbed} node traces`],
   // A simulation touches no file, clock or process.
   [/^cluster\/simulator\/(world\/|[^/]+$)/, `${testbed} registry run subjects raft node-runtime`],
   [/^cluster\/simulator\//, `${testbed} node registry run subjects raft node-runtime`],
   [/^cluster\/cli\/(choose-driver|commands\/sim|(commands\/)?scorecard)\b/, `${cli} simulator`],
-  [/^cluster\/(cli|build)\//, cli],
+  [/^cluster\/(cli|build)\//, `${cli} cli`],
 ];
 
 /** Tests and benchmarks may import anything. */

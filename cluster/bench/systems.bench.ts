@@ -10,7 +10,7 @@ import { createRecorder } from "../../workloads/clients/recorder.ts";
 import { createHostClock } from "../interfaces/host-clock.ts";
 import { projectRoot } from "../interfaces/project.ts";
 import { createRng } from "../interfaces/rng.ts";
-import { openJournalFile } from "../run/journal-file.ts";
+import { openJournalFile } from "../run/lifecycle/journal-file.ts";
 import { readSystem } from "../systems/read-system.ts";
 import { systemSubject } from "../systems/system-subject.ts";
 import { median } from "../testing/raft-kv-cluster.ts";

@@ -9,7 +9,7 @@ import {
 } from "../interfaces/control.ts";
 import { ClusterError, InputError } from "../interfaces/errors.ts";
 import type { RunningCluster } from "../interfaces/running.ts";
-import type { Registries } from "../run/plan-run.ts";
+import type { Registries } from "../run/planning/plan-run.ts";
 import type { AnyDriver } from "../run/run-request.ts";
 import { simDriver } from "../simulator/driver/driver.ts";
 

@@ -4,7 +4,7 @@ import t, { type Test } from "tap";
 import { newLine } from "../../workloads/clients/recorder.ts";
 import type { Driver } from "../interfaces/control.ts";
 import { ClusterError } from "../interfaces/errors.ts";
-import { openJournalFile } from "../run/journal-file.ts";
+import { openJournalFile } from "../run/lifecycle/journal-file.ts";
 import { executeRun } from "./execute-run.ts";
 import { prepareRun } from "./prepare-run.ts";
 import { runExitCode } from "./terminal/exit-code.ts";

@@ -3,9 +3,9 @@ import { openStatusFile } from "../../reports/campaign/files/status-file.ts";
 import type { RunResult } from "../../reports/result.ts";
 import { writtenPage } from "../../reports/store/run-folder.ts";
 import type { KeptNode } from "../interfaces/control.ts";
+import { runWatched } from "../run/lifecycle/run-watched.ts";
+import { shellWord } from "../run/planning/shell-word.ts";
 import type { RunRequest } from "../run/run-request.ts";
-import { runWatched } from "../run/run-watched.ts";
-import { shellWord } from "../run/shell-word.ts";
 import type { RunFlags } from "./prepare-run.ts";
 import type { RunOutcome } from "./run-outcome.ts";
 

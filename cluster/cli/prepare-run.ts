@@ -6,9 +6,9 @@ import { loadWorkload, type Overrides } from "../../workloads/reader/load-worklo
 import type { ImageChoice } from "../drivers/docker/engine/node-image.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { type FullRegistries, loadRegistries } from "../registry/registry.ts";
-import { planRun, type RunPlan } from "../run/plan-run.ts";
-import { type PlanFlags, typedCommand } from "../run/repeat-command.ts";
-import { timestamp } from "../run/run-id.ts";
+import { planRun, type RunPlan } from "../run/planning/plan-run.ts";
+import { type PlanFlags, typedCommand } from "../run/planning/repeat-command.ts";
+import { timestamp } from "../run/planning/run-id.ts";
 import type { RunRequest } from "../run/run-request.ts";
 import { tooShortForFailover } from "../run/verdict/exercised.ts";
 import { chooseDriver, driverOfRunning, onThisMachine } from "./choose-driver.ts";

@@ -3,7 +3,7 @@ import { type Campaign, loadCampaign } from "../../workloads/reader/load-campaig
 import { readWorkloads } from "../../workloads/reader/read-workloads.ts";
 import { projectRoot } from "../interfaces/project.ts";
 import type { FullRegistries } from "../registry/registry.ts";
-import { findByName } from "../run/find-by-name.ts";
+import { findByName } from "../run/planning/find-by-name.ts";
 import type { NamedFile } from "./terminal/inputs.ts";
 import { readSibling } from "./terminal/read-sibling.ts";
 import { addSystem, type WithSystems, withSystem } from "./with-system.ts";

@@ -3,7 +3,7 @@ import { join, resolve, sep } from "node:path";
 import { readResult } from "../../reports/store/run-folder.ts";
 import { mappingIn, parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
 import { withImagesOfRun } from "../interfaces/planned-images.ts";
-import { withImage } from "../run/with-image.ts";
+import { withImage } from "../run/planning/with-image.ts";
 import { readArchivedSystem } from "../systems/archive/archived-system.ts";
 import { systemSubject } from "../systems/system-subject.ts";
 import { findBuiltIn, type NamedFile, readNamed } from "./terminal/inputs.ts";

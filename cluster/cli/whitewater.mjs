@@ -10,8 +10,8 @@ if (util.styleText === undefined) {
   );
   process.exit(69);
 }
-if (existsSync(new URL("./build.mjs", import.meta.url))) {
-  const { build, isStale } = await import("./build.mjs");
+if (existsSync(new URL("../build/build.mjs", import.meta.url))) {
+  const { build, isStale } = await import("../build/build.mjs");
   try {
     if (isStale()) await build();
   } catch (error) {

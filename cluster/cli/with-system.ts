@@ -4,7 +4,7 @@ import type { OnWarning } from "../../workloads/yaml/workload-error.ts";
 import { mappingIn, parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../interfaces/errors.ts";
 import type { FullRegistries } from "../registry/registry.ts";
-import type { Registries } from "../run/plan-run.ts";
+import type { Registries } from "../run/planning/plan-run.ts";
 import { defaultWorkload } from "../systems/default-workload.ts";
 import { readSystem } from "../systems/read-system.ts";
 import { systemSubject } from "../systems/system-subject.ts";

@@ -4,7 +4,7 @@ import type { CheckerResult } from "../../reports/result.ts";
 import type { CheckSpec, Workload } from "../../workloads/workload.ts";
 import type { Invariants, Violation } from "../raft/invariants.ts";
 import { invariantsResult } from "../raft/trace-check/invariants-result.ts";
-import { voterNames } from "../run/node-names.ts";
+import { voterNames } from "../run/planning/node-names.ts";
 import { checkAvailability } from "../run/verdict/availability.ts";
 import { judge } from "../run/verdict/judge.ts";
 import type { Judged } from "../run/verdict/judged.ts";

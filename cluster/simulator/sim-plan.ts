@@ -4,7 +4,7 @@ import { type NodeProgram, plantBug } from "../interfaces/program.ts";
 import { createRng } from "../interfaces/rng.ts";
 import type { Subject } from "../interfaces/subject.ts";
 import type { FullRegistries } from "../registry/registry.ts";
-import type { RunContext } from "../run/clients-and-nemesis.ts";
+import type { RunContext } from "../run/lifecycle/clients-and-nemesis.ts";
 import { drawBackgroundFaults } from "./draw-background-faults.ts";
 import type { Simulation } from "./simulate.ts";
 import { calm } from "./world/background-faults.ts";

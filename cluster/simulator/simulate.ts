@@ -14,15 +14,15 @@ import type { ProtocolWatch } from "../interfaces/protocol.ts";
 import { createRng } from "../interfaces/rng.ts";
 import type { Subject } from "../interfaces/subject.ts";
 import type { Invariants } from "../raft/invariants.ts";
-import { awaitHealth } from "../run/await-health.ts";
+import { awaitHealth } from "../run/lifecycle/await-health.ts";
 import {
   type ClientsAndNemesis,
   createClientsAndNemesis,
   type RunContext,
-} from "../run/clients-and-nemesis.ts";
-import { demandLiveness } from "../run/demand-liveness.ts";
-import { nodeNames, voterNames } from "../run/node-names.ts";
-import { runPhases } from "../run/run-phases.ts";
+} from "../run/lifecycle/clients-and-nemesis.ts";
+import { demandLiveness } from "../run/lifecycle/demand-liveness.ts";
+import { runPhases } from "../run/lifecycle/run-phases.ts";
+import { nodeNames, voterNames } from "../run/planning/node-names.ts";
 import type { Load } from "../run/run-request.ts";
 import { describeAway, drawCore, isDisturbed, isolateCore, reunite } from "./liveness-core.ts";
 import { type NodeObserver, type NodeOutput, observeNodes, traceJudgeOf } from "./observe-nodes.ts";

@@ -1,9 +1,9 @@
 import type { Bug, BugFamily, ClientBug } from "../interfaces/program.ts";
 import { siblingModule } from "../interfaces/project.ts";
 import type { BugInfo, OwnSubject } from "../interfaces/subject.ts";
-import { type ClientRules, clientRules } from "./client-rules.ts";
-import { openKvClient } from "./kv-client.ts";
-import { probeStatus } from "./probe-status.ts";
+import { type ClientRules, clientRules } from "./clients/client-rules.ts";
+import { openKvClient } from "./clients/kv-client.ts";
+import { probeStatus } from "./clients/probe-status.ts";
 
 /** The exports of a subject's bug files, by family and ID. */
 type Families = {

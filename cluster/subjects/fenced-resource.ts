@@ -1,7 +1,7 @@
 import type { NodeName } from "../interfaces/node-env.ts";
 import type { ClientContext } from "../interfaces/subject.ts";
-import type { Done } from "./lock-client.ts";
-import type { Clerk } from "./retrying-clerk.ts";
+import type { Done } from "./clients/lock-client.ts";
+import type { Clerk } from "./clients/retrying-clerk.ts";
 
 /**
  * A resource guarded by a lock: a key that stores its last writer's token with its value, and rejects writes with an older

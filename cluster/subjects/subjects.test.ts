@@ -6,7 +6,7 @@ import { createVirtualClock } from "../../nemesis/testing/virtual-clock.ts";
 import type { Outcome } from "../interfaces/node-env.ts";
 import type { Bug, ClientBug, NodeProgram } from "../interfaces/program.ts";
 import type { Client, Completion, Invocation, OwnSubject } from "../interfaces/subject.ts";
-import { clientRules } from "./client-rules.ts";
+import { clientRules } from "./clients/client-rules.ts";
 
 // Tests the contract of a subject for every folder that has a subject.ts.
 

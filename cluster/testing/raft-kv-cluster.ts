@@ -3,7 +3,7 @@ import type { Capability, Cluster, Link } from "../interfaces/control.ts";
 import { createHostClock } from "../interfaces/host-clock.ts";
 import type { ClientEnv, NodeName } from "../interfaces/node-env.ts";
 import type { Client, Subject } from "../interfaces/subject.ts";
-import { probeStatus, untilHealthy } from "../run/await-health.ts";
+import { probeStatus, untilHealthy } from "../run/lifecycle/await-health.ts";
 import { subject } from "../subjects/raft-kv/subject.ts";
 
 export type RaftKvCluster = {

@@ -10,12 +10,6 @@ import { describeByChecker, isDescribedByChecker } from "./by-checker/explain-by
 import { explainAnomaly } from "./explain-anomaly.ts";
 import { joinClauses } from "./join-clauses.ts";
 import { withMistake } from "./locks/lock-mistakes.ts";
-import {
-  type InvariantViolation,
-  insideClause,
-  isInside,
-  withRecord,
-} from "./nodes/broken-invariant.ts";
 import { describeExit, describeInvariantViolation, lastDown } from "./nodes/describe-invariant.ts";
 import { describeStall } from "./nodes/explain-stuck.ts";
 import { duringBand, faultNear, type NearFault } from "./nodes/nearest-fault.ts";
@@ -27,7 +21,13 @@ import {
   servingClause,
   servingOf,
 } from "./nodes/serving-role.ts";
-import { ruleOf, ruleOfMistake } from "./rules.ts";
+import {
+  type InvariantViolation,
+  insideClause,
+  isInside,
+  withRecord,
+} from "./raft/broken-invariant.ts";
+import { ruleOf, ruleOfMistake } from "./raft/rules.ts";
 import type { Explained, RunFacts } from "./run-facts.ts";
 import { killClause, lostAtKill } from "./values/lost-at-kill.ts";
 import { activeClause, lostAtOrder } from "./values/lost-at-order.ts";

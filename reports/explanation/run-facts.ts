@@ -2,10 +2,10 @@ import type { FaultBand } from "../nodes/fault-bands.ts";
 import type { ReportedRoles } from "../nodes/reported-roles.ts";
 import type { Attempts } from "../operations/request-attempts.ts";
 import type { AnomalyAnalysis, Lookup } from "./anomaly-analysis.ts";
-import type { InvariantViolation } from "./nodes/broken-invariant.ts";
 import type { NearFault } from "./nodes/nearest-fault.ts";
 import type { Serving, Traces } from "./nodes/serving-role.ts";
-import type { Rule } from "./rules.ts";
+import type { InvariantViolation } from "./raft/broken-invariant.ts";
+import type { Rule } from "./raft/rules.ts";
 
 /** The facts from which a run's explanations are built. */
 export type RunFacts = {

@@ -26,9 +26,9 @@ import {
 } from "./anomaly-sentence.ts";
 import { headOf } from "./by-checker/explain-by-checker.ts";
 import { missingTraces } from "./missing-evidence.ts";
-import { isInside } from "./nodes/broken-invariant.ts";
 import { type Crash, crashesOf, describeCrash } from "./nodes/crashes.ts";
 import type { Traces } from "./nodes/serving-role.ts";
+import { isInside } from "./raft/broken-invariant.ts";
 import type { RunFacts } from "./run-facts.ts";
 import { keysClause, lostWritesClause } from "./totals.ts";
 

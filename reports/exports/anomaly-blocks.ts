@@ -2,7 +2,7 @@ import type { PhrasingContent } from "mdast";
 import type { Focus, FocusOperation } from "../explanation/anomaly-view.ts";
 import type { Side } from "../explanation/core/comparison.ts";
 import { letterOf } from "../explanation/core/core-orders.ts";
-import { aboutRecords, isDescribedByRule } from "../explanation/nodes/context-records.ts";
+import { aboutRecords, isDescribedByRule } from "../explanation/raft/context-records.ts";
 import { type FaultBand, formatTimes } from "../nodes/fault-bands.ts";
 import {
   asSentence,

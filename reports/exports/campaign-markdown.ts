@@ -6,7 +6,7 @@ import { countsInWords } from "../campaign/count-runs.ts";
 import { campaignFindings, changesInWords } from "../campaign/findings/campaign-findings.ts";
 import { startingPoint } from "../campaign/starting-point.ts";
 import { classes } from "../explanation/anomaly-classes.ts";
-import { formatDuration } from "../page/campaigns/format.ts";
+import { formatDuration } from "../wording/campaign-format.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";
 import {
   type Block,

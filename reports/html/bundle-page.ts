@@ -1,4 +1,4 @@
-import { readFile, writeFile } from "node:fs/promises";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { projectRoot } from "./project-root.ts";
 
@@ -13,7 +13,7 @@ export const ofMany: Entry = { script: "many.tsx", styles: "many.css" };
 
 const bundled = new Map<Entry, Promise<Bundle>>();
 
-/** A build has the bundles next to the compiled page, and may have no sources. */
+/** A build has the bundles, and may have no sources. */
 const isBuilt = import.meta.url.endsWith(".js");
 
 /**
@@ -28,6 +28,7 @@ export function bundlePage(entry: Entry = ofRun): Promise<Bundle> {
 
 /** Writes the bundles into the build that contains this file. */
 export async function packPages(): Promise<void> {
+  await mkdir(new URL("../page", import.meta.url), { recursive: true });
   for (const entry of [ofRun, ofMany]) {
     const { script, styles } = await bundle(entry);
     await writeFile(fileOf(entry.script), script);
@@ -40,7 +41,6 @@ async function readBundle(entry: Entry): Promise<Bundle> {
   return { script: await read(entry.script), styles: await read(entry.styles) };
 }
 
-/** `main.tsx` is bundled to `main.tsx.bundle`, because `main.js` is the compiler's output. */
 function fileOf(source: string): URL {
   return new URL(`../page/${source}.bundle`, import.meta.url);
 }

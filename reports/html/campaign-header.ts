@@ -4,7 +4,7 @@ import type { CampaignSummary } from "../campaign/campaign-summary.ts";
 import { countsInWords } from "../campaign/count-runs.ts";
 import { campaignFindings, changesInWords } from "../campaign/findings/campaign-findings.ts";
 import { type StartingPoint, startingPoint } from "../campaign/starting-point.ts";
-import { fileHref, formatDuration } from "../page/campaigns/format.ts";
+import { fileHref, formatDuration } from "../wording/campaign-format.ts";
 import { formatCount, plural } from "../wording/describe.ts";
 import { escapeHtml } from "../wording/escape-html.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";

@@ -1,4 +1,4 @@
-import { isRecord } from "../campaign/files/shapes.ts";
+import { isRecord } from "../schema/shapes.ts";
 
 /** A role that a node reported through the status request of a system file. It holds until the node's next report. */
 export type ReportedRole = {

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import type { CampaignResult } from "../campaign/campaign.ts";
 import type { CampaignSummary } from "../campaign/campaign-summary.ts";
 import { renderCampaignPage } from "../html/campaign-page.ts";
+import { writeWhole } from "../write-whole.ts";
 import { writeCampaignExports } from "./write-exports.ts";
-import { writeWhole } from "./write-whole.ts";
 
 const reports = ["findings.yaml", "report.md", "junit.xml", "ctrf.json", "index.html"];
 

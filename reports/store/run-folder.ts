@@ -2,8 +2,6 @@ import { existsSync, statSync } from "node:fs";
 import { mkdir, readdir, readFile, stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { messageOf } from "porcupine-ts";
-import { schemaError } from "../campaign/files/parse-result.ts";
-import { isRecord } from "../campaign/files/shapes.ts";
 import { hasCode, ReportError } from "../errors.ts";
 import { anomalyKeys } from "../explanation/anomaly-sentence.ts";
 import { classified } from "../explanation/classify.ts";
@@ -16,10 +14,12 @@ import { readTable } from "../operations/read-table.ts";
 import { readAttempts } from "../operations/request-attempts.ts";
 import type { RunResult } from "../result.ts";
 import type { RunFiles } from "../run-files.ts";
+import { schemaError } from "../schema/parse-result.ts";
+import { isRecord } from "../schema/shapes.ts";
 import { factsOf, viewModel } from "../view-model.ts";
+import { writeWhole } from "../write-whole.ts";
 import { runsFolder } from "./runs-folder.ts";
 import { writeRunExports } from "./write-exports.ts";
-import { writeWhole } from "./write-whole.ts";
 
 // Writes and reads the folder of a run.
 

@@ -9,7 +9,7 @@ import { formatRunMarkdown } from "../exports/run-markdown.ts";
 import { type Suite, suiteOfCampaign, suiteOfRun } from "../exports/suite.ts";
 import type { RunResult } from "../result.ts";
 import type { ViewModel } from "../view-model.ts";
-import { writeWhole } from "./write-whole.ts";
+import { writeWhole } from "../write-whole.ts";
 
 /** Writes `report.md`, `junit.xml` and `ctrf.json` next to a run's page. */
 export async function writeRunExports(

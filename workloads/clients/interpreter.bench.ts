@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createHostClock } from "../../cluster/interfaces/host-clock.ts";
 import { createRng } from "../../cluster/interfaces/rng.ts";
-import { openJournalFile } from "../../cluster/run/journal-file.ts";
+import { openJournalFile } from "../../cluster/run/lifecycle/journal-file.ts";
 import { createGenerator } from "./generator.ts";
 import { createInterpreter } from "./interpreter.ts";
 import { createRecorder } from "./recorder.ts";

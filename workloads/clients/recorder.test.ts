@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Op, parseHeader, parseOp } from "porcupine-ts";
 import t from "tap";
-import { openJournalFile } from "../../cluster/run/journal-file.ts";
+import { openJournalFile } from "../../cluster/run/lifecycle/journal-file.ts";
 import { createRecorder, nemesisLine, newLine } from "./recorder.ts";
 
 const header = {

@@ -1,5 +1,5 @@
 import { Command } from "commander";
-import { findByName } from "../../run/find-by-name.ts";
+import { findByName } from "../../run/planning/find-by-name.ts";
 import { driverNames } from "../choose-driver.ts";
 import { lists } from "./list.ts";
 

@@ -5,7 +5,7 @@ import { type Capacity, machineCapacity } from "../../drivers/machine-capacity.t
 import type { Capability, Driver } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { siblingModule } from "../../interfaces/project.ts";
-import { timestamp } from "../../run/run-id.ts";
+import { timestamp } from "../../run/planning/run-id.ts";
 import { type Tried, tryFaults } from "../doctor/try-faults.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
 import { watchInterrupts } from "../terminal/interrupt.ts";

@@ -4,7 +4,7 @@ import type { Command } from "commander";
 import type { ModelOperation } from "../../../workloads/models.ts";
 import { projectRoot } from "../../interfaces/project.ts";
 import type { Subject } from "../../interfaces/subject.ts";
-import { findByName } from "../../run/find-by-name.ts";
+import { findByName } from "../../run/planning/find-by-name.ts";
 import { createOutput, type Output } from "../terminal/output.ts";
 
 type Entry = {

@@ -4,7 +4,7 @@ import { createRunDir } from "../../../reports/store/run-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { loadRegistries } from "../../registry/registry.ts";
-import { timestamp } from "../../run/run-id.ts";
+import { timestamp } from "../../run/planning/run-id.ts";
 import { runRepros } from "../../simulator/bug-reproductions/run-repros.ts";
 import { chooseDriver } from "../choose-driver.ts";
 import { chooseEntrants } from "../scorecard/entrants.ts";

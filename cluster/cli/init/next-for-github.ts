@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { projectVersion } from "../../interfaces/project.ts";
-import { shellWord } from "../../run/shell-word.ts";
+import { shellWord } from "../../run/planning/shell-word.ts";
 import { missing } from "./template.ts";
 
 /**

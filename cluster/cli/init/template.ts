@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { basename } from "node:path";
-import { typedCommand } from "../../run/repeat-command.ts";
-import { shellWord } from "../../run/shell-word.ts";
+import { typedCommand } from "../../run/planning/repeat-command.ts";
+import { shellWord } from "../../run/planning/shell-word.ts";
 
 /** A file that `init` writes. */
 export type Template = {

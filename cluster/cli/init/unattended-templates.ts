@@ -2,8 +2,8 @@ import { existsSync } from "node:fs";
 import { userInfo } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { projectRoot } from "../../interfaces/project.ts";
-import { typedCommand } from "../../run/repeat-command.ts";
-import { shellWord } from "../../run/shell-word.ts";
+import { typedCommand } from "../../run/planning/repeat-command.ts";
+import { shellWord } from "../../run/planning/shell-word.ts";
 import { nextForGitHub } from "./next-for-github.ts";
 import { missing, nameAfterFile, type Template } from "./template.ts";
 

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { InputError } from "../../interfaces/errors.ts";
-import { findByName } from "../../run/find-by-name.ts";
-import { typedCommand } from "../../run/repeat-command.ts";
+import { findByName } from "../../run/planning/find-by-name.ts";
+import { typedCommand } from "../../run/planning/repeat-command.ts";
 import { type Lab, labs } from "./labs.ts";
 
 /** A student's folder: the one with `go.mod`. */

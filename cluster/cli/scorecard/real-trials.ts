@@ -4,8 +4,8 @@ import { messageOf } from "porcupine-ts";
 import type { Trial } from "../../../reports/campaign/scorecard.ts";
 import type { RunResult } from "../../../reports/result.ts";
 import type { FullRegistries } from "../../registry/registry.ts";
-import { planRun } from "../../run/plan-run.ts";
-import { runLifecycle } from "../../run/run-lifecycle.ts";
+import { runLifecycle } from "../../run/lifecycle/run-lifecycle.ts";
+import { planRun } from "../../run/planning/plan-run.ts";
 import type { AnyDriver } from "../../run/run-request.ts";
 import type { RunTrials } from "./trials.ts";
 

@@ -7,8 +7,8 @@ import {
   scorecardMarkdown,
 } from "../../../reports/html/scorecard-page.ts";
 import { formatCount, plural } from "../../../reports/wording/describe.ts";
-import { repeatCommand } from "../../run/repeat-command.ts";
-import { hostProvenance } from "../../run/watch-host.ts";
+import { hostProvenance } from "../../run/lifecycle/watch-host.ts";
+import { repeatCommand } from "../../run/planning/repeat-command.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
 import { type Output, visiblePath } from "../terminal/output.ts";
 import { type MeasureOptions, measureAblation, measureBugs, measureCorrect } from "./trials.ts";

@@ -19,7 +19,7 @@ import { mayBe } from "../../../reports/campaign/findings/name-finding.ts";
 import { isKnown, type NotedFinding } from "../../../reports/campaign/findings/notes.ts";
 import { formatCampaignMarkdown } from "../../../reports/exports/campaign-markdown.ts";
 import { suiteOfCampaign } from "../../../reports/exports/suite.ts";
-import { formatDuration } from "../../../reports/page/campaigns/format.ts";
+import { formatDuration } from "../../../reports/wording/campaign-format.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import { exitCodes, worstExitCode } from "./exit-code.ts";
 import { writeGitHubAnnotations } from "./github.ts";

@@ -19,7 +19,7 @@ import {
 } from "../../../reports/wording/describe.ts";
 import { exercisedLines } from "../../../reports/wording/exercised.ts";
 import { models } from "../../../workloads/models.ts";
-import { findSavedLogs } from "../../run/saved-logs.ts";
+import { findSavedLogs } from "../../run/lifecycle/saved-logs.ts";
 import { marks, type Row, verbatimRow } from "./layout.ts";
 import { type Output, visiblePath } from "./output.ts";
 

@@ -7,7 +7,7 @@ import {
 import { canaryInWords } from "../../../reports/campaign/canary-in-words.ts";
 import { anomalyClassOf, cellName } from "../../../reports/campaign/cells.ts";
 import { classes, headlineOf } from "../../../reports/explanation/anomaly-classes.ts";
-import { formatDuration } from "../../../reports/page/campaigns/format.ts";
+import { formatDuration } from "../../../reports/wording/campaign-format.ts";
 import { formatCount, plural } from "../../../reports/wording/describe.ts";
 import { plannedCells, runLabel } from "../../run/campaign/campaign-records.ts";
 import type { CampaignRequest } from "../../run/campaign/run-campaign.ts";

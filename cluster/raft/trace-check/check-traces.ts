@@ -1,6 +1,6 @@
 import type { CheckedResult } from "porcupine-ts/node";
-import { readTraces } from "../../interfaces/read-traces.ts";
 import type { TracesToCheck } from "../../interfaces/trace-check.ts";
+import { readTraces } from "../../traces/read-traces.ts";
 import { createInvariants } from "../invariants.ts";
 import { invariantsResult } from "./invariants-result.ts";
 

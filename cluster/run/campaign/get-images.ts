@@ -1,7 +1,7 @@
 import type { Campaign } from "../../../workloads/reader/load-campaign.ts";
 import type { Driver } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
-import { withImage } from "../with-image.ts";
+import { withImage } from "../planning/with-image.ts";
 import type { CampaignRunOptions } from "./plan-campaign.ts";
 
 /**

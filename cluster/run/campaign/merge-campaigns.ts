@@ -20,7 +20,7 @@ import { rewriteRunLog } from "../../../reports/campaign/files/run-log.ts";
 import { campaignWriter } from "../../../reports/store/campaign-folder.ts";
 import { createRunDir } from "../../../reports/store/run-folder.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { timestamp } from "../run-id.ts";
+import { timestamp } from "../planning/run-id.ts";
 import { runKey } from "./resume-state.ts";
 import { isUnfinished, mergeShards, type Part } from "./shards.ts";
 

@@ -6,7 +6,7 @@ import { readCampaign } from "../../../reports/campaign/files/read-campaign.ts";
 import { createRunDir } from "../../../reports/store/run-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { timestamp } from "../run-id.ts";
+import { timestamp } from "../planning/run-id.ts";
 import { type FolderCampaign, withFreshSeeds } from "./fresh-seeds.ts";
 import type { CampaignRunOptions } from "./plan-campaign.ts";
 import {

@@ -4,9 +4,9 @@ import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matri
 import type { Campaign } from "../../../workloads/reader/load-campaign.ts";
 import type { Canary } from "../../../workloads/reader/take-canaries.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { findByName } from "../find-by-name.ts";
-import { planRun, type Registries, type RunPlan } from "../plan-run.ts";
-import type { PlanFlags } from "../repeat-command.ts";
+import { findByName } from "../planning/find-by-name.ts";
+import { planRun, type Registries, type RunPlan } from "../planning/plan-run.ts";
+import type { PlanFlags } from "../planning/repeat-command.ts";
 import type { AnyDriver } from "../run-request.ts";
 import { cellNameOf } from "./campaign-records.ts";
 

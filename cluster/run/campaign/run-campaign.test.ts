@@ -19,7 +19,7 @@ import { loadCampaign } from "../../../workloads/reader/load-campaign.ts";
 import type { Driver } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { loadRegistries } from "../../registry/registry.ts";
-import { openJournalFile } from "../journal-file.ts";
+import { openJournalFile } from "../lifecycle/journal-file.ts";
 import type { InMemoryResult, Simulator, SimulatorThread } from "../run-request.ts";
 import { openFolder } from "./open-folder.ts";
 import { removeOldRuns } from "./remove-old-runs.ts";

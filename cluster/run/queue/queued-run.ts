@@ -4,7 +4,7 @@ import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matri
 import type { DriverName } from "../../interfaces/control.ts";
 import { projectVersion } from "../../interfaces/project.ts";
 import type { CellEnd, JobResult } from "../campaign/run-job.ts";
-import type { PlanFlags } from "../repeat-command.ts";
+import type { PlanFlags } from "../planning/repeat-command.ts";
 
 /** The prefix of all Whitewater keys in Redis. */
 export const prefix = "whitewater";

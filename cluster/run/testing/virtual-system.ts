@@ -12,13 +12,13 @@ import { defaultWorkload } from "../../systems/default-workload.ts";
 import type { System } from "../../systems/system.ts";
 import { systemSubject } from "../../systems/system-subject.ts";
 import { parseTimeouts } from "../../systems/timeouts.ts";
-import { createClientsAndNemesis } from "../clients-and-nemesis.ts";
-import { runPhases } from "../run-phases.ts";
+import { createClientsAndNemesis } from "../lifecycle/clients-and-nemesis.ts";
+import { runPhases } from "../lifecycle/run-phases.ts";
+import { watchRoles } from "../lifecycle/watch-roles.ts";
 import { type Load, loadOf } from "../run-request.ts";
 import { checkAvailability } from "../verdict/availability.ts";
 import { judge } from "../verdict/judge.ts";
 import type { Judged } from "../verdict/judged.ts";
-import { watchRoles } from "../watch-roles.ts";
 
 const registries = await loadRegistries();
 

@@ -6,7 +6,7 @@ import { formatMoment, plural } from "../../../reports/wording/describe.ts";
 import type { FinalReadsOutcome } from "../../../workloads/clients/final-reads.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { formatDuration } from "../../../workloads/yaml/units.ts";
-import { voterNames } from "../node-names.ts";
+import { voterNames } from "../planning/node-names.ts";
 import type { Load } from "../run-request.ts";
 
 /** The value of the history line `availability`, the last line of a run that owes service at its end. */

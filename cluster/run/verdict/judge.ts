@@ -14,7 +14,7 @@ import type { RunFiles } from "../../../reports/run-files.ts";
 import { formatMoment } from "../../../reports/wording/describe.ts";
 import { checkOption } from "../../../workloads/check-option.ts";
 import type { Workload } from "../../../workloads/workload.ts";
-import { voterNames } from "../node-names.ts";
+import { voterNames } from "../planning/node-names.ts";
 import type { Load } from "../run-request.ts";
 import { exercisedIn } from "./exercised.ts";
 import type { Judged } from "./judged.ts";

@@ -11,7 +11,7 @@ import {
 } from "../../interfaces/control.ts";
 import type { Json, NodeName, TraceRecord } from "../../interfaces/node-env.ts";
 import type { OpenClient } from "../../interfaces/subject.ts";
-import { openObserved } from "../../run/observe-client.ts";
+import { openObserved } from "../../run/lifecycle/observe-client.ts";
 import type { TraceJudge } from "../observe-nodes.ts";
 import { check, linksBetween, ScriptedCluster } from "../scripted-cluster.ts";
 import type { WorldOptions } from "../world/world.ts";

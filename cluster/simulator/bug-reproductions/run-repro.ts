@@ -6,7 +6,7 @@ import type { NodeName } from "../../interfaces/node-env.ts";
 import { plantBug } from "../../interfaces/program.ts";
 import type { BugInfo, OwnSubject } from "../../interfaces/subject.ts";
 import type { RaftRules } from "../../raft/core/raft-state.ts";
-import { nodeNames } from "../../run/node-names.ts";
+import { nodeNames } from "../../run/planning/node-names.ts";
 import { traceJudgeOf } from "../observe-nodes.ts";
 import { calm } from "../world/background-faults.ts";
 import { NotSetUp, ReproCluster } from "./repro-cluster.ts";

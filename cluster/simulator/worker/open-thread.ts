@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { readHistory } from "porcupine-ts/node";
 import { ClusterError } from "../../interfaces/errors.ts";
-import { describeAnomaly } from "../../run/live-check.ts";
+import { describeAnomaly } from "../../run/lifecycle/live-check.ts";
 import { headerOf, type RunRequest, type SimulatorThread } from "../../run/run-request.ts";
 import type { Job, JobEvent, ResultOf } from "./jobs.ts";
 import { isLong, startThread, type Thread } from "./start-thread.ts";

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { ClusterError, type ClusterErrorCode, InputError } from "../../interfaces/errors.ts";
-import { typedCommand } from "../../run/repeat-command.ts";
+import { typedCommand } from "../../run/planning/repeat-command.ts";
 
 /** How long a thread may continue after the first signal. The process has to exit within 2 s. */
 const graceMs = 1200;

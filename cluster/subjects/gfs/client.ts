@@ -1,6 +1,6 @@
 import type { NodeName } from "../../interfaces/node-env.ts";
 import type { Client, ClientContext, Completion, Invocation } from "../../interfaces/subject.ts";
-import { type Answer, answerOf, OnceClerk } from "../send-once.ts";
+import { type Answer, answerOf, OnceClerk } from "../clients/send-once.ts";
 import { type ChunkCall, chunkSize, type MasterCall, type Placement } from "./messages.ts";
 
 /** The timeout of one request. A primary gives up on its secondaries sooner. */

@@ -3,8 +3,8 @@ import t from "tap";
 import { createVirtualClock, type VirtualClock } from "../../../nemesis/testing/virtual-clock.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { createRng } from "../../interfaces/rng.ts";
-import type { CallCompletion } from "../clerk-rules.ts";
-import { type Clerk, openClerk } from "../retrying-clerk.ts";
+import type { CallCompletion } from "../clients/clerk-rules.ts";
+import { type Clerk, openClerk } from "../clients/retrying-clerk.ts";
 import { startKvsrv } from "../testing/kvsrv-node.ts";
 import { createVirtualNetwork } from "../testing/virtual-network.ts";
 

@@ -1,6 +1,6 @@
 import type { Clock, Request, Response } from "../../interfaces/node-env.ts";
 import { fieldsOf, isCount } from "../body-fields.ts";
-import { decidePut, type PutDecision, type Stored } from "../conditional-put.ts";
+import { decidePut, type PutDecision, type Stored } from "../clients/conditional-put.ts";
 import { placeOf } from "../key-path.ts";
 
 /** The server's rules. A planted bug replaces one of them. */

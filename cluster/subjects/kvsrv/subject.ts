@@ -1,6 +1,6 @@
 import type { OwnSubject } from "../../interfaces/subject.ts";
+import { openKvClient } from "../clients/kv-client.ts";
 import { defineSubject } from "../define-subject.ts";
-import { openKvClient } from "../kv-client.ts";
 import * as clients from "./bugs/clients.ts";
 import * as locks from "./bugs/locks.ts";
 import * as server from "./bugs/server.ts";

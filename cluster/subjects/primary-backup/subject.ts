@@ -1,6 +1,6 @@
 import type { OwnSubject } from "../../interfaces/subject.ts";
+import { openKvClient } from "../clients/kv-client.ts";
 import { defineSubject } from "../define-subject.ts";
-import { openKvClient } from "../kv-client.ts";
 import * as elections from "./bugs/elections.ts";
 import * as persistence from "./bugs/persistence.ts";
 import * as reads from "./bugs/reads.ts";

@@ -2,7 +2,7 @@ import t from "tap";
 import { type NodeOptions, plantBug } from "../../interfaces/program.ts";
 import type { Completion } from "../../interfaces/subject.ts";
 import { createFakeWorld, type FakeWorld } from "../../node-runtime/testing/fake-env.ts";
-import { openKvClient } from "../kv-client.ts";
+import { openKvClient } from "../clients/kv-client.ts";
 import { M28 } from "./bugs/reads.ts";
 import { M20 } from "./bugs/replication.ts";
 import { program, type Rules } from "./program.ts";

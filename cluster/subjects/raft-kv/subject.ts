@@ -1,7 +1,7 @@
 import type { OwnSubject } from "../../interfaces/subject.ts";
-import { giveKvOrder } from "../admin-client.ts";
+import { giveKvOrder } from "../clients/admin-client.ts";
+import { openKvClient } from "../clients/kv-client.ts";
 import { defineSubject } from "../define-subject.ts";
-import { openKvClient } from "../kv-client.ts";
 import * as clients from "./bugs/clients.ts";
 import * as elections from "./bugs/elections.ts";
 import * as locks from "./bugs/locks.ts";

@@ -1,6 +1,6 @@
 import { accounts, type Transfer } from "../../interfaces/bank.ts";
 import type { Invocation, OpenClient } from "../../interfaces/subject.ts";
-import { OnceClerk } from "../send-once.ts";
+import { OnceClerk } from "../clients/send-once.ts";
 import type { Step } from "./messages.ts";
 
 /** Sends each transaction in one request, without retries. The bank model uses one key for each account. */

@@ -1,5 +1,5 @@
 import type { StateMachine } from "../../raft/raft-node.ts";
-import { decidePut, type Stored } from "../conditional-put.ts";
+import { decidePut, type Stored } from "../clients/conditional-put.ts";
 import { DuplicateRequests, type SavedSessions } from "./duplicate-requests.ts";
 import type { MachineRules, Reply } from "./machine-rules.ts";
 

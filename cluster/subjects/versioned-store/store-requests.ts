@@ -1,7 +1,7 @@
 /** The store's part of a node's API: `GET|PUT /kv/KEY` and `POST /kv/KEY/append`. */
 import type { Request, Response } from "../../interfaces/node-env.ts";
 import { type Fields, fieldsOf, isCount } from "../body-fields.ts";
-import type { Stored } from "../conditional-put.ts";
+import type { Stored } from "../clients/conditional-put.ts";
 import { placeOf } from "../key-path.ts";
 import type { Reply } from "./machine-rules.ts";
 import type { Command } from "./state-machine.ts";

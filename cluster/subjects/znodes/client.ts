@@ -1,5 +1,5 @@
 import type { Client, ClientContext, Completion, Invocation } from "../../interfaces/subject.ts";
-import { type Answer, OnceClerk } from "../send-once.ts";
+import { type Answer, OnceClerk } from "../clients/send-once.ts";
 import type { Call, Result, WatchEvent } from "./api.ts";
 
 type Done = (completion: Completion) => void;

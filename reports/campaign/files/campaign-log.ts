@@ -2,9 +2,9 @@ import { appendFile } from "node:fs/promises";
 import { join } from "node:path";
 import { hasCode, ReportError } from "../../errors.ts";
 import { parseJsonLine } from "../../nodes/byte-lines.ts";
+import { isNumber, isRecord, isText } from "../../schema/shapes.ts";
 import type { CampaignSummary } from "../campaign-summary.ts";
 import { readPlain } from "./read-plain-file.ts";
-import { isNumber, isRecord, isText } from "./shapes.ts";
 
 /**
  * Summarizes the campaigns in a folder, one JSON line each. The last line for a campaign folder wins. This preserves campaigns

@@ -1,7 +1,7 @@
 import type { Verdict } from "porcupine-ts";
 import { classOfIsolation } from "../../explanation/by-checker/isolation-class.ts";
 import { classOf, leadingAnomaly } from "../../explanation/classify.ts";
-import { invariantOf } from "../../explanation/nodes/broken-invariant.ts";
+import { invariantOf } from "../../explanation/raft/broken-invariant.ts";
 import { leadingCheck } from "../../explanation/run-sentence.ts";
 import type { RunResult } from "../../result.ts";
 import { type CoverageCount, coverageOf, type RoleTurns } from "../coverage.ts";

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { writeWhole } from "../../store/write-whole.ts";
+import { writeWhole } from "../../write-whole.ts";
 import type { CampaignResult } from "../campaign.ts";
 
 /**

@@ -1,8 +1,8 @@
 import { classOfKind, isAnomalyClass } from "../../explanation/anomaly-classes.ts";
+import { isNumber, isRecord, isText } from "../../schema/shapes.ts";
 import type { CampaignRun } from "../campaign.ts";
 import { type Symptom, withoutAnomaly } from "../findings/name-finding.ts";
 import type { RunDigest } from "./digest.ts";
-import { isNumber, isRecord, isText } from "./shapes.ts";
 
 const optionalTexts = [
   "skipped",

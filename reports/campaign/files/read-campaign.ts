@@ -1,5 +1,6 @@
 import { readdir } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
+import { isListOf, isNumber, isRecord, isText } from "../../schema/shapes.ts";
 import type { CampaignResult, Notes, PlannedCell } from "../campaign.ts";
 import { type CampaignSummary, summaryOf } from "../campaign-summary.ts";
 import { appendCampaignLog, type RememberedCampaign, readCampaignLog } from "./campaign-log.ts";
@@ -8,7 +9,6 @@ import { headerFile } from "./header.ts";
 import { parseRun } from "./parse-run.ts";
 import { readJson } from "./read-plain-file.ts";
 import { readRunLog } from "./run-log.ts";
-import { isListOf, isNumber, isRecord, isText } from "./shapes.ts";
 
 /** Enough for about fifty thousand runs. */
 const bytesMax = 256 * 2 ** 20;

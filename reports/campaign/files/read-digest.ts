@@ -4,10 +4,10 @@ import type { Op } from "porcupine-ts";
 import { parseJsonLine } from "../../nodes/byte-lines.ts";
 import { eachLine } from "../../nodes/file-lines.ts";
 import type { RunResult } from "../../result.ts";
+import { parseResult } from "../../schema/parse-result.ts";
 import type { RoleTurn } from "../coverage.ts";
 import { createFigureReader } from "../history-figures.ts";
 import { digestOf, type RunDigest } from "./digest.ts";
-import { parseResult } from "./parse-result.ts";
 import { readJson } from "./read-plain-file.ts";
 
 /**

@@ -1,8 +1,8 @@
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { hasCode } from "../../errors.ts";
+import { isListOf, isNumber, isRecord, isText } from "../../schema/shapes.ts";
 import { readJson } from "./read-plain-file.ts";
-import { isListOf, isNumber, isRecord, isText } from "./shapes.ts";
 import { type CampaignStatus, statusFile } from "./status-file.ts";
 
 const bytesMax = 2 ** 20;

@@ -1,7 +1,7 @@
 import { appendFileSync, statSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { parseJsonLine } from "../../nodes/byte-lines.ts";
-import { writeWhole } from "../../store/write-whole.ts";
+import { writeWhole } from "../../write-whole.ts";
 import type { CampaignRun } from "../campaign.ts";
 import { parseRun } from "./parse-run.ts";
 import { readPlain } from "./read-plain-file.ts";

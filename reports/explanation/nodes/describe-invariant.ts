@@ -3,9 +3,9 @@ import type { FaultBand } from "../../nodes/fault-bands.ts";
 import type { AnomalyAnalysis } from "../anomaly-analysis.ts";
 import { detailOf } from "../anomaly-detail.ts";
 import { joinClauses } from "../join-clauses.ts";
-import { likely, type Rule } from "../rules.ts";
+import { invariantOf, recordClause, ruleOfInvariant } from "../raft/broken-invariant.ts";
+import { likely, type Rule } from "../raft/rules.ts";
 import type { Explained, RunFacts } from "../run-facts.ts";
-import { invariantOf, recordClause, ruleOfInvariant } from "./broken-invariant.ts";
 import { duringBand, faultNear, heldEffects, type NearFault } from "./nearest-fault.ts";
 
 /** Invariants that a node violates by losing state across a restart. */

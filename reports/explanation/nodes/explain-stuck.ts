@@ -13,11 +13,11 @@ import {
 } from "../anomaly-analysis.ts";
 import { inWords } from "../explain-any.ts";
 import { joinClauses } from "../join-clauses.ts";
-import { ruleOf } from "../rules.ts";
+import { insideClause } from "../raft/broken-invariant.ts";
+import { ruleOf } from "../raft/rules.ts";
+import { deposalOf, ruleOfStuck } from "../raft/stuck-rule.ts";
 import type { Explained, RunFacts } from "../run-facts.ts";
 import { absences } from "./absences.ts";
-import { insideClause } from "./broken-invariant.ts";
-import { deposalOf, ruleOfStuck } from "./stuck-rule.ts";
 
 /** Explains a cluster that did not recover: when it stalled, and the first operation that waited for it. */
 export function explainStuck({ anomaly, culprit, lookup }: Case): Explanation | null {

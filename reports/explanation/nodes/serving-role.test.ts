@@ -3,7 +3,7 @@ import t from "tap";
 import type { PairedOperation } from "../../operations/operation.ts";
 import type { TraceLine } from "../../result.ts";
 import type { AnomalyAnalysis } from "../anomaly-analysis.ts";
-import { ruleOf } from "../rules.ts";
+import { ruleOf } from "../raft/rules.ts";
 import { gapClause, servingClause, servingOf, type Traces } from "./serving-role.ts";
 
 const second = 1e9;

@@ -4,7 +4,7 @@ import {
   type InvariantViolation,
   insideClause,
   type NearViolation,
-} from "../nodes/broken-invariant.ts";
+} from "../raft/broken-invariant.ts";
 import { answeredFrom, bearingOn, type Served } from "./related-violation.ts";
 
 const second = 1e9;

@@ -1,11 +1,11 @@
 import type { PairedOperation } from "../../operations/operation.ts";
 import { endOf } from "../anomaly-analysis.ts";
+import type { Serving } from "../nodes/serving-role.ts";
 import {
   type InvariantViolation,
   invariantOf,
   type NearViolation,
-} from "../nodes/broken-invariant.ts";
-import type { Serving } from "../nodes/serving-role.ts";
+} from "../raft/broken-invariant.ts";
 
 /** An operation with the role of the node that served it. */
 export type Served = {

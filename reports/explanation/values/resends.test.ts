@@ -5,7 +5,7 @@ import {
   attemptsKey,
   type RecordedAttempt,
 } from "../../operations/request-attempts.ts";
-import { ruleOfMistake } from "../rules.ts";
+import { ruleOfMistake } from "../raft/rules.ts";
 import { attemptsClause, executable } from "./resends.ts";
 
 const operation: PairedOperation = {

@@ -4,8 +4,8 @@ import { type CampaignRun, outcomeOf } from "../../campaign/campaign.ts";
 import { scheduleName } from "../../campaign/cells.ts";
 import { type ComparedRow, compareRuns } from "../../campaign/compare-runs.ts";
 import type { CompareData } from "../../campaign/page-data.ts";
+import { fileHref } from "../../wording/campaign-format.ts";
 import { plural } from "../../wording/describe.ts";
-import { fileHref } from "./format.ts";
 import { OutcomeChip } from "./marks.tsx";
 
 type Side = { readonly run: CampaignRun; readonly report: string | null };

@@ -11,8 +11,8 @@ import {
 } from "../../campaign/cells.ts";
 import { mayBe } from "../../campaign/findings/name-finding.ts";
 import { type AnomalyClass, classes, withAnomalyName } from "../../explanation/anomaly-classes.ts";
+import { fileHref, formatRunDuration } from "../../wording/campaign-format.ts";
 import { formatCount, plural } from "../../wording/describe.ts";
-import { fileHref, formatRunDuration } from "./format.ts";
 import type { HashProps, HashState } from "./hash-state.ts";
 import { OutcomeChip, outcomeMarks } from "./marks.tsx";
 import { type Column, SortedTable, sortRows } from "./sorted-table.tsx";

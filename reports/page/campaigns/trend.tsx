@@ -1,8 +1,8 @@
 import type { VNode } from "preact";
 import { type CampaignSummary, cellsOverCampaigns } from "../../campaign/campaign-summary.ts";
 import { cellKey, scheduleName, subjectName } from "../../campaign/cells.ts";
+import { formatDay, formatDuration } from "../../wording/campaign-format.ts";
 import { formatCount, plural } from "../../wording/describe.ts";
-import { formatDay, formatDuration } from "./format.ts";
 import { CampaignBar, Counts, countsInWords, outcomeMarks, present, total } from "./marks.tsx";
 import { numeric, Section, Table } from "./table.tsx";
 

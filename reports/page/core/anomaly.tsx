@@ -2,7 +2,7 @@ import type { VNode } from "preact";
 import type { Focus } from "../../explanation/anomaly-view.ts";
 import type { Side } from "../../explanation/core/comparison.ts";
 import type { StruckOrders } from "../../explanation/core/core-orders.ts";
-import { aboutRecords, isDescribedByRule } from "../../explanation/nodes/context-records.ts";
+import { aboutRecords, isDescribedByRule } from "../../explanation/raft/context-records.ts";
 import type { FaultBand } from "../../nodes/fault-bands.ts";
 import type { NodeLane } from "../../nodes/node-lanes.ts";
 import { asSentence, formatKey, formatMoment, plural } from "../../wording/describe.ts";

@@ -2,7 +2,7 @@ import { type Command, Option } from "commander";
 import { formats, isolationLevels, keyAssumptions } from "porcupine-ts";
 import { runsFolder } from "../../../../reports/store/runs-folder.ts";
 import { InputError } from "../../../interfaces/errors.ts";
-import { checkName } from "../../../run/find-by-name.ts";
+import { checkName } from "../../../run/planning/find-by-name.ts";
 import { exitCodes } from "../../terminal/exit-code.ts";
 import { parseTime } from "../../terminal/inputs.ts";
 import type { OutputFlags } from "../../terminal/output.ts";

@@ -1,6 +1,6 @@
 import { type CheckOptions, checkers, isolationLevels, keyAssumptions, models } from "porcupine-ts";
 import { InputError } from "../../../interfaces/errors.ts";
-import { checkName, findByName } from "../../../run/find-by-name.ts";
+import { checkName, findByName } from "../../../run/planning/find-by-name.ts";
 import { readStart } from "./open-history.ts";
 
 export type CheckerFlags = {

@@ -1,6 +1,6 @@
 import type { ClientBug } from "../../../interfaces/program.ts";
-import { clerkRules } from "../../clerk-rules.ts";
-import type { ClientRules } from "../../client-rules.ts";
+import { clerkRules } from "../../clients/clerk-rules.ts";
+import type { ClientRules } from "../../clients/client-rules.ts";
 import { plantRule } from "../../plant-rule.ts";
 
 /** If a retried put is rejected, the clerk tries again with the version from the rejection. */

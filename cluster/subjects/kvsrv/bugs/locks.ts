@@ -1,8 +1,8 @@
 import type { ClientBug } from "../../../interfaces/program.ts";
-import type { ClientRules } from "../../client-rules.ts";
-import { free } from "../../lock-client.ts";
+import type { ClientRules } from "../../clients/client-rules.ts";
+import { free } from "../../clients/lock-client.ts";
+import type { Clerk, OnCompletion } from "../../clients/retrying-clerk.ts";
 import { plantRule } from "../../plant-rule.ts";
-import type { Clerk, OnCompletion } from "../../retrying-clerk.ts";
 
 /** An acquire that received ErrMaybe continues as if it held the lock. */
 export const L1: ClientBug<ClientRules> = {

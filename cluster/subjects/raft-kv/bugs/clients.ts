@@ -1,6 +1,6 @@
 import type { Bug, ClientBug } from "../../../interfaces/program.ts";
-import { clerkRules } from "../../clerk-rules.ts";
-import type { ClientRules } from "../../client-rules.ts";
+import { clerkRules } from "../../clients/clerk-rules.ts";
+import type { ClientRules } from "../../clients/client-rules.ts";
 import { plantRule } from "../../plant-rule.ts";
 import type { Rules } from "../program.ts";
 

@@ -1,5 +1,5 @@
 import type { ClientBug } from "../../../interfaces/program.ts";
-import type { ClientRules } from "../../client-rules.ts";
+import type { ClientRules } from "../../clients/client-rules.ts";
 import { plantRule } from "../../plant-rule.ts";
 
 /** The resource does not compare tokens, so any client that believes that it holds the lock can write. */

@@ -2,8 +2,8 @@ import type { VNode } from "preact";
 import type { OverCampaigns } from "../../../campaign/campaign-summary.ts";
 import { type Cell, scheduleName, subjectName } from "../../../campaign/cells.ts";
 import { type Flakiness, flakinessOf } from "../../../campaign/flakiness.ts";
+import { formatDuration, formatShare } from "../../../wording/campaign-format.ts";
 import { plural } from "../../../wording/describe.ts";
-import { formatDuration, formatShare } from "../format.ts";
 import { Counts } from "../marks.tsx";
 import { numeric, Section, Table } from "../table.tsx";
 

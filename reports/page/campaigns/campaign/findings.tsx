@@ -2,8 +2,8 @@ import type { VNode } from "preact";
 import { isSeen, rateOf, type SeenAt } from "../../../campaign/findings/findings-over.ts";
 import type { NotedFinding } from "../../../campaign/findings/notes.ts";
 import { type AnomalyClass, classes } from "../../../explanation/anomaly-classes.ts";
+import { fileHref, formatDay } from "../../../wording/campaign-format.ts";
 import { formatCount, plural } from "../../../wording/describe.ts";
-import { fileHref, formatDay } from "../format.ts";
 import { StateTag, titleOfFinding } from "../marks.tsx";
 import { numeric, Section, Table } from "../table.tsx";
 

@@ -2,8 +2,8 @@ import type { VNode } from "preact";
 import type { Finding } from "../../../campaign/findings/findings-over.ts";
 import type { ListedCampaign } from "../../../campaign/page-data.ts";
 import type { Trend, TrendCampaign } from "../../../campaign/trend.ts";
+import { formatDay, formatDuration } from "../../../wording/campaign-format.ts";
 import { formatCount, plural } from "../../../wording/describe.ts";
-import { formatDay, formatDuration } from "../format.ts";
 import {
   CampaignBar,
   Counts,

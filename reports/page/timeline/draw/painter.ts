@@ -7,12 +7,12 @@ import { onPaletteChange, readPalette } from "../palette.ts";
 import { drawAxis, drawGutter } from "./draw-axis.ts";
 import type { OperationPainter } from "./draw-client-lanes.ts";
 import { operationPainter } from "./draw-client-lanes.ts";
-import { drawCommits } from "./draw-commit.ts";
 import { drawFaults } from "./draw-faults.ts";
 import { drawHighlights } from "./draw-highlights.ts";
 import { drawLeaderLabels, drawLeaderLines } from "./draw-leaders.ts";
 import { drawMessages } from "./draw-messages.ts";
 import { drawNodes, drawNodeWords } from "./draw-node-lanes.ts";
+import { drawCommits } from "./draw-raft-commit.ts";
 
 /** What the pointer is on. */
 export type Pointer = Observable<Highlights["pointer"]>;

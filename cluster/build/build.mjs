@@ -1,0 +1,149 @@
+// Compiles the sources to dist/ and checker/dist/ (TypeScript to JavaScript, file by file), and bundles the sweep threads and
+// the reports' scripts.
+//
+// `npm ci` and `npm pack` call it through `prepare`. The launcher calls it when a source is newer than the build. `npm test`
+// calls it up front, so that parallel tests do not each build.
+import { spawnSync } from "node:child_process";
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
+import { createRequire } from "node:module";
+import { dirname, join } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+
+const root = fileURLToPath(new URL("../..", import.meta.url));
+const stamp = join(root, "dist", ".built");
+const folders = ["checker", "cluster", "workloads", "nemesis", "reports"];
+const settings = ["package-lock.json", "tsconfig.json"];
+const ignored = new Set(["dist", "node_modules", "runs", "testdata"]);
+
+/** Whether a source file or compiler setting was changed, added or removed after the last build. */
+export function isStale() {
+  if (!existsSync(stamp)) return true;
+  const { newestMs, names } = sources();
+  return newestMs > statSync(stamp).mtimeMs || names !== readFileSync(stamp, "utf8");
+}
+
+/**
+ * The files that a build depends on. Folder times are ignored, because any new entry changes them, such as the folder of the
+ * first run.
+ */
+function sources() {
+  const names = [...settings];
+  const visit = (folder) => {
+    for (const entry of readdirSync(join(root, folder), { withFileTypes: true })) {
+      if (ignored.has(entry.name)) continue;
+      const name = `${folder}/${entry.name}`;
+      if (entry.isDirectory()) visit(name);
+      else if (/\.(ts|tsx|mjs|css|json)$/.test(entry.name)) names.push(name);
+    }
+  };
+  for (const folder of folders) visit(folder);
+  const newestMs = Math.max(...names.map((name) => statSync(join(root, name)).mtimeMs));
+  return { newestMs, names: names.sort().join("\n") };
+}
+
+/**
+ * Builds everything, and throws with the compiler's output on failure. The old build stays until the new one is complete, so
+ * an interrupted build breaks nothing.
+ */
+export async function build() {
+  const startedAt = new Date();
+  const { names } = sources();
+  const workshop = makeWorkshop();
+  try {
+    const checker = join(workshop, "checker");
+    compile("checker/tsconfig.json", checker);
+    // The rest is compiled against the checker's types.
+    replace(join(root, "checker", "dist"), checker);
+
+    const dist = join(workshop, "dist");
+    compile("cluster/build/tsconfig.build.json", dist);
+    // The type declarations for `import { run } from "whitewater"`.
+    compile("cluster/build/tsconfig.types.json", dist);
+    // The launcher loads this file at every start, so load the bundler only for a build.
+    const { bundleThreads } = await import("./bundle-threads.mjs");
+    await bundleThreads(dist);
+    const { packPages } = await import(pathToFileURL(join(dist, "reports/html/bundle-page.js")));
+    await packPages();
+    const built = join(dist, ".built");
+    writeFileSync(built, names);
+    // Use the start time, so that files edited during the build count as newer.
+    utimesSync(built, startedAt, startedAt);
+    replace(join(root, "dist"), dist);
+  } finally {
+    rmSync(workshop, { recursive: true, force: true });
+  }
+}
+
+/** A new folder next to `dist`, so that a build can be renamed into place. */
+function makeWorkshop() {
+  const folder = join(root, ".build");
+  mkdirSync(folder, { recursive: true });
+  // Remove leftovers of interrupted builds. Recent ones may still be running in another process.
+  const hourAgo = Date.now() - 3_600_000;
+  for (const name of readdirSync(folder)) {
+    const left = statSync(join(folder, name), { throwIfNoEntry: false });
+    if (left !== undefined && left.mtimeMs < hourAgo) {
+      rmSync(join(folder, name), { recursive: true, force: true });
+    }
+  }
+  return mkdtempSync(join(folder, "b-"));
+}
+
+/** Replaces one folder with another. */
+function replace(place, folder) {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      if (existsSync(place)) renameSync(place, `${folder}.old-${attempt}`);
+      renameSync(folder, place);
+      return;
+    } catch (error) {
+      // A concurrent build got there first. The last one wins.
+      if (attempt === 10) throw error;
+    }
+  }
+}
+
+function compile(project, outDir) {
+  const tsc = join(
+    dirname(createRequire(import.meta.url).resolve("typescript/package.json")),
+    "bin",
+    "tsc",
+  );
+  // The compiler must not use the loaders of a test runner or the user's shell.
+  const env = { ...process.env, NODE_OPTIONS: "" };
+  const args = [tsc, "-p", join(root, project), "--outDir", outDir];
+  const result = spawnSync(process.execPath, args, { encoding: "utf8", env });
+  if (result.status !== 0) throw new Error(`${project}\n${result.stdout}${result.stderr}`);
+}
+
+/**
+ * npm calls this after installing the checkout's dependencies, and before packing. The first `npx whitewater` also calls it,
+ * while npx links the checkout into its cache. A build interrupted there would leave a partial link and break `npx whitewater`
+ * permanently, so the launcher builds instead.
+ */
+async function prepare() {
+  if (process.env.npm_command === "exec") return;
+  if (isStale()) await build();
+  chmodSync(join(root, "cluster/cli/whitewater.mjs"), 0o755);
+  if (existsSync(join(root, ".git"))) {
+    spawnSync("git", ["config", "core.hooksPath", ".githooks"], { cwd: root });
+  }
+}
+
+if (process.argv[1] === fileURLToPath(import.meta.url)) {
+  const [when] = process.argv.slice(2);
+  if (when === "--prepare") await prepare();
+  else if (when !== "--if-stale" || isStale()) await build();
+}

@@ -1,0 +1,24 @@
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import t from "tap";
+import { startCli } from "../../testing/cli.ts";
+
+t.test("demo finds its planted bug, and writes a report in the user's folder", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "whitewater-demo-"));
+  t.teardown(() => rmSync(folder, { recursive: true }));
+
+  const { code, stdout, stderr } = await startCli(["demo"], folder).ended;
+
+  t.equal(code, 0, stderr);
+  t.match(stdout, /^Planted bug M28: /);
+  t.match(stdout.split("\n\n").slice(1), [
+    /^quickstart · raft-kv with planted bug M28 · 5 nodes · sim driver · seed 56$/,
+    /^ {2}✗ linearizable +Stale read on k2(\n {2}✓ .*){6}$/,
+    /^ {2}Stale read on k2 .*5 keys.*(\n {4}8\.\d+ s {2}client \d+ {2}get k2 → .*){2}\n {4}Expected .*\n.*deposed leader/,
+    /^ {2}Verdict +INVALID, .*\n {2}Operations +3,190 .*\n {2}Faults +9 of 9 took effect: 3 /,
+  ]);
+  const [, page = ""] = /\n {2}Report +(whitewater-runs\/\S+)/.exec(stdout) ?? [];
+  t.match(readFileSync(join(folder, page), "utf8"), /<h1>/);
+  t.match(stdout, /What to try next:\n {2}# .*\n {2}.* run quickstart\n/);
+});

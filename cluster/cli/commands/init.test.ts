@@ -1,0 +1,160 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import t from "tap";
+import { parse } from "yaml";
+import { projectRoot } from "../../interfaces/project.ts";
+import { loadRegistries } from "../../registry/registry.ts";
+import { readSystem } from "../../systems/read-system.ts";
+import { startCli } from "../../testing/cli.ts";
+import { writeTemplate } from "./init.ts";
+
+/** Run outside the checkout, as users do. */
+const folder = mkdtempSync(join(tmpdir(), "whitewater-init-"));
+t.teardown(() => rmSync(folder, { recursive: true }));
+const cli = (...args: string[]) => startCli(args, folder).ended;
+
+/** Runs `init` in this process, and returns its output. */
+async function init(args: Parameters<typeof writeTemplate>, cwd = folder): Promise<string> {
+  const before = process.cwd();
+  process.chdir(cwd);
+  const lines = await writeTemplate(...args).finally(() => process.chdir(before));
+  return `${lines.join("\n")}\n`;
+}
+
+t.test("init workload writes a file that runs unchanged, and never overwrites one", async (t) => {
+  const first = await cli("init", "workload");
+  t.equal(first.code, 0, first.stderr);
+  t.match(first.stdout, /Wrote workload\.yaml\. Next:\n {2}.*whitewater.* run workload\.yaml\n$/);
+
+  const run = await cli("run", "workload.yaml", "--driver", "sim", "--seed", "1", "--json");
+  t.match(run, { code: 0 }, run.stderr);
+  const { faults } = JSON.parse(run.stdout);
+  t.ok(faults.length > 0 && faults.every(({ effective }: { effective: boolean }) => effective));
+
+  writeFileSync(join(folder, "workload.yaml"), "mine");
+  await t.rejects(init(["workload"]), {
+    name: "InputError",
+    message: /workload\.yaml already exists/,
+  });
+  t.equal(readFileSync(join(folder, "workload.yaml"), "utf8"), "mine");
+
+  await init(["workload", "Two Locks.yaml"]);
+  t.equal(parse(readFileSync(join(folder, "Two Locks.yaml"), "utf8")).name, "two-locks");
+});
+
+t.test("init system writes a valid file for each store", async (t) => {
+  const { models: known } = await loadRegistries();
+  t.match(await init(["system"]), /Wrote system\.yaml\. Next:\n.* try .*\n.* run system\.yaml\n$/);
+  t.equal(readSystem(join(folder, "system.yaml"), known).name, "etcd");
+  await init(["system", "own.yaml", "http"]);
+  t.equal(readSystem(join(folder, "own.yaml"), known).name, "our-store");
+  t.match(readFileSync(join(folder, "own.yaml"), "utf8"), /whitewater try own\.yaml/);
+
+  t.match(await init(["system", "db/system.yaml", "postgres"]), /and \S*client\.py\. Next:\n/);
+  t.match(readSystem(join(folder, "db/system.yaml"), known).client, { kind: "program" });
+
+  const stores = readdirSync(join(projectRoot, "workloads/systems"), { withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => name)
+    .sort();
+  for (const store of stores) {
+    readSystem(join(projectRoot, "workloads/systems", store, "system.yaml"), known);
+  }
+  const wrong = await cli("init", "system", "x.yaml", "--from", "etc");
+  t.match(wrong, { code: 64 });
+  const names = stores.map((store) => store.replace("mit-", "")).sort();
+  t.ok(wrong.stderr.includes(`(${names.join(", ")}), got etc; did you mean etcd?`), wrong.stderr);
+  await t.rejects(init(["workload", "x.yaml", "etcd"]), { name: "InputError", message: /--from/ });
+});
+
+t.test("init writes a campaign, and the files that run it nightly from this folder", async (t) => {
+  for (const what of ["workload", "campaign"]) await init([what, `nights/${what}.yaml`]);
+  const valid = await cli("validate", "nights/campaign.yaml");
+  t.match(valid.stdout, /^nights\/campaign\.yaml: valid campaign, 60 runs/, valid.stderr);
+
+  for (const what of ["nightly", "systemd", "cron", "image", "devcontainer"]) {
+    t.match(await init([what]), /^Wrote \S+( and \S+)?\. Next:\n {2}\S/, what);
+  }
+  const read = (file: string): string => readFileSync(join(folder, file), "utf8");
+  const here = realpathSync(folder);
+  t.match(read("whitewater.service"), `\nWorkingDirectory=${here}\n`);
+  t.match(read("whitewater.cron"), `* * * cd ${here} && `);
+  t.match(read("whitewater.timer"), "[Timer]");
+  const { jobs } = parse(read(".github/workflows/whitewater-nightly.yml"));
+  const campaigns = jobs.campaign.steps.filter(({ run = "" }) => run.includes("campaign.yaml"));
+  t.match(campaigns, [{ run: /--shard "\$\{\{ matrix\.part \}\}\/4"/ }]);
+});
+
+t.test("init ci writes a workflow, and reports what GitHub would not find", async (t) => {
+  t.match(await init(["ci"]), /cp \S*whitewater-\S+\.tgz \.[^\n]*\n {2}npm install --save-dev/);
+  const workflow = readFileSync(join(folder, ".github/workflows/whitewater.yml"), "utf8");
+  t.match(parse(workflow).jobs.run.steps.at(3).run, /^exec \S+whitewater run workload\.yaml /);
+
+  for (const [spec, says] of [
+    ["file:../w-1.tgz", /cp \.\.\/w-1\.tgz \.[\s\S]* \.\/w-1\.tgz\n$/],
+    ["file:tools/w-1.tgz", /Next:\n {2}git add .* tools\/w-1\.tgz\n$/],
+    ["git+https://host/w.git", /allow-git=root.* >> \.npmrc.*\n {2}git add .* \.npmrc\n$/],
+    ["https://host/w-1.tgz", /allow-remote=root/],
+  ] as const) {
+    const text = JSON.stringify({ devDependencies: { whitewater: spec } });
+    writeFileSync(join(folder, "package.json"), text);
+    t.match(await init(["ci", `${encodeURIComponent(spec)}.yml`]), says, spec);
+  }
+});
+
+const skip = process.platform === "linux" ? false : "needs flock and the env of GNU";
+
+t.test(
+  "SIGTERM to the command of a template stops the campaign gracefully",
+  { skip },
+  async (t) => {
+    /** The command as its scheduler starts it. Each scheduler signals only the first process. */
+    const commands: Record<string, (text: string) => string> = {
+      systemd: (text) => `exec ${/^ExecStart=(.*)/m.exec(text)?.[1]}`,
+      cron: (text) => /\* \* \* (.*)/.exec(text)?.[1] ?? "",
+      nightly: (text) => /run: (.* campaign campaign\.yaml)/.exec(text)?.[1] ?? "",
+    };
+    for (const [what, commandIn] of Object.entries(commands)) {
+      const cwd = join(folder, `stop ${what}`);
+      mkdirSync(join(cwd, "node_modules/.bin"), { recursive: true });
+      // The unit is written without the link, as in a checkout.
+      if (what !== "systemd") {
+        const launcher = join(projectRoot, "cluster/cli/whitewater.mjs");
+        symlinkSync(launcher, join(cwd, "node_modules/.bin/whitewater"));
+      }
+      const campaign = "{ name: long, summary: s, workloads: [quickstart], seeds: 1..50 }";
+      writeFileSync(join(cwd, "campaign.yaml"), campaign);
+      await init([what, "template"], cwd);
+      const command = commandIn(readFileSync(join(cwd, "template"), "utf8")).replace(/ -q$/, "");
+      const script = `${command} --driver sim --jobs 1 --out out`;
+      const child = spawn("env", ["-u", "NODE_OPTIONS", "sh", "-c", script], {
+        cwd,
+        detached: true,
+        stdio: "ignore",
+      });
+      const exited = once(child, "exit");
+      while (child.exitCode === null && !existsSync(join(cwd, "out/progress.jsonl")))
+        await sleep(20);
+
+      child.kill("SIGTERM");
+
+      const isGraceful = t.same(await exited, [130, null], what);
+      if (!isGraceful && child.pid !== undefined) process.kill(-child.pid, "SIGKILL");
+      t.notOk(existsSync(join(cwd, "out/now.json")), `${what}: the campaign has closed its record`);
+    }
+  },
+);

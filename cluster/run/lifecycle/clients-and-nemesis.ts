@@ -1,0 +1,165 @@
+import type { Recorded, Requests } from "../../../nemesis/actor/exact-replay.ts";
+import { type Nemesis, startNemesis } from "../../../nemesis/actor/nemesis.ts";
+import type { Fault } from "../../../nemesis/fault.ts";
+import { Leadership } from "../../../nemesis/verdict/leadership.ts";
+import { checkOption } from "../../../workloads/check-option.ts";
+import { createGenerator } from "../../../workloads/clients/generator.ts";
+import { createInterpreter, type Interpreter } from "../../../workloads/clients/interpreter.ts";
+import {
+  createRecorder,
+  type Journal,
+  nemesisLine,
+  type Recorder,
+} from "../../../workloads/clients/recorder.ts";
+import { loadLimitMs, type Workload } from "../../../workloads/workload.ts";
+import type { Control, RunScript } from "../../interfaces/control.ts";
+import type { ClientEnv } from "../../interfaces/node-env.ts";
+import { createRng } from "../../interfaces/rng.ts";
+import type { BugInfo, Subject, ThirdPartySystem } from "../../interfaces/subject.ts";
+import { voterNames } from "../planning/node-names.ts";
+import { openObserved } from "./observe-client.ts";
+
+/** The part of a run that clients and nemesis need, on any driver. */
+export type RunContext = {
+  readonly workload: Workload;
+  /** The model that the clients implement. */
+  readonly model: string;
+  readonly subject: Pick<Subject, "openClient" | "status" | "order" | "protocol"> &
+    Partial<Pick<ThirdPartySystem, "timeouts">>;
+  readonly bug: Pick<BugInfo, "openClient"> | null;
+  readonly faults: ReadonlyMap<string, Fault>;
+  readonly seed: number;
+  /** Null if progress is not displayed. */
+  readonly onProgress: ((line: string) => void) | null;
+};
+
+/** The clients and the nemesis, which share one history recorder. */
+export type ClientsAndNemesis = {
+  readonly interpreter: Interpreter;
+  readonly nemesis: Nemesis;
+  readonly recorder: Recorder;
+  /** How soon the system must serve requests after all faults are healed. */
+  readonly recoveryMs: number;
+  /** Holds the error once writing the history has failed. */
+  readonly failure: { error: Error | null };
+};
+
+const probeTimeoutMs = 500;
+/** An admin command may wait for a commit or for a new leader. */
+const orderTimeoutMs = 1000;
+
+/** Creates the clients and the nemesis. The nemesis starts immediately; the caller starts the clients. */
+export function createClientsAndNemesis(options: {
+  readonly play: RunContext;
+  readonly control: Control;
+  /** Absent: no system file describes the nodes. */
+  readonly runOrder?: RunScript;
+  readonly env: ClientEnv;
+  /** The environment for the nemesis's requests to nodes. Default: the clients' environment. */
+  readonly nemesisEnv?: ClientEnv;
+  /** Simulator only: opens the environment for the requests of one fault. */
+  readonly openFaultEnv?: (draws: string | undefined) => ClientEnv & Recorded;
+  readonly journal: Journal;
+}): ClientsAndNemesis {
+  const { play, control, env, nemesisEnv = env, openFaultEnv, journal } = options;
+  const { workload, model, subject, seed } = play;
+  const openClient = play.bug?.openClient ?? subject.openClient;
+  const rng = createRng(seed);
+  const failure: ClientsAndNemesis["failure"] = { error: null };
+  const defaultRecoveryMs = subject.timeouts?.recoveryMs ?? 10_000;
+  const recoveryMs = checkOption(workload, "recovery", "withinMs", defaultRecoveryMs);
+  const leadership = new Leadership(control.nodes.length);
+  const recorder = createRecorder({
+    clock: env.clock,
+    originNs: 0,
+    journal: workload.nemesis.sequential === true ? alsoTo(leadership, journal) : journal,
+    onFailure: (error) => {
+      failure.error = error;
+      interpreter.stop();
+    },
+  });
+  const interpreter = createInterpreter({
+    workload,
+    generator: createGenerator(workload, model, rng.fork("workload")),
+    clock: env.clock,
+    originNs: 0,
+    rng: rng.fork("arrivals"),
+    openClient: (process, thread, timeoutMs) =>
+      openObserved(openClient, model, {
+        env,
+        nodes: control.nodes,
+        process,
+        thread,
+        route: workload.route,
+        seed: `${seed}/client/${process}`,
+        timeoutMs,
+      }),
+    record: recorder.record,
+  });
+  const nemesis = startNemesis({
+    spec: workload.nemesis,
+    durationMs: loadLimitMs(workload),
+    restartMs: subject.timeouts?.restartMs,
+    sequence: { leadership, recoveryMs, onEnd: interpreter.stop },
+    rng: rng.fork("nemesis"),
+    faults: play.faults,
+    control,
+    voters: voterNames(workload),
+    clock: env.clock,
+    ...requestsOf(subject, nemesisEnv, options.runOrder),
+    simulated: openFaultEnv && {
+      seed,
+      open: (draws) => {
+        const own = openFaultEnv(draws);
+        return { ...requestsOf(subject, own), draws: own.draws, isQueued: own.isQueued };
+      },
+    },
+    record: ({ f, value }) => recorder.record(nemesisLine(f, value)),
+    onProgress: play.onProgress && withTimestamps(env.clock, play.onProgress),
+  });
+  return { interpreter, nemesis, recorder, recoveryMs, failure };
+}
+
+/** Starts each line with the run's time, which is the time in the history and in the report: `[10.9s] kill n1`. */
+export function withTimestamps(
+  clock: ClientEnv["clock"],
+  print: (line: string) => void,
+): (line: string) => void {
+  return (line) => print(`[${(clock.now() / 1e9).toFixed(1)}s] ${line}`);
+}
+
+function requestsOf(
+  subject: RunContext["subject"],
+  env: ClientEnv,
+  runOrder?: RunScript,
+): Requests {
+  return {
+    status: (node, done) => subject.status(env, node, probeTimeoutMs, done),
+    order: (node, order, done) => {
+      if (subject.order !== null) subject.order(env, node, order, orderTimeoutMs, done);
+      else done({ kind: "refused", reason: "the system does not support admin commands" });
+    },
+    runOrder: (subject.protocol === undefined && runOrder) || postOrders(env),
+  };
+}
+
+function alsoTo(leadership: Leadership, journal: Journal): Journal {
+  return {
+    append: (op) => {
+      journal.append(op);
+      leadership.push(op);
+    },
+  };
+}
+
+/** Built-in subjects receive admin commands as requests. */
+function postOrders({ requester }: ClientEnv): RunScript {
+  return (node, order, done) => {
+    const request = { method: "POST", path: `/orders/${order}` } as const;
+    requester.request(node, request, orderTimeoutMs, (outcome) => {
+      if (outcome.kind !== "response") done(new Error(`${node} did not respond: ${outcome.error}`));
+      else if (outcome.status === 200) done(null);
+      else done(new Error(`${node} responded with ${JSON.stringify(outcome.body)}`));
+    });
+  };
+}

@@ -1,0 +1,156 @@
+import type { Interpreter } from "../../../workloads/clients/interpreter.ts";
+import { type JournalLine, nemesisLine } from "../../../workloads/clients/recorder.ts";
+import type { ClientEnv, NodeName } from "../../interfaces/node-env.ts";
+import type { NodeStatus, StatusProbe, Subject } from "../../interfaces/subject.ts";
+import { probeAll } from "./await-health.ts";
+
+const pollMs = 50;
+
+export type LivenessOptions = {
+  /** Nodes that are up and connected to one another. They form at least a majority. */
+  readonly core: readonly NodeName[];
+  /** Describes how the other nodes are kept out meanwhile. Null or absent if no node is. */
+  readonly others?: string | null;
+  readonly subject: Pick<Subject, "status">;
+  readonly env: ClientEnv;
+  readonly interpreter: Pick<Interpreter, "runUntilWritten" | "stop">;
+  readonly record: (line: JournalLine) => void;
+  readonly withinMs: number;
+  /** How long the leader must then stay leader while connected to the whole core. Not checked if absent. */
+  readonly steadyMs?: number;
+  /** Whether the run is ending early. Missing progress is then not a violation. */
+  readonly isOver: () => boolean;
+};
+
+/**
+ * The second phase of a run: a healed core must have a leader, acknowledge a write, catch up, and not depose a leader that it
+ * can reach.
+ *
+ * Records the outcome as the nemesis line `liveness`, which the checker of that name reads, and calls `done` when nothing is
+ * in flight. An interrupted check records nothing. Time that a status request takes, up to its timeout, counts against the
+ * core.
+ */
+export function demandLiveness(options: LivenessOptions, done: () => void): void {
+  const { core, others = null, env, interpreter, record, withinMs, isOver } = options;
+  const { clock } = env;
+  const startNs = clock.now();
+  let writtenMs: number | null = null;
+  /** `done` waits for two things: the outcome, and the operations that were started. */
+  let pending = 2;
+
+  function endOne(): void {
+    pending -= 1;
+    if (pending === 0) done();
+  }
+
+  function sinceStartMs(): number {
+    return (clock.now() - startNs) / 1e6;
+  }
+
+  function finish(
+    caughtUpMs: number | null,
+    missing: string | null,
+    lost?: Deposition | null,
+  ): void {
+    const value = { core, others, writtenMs, caughtUpMs, tookMs: sinceStartMs(), missing };
+    if (!isOver()) record(nemesisLine("liveness", { ...value, deposed: null, ...lost }));
+    endOne();
+  }
+
+  /** An acknowledged write is committed, so the leader's current commit index includes it. */
+  function pollUntilCaughtUp(): void {
+    probeAll({ nodes: core, subject: options.subject, env }, (probes) => {
+      const missing = whatIsMissing(core, probes);
+      if (missing === null) checkSteady(sinceStartMs(), statusesOf(probes));
+      else if (isOver() || sinceStartMs() > withinMs) finish(null, missing);
+      else clock.setTimer(pollMs, pollUntilCaughtUp);
+    });
+  }
+
+  function checkSteady(caughtUpMs: number, before: Statuses): void {
+    const { steadyMs } = options;
+    if (steadyMs === undefined) {
+      finish(caughtUpMs, null);
+      return;
+    }
+    clock.setTimer(steadyMs, () =>
+      probeAll({ nodes: core, subject: options.subject, env }, (probes) =>
+        finish(caughtUpMs, null, howDeposed(core, before, statusesOf(probes))),
+      ),
+    );
+  }
+
+  const deadline = clock.setTimer(withinMs, interpreter.stop);
+  interpreter.runUntilWritten(
+    () => {
+      writtenMs = sinceStartMs();
+      // Start now, because a client that waits for a lock may wait beyond the core's time limit.
+      pollUntilCaughtUp();
+    },
+    () => {
+      deadline.cancel();
+      if (writtenMs === null) finish(null, "no write had been acknowledged");
+      endOne();
+    },
+  );
+}
+
+type Statuses = readonly (NodeStatus | null)[];
+
+/** `leader` led `term` and stopped leading; `deposed` describes that for people. */
+type Deposition = {
+  readonly deposed: string;
+  readonly leader: NodeName;
+  readonly term: number | undefined;
+};
+
+function statusesOf(probes: readonly StatusProbe[]): Statuses {
+  return probes.map((probe) => (probe.kind === "answers" ? probe.status : null));
+}
+
+/** Null if there is a leader, all nodes are in its term, and all have applied what it has committed. */
+function whatIsMissing(nodes: readonly NodeName[], probes: readonly StatusProbe[]): string | null {
+  const statuses = statusesOf(probes);
+  const silent = nodes.filter((_, at) => statuses[at] === null);
+  if (silent.length > 0) return `${silent.join(", ")} did not respond`;
+  const leader = leaderAmong(statuses);
+  if (leader === null) return statuses.some((one) => one?.role) ? "there was no leader" : null;
+  const { commitIndex = 0 } = leader;
+  const behind = nodes.flatMap((node, at) => {
+    const applied = statuses[at]?.lastApplied;
+    return applied !== undefined && applied < commitIndex ? [`${node} had applied ${applied}`] : [];
+  });
+  if (behind.length > 0) return `${behind.join(", ")} of ${commitIndex} committed entries`;
+  const elsewhere = nodes.flatMap((node, at) => {
+    const term = statuses[at]?.term ?? 0;
+    return term === leader.term ? [] : [`${node} was in term ${term}`];
+  });
+  return elsewhere.length === 0
+    ? null
+    : `${elsewhere.join(", ")}, but the leader was in term ${leader.term}`;
+}
+
+function leaderAmong(statuses: Statuses): NodeStatus | null {
+  let leader: NodeStatus | null = null;
+  for (const status of statuses) {
+    const leads = status?.role === "leader" || status?.role === "single";
+    if (leads && (status.term ?? 0) > (leader?.term ?? -1)) leader = status;
+  }
+  return leader;
+}
+
+/** Null if the leader of the previous probe still leads. Terms never decrease, so it led the whole time. */
+function howDeposed(
+  nodes: readonly NodeName[],
+  before: Statuses,
+  after: Statuses,
+): Deposition | null {
+  const leader = leaderAmong(before);
+  const at = before.indexOf(leader);
+  const now = after[at];
+  // No other leader was observed.
+  if (leader === null || now === null || now === undefined) return null;
+  if (now.role === leader.role && now.term === leader.term) return null;
+  const deposed = `${nodes[at]}, which had led term ${leader.term}, was ${now.role} in term ${now.term}`;
+  return { deposed, leader: nodes[at] as NodeName, term: leader.term };
+}

@@ -1,0 +1,70 @@
+import { type Anomaly, HistoryStream, type Model, models, OpFeed } from "porcupine-ts";
+import { classes, classOfKind, headlineOf } from "../../../reports/explanation/anomaly-classes.ts";
+import { withClients } from "../../../reports/wording/describe.ts";
+import type { Journal } from "../../../workloads/clients/recorder.ts";
+import type { Workload } from "../../../workloads/workload.ts";
+
+export type LiveCheckOptions = {
+  readonly workload: Workload;
+  /** Receives each line before it is checked. */
+  readonly journal: Journal;
+  /** Called immediately for each key whose operations are no longer linearizable. */
+  readonly onAnomaly: (anomaly: Anomaly) => void;
+};
+
+export type LiveCheck = {
+  /** Use this instead of the original journal. */
+  readonly journal: Journal;
+  stop(): void;
+};
+
+/** Low enough that the search does not delay any client's response. */
+const configurationsMax = 1_000;
+const probeEveryMs = 2_000;
+
+/**
+ * Checks the history while it is recorded, if the workload asks for linearizability.
+ *
+ * This is only an early warning. The final check decides the verdict, so any error here silently stops the live check. It
+ * searches further every two seconds of real time if its thread is idle, which is not the case in a simulation.
+ */
+export function watchJournal({ workload, journal, onAnomaly }: LiveCheckOptions): LiveCheck {
+  const model = modelOf(workload);
+  if (model === undefined) return { journal, stop: () => undefined };
+  const stream = new HistoryStream(model, { onAnomaly, configurationsMax });
+  let feed: OpFeed | null = new OpFeed(stream);
+  const attempt = (step: (feed: OpFeed) => void): void => {
+    if (feed === null) return;
+    try {
+      step(feed);
+    } catch {
+      // The final check reports what is wrong with the history.
+      feed = null;
+    }
+  };
+  const timer = setInterval(() => attempt(() => stream.probe()), probeEveryMs);
+  timer.unref();
+  return {
+    journal: {
+      append: (op) => {
+        journal.append(op);
+        attempt((open) => open.push(op));
+      },
+    },
+    stop: () => clearInterval(timer),
+  };
+}
+
+function modelOf({ check }: Workload): Model | undefined {
+  const asked = check.find(({ checker }) => checker === "linearizable");
+  return models[String(asked?.options["model"])];
+}
+
+/** A one-line description for the live output. */
+export function describeAnomaly(anomaly: Anomaly): string {
+  const { kind, key = null, operation, related, expected, observed } = anomaly;
+  const name = headlineOf(classes[classOfKind(kind)].title, key);
+  const others = related.length === 0 ? "" : ` (see op ${related.join(", ")})`;
+  const wanted = expected === undefined ? "" : `; expected ${expected}`;
+  return `${name} at op ${operation}: ${withClients(`${observed}${wanted}`)}${others}`;
+}

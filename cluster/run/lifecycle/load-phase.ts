@@ -1,0 +1,178 @@
+import { join } from "node:path";
+import type { HistoryHeader } from "porcupine-ts";
+import { readHistory } from "porcupine-ts/node";
+import { formatSchedule } from "../../../nemesis/plan/format-schedule.ts";
+import type { RunResult } from "../../../reports/result.ts";
+import { formatCount } from "../../../reports/wording/describe.ts";
+import { checkOption } from "../../../workloads/check-option.ts";
+import { nemesisLine } from "../../../workloads/clients/recorder.ts";
+import type { Cluster } from "../../interfaces/control.ts";
+import type { ProcessExit } from "../../interfaces/exits.ts";
+import type { ClientEnv } from "../../interfaces/node-env.ts";
+import { isThirdParty } from "../../interfaces/subject.ts";
+import { voterNames } from "../planning/node-names.ts";
+import { type Load, loadOf, type RunRequest } from "../run-request.ts";
+import {
+  type ClientsAndNemesis,
+  createClientsAndNemesis,
+  withTimestamps,
+} from "./clients-and-nemesis.ts";
+import { demandLiveness } from "./demand-liveness.ts";
+import { openJournalFile } from "./journal-file.ts";
+import { describeAnomaly, watchJournal } from "./live-check.ts";
+import { type PhasesOptions, runPhases } from "./run-phases.ts";
+import { watchHost } from "./watch-host.ts";
+import { watchRoles } from "./watch-roles.ts";
+
+const statusTimeoutMs = 500;
+
+export type LoadOptions = {
+  readonly request: RunRequest;
+  readonly cluster: Cluster;
+  readonly env: ClientEnv;
+  readonly header: HistoryHeader;
+};
+
+/**
+ * Runs the workload and its nemesis against a healthy cluster: load, heal, settle, final reads.
+ *
+ * Ends early, through the same steps, when a signal is aborted or writing the history fails. A write error is thrown after all
+ * faults are healed.
+ */
+export async function runLoadPhase(options: LoadOptions): Promise<Load> {
+  const { request, cluster, header } = options;
+  const historyFile = join(request.runDir, "history.jsonl");
+  const journal = openJournalFile(historyFile, header);
+  const live = watchJournal({
+    workload: request.workload,
+    journal,
+    onAnomaly: (anomaly) => request.onViolation(describeAnomaly(anomaly)),
+  });
+  const actors = createClientsAndNemesis({
+    play: request,
+    control: cluster.control,
+    ...(cluster.runOrder !== undefined && { runOrder: cluster.runOrder }),
+    env: options.env,
+    journal: live.journal,
+  });
+  const watch = watchHost(cluster.pids, (stall) =>
+    actors.recorder.record(nemesisLine("stall", stall)),
+  );
+  const roles = watchRoles({
+    // Built-in subjects write their roles into their traces.
+    nodes: isThirdParty(request.subject) ? cluster.control.nodes : [],
+    clock: options.env.clock,
+    status: (node, done) => request.subject.status(options.env, node, statusTimeoutMs, done),
+    isPaused: () => actors.nemesis.needsQuiet(),
+    onChange: (report) => actors.recorder.record(nemesisLine("role", report)),
+  });
+  let machine = {};
+  const exits: ProcessExit[] = [];
+  try {
+    await runUntilEnd(options, actors, exits);
+  } finally {
+    await new Promise<void>((resolve) => actors.nemesis.stop(resolve));
+    roles.stop();
+    actors.interpreter.close();
+    machine = watch.stop();
+    live.stop();
+    journal.close();
+  }
+  if (actors.failure.error !== null) throw actors.failure.error;
+
+  const { ops } = await readHistory(historyFile);
+  return {
+    ...loadOf(ops, cluster.control.nodes),
+    schedule: actors.nemesis.schedule(),
+    droppedArrivals: actors.interpreter.counts().droppedArrivals,
+    exits: [...exits, ...cluster.unexpectedExits()],
+    machine,
+  };
+}
+
+/** The load of a run whose nodes crashed before any client could send a request. */
+export function emptyLoad(
+  { request, cluster, header }: LoadOptions,
+  exits: readonly ProcessExit[],
+): Load {
+  openJournalFile(join(request.runDir, "history.jsonl"), header).close();
+  for (const { node, reason } of exits) {
+    request.onProgress(`${node} crashed during startup: ${reason}`);
+  }
+  return {
+    ...loadOf([], cluster.control.nodes),
+    schedule: formatSchedule([], request.workload.nemesis),
+    exits: [...exits, ...cluster.unexpectedExits()],
+  };
+}
+
+/** Whether every node has crashed, and no fault has restarted one. */
+function areAllGone(cluster: Cluster, exits: readonly ProcessExit[]): boolean {
+  const hasEnded = (node: string) =>
+    exits.some((exit) => exit.node === node && !exit.isStartedAgain);
+  return cluster.control.nodes.every(hasEnded) && cluster.pids().size === 0;
+}
+
+/**
+ * Adds node exits to `exits`. Stops the load if the host kills a node or all nodes are gone, because the rest would prove
+ * nothing.
+ */
+async function runUntilEnd(
+  { request, cluster, env }: LoadOptions,
+  actors: ClientsAndNemesis,
+  exits: ProcessExit[],
+): Promise<void> {
+  const { workload, subject, drainSignal } = request;
+  const onProgress = withTimestamps(env.clock, request.onProgress);
+  const { interpreter, recorder } = actors;
+  let isDeserted = false;
+  const isOver = (): boolean =>
+    drainSignal.aborted || isDeserted || exits.some(({ isEnvironment }) => isEnvironment);
+  const length =
+    workload.endsWithSchedule === true ? "" : ` (load ends at ${workload.durationMs / 1000}s)`;
+  const ticker = setInterval(
+    () => onProgress(describeOutcomes(interpreter.counts()) + length),
+    process.stderr.isTTY === true ? 500 : 10_000,
+  );
+  let end = (): void => undefined;
+  let areOutOfReach = false;
+  const watcher = setInterval(() => {
+    const seen = cluster.unexpectedExits();
+    exits.push(...seen);
+    for (const { node, reason, isOutOfReach } of seen) {
+      if (isOutOfReach !== true) onProgress(`${node} exited: ${reason}`);
+      // If one node is unreachable, all are, so report it once.
+      else if (!areOutOfReach) onProgress(`${node}: ${reason}`);
+      areOutOfReach ||= isOutOfReach === true;
+    }
+    if (areOutOfReach) actors.nemesis.giveUpHealing();
+    if (!isOver() && areAllGone(cluster, exits)) {
+      isDeserted = true;
+      onProgress("all nodes have exited; stopping the load");
+    }
+    if (isOver()) end();
+  }, 500);
+  const liveness = {
+    ...{ core: voterNames(workload), subject, env, interpreter, record: recorder.record, isOver },
+    withinMs: checkOption(workload, "liveness", "withinMs", 10_000),
+  };
+  const phases: PhasesOptions = {
+    ...{ actors, workload, clock: env.clock, isOver, onProgress: request.onProgress },
+    demandLiveness: (done) => demandLiveness(liveness, done),
+  };
+  try {
+    await new Promise<void>((resolve) => {
+      end = runPhases(phases, resolve).end;
+      drainSignal.addEventListener("abort", end, { once: true });
+      if (drainSignal.aborted) end();
+    });
+  } finally {
+    clearInterval(ticker);
+    clearInterval(watcher);
+    drainSignal.removeEventListener("abort", end);
+  }
+}
+
+function describeOutcomes({ ok, fail, info }: RunResult["operations"]): string {
+  return `${formatCount(ok)} ok, ${formatCount(fail)} failed, ${formatCount(info)} unknown`;
+}

@@ -1,0 +1,120 @@
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import t from "tap";
+import type { RunResult } from "../../../reports/result.ts";
+import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
+import { processDriver } from "../../drivers/process/process-driver.ts";
+import type { Driver } from "../../interfaces/control.ts";
+import type { ProcessExit } from "../../interfaces/exits.ts";
+import { loadRegistries } from "../../registry/registry.ts";
+import { planRun } from "../planning/plan-run.ts";
+import { runLifecycle } from "./run-lifecycle.ts";
+
+/** The load is longer than any test may take. */
+const text = `
+name: long
+subject: raft-kv
+nodes: 3
+duration: 1h
+operations: [{ f: get }, { f: put, value: unique, version: last-seen }]
+check: [{ checker: linearizable, model: versioned-kv }, { checker: liveness }]
+`;
+
+async function play(
+  text: string,
+  driver: Driver,
+  runDir: string,
+  onProgress: (line: string) => void = () => undefined,
+): Promise<RunResult> {
+  const registries = await loadRegistries();
+  const workload = loadWorkload({ file: "long.yaml", text, registries });
+  const never = new AbortController().signal;
+  return await runLifecycle({
+    ...planRun({ workload, source: "long.yaml", flags: {}, registries, driver, seed: 1 }),
+    runDir,
+    drainSignal: never,
+    abortSignal: never,
+    onProgress,
+    onViolation: () => undefined,
+  });
+}
+
+/** A process driver that sends `signal` to `nodes` as soon as the load starts. */
+function signalling(runDir: string, nodes: readonly string[], signal: string): Driver {
+  const real = processDriver();
+  return {
+    ...real,
+    async boot(options) {
+      const cluster = await real.boot(options);
+      const timer = setInterval(() => {
+        if (!existsSync(join(runDir, "history.jsonl"))) return;
+        clearInterval(timer);
+        for (const node of nodes) process.kill(Number(cluster.pids().get(node)), signal);
+      }, 100);
+      return cluster;
+    },
+  };
+}
+
+t.test("the load ends with a finding when all nodes have crashed", async (t) => {
+  const runDir = t.testdir({});
+  const said: string[] = [];
+  const driver = signalling(runDir, ["n1", "n2", "n3"], "SIGUSR2");
+  const result = await play(text, driver, runDir, (line) => said.push(line));
+
+  t.match(result, { verdict: "invalid", sentence: /n\d crashed/ });
+  t.strictSame(result.environment, []);
+  t.equal(said.filter((line) => line.includes("all nodes have exited")).length, 1);
+});
+
+t.test(
+  "a node that the host kills ends the load, and does not count against the store",
+  async (t) => {
+    const runDir = t.testdir({});
+    const result = await play(text, signalling(runDir, ["n1"], "SIGKILL"), runDir);
+
+    t.match(result.environment, [/n1 was killed by the host/]);
+    t.not(result.verdict, "invalid");
+  },
+);
+
+t.test("unreachable nodes are reported once, and a failed heal is not retried", async (t) => {
+  const runDir = t.testdir({});
+  const real = processDriver();
+  const lost: ProcessExit = {
+    ...{ node: "n1", reason: "the engine is mute", atNs: 0, lastLines: [] },
+    ...{ isFatal: false, isEnvironment: true, isOutOfReach: true },
+  };
+  let resumeCount = 0;
+  const driver: Driver = {
+    ...real,
+    async boot(options) {
+      const cluster = await real.boot(options);
+      const hasFault = (): boolean => {
+        const file = join(runDir, "history.jsonl");
+        return existsSync(file) && readFileSync(file, "utf8").includes('"injected"');
+      };
+      return {
+        ...cluster,
+        control: {
+          ...cluster.control,
+          resume: (_node, done) => {
+            resumeCount += 1;
+            done(new Error("no answer"));
+          },
+        },
+        unexpectedExits: () => (hasFault() ? [lost, { ...lost, node: "n2" }] : []),
+      };
+    },
+  };
+  const nemesis =
+    "nemesis: { faults: [{ fault: pause, nodes: random, every: 200ms, for: 30m }], quiet: { first: 0s } }\n";
+
+  const said: string[] = [];
+  const result = await play(text + nemesis, driver, runDir, (line) => said.push(line));
+
+  for (const lines of [said, result.environment]) {
+    t.equal(lines.filter((line) => line.includes("the engine is mute")).length, 1);
+  }
+  t.equal(resumeCount, 1);
+});

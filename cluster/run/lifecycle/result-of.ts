@@ -1,0 +1,72 @@
+import type { Exercised, RunResult } from "../../../reports/result.ts";
+import { isThirdParty } from "../../interfaces/subject.ts";
+import { whyNot } from "../planning/plan-run.ts";
+import type { RunRequest } from "../run-request.ts";
+import type { Judged } from "../verdict/judged.ts";
+import { hostProvenance } from "./watch-host.ts";
+
+type Plan = Pick<
+  RunRequest,
+  "run" | "workload" | "subject" | "driver" | "seed" | "bug" | "repeat" | "faults" | "skippedFaults"
+>;
+
+/** Builds `result.json`: what ran, in which environment, and with which verdict. */
+export async function resultOf(
+  plan: Plan,
+  of: Pick<RunResult, "nodes" | "durationMs" | "interrupted" | "provenance"> & {
+    readonly judged: Judged;
+    readonly startedAt: Date;
+    /** The maximum offset between the nodes' timestamps and the history's, in nanoseconds. */
+    readonly clockErrorNs: number;
+  },
+): Promise<RunResult> {
+  const { workload, subject } = plan;
+  const { clockErrorNs: errorNs } = of;
+  const { vacuousCodes: _, ...judged } = of.judged;
+  return {
+    whitewater: 1,
+    run: plan.run,
+    ...judged,
+    ...(judged.exercised && { exercised: withPlannedSkips(judged.exercised, plan) }),
+    workload: workload.name,
+    subject: subject.name,
+    driver: plan.driver.name,
+    nodes: of.nodes,
+    options: workload.options,
+    seed: plan.seed,
+    bug: plan.bug?.id ?? null,
+    startedAt: of.startedAt.toISOString(),
+    durationMs: of.durationMs,
+    repeat: plan.repeat,
+    skippedFaults: plan.skippedFaults,
+    interrupted: of.interrupted,
+    ...(errorNs > 0 && { clockErrorNs: errorNs }),
+    provenance: {
+      ...(await hostProvenance()),
+      ...of.provenance,
+      ...(errorNs > 0 && {
+        "clock of the nodes": `differs from the history's clock; node times are accurate to ${(errorNs / 1e6).toFixed(1)} ms`,
+      }),
+      "reads the wall clock": wallClockWords(subject.readsWallClock),
+    },
+  };
+}
+
+/** Adds the faults that were left out before the boot. */
+function withPlannedSkips(exercised: Exercised, plan: Plan): Exercised {
+  const { subject, workload, faults, skippedFaults } = plan;
+  const skipped = skippedFaults.map((fault) => ({
+    fault,
+    reason: whyNot(faults.get(fault), plan) ?? "",
+  }));
+  const isOptedOut = isThirdParty(subject) && !subject.allowsRestartAll && workload.nodes > 1;
+  if (isOptedOut && workload.nemesis.sequential === true && exercised.fullRestarts === 0) {
+    skipped.push({ fault: "kill of all nodes", reason: "`restartAll` is false for this system" });
+  }
+  return { ...exercised, skipped: [...skipped, ...exercised.skipped] };
+}
+
+function wallClockWords(readsWallClock: boolean | null): string {
+  if (readsWallClock === null) return "unknown";
+  return readsWallClock ? "yes" : "no";
+}

@@ -1,0 +1,304 @@
+import { once } from "node:events";
+import { rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { messageOf, type Op } from "porcupine-ts";
+import { runChecks } from "porcupine-ts/node";
+import { type Lives, livesOf } from "../../../reports/nodes/fault-holds.ts";
+import { linesOf, readTraces } from "../../../reports/nodes/read-recordings.ts";
+import type { CheckerResult, RunResult } from "../../../reports/result.ts";
+import type { RunFiles } from "../../../reports/run-files.ts";
+import { writeReport, writeResult } from "../../../reports/store/run-folder.ts";
+import { plural } from "../../../reports/wording/describe.ts";
+import { formatWorkload } from "../../../workloads/reader/convert-workload.ts";
+import type { BootOptions, Cluster, Driver, Software } from "../../interfaces/control.ts";
+import { ClusterError } from "../../interfaces/errors.ts";
+import { createHostClock } from "../../interfaces/host-clock.ts";
+import type { ClientEnv } from "../../interfaces/node-env.ts";
+import { isThirdParty } from "../../interfaces/subject.ts";
+import type { Moment } from "../../interfaces/trace-check.ts";
+import { nodeNames } from "../planning/node-names.ts";
+import { type DriverResult, headerOf, type Load, type RunRequest } from "../run-request.ts";
+import { checkAvailability } from "../verdict/availability.ts";
+import { checkProtocol } from "../verdict/check-protocol.ts";
+import { judge } from "../verdict/judge.ts";
+import { namedMoments } from "../verdict/named-moments.ts";
+import { exitsResult, startsAgain } from "../verdict/node-exits.ts";
+import { untilHealthy } from "./await-health.ts";
+import { countFromLoad } from "./count-from-load.ts";
+import { whileAllLive } from "./ended-early.ts";
+import { emptyLoad, runLoadPhase } from "./load-phase.ts";
+import { resultOf } from "./result-of.ts";
+import { withSavedLogs } from "./saved-logs.ts";
+
+const checkLimits = { timeoutMs: 60_000, memoryBytes: 2 * 2 ** 30 };
+
+/**
+ * One run from boot to report: up, healthy, workload and nemesis, heal, final reads, down, check.
+ *
+ * The history is written to disk line by line during the run. On every exit path the logs are collected and then the cluster
+ * is removed (unless `keep`). Throws a `ClusterError` if the environment failed before there was anything to check.
+ */
+export async function runLifecycle(request: RunRequest): Promise<RunResult> {
+  const { runDir, workload, onProgress } = request;
+  const startedAt = new Date();
+  const startedMs = performance.now();
+  await writeInputs(request).catch((cause: Error) => {
+    throw new ClusterError("E_DISK", `cannot write to ${runDir}: ${cause.message}`, {}, { cause });
+  });
+
+  const { driver } = request;
+  const driven =
+    "boot" in driver
+      ? await withCluster(request, driver).catch((error: unknown) =>
+          Promise.reject(withSavedLogs(error, runDir)),
+        )
+      : await driver.drive(request);
+  const { load } = driven;
+
+  onProgress(`checking ${plural(load.ops.length, "history line")}`);
+  const durationMs = driven.durationMs ?? Math.round(performance.now() - startedMs);
+  const { checks, environment } = await checkAndRelease(request, driven);
+  const traces = await tracesForAnomaly(runDir, checks);
+  const { clockErrorNs = 0 } = driven;
+  const judged = judge({
+    ...{ workload, load, checks, durationMs, environment, clockErrorNs },
+    unpromisedFaults: isThirdParty(request.subject) ? request.subject.unpromisedFaults : [],
+    notJudged: request.notJudged ?? [],
+    isInterrupted: request.drainSignal.aborted,
+    ...traces,
+  });
+  const result = await resultOf(request, {
+    judged,
+    nodes: load.nodes,
+    startedAt: new Date(driven.loadAtMs ?? startedAt),
+    durationMs,
+    interrupted: request.drainSignal.aborted,
+    clockErrorNs,
+    provenance: { ...driven.provenance, ...load.machine },
+  });
+  await keepMessages(runDir, result, driven.loadNs);
+  onProgress("writing the report");
+  const unwritten = await writeAll(runDir, load.schedule, result);
+  return { ...result, environment: [...result.environment, ...unwritten] };
+}
+
+/** Saves the run's inputs, so that it can be inspected and repeated after the original files change. */
+async function writeInputs({ runDir, workload, subject, faults }: RunRequest): Promise<void> {
+  let text = formatWorkload(workload, { faults });
+  if (isThirdParty(subject)) {
+    text += `system: ${JSON.stringify(subject.systemPath)}\n`;
+    await writeFile(join(runDir, "system.yaml"), subject.systemText);
+    await subject.keepFiles(runDir, subject.otherImage);
+  }
+  await writeFile(join(runDir, "workload.yaml"), text);
+}
+
+/** Releases a cluster that is waiting for the verdict, even if the checks throw. */
+async function checkAndRelease(
+  request: RunRequest,
+  driven: DriverResult,
+): Promise<{ readonly checks: readonly CheckerResult[]; readonly environment: readonly string[] }> {
+  const environment: string[] = [];
+  let checks = driven.checks ?? [];
+  try {
+    if (driven.checks === undefined) checks = await checkAll(request, driven);
+  } finally {
+    const isFound = checks.some(({ verdict }) => verdict === "invalid");
+    environment.push(...((await driven.release?.(isFound)) ?? []));
+  }
+  return { checks, environment };
+}
+
+/** Checks the history before the nodes' traces, because more of a trace is kept where a client got a wrong response. */
+async function checkAll(request: RunRequest, driven: DriverResult): Promise<CheckerResult[]> {
+  const { ops } = driven.load;
+  const checks = await checkHistory(request, ops);
+  const nodes = await checkNodes(request, driven, namedMoments(checks, ops));
+  const others = (await request.findExits?.(request.runDir, ops)) ?? [];
+  const exits = checkExits([...driven.load.exits, ...others], ops);
+  // Without the workload's checks, availability alone must not make an abandoned run valid.
+  const availability = checks.length === 0 ? [] : checkAvailability(request.workload, driven.load);
+  return [...checks, ...nodes, ...exits, ...availability];
+}
+
+/** Runs in a worker with time and memory limits. The second Ctrl-C aborts it. */
+async function checkHistory(request: RunRequest, ops: readonly Op[]): Promise<CheckerResult[]> {
+  if (request.abortSignal.aborted) return [];
+  const checks = runChecks({ ops, checks: request.workload.check, ...checkLimits });
+  return Promise.race([checks, once(request.abortSignal, "abort").then(() => [])]);
+}
+
+/** Checks the nodes' own traces, if the subject records traces that can be checked. */
+async function checkNodes(
+  request: RunRequest,
+  driven: DriverResult,
+  moments: readonly Moment[],
+): Promise<CheckerResult[]> {
+  const { subject, runDir, abortSignal } = request;
+  if (abortSignal.aborted || driven.collectedNs === undefined) return [];
+  const { nodes } = driven.load;
+  const { collectedNs, clockErrorNs = 0 } = driven;
+  const near = moments.map(({ node, from, to }) => ({
+    node,
+    from: from - clockErrorNs,
+    to: to + clockErrorNs,
+  }));
+  const untilNs = collectedNs - clockErrorNs;
+  const traces = { runDir, nodes, untilNs, moments: near };
+  return [
+    ...(subject.checkTraces === null ? [] : [await subject.checkTraces(traces)]),
+    ...(subject.protocol === undefined
+      ? []
+      : [await checkProtocol(subject.protocol, traces, driven.load.ops)]),
+  ];
+}
+
+/** Reports nodes that crashed, but not nodes that the host killed. */
+function checkExits(exits: Load["exits"], ops: readonly Op[]): CheckerResult[] {
+  const byThemselves = exits.filter((exit) => !exit.isEnvironment && !exit.isStartedAgain);
+  return byThemselves.length === 0 ? [] : [exitsResult(byThemselves, { isUp: ops.length > 0 })];
+}
+
+/** Loads the nodes' roles and uptimes for describing an anomaly, if their traces are readable. */
+async function tracesForAnomaly(
+  runDir: string,
+  checks: readonly CheckerResult[],
+): Promise<{ readonly traces: RunFiles["trace"]; readonly lives: Lives }> {
+  const hasAnomaly = checks.some(({ verdict }) => verdict === "invalid");
+  const traces = hasAnomaly ? await readTraces(runDir).catch(() => ({})) : {};
+  return { traces: linesOf(traces), lives: livesOf(traces) };
+}
+
+/** Messages between nodes help to explain an anomaly. Without one, they only waste disk space. */
+async function keepMessages(runDir: string, { verdict }: RunResult, loadNs = 0): Promise<void> {
+  if (verdict === "invalid" || verdict === "unknown") {
+    if (loadNs !== 0) await countFromLoad(runDir, loadNs, "messages");
+    return;
+  }
+  await rm(join(runDir, "messages"), { recursive: true, force: true }).catch(() => undefined);
+}
+
+/** Returns write errors instead of throwing them, so that they cannot hide a verdict. */
+async function writeAll(runDir: string, schedule: string, result: RunResult): Promise<string[]> {
+  try {
+    await writeFile(join(runDir, "schedule.yaml"), schedule);
+    await writeResult(runDir, result);
+    await writeReport(runDir, result);
+    return [];
+  } catch (error) {
+    return [`cannot write the report to ${runDir} (${messageOf(error)}). The history was saved.`];
+  }
+}
+
+async function withCluster(request: RunRequest, driver: Driver): Promise<DriverResult> {
+  const { subject, workload, onProgress } = request;
+  const originNs = Number(process.hrtime.bigint());
+  const cluster = await driver.boot({
+    run: request.run,
+    subject: subject.name,
+    nodes: nodeNames(workload.nodes),
+    ...softwareOf(request),
+    runDir: request.runDir,
+    needs: request.needs,
+    originNs,
+    seed: request.seed,
+    onProgress,
+    signal: request.drainSignal,
+  });
+  const { requester, addresses, clientLauncher } = cluster;
+  const logFolder = join(request.runDir, "logs");
+  const env = { clock: createHostClock(originNs), requester, addresses, clientLauncher, logFolder };
+  try {
+    onProgress("waiting for all nodes to respond and elect a leader");
+    const signal = request.drainSignal;
+    const exits = await untilHealthy({ cluster, subject, env, signal });
+    if (exits.length === 0 && subject.runPreflight !== undefined) {
+      onProgress("preflight check: running each operation once");
+      const { runPreflight } = subject;
+      await whileAllLive(cluster, signal, (live) => runPreflight(env, cluster.control.nodes, live));
+      await whileAllLive(cluster, signal, async (live) => {
+        // Ending the clients also ends the wait for a program that starts slowly.
+        const end = (): void => subject.endClients?.(env);
+        live.addEventListener("abort", end, { once: true });
+        try {
+          await subject.startClients?.(env, cluster.control.nodes, workload.clients);
+        } finally {
+          live.removeEventListener("abort", end);
+        }
+      });
+    }
+    // The load is time 0 in all output and charts, because building an image may have taken minutes before it.
+    const isUp = exits.length === 0;
+    const loadNs = isUp ? env.clock.now() : 0;
+    const began = isUp ? { loadAtMs: Date.now() } : {};
+    const clock = createHostClock(originNs + loadNs);
+    const options = { request, cluster, env: { ...env, clock }, header: headerOf(request) };
+    const played = isUp ? await runLoadPhase(options) : emptyLoad(options, exits);
+    const ended = played.exits.map((exit) => ({ ...exit, atNs: exit.atNs - loadNs }));
+    const load = { ...played, exits: ended };
+    const collectedNs = clock.now();
+    await collect(request, cluster, env);
+    await countFromLoad(request.runDir, loadNs, "trace", "logs");
+    const clockErrorNs = cluster.clockErrorNs();
+    const provenance = { ...cluster.provenance, ...startsAgain(load.exits) };
+    const driven = { load, provenance, collectedNs, clockErrorNs, loadNs, ...began };
+    const failing = (await cluster.failingBeside?.()) ?? [];
+    const release = async (isFound: boolean): Promise<string[]> => [
+      ...failing,
+      ...(await endCluster(request, cluster, isFound)),
+    ];
+    // Remove the cluster while the history is checked, unless keeping it depends on the verdict.
+    const down = request.keep === "failed" ? null : release(false);
+    return { ...driven, release: (isFound) => down ?? release(isFound) };
+  } catch (error) {
+    await collect(request, cluster, env);
+    // A side service that failed to form the cluster is the likely cause.
+    if (error instanceof ClusterError)
+      error.message = [error.message, ...((await cluster.failingBeside?.()) ?? [])].join("\n");
+    const downErrors = await endCluster(request, cluster, false);
+    if (downErrors.length === 0) throw error;
+    throw new AggregateError([error, ...downErrors], String(error));
+  }
+}
+
+/** The software that runs on the nodes. Client bugs are planted where the client is opened. */
+function softwareOf(request: RunRequest): Software & Pick<BootOptions, "timeouts" | "ready"> {
+  const { subject, workload, bug } = request;
+  if (isThirdParty(subject)) {
+    const { timeouts, ready } = subject;
+    const nodes =
+      "containers" in subject ? { containers: subject.containers } : { running: subject.running };
+    return { ...nodes, timeouts, ...(ready !== undefined && { ready }) };
+  }
+  const planted = bug === null || bug.openClient !== null ? {} : { bug };
+  return { programFile: subject.programFile, options: workload.options, ...planted };
+}
+
+async function collect(request: RunRequest, cluster: Cluster, env: ClientEnv): Promise<void> {
+  const { runDir, subject, onProgress } = request;
+  subject.endClients?.(env);
+  onProgress("collecting logs and traces");
+  await cluster.collect(runDir);
+}
+
+/** Removes the cluster, or leaves it running if requested. Errors are returned, never thrown. */
+async function endCluster(
+  { keep, abortSignal, onKept, onProgress }: RunRequest,
+  cluster: Cluster,
+  isFound: boolean,
+): Promise<string[]> {
+  const errors: string[] = [];
+  if ((keep === "always" || (keep === "failed" && isFound)) && !abortSignal.aborted) {
+    try {
+      onKept?.(await cluster.keep());
+      return [];
+    } catch (error) {
+      errors.push(`the cluster could not be left running: ${messageOf(error)}`);
+    }
+  }
+  onProgress("removing the cluster");
+  await cluster.down().catch((error: unknown) => {
+    errors.push(`cleanup failed: ${messageOf(error)}`);
+  });
+  return errors;
+}

@@ -1,0 +1,109 @@
+import type { FinalReadsOutcome } from "../../../workloads/clients/final-reads.ts";
+import { nemesisLine } from "../../../workloads/clients/recorder.ts";
+import type { Workload } from "../../../workloads/workload.ts";
+import type { Clock, Timer } from "../../interfaces/node-env.ts";
+import { type EndOfRun, owesService } from "../verdict/availability.ts";
+import { type ClientsAndNemesis, withTimestamps } from "./clients-and-nemesis.ts";
+
+export type PhasesOptions = {
+  readonly actors: ClientsAndNemesis;
+  readonly workload: Workload;
+  readonly clock: Clock;
+  /** The second phase of a run: the healed nodes must serve requests. */
+  readonly demandLiveness: (done: () => void) => void;
+  /** Whether the run is ending early. */
+  readonly isOver: () => boolean;
+  /** Null if progress is not displayed. */
+  readonly onProgress: ((line: string) => void) | null;
+};
+
+export type Phases = {
+  /** Call once `isOver` is true. No new operation starts, and those in flight end. */
+  end(): void;
+};
+
+/**
+ * The phases of a run, in order: load under faults, heal, wait for service, settle, liveness (if checked), final reads. Calls
+ * `done` once, when nothing is in flight. The caller closes the actors.
+ */
+export function runPhases(options: PhasesOptions, done: () => void): Phases {
+  const { actors, workload, clock } = options;
+  const onProgress = options.onProgress && withTimestamps(clock, options.onProgress);
+  const { interpreter, nemesis, recorder, recoveryMs } = actors;
+  const checksLiveness = workload.check.some(({ checker }) => checker === "liveness");
+  let settling: Timer | null = null;
+  let healedAt = 0;
+  let isOwed = false;
+  let isServing: boolean | null = null;
+
+  function isOver(): boolean {
+    return options.isOver() || actors.failure.error !== null;
+  }
+
+  function heal(): void {
+    onProgress?.("healing all faults");
+    nemesis.stop(awaitService);
+  }
+
+  /** This comes before the settling time, because checks of eventual consistency need a pause after the last write. */
+  function awaitService(): void {
+    const records = nemesis.records();
+    healedAt = Math.round(clock.now());
+    isOwed = owesService(workload, records);
+    if (isOver() || !isOwed || checksLiveness) {
+      settle();
+      return;
+    }
+    onProgress?.("waiting until the system serves requests");
+    interpreter.runUntilServed(
+      { sinceNs: nemesis.healedNs(), withinMs: recoveryMs },
+      (isServed) => {
+        isServing = isServed;
+        settle();
+      },
+    );
+  }
+
+  function settle(): void {
+    if (isOver()) done();
+    else
+      settling = clock.setTimer(isServing === false ? 0 : workload.after.settleMs, afterSettling);
+  }
+
+  function afterSettling(): void {
+    settling = null;
+    if (isOver()) done();
+    else if (!checksLiveness) readEveryKey();
+    else {
+      onProgress?.("checking liveness");
+      options.demandLiveness(readEveryKey);
+    }
+  }
+
+  function readEveryKey(): void {
+    if (isOver() || !workload.after.readEveryKey) {
+      finish(null);
+      return;
+    }
+    onProgress?.("running the final reads");
+    // A system that has already missed the limit gets one more try, not the whole limit again.
+    const withinMs = isServing === false ? Math.min(workload.timeoutMs, recoveryMs) : recoveryMs;
+    interpreter.runFinalReads(withinMs, finish);
+  }
+
+  function finish(reads: FinalReadsOutcome | null): void {
+    const end: EndOfRun = { healedAt, withinMs: recoveryMs, isServing, reads };
+    if (isOwed && !isOver()) recorder.record(nemesisLine("availability", end));
+    done();
+  }
+
+  interpreter.start(heal);
+  return {
+    end: () => {
+      interpreter.stop();
+      if (settling === null) return;
+      settling.cancel();
+      afterSettling();
+    },
+  };
+}

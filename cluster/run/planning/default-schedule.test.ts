@@ -1,0 +1,174 @@
+import t from "tap";
+import { parseTimeouts } from "../../systems/timeouts.ts";
+import { runVirtualSystem, type VirtualRun } from "../testing/virtual-system.ts";
+
+const injected = ({ records }: VirtualRun): string[] =>
+  records.flatMap(({ fault, targets, skipped }) => (skipped === null ? `${fault} ${targets}` : []));
+const heldSeconds = ({ records }: VirtualRun): number[] =>
+  records.map(({ injectedAt, healBeganAt }) => ((healBeganAt ?? 0) - (injectedAt ?? 0)) / 1e9);
+const all = "n1,n2,n3,n4,n5";
+
+for (const [reveals, source] of [
+  ["status", "reported"],
+  ["node", "inferred"],
+] as const) {
+  t.test(`each fault on the ${source} leader lasts until another node serves writes`, async (t) => {
+    const run = runVirtualSystem({ reveals, failoverMs: 15_000 });
+
+    t.equal(run.verdict, "valid", run.sentence);
+    t.same(injected(run).slice(0, 3), ["partition n1", "kill n2", "pause n1"]);
+    t.equal(injected(run).at(-1), `kill ${all}`);
+    for (const seconds of heldSeconds(run).slice(0, 3))
+      t.ok(seconds > 17 && seconds < 21, `${seconds} s`);
+    t.match(run.exercised, {
+      leader: source,
+      restarts: 6,
+      fullRestarts: 1,
+      skipped: { length: 0 },
+    });
+    t.same(
+      run.exercised?.failovers.map(({ from, to }) => `${from}>${to}`),
+      ["n1>n2", "n2>n1", "n1>n2"],
+    );
+  });
+}
+
+t.test("a faster system gets a shorter run", async (t) => {
+  const { verdict, durationMs } = runVirtualSystem({ failoverMs: 500 });
+
+  t.equal(verdict, "valid");
+  t.ok(durationMs < 55_000, `${durationMs} ms`);
+});
+
+t.test(
+  "a run without a failover is vacuous, and its first reason says what to change",
+  async (t) => {
+    for (const reveals of ["status", "node", "nothing"] as const) {
+      const { verdict, vacuous } = runVirtualSystem({ reveals, failoverMs: 45_000 });
+
+      t.equal(verdict, "vacuous", reveals);
+      t.match(vacuous[0], /^no failover happened: .*`timeouts.failover`.*30s.*`failover: false`/);
+    }
+    const timeouts = parseTimeouts({ failover: "50s" });
+    t.equal(runVirtualSystem({ failoverMs: 45_000 }, { timeouts }).verdict, "valid");
+  },
+);
+
+t.test("no failover is required of a system that declares none", async (t) => {
+  const run = runVirtualSystem({ failoverMs: Infinity }, { hasFailover: false });
+
+  t.equal(run.verdict, "valid", run.sentence);
+  t.same(injected(run).slice(0, 3), ["partition n1", "kill n1", "pause n1"]);
+  t.same(run.exercised?.failovers, []);
+});
+
+t.test("without a known leader, each node is targeted in turn", async (t) => {
+  for (const [behavior, leader] of [
+    [{ reveals: "nothing", failoverMs: 15_000 }, "unknown"],
+    [{ reveals: "node", isLeaderless: true }, "several"],
+  ] as const) {
+    const run = runVirtualSystem(behavior, { survives: ["kill"], allowsRestartAll: false });
+
+    t.equal(run.verdict, "valid", run.sentence);
+    t.same(injected(run), ["kill n1", "kill n2", "kill n3", "kill n4", "kill n5"]);
+    t.match(run.exercised, { leader, failovers: { length: 0 }, restarts: 5, fullRestarts: 0 });
+    t.equal((heldSeconds(run)[0] ?? 0) > 15, leader === "unknown", "held until writes resume");
+  }
+});
+
+t.test("no failover is expected if no permitted fault can cause one", async (t) => {
+  const run = runVirtualSystem({ failoverMs: Infinity }, { survives: ["lose-messages"] });
+
+  t.equal(run.verdict, "valid", run.sentence);
+  t.same([...new Set(injected(run))], [`lose-messages ${all}`]);
+  t.ok(run.durationMs > 35_000, "a short schedule repeats");
+});
+
+t.test("a duration that is too short for a failover still gives each fault a turn", async (t) => {
+  const run = runVirtualSystem({ failoverMs: 15_000 }, {}, { duration: "30s" });
+
+  t.equal(run.verdict, "valid", run.sentence);
+  t.equal(run.exercised?.failoverNeedsMs, 34_000);
+  t.equal(injected(run).length, 7);
+  t.ok(run.durationMs < 37_000, `${run.durationMs} ms`);
+});
+
+t.test("with room for one failover, the first fault waits for it", async (t) => {
+  const run = runVirtualSystem({ failoverMs: 15_000 }, {}, { duration: "60s" });
+
+  t.equal(run.verdict, "valid", run.sentence);
+  t.match(run.exercised, { failovers: [{ from: "n1", to: "n2" }], failoverNeedsMs: undefined });
+});
+
+t.test("a long duration repeats the schedule", async (t) => {
+  const { verdict, exercised } = runVirtualSystem({}, {}, { duration: "150s" });
+
+  t.equal(verdict, "valid");
+  t.ok(Number(exercised?.failovers.length) >= 9 && Number(exercised?.fullRestarts) >= 3);
+});
+
+t.test("faults that had no turn are one reason, and are listed as skipped", async (t) => {
+  const { vacuous, exercised } = runVirtualSystem({}, {}, { duration: "7s" });
+
+  t.match(vacuous[0], /^the load ended before any lose-messages or slow-links fault started/);
+  t.match(exercised?.skipped[0], {
+    fault: "lose-messages",
+    reason: "the run ended before it began",
+  });
+});
+
+t.test("a slow restart delays the next fault, and does not count against recovery", async (t) => {
+  const timeouts = parseTimeouts({ restart: "2m" });
+  const run = runVirtualSystem({ readyAfterMs: 90_000 }, { timeouts });
+
+  t.equal(run.verdict, "valid", run.sentence);
+  t.equal(injected(run).length, 7);
+  t.match(run.checks, [{ checker: "recovery", stats: { met: 1 } }]);
+});
+
+t.test("a restart that takes too long names its key", async (t) => {
+  const { environment } = runVirtualSystem({ readyAfterMs: 70_000 });
+
+  t.match(environment[0], /^kill-1 .*not ready within timeouts.restart \(60s\)/);
+});
+
+t.test("in a timed schedule, a slow restart holds up only faults that need the node", async (t) => {
+  const nemesis = {
+    faults: [
+      { fault: "kill", nodes: "n5", every: "100s", restartAfter: "1s" },
+      { fault: "pause", nodes: "n4", every: "10s", for: "2s" },
+      { fault: "pause", nodes: [["n2", "n3"]], every: "10s", for: "2s" },
+    ],
+  };
+  const timeouts = parseTimeouts({ restart: "10m" });
+  const run = runVirtualSystem(
+    { readyAfterMs: 300_000 },
+    { timeouts },
+    { nemesis, duration: "150s" },
+  );
+  const later = injected(run).slice(injected(run).indexOf("kill n5") + 1);
+
+  t.same([...new Set(later)], ["pause n4"]);
+  t.ok(run.records.some(({ skipped }) => skipped === "n5 had not finished restarting"));
+});
+
+t.test("advice starts with errors that occur without any fault", async (t) => {
+  const { vacuous } = runVirtualSystem({ hangs: () => true });
+
+  t.match(vacuous[0], /^too few writes were acknowledged: 0 .*"timeout"/);
+});
+
+t.test("lost messages do not count if the clients bypass the proxy", async (t) => {
+  const byDefault = runVirtualSystem({ bypassesProxy: true });
+  const faults = [{ fault: "lose-messages", replies: "50%", every: "10s", for: "5s" }];
+  const asked = runVirtualSystem({ bypassesProxy: true }, {}, { nemesis: { faults } });
+
+  t.equal(byDefault.verdict, "valid");
+  t.notMatch(byDefault.sentence, "lose-messages");
+  t.match(byDefault.exercised?.skipped[0], {
+    fault: "lose-messages",
+    reason: /^no client request/,
+  });
+  t.equal(asked.verdict, "vacuous");
+  t.match(asked.vacuous[0], /^lose-messages had no effect: no client request passed/);
+});

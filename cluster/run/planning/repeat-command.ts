@@ -1,0 +1,49 @@
+import { isInCheckout } from "../../../reports/store/runs-folder.ts";
+import { pasteable } from "../../../reports/wording/pasteable.ts";
+import { shellWord } from "./shell-word.ts";
+
+/** Flags that define a run, and therefore appear in its reproduce command. */
+export type PlanFlags = {
+  readonly subject?: string | undefined;
+  readonly nodes?: string;
+  readonly nemesis?: string | undefined;
+  readonly duration?: string | undefined;
+  readonly bug?: string | undefined;
+  readonly image?: string;
+  readonly base?: string;
+  readonly keep?: boolean | "failed";
+  readonly skipUnsupported?: boolean;
+};
+
+/** The POSIX shell command that reproduces the run with this seed from the user's current folder. */
+export function repeatCommand(options: {
+  /** The workload argument of `whitewater run`: a file path or the name of a built-in workload. */
+  readonly source: string;
+  readonly flags: PlanFlags;
+  readonly driver: { readonly name: string };
+  readonly seed: number;
+}): string {
+  const { flags } = options;
+  const words = ["run", options.source];
+  // For an existing cluster, the system file gives the location.
+  if (options.driver.name !== "running") words.push("--driver", options.driver.name);
+  for (const flag of ["subject", "nodes", "nemesis", "duration", "bug", "image", "base"] as const) {
+    const value = flags[flag];
+    if (value !== undefined) words.push(`--${flag}`, value);
+  }
+  if (flags.skipUnsupported === true) words.push("--skip-unsupported");
+  return typedCommand(...words, "--seed", String(options.seed));
+}
+
+/** Formats a Whitewater command for a POSIX shell in the user's current folder. */
+export function typedCommand(...words: readonly string[]): string {
+  return pasteable([...launcher(), ...words].map(shellWord).join(" "));
+}
+
+/** npx finds an enclosing checkout or an installed package. A checkout elsewhere is launched the same way as now. */
+function launcher(): string[] {
+  const script = process.argv[1] ?? "";
+  return isInCheckout() || !script.endsWith("whitewater.mjs")
+    ? ["npx", "whitewater"]
+    : ["node", script];
+}
