@@ -20,8 +20,13 @@ const unbounded: Budget = {
 };
 const required: CheckOptions = { model: "versioned-kv" };
 const transactional: DatabaseShape = {
-  ...{ kind: "list-append", isolation: "strict-serializable", unknown: 0.05 },
-  ...{ transactions: 100, processes: 5, keys: 3, length: 3 },
+  kind: "list-append",
+  isolation: "strict-serializable",
+  unknown: 0.05,
+  transactions: 100,
+  processes: 5,
+  keys: 3,
+  length: 3,
 };
 
 t.test("the list of checkers matches the files in the folder", async (t) => {

@@ -55,7 +55,9 @@ t.test("the trace records before a violation are shown with the first violation"
   ];
   const broken = { kind: "broken-invariant", related: [], time: 1.7e9, nodes: ["n2"] } as const;
   const check = {
-    ...{ checker: "raft-invariants", summary: "one-vote", tookMs: 1 },
+    checker: "raft-invariants",
+    summary: "one-vote",
+    tookMs: 1,
     verdict: "invalid",
     anomalies: [broken, { ...broken, time: 2e9 }],
     stats: { records: 9, context },

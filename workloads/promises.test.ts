@@ -45,14 +45,19 @@ function play({ model, freshness, forgets = 0 }: RunContext): Op[] {
   const rng = createRng(7);
   const store = createMemoryStore({ model, freshness, clock, rng: rng.fork("store") });
   const recorder = createRecorder({
-    ...{ clock, originNs: 0 },
+    clock,
+    originNs: 0,
     journal: { append: (op) => ops.push(JSON.parse(JSON.stringify(op))) },
     onFailure: (error) => t.fail(error.message),
   });
   const interpreter = createInterpreter({
     workload: { clients: 5, clientsMax: 5, durationMs: loadMs, timeoutMs: 100 },
     generator: createGenerator(models[model].load, model, rng.fork("generator")),
-    ...{ clock, originNs: 0, rng, record: recorder.record, openClient: store.openClient },
+    clock,
+    originNs: 0,
+    rng,
+    record: recorder.record,
+    openClient: store.openClient,
   });
   let hasEnded = false;
   clock.setTimer(loadMs / 2, () => store.forget(forgets));

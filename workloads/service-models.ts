@@ -34,8 +34,16 @@ export const serviceModels: Readonly<Record<ServiceModelName, ModelEntry>> = {
     absent: { value: null },
     load: loadOf(
       {
-        ...{ get: 50, "sync-get": 20, watch: 30, create: 10, set: 40, delete: 4 },
-        ...{ "create-ephemeral": 15, "create-sequential": 6, "move-session": 4, "drop-session": 1 },
+        get: 50,
+        "sync-get": 20,
+        watch: 30,
+        create: 10,
+        set: 40,
+        delete: 4,
+        "create-ephemeral": 15,
+        "create-sequential": 6,
+        "move-session": 4,
+        "drop-session": 1,
       },
       { keys: 5, rotateAfterOps: 600 },
     ),

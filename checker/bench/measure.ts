@@ -160,8 +160,15 @@ export function measureTransactions(path: string): Measured {
     warmMs = Math.min(warmMs, readAndCheck(path).tookMs);
   const { verdict, tookMs: coldMs, cpuMs: coldCpuMs } = first;
   return {
-    ...{ engine: "transactions", verdict, isRight: verdict === "valid", coldMs, coldCpuMs },
-    ...{ warmMs, eachMs: null, memoryMb, core: null },
+    engine: "transactions",
+    verdict,
+    isRight: verdict === "valid",
+    coldMs,
+    coldCpuMs,
+    warmMs,
+    eachMs: null,
+    memoryMb,
+    core: null,
   };
 }
 

@@ -88,7 +88,8 @@ t.test("a register lost the writes that started after its final value was writte
 
 t.test("a record is lost if no replica holds it", async (t) => {
   const appends = ["<a>", "<b>", "<c>", "<d>"].map((given, n) => ({
-    ...{ f: "append", given },
+    f: "append",
+    given,
     value: { offset: 3 * n },
   }));
   const read = { f: "read", value: [{ data: "<a><b>" }, { data: "<a>" }] };

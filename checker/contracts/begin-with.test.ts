@@ -58,7 +58,12 @@ function firstCalls(model: Model, name: string, ops: readonly Op[]): Op[] {
   return calls
     .flatMap(({ f, input }) => done(1_000_000, f, input))
     .map(([process, type, f, value], place) => ({
-      ...{ index: place, time: 0, process, type, f, value },
+      index: place,
+      time: 0,
+      process,
+      type,
+      f,
+      value,
       ...(key === undefined ? {} : { key }),
     }));
 }

@@ -9,8 +9,14 @@ import { detectFormat, formats } from "./detect-format.ts";
 
 const ops = generateHistory(
   {
-    ...{ model: "register", operations: 30, clients: 3, keys: 2, rotateAfter: 99 },
-    ...{ lost: 0.1, maybe: 0.1, values: null },
+    model: "register",
+    operations: 30,
+    clients: 3,
+    keys: 2,
+    rotateAfter: 99,
+    lost: 0.1,
+    maybe: 0.1,
+    values: null,
   },
   createRandom(3),
 );

@@ -44,8 +44,18 @@ export class Hist1Reader implements HistoryReader {
   readonly #sink: OperationSink;
   readonly #lines: Lines;
   readonly #event: SinkEvent = {
-    ...{ index: 0, position: 0, time: NaN, process: 0, f: 0, key: 0, form: 0, a: 0, b: 0 },
-    ...{ outcome: 0, error: 0, node: -1 },
+    index: 0,
+    position: 0,
+    time: NaN,
+    process: 0,
+    f: 0,
+    key: 0,
+    form: 0,
+    a: 0,
+    b: 0,
+    outcome: 0,
+    error: 0,
+    node: -1,
   };
   readonly #fields = new Int32Array(columnsCount);
   /** The row has a minus sign in a column other than `ret`. */

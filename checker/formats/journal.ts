@@ -25,8 +25,18 @@ const errorsMax = 240;
 export class Journal {
   /** The fields of the line that is to be added; `outcome` and `position` are written by `add`. */
   readonly event: SinkEvent = {
-    ...{ index: 0, position: 0, time: NaN, process: 0, f: 0, key: -1, form: 0, a: 0, b: 0 },
-    ...{ outcome: 0, error: 0, node: -1 },
+    index: 0,
+    position: 0,
+    time: NaN,
+    process: 0,
+    f: 0,
+    key: -1,
+    form: 0,
+    a: 0,
+    b: 0,
+    outcome: 0,
+    error: 0,
+    node: -1,
   };
   readonly #sink: OperationSink;
   /** The number of non-client lines. */

@@ -54,7 +54,9 @@ t.test("an exhausted budget proves nothing", async (t) => {
   const history = generateHistory({ ...shape, lost: 0, maybe: 0, values: ["a"] }, createRandom(1));
   const budget = { ...unbounded, shouldStop: () => true };
   t.match(certify(model, operationsOf(history), budget), {
-    ...{ verdict: "unknown", reason: "time", progress: { ordered: 0, due: { index: Number } } },
+    verdict: "unknown",
+    reason: "time",
+    progress: { ordered: 0, due: { index: Number } },
   });
 });
 

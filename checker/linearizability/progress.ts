@@ -49,7 +49,11 @@ export function progressOf(
   const key = model.partitionByKey ? operations.keys[operations.key[rowOf(0)] ?? -1] : undefined;
   return {
     ...(key === undefined ? {} : { key }),
-    ...{ ordered, of, state, undecidedKeys: undecided, openCount: open.length },
+    ordered,
+    of,
+    state,
+    undecidedKeys: undecided,
+    openCount: open.length,
     due: due === -1 ? null : describeAt(due),
     open: Array.from(open.subarray(0, listedMax), describeAt),
   };

@@ -46,8 +46,13 @@ type Loaded = Omit<FileFacts, "parseMs"> & {
 
 /** An empty file of any format has no operations and names no model. */
 const emptyFile: Loaded = {
-  ...{ format: "auto", model: null, lines: 0, skipped: 0, truncatedAtLine: null },
-  ...{ operationCount: 0, operations: null },
+  format: "auto",
+  model: null,
+  lines: 0,
+  skipped: 0,
+  truncatedAtLine: null,
+  operationCount: 0,
+  operations: null,
   check: () => nothingToJudge,
 };
 
@@ -175,7 +180,9 @@ function loadLarge(checker: Checker): Loaded | null {
   const [anomaly] = result.anomalies;
   const operations = anomaly === undefined ? null : readKey(input, anomaly.key, explainedMax);
   return {
-    ...{ ...facts, operationCount, operations },
+    ...facts,
+    operationCount,
+    operations,
     check: (options, budget) => {
       if (operations === null) return result;
       budget.onInvalid?.(result);
@@ -205,7 +212,12 @@ async function loadJournal(checker: Checker): Promise<Loaded> {
   const known = models[model ?? ""];
   if (known !== undefined) for (const operation of paired) refuseForeign(known, operation);
   return {
-    ...{ format: "jsonl", model, lines, skipped, truncatedAtLine, clientNames },
+    format: "jsonl",
+    model,
+    lines,
+    skipped,
+    truncatedAtLine,
+    clientNames,
     operationCount: paired.length,
     operations: null,
     check: (options, budget) =>

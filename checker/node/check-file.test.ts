@@ -232,7 +232,9 @@ t.test("a nil result of a function mapped to read is ignored, like that of a rea
   const file = join(t.testdir({ own: lines.join("") }), "own");
   const options = { model: "register" };
   const { facts } = await checkFile({
-    ...{ ...input, file, options },
+    ...input,
+    file,
+    options,
     functions: new Map([["get-x", "read"]]),
   });
   t.match(facts, { nilReads: 1, operationCount: 0 });

@@ -78,8 +78,17 @@ export async function checkFile(input: CheckFileInput): Promise<CheckedFile> {
     refuseCompressed(fd, file);
     const stop = new Int32Array(new SharedArrayBuffer(4));
     const workerInput: FileWorkerInput = {
-      ...{ fd, file, format, nil, checker, options, initial, functions },
-      ...{ timeoutMs, memoryBytes, stop },
+      fd,
+      file,
+      format,
+      nil,
+      checker,
+      options,
+      initial,
+      functions,
+      timeoutMs,
+      memoryBytes,
+      stop,
     };
     // The heap is part of the monitored resident size. This limit catches growth that is too fast for sampling.
     const worker = startWorker("check-file-worker", workerInput, memoryBytes);

@@ -25,7 +25,10 @@ function packSource(module: string): URL {
   const { buildSync } = createRequire(import.meta.url)("esbuild");
   const { outputFiles } = buildSync({
     entryPoints: [fileURLToPath(new URL(`./${module}.ts`, import.meta.url))],
-    ...{ bundle: true, platform: "node", format: "esm", write: false },
+    bundle: true,
+    platform: "node",
+    format: "esm",
+    write: false,
   });
   const text = Buffer.from(outputFiles[0].contents).toString("base64");
   const code = new URL(`data:text/javascript;base64,${text}`);

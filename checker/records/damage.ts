@@ -59,7 +59,10 @@ export function anomalyOf(damage: Damage): Anomaly {
   const damaged = rowOf(offset, length, due?.text ?? "", (held) => held === found);
   const rows = [...before.map(ofRecord), damaged, ...after.map(ofRecord)];
   return {
-    ...{ kind, key, operation: index, related: write === undefined ? [] : [write.call.index] },
+    kind,
+    key,
+    operation: index,
+    related: write === undefined ? [] : [write.call.index],
     reason: `${region.replica} has ${/^\.*$/.test(found) ? "nothing" : JSON.stringify(found.slice(0, 60))} at offset ${offset} of ${key}, ${why}`,
     story: {
       title: `The replicas of ${key} (a dot is padding)`,

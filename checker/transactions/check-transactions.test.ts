@@ -204,11 +204,20 @@ t.test("each edge of a cycle has its reason, with the values that prove it", asy
   const [anomaly] = check(skew).anomalies;
   t.same(anomaly?.isolation?.cycle, [
     {
-      ...{ from: 0, to: 1, kind: "wr", key: "x", before: 1 },
+      from: 0,
+      to: 1,
+      kind: "wr",
+      key: "x",
+      before: 1,
       reason: 'T0 appended 1 to key "x", and T1 read [1]',
     },
     {
-      ...{ from: 1, to: 0, kind: "rw", key: "y", before: [], after: 1 },
+      from: 1,
+      to: 0,
+      kind: "rw",
+      key: "y",
+      before: [],
+      after: 1,
       reason: 'T1 read key "y" = [], before T0 appended 1',
     },
   ]);

@@ -69,8 +69,14 @@ export function checkTransactions(
   const fallen = fallWith(names.flatMap((name) => excludedBy[name]));
   const [excluded, strongest] = [weakestOf(fallen), strongestLeft(fallen)];
   const stats = {
-    ...{ transactions: count, keys: transactions.keyCount, kind: keyKind, consistency, assume },
-    ...{ excluded, strongest, found: Object.fromEntries(counts) },
+    transactions: count,
+    keys: transactions.keyCount,
+    kind: keyKind,
+    consistency,
+    assume,
+    excluded,
+    strongest,
+    found: Object.fromEntries(counts),
   };
   const read = plural(count, "transaction");
   if (has(fallen, consistency)) {

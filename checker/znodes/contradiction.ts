@@ -58,7 +58,9 @@ export function anomalyOf(
     ...(one === wrong && { mark: "wrong" as const }),
   }));
   return {
-    ...{ kind, key: wrong.key, operation: wrong.call.index },
+    kind,
+    key: wrong.key,
+    operation: wrong.call.index,
     related: others.map(({ call }) => call.index).sort((a, b) => a - b),
     reason: `${describe(wrong)} ${why}`,
     story: storyOf(

@@ -77,13 +77,25 @@ function runOnce(plan: SimPlan, bug: string, seed: number): CampaignRun {
   const { workload } = plan;
   const { judged } = simulateAndCheck(plan, seed);
   const result = {
-    ...{ ...judged, run: "", nodes: [], options: {}, provenance: {}, repeat: "" },
+    ...judged,
+    run: "",
+    nodes: [],
+    options: {},
+    provenance: {},
+    repeat: "",
     skippedFaults: [],
   } satisfies Partial<RunResult>;
   const run: CampaignRun = {
-    ...{ workload: workload.name, subject: workload.subject, schedule: "own", bug, seed },
-    ...{ verdict: judged.verdict, sentence: judged.sentence, operations: judged.operations },
-    ...{ runDir: null, durationMs: 0 },
+    workload: workload.name,
+    subject: workload.subject,
+    schedule: "own",
+    bug,
+    seed,
+    verdict: judged.verdict,
+    sentence: judged.sentence,
+    operations: judged.operations,
+    runDir: null,
+    durationMs: 0,
     digest: digestOf({
       result: result as unknown as RunResult,
       figures: { latencyMs: null, okPerSecond: null },

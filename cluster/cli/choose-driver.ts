@@ -92,7 +92,9 @@ export async function remoteDriver(name: DriverName): Promise<Driver> {
   const load = name === "process" ? loadProcessDriver : loadDockerDriver;
   const { capabilities } = name === "sim" ? simDriver() : await load();
   return {
-    ...{ name, capabilities, unavailable: async () => null },
+    name,
+    capabilities,
+    unavailable: async () => null,
     boot: () => Promise.reject(new Error("other machines execute the runs of this campaign")),
   };
 }

@@ -7,7 +7,11 @@ t.test("a user's test fails with the report's summary", async (t) => {
   const said: string[] = [];
   const out = join(t.testdir(), "run");
   const outcome = await run("kvsrv-unreliable", {
-    ...{ driver: "sim", bug: "K1", duration: "3s", seed: 56, out },
+    driver: "sim",
+    bug: "K1",
+    duration: "3s",
+    seed: 56,
+    out,
     onProgress: (line) => said.push(line),
   });
   t.match(outcome, { verdict: "invalid", seed: 56, faults: [{ fault: String }] });
@@ -29,7 +33,9 @@ t.test("a run that cannot start rejects with advice, and leaves nothing behind",
 t.test("a signal ends a run early and gracefully", async (t) => {
   const early = new AbortController();
   const outcome = await run("kvsrv-unreliable", {
-    ...{ driver: "process", duration: "60s", out: join(t.testdir(), "run") },
+    driver: "process",
+    duration: "60s",
+    out: join(t.testdir(), "run"),
     signal: early.signal,
     onProgress: (line) => line.includes("s] ") && early.abort(),
   });

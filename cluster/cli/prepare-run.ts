@@ -61,7 +61,9 @@ export async function prepareRun(
   return {
     ...plan,
     runDir: await createRunDir({ run: folderOf(plan), ...where }),
-    ...{ drainSignal, abortSignal, onProgress },
+    drainSignal,
+    abortSignal,
+    onProgress,
     onViolation: driver.name === "sim" ? () => undefined : warnOnce(onNote),
   };
 }

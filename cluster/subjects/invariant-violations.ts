@@ -25,7 +25,9 @@ export function resultOfWatch<Name extends string>(
   if (first === undefined) return { verdict: "valid", summary: kept, anomalies: [] };
   const anomalies = earliest.map(
     ({ promise: name, story, ...breach }): Anomaly => ({
-      ...{ kind: "broken-invariant", related: [], ...breach },
+      kind: "broken-invariant",
+      related: [],
+      ...breach,
       expected: `${name}: ${invariantTexts[name]}`,
       detail: { kind: "promise", name, promise: invariantTexts[name] },
       story: story(),

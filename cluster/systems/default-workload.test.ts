@@ -27,14 +27,15 @@ t.test("every model and guarantee has a valid workload with its own checks", asy
     for (const [promise, checks] of Object.entries(promises)) {
       if (typeof checks === "string") continue;
       const system = {
-        ...{
-          name: "own",
-          summary: "",
-          nodesDefault: 3,
-          model,
-          promise: promise as ConsistencyLevel,
-        },
-        ...{ survives: null, software, models: [model], timeouts: parseTimeouts() },
+        name: "own",
+        summary: "",
+        nodesDefault: 3,
+        model,
+        promise: promise as ConsistencyLevel,
+        survives: null,
+        software,
+        models: [model],
+        timeouts: parseTimeouts(),
         client: {
           kind: "program",
           command: "",
@@ -46,7 +47,8 @@ t.test("every model and guarantee has a valid workload with its own checks", asy
       const subjects = new Map<string, Subject>([["own", systemSubject(system)]]);
       const text = stringify(defaultWorkload(system));
       const workload = loadWorkload({
-        ...{ file: "own.yaml", text },
+        file: "own.yaml",
+        text,
         registries: { ...registries, subjects },
       });
 
@@ -70,13 +72,24 @@ function workloadOf(changes: Partial<System>, overrides: Overrides = {}): Worklo
     isShared: false,
   };
   const system = {
-    ...{ name: "own", summary: "", model: "append-list", promise: "linearizable", client },
-    ...{ models: ["append-list"], timeouts: parseTimeouts(), hasFailover: true },
-    ...{ nodesDefault: 3, survives: null, software, ...changes },
+    name: "own",
+    summary: "",
+    model: "append-list",
+    promise: "linearizable",
+    client,
+    models: ["append-list"],
+    timeouts: parseTimeouts(),
+    hasFailover: true,
+    nodesDefault: 3,
+    survives: null,
+    software,
+    ...changes,
   } as Partial<System> as System;
   const subjects = new Map<string, Subject>([["own", systemSubject(system)]]);
   return loadWorkload({
-    ...{ file: "own.yaml", text: stringify(defaultWorkload(system)), overrides },
+    file: "own.yaml",
+    text: stringify(defaultWorkload(system)),
+    overrides,
     registries: { ...registries, subjects },
   });
 }

@@ -103,7 +103,11 @@ export function readSystem(
   ];
   return {
     ...system,
-    ...{ placeOf, text, sources, parts, programs },
+    placeOf,
+    text,
+    sources,
+    parts,
+    programs,
     needsFiles: !isWhole || sources.length > source.files.length || programs.length > 0,
     variables: compose?.variables ?? new Map(),
   };

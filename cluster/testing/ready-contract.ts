@@ -20,7 +20,11 @@ export async function readyContract(
   const output = new EventEmitter();
   let listening = once(output, "n1 | listening");
   const cluster = await driver.boot({
-    ...{ run: `ready-test-${process.pid}`, subject: "gated", nodes: ["n1"], seed: 1, originNs: 0 },
+    run: `ready-test-${process.pid}`,
+    subject: "gated",
+    nodes: ["n1"],
+    seed: 1,
+    originNs: 0,
     ...software,
     ...(ready !== null && { ready }),
     needs: new Set(["kill"]),

@@ -26,7 +26,7 @@ import { type Asked, StepsRunner } from "./steps-runner.ts";
 /** The minimum time to search for a target, even if the fault's window is shorter. */
 const patienceMs = 1000;
 /** How long before a scripted injection its baseline probe starts. */
-const lookAheadMs = 1000;
+const baselineAheadMs = 1000;
 /** A restart that takes longer than this no longer holds up every other fault. */
 const slowRestartMs = 10_000;
 const startOf = { draw: "probe", turn: "probe", play: "time", told: "step" } as const;
@@ -70,7 +70,7 @@ class Actor implements Nemesis {
   /** The callbacks to run when everything is healed. */
   readonly #stopped: (() => void)[] = [];
   /** Runs a step-by-step script or a sequential schedule. */
-  readonly #player: { stop(): void } | null;
+  readonly #runner: { stop(): void } | null;
   readonly #started = new Map<string, Started>();
   /** When the schedule ended the load. */
   #endMs: number | undefined;
@@ -82,10 +82,9 @@ class Actor implements Nemesis {
   constructor(options: NemesisOptions) {
     this.#options = options;
     this.#spec = varySchedule(options.spec, options.rng.fork("swarm"));
-    const { nodes } = options.control;
     this.#known = {
-      nodes,
-      voters: options.voters ?? nodes,
+      nodes: options.control.nodes,
+      voters: options.voters ?? options.control.nodes,
       atlas: this.#spec.atlas ?? "within",
       effects: () => this.#active.effects(),
     };
@@ -97,13 +96,13 @@ class Actor implements Nemesis {
       const attempt = (): void => this.#attempt(planned);
       const queue = (): void => this.#later(0, attempt);
       const timing = this.#timingOf(planned);
-      const aheadMs = planned.what.kind === "play" ? lookAheadMs : 0;
+      const aheadMs = planned.what.kind === "play" ? baselineAheadMs : 0;
       if (timing === undefined) this.#later(Math.max(0, planned.fromMs - aheadMs), attempt);
       else this.#at(planned.fromMs - timing.aheadNs / 1e6, timing.queued ? queue : attempt);
     }
     const { endMs } = this.#spec;
     if (endMs !== undefined && !Number.isFinite(options.durationMs)) this.#at(endMs, this.#endLoad);
-    this.#player = this.#playSteps() ?? this.#runSequence() ?? this.#replaySteps();
+    this.#runner = this.#runSteps() ?? this.#runSequence() ?? this.#replaySteps();
   }
 
   stop(done: () => void): void {
@@ -111,9 +110,9 @@ class Actor implements Nemesis {
     this.#stopped.push(done);
     for (const timer of this.#timers) timer.cancel();
     this.#timers.clear();
-    this.#player?.stop();
+    this.#runner?.stop();
     this.#active.endAll();
-    this.#tellStopped();
+    this.#notifyStopped();
   }
 
   giveUpHealing(): void {
@@ -148,7 +147,7 @@ class Actor implements Nemesis {
     return timing?.seed === this.#options.simulated?.seed ? timing : undefined;
   }
 
-  #playSteps(): StepsRunner | null {
+  #runSteps(): StepsRunner | null {
     const { steps, everyMs, quiet } = this.#spec;
     if (steps === undefined) return null;
     const { clock, durationMs, rng: ofRun } = this.#options;
@@ -180,8 +179,14 @@ class Actor implements Nemesis {
     if (this.#spec.sequential !== true || sequence === undefined) return null;
     const rng = this.#options.rng.fork("sequence");
     const runner = new SequenceRunner({
-      ...{ ...sequence, spec: this.#spec, durationMs, nodes: this.#known.nodes, clock, rng },
-      ...{ onProgress, onEnd: this.#endLoad },
+      ...sequence,
+      spec: this.#spec,
+      durationMs,
+      nodes: this.#known.nodes,
+      clock,
+      rng,
+      onProgress,
+      onEnd: this.#endLoad,
       begin: (id, entry, nodes) => this.#prepare("turn", { id, ...entry, ...nodes }, rng),
       skip: (id, { fault }, reason) => this.#emit("skip", { id, fault, reason }),
     });
@@ -354,7 +359,7 @@ class Actor implements Nemesis {
     if (this.#options.restartMs !== undefined) this.#onEffect(run);
     if (run.isEffective) this.#retries.tookEffect(run.fault);
     else this.#retry(planned);
-    this.#tellStopped();
+    this.#notifyStopped();
   }
 
   #retry(failed: PlannedFault): void {
@@ -363,7 +368,7 @@ class Actor implements Nemesis {
     if (planned !== null) this.#later(againMs, () => this.#attempt(planned));
   }
 
-  #tellStopped(): void {
+  #notifyStopped(): void {
     if (!this.#isStopping || !this.#active.isEmpty) return;
     for (const done of this.#stopped.splice(0)) done();
   }

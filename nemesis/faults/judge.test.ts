@@ -327,7 +327,8 @@ judgeAll([
     fault: clock,
     effect: skew(-90_000),
     looks: [{ n1: null }, reads(-90_000, 900), reads(-90_000, 5000)],
-    ...{ effective: null, healed: false },
+    effective: null,
+    healed: false,
   },
   {
     name: "nobody answered after",

@@ -56,7 +56,9 @@ t.test(
 function cell(schedule: string, count: number, vacuous: number): CampaignRun[] {
   return Array.from({ length: count }, (_, seed) => ({
     ...(runs[0] as CampaignRun),
-    ...{ schedule, seed, verdict: seed < vacuous ? "vacuous" : "valid" },
+    schedule,
+    seed,
+    verdict: seed < vacuous ? "vacuous" : "valid",
   }));
 }
 

@@ -25,8 +25,16 @@ const digest: RunDigest = {
 
 function run(seed: number, verdict: CampaignRun["verdict"], more: Partial<CampaignRun> = {}) {
   return {
-    ...{ workload: "kv", schedule: "own", subject: "raft-kv", bug: null, driver: "sim" },
-    ...{ seed, verdict, sentence: "s", runDir: `runs/${seed}`, durationMs: seed * 1000 },
+    workload: "kv",
+    schedule: "own",
+    subject: "raft-kv",
+    bug: null,
+    driver: "sim",
+    seed,
+    verdict,
+    sentence: "s",
+    runDir: `runs/${seed}`,
+    durationMs: seed * 1000,
     operations: { ok: 10, fail: 1, info: 0 },
     digest,
     ...more,

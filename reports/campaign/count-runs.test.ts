@@ -27,7 +27,9 @@ t.test("a campaign reports its runs by outcome, and how many did not run", async
     "2 of 14 runs hit an environment failure, 12 valid",
   );
   t.same(countRuns({ planned, runs: [...valid, ...late] }), {
-    ...{ planned: 300, played: 12, notRun: 288 },
+    planned: 300,
+    played: 12,
+    notRun: 288,
     valid: 12,
   });
 });

@@ -17,22 +17,34 @@ export type Figure = {
 
 export const figures: readonly Figure[] = [
   {
-    ...{ id: "p50", name: "latency, median", unit: "ms", isMoreBetter: false },
+    id: "p50",
+    name: "latency, median",
+    unit: "ms",
+    isMoreBetter: false,
     label: "p50 latency",
     read: ({ latencyMs }) => latencyMs?.p50,
   },
   {
-    ...{ id: "p99", name: "latency, 99 %", unit: "ms", isMoreBetter: false },
+    id: "p99",
+    name: "latency, 99 %",
+    unit: "ms",
+    isMoreBetter: false,
     label: "p99 latency",
     read: ({ latencyMs }) => latencyMs?.p99,
   },
   {
-    ...{ id: "gone", name: "longest time without service", unit: "ms", isMoreBetter: false },
+    id: "gone",
+    name: "longest time without service",
+    unit: "ms",
+    isMoreBetter: false,
     label: "longest outage",
     read: ({ goneMs }) => goneMs,
   },
   {
-    ...{ id: "served", name: "operations served", unit: "/s", isMoreBetter: true },
+    id: "served",
+    name: "operations served",
+    unit: "/s",
+    isMoreBetter: true,
     label: "median throughput",
     read: ({ okPerSecond }) => okPerSecond?.p50,
   },

@@ -7,11 +7,24 @@ function campaign(path: string, day: number, found: readonly AnomalyClass[]): Li
   const cell = { workload: "kv", schedule: "own", subject: "etcd", bug: null };
   const counts = { valid: 30, invalid: found.length };
   return {
-    ...{ path, href: `/store/${path}/index.html`, name: "nightly", durationMs: 1000 * day },
-    ...{ startedAt: `2026-11-0${day}T01:00:00.000Z`, runs: 30 + found.length, counts },
-    ...{ workloads: [], subjects: [], bugs: [], version: null, cells: [{ name: cell, counts }] },
+    path,
+    href: `/store/${path}/index.html`,
+    name: "nightly",
+    durationMs: 1000 * day,
+    startedAt: `2026-11-0${day}T01:00:00.000Z`,
+    runs: 30 + found.length,
+    counts,
+    workloads: [],
+    subjects: [],
+    bugs: [],
+    version: null,
+    cells: [{ name: cell, counts }],
     sightings: found.map((name) => ({
-      ...{ cell, count: 10, seed: 1, runDir: null, sentence: "" },
+      cell,
+      count: 10,
+      seed: 1,
+      runDir: null,
+      sentence: "",
       symptoms: [{ checker: "linearizable", class: name, rule: null }],
     })),
   };

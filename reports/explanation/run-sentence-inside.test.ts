@@ -122,12 +122,11 @@ t.test(
     const leader = (at: number) => [{ mono: at * second, kind: "role", role: "leader", term: 4 }];
     const traces = { n1: leader(3), n2: leader(5) };
     const at = (seconds: number, term: number) => ({
-      ...{
-        time: seconds * second,
-        nodes: ["n2"],
-        expected: "election-majority: a leader has a majority",
-      },
-      ...{ observed: `n2 became leader of term ${term} alone.`, term },
+      time: seconds * second,
+      nodes: ["n2"],
+      expected: "election-majority: a leader has a majority",
+      observed: `n2 became leader of term ${term} alone.`,
+      term,
     });
     const broken = {
       ...check({ kind: "broken-invariant", related: [], ...at(1, 1) }),

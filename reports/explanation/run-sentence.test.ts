@@ -15,8 +15,12 @@ t.test("a stale read names client, node, key, values, times and fault", async (t
 t.test("the old leader is identified if a script knows the leaders before and after", async (t) => {
   const sleep = {
     ...isolated,
-    ...{ id: "sleep-1", fault: "pause", targets: ["n1"], effect: { paused: ["n1"] } },
-    ...{ leader: "n3", injectedAt: 11.5 * second },
+    id: "sleep-1",
+    fault: "pause",
+    targets: ["n1"],
+    effect: { paused: ["n1"] },
+    leader: "n3",
+    injectedAt: 11.5 * second,
   };
   t.match(
     sentenceFor({ ...pieces, faults: [{ ...isolated, leader: "n2" }, sleep] }),

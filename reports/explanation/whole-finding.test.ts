@@ -48,7 +48,10 @@ const exits: CheckerResult = {
   ...check(stale),
   checker: "exits",
   anomalies: ["n3", "n3", "n1"].map((node, position) => ({
-    ...{ kind: "gave-up", related: [], nodes: [node], time: (13 + position) * second },
+    kind: "gave-up",
+    related: [],
+    nodes: [node],
+    time: (13 + position) * second,
     observed: `${node} ended by itself: <panic ${position}>`,
   })),
 };

@@ -47,7 +47,9 @@ export function campaignMessage(
 ): CampaignMessage {
   const { name: campaign, startedAt, durationMs } = result;
   return {
-    ...{ campaign, startedAt, durationMs },
+    campaign,
+    startedAt,
+    durationMs,
     verdict: campaignVerdict(result),
     sentence: countsInWords(result) || "nothing was run",
     news: alertsOf(result, earlier).map(({ text }) => text),

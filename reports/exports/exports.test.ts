@@ -191,7 +191,8 @@ t.test(
     }
     t.match(formatJUnit(suiteOfRun(result)), 'type="stale-read"');
     const { symptoms } = digestOf({
-      ...{ result: named("lost-write"), turns: {} },
+      result: named("lost-write"),
+      turns: {},
       figures: { latencyMs: null, okPerSecond: null },
     });
     const digest = { ...syntheticCampaign({ startedAt: "2026", seeds: 1 }).runs[0]?.digest };

@@ -22,9 +22,14 @@ export function packTable(table: OperationColumns): string {
     // Round to whole nanoseconds, because fractional deltas would not sum back exactly.
     call: differences(call.map(Math.round)),
     took: Array.from(took.map(Math.round)),
-    ...{ process: [...process], outcome: [...outcome], f: [...f], key: [...key] },
-    ...{ node: [...node], error: [...error] },
-    ...{ input: packValues(table.input), output: packValues(table.output) },
+    process: [...process],
+    outcome: [...outcome],
+    f: [...f],
+    key: [...key],
+    node: [...node],
+    error: [...error],
+    input: packValues(table.input),
+    output: packValues(table.output),
     dictionary,
     texts: Array.from({ length: texts.count }, (_, id) => texts.text(id)),
   };

@@ -33,8 +33,18 @@ export class TableBuilder implements OperationSink {
   #columns = allocate(1024);
   readonly #openByProcess = new Map<number, number>();
   readonly #event: SinkEvent = {
-    ...{ index: 0, position: 0, time: 0, process: 0, f: 0, key: -1, form: 0, a: 0, b: 0 },
-    ...{ outcome: 0, error: 0, node: -1 },
+    index: 0,
+    position: 0,
+    time: 0,
+    process: 0,
+    f: 0,
+    key: -1,
+    form: 0,
+    a: 0,
+    b: 0,
+    outcome: 0,
+    error: 0,
+    node: -1,
   };
 
   /** Adds a history line, in journal order. Nemesis lines are ignored. */

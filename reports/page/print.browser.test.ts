@@ -53,7 +53,11 @@ function openScorecard(): Promise<Page> {
   const caught = { verdict: "invalid", seconds: 2, caughtBy: ["raft-invariants"] } as const;
   const trial = { ...caught, seed: 7, workload: "sim-default", faults: { "lossy-links": 12 } };
   const card = {
-    ...{ driver: "sim", caughtBugs: 1, totalBugs: 1, budgetSeconds: 60, commit: "abc" },
+    driver: "sim",
+    caughtBugs: 1,
+    totalBugs: 1,
+    budgetSeconds: 60,
+    commit: "abc",
     measuredAt: "2026-01-02T03:04:05.678Z",
     correct: scoreCorrect([]),
     bugs: [scoreBug({ ...bug, witness: true }, [trial])],

@@ -142,7 +142,12 @@ function listRun(names: readonly string[], result: RunResult): ListedRun {
     href: storeHref(...names, "report.html"),
     outcome: isFailed ? "environment" : verdict,
     anomaly: symptomsOf(result)[0]?.class ?? null,
-    ...{ sentence, workload, subject, bug, driver, seed },
+    sentence,
+    workload,
+    subject,
+    bug,
+    driver,
+    seed,
     startedAt: result.startedAt,
     durationMs: result.durationMs,
   };

@@ -64,8 +64,16 @@ async function readCompared(of: {
   return {
     report: storeHref(...of.names, "report.html"),
     run: {
-      ...{ workload, subject, bug, driver, seed, verdict, sentence, startedAt },
-      ...{ durationMs, operations },
+      workload,
+      subject,
+      bug,
+      driver,
+      seed,
+      verdict,
+      sentence,
+      startedAt,
+      durationMs,
+      operations,
       schedule: scheduleOf(result.repeat),
       runDir: null,
       digest: await readDigest(of.folder, result),

@@ -10,15 +10,30 @@ import { serveStore } from "./server.ts";
 // Uses raw sockets, because an HTTP client would normalize hostile paths.
 
 const result = {
-  ...{ whitewater: 1, verdict: "valid", sentence: "fine", workload: "kv", subject: "kvsrv" },
-  ...{ bug: null, driver: "sim", seed: 3, environment: [], checks: [], faults: [] },
-  ...{
-    startedAt: "2026-11-22T01:00:00.000Z",
-    durationMs: 5,
-    repeat: "npx whitewater run kv",
-  },
-  ...{ operations: { ok: 1, fail: 0, info: 0 }, nodes: ["n1"], options: {}, provenance: {} },
-  ...{ skippedFaults: [], vacuous: [], interrupted: false, droppedArrivals: 0, run: "r" },
+  whitewater: 1,
+  verdict: "valid",
+  sentence: "fine",
+  workload: "kv",
+  subject: "kvsrv",
+  bug: null,
+  driver: "sim",
+  seed: 3,
+  environment: [],
+  checks: [],
+  faults: [],
+
+  startedAt: "2026-11-22T01:00:00.000Z",
+  durationMs: 5,
+  repeat: "npx whitewater run kv",
+  operations: { ok: 1, fail: 0, info: 0 },
+  nodes: ["n1"],
+  options: {},
+  provenance: {},
+  skippedFaults: [],
+  vacuous: [],
+  interrupted: false,
+  droppedArrivals: 0,
+  run: "r",
 };
 const folder = t.testdir({
   "secret.json": '"outside"',
@@ -36,8 +51,11 @@ const folder = t.testdir({
     plain: { "result.json": JSON.stringify(result), "history.jsonl": '{"whitewater":1}\n' },
     night: {
       "campaign.json": JSON.stringify({
-        ...{ whitewater: 1, name: "nightly", startedAt: "2026-11-22T01:00:00.000Z" },
-        ...{ durationMs: 5, runs: [] },
+        whitewater: 1,
+        name: "nightly",
+        startedAt: "2026-11-22T01:00:00.000Z",
+        durationMs: 5,
+        runs: [],
       }),
     },
   },
@@ -167,12 +185,26 @@ t.test("a live page receives the runs that it does not have yet", async (t) => {
   mkdirSync(live);
   const line = (seed: number) =>
     `${JSON.stringify({
-      ...{ workload: "<b>", schedule: "own", seed, verdict: "valid", sentence: "", runDir: null },
-      ...{ durationMs: 1, operations: { ok: 1, fail: 0, info: 0 } },
+      workload: "<b>",
+      schedule: "own",
+      seed,
+      verdict: "valid",
+      sentence: "",
+      runDir: null,
+      durationMs: 1,
+      operations: { ok: 1, fail: 0, info: 0 },
     })}\n`;
   const now = (pid: number) => ({
-    ...{ whitewater: 1, kind: "campaign", name: "l", pid, host: hostname() },
-    ...{ startedAt: "2026", updatedAt: new Date().toISOString(), done: 1, total: 3, runs: [] },
+    whitewater: 1,
+    kind: "campaign",
+    name: "l",
+    pid,
+    host: hostname(),
+    startedAt: "2026",
+    updatedAt: new Date().toISOString(),
+    done: 1,
+    total: 3,
+    runs: [],
   });
   const news = async (from: number) =>
     JSON.parse((await raw(`/news.json?path=live&from=${from}`)).body);

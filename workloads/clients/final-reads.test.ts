@@ -18,7 +18,10 @@ function readAll(reads: readonly Invocation[], respond: (call: Call) => Completi
   let count = 0;
   let end: (FinalReadsOutcome & { count: number; seconds: number }) | undefined;
   const workers = createWorkers({
-    ...{ clock, timeoutMs: 500, originNs: 0, record: () => undefined },
+    clock,
+    timeoutMs: 500,
+    originNs: 0,
+    record: () => undefined,
     generator: { observe: () => undefined } as Partial<Generator> as Generator,
     openClient: (_process, thread, timeoutMs) => ({
       close: () => undefined,
@@ -29,14 +32,12 @@ function readAll(reads: readonly Invocation[], respond: (call: Call) => Completi
     }),
   });
   runFinalReads({
-    ...{
-      workers,
-      threads: [0, 1, 2].map(workers.add),
-      clock,
-      reads,
-      timeoutMs: 500,
-      withinMs: 10_000,
-    },
+    workers,
+    threads: [0, 1, 2].map(workers.add),
+    clock,
+    reads,
+    timeoutMs: 500,
+    withinMs: 10_000,
     onEnd: (outcome) => {
       end = { ...outcome, count, seconds: Math.floor(clock.now() / 1e9) };
     },

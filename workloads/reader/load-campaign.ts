@@ -210,7 +210,10 @@ function loadCombinations(
       const { schedule, overrides } = resolved;
       try {
         const workload = loadWorkload({
-          ...{ file, text, registries, overrides },
+          file,
+          text,
+          registries,
+          overrides,
           ...(isWritten && { onWarning: (warning) => warnings.add(warning) }),
         });
         const builds = systemNames.has(workload.subject) ? images : [{}];

@@ -12,10 +12,21 @@ const delimiters = new Set(' \t\r\n,()[]{}";');
 /** The closing brackets of lists, vectors and sets. */
 const closing: Readonly<Record<string, string>> = { "(": ")", "[": "]", "{": "}" };
 const escapes: Readonly<Record<string, string>> = {
-  ...{ n: "\n", t: "\t", r: "\r", b: "\b", f: "\f", '"': '"', "\\": "\\" },
+  n: "\n",
+  t: "\t",
+  r: "\r",
+  b: "\b",
+  f: "\f",
+  '"': '"',
+  "\\": "\\",
 };
 const characters: Readonly<Record<string, string>> = {
-  ...{ newline: "\n", return: "\r", space: " ", tab: "\t", formfeed: "\f", backspace: "\b" },
+  newline: "\n",
+  return: "\r",
+  space: " ",
+  tab: "\t",
+  formfeed: "\f",
+  backspace: "\b",
 };
 /** An object's memory address: `#object[java.net.SocketTimeoutException 0x1ab2 "timeout"]`. */
 const addressPattern = /^0x[0-9a-f]+$/i;

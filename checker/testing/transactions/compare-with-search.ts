@@ -40,8 +40,13 @@ export function compareWithSearch(
     const weakness = random.pick([undefined, ...weaknesses]);
     const simulated = simulateTransactions(
       {
-        ...{ kind, isolation: random.pick(isolations), keys: 2, length: 3, processes: 3 },
-        ...{ transactions: 2 + random.below(4), unknown: random.pick([0, 0.3]) },
+        kind,
+        isolation: random.pick(isolations),
+        keys: 2,
+        length: 3,
+        processes: 3,
+        transactions: 2 + random.below(4),
+        unknown: random.pick([0, 0.3]),
         ...(weakness !== undefined && { weakness }),
       },
       random,

@@ -95,14 +95,26 @@ export class TransactionsBuilder extends SinkNames implements OperationSink {
         if (this.#value[at] === nothing) this.#value[at] = 0;
     }
     return {
-      ...{ count, keyKind: this.#keyKind, index: this.#index, process: this.#process },
-      ...{ ending: this.#ending, call: this.#call, return: this.#return },
-      ...{ from: this.#from, to: this.#to, kind: this.#kind, key: this.#key, value: this.#value },
+      count,
+      keyKind: this.#keyKind,
+      index: this.#index,
+      process: this.#process,
+      ending: this.#ending,
+      call: this.#call,
+      return: this.#return,
+      from: this.#from,
+      to: this.#to,
+      kind: this.#kind,
+      key: this.#key,
+      value: this.#value,
       keyCount: values.keyCount,
       keyText: (key) => values.keyText(key),
       versions: values.versions,
       valueText: (version) => values.valueText(version),
-      ...{ writer: this.#writer, place: this.#place, trunks: values.trunks, strays: this.#strays },
+      writer: this.#writer,
+      place: this.#place,
+      trunks: values.trunks,
+      strays: this.#strays,
     };
   }
 

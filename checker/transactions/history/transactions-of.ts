@@ -27,8 +27,17 @@ function eventOf(op: Op, process: number, { functions, values }: TransactionsBui
   const { index, time, f, value } = op;
   const outcome = op.type === "invoke" ? null : outcomeOf(op);
   const event: SinkEvent = {
-    ...{ index, position: outcome === "open" ? never : index, time, process },
-    ...{ f: functions.intern(f), key: -1, form: 0, a: 0, b: 0, error: 0, node: -1 },
+    index,
+    position: outcome === "open" ? never : index,
+    time,
+    process,
+    f: functions.intern(f),
+    key: -1,
+    form: 0,
+    a: 0,
+    b: 0,
+    error: 0,
+    node: -1,
     outcome: outcome === null ? leftOut : outcomes[outcome],
   };
   takeApart(value, values, event);

@@ -196,10 +196,18 @@ async function executeCampaign(
   const progress = campaignProgress(output, { ...opened, budgetMs });
   try {
     const played = await runCampaign({
-      ...{ ...means, ...opened, ...known, ...progress, drainSignal, abortSignal, onError },
+      ...means,
+      ...opened,
+      ...known,
+      ...progress,
+      drainSignal,
+      abortSignal,
+      onError,
       ...(elsewhere !== undefined && { elsewhere }),
       driver: await onThisMachine(means.driver, workloads, {
-        ...{ ...registries, signal: drainSignal, onProgress: output.progress },
+        ...registries,
+        signal: drainSignal,
+        onProgress: output.progress,
       }),
       onNote: output.note,
     }).finally(progress.close);

@@ -100,7 +100,11 @@ async function trySystem(system: System, driver: Driver, trial: Trial): Promise<
   const subject = systemSubject(system);
   const originNs = Number(process.hrtime.bigint());
   const cluster = await driver.boot({
-    ...{ run, runDir, originNs, signal, timeouts },
+    run,
+    runDir,
+    originNs,
+    signal,
+    timeouts,
     ...software,
     ...(ready !== null && { ready }),
     ...(output.detail !== undefined && { onDetail: output.detail }),

@@ -90,8 +90,14 @@ async function workerCommand(flags: WorkerFlags): Promise<number> {
       `waiting for runs from ${redis.address.shown} (${driver.name} driver, ${plural(jobs, "job")})`,
     );
     const played = await takeRuns(redis, {
-      ...{ driver: driver.name, jobs, goneAfterMs, meansOf, drainSignal, abortSignal },
-      ...{ onProgress: output.progress, onNote: output.note },
+      driver: driver.name,
+      jobs,
+      goneAfterMs,
+      meansOf,
+      drainSignal,
+      abortSignal,
+      onProgress: output.progress,
+      onNote: output.note,
       onRun: (run) => output.note(runLine(run)),
       onError: (error) => output.warn(formatError(error)),
     });

@@ -31,12 +31,19 @@ async function score(
   const folder = t.testdir({});
   const code = await runScorecard(
     {
-      ...{ entrants, play, budgetSeconds: 1, jobs: 1, witness: () => null },
+      entrants,
+      play,
+      budgetSeconds: 1,
+      jobs: 1,
+      witness: () => null,
       drainSignal: interrupt.signal,
       abortSignal: new AbortController().signal,
     },
     {
-      ...{ driver: "sim", totalBugs, hasAblation, folder },
+      driver: "sim",
+      totalBugs,
+      hasAblation,
+      folder,
       output: createOutput({ json: false, stdout: stream, stderr: stream }),
     },
   );
@@ -124,8 +131,13 @@ t.test("an ablation runs nothing for a fault family that a subject's schedules l
   t.ok(without("membership"), "the single server has no members to change");
   const played: (string | null)[] = [];
   const options = {
-    ...{ entrants, jobs: 1, budgetSeconds: 1, witness: () => null, onBug: () => undefined },
-    ...{ drainSignal: new AbortController().signal, abortSignal: new AbortController().signal },
+    entrants,
+    jobs: 1,
+    budgetSeconds: 1,
+    witness: () => null,
+    onBug: () => undefined,
+    drainSignal: new AbortController().signal,
+    abortSignal: new AbortController().signal,
     onError: () => undefined,
     play: (async ({ bug }) => {
       played.push(bug);

@@ -86,9 +86,12 @@ export function announceCampaign(output: Output, folder: string, ended: EndedCam
     const page = report === null ? null : written(report);
     return {
       run: `${group}, ${name}`,
-      ...{ finding: finding?.name ?? own, state: finding?.state ?? "known" },
+      finding: finding?.name ?? own,
+      state: finding?.state ?? "known",
       isInBaseline,
-      ...{ sentence: message, repeat: properties["repeat"], report: page },
+      sentence: message,
+      repeat: properties["repeat"],
+      report: page,
     };
   });
   const summary = { verdict, counts: countRuns(result), findings, builds: compareBuilds(result) };

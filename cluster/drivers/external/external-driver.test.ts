@@ -21,15 +21,14 @@ t.test("only faults that were never healed are healed at the end", async (t) => 
   const resume = { place: "staging.yaml:8:3", script: () => "echo no such unit >&2; exit 3" };
   const commands = { kill: say("kill"), start: say("start"), pause: say("pause"), resume };
   const cluster = await runningDriver({ addresses, commands }).boot({
-    ...{
-      run: "r",
-      subject: "staging",
-      nodes: ["n1", "n2"],
-      needs: new Set(),
-      originNs: 0,
-      seed: 1,
-    },
-    ...{ onProgress: () => undefined, signal: new AbortController().signal },
+    run: "r",
+    subject: "staging",
+    nodes: ["n1", "n2"],
+    needs: new Set(),
+    originNs: 0,
+    seed: 1,
+    onProgress: () => undefined,
+    signal: new AbortController().signal,
     running: { addresses, commands },
   });
 

@@ -56,7 +56,11 @@ async function createProcesses(
     await mkdir(nodeFiles(folder).data, { recursive: true });
     const addresses = others(node).map((to) => [to, proxy.address({ from: node, to })] as const);
     const launch = {
-      ...{ node, nodes, folder, originNs, exitWithStdin: true },
+      node,
+      nodes,
+      folder,
+      originNs,
+      exitWithStdin: true,
       client: addressAt(at),
       peer: peerOf(node),
       peers: Object.fromEntries(addresses),

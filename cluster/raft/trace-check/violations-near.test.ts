@@ -27,7 +27,10 @@ t.test("keeps the violations that are relevant to a client's wrong response", as
     { index: 3, time: 151.5e9, process: 4, type: "ok", f: "get", key: "k", node: "n2" },
   ];
   const client: CheckerResult = {
-    ...{ checker: "linearizable", verdict: "invalid", summary: "", tookMs: 0 },
+    checker: "linearizable",
+    verdict: "invalid",
+    summary: "",
+    tookMs: 0,
     anomalies: [{ kind: "stale-read", operation: 1, related: [0] }],
   };
   const moments = namedMoments([client], ops);

@@ -8,7 +8,11 @@ export function finishedRun(cell: Cell, driver: string, result: RunResult): Camp
   const { verdict, sentence, durationMs, operations, environment, startedAt } = result;
   return {
     ...emptyRun(cell, driver),
-    ...{ verdict, sentence, durationMs, operations, startedAt },
+    verdict,
+    sentence,
+    durationMs,
+    operations,
+    startedAt,
     ...(environment.length === 0 ? {} : { environment: environment.join("; ") }),
     ...(result.interrupted ? { interrupted: true as const } : {}),
   };

@@ -71,12 +71,18 @@ export async function openRecord(
   );
   const spent = (): number => Math.round(performance.now() - startMs);
   const result = (): CampaignResult => ({
-    ...{ whitewater: 1, name, startedAt, durationMs: spent() },
+    whitewater: 1,
+    name,
+    startedAt,
+    durationMs: spent(),
     ...(seeds !== undefined && { seeds }),
     ...(shard !== undefined && { shard }),
     ...(maxVacuousPercent !== undefined && { maxVacuousPercent }),
     ...(stopped !== undefined && { stopped }),
-    ...{ planned, notes, baseline, runs },
+    planned,
+    notes,
+    baseline,
+    runs,
     ...(canaries !== undefined && { canaries }),
   });
   const earlierCampaigns = await readEarlierCampaigns(folder, { name, startedAt });
@@ -89,7 +95,10 @@ export async function openRecord(
     });
   await trySave("all");
   return {
-    ...{ now, earlierCampaigns, spentMs: spent, result },
+    now,
+    earlierCampaigns,
+    spentMs: spent,
+    result,
     addCanaries: (played) => {
       canaries = played;
       return trySave("header");

@@ -46,7 +46,9 @@ t.test(
 
 t.test("the plan reports runs that the driver does not support", async (t) => {
   t.match(plan("pauses, resets"), {
-    ...{ planned: 12, played: 6, estimatedMs: 6 * 60_000 },
+    planned: 12,
+    played: 6,
+    estimatedMs: 6 * 60_000,
     cells: [{ workload: "pauses" }, { workload: "resets", skipped: /reset.* process/ }],
   });
 });

@@ -136,7 +136,9 @@ export function planCell(
     );
   }
   const flags = {
-    ...{ ...means.flags, ...overrides, bug: bug ?? undefined },
+    ...means.flags,
+    ...overrides,
+    bug: bug ?? undefined,
     ...(image === undefined ? {} : { image: image.source }),
   };
   return planRun({ workload, source, flags, registries, driver, seed });

@@ -28,7 +28,11 @@ function night(
   found: string[] = [],
 ): CampaignSummary {
   return {
-    ...{ base: "", startedAt: "2026-01-01T00:00:00Z", durationMs: 1, counts: {}, version: null },
+    base: "",
+    startedAt: "2026-01-01T00:00:00Z",
+    durationMs: 1,
+    counts: {},
+    version: null,
     cells: Object.entries(cells).map(([workload, counts]) => ({ name: nameOf(workload), counts })),
     sightings: found.map((one) => {
       const [workload = "", seed] = one.split(" ");

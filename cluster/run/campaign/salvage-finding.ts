@@ -38,7 +38,12 @@ export async function findingInPrefix(
   const judged = judge({ workload, load, checks, durationMs, environment: [] });
   return resultOf(plan, {
     judged: { ...judged, environment: [reason] },
-    ...{ nodes, startedAt, durationMs, interrupted: false, clockErrorNs: 0, provenance: {} },
+    nodes,
+    startedAt,
+    durationMs,
+    interrupted: false,
+    clockErrorNs: 0,
+    provenance: {},
   });
 }
 

@@ -14,7 +14,12 @@ const phantom: readonly Op[] = [
   { index: 0, time: 0, process: 0, type: "invoke", f: "get", key: "k" },
   { index: 1, time: 1, process: "nemesis", type: "info", f: "inject", value: { id: "p1" } },
   {
-    ...{ index: 2, time: 2, process: 0, type: "ok", f: "get", key: "k" },
+    index: 2,
+    time: 2,
+    process: 0,
+    type: "ok",
+    f: "get",
+    key: "k",
     value: { value: "x", version: 1 },
   },
 ];

@@ -153,11 +153,20 @@ async function runUntilEnd(
     if (isOver()) end();
   }, 500);
   const liveness = {
-    ...{ core: voterNames(workload), subject, env, interpreter, record: recorder.record, isOver },
+    core: voterNames(workload),
+    subject,
+    env,
+    interpreter,
+    record: recorder.record,
+    isOver,
     withinMs: checkOption(workload, "liveness", "withinMs", 10_000),
   };
   const phases: PhasesOptions = {
-    ...{ actors, workload, clock: env.clock, isOver, onProgress: request.onProgress },
+    actors,
+    workload,
+    clock: env.clock,
+    isOver,
+    onProgress: request.onProgress,
     demandLiveness: (done) => demandLiveness(liveness, done),
   };
   try {

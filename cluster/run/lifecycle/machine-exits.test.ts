@@ -82,8 +82,13 @@ t.test("unreachable nodes are reported once, and a failed heal is not retried", 
   const runDir = t.testdir({});
   const real = processDriver();
   const lost: ProcessExit = {
-    ...{ node: "n1", reason: "the engine is mute", atNs: 0, lastLines: [] },
-    ...{ isFatal: false, isEnvironment: true, isOutOfReach: true },
+    node: "n1",
+    reason: "the engine is mute",
+    atNs: 0,
+    lastLines: [],
+    isFatal: false,
+    isEnvironment: true,
+    isOutOfReach: true,
   };
   let resumeCount = 0;
   const driver: Driver = {

@@ -61,7 +61,12 @@ export async function runLifecycle(request: RunRequest): Promise<RunResult> {
   const traces = await tracesForAnomaly(runDir, checks);
   const { clockErrorNs = 0 } = driven;
   const judged = judge({
-    ...{ workload, load, checks, durationMs, environment, clockErrorNs },
+    workload,
+    load,
+    checks,
+    durationMs,
+    environment,
+    clockErrorNs,
     unpromisedFaults: isThirdParty(request.subject) ? request.subject.unpromisedFaults : [],
     notJudged: request.notJudged ?? [],
     isInterrupted: request.drainSignal.aborted,

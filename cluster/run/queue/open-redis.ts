@@ -50,7 +50,10 @@ export async function openRedis(url: string, onNote: (line: string) => void): Pr
   const reason = queueError(`${address.shown} has not responded for a minute`);
   client.on("end", () => isOpen && lost.abort(reason));
   return {
-    ...{ address, bullmq, client, lost: lost.signal },
+    address,
+    bullmq,
+    client,
+    lost: lost.signal,
     explain: (error) => (client.status === "end" ? reason : error),
     close: () => {
       isOpen = false;

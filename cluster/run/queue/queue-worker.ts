@@ -74,10 +74,15 @@ export async function takeRuns(redis: Redis, request: WorkerRequest): Promise<nu
       throw new bullmq.WaitingError();
     },
     {
-      ...{ prefix, connection: client, name: hostname(), concurrency: request.jobs },
-      ...{ lockDuration: goneAfterMs, stalledInterval: Math.ceil(goneAfterMs / 3) },
-      ...{ maxStalledCount: vanishedMax },
-      ...{ removeOnComplete: { age: keptSeconds }, removeOnFail: { age: keptSeconds } },
+      prefix,
+      connection: client,
+      name: hostname(),
+      concurrency: request.jobs,
+      lockDuration: goneAfterMs,
+      stalledInterval: Math.ceil(goneAfterMs / 3),
+      maxStalledCount: vanishedMax,
+      removeOnComplete: { age: keptSeconds },
+      removeOnFail: { age: keptSeconds },
     },
   );
   // This worker was silent for so long that another worker took these jobs.
@@ -133,9 +138,17 @@ async function processJob(
   const thread = "openThread" in driver ? (idle.pop() ?? driver.openThread(abortSignal)) : null;
   const played = await runJob(
     {
-      ...{ ...means, thread, isSample, onProgress, onNote, onError },
-      ...{ folder: place, runDir: join(place, "run"), now: progressReporter(job) },
-      ...{ drainSignal: stop, abortSignal: stop },
+      ...means,
+      thread,
+      isSample,
+      onProgress,
+      onNote,
+      onError,
+      folder: place,
+      runDir: join(place, "run"),
+      now: progressReporter(job),
+      drainSignal: stop,
+      abortSignal: stop,
     },
     cell,
   );

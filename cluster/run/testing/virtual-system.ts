@@ -59,12 +59,16 @@ export function runVirtualSystem(
   const { faults } = registries;
   const actors = createClientsAndNemesis({
     play: { workload, model: system.model, subject, bug: null, faults, seed: 1, onProgress: null },
-    ...{ control, env, journal: { append: (op) => ops.push(op) } },
+    control,
+    env,
+    journal: { append: (op) => ops.push(op) },
   });
   const record = (f: string, value: unknown) => actors.recorder.record(nemesisLine(f, value));
   watchRoles({
     isPaused: () => actors.nemesis.needsQuiet(),
-    ...{ nodes: fiveNodes, clock, onChange: (report) => record("role", report) },
+    nodes: fiveNodes,
+    clock,
+    onChange: (report) => record("role", report),
     status: (node, done) => subject.status(env, node, 500, done),
   });
   if (behavior.stallAtMs !== undefined) {
@@ -137,9 +141,19 @@ function createStore(behavior: Behavior, file: Partial<System>) {
     }),
   };
   const system = {
-    ...{ name: "own", summary: "", model: "register", models: ["register"], checkOptions: {} },
-    ...{ promise: "linearizable", survives: null, hasFailover: true, allowsRestartAll: true },
-    ...{ nodesDefault: 5, nodeCounts: [5], timeouts: parseTimeouts(), leader: null },
+    name: "own",
+    summary: "",
+    model: "register",
+    models: ["register"],
+    checkOptions: {},
+    promise: "linearizable",
+    survives: null,
+    hasFailover: true,
+    allowsRestartAll: true,
+    nodesDefault: 5,
+    nodeCounts: [5],
+    timeouts: parseTimeouts(),
+    leader: null,
     software: { containers: {} as ContainerPlan },
     client: {
       kind: "program",

@@ -152,7 +152,10 @@ t.test("history and traces go to disk while the run is simulated", async (t) => 
   simulateRun(
     { ...plan, workload: { ...workload, ratePerSecond: 400 } },
     {
-      ...{ seed: 3, runDir, header, isInterrupted: () => sizes.length > 0 },
+      seed: 3,
+      runDir,
+      header,
+      isInterrupted: () => sizes.length > 0,
       onProgress: (line) => {
         if (!isHealing(line)) return;
         sizes = ["history.jsonl", "trace/n1.jsonl"].map(

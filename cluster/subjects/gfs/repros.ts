@@ -27,7 +27,9 @@ function repro(
   shows: BugRepro["shows"] = "anomaly",
 ): BugRepro {
   return {
-    ...{ shows, nodes: 5, model: "records" },
+    shows,
+    nodes: 5,
+    model: "records",
     play(stage) {
       stage.leader();
       stage.run(2000);

@@ -76,7 +76,9 @@ export class ChunkWatch implements ProtocolWatch {
         text: `serves a client as primary of version ${one.version}`,
       });
       this.#breaches.push({
-        ...{ promise: "one-primary", time, nodes: [node, newest.node] },
+        promise: "one-primary",
+        time,
+        nodes: [node, newest.node],
         observed: `${node} acted as primary of chunk ${id} at version ${version}, after ${newest.node} had become its primary at version ${newest.version}`,
         story: () =>
           storyOf(`Primaries of chunk ${id}`, [told(newest), { ...told(acted), mark: "wrong" }]),
@@ -98,11 +100,9 @@ export class ChunkWatch implements ProtocolWatch {
       const sound = held.filter(({ version, isSound }) => isSound && version === newest).length;
       if (isKnown ? sound >= replicaCount : held.length === 0) continue;
       breaches.push({
-        ...{
-          time: last?.time ?? 0,
-          nodes: [...holders.keys()],
-          story: () => storyOfChunk(id, holders),
-        },
+        time: last?.time ?? 0,
+        nodes: [...holders.keys()],
+        story: () => storyOfChunk(id, holders),
         promise: isKnown ? "replicas-restored" : "garbage-collected",
         observed: isKnown
           ? `chunk ${id} still had only ${sound} of ${replicaCount} intact replicas`

@@ -107,7 +107,9 @@ export class TakeOverWatch implements ProtocolWatch {
       ]);
     };
     return {
-      ...{ time, nodes: [node, next.node], story },
+      time,
+      nodes: [node, next.node],
+      story,
       promise: isLate ? "one-primary" : "output-rule",
       observed: isLate
         ? `${node} responded to ${what} as primary, although ${next.node} had taken over ${began}`
@@ -122,11 +124,14 @@ export class TakeOverWatch implements ProtocolWatch {
       record: { index },
     } = backup;
     const told = (one: Executed): StoryEvent => ({
-      ...{ who: one.node, time: one.time },
+      who: one.node,
+      time: one.time,
       text: `has state ${(one.record.hash >>> 0).toString(16)} after operation ${index}`,
     });
     return {
-      ...{ promise: "equal-state", time, nodes: [node, primary.node] },
+      promise: "equal-state",
+      time,
+      nodes: [node, primary.node],
       observed: `${node} had a different state than its primary ${primary.node} after operation ${index}`,
       story: () => this.#story([told(primary), { ...told(backup), mark: "wrong" }]),
     };
@@ -139,7 +144,8 @@ export class TakeOverWatch implements ProtocolWatch {
     const views = this.#views
       .filter(({ time }, at) => at >= first && time <= Math.max(...times))
       .map(({ node, time, record: { number, primary, backup } }) => ({
-        ...{ who: `arbiter ${node}`, time },
+        who: `arbiter ${node}`,
+        time,
         text: `view ${number}: primary ${primary}, ${backup === null ? "no backup" : `backup ${backup}`}`,
       }));
     return storyOf("Views and their primaries", [...events, ...views]);

@@ -20,7 +20,10 @@ const sent =
 /** n1 is the coordinator but no site's leader, so their messages cross the network. Finally, a client reads both keys. */
 function repro(play: BugRepro["play"], shows: BugRepro["shows"] = "anomaly"): BugRepro {
   return {
-    ...{ shows, nodes: 3, model: "list-append", options: { snapshotEntriesMax: 4 } },
+    shows,
+    nodes: 3,
+    model: "list-append",
+    options: { snapshotEntriesMax: 4 },
     play(stage) {
       stage.hold(
         ({ type, group, from }) =>

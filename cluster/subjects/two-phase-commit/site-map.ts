@@ -12,7 +12,10 @@ export const mapOptions: Readonly<Record<string, OptionSchema>> = Object.fromEnt
   sites.map((site) => [
     optionOf(site),
     {
-      ...{ type: "integer", minimum: 0, maximum: shardCount, default: shardCount / sites.length },
+      type: "integer",
+      minimum: 0,
+      maximum: shardCount,
+      default: shardCount / sites.length,
       description: `How many of the ${shardCount} shards belong to site ${site}.`,
     },
   ]),

@@ -5,7 +5,10 @@ type Cast = { readonly writer: HarnessClient; readonly reader: HarnessClient };
 
 function repro(play: (stage: ReproHarness, cast: Cast) => void): BugRepro {
   return {
-    ...{ shows: "anomaly", nodes: 3, model: "znodes", options: { snapshotEntriesMax: 4 } },
+    shows: "anomaly",
+    nodes: 3,
+    model: "znodes",
+    options: { snapshotEntriesMax: 4 },
     checks: [{ checker: "znodes", options: { fresh: "after-sync", expiresWithinMs: 4000 } }],
     play(stage) {
       stage.favour("n1");

@@ -35,9 +35,13 @@ function nodeOf({ software }: ReturnType<typeof readSystem>) {
 t.test("a run stores its system's files, and nothing else from the folder", async (t) => {
   const mine = {
     "system.yaml": "extends: ../base.yaml\nclient: python3 client.py --with=client.ini\n",
-    ...{ "client.py": "from wire import frames", "client.ini": "", "requirements.txt": "" },
-    ...{ wire: { "frames.py": "" }, store: { "main.py": "" } },
-    ...{ "test_client.py": "", "notes.txt": "" },
+    "client.py": "from wire import frames",
+    "client.ini": "",
+    "requirements.txt": "",
+    wire: { "frames.py": "" },
+    store: { "main.py": "" },
+    "test_client.py": "",
+    "notes.txt": "",
   };
   const base = `${asked}image: tiny\nfiles: { /etc/tiny.conf: tiny.conf }\n`;
   const own = { "base.yaml": base, "tiny.conf": "fast", mine };

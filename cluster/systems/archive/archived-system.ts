@@ -52,7 +52,9 @@ export async function keepSystem(
     isSecret(name, value) ? null : value,
   ]);
   const contents: Contents = {
-    ...{ systemFile, otherImage: otherImage ?? null, hidden },
+    systemFile,
+    otherImage: otherImage ?? null,
+    hidden,
     variables: Object.fromEntries(variables),
     lacks: Object.fromEntries(lacks),
   };

@@ -59,8 +59,13 @@ async function open(
   const { system, addresses, sockets } = await serve(t, answer);
   if (system.client.kind !== "http") throw new Error("asked by the system file");
   const client = openHttpClient(system, system.client, {
-    ...{ addresses, nodes: ["n1"], home: "n1", route: "pinned", timeoutMs },
-    ...{ versions: new VersionNumbers(), ...elsewhere },
+    addresses,
+    nodes: ["n1"],
+    home: "n1",
+    route: "pinned",
+    timeoutMs,
+    versions: new VersionNumbers(),
+    ...elsewhere,
   });
   t.teardown(() => client.close());
   const ask = (f: string, value?: unknown): Promise<Completion> =>

@@ -43,8 +43,11 @@ t.test("clients log in once, and again when the store has forgotten their token"
   t.teardown(() => clients.end());
   const [one, other] = [0, 1].map((number) =>
     clients.open({
-      ...{ name: `client-${number}`, number, home: "n1" },
-      ...{ route: "pinned", timeoutMs: 10_000 },
+      name: `client-${number}`,
+      number,
+      home: "n1",
+      route: "pinned",
+      timeoutMs: 10_000,
     }),
   );
   const read = (client: typeof one): Promise<Completion> =>

@@ -59,7 +59,11 @@ t.test("links and optional dependencies set the start order", async (t) => {
 t.test("environment variables get the values that Compose gives them", async (t) => {
   const envOf = (text: string) => read(text).containers["n1"]?.env;
   t.strictSame(envOf(oneNode("env_file: [first.env, second.env]\n    environment: [REMOVED]")), {
-    ...{ A: "1", B: "1", C: "1", D: "p$word", COLOUR: "#fff" },
+    A: "1",
+    B: "1",
+    C: "1",
+    D: "p$word",
+    COLOUR: "#fff",
   });
   t.strictSame(envOf(sample("env-file-options")), { A: '"$TAG" # kept' });
   t.has(envOf(sample("numbers")), { INT64: "9223372036854775807", OCTAL: "493", QUOTED: "0755" });
@@ -125,7 +129,9 @@ t.test("ulimits, mount options, build options and address ranges are passed on",
     contexts: { seed: join(folder, "data"), base: "docker-image://store:1" },
   });
   t.has(read(sample("fixed-addresses")).topology, {
-    ...{ subnet: "10.99.0.0/24", ipRange: "10.99.0.128/25", gateway: "10.99.0.254" },
+    subnet: "10.99.0.0/24",
+    ipRange: "10.99.0.128/25",
+    gateway: "10.99.0.254",
   });
 });
 

@@ -101,8 +101,10 @@ t.test(
     const image = await ensureNodeImage(await requireEngine(), {}, progress);
     const folder = t.testdir({
       second: { ...second, Dockerfile: second.Dockerfile(image.name) },
-      ...{ program: { "main.cjs": store }, data: { "keys.json": '{"old":true}' } },
-      ...{ "compose.yaml": composeFile(image.name), "system.yaml": system },
+      program: { "main.cjs": store },
+      data: { "keys.json": '{"old":true}' },
+      "compose.yaml": composeFile(image.name),
+      "system.yaml": system,
     });
     const play = async (...args: string[]) => {
       const { code, stdout, stderr } = await startCli(["run", ...args], folder).ended;

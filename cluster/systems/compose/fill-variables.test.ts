@@ -49,8 +49,13 @@ AFTER: \${HASH}c
 BLANK=
 `;
   const expected = {
-    ...{ PLAIN: "some text", HASH: "a#b", SINGLE: "as $TAG is", DOUBLE: "of some text\n2" },
-    ...{ TAG: "v3", AFTER: "a#bc", BLANK: "" },
+    PLAIN: "some text",
+    HASH: "a#b",
+    SINGLE: "as $TAG is",
+    DOUBLE: "of some text\n2",
+    TAG: "v3",
+    AFTER: "a#bc",
+    BLANK: "",
   };
   t.same(Object.fromEntries(readEnvFile(text, lookUp)), expected);
 });

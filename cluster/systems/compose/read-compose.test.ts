@@ -65,7 +65,8 @@ networks: { ring: { driver: bridge } }
     n1: {
       command: ["serve", "--name", "db 1", "--price", "5$"],
       env: { MODE: "cluster", SIZE: "2", ROOT_PASSWORD: "correct-horse" },
-      ...{ memoryBytes: 2 ** 29, capabilities: ["IPC_LOCK"] },
+      memoryBytes: 2 ** 29,
+      capabilities: ["IPC_LOCK"],
     },
     n2: { entrypoint: ["serve", "--name"], command: ["db2"], cpus: 0.5 },
   });
@@ -89,12 +90,10 @@ t.test("data folders start empty, and configuration is copied", async (t) => {
   const compose = read(
     t,
     {
-      ...{
-        "store.conf": "port 1",
-        conf: { a: "1" },
-        init: { b: "1" },
-        data: { log: "old", ".gitkeep": "" },
-      },
+      "store.conf": "port 1",
+      conf: { a: "1" },
+      init: { b: "1" },
+      data: { log: "old", ".gitkeep": "" },
       "compose.yaml": `services:
   db1:
     image: store
@@ -122,7 +121,8 @@ secrets: { key: { file: ./store.conf } }
   git("init", "--quiet");
   git("add", "init", "data/.gitkeep");
   const { containers, problems, notes } = readFile(join(folder, "compose.yaml"), {
-    ...{ nodes: ["db1"], ignored: [] },
+    nodes: ["db1"],
+    ignored: [],
   });
   t.same(problems, []);
   const { disks = {}, copies = [], inMemory, files = {} } = containers["n1"] ?? {};

@@ -5,9 +5,18 @@ import { compareBuilds } from "./compare-builds.ts";
 import { comparisonInWords } from "./comparison-in-words.ts";
 
 const digest: RunDigest = {
-  ...{ run: "r", nodes: ["n1"], symptoms: [], faults: {}, coverage: [], checks: [] },
-  ...{ options: {}, provenance: {}, repeat: "", okPerSecond: { p10: 90, p50: 100, max: 110 } },
-  ...{ latencyMs: { p50: 2, p90: 3, p99: 4, max: 5 }, goneMs: 1000 },
+  run: "r",
+  nodes: ["n1"],
+  symptoms: [],
+  faults: {},
+  coverage: [],
+  checks: [],
+  options: {},
+  provenance: {},
+  repeat: "",
+  okPerSecond: { p10: 90, p50: 100, max: 110 },
+  latencyMs: { p50: 2, p90: 3, p99: 4, max: 5 },
+  goneMs: 1000,
 };
 
 const stale = { checker: "linearizable", class: "stale-read", rule: null } as const;
@@ -15,9 +24,18 @@ const stale = { checker: "linearizable", class: "stale-read", rule: null } as co
 function run(image: string, seed: number, more: Partial<RunDigest> = {}): CampaignRun {
   const isFound = more.symptoms !== undefined;
   return {
-    ...{ workload: "kv", schedule: "own", subject: "store", bug: null, image, driver: "docker" },
-    ...{ seed, verdict: isFound ? "invalid" : "valid", sentence: "s", runDir: null },
-    ...{ durationMs: 1, operations: { ok: 1, fail: 0, info: 0 } },
+    workload: "kv",
+    schedule: "own",
+    subject: "store",
+    bug: null,
+    image,
+    driver: "docker",
+    seed,
+    verdict: isFound ? "invalid" : "valid",
+    sentence: "s",
+    runDir: null,
+    durationMs: 1,
+    operations: { ok: 1, fail: 0, info: 0 },
     digest: { ...digest, ...more },
   };
 }
@@ -43,7 +61,10 @@ t.test("a difference in every pair is significant, but a mixed one is not", asyn
 
   t.same(others, []);
   t.match(comparison, {
-    ...{ old: "2.3", next: "2.4", pairs: 12, findings: [] },
+    old: "2.3",
+    next: "2.4",
+    pairs: 12,
+    findings: [],
     figures: [
       { name: "latency, median", higher: 6, lower: 6, worth: "chance" },
       { name: "latency, 99 %", higher: 0, lower: 0, worth: "chance" },

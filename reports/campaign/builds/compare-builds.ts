@@ -81,7 +81,10 @@ export function compareBuilds({
       const [old, next] = JSON.parse(key) as [string, string];
       const pairs = pairsOf(sides);
       return {
-        ...{ old, next, pairs: pairs.length, findings: compareFindings(sides) },
+        old,
+        next,
+        pairs: pairs.length,
+        findings: compareFindings(sides),
         cells: new Set(
           [...sides.old, ...sides.next].map((run) => cellKey(withoutBuild(cellName(run)))),
         ).size,
@@ -146,7 +149,11 @@ function compareFigure(
       .map((pair) => pair[side])
       .reduce((a, b) => (isMoreBetter ? Math.min(a, b) : Math.max(a, b)));
   return {
-    ...{ name, label, unit, old, next },
+    name,
+    label,
+    unit,
+    old,
+    next,
     worst: { old: worstOf("old"), next: worstOf("next") },
     pairs: values.length,
     higher: changes.filter((change) => change > 0).length,

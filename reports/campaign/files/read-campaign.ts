@@ -95,7 +95,11 @@ function parseCampaign(value: unknown): CampaignResult | null {
   const notes = notesIn(value.notes);
   const baseline = notesIn(value.baseline);
   return {
-    ...{ whitewater, name, startedAt, durationMs, planned: plannedIn(value) },
+    whitewater,
+    name,
+    startedAt,
+    durationMs,
+    planned: plannedIn(value),
     ...(notes && { notes }),
     ...(baseline && { baseline }),
     runs: value.runs.flatMap((run) => parseRun(run) ?? []),

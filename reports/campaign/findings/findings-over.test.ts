@@ -14,8 +14,15 @@ const staleName = "raft-kv, stale read";
 /** A campaign with `valid` clean runs in one cell, plus one run for each entry of `found`. */
 function night(day: number, valid: number, ...found: Symptom[][]) {
   const runOf = (symptoms: readonly Symptom[], seed: number): CampaignRun => ({
-    ...{ workload: "kv", schedule: "own", subject: "raft-kv", bug: null, seed, runDir: null },
-    ...{ verdict: symptoms.length > 0 ? "invalid" : "valid", sentence: "s", durationMs: 1 },
+    workload: "kv",
+    schedule: "own",
+    subject: "raft-kv",
+    bug: null,
+    seed,
+    runDir: null,
+    verdict: symptoms.length > 0 ? "invalid" : "valid",
+    sentence: "s",
+    durationMs: 1,
     operations: { ok: 1, fail: 0, info: 0 },
     digest: { symptoms, provenance: { commit: `v${day}` } } as unknown as RunDigest,
   });
@@ -41,7 +48,11 @@ t.test("first seen, last seen, rate and version cover all campaigns", async (t) 
     night(4, 1),
   ]);
   t.match(finding, {
-    ...{ name: staleName, nights: 2, runs: 3, runsNow: 0, state: "missing" },
+    name: staleName,
+    nights: 2,
+    runs: 3,
+    runsNow: 0,
+    state: "missing",
     first: { startedAt: /11-02/, version: "Whitewater v2" },
     last: { startedAt: /11-03/, version: "Whitewater v3" },
   });

@@ -8,7 +8,9 @@ import { nameFinding, type Symptom } from "./name-finding.ts";
 import { isKnown } from "./notes.ts";
 
 const symptom = (checker: string, found: Symptom["class"], rule: string | null = null) => ({
-  ...{ checker, class: found, rule },
+  checker,
+  class: found,
+  rule,
 });
 const inside = symptom("raft-invariants", "broken-invariant", "election-safety");
 const lost = symptom("linearizable", "lost-write");

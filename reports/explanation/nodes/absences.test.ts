@@ -7,9 +7,16 @@ const second = 1e9;
 
 function fault(name: string, from: number, to: number, effect: object): FaultResult {
   return {
-    ...{ id: `${name}-${from}`, fault: name, targets: [], detail: {}, effect },
-    ...{ injectedAt: from * second, healedAt: to * second },
-    ...{ effective: true, evidence: "", skipped: null },
+    id: `${name}-${from}`,
+    fault: name,
+    targets: [],
+    detail: {},
+    effect,
+    injectedAt: from * second,
+    healedAt: to * second,
+    effective: true,
+    evidence: "",
+    skipped: null,
   };
 }
 

@@ -9,12 +9,30 @@ import { describeStall } from "./explain-stuck.ts";
 
 const second = 1e9;
 const get: PairedOperation = {
-  ...{ index: 4, process: 7, f: "get", key: "k1", node: null, input: undefined, output: undefined },
-  ...{ outcome: "info", error: "timeout", call: 20 * second, return: null },
+  index: 4,
+  process: 7,
+  f: "get",
+  key: "k1",
+  node: null,
+  input: undefined,
+  output: undefined,
+  outcome: "info",
+  error: "timeout",
+  call: 20 * second,
+  return: null,
 };
 const served: PairedOperation = {
-  ...{ index: 1, process: 2, f: "get", key: "k2", node: "n1", input: undefined, output: "v1" },
-  ...{ outcome: "ok", error: null, call: 6.8 * second, return: 6.815 * second },
+  index: 1,
+  process: 2,
+  f: "get",
+  key: "k2",
+  node: "n1",
+  input: undefined,
+  output: "v1",
+  outcome: "ok",
+  error: null,
+  call: 6.8 * second,
+  return: 6.815 * second,
 };
 const anomaly: Anomaly = {
   kind: "stuck",
@@ -44,21 +62,27 @@ t.test(
   "the outage that delayed the majority's return is named, not an earlier outage",
   async (t) => {
     const killed = (id: string, node: string, from: number, to: number): FaultResult => ({
-      ...{ id, fault: "kill", targets: [node], detail: {}, effect: { down: [node] }, evidence: "" },
-      ...{ injectedAt: from * second, healedAt: to * second, effective: true, skipped: null },
+      id,
+      fault: "kill",
+      targets: [node],
+      detail: {},
+      effect: { down: [node] },
+      evidence: "",
+      injectedAt: from * second,
+      healedAt: to * second,
+      effective: true,
+      skipped: null,
     });
     const faults = [killed("kill-1", "n1", 6.9, 7.4), killed("kill-2", "n2", 19.5, 19.9)];
     const lookup = lookupIn([served, get]);
     const check = { checker: "recovery", summary: "" };
     const told = (some: readonly FaultResult[]): string =>
       describeStall(explainAnomaly(check, anomaly, lookup), anomaly, {
-        ...{
-          lookup,
-          traces: {},
-          inside: null,
-          raftHeld: true,
-          bands: faultBands(some, 30 * second),
-        },
+        lookup,
+        traces: {},
+        inside: null,
+        raftHeld: true,
+        bands: faultBands(some, 30 * second),
       }).sentence;
 
     t.match(told(faults), /; n2 was down from 19\.50 s to 19\.90 s\.$/);

@@ -47,7 +47,10 @@ function nearIn({ stats }: CheckerResult): NearViolation[] {
     return {
       kind: "broken-invariant",
       related: [],
-      ...{ time, nodes, expected, observed },
+      time,
+      nodes,
+      expected,
+      observed,
       ...(detail !== undefined && { detail }),
       ...(term !== undefined && { term }),
       ...(index !== undefined && { index }),

@@ -11,12 +11,30 @@ import { ruleOf } from "./rules.ts";
 
 const known = { inside: null, raftHeld: false };
 const get: PairedOperation = {
-  ...{ index: 2, process: 7, f: "get", key: "k1", input: undefined, node: "n1" },
-  ...{ output: { value: "a", version: 2 }, outcome: "ok", error: null, call: 5e9, return: 6e9 },
+  index: 2,
+  process: 7,
+  f: "get",
+  key: "k1",
+  input: undefined,
+  node: "n1",
+  output: { value: "a", version: 2 },
+  outcome: "ok",
+  error: null,
+  call: 5e9,
+  return: 6e9,
 };
 const put: PairedOperation = {
-  ...{ index: 0, process: 3, f: "put", key: "k1", input: { value: "a", version: 1 }, node: "n1" },
-  ...{ output: null, outcome: "ok", error: null, call: 1e9, return: 2e9 },
+  index: 0,
+  process: 3,
+  f: "put",
+  key: "k1",
+  input: { value: "a", version: 1 },
+  node: "n1",
+  output: null,
+  outcome: "ok",
+  error: null,
+  call: 1e9,
+  return: 2e9,
 };
 const lost: RecordedAttempt = {
   to: "n1",
@@ -72,7 +90,12 @@ t.test("a duplicate element blames a retry only if there was one", async (t) => 
 
 t.test("a deposed leader's rule depends on whether it served a read or a write", async (t) => {
   const deposed: Serving = {
-    ...{ node: "n1", role: "leader", term: 4, since: 0, committedAt: 0, restartedAt: null },
+    node: "n1",
+    role: "leader",
+    term: 4,
+    since: 0,
+    committedAt: 0,
+    restartedAt: null,
     successor: { node: "n2", term: 5, since: 4e9 },
   };
   const stale = found("stale-read", get, put);

@@ -18,9 +18,16 @@ function role(at: number, name: string, term: number, leader: string | null = nu
 
 function killed(node: string, from: number, to: number): FaultBand[] {
   const kill: FaultResult = {
-    ...{ id: `kill-${node}`, fault: "kill", targets: [node], detail: {}, effect: { down: [node] } },
-    ...{ injectedAt: from * second, healedAt: to * second },
-    ...{ effective: true, evidence: "", skipped: null },
+    id: `kill-${node}`,
+    fault: "kill",
+    targets: [node],
+    detail: {},
+    effect: { down: [node] },
+    injectedAt: from * second,
+    healedAt: to * second,
+    effective: true,
+    evidence: "",
+    skipped: null,
   };
   return faultBands([kill], 50 * second);
 }

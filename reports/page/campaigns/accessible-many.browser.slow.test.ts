@@ -41,8 +41,13 @@ function fillStore(): { close(): void } {
     total: 99,
   });
   const run = now.begin({
-    ...{ workload: "kv", schedule: "own", subject: "raft-kv", bug: "M28", seed: 4 },
-    ...{ driver: "docker", loadMs: 60_000 },
+    workload: "kv",
+    schedule: "own",
+    subject: "raft-kv",
+    bug: "M28",
+    seed: 4,
+    driver: "docker",
+    loadMs: 60_000,
   });
   run.violation("violation: stale-read on key k3 at op 812: v41; expected v42");
   return now;

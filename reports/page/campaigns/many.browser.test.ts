@@ -129,12 +129,29 @@ t.test("a served home page filters, and a running campaign updates", { skip }, a
   const store = t.testdir({ night: {}, "run-a": {}, "run-b": {} });
   for (const [at, name] of ["run-a", "run-b"].entries()) {
     const run = {
-      ...{ whitewater: 1, verdict: at === 0 ? "invalid" : "valid", workload: name, seed: at },
-      ...{ sentence: hostileText, subject: "raft-kv", bug: at === 0 ? "M28" : null, driver: "sim" },
-      ...{ startedAt: "2026-11-22T01:00:00.000Z", durationMs: 5, environment: [], checks: [] },
-      ...{ operations: { ok: 1, fail: 0, info: 0 }, nodes: [], options: {}, provenance: {} },
-      ...{ faults: [], skippedFaults: [], vacuous: [], repeat: "", run: name },
-      ...{ droppedArrivals: 0, interrupted: false },
+      whitewater: 1,
+      verdict: at === 0 ? "invalid" : "valid",
+      workload: name,
+      seed: at,
+      sentence: hostileText,
+      subject: "raft-kv",
+      bug: at === 0 ? "M28" : null,
+      driver: "sim",
+      startedAt: "2026-11-22T01:00:00.000Z",
+      durationMs: 5,
+      environment: [],
+      checks: [],
+      operations: { ok: 1, fail: 0, info: 0 },
+      nodes: [],
+      options: {},
+      provenance: {},
+      faults: [],
+      skippedFaults: [],
+      vacuous: [],
+      repeat: "",
+      run: name,
+      droppedArrivals: 0,
+      interrupted: false,
     };
     writeFileSync(join(store, name, "result.json"), JSON.stringify(run));
   }
@@ -171,8 +188,13 @@ t.test("a served home page filters, and a running campaign updates", { skip }, a
   t.equal(await page.locator("#runs tbody tr").count(), 0);
   const now = openStatusFile(night, { kind: "campaign", name: "nightly", total: 3 });
   const going = now.begin({
-    ...{ workload: hostileText, schedule: "own", subject: "raft-kv", bug: "M28", seed: 1 },
-    ...{ driver: "docker", loadMs: 20_000 },
+    workload: hostileText,
+    schedule: "own",
+    subject: "raft-kv",
+    bug: "M28",
+    seed: 1,
+    driver: "docker",
+    loadMs: 20_000,
   });
   await page.waitForSelector(".now:not(.invalid)");
   for (let op = 0; op < 5; op++)

@@ -9,11 +9,19 @@ const scale = coreScale([{ from: 0, to: 1e9 }]);
 
 function seen(...spans: readonly (readonly [StateSpan["state"], number, number, string])[]) {
   const states = spans.map(([state, from, to], at) => ({
-    ...{ state, from: from * 1e7, to: to * 1e7 },
+    state,
+    from: from * 1e7,
+    to: to * 1e7,
     fault: `f-${at}`,
   }));
   const bands = spans.map(([state, from, to, clause], at) => ({
-    ...{ id: `f-${at}`, kind: "partition", label: "", targets: [], effective: true, from, to },
+    id: `f-${at}`,
+    kind: "partition",
+    label: "",
+    targets: [],
+    effective: true,
+    from,
+    to,
     touched: [{ node: "n1", state: state as NodeEffect["state"], clause }],
   })) satisfies FaultBand[];
   const lane: NodeLane = { node: "n1", roles: [], states, goneFrom: null, commits: [] };

@@ -43,9 +43,17 @@ function emptyTable(): OperationTable {
   const values = { form: new Uint8Array(0), a: none, b: none };
   const times = { call: new Float64Array(0), took: new Float64Array(0) };
   return new OperationTable({
-    ...{ index: none, process: none, outcome: new Uint8Array(0) },
-    ...{ f: none, key: none, node: none, error: none },
+    index: none,
+    process: none,
+    outcome: new Uint8Array(0),
+    f: none,
+    key: none,
+    node: none,
+    error: none,
     ...times,
-    ...{ input: values, output: values, dictionary: [], texts: { count: 0, text: () => "null" } },
+    input: values,
+    output: values,
+    dictionary: [],
+    texts: { count: 0, text: () => "null" },
   });
 }

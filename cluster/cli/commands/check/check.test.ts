@@ -207,11 +207,12 @@ t.test(
 
     t.equal(strict.code, 1);
     t.match(JSON.parse(strict.stdout), {
-      ...{ verdict: "invalid", checker: "transactions", excluded: ["repeatable-read"] },
-      ...{
-        strongest: ["strong-snapshot-isolation"],
-        anomalies: [{ isolation: { name: "G2-item" } }],
-      },
+      verdict: "invalid",
+      checker: "transactions",
+      excluded: ["repeatable-read"],
+
+      strongest: ["strong-snapshot-isolation"],
+      anomalies: [{ isolation: { name: "G2-item" } }],
     });
     t.equal(weak.code, 0, weak.stderr);
     t.equal(other.code, 64);

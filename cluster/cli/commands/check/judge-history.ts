@@ -40,7 +40,9 @@ export async function judgeHistory(
     try {
       const { checker, options } = chosen ?? checkerOf(file);
       const judged = await checkFile({
-        ...{ ...request, file, checker },
+        ...request,
+        file,
+        checker,
         options: { ...(folder !== undefined && (await optionsOfRun(folder, checker))), ...options },
         onReading: (progress) => printReading(output, prefix, progress),
         onRead: (facts) => printFacts(output, prefix, facts, checker),

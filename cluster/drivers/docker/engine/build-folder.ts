@@ -49,7 +49,10 @@ export async function buildFolder(engine: Engine, source: ImageBuild, job: Job):
     return await buildImage(engine, packBuildFolder(build, dockerfile, dockerfileInline), {
       ...options,
       ...(network !== undefined && { networkmode: network }),
-      ...{ dockerfile, registryconfig, name: job.name, signal: job.signal },
+      dockerfile,
+      registryconfig,
+      name: job.name,
+      signal: job.signal,
     });
   } catch (error) {
     if (!needsBuildKit.test(reasonOf(error))) throw error;

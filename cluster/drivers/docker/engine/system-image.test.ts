@@ -108,8 +108,13 @@ echo "$DOCKER_BUILDKIT $BUILDX_BUILDER $WHITEWATER_BUILD_SECRET_1" >env`;
   const read = (file: string): string => readFileSync(join(folder, file), "utf8").trim();
 
   const { name } = await get({
-    ...{ build, dockerfileInline: "FROM scratch", target: "last", platform: "linux/arm64" },
-    ...{ network: "none", args: { A: "$(b) c" }, contexts: { shared: "/shared" } },
+    build,
+    dockerfileInline: "FROM scratch",
+    target: "last",
+    platform: "linux/arm64",
+    network: "none",
+    args: { A: "$(b) c" },
+    contexts: { shared: "/shared" },
     secrets: { key: { file: "/a,b" }, token: { value: "hidden" } },
   });
 

@@ -81,8 +81,12 @@ t.test("a pod waits for published ports that the engine reports late", async (t)
   });
   server.on("upgrade", (_request, socket) => attachAgent(socket));
   const plan = {
-    ...{ boot, port: 7000, publishOn: "127.0.0.1", topology: { places: {} } },
-    ...{ agentCode: new Uint8Array(), nodeCode: null },
+    boot,
+    port: 7000,
+    publishOn: "127.0.0.1",
+    topology: { places: {} },
+    agentCode: new Uint8Array(),
+    nodeCode: null,
   } as PodPlan;
 
   const { agent, published } = await startHolder(openEngine(), plan, "n1");

@@ -46,9 +46,17 @@ async function boot(t: Test, run: string): Promise<Cluster> {
   const images = [{ name }];
   const script = `exec node -e '${server}'`;
   const cluster = await dockerDriver().boot({
-    ...{ run, subject: "echo", nodes: ["n1"], seed: 1, ...progress },
+    run,
+    subject: "echo",
+    nodes: ["n1"],
+    seed: 1,
+    ...progress,
     containers: {
-      ...{ images, port: 8080, logs: [], version: null, isRestarted: false },
+      images,
+      port: 8080,
+      logs: [],
+      version: null,
+      isRestarted: false,
       containerOf: () => ({ command: { script }, user: null, env: {}, files: {} }),
       setup: () => [],
       client: { images, folder },
@@ -78,7 +86,9 @@ t.test("client programs run in a container on the run's network", docker, async 
     "not on the network of the engine's host",
   );
   t.same(await runToEnd(launcher, "read line; echo $line $A; echo oh >&2; exit 3", { A: "ä" }), {
-    ...{ stdout: "input ä\n", stderr: "oh\n", how: "exited with code 3" },
+    stdout: "input ä\n",
+    stderr: "oh\n",
+    how: "exited with code 3",
   });
 
   while ((await ask("n1:8080")) !== "echo\n");

@@ -49,10 +49,15 @@ export async function startClientContainer(
 
   async function start(mounts: Docker.MountSettings[], files: string[] | null): Promise<Container> {
     const container = await createDescribed(engine, plan, {
-      ...{ name: "clients", image, platform },
+      name: "clients",
+      image,
+      platform,
       described: {
         command: { script: "while :; do sleep 3600; done" },
-        ...{ user: null, env: {}, files: {}, hasInit: true },
+        user: null,
+        env: {},
+        files: {},
+        hasInit: true,
         copies: files === null ? [] : [{ from: folder, to: target, files }],
       },
       network: {

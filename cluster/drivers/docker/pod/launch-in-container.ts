@@ -28,7 +28,9 @@ export function launchInContainer(container: Container, folder: string): LaunchP
         Cmd: ["sh", "-c", endWithInput, "sh", "sh", "-c", command],
         Env: Object.entries(env).map(([name, value]) => `${name}=${value}`),
         WorkingDir: folder,
-        ...{ AttachStdin: true, AttachStdout: true, AttachStderr: true },
+        AttachStdin: true,
+        AttachStdout: true,
+        AttachStderr: true,
       });
       stream = isKilled ? null : await exec.start({ hijack: true, stdin: true });
       if (stream === null || isKilled) return "was killed";

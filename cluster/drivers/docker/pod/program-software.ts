@@ -28,7 +28,10 @@ export async function programSoftware(
     create(plan, { holder, holders, clock }) {
       const others = holders.filter((other) => other !== holder);
       const launch = {
-        ...{ node: holder.node, nodes, options, folder: podFiles.node },
+        node: holder.node,
+        nodes,
+        options,
+        folder: podFiles.node,
         originNs: clock.theirs(originNs),
         client: { host: "0.0.0.0", port: ports.client },
         peer: { host: "0.0.0.0", port: ports.peer },

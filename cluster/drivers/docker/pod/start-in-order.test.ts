@@ -11,7 +11,8 @@ t.test("a container stops waiting for a node that has exited for good", async (t
   } as unknown as Container;
   const started: string[] = [];
   const startable = (name: string) => ({
-    ...{ container, isRestarted: false },
+    container,
+    isRestarted: false,
     start: async () => started.push(name),
   });
   const containers = new Map([

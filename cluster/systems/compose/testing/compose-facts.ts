@@ -148,7 +148,9 @@ function fileFacts(project: Mapping, service: Mapping, env: Variables): Mapping 
         const facts = {
           content: text ?? env[String(environment)],
           mode: mode === undefined ? own.mode & 0o777 : Number.parseInt(String(mode), 8),
-          ...{ uid: own.uid, gid: own.gid, ...owner },
+          uid: own.uid,
+          gid: own.gid,
+          ...owner,
         };
         return [posix.resolve(folder, String(target)), facts];
       }),
@@ -209,7 +211,11 @@ function ourImage(image: ImageSource | undefined): Mapping {
 function ourContainer(container: NodeContainer): Mapping {
   const { command, entrypoint, user, files, fileAccess = {}, ulimits = [] } = container;
   return {
-    ...{ command, entrypoint, user, environment: container.env, init: container.hasInit },
+    command,
+    entrypoint,
+    user,
+    environment: container.env,
+    init: container.hasInit,
     working_dir: container.workingFolder,
     cap_add: container.capabilities,
     cpus: container.cpus,

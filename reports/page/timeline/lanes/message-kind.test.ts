@@ -7,7 +7,10 @@ const windows = [{ from: 0, to: 1e9 }];
 function messages(frames: readonly object[], received: readonly (number | null)[] = []) {
   const lines = (all: readonly object[]) => all.map((line) => `${JSON.stringify(line)}\n`).join("");
   const n1 = frames.map((frame, at) => ({
-    ...{ mono: (at + 1) * 100, kind: "send", peer: "n2", id: `1.${at}` },
+    mono: (at + 1) * 100,
+    kind: "send",
+    peer: "n2",
+    id: `1.${at}`,
     ...frame,
   }));
   const n2 = received.flatMap((mono, at) =>
