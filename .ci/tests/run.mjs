@@ -31,17 +31,18 @@ function suiteOf(file) {
 /** Files with the same key share a process. The key depends only on the file, so a failure can be reproduced. */
 function batchKey(file) {
   if (suiteOf(file) !== "unit" || readFileSync(file, "utf8").includes(isolatedMark)) return file;
-  return file.split("/", file.startsWith("cluster/") ? 2 : 1).join("/");
+  return /^(cluster\/cli\/commands|cluster\/[^/]+|[^/]+)/.exec(file)[0];
 }
 
-/** The largest batches come first, so that the jobs finish at about the same time. */
+/** The slowest batches come first, so that the jobs finish at about the same time. Tests that start the command line are slow. */
 function batchesOf(files) {
   const batches = new Map();
   for (const file of files) {
     const key = batchKey(file);
     batches.set(key, [...(batches.get(key) ?? []), file]);
   }
-  return [...batches.values()].sort((a, b) => b.length - a.length);
+  const weightOf = (batch) => batch.length * (batch[0].startsWith("cluster/cli/") ? 10 : 1);
+  return [...batches.values()].sort((a, b) => weightOf(b) - weightOf(a));
 }
 
 async function runBatch(files, reporter) {

@@ -1,3 +1,4 @@
+// Runs in its own process: the records of deleted folders are removed once per process.
 import { appendFileSync, cpSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
