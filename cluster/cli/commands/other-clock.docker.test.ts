@@ -46,6 +46,6 @@ t.test(
     // The first operation is executed right after its invocation, and no later than its response.
     const brokenNs = inside?.anomalies[0]?.time ?? 0;
     t.ok(brokenNs > first - 5e9 && brokenNs < last, `${first} ${brokenNs} ${last}`);
-    t.match(result.provenance["clock of the nodes"], /exact to \d+\.\d ms/);
+    t.match(result.provenance["clock of the nodes"], /accurate to \d+\.\d ms/);
   },
 );
