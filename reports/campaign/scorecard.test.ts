@@ -53,12 +53,12 @@ t.test("catches are counted, timed from the previous catch, and grouped by check
   t.same(score.cheapest, { seed: 5, workload: "w", faults: { kill: 1 } });
 });
 
-t.test("a bug that was never caught has no time to catch", async (t) => {
+t.test("a bug that was never caught has no time to detect", async (t) => {
   const score = scoreBug(bug, [trial("valid", 2)]);
   t.match(score, { caught: 0, rate: 0, medianSecondsToCatch: null, cheapest: null });
 });
 
-t.test("an invalid run of the correct build is listed as a false alarm", async (t) => {
+t.test("an invalid run of the correct build is listed as a false positive", async (t) => {
   const trials = [trial("valid", 1), trial("invalid", 1, { seed: 77 }), trial("unknown", 1)];
   t.same(scoreCorrect([...trials, trial("vacuous", 1)]), {
     runs: 4,
@@ -89,17 +89,17 @@ t.test("the page and the table show all results and escape markup", async (t) =>
   };
   const page = renderScorecardPage(card);
 
-  t.match(page, "1 of 2 planted bugs caught; no false alarms in 1 run of the correct build.");
+  t.match(page, "1 of 2 planted bugs detected; no false positives in 1 run of the correct build.");
   t.match(page, "50.0%, between 9.5% and 90.5%");
   t.match(page, "cheapest: w, seed 7, 2 kill");
   t.match(page, "needs a chain of leaders");
-  t.match(page, "No longer caught");
+  t.match(page, "No longer detected");
   t.match(page, "M14");
   t.notMatch(page, "<script");
   t.match(scorecardMarkdown(card), "| M2 (guided) | elections | x | 0 of 1 | – |  |");
 });
 
-t.test("vacuous runs of the correct build do not rule out false alarms", async (t) => {
+t.test("vacuous runs of the correct build do not rule out false positives", async (t) => {
   const card: Scorecard = {
     driver: "docker",
     correct: scoreCorrect([trial("vacuous", 1)]),
@@ -110,21 +110,21 @@ t.test("vacuous runs of the correct build do not rule out false alarms", async (
     measuredAt: "2026-01-02T03:04:05.678Z",
     commit: "abc",
   };
-  t.match(renderScorecardPage(card), /false alarms were not tested/);
-  t.notMatch(scorecardMarkdown(card), "no false alarm");
+  t.match(renderScorecardPage(card), /false positives were not tested/);
+  t.notMatch(scorecardMarkdown(card), "no false positive");
 });
 
 t.test("a bug counts as lost without a fault only if the misses are significant", async (t) => {
-  const played = (id: string, caught: number, runs: number) =>
+  const executed = (id: string, caught: number, runs: number) =>
     scoreBug(
       { ...bug, id },
       Array.from({ length: runs }, (_, at) => trial(at < caught ? "invalid" : "valid", 1)),
     );
-  const before = [played("M6", 90, 100), played("M14", 2, 200), played("M20", 100, 100)];
-  const without = [played("M6", 0, 10), played("M14", 0, 200), played("M20", 1, 1)];
+  const before = [executed("M6", 90, 100), executed("M14", 2, 200), executed("M20", 100, 100)];
+  const without = [executed("M6", 0, 10), executed("M14", 0, 200), executed("M20", 1, 1)];
 
   t.same(compareAblated(before, without), { lost: ["M6"], undecided: ["M14"] });
-  t.same(compareAblated(before, [played("M6", 0, 1)]), { lost: [], undecided: ["M6"] });
+  t.same(compareAblated(before, [executed("M6", 0, 1)]), { lost: [], undecided: ["M6"] });
 });
 
 t.test("an interrupted scorecard is marked as partial", async (t) => {

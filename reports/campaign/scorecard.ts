@@ -39,7 +39,7 @@ export type BugScore = {
   readonly cheapest: Pick<Trial, "seed" | "workload" | "faults"> | null;
 };
 
-/** The results of the correct build over as many runs. Its `invalid` runs are false alarms. */
+/** The results of the correct build over as many runs. Its `invalid` runs are false positives. */
 export type CorrectScore = {
   readonly runs: number;
   readonly falseAlarms: number;
@@ -49,11 +49,11 @@ export type CorrectScore = {
   readonly alarms: readonly Pick<Trial, "seed" | "workload">[];
 };
 
-/** The bugs that are no longer caught when one family of faults is disabled. */
+/** The bugs that are no longer detected when one family of faults is disabled. */
 export type Ablation = {
   readonly without: string;
   readonly lost: readonly string[];
-  /** Also not caught, but in so few runs that they might have been missed even with all faults. */
+  /** Also not detected, but in so few runs that they might have been missed even with all faults. */
   readonly undecided: readonly string[];
 };
 

@@ -7,7 +7,7 @@ import { verdictMarks } from "../wording/verdict-mark.ts";
 import { pageFrame } from "./page-frame.ts";
 import { projectRoot } from "./project-root.ts";
 
-/** The scorecard as a page: how many bugs are caught, then each bug by family, then the correct build. */
+/** The scorecard as a page: how many bugs are detected, then each bug by family, then the correct build. */
 export function renderScorecardPage(card: Scorecard): string {
   const verdict = card.correct.falseAlarms === 0 ? "valid" : "invalid";
   const styles = ["theme.css", "common.css", "scorecard.css"].map((file) =>
@@ -40,7 +40,7 @@ export function scorecardMarkdown(card: Scorecard): string {
   });
   return `${headline(card)} Measured ${card.measuredAt.slice(0, 10)} at ${card.commit}, ${card.driver} driver, ${card.budgetSeconds} CPU-seconds per bug.
 
-| bug | family | what it breaks | caught | seconds to catch | by |
+| bug | family | what it breaks | detected | seconds to detect | by |
 | --- | --- | --- | --- | --- | --- |
 ${rows.join("\n")}
 `;
@@ -55,11 +55,13 @@ function headline(card: Scorecard): string {
   const { caughtBugs, totalBugs, correct } = card;
   const partial = card.interrupted === true ? `${partialSentence(card)} ` : "";
   const alarms =
-    correct.falseAlarms === 0 ? "no false alarms" : plural(correct.falseAlarms, "false alarm");
-  const claim = `${partial}${caughtBugs} of ${totalBugs} planted bugs caught`;
-  // Vacuous runs cannot raise a false alarm, so they prove nothing.
+    correct.falseAlarms === 0
+      ? "no false positives"
+      : plural(correct.falseAlarms, "false positive");
+  const claim = `${partial}${caughtBugs} of ${totalBugs} planted bugs detected`;
+  // Vacuous runs cannot raise a false positive, so they prove nothing.
   if (correct.runs > 0 && correct.vacuous === correct.runs) {
-    return `${claim}; false alarms were not tested, because all runs of the correct build (${formatCount(correct.runs)}) were vacuous.`;
+    return `${claim}; false positives were not tested, because all runs of the correct build (${formatCount(correct.runs)}) were vacuous.`;
   }
   return `${claim}; ${alarms} in ${plural(correct.runs, "run")} of the correct build.`;
 }
@@ -82,7 +84,7 @@ function families(card: Scorecard): string {
       const rows = card.bugs.filter((bug) => bug.family === family).map(row);
       const id = `family-${escapeHtml(family)}`;
       return `<section aria-labelledby="${id}"><h2 id="${id}">${escapeHtml(family)}</h2><div class="scroll"><table class="scorecard">
-<thead><tr><th class="bug">Bug</th><th>What it breaks</th><th class="number">Caught</th><th class="rate">Rate, with its 95% confidence interval</th><th class="number">Seconds to catch</th><th class="by">Caught by</th><th class="witness">Reproduction</th></tr></thead>
+<thead><tr><th class="bug">Bug</th><th>What it breaks</th><th class="number">Detected</th><th class="rate">Rate, with its 95% confidence interval</th><th class="number">Seconds to detect</th><th class="by">Detected by</th><th class="witness">Reproduction</th></tr></thead>
 <tbody>${rows.join("\n")}</tbody></table></div></section>`;
     })
     .join("\n");
@@ -121,7 +123,7 @@ function ablation({ ablation: lines }: Scorecard): string {
       `<td>${escapeHtml(undecided.join(", ") || "–")}</td></tr>`,
   );
   return `<section aria-labelledby="ablation"><h2 id="ablation">Results without each family of faults</h2><div class="scroll"><table>
-<thead><tr><th>Omitted family</th><th>No longer caught</th><th>Inconclusive (too few runs)</th></tr></thead>
+<thead><tr><th>Omitted family</th><th>No longer detected</th><th>Inconclusive (too few runs)</th></tr></thead>
 <tbody>${rows.join("\n")}</tbody></table></div></section>`;
 }
 

@@ -67,12 +67,12 @@ export async function runScorecard(
 
 function describe({ id, caught, runs, medianSecondsToCatch: seconds, caughtBy }: BugScore): string {
   const by = Object.keys(caughtBy).join(", ");
-  const when = seconds === null ? "" : `, ${seconds.toFixed(1)} s to catch, by ${by}`;
-  return `${id} caught in ${formatCount(caught)} of ${plural(runs, "run")}${when}`;
+  const when = seconds === null ? "" : `, ${seconds.toFixed(1)} s to detect, by ${by}`;
+  return `${id} detected in ${formatCount(caught)} of ${plural(runs, "run")}${when}`;
 }
 
 function describeAblation({ without, lost, undecided }: Ablation): string {
-  const missed = lost.length === 0 ? "no bug is missed" : `no longer caught: ${lost.join(", ")}`;
+  const missed = lost.length === 0 ? "no bug is missed" : `no longer detected: ${lost.join(", ")}`;
   const rest =
     undecided.length === 0 ? "" : `; inconclusive (too few runs): ${undecided.join(", ")}`;
   return `without ${without}: ${missed}${rest}`;
@@ -86,15 +86,15 @@ async function announce(output: Output, folder: string, card: Scorecard): Promis
   const { correct, caughtBugs, totalBugs } = card;
   const missed = card.bugs.filter(({ caught }) => caught === 0).map(({ id }) => id);
   if (card.interrupted === true) output.say(partialSentence(card));
-  output.say(`${caughtBugs} of ${totalBugs} planted bugs caught`);
-  if (missed.length > 0) output.say(`  not caught: ${missed.join(", ")}`);
+  output.say(`${caughtBugs} of ${totalBugs} planted bugs detected`);
+  if (missed.length > 0) output.say(`  not detected: ${missed.join(", ")}`);
   output.say(
-    `  correct build: ${plural(correct.runs, "run")}, ${plural(correct.falseAlarms, "false alarm")}, ` +
+    `  correct build: ${plural(correct.runs, "run")}, ${plural(correct.falseAlarms, "false positive")}, ` +
       `${correct.unknown} unknown, ${correct.vacuous} vacuous`,
   );
   const driver = { name: card.driver };
   for (const { seed, workload: source } of correct.alarms) {
-    output.say(`  false alarm: ${repeatCommand({ source, flags: {}, driver, seed })}`);
+    output.say(`  false positive: ${repeatCommand({ source, flags: {}, driver, seed })}`);
   }
   output.say(`Report  ${visiblePath(page)}`);
   output.json(card);
