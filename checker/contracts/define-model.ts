@@ -92,6 +92,6 @@ function keyByEqual<State>(
 
 function describeOperation({ process, f, outcome, input, output, error }: Operation): string {
   const asked = input === undefined ? "" : ` ${JSON.stringify(input)}`;
-  const told = output === undefined ? outcome : JSON.stringify(output);
-  return `client ${process}: ${f}${asked} -> ${error ?? told}`;
+  const described = output === undefined ? outcome : JSON.stringify(output);
+  return `client ${process}: ${f}${asked} -> ${error ?? described}`;
 }

@@ -95,8 +95,8 @@ export class FrontierMachine implements KeyMachine {
     if (operation.return < never && operation.outcome !== "leftOut") this.#ended.push(operation);
     if (this.#waiting.length > waitingMax) {
       const oldest = this.#waiting.find(({ return: end }) => end === never) ?? operation;
-      const told = describeOperation(openOperation(this.#model, toOperation(oldest)));
-      return { verdict: "unknown", reason: `${waitingMax} operations overlap ${told}` };
+      const described = describeOperation(openOperation(this.#model, toOperation(oldest)));
+      return { verdict: "unknown", reason: `${waitingMax} operations overlap ${described}` };
     }
     if (this.#model.lookAhead === undefined) return this.#passUntil(oldest);
     const isDue = this.#ended.length >= 2 * heldBack;

@@ -32,9 +32,9 @@ function whitewater(...args: readonly string[]): Promise<unknown> {
 }
 
 /** Milliseconds per additional run. Excludes startup and the first run, which writes a report. */
-async function perRun(play: (seeds: string) => Promise<unknown>): Promise<number> {
-  const few = await timed(() => play("1..2"));
-  const all = await timed(() => play(`1..${runsOfCampaign}`));
+async function perRun(execute: (seeds: string) => Promise<unknown>): Promise<number> {
+  const few = await timed(() => execute("1..2"));
+  const all = await timed(() => execute(`1..${runsOfCampaign}`));
   return (all - few) / (runsOfCampaign - 2);
 }
 

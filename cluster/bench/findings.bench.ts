@@ -27,10 +27,10 @@ const { values } = parseArgs({
 const ids = values.bugs.split(",");
 const runsPerCampaign = Number(values.runs);
 
-const played = new Map<string, CampaignRun>();
+const executed = new Map<string, CampaignRun>();
 const keyOf = ({ bug, seed }: Pick<CampaignRun, "bug" | "seed">): string => `${bug} ${seed}`;
 if (values.keep !== undefined && existsSync(values.keep)) {
-  for (const run of parseRunLog(readFileSync(values.keep, "utf8"))) played.set(keyOf(run), run);
+  for (const run of parseRunLog(readFileSync(values.keep, "utf8"))) executed.set(keyOf(run), run);
 }
 
 const registries = await loadRegistries();
@@ -72,7 +72,7 @@ console.log(`findings shared by more than two bugs: ${shared.length}`);
 for (const [name, bugs] of shared) console.log(`  ${name}: ${bugs.join(", ")}`);
 
 function runOnce(plan: SimPlan, bug: string, seed: number): CampaignRun {
-  const known = played.get(keyOf({ bug, seed }));
+  const known = executed.get(keyOf({ bug, seed }));
   if (known !== undefined) return known;
   const { workload } = plan;
   const { judged } = simulateAndCheck(plan, seed);

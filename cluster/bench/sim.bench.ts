@@ -54,8 +54,8 @@ async function measureMemory(): Promise<void> {
   print(`heap after each tenth of ${memoryRuns} runs, MB`, megabytes.join(" "), "flat");
 }
 
-async function measure(played: Workload, count: number) {
-  const plan = createPlan({ workload: played, bug: null }, registries);
+async function measure(executed: Workload, count: number) {
+  const plan = createPlan({ workload: executed, bug: null }, registries);
   for (let seed = 1; seed <= warmUpRuns; seed++) runSeed(plan, seed, "none");
   const cpuBefore = process.cpuUsage();
   const startMs = performance.now();

@@ -4,7 +4,7 @@ import t from "tap";
 import { run } from "./library.ts";
 
 t.test("a user's test fails with the report's summary", async (t) => {
-  const said: string[] = [];
+  const output: string[] = [];
   const out = join(t.testdir(), "run");
   const outcome = await run("kvsrv-unreliable", {
     driver: "sim",
@@ -12,13 +12,13 @@ t.test("a user's test fails with the report's summary", async (t) => {
     duration: "3s",
     seed: 56,
     out,
-    onProgress: (line) => said.push(line),
+    onProgress: (line) => output.push(line),
   });
   t.match(outcome, { verdict: "invalid", seed: 56, faults: [{ fault: String }] });
   const { sentence } = JSON.parse(readFileSync(join(out, "result.json"), "utf8"));
   t.equal(outcome.sentence, sentence);
   t.match(readFileSync(outcome.report ?? "", "utf8"), "<h1>");
-  t.not(said.length, 0);
+  t.not(output.length, 0);
 });
 
 t.test("a run that cannot start rejects with advice, and leaves nothing behind", async (t) => {

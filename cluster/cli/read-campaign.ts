@@ -17,11 +17,11 @@ export type ReadCampaign = {
 /** Reads a campaign and everything that it references. Throws a `WorkloadError` or an `InputError`. */
 export async function readCampaign(
   named: NamedFile,
-  shipped: FullRegistries,
+  builtIn: FullRegistries,
   asked: Pick<Parameters<typeof loadCampaign>[0], "onWarning" | "overrides">,
 ): Promise<ReadCampaign> {
   const workloads = readWorkloads(join(projectRoot, "workloads"));
-  const context = await readSibling(named, { registries: shipped, workloads });
+  const context = await readSibling(named, { registries: builtIn, workloads });
   let registries: WithSystems = context.registries;
   const texts = new Map(context.workloads);
   // A system file also acts as a workload that suits its model.

@@ -45,8 +45,8 @@ export async function readStoredRun(
   }
   let subject = systemSubject(system);
   if ("containers" in subject) {
-    const played = otherImage === null ? subject : withImage(subject, otherImage);
-    subject = { ...played, containers: withImagesOfRun(played.containers, provenance) };
+    const executed = otherImage === null ? subject : withImage(subject, otherImage);
+    subject = { ...executed, containers: withImagesOfRun(executed.containers, provenance) };
   }
   const subjects = new Map([...registries.subjects, [system.name, subject]]);
   const systemFiles = new Map([[resolve(runDir, original), system.name]]);

@@ -29,10 +29,10 @@ export async function sendSystems(
       `images: ${built.name} is a local folder, which workers cannot access. Push the image to a registry and use its name`,
     );
   }
-  const played = new Set(cells.map(({ workload }) => workload.subject));
+  const executed = new Set(cells.map(({ workload }) => workload.subject));
   const sent = new Map<string, Omit<SentSystem, "isWorkload">>();
   for (const [file, name] of systemFiles) {
-    if (!played.has(name)) continue;
+    if (!executed.has(name)) continue;
     const { sources, software } = readSystem(file, models);
     if ("containers" in software && software.containers.topology !== undefined) {
       const message = `cannot send ${file} to the workers, because its Compose file depends on this machine's environment and Git checkout. Run the campaign without --queue, or replace \`compose\` with \`image\` and \`command\` in the system file`;
@@ -58,12 +58,12 @@ export async function sendSystems(
 
 /** Adds the system that was sent with a run, whose files are in `folder`. Reports name the file on the campaign's machine. */
 export function withSentSystem(
-  shipped: WithSystems,
+  builtIn: WithSystems,
   { cell, system }: QueuedRun,
   folder: string,
 ): WithSystems {
-  if (system === undefined) return shipped;
-  const { registries } = addSystem(join(folder, system.path), shipped);
+  if (system === undefined) return builtIn;
+  const { registries } = addSystem(join(folder, system.path), builtIn);
   const { subject: name } = cell.workload;
   const subject = registries.subjects.get(name);
   if (subject === undefined || !("systemPath" in subject)) {

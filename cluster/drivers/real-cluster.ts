@@ -25,7 +25,7 @@ export type ClientContainer = ClientLauncher & { readonly startProxy: StartProxy
 export type RealCluster = {
   readonly nodes: ReadonlyMap<NodeName, RealNode>;
   /** Absent: there are no side containers. */
-  readonly beside?: ReadonlyMap<string, Sidecar>;
+  readonly sidecars?: ReadonlyMap<string, Sidecar>;
   readonly links: RealLinks;
   /** See `RunOrder`. Absent: the nodes accept no admin commands. */
   readonly runOrder?: (node: NodeName, order: string) => Promise<void>;
@@ -101,7 +101,7 @@ export async function bootCluster(
       unexpectedExits: () => exits.splice(0),
       pids: () => pidsOf(nodes),
       collect: (folder) => saveFiles(folder, sources),
-      failingBeside: () => findFailing(cluster.beside ?? new Map()),
+      failingSidecars: () => findFailing(cluster.sidecars ?? new Map()),
       clockErrorNs: cluster.clockErrorNs ?? (() => 0),
       keep: async () => {
         const kept = await cluster.keep();
@@ -169,8 +169,8 @@ function readinessOf(
   return { checkReady, control: { isReady } };
 }
 
-async function findFailing(beside: ReadonlyMap<string, Sidecar>): Promise<string[]> {
-  const failures = [...beside].map(async ([name, { findFailure }]) => {
+async function findFailing(sidecars: ReadonlyMap<string, Sidecar>): Promise<string[]> {
+  const failures = [...sidecars].map(async ([name, { findFailure }]) => {
     // An unresponsive engine is reported elsewhere.
     const failure = await findFailure().catch(() => null);
     const advice = `See logs/${name}.log. If the nodes do not need it, write \`ignore: [${name}]\` in the system file`;

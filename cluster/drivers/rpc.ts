@@ -16,7 +16,7 @@ export type RpcClient<Command> = {
 };
 
 export function createRpcClient<Command extends { readonly kind: string }>(
-  send: (question: RpcRequest<Command>) => void,
+  send: (request: RpcRequest<Command>) => void,
   errorOf: (what: string) => Error,
 ): RpcClient<Command> {
   const answers = new EventEmitter().setMaxListeners(0);
@@ -61,7 +61,7 @@ export async function answerTo<Command>(
 export function serveLines<Command>(obey: (command: Command) => unknown): Interface {
   return createInterface({ input: process.stdin }).on("line", async (line) => {
     // Podman forwards the body of the attach request before the first line.
-    const question = JSON.parse(line.slice(line.indexOf('{"id":'))) as RpcRequest<Command>;
-    process.stdout.write(`${JSON.stringify(await answerTo(question, obey))}\n`);
+    const request = JSON.parse(line.slice(line.indexOf('{"id":'))) as RpcRequest<Command>;
+    process.stdout.write(`${JSON.stringify(await answerTo(request, obey))}\n`);
   });
 }

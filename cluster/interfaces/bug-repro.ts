@@ -20,7 +20,7 @@ export type BugRepro = {
     readonly options: Readonly<Record<string, unknown>>;
   }[];
   /** Called at boot. When it returns, all remaining faults are healed and every node must recover. */
-  play(stage: ReproHarness): void;
+  script(stage: ReproHarness): void;
 };
 
 /** A started operation. `completion` is null until it ends. */

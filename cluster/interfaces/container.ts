@@ -118,7 +118,7 @@ export type ComposeTopology = {
   /** The part of `subnet` from which Docker assigns addresses. */
   readonly ipRange?: string;
   readonly gateway?: string;
-  readonly beside: readonly SidecarContainer[];
+  readonly sidecars: readonly SidecarContainer[];
   /** Keyed by the name of a node or side container. */
   readonly places: Readonly<Record<string, NetworkPlace>>;
   /** The dependencies have no cycles. */

@@ -282,7 +282,7 @@ export type Cluster = {
   /** Returns the unexpected exits since the last call. */
   unexpectedExits(): readonly ProcessExit[];
   /** Describes each failing side container in a sentence, since the system may not be set up as intended. Never throws. */
-  failingBeside?(): Promise<readonly string[]>;
+  failingSidecars?(): Promise<readonly string[]>;
   /** The host PIDs of the running nodes. Empty if the host cannot see those processes. */
   pids(): ReadonlyMap<NodeName, number>;
   /** The maximum offset between collected timestamps and our clock, in nanoseconds. Nodes may use another clock. */

@@ -16,7 +16,7 @@ export function plannedImages(plan: ContainerPlan): Map<string, readonly ImageSo
   return new Map([
     [theNodes, images],
     ...Object.entries(ownImages),
-    ...(topology?.beside ?? []).map(({ name, images }) => [name, images] as const),
+    ...(topology?.sidecars ?? []).map(({ name, images }) => [name, images] as const),
     ...(client === null ? [] : [[theClients, client.images] as const]),
   ]);
 }
@@ -32,7 +32,7 @@ export function withImagesOfRun(
     return name === undefined ? sources : [{ name, ...(platform && { platform }) }, ...sources];
   };
   const { images, ownImages = {}, topology, client } = plan;
-  const beside = (topology?.beside ?? []).map((side) => {
+  const sidecars = (topology?.sidecars ?? []).map((side) => {
     return { ...side, images: pinned(side.name, side.images) };
   });
   return {
@@ -40,6 +40,6 @@ export function withImagesOfRun(
     images: pinned(theNodes, images),
     ownImages: mapValues(ownImages, (sources, node) => pinned(node, sources)),
     client: client && { ...client, images: pinned(theClients, client.images) },
-    ...(topology && { topology: { ...topology, beside } }),
+    ...(topology && { topology: { ...topology, sidecars } }),
   };
 }

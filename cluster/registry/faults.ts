@@ -19,7 +19,7 @@ import { fault as wipe } from "../../nemesis/faults/wipe.ts";
 
 import { loadOwn } from "./load-own.ts";
 
-const shipped: readonly Fault[] = [
+const builtIn: readonly Fault[] = [
   clock,
   clog,
   crash,
@@ -42,6 +42,6 @@ const shipped: readonly Fault[] = [
 /** Every fault that a schedule can name, in the order of `whitewater list faults`. */
 export async function loadFaults(): Promise<readonly Fault[]> {
   const folder = new URL("../../nemesis/faults/", import.meta.url);
-  const own = await loadOwn<{ fault: Fault }>(folder, (name) => name, shipped);
-  return [...shipped, ...own.map(({ fault }) => fault)];
+  const own = await loadOwn<{ fault: Fault }>(folder, (name) => name, builtIn);
+  return [...builtIn, ...own.map(({ fault }) => fault)];
 }

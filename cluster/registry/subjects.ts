@@ -7,11 +7,11 @@ import { subject as twoPhaseCommit } from "../subjects/two-phase-commit/subject.
 import { subject as znodes } from "../subjects/znodes/subject.ts";
 import { loadOwn } from "./load-own.ts";
 
-const shipped: readonly OwnSubject[] = [kvsrv, raftKv, primaryBackup, twoPhaseCommit, znodes, gfs];
+const builtIn: readonly OwnSubject[] = [kvsrv, raftKv, primaryBackup, twoPhaseCommit, znodes, gfs];
 
 /** Every system that can be tested, in the order of `whitewater list subjects`. */
 export async function loadSubjects(): Promise<readonly OwnSubject[]> {
   const folder = new URL("../subjects/", import.meta.url);
-  const own = await loadOwn<{ subject: OwnSubject }>(folder, (name) => `${name}/subject`, shipped);
-  return [...shipped, ...own.map(({ subject }) => subject)];
+  const own = await loadOwn<{ subject: OwnSubject }>(folder, (name) => `${name}/subject`, builtIn);
+  return [...builtIn, ...own.map(({ subject }) => subject)];
 }

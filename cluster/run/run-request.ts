@@ -80,7 +80,7 @@ export type SimulatorThread = Pick<Simulator, "drive"> & {
    * Executes a run without writing files, one at a time. Rejects with the thread's error, or with `E_INTERRUPTED` soon after
    * `drainSignal` is aborted.
    */
-  play(
+  execute(
     run: Pick<RunRequest, "workload" | "bug" | "seed"> & { readonly drainSignal?: AbortSignal },
   ): Promise<InMemoryResult>;
   close(): void;

@@ -107,8 +107,8 @@ export function simulate(simulation: Simulation): Simulated {
   observer.begin(world);
   const ops: Op[] = [];
   const unhealthy = bringUp(simulation, world);
-  const played = unhealthy === null ? play(simulation, world, ops) : emptyRun;
-  const { schedule, droppedArrivals, okOps } = played;
+  const executed = unhealthy === null ? execute(simulation, world, ops) : emptyRun;
+  const { schedule, droppedArrivals, okOps } = executed;
   return {
     load: {
       ops,
@@ -162,11 +162,11 @@ type Executed = {
 
 const emptyRun: Executed = { schedule: "", droppedArrivals: 0, okOps: 0 };
 
-function play(simulation: Simulation, world: World, ops: Op[]): Executed {
+function execute(simulation: Simulation, world: World, ops: Op[]): Executed {
   const { workload, isInterrupted, onProgress } = simulation;
   const { control, clientEnv: env } = world;
   const actors = createClientsAndNemesis({
-    play: simulation,
+    context: simulation,
     control,
     env,
     nemesisEnv: world.nemesisEnv,

@@ -3,12 +3,12 @@ import type { BugRepro, Call, HarnessClient, ReproHarness } from "../interfaces/
 /** Builds a repro in which two clients of n1 observe an anomaly. */
 export function twoClients(
   setting: Required<Pick<BugRepro, "nodes" | "model">>,
-  play: (stage: ReproHarness, a: HarnessClient, b: HarnessClient) => void,
+  script: (stage: ReproHarness, a: HarnessClient, b: HarnessClient) => void,
 ): BugRepro {
   return {
     shows: "anomaly",
     ...setting,
-    play: (stage) => play(stage, stage.client(["n1"]), stage.client(["n1"])),
+    script: (stage) => script(stage, stage.client(["n1"]), stage.client(["n1"])),
   };
 }
 

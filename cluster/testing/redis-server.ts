@@ -25,12 +25,12 @@ export async function startRedis(t: Test): Promise<number> {
     await once(server, "close");
     rmSync(folder, { recursive: true });
   });
-  let said = "";
+  let output = "";
   for await (const chunk of server.stdout) {
-    said += chunk;
-    if (said.includes("Ready to accept connections")) return port;
+    output += chunk;
+    if (output.includes("Ready to accept connections")) return port;
   }
-  throw new Error(`redis-server has ended:\n${said}`);
+  throw new Error(`redis-server has ended:\n${output}`);
 }
 
 async function findFreePort(): Promise<number> {

@@ -3,9 +3,10 @@
  * correctly `vacuous`, which says nothing about the code under test.
  */
 export async function runUntilVerified<Ended extends { readonly verdict: string }>(
-  play: () => Promise<Ended>,
+  execute: () => Promise<Ended>,
 ): Promise<Ended> {
-  let ended = await play();
-  for (let plays = 1; plays < 3 && ended.verdict === "vacuous"; plays++) ended = await play();
+  let ended = await execute();
+  for (let attempts = 1; attempts < 3 && ended.verdict === "vacuous"; attempts++)
+    ended = await execute();
   return ended;
 }

@@ -96,9 +96,9 @@ export const fault: Fault = {
 
   heal({ control }, { targets, detail, effect }, done) {
     const then = isKeptAway(detail, effect) ? control.kill : control.start;
-    const mend = (node: NodeName, next: Done): void =>
+    const restore = (node: NodeName, next: Done): void =>
       inTurn([(step) => control.setDisk(node, null, step), (step) => then(node, step)], next);
-    forEach(targets, mend, done);
+    forEach(targets, restore, done);
   },
 
   probe: probeStops((detail) => diskKind(detail["kind"]).counted),

@@ -12,7 +12,7 @@ import { summaryOf } from "./campaign-summary.ts";
 
 const all = syntheticCampaign({ startedAt: "2026-12-01T12:00:00.000Z", seeds: 1 });
 const runs = all.runs.filter(({ verdict }) => verdict === "valid");
-const night = (day: number, more: Partial<CampaignResult> = {}): CampaignResult => ({
+const summary = (day: number, more: Partial<CampaignResult> = {}): CampaignResult => ({
   ...all,
   startedAt: `2026-12-${String(day).padStart(2, "0")}T12:00:00.000Z`,
   runs,
@@ -29,24 +29,24 @@ t.test("a missed canary makes a campaign vacuous, unless it found an anomaly", a
   const missed = { name: "M28", runs };
   const caught = { name: "M1", runs: [found] };
 
-  const blind = night(1, { canaries: [missed, caught] });
+  const blind = summary(1, { canaries: [missed, caught] });
   t.equal(campaignVerdict(blind), "vacuous");
   t.match(texts(blind), [/^The canary M28 was missed: \d runs found nothing\./]);
-  t.equal(campaignVerdict(night(1, { canaries: [caught] })), "valid");
+  t.equal(campaignVerdict(summary(1, { canaries: [caught] })), "valid");
   t.equal(campaignVerdict({ runs: [...runs, found], canaries: [missed] }), "invalid");
 });
 
 t.test(
   "missing and vacuous campaigns are reported, and otherwise the number of passes",
   async (t) => {
-    const [one, two, three] = [night(1), night(2), night(3)];
+    const [one, two, three] = [summary(1), summary(2), summary(3)];
 
-    t.same(texts(night(4), one, two, three), ["4 campaigns in a row have passed."]);
+    t.same(texts(summary(4), one, two, three), ["4 campaigns in a row have passed."]);
     t.same(texts(one), []);
-    t.same(texts(night(6), one, two, three), [
+    t.same(texts(summary(6), one, two, three), [
       "2 scheduled campaigns are missing: none ran on 2026-12-04, 2026-12-05.",
     ]);
-    t.same(texts(night(4), one, night(2, { runs: [] }), night(3, { runs: [] })), [
+    t.same(texts(summary(4), one, summary(2, { runs: [] }), summary(3, { runs: [] })), [
       "The previous 2 campaigns proved nothing.",
     ]);
   },
@@ -72,7 +72,7 @@ t.test(
     const skipped = cell("later", 90, 0).map((run) => ({ ...run, skipped: "no time" }));
     t.equal(campaignVerdict({ runs: [...cell("own", 10, 3), ...skipped] }), "vacuous");
 
-    const blindCell = night(1, { runs: [...cell("own", 100, 0), ...cell("clocks", 2, 2)] });
+    const blindCell = summary(1, { runs: [...cell("own", 100, 0), ...cell("clocks", 2, 2)] });
     t.equal(campaignVerdict({ ...blindCell, maxVacuousPercent: 100 }), "vacuous");
     t.match(alertsOf(blindCell, []), [{ text: /vacuous in .*clocks/, isAlarm: true }]);
     t.match(formatJUnit(suiteOfCampaign(blindCell)), ' errors="2"');
@@ -80,7 +80,7 @@ t.test(
 );
 
 t.test("every output passes a campaign with a few vacuous runs, and lists them", async (t) => {
-  const result = night(1, { runs: cell("own", 120, 2) });
+  const result = summary(1, { runs: cell("own", 120, 2) });
   const suite = suiteOfCampaign(result);
 
   t.match(campaignMessage(result, []), { verdict: "valid", vacuousRuns: [/seed 0$/, /seed 1$/] });
@@ -89,12 +89,12 @@ t.test("every output passes a campaign with a few vacuous runs, and lists them",
   }
   t.match(formatJUnit(suite), ' failures="0" errors="0" skipped="2"');
   t.match(JSON.parse(formatCtrf(suite)).results.summary, { passed: 118, failed: 0, other: 2 });
-  t.same(texts(night(2), result), ["2 campaigns in a row have passed."]);
+  t.same(texts(summary(2), result), ["2 campaigns in a row have passed."]);
 });
 
 t.test("a backtick in a command does not end Slack's code span", async (t) => {
   const repeat = "npx whitewater run 'a`b'";
   const findings = [{ name: "n", state: "new" as const, sentence: "s", run: "r", repeat }];
-  const { text } = slackMessage({ ...campaignMessage(night(1), []), findings });
+  const { text } = slackMessage({ ...campaignMessage(summary(1), []), findings });
   t.equal(text.match(/`/g)?.length, 2);
 });

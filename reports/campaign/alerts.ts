@@ -56,7 +56,7 @@ function lostCampaigns(
   { startedAt }: Pick<CampaignResult, "startedAt">,
   earlier: readonly Pick<CampaignSummary, "startedAt" | "counts">[],
 ): string[] {
-  const starts = earlier.map((night) => night.startedAt);
+  const starts = earlier.map((summary) => summary.startedAt);
   const missing = missedCampaigns(starts, startedAt);
   const idle = countLatest(earlier, ({ counts }) => !counts.valid && !counts.invalid);
   return [
@@ -66,11 +66,13 @@ function lostCampaigns(
 }
 
 /** `2 scheduled campaigns are missing: none ran on 2026-12-04, 2026-12-05.` */
-export function missingInWords(nights: readonly string[]): string {
+export function missingInWords(campaigns: readonly string[]): string {
   const dates =
-    nights.length > datesMax ? `from ${nights[0]} to ${nights.at(-1)}` : `on ${nights.join(", ")}`;
-  const verb = nights.length === 1 ? "is" : "are";
-  return `${plural(nights.length, "scheduled campaign")} ${verb} missing: none ran ${dates}.`;
+    campaigns.length > datesMax
+      ? `from ${campaigns[0]} to ${campaigns.at(-1)}`
+      : `on ${campaigns.join(", ")}`;
+  const verb = campaigns.length === 1 ? "is" : "are";
+  return `${plural(campaigns.length, "scheduled campaign")} ${verb} missing: none ran ${dates}.`;
 }
 
 /** Counts the consecutive matching items at the end. */
@@ -79,6 +81,6 @@ function countLatest<Item>(items: readonly Item[], isSuch: (item: Item) => boole
   return items.length - 1 - other;
 }
 
-function idleInWords(nights: number): string {
-  return `The previous ${nights === 1 ? "campaign" : `${nights} campaigns`} proved nothing.`;
+function idleInWords(campaigns: number): string {
+  return `The previous ${campaigns === 1 ? "campaign" : `${campaigns} campaigns`} proved nothing.`;
 }

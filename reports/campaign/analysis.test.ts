@@ -41,7 +41,7 @@ function run(seed: number, verdict: CampaignRun["verdict"], more: Partial<Campai
   } satisfies CampaignRun;
 }
 
-function night(day: number, runs: readonly CampaignRun[]): CampaignResult {
+function summary(day: number, runs: readonly CampaignRun[]): CampaignResult {
   const startedAt = `2026-11-0${day}T01:00:00.000Z`;
   return { whitewater: 1, name: "nightly", startedAt, durationMs: 1, runs };
 }
@@ -69,8 +69,8 @@ t.test("a run from an earlier version still gets its own cell", async (t) => {
 
 t.test("a cell is flaky if its decided runs differ across seeds and campaigns", async (t) => {
   const nights = [
-    summaryOf(night(1, [run(1, "valid"), run(2, "valid"), run(3, "unknown")]), "../a/"),
-    summaryOf(night(2, [run(1, "invalid"), run(1, "valid", { workload: "lock" })]), ""),
+    summaryOf(summary(1, [run(1, "valid"), run(2, "valid"), run(3, "unknown")]), "../a/"),
+    summaryOf(summary(2, [run(1, "invalid"), run(1, "valid", { workload: "lock" })]), ""),
   ];
   const [mixed, steady] = flakinessOf(cellsOverCampaigns(nights).values());
 
@@ -81,7 +81,7 @@ t.test("a cell is flaky if its decided runs differ across seeds and campaigns", 
 });
 
 t.test("a cell with one verdict and some inconclusive runs is undecided, not mixed", async (t) => {
-  const one = summaryOf(night(1, [run(1, "valid"), run(2, "vacuous")]), "");
+  const one = summaryOf(summary(1, [run(1, "valid"), run(2, "vacuous")]), "");
   t.match(flakinessOf(cellsOverCampaigns([one]).values()), [{ kind: "undecided", decided: 1 }]);
 });
 

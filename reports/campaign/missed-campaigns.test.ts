@@ -4,8 +4,10 @@ import { campaignsOverdue, missedCampaigns } from "./missed-campaigns.ts";
 /** Noon on days in December 2026, which starts on a Tuesday. Noon is the same day in most time zones. */
 const december = (...days: number[]): string[] =>
   days.map((day) => `2026-12-${String(day).padStart(2, "0")}T12:00:00.000Z`);
-const missing = (nights: readonly number[], until: number): number[] =>
-  missedCampaigns(december(...nights), december(until)[0] ?? "").map((day) => Number(day.slice(8)));
+const missing = (campaigns: readonly number[], until: number): number[] =>
+  missedCampaigns(december(...campaigns), december(until)[0] ?? "").map((day) =>
+    Number(day.slice(8)),
+  );
 
 t.test("a daily campaign reports every skipped day as missing", async (t) => {
   t.same(missing([1, 2, 3, 4, 5], 6), []);
@@ -14,9 +16,9 @@ t.test("a daily campaign reports every skipped day as missing", async (t) => {
 });
 
 t.test("a start that is hours late counts for its scheduled day", async (t) => {
-  const nights = ["2026-12-01T01:00:00Z", "2026-12-02T09:00:00Z", "2026-12-03T01:00:00Z"];
-  t.same(missedCampaigns(nights, "2026-12-04T10:00:00Z"), []);
-  t.same(missedCampaigns(nights, "2026-12-06T01:00:00Z"), ["2026-12-04", "2026-12-05"]);
+  const campaigns = ["2026-12-01T01:00:00Z", "2026-12-02T09:00:00Z", "2026-12-03T01:00:00Z"];
+  t.same(missedCampaigns(campaigns, "2026-12-04T10:00:00Z"), []);
+  t.same(missedCampaigns(campaigns, "2026-12-06T01:00:00Z"), ["2026-12-04", "2026-12-05"]);
 });
 
 t.test("days that never have a campaign are not missing", async (t) => {

@@ -39,9 +39,9 @@ const givenUpAfter = 30;
  */
 export function campaignsOverdue(starts: readonly string[], nowMs: number): string[] {
   const latestMs = Math.max(...starts.map((start) => Date.parse(start)));
-  const nights = Math.floor((nowMs - lateMs - latestMs) / dayMs);
-  if (!(nights > 0 && nights <= givenUpAfter)) return [];
-  return missedCampaigns(starts, new Date(latestMs + (nights + 1) * dayMs).toISOString());
+  const campaigns = Math.floor((nowMs - lateMs - latestMs) / dayMs);
+  if (!(campaigns > 0 && campaigns <= givenUpAfter)) return [];
+  return missedCampaigns(starts, new Date(latestMs + (campaigns + 1) * dayMs).toISOString());
 }
 
 /** The ages of the same weekday in recent weeks, from `latest` back to the oldest campaign at most. */

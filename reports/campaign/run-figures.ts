@@ -56,7 +56,7 @@ export type Medians = Readonly<Partial<Record<Figure["id"], number>>>;
 /** Uses only the runs that completed without a host stall. */
 export function mediansOf(runs: readonly CampaignRun[]): Medians {
   const digests = runs.flatMap((run) =>
-    isPlayed(run) && run.digest !== undefined && !run.digest.hasStalled ? run.digest : [],
+    wasExecuted(run) && run.digest !== undefined && !run.digest.hasStalled ? run.digest : [],
   );
   return Object.fromEntries(
     figures.flatMap(({ id, read }) => {
@@ -67,6 +67,6 @@ export function mediansOf(runs: readonly CampaignRun[]): Medians {
 }
 
 /** Whether the run was not skipped, interrupted or ended by an environment error. */
-export function isPlayed(run: CampaignRun): boolean {
+export function wasExecuted(run: CampaignRun): boolean {
   return !["skipped", "environment"].includes(outcomeOf(run)) && run.interrupted !== true;
 }

@@ -13,7 +13,7 @@ function random(): number {
 }
 
 /** A campaign whose speed varies by up to 10 % for the machine, and by up to 20 % for each run. */
-function night(day: number, times: { readonly latency?: number; readonly gone?: number } = {}) {
+function summary(day: number, times: { readonly latency?: number; readonly gone?: number } = {}) {
   const { latency = 1, gone = 1 } = times;
   const startedAt = `2026-11-${String(day).padStart(2, "0")}T01:00:00.000Z`;
   const { planned: _, ...campaign } = syntheticCampaign({ startedAt, seeds: 5 });
@@ -28,27 +28,27 @@ function night(day: number, times: { readonly latency?: number; readonly gone?: 
 }
 
 const days = Array.from({ length: 10 }, (_, at) => at + 1);
-const before = days.map((day) => night(day));
+const before = days.map((day) => summary(day));
 
 function changes(result: CampaignResult, earlier: readonly CampaignResult[] = before): string {
-  const nights = earlier.map((one) => summaryOf(one, "../"));
-  return /<p class="changes">(.*?)</.exec(campaignHeader(result, nights))?.[1] ?? "";
+  const campaigns = earlier.map((one) => summaryOf(one, "../"));
+  return /<p class="changes">(.*?)</.exec(campaignHeader(result, campaigns))?.[1] ?? "";
 }
 
 t.test("a slowdown beyond the usual variation is reported at the top of the page", async (t) => {
   t.match(
-    changes(night(11, { latency: 2 })),
+    changes(summary(11, { latency: 2 })),
     /Slower than in earlier campaigns: raft-kv, p99 latency \(median across runs [12]\.\d times as long\)\./,
   );
-  t.match(changes(night(11, { gone: 3 })), /: raft-kv, longest outage \(/);
+  t.match(changes(summary(11, { gone: 3 })), /: raft-kv, longest outage \(/);
 });
 
 t.test("the usual variation between campaigns is not reported", async (t) => {
-  for (let nights = 0; nights < 50; nights++) t.notMatch(changes(night(11)), "Slower");
+  for (let campaigns = 0; campaigns < 50; campaigns++) t.notMatch(changes(summary(11)), "Slower");
 });
 
 t.test("nothing is reported with too few campaigns or too few runs", async (t) => {
-  const slow = night(11, { latency: 5 });
+  const slow = summary(11, { latency: 5 });
   t.notMatch(changes(slow, before.slice(0, 6)), "Slower");
   t.notMatch(changes({ ...slow, runs: slow.runs.slice(0, 8) }), "Slower", "it has just begun");
   const unmeasured = before.map((one) => {

@@ -5,7 +5,7 @@ import { some } from "./evidence-gaps.ts";
 import { type Figure, figures } from "./run-figures.ts";
 
 /** How many earlier campaigns are used to estimate normal variation. Older campaigns are not representative. */
-const nights = { min: 7, max: 14 };
+const campaigns = { min: 7, max: 14 };
 /**
  * The required distance from the earlier campaigns, in standard deviations. With seven earlier campaigns, one unchanged
  * campaign in 300 exceeds it. With more campaigns, fewer do.
@@ -29,21 +29,21 @@ type Executed = Pick<CampaignSummary, "counts" | "cells">;
 
 /** Compares the last campaign with the earlier campaigns. `all` is in time order. */
 export function slowdowns(all: readonly Executed[]): Slowdown[] {
-  const [tonight, before] = [all.at(-1), all.slice(0, -1).slice(-nights.max)];
+  const [tonight, before] = [all.at(-1), all.slice(0, -1).slice(-campaigns.max)];
   // A campaign that has just started has few runs per cell, so it varies more than complete campaigns do.
   if (tonight === undefined || runsIn(tonight) < median(before.map(runsIn)) / 2) return [];
   const slower = figures.filter(({ isMoreBetter }) => !isMoreBetter);
   return [...new Set(tonight.cells.map(testedIn))].flatMap((subject) =>
     slower.flatMap(({ id, label }) => {
-      const levels = (night: Executed) => levelsOf(night, subject, id);
+      const levels = (summary: Executed) => levelsOf(summary, subject, id);
       const ratio = beyondNoise(levels(tonight), before.map(levels));
       return ratio < noticedRatio ? [] : [{ subject, figure: label, ratio }];
     }),
   );
 }
 
-function runsIn({ counts: { skipped: _, ...played } }: Executed): number {
-  return Object.values(played).reduce((sum, count) => sum + count, 0);
+function runsIn({ counts: { skipped: _, ...executed } }: Executed): number {
+  return Object.values(executed).reduce((sum, count) => sum + count, 0);
 }
 
 const shownMax = 3;
@@ -81,19 +81,19 @@ function testedIn({ name: { subject, bug } }: CampaignSummary["cells"][number]):
 /** The slowdown factor of `last` relative to `others`, or 1 if it is within their normal variation. */
 function beyondNoise(last: Levels, others: readonly Levels[]): number {
   const usual = [...last.keys()].flatMap((cell) => {
-    const levels = others.flatMap((night) => night.get(cell) ?? []);
-    return levels.length < nights.min ? [] : [{ cell, level: median(levels) }];
+    const levels = others.flatMap((summary) => summary.get(cell) ?? []);
+    return levels.length < campaigns.min ? [] : [{ cell, level: median(levels) }];
   });
-  const distance = (night: Levels): number[] => {
+  const distance = (summary: Levels): number[] => {
     const steps = usual.flatMap(({ cell, level }) => {
-      const own = night.get(cell);
+      const own = summary.get(cell);
       return own === undefined ? [] : [own - level];
     });
     return steps.length === 0 ? [] : [mean(steps)];
   };
   const [change] = distance(last);
   const noise = others.flatMap(distance);
-  if (change === undefined || noise.length < nights.min) return 1;
+  if (change === undefined || noise.length < campaigns.min) return 1;
   const middle = mean(noise);
   const squares = noise.reduce((sum, one) => sum + (one - middle) ** 2, 0);
   const deviation = Math.sqrt(squares / (noise.length - 1));

@@ -30,7 +30,9 @@ export function trendsOf(campaigns: readonly ListedCampaign[]): Trend[] {
 /** Each campaign's entry in its trend, by the campaign's path. */
 export function campaignsByPath(trends: readonly Trend[]): Map<string, TrendCampaign> {
   return new Map(
-    trends.flatMap(({ nights }) => nights.map((night) => [night.campaign.path, night] as const)),
+    trends.flatMap(({ nights }) =>
+      nights.map((summary) => [summary.campaign.path, summary] as const),
+    ),
   );
 }
 

@@ -51,11 +51,11 @@ function describe(model: Model, core: readonly Operation[], end: DeadEnd): strin
   }
   const next = operations.at(-1);
   const last = operations.at(-2);
-  const told = (operation: Operation): string =>
+  const described = (operation: Operation): string =>
     `${name(operation)} (${model.describeOperation(operation)})`;
-  const where = last === undefined ? "in the initial state" : `after ${told(last)}`;
+  const where = last === undefined ? "in the initial state" : `after ${described(last)}`;
   return (
-    `${next === undefined ? "it" : told(next)} is not possible ${where}: the state is ${end.states[0]}, and ` +
+    `${next === undefined ? "it" : described(next)} is not possible ${where}: the state is ${end.states[0]}, and ` +
     "no operation called by then leads to a state that allows it"
   );
 }

@@ -189,8 +189,8 @@ t.test("a dequeue that lost its result differs from one that never had a result"
     [3, "fail", "dequeue", "empty"],
   ] as const;
   const ops = lines.map(([process, type, f, value], index): Op => {
-    const told = type === "fail" ? { error: value } : { value };
-    return { index, time: index, process, type, f, ...told };
+    const described = type === "fail" ? { error: value } : { value };
+    return { index, time: index, process, type, f, ...described };
   });
   const model = models["queue"] as Model;
   const operations = operationsOf(ops);

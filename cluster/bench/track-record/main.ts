@@ -41,12 +41,12 @@ function readArguments(): Asked {
 
 async function runAll({ bugs, runs }: Asked): Promise<number> {
   const scores: KnownBugScore[] = [];
-  for (const bug of bugs) scores.push(await reproduceKnownBug(bug, runs, play));
+  for (const bug of bugs) scores.push(await reproduceKnownBug(bug, runs, execute));
   console.log(`\n${formatScores(scores)}`);
   return exitCodeOf(scores);
 }
 
-async function play(workload: string, seed: number): Promise<RunEnd> {
+async function execute(workload: string, seed: number): Promise<RunEnd> {
   const args = ["run", workload, "--driver", "docker", "--seed", String(seed), "--quiet"];
   const { code, stdout, stderr } = await runCli(...args);
   const line = (stdout.trim() || stderr.trim()).split("\n").at(-1) ?? "";

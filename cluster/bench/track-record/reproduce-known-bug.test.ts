@@ -4,7 +4,7 @@ import { exitCodeOf, formatScores, type RunEnd, reproduceKnownBug } from "./repr
 const bug = { name: "log/known/7", control: "log/known/7-control" };
 
 /** Runs the bug with fake runs that have these results in order. The last result repeats. */
-async function play(
+async function execute(
   ends: { readonly bug: readonly number[]; readonly control: readonly number[] },
   runs: number | null = null,
 ) {
@@ -19,7 +19,7 @@ async function play(
 }
 
 t.test("a bug runs until it is found, and its control until it is valid", async (t) => {
-  const { played, code, text } = await play({ bug: [0, 3, 1], control: [2, 0] });
+  const { played, code, text } = await execute({ bug: [0, 3, 1], control: [2, 0] });
   t.same(played, { bug: 3, control: 2 });
   t.equal(code, 0);
   t.match(
@@ -30,24 +30,24 @@ t.test("a bug runs until it is found, and its control until it is valid", async 
 });
 
 t.test("a fixed number of runs is completed, whatever they find", async (t) => {
-  const { played, text } = await play({ bug: [1], control: [0] }, 4);
+  const { played, text } = await execute({ bug: [1], control: [0] }, 4);
   t.same(played, { bug: 4, control: 4 });
   t.match(text, /found in 4 of 4 runs .* control: 4 of 4 valid/);
 });
 
 t.test("a missed bug, a false alarm or a bug that could not run is not a success", async (t) => {
-  const missed = await play({ bug: [0], control: [0] });
+  const missed = await execute({ bug: [0], control: [0] });
   t.match(missed, { code: 1, played: { bug: 5 }, text: /not found in 0 of 5 runs/ });
-  t.equal((await play({ bug: [1], control: [1] })).code, 1);
-  t.equal((await play({ bug: [3, 2], control: [0] })).code, 3);
-  t.equal((await play({ bug: [1], control: [3] })).code, 3);
-  const absent = await play({ bug: [69], control: [0] });
+  t.equal((await execute({ bug: [1], control: [1] })).code, 1);
+  t.equal((await execute({ bug: [3, 2], control: [0] })).code, 3);
+  t.equal((await execute({ bug: [1], control: [3] })).code, 3);
+  const absent = await execute({ bug: [69], control: [0] });
   t.match(absent, {
     code: 69,
     played: { bug: 1, control: 0 },
     text: /not run {3}exited with 69/,
   });
-  t.match(await play({ bug: [1, 69], control: [0] }, 2), {
+  t.match(await execute({ bug: [1, 69], control: [0] }, 2), {
     code: 0,
     text: /1 of 1 runs.*1 undecided/,
   });

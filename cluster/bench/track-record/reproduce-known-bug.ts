@@ -30,21 +30,21 @@ const triesMax = 5;
 export async function reproduceKnownBug(
   { name, control }: KnownBug,
   runs: number | null,
-  play: (workload: string, seed: number) => Promise<RunEnd>,
+  execute: (workload: string, seed: number) => Promise<RunEnd>,
 ): Promise<KnownBugScore> {
-  const bug = await executeRuns("invalid", (seed) => play(name, seed), runs);
+  const bug = await executeRuns("invalid", (seed) => execute(name, seed), runs);
   if (bug.problem !== null) return { name, bug, control: bug };
-  return { name, bug, control: await executeRuns("valid", (seed) => play(control, seed), runs) };
+  return { name, bug, control: await executeRuns("valid", (seed) => execute(control, seed), runs) };
 }
 
 async function executeRuns(
   expected: "valid" | "invalid",
-  play: (seed: number) => Promise<RunEnd>,
+  execute: (seed: number) => Promise<RunEnd>,
   runs: number | null,
 ): Promise<RunCounts> {
   const counts = { valid: 0, invalid: 0, undecided: 0, problem: null };
   for (let seed = 1; seed <= (runs ?? triesMax); seed += 1) {
-    const { code, line } = await play(seed);
+    const { code, line } = await execute(seed);
     // After the first seed the store is known to run, so a failure is transient.
     if (code > exitCodes.vacuous && seed === 1) return { ...counts, problem: line };
     if (code === exitCodes.valid) counts.valid += 1;

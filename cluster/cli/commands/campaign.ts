@@ -135,8 +135,8 @@ export async function campaignCommand(
 ): Promise<number> {
   const named = await readNamed(name, "workloads/campaigns");
   const overrides = flags.seeds === undefined ? {} : { seeds: seedsOf(flags.seeds) };
-  const shipped = await loadRegistries();
-  const { campaign: whole, registries } = await readCampaign(named, shipped, {
+  const builtIn = await loadRegistries();
+  const { campaign: whole, registries } = await readCampaign(named, builtIn, {
     onWarning: output.note,
     overrides,
   });

@@ -80,12 +80,12 @@ async function scorecardCommand(flags: ScorecardFlags): Promise<number> {
     const { drainSignal, abortSignal } = interrupt;
     const driver = isSimulated ? null : await chooseDriver(flags.driver, {}, output.note);
     const onProgress = output.progress;
-    const play =
+    const runTrials =
       driver === null
         ? runSimulatedTrials
         : runRealTrials({ registries, driver, folder, onProgress });
     return await runScorecard(
-      { entrants, play, budgetSeconds, ...runsMax, jobs, witness, drainSignal, abortSignal },
+      { entrants, runTrials, budgetSeconds, ...runsMax, jobs, witness, drainSignal, abortSignal },
       { driver: flags.driver, totalBugs, hasAblation: flags.ablation === true, folder, output },
     );
   } finally {
@@ -95,7 +95,7 @@ async function scorecardCommand(flags: ScorecardFlags): Promise<number> {
 
 function parseBudget(text: string): number {
   const seconds = parseTime("--budget", text, "60s") / 1000;
-  // Zero runs would trivially have no false alarm.
+  // Zero runs would trivially have no false positive.
   if (seconds <= 0) throw new InputError(`--budget must be greater than zero, got ${text}`);
   return seconds;
 }

@@ -117,7 +117,7 @@ async function trySystem(system: System, driver: Driver, trial: Trial): Promise<
   const { requester, addresses, clientLauncher, control } = cluster;
   const logFolder = join(runDir, "logs");
   const env = { clock: createHostClock(originNs), requester, addresses, clientLauncher, logFolder };
-  const questions = new RequestLog(output.say);
+  const requests = new RequestLog(output.say);
   try {
     output.progress("waiting for all nodes to respond");
     await untilHealthy({ cluster, subject, env, signal });
@@ -127,8 +127,8 @@ async function trySystem(system: System, driver: Driver, trial: Trial): Promise<
         env,
         nodes: control.nodes,
         signal: live,
-        onStep: (...step) => questions.hear(...step),
-      }).finally(() => questions.end());
+        onStep: (...step) => requests.hear(...step),
+      }).finally(() => requests.end());
     await whileAllLive(cluster, signal, check);
   } finally {
     subject.endClients?.(env);

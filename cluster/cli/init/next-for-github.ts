@@ -8,7 +8,7 @@ import { missing } from "./template.ts";
  * The commands to run after writing a workflow for these files. GitHub installs what `package.json` names, which must be a URL
  * or a committed tarball.
  */
-export function nextForGitHub(file: string, ...played: readonly string[]): string[] {
+export function nextForGitHub(file: string, ...executed: readonly string[]): string[] {
   const spec = installedFrom();
   const isAddress = spec !== "" && !spec.startsWith("file:");
   const named = /^file:(.+\.tgz)$/.exec(spec)?.[1];
@@ -19,11 +19,11 @@ export function nextForGitHub(file: string, ...played: readonly string[]): strin
     `cp ${shellWord(tarball)} .  # create it with npm pack in a checkout of Whitewater`,
     `npm install --save-dev ${shellWord(copy)}`,
   ];
-  const committed = [file, ...played, "package.json", "package-lock.json"];
+  const committed = [file, ...executed, "package.json", "package-lock.json"];
   const permission = isAddress ? permissionFor(spec) : null;
   if (permission !== null) committed.push(".npmrc");
   return [
-    ...missing(played),
+    ...missing(executed),
     ...(isAddress || isHere ? [] : install),
     ...(permission === null || isConfigured(permission)
       ? []

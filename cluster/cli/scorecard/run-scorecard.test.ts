@@ -22,7 +22,7 @@ function trial(seed: number, verdict: Trial["verdict"]): Trial {
 
 async function score(
   t: Test,
-  play: RunTrials,
+  runTrials: RunTrials,
   interrupt = new AbortController(),
   hasAblation = false,
 ) {
@@ -32,7 +32,7 @@ async function score(
   const code = await runScorecard(
     {
       entrants,
-      play,
+      runTrials,
       budgetSeconds: 1,
       jobs: 1,
       witness: () => null,
@@ -60,7 +60,7 @@ function playing(correct: Trial["verdict"], errorOf: string | null): RunTrials {
   };
 }
 
-t.test("a scorecard without false alarms or errors exits with 0", async (t) => {
+t.test("a scorecard without false positives or errors exits with 0", async (t) => {
   const { code, card } = await score(t, playing("valid", ""));
   t.equal(code, 0);
   t.match(card, { caughtBugs: 3, totalBugs: 3, correct: { runs: 1, falseAlarms: 0 } });
@@ -79,33 +79,33 @@ t.test(
   },
 );
 
-t.test("a false alarm exits with 1, whatever else went wrong", async (t) => {
+t.test("a false positive exits with 1, whatever else went wrong", async (t) => {
   const { code, said } = await score(t, playing("invalid", "M6"));
   t.equal(code, 1);
-  t.match(said, "false alarm: npx whitewater run w --driver sim --seed 1");
+  t.match(said, "false positive: npx whitewater run w --driver sim --seed 1");
 });
 
 t.test("an interrupted scorecard exits with 130, and says that it is partial", async (t) => {
   const interrupt = new AbortController();
-  const play: RunTrials = async ({ bug }, seeds, limits) => {
+  const runTrials: RunTrials = async ({ bug }, seeds, limits) => {
     const trials = await playing("valid", "M28")({ workloads: [], bug }, seeds, limits);
     if (bug === "M28") interrupt.abort();
     return trials;
   };
-  const { code, said, card, page } = await score(t, play, interrupt);
+  const { code, said, card, page } = await score(t, runTrials, interrupt);
 
   t.equal(code, 130, "before the error of ours");
   const says = /It covers \d of 3 bugs/;
   t.match(said, says);
   t.match(page, says);
   t.match(card, { interrupted: true, correct: { runs: 0 } });
-  const played = card.bugs.map(({ id }: { id: string }) => id);
-  t.same(played, ["M20", "M28"], "nothing was begun after it");
+  const executed = card.bugs.map(({ id }: { id: string }) => id);
+  t.same(executed, ["M20", "M28"], "nothing was begun after it");
 });
 
-t.test("an ablation names the bugs that are not caught without a family of faults", async (t) => {
+t.test("an ablation names the bugs that are not detected without a family of faults", async (t) => {
   const stops = new Set<boolean | undefined>();
-  const play: RunTrials = async ({ workloads, bug }, { first }, { stopsWhenCaught }) => {
+  const runTrials: RunTrials = async ({ workloads, bug }, { first }, { stopsWhenCaught }) => {
     if (bug !== null) stops.add(stopsWhenCaught);
     const isKilled = workloads.some(({ nemesis }) =>
       nemesis.faults.some(({ fault }) => fault === "kill"),
@@ -114,10 +114,10 @@ t.test("an ablation names the bugs that are not caught without a family of fault
     const verdict = isCaught ? "invalid" : "valid";
     return Array.from({ length: 20 }, (_, at) => trial(first + at, verdict));
   };
-  const { card, said } = await score(t, play, new AbortController(), true);
+  const { card, said } = await score(t, runTrials, new AbortController(), true);
   const lost = card.ablation.filter((one: { lost: string[] }) => one.lost.length > 0);
   t.same(lost, [{ without: "kill", lost: ["M20"], undecided: [] }]);
-  t.match(said, "without kill: no longer caught: M20");
+  t.match(said, "without kill: no longer detected: M20");
   t.ok(card.ablation.length > 10, "every family of the schedules is left out once");
   t.same([...stops], [undefined, true], "whoever is caught without it needs no more runs");
 });
@@ -129,7 +129,7 @@ t.test("an ablation runs nothing for a fault family that a subject's schedules l
       workloads.every(({ nemesis }) => nemesis.faults.every(({ fault }) => fault !== name)),
     );
   t.ok(without("membership"), "the single server has no members to change");
-  const played: (string | null)[] = [];
+  const executed: (string | null)[] = [];
   const options = {
     entrants,
     jobs: 1,
@@ -139,15 +139,15 @@ t.test("an ablation runs nothing for a fault family that a subject's schedules l
     drainSignal: new AbortController().signal,
     abortSignal: new AbortController().signal,
     onError: () => undefined,
-    play: (async ({ bug }) => {
-      played.push(bug);
+    runTrials: (async ({ bug }) => {
+      executed.push(bug);
       return [trial(1, "invalid")];
     }) satisfies RunTrials,
   };
   const scores = await measureBugs(options);
-  const before = played.length;
+  const before = executed.length;
   const ablations = await measureAblation(options, scores, () => undefined);
   const families = ablations.length;
-  t.equal(played.slice(before).filter((bug) => bug === "M20").length, families);
-  t.ok(played.slice(before).filter((bug) => bug === "K1").length < families);
+  t.equal(executed.slice(before).filter((bug) => bug === "M20").length, families);
+  t.ok(executed.slice(before).filter((bug) => bug === "K1").length < families);
 });

@@ -19,8 +19,8 @@ export const runSimulatedTrials: RunTrials = trialsBy(({ isStepwise, ...options 
   simulateInWorkers({ ...options, jobs: 1, ...(isStepwise ? { seedsAtATime: 1 } : {}) }),
 );
 
-/** Simulated trials that `play` executes. */
-export function trialsBy(play: TrialSpec): RunTrials {
+/** Simulated trials that `execute` runs. */
+export function trialsBy(execute: TrialSpec): RunTrials {
   return async ({ workloads, bug }, seeds, limits) => {
     const { budgetSeconds, runsMax = Number.POSITIVE_INFINITY, drainSignal, abortSignal } = limits;
     const trials: Trial[] = [];
@@ -48,7 +48,13 @@ export function trialsBy(play: TrialSpec): RunTrials {
       trials.push(trial);
     };
     const spec = { workloads, bug, repeats: "none" } as const;
-    await play({ spec, next, onResult, isStepwise: limits.stopsWhenCaught === true, abortSignal });
+    await execute({
+      spec,
+      next,
+      onResult,
+      isStepwise: limits.stopsWhenCaught === true,
+      abortSignal,
+    });
     return trials;
   };
 }

@@ -7,7 +7,7 @@ import { trialsBy } from "./simulated-trials.ts";
 import { type MeasureOptions, measureBugs, measureCorrect } from "./trials.ts";
 
 // A small scorecard. Generic schedules must catch each catalogued bug within this many seeds, except the few that document why
-// they need guidance, and must raise no false alarm on the correct build.
+// they need guidance, and must raise no false positive on the correct build.
 
 const runsMax = 15;
 /** These need 20 runs or more, which takes too long here. `whitewater scorecard` covers them. */
@@ -24,7 +24,7 @@ const entrants = catalogue.map((entrant) => ({
   ),
 }));
 // Run on this warm thread, because a worker per bug would have to compile all the code again.
-const play = trialsBy(async ({ spec, next, onResult }) => {
+const runTrials = trialsBy(async ({ spec, next, onResult }) => {
   const planOf = createPlans(spec, registries);
   for (let seed = next(); seed !== undefined; seed = next()) {
     onResult(simulateSeed(planOf(seed), seed, spec.repeats));
@@ -32,7 +32,7 @@ const play = trialsBy(async ({ spec, next, onResult }) => {
 });
 const options: MeasureOptions = {
   entrants,
-  play,
+  runTrials,
   budgetSeconds: 600,
   runsMax,
   stopsWhenCaught: true,
@@ -57,7 +57,7 @@ t.test("few bugs need guidance", async (t) => {
   t.ok(guided.length * 100 <= all.length * 15, `${guided}`);
 });
 
-t.test("no false alarm over the correct build", async (t) => {
+t.test("no false positive over the correct build", async (t) => {
   const few = scores.map((score) => ({ ...score, runs: 1 }));
   t.match(await measureCorrect(options, few), { falseAlarms: 0, unknown: 0 });
 });

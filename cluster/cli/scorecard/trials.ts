@@ -41,7 +41,7 @@ export type RunTrials = (
 
 export type MeasureOptions = Limits & {
   readonly entrants: readonly Entrant[];
-  readonly play: RunTrials;
+  readonly runTrials: RunTrials;
   readonly jobs: number;
   /** Whether a bug's own script exposes it; null if it has no script. */
   readonly witness: (bug: BugInfo) => boolean | null;
@@ -64,7 +64,7 @@ export async function measureBugs(options: MeasureOptions): Promise<BugScore[]> 
   await inLanes(options.jobs, tasks, async ({ subject, bug, workloads }, at) => {
     if (options.drainSignal.aborted) return;
     const { id, family, breaks, guided } = bug;
-    const trials = await options.play({ workloads, bug: id }, { first: 1, step: 1 }, options);
+    const trials = await options.runTrials({ workloads, bug: id }, { first: 1, step: 1 }, options);
     if (trials.length === 0 && options.drainSignal.aborted) return;
     const facts = { id, subject, family, breaks, witness: options.witness(bug) };
     const score = scoreBug({ ...facts, ...(guided !== null && { guided }) }, trials);
@@ -92,14 +92,14 @@ export async function measureCorrect(
       const mine = Math.floor((runs + jobs - 1 - lane) / jobs);
       const limits = { ...options, budgetSeconds: share, runsMax: mine };
       const seeds = { first: 1 + lane, step: jobs };
-      trials.push(...(await options.play({ workloads, bug: null }, seeds, limits)));
+      trials.push(...(await options.runTrials({ workloads, bug: null }, seeds, limits)));
     });
   }
   return scoreCorrect(trials.sort((a, b) => a.seed - b.seed));
 }
 
 /**
- * Finds the bugs that are no longer caught when one kind of fault is removed from every schedule. Each bug runs until it is
+ * Finds the bugs that are no longer detected when one kind of fault is removed from every schedule. Each bug runs until it is
  * caught, and is skipped if none of its schedules has that kind.
  */
 export async function measureAblation(

@@ -29,10 +29,10 @@ export function findBuiltIn(name: string, folder: string): string | undefined {
  * built-in folder, in which case the loader reports the wrong kind. Throws an `InputError`.
  */
 export async function readNamed(name: string, folder: string): Promise<NamedFile> {
-  const shipped = findBuiltIn(name, folder);
+  const builtIn = findBuiltIn(name, folder);
   // Ignore a folder of that name, such as one that a run left.
   const isFree = statSync(name, { throwIfNoEntry: false })?.isDirectory() ?? true;
-  const file = isFree && shipped !== undefined ? relative(".", shipped) : name;
+  const file = isFree && builtIn !== undefined ? relative(".", builtIn) : name;
   // Reading a pipe without a writer would block forever.
   if (statSync(file, { throwIfNoEntry: false })?.isFIFO() === true) {
     throw new InputError(`cannot read ${file}: expected a YAML file, got a named pipe`);

@@ -5,12 +5,12 @@ import { parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
 import { type NamedFile, readNamed } from "./inputs.ts";
 
 /**
- * The files that a campaign can refer to: the workloads and schedules of `shipped`, and files relative to the campaign's
+ * The files that a campaign can refer to: the workloads and schedules of `builtIn`, and files relative to the campaign's
  * folder, which take precedence. Throws an `InputError`.
  */
 export async function readSibling<Context extends CampaignContext>(
   campaign: NamedFile,
-  shipped: Context,
+  builtIn: Context,
 ): Promise<
   Context &
     Required<Pick<CampaignContext, "workloadFiles" | "scheduleFiles">> & {
@@ -30,14 +30,14 @@ export async function readSibling<Context extends CampaignContext>(
     ([name, file]) => [file, schedules.texts.get(name) ?? ""] as const,
   );
   return {
-    ...shipped,
-    workloads: new Map([...shipped.workloads, ...workloads.texts]),
+    ...builtIn,
+    workloads: new Map([...builtIn.workloads, ...workloads.texts]),
     workloadFiles: workloads.files,
     scheduleFiles: schedules.files,
     systemPaths: systems.files,
     registries: {
-      ...shipped.registries,
-      schedules: new Map([...shipped.registries.schedules, ...byPath]),
+      ...builtIn.registries,
+      schedules: new Map([...builtIn.registries.schedules, ...byPath]),
     },
   };
 }

@@ -129,7 +129,7 @@ async function createContainers(
   const { Version: engineVersion } = await engine.version();
   return {
     nodes: containers,
-    beside: others,
+    sidecars: others,
     clockErrorNs: clock.errorNs,
     links: createPodLinks(podOf),
     runOrder: (node, order) => software.runOrder(memberOf(podOf, node), order),
@@ -240,7 +240,7 @@ function wantsOf({ needs, ...boot }: BootOptions): Pick<PodPlan, Wants> {
 }
 
 function topologyOf(boot: BootOptions): ComposeTopology {
-  const plain = { subnet: null, beside: [], places: {}, startsAfter: {} };
+  const plain = { subnet: null, sidecars: [], places: {}, startsAfter: {} };
   return ("containers" in boot ? boot.containers.topology : undefined) ?? plain;
 }
 

@@ -46,7 +46,7 @@ function unsupported(faults: string): () => Promise<never> {
 
 type RestoredNode = RealNode & {
   /** Heals any fault that is still active on the node. */
-  mend(): Promise<void>;
+  restore(): Promise<void>;
 };
 
 function connect(
@@ -57,7 +57,7 @@ function connect(
   const nodes = mapValues(addresses, (_, name) =>
     nodeThatRuns(name, commands, timeouts?.restartMs),
   );
-  cleanUps.push(...Object.values(nodes).map(({ mend }) => mend));
+  cleanUps.push(...Object.values(nodes).map(({ restore }) => restore));
   const places = mapValues(addresses, ({ host, port }) => `${host}:${port}`);
   onProgress(`using the existing cluster at ${Object.values(places).join(", ")}`);
   const readyPort = ready?.kind === "http" ? ready.port : null;
@@ -112,7 +112,7 @@ function nodeThatRuns(
     setClock: unsupported("clock faults"),
     pid: () => null,
     read: async () => Buffer.alloc(0),
-    async mend() {
+    async restore() {
       await resume();
       await start();
     },

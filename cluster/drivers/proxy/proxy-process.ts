@@ -45,7 +45,7 @@ export async function startProxyProcess<Command extends { readonly kind: string 
   child.stdin?.end(code);
   const exited = once(child, "exit").catch(() => undefined);
   const { ask, onAnswer, onGone } = createRpcClient<Command>(
-    (question) => child.send(question),
+    (request) => child.send(request),
     (what) => new ClusterError("E_PROXY", `the proxy process ${what}`),
   );
   child.on("error", (error) => onGone(`failed: ${error.message}`));

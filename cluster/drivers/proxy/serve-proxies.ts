@@ -13,8 +13,8 @@ export function serveCommands<Command>(
     serveLines(obey).on("close", onGone);
     return;
   }
-  process.on("message", async (question) => {
-    const answer = await answerTo(question as RpcRequest<Command>, obey);
+  process.on("message", async (request) => {
+    const answer = await answerTo(request as RpcRequest<Command>, obey);
     // A parent that is gone needs no response, and `disconnect` handles its exit.
     if (process.connected) process.send?.(answer, () => undefined);
   });

@@ -7,9 +7,9 @@ const common = { workload: "w", schedule: "own", sentence: "", durationMs: 1, op
 
 /** Builds campaigns, newest first, in which each run takes 100 bytes. */
 function nightsOf(...verdicts: CampaignRun["verdict"][][]): RetainedCampaign[] {
-  return verdicts.map((ofCampaign, night) => {
+  return verdicts.map((ofCampaign, campaign) => {
     const runs = ofCampaign.map((verdict, seed) => {
-      const run = { ...common, seed, verdict, runDir: `runs/${night}-${seed}` };
+      const run = { ...common, seed, verdict, runDir: `runs/${campaign}-${seed}` };
       return { run, bytes: 100 };
     });
     return { bytes: runs.length * 100, runs };

@@ -22,7 +22,7 @@ export function oldRuns(
   const isLetGo = (run: CampaignRun): boolean =>
     !keep.isNotedKept && isKnown(findingsIn(run)[0], notes);
   const old = new Set<CampaignRun>();
-  let bytes = nights.reduce((sum, night) => sum + night.bytes, 0);
+  let bytes = nights.reduce((sum, campaign) => sum + campaign.bytes, 0);
   for (const [at, { runs }] of [...nights.entries()].reverse()) {
     for (const { run, bytes: ofRun } of runs) {
       // The campaign that is starting counts as the first.

@@ -99,8 +99,8 @@ export async function openRecord(
     earlierCampaigns,
     spentMs: spent,
     result,
-    addCanaries: (played) => {
-      canaries = played;
+    addCanaries: (executed) => {
+      canaries = executed;
       return trySave("header");
     },
     add: (run) => {

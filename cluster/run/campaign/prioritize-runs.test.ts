@@ -23,7 +23,7 @@ const { runs } = loadCampaign({
 
 const nameOf = (workload: string) => ({ workload, schedule: "own", subject: "raft-kv", bug: null });
 
-function night(
+function campaign(
   cells: Readonly<Record<string, OutcomeCounts>>,
   found: string[] = [],
 ): CampaignSummary {
@@ -55,7 +55,9 @@ t.test("the first campaign runs in matrix order: each cell once, then the next s
 t.test(
   "untried cells come first, then recent findings, then the cells with the fewest runs",
   async (t) => {
-    const cut = night({ a: { valid: 1, invalid: 1 }, b: { valid: 1 }, c: { skipped: 3 } }, ["a 2"]);
+    const cut = campaign({ a: { valid: 1, invalid: 1 }, b: { valid: 1 }, c: { skipped: 3 } }, [
+      "a 2",
+    ]);
 
     t.same(order(cut).slice(0, 4), ["c 1", "a 2", "b 2", "a 3"]);
   },
@@ -64,9 +66,9 @@ t.test(
 t.test("seeds that did not fit the budget run in later campaigns", async (t) => {
   const one = { a: { valid: 1 }, b: { valid: 1 }, c: { valid: 1 } };
 
-  t.same(order(night(one)).slice(0, 3), ["a 2", "b 2", "c 2"]);
-  t.same(order(night(one), night(one)).slice(0, 3), ["a 3", "b 3", "c 3"]);
-  t.equal(new Set(order(night(one))).size, 9);
+  t.same(order(campaign(one)).slice(0, 3), ["a 2", "b 2", "c 2"]);
+  t.same(order(campaign(one), campaign(one)).slice(0, 3), ["a 3", "b 3", "c 3"]);
+  t.equal(new Set(order(campaign(one))).size, 9);
 });
 
 t.test("runs that are compared stay together, regardless of their priorities", async (t) => {
@@ -76,7 +78,7 @@ t.test("runs that are compared stay together, regardless of their priorities", a
     workloads: new Map(names.map((name) => [name, text])),
     registries,
   });
-  const found = night({ a: { valid: 1 }, b: { valid: 1, invalid: 1 } }, ["b 2"]);
+  const found = campaign({ a: { valid: 1 }, b: { valid: 1, invalid: 1 } }, ["b 2"]);
 
   const ordered = prioritizeRuns(
     compared.runs.map((cell) => ({ cell })),

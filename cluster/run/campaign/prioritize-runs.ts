@@ -44,11 +44,11 @@ function byUrgency(a: Priority, b: Priority): number {
 }
 
 /** How many runs each cell has had, by `cellKey`. */
-function runsOfCells(nights: readonly CampaignSummary[]): Map<string, number> {
+function runsOfCells(campaigns: readonly CampaignSummary[]): Map<string, number> {
   const tried = new Map<string, number>();
-  for (const { name, counts } of nights.flatMap(({ cells }) => cells)) {
-    const { skipped: _, ...played } = counts;
-    const count = Object.values(played).reduce((sum, one) => sum + one, 0);
+  for (const { name, counts } of campaigns.flatMap(({ cells }) => cells)) {
+    const { skipped: _, ...executed } = counts;
+    const count = Object.values(executed).reduce((sum, one) => sum + one, 0);
     tried.set(cellKey(name), (tried.get(cellKey(name)) ?? 0) + count);
   }
   return tried;

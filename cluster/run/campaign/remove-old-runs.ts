@@ -26,17 +26,20 @@ export async function removeOldRuns(
   notes: Notes,
 ): Promise<number> {
   if (keep === undefined) return 0;
-  const nights = await earlierCampaigns(folder, name);
-  const old = oldRuns(nights, keep, notes);
-  for (const night of nights) {
-    const { result } = night;
+  const campaigns = await earlierCampaigns(folder, name);
+  const old = oldRuns(campaigns, keep, notes);
+  for (const campaign of campaigns) {
+    const { result } = campaign;
     const ofCampaign = result.runs.filter((run) => old.has(run));
     if (ofCampaign.length === 0) continue;
     for (const { runDir } of ofCampaign)
-      await rm(join(night.folder, runDir ?? ""), { recursive: true });
+      await rm(join(campaign.folder, runDir ?? ""), { recursive: true });
     const runs = result.runs.map((run) => (old.has(run) ? { ...run, runDir: null } : run));
-    await rewriteRunLog(night.folder, runs);
-    const write = campaignWriter(night.folder, await readEarlierCampaigns(night.folder, result));
+    await rewriteRunLog(campaign.folder, runs);
+    const write = campaignWriter(
+      campaign.folder,
+      await readEarlierCampaigns(campaign.folder, result),
+    );
     await write({ ...result, runs }, true);
   }
   return old.size;
@@ -44,15 +47,16 @@ export async function removeOldRuns(
 
 /** Earlier campaigns, newest first, except those that were deleted or are still running. */
 async function earlierCampaigns(folder: string, name: string): Promise<FoundCampaign[]> {
-  const nights: FoundCampaign[] = [];
+  const campaigns: FoundCampaign[] = [];
   const earlier = await readEarlierCampaigns(folder, { name, startedAt: new Date().toISOString() });
   for (const { base } of earlier.toReversed()) {
     if (base === null) continue;
     const path = join(folder, decodeURIComponent(base));
     const result = (await readStatusFile(path)) === null ? await readCampaign(path) : null;
-    if (result !== null) nights.push({ folder: path, result, ...(await measured(path, result)) });
+    if (result !== null)
+      campaigns.push({ folder: path, result, ...(await measured(path, result)) });
   }
-  return nights;
+  return campaigns;
 }
 
 async function measured(folder: string, { runs }: CampaignResult): Promise<RetainedCampaign> {

@@ -13,7 +13,7 @@ import {
   readStatusFile,
 } from "../../../reports/campaign/files/read-status-file.ts";
 import { readRunLog } from "../../../reports/campaign/files/run-log.ts";
-import { isPlayed as isComplete } from "../../../reports/campaign/run-figures.ts";
+import { wasExecuted as isComplete } from "../../../reports/campaign/run-figures.ts";
 import { hasCampaignReports } from "../../../reports/store/campaign-folder.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
 import { InputError } from "../../interfaces/errors.ts";
@@ -77,7 +77,8 @@ export async function readStored(
   return {
     result,
     spentMs: Math.max(killed?.spentMs ?? 0, result.durationMs),
-    isReported: isWritten && !result.runs.some((run) => isPlayed(run) && lacksReports(folder, run)),
+    isReported:
+      isWritten && !result.runs.some((run) => wasExecuted(run) && lacksReports(folder, run)),
   };
 }
 
@@ -99,7 +100,7 @@ export function whyDifferent(
   if (shard !== undefined && shard.index !== campaign.shard?.index) {
     return `it contains shard ${shard.index}/${shard.count}`;
   }
-  const runs = found.runs.filter(isPlayed);
+  const runs = found.runs.filter(wasExecuted);
   const drivers = new Map(campaign.runs.map((cell) => [runKey(cell), driverOf(cell, means).name]));
   const isSame =
     found.name === campaign.name &&
@@ -114,8 +115,8 @@ export function whyDifferent(
 export function resumeStateOf({ result, spentMs }: StoredCampaign): ResumeState {
   const { startedAt, runs, canaries } = result;
   // If any canary did not run, all canaries run again.
-  const isTried = canaries?.every((canary) => canary.runs.some(isPlayed)) === true;
-  return { startedAt, spentMs, runs: runs.filter(isPlayed), ...(isTried && { canaries }) };
+  const isTried = canaries?.every((canary) => canary.runs.some(wasExecuted)) === true;
+  return { startedAt, spentMs, runs: runs.filter(wasExecuted), ...(isTried && { canaries }) };
 }
 
 /**
@@ -131,7 +132,9 @@ export function hasRunsLeft(
   const temporary: readonly string[] = Object.values(skipReasons);
   const isRejected = ({ skipped }: CampaignRun): boolean =>
     !means.retryRejected && skipped !== undefined && !temporary.includes(skipped);
-  const done = new Set(result.runs.filter((run) => isPlayed(run) || isRejected(run)).map(runKey));
+  const done = new Set(
+    result.runs.filter((run) => wasExecuted(run) || isRejected(run)).map(runKey),
+  );
   const tried = (result.canaries ?? [])
     .filter((canary) => areTried([canary]) || canary.runs.some(isRejected))
     .map(({ name }) => name);
@@ -143,6 +146,6 @@ export function hasRunsLeft(
 }
 
 /** An anomaly counts even if its run was interrupted. */
-function isPlayed(run: CampaignRun): boolean {
+function wasExecuted(run: CampaignRun): boolean {
   return outcomeOf(run) === "invalid" || isComplete(run);
 }

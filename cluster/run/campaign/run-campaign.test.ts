@@ -53,15 +53,15 @@ const unknown: InMemoryResult = { ...valid, judged: { ...valid.judged, verdict: 
 
 t.test("a run is retried once after an environment failure, which is not a finding", async (t) => {
   const gone = (): Promise<never> => Promise.reject(new ClusterError("E_DISK", "no room is left"));
-  const played: number[] = [];
+  const executed: number[] = [];
   const driver: Simulator = {
     ...{ name: "sim", capabilities: new Set(), drive: gone },
     openThread: () => ({
       drive: gone,
       // The first seed always fails.
-      play: ({ seed }) => {
-        played.push(seed);
-        return played.join() === "1,1,2,2" ? Promise.resolve(valid) : gone();
+      execute: ({ seed }) => {
+        executed.push(seed);
+        return executed.join() === "1,1,2,2" ? Promise.resolve(valid) : gone();
       },
       close: () => undefined,
     }),
@@ -89,7 +89,7 @@ t.test("a run is retried once after an environment failure, which is not a findi
     ...{ onNote: ignore, onProgress: ignore, onError: ignore },
   });
 
-  t.same(played, [1, 1, 2, 2]);
+  t.same(executed, [1, 1, 2, 2]);
   t.match(result.runs, [
     { seed: 1, verdict: "unknown", environment: "no room is left", failedBefore: /no room/ },
     { seed: 2, verdict: "valid", failedBefore: "no room is left" },
@@ -105,7 +105,7 @@ t.test("a finding is reported even if the disk is too full for its files", async
     return Promise.reject(full);
   };
   const found = { ...valid, judged: { ...valid.judged, verdict: "invalid" as const } };
-  const thread = { drive, play: () => Promise.resolve(found), close: () => undefined };
+  const thread = { drive, execute: () => Promise.resolve(found), close: () => undefined };
   const folder = t.testdir({ runs: {} });
   const signal = new AbortController().signal;
   const ignore = (): void => undefined;
@@ -131,14 +131,14 @@ t.test("a finding is reported even if the disk is too full for its files", async
 });
 
 t.test("a run that had no verdict because of parallel runs is rerun alone", async (t) => {
-  const played: string[] = [];
+  const executed: string[] = [];
   let going = 0;
   /** Simulates a node that is starved of CPU while another run is in progress. */
   const drive: Simulator["drive"] = async ({ runDir, seed }) => {
     going++;
     await setImmediate();
-    const isDisturbed = played.length < 2;
-    played.push(`${seed} ${isDisturbed ? "beside another one" : `alone: ${going === 1}`}`);
+    const isDisturbed = executed.length < 2;
+    executed.push(`${seed} ${isDisturbed ? "beside another one" : `alone: ${going === 1}`}`);
     const stall = { index: 0, time: 1, process: "nemesis", type: "info", f: "stall" };
     writeFileSync(join(runDir, "history.jsonl"), isDisturbed ? `${JSON.stringify(stall)}\n` : "");
     going--;
@@ -154,7 +154,7 @@ t.test("a run that had no verdict because of parallel runs is rerun alone", asyn
       ],
     };
   };
-  const thread = { drive, play: () => Promise.resolve(unknown), close: () => undefined };
+  const thread = { drive, execute: () => Promise.resolve(unknown), close: () => undefined };
   const folder = t.testdir({ runs: {} });
   const signal = new AbortController().signal;
   const ignore = (): void => undefined;
@@ -172,7 +172,7 @@ t.test("a run that had no verdict because of parallel runs is rerun alone", asyn
     ...{ onNote: ignore, onProgress: ignore, onError: (error) => t.fail(String(error)) },
   });
 
-  t.same(played.slice(2).sort(), ["1 alone: true", "2 alone: true"]);
+  t.same(executed.slice(2).sort(), ["1 alone: true", "2 alone: true"]);
   t.equal(result.runs.length, 2);
   for (const { disturbedBefore, digest } of result.runs) {
     t.type(disturbedBefore, "string");
@@ -199,13 +199,13 @@ t.test(
       tonight: { runs: {} },
     });
     const old = join(store, "old");
-    const night = {
+    const campaign = {
       whitewater: 1,
       name: "night",
       startedAt: "2026-01-01T00:00:00.000Z",
       durationMs: 1,
     };
-    await campaignWriter(old, [])({ ...night, runs } as CampaignResult, true);
+    await campaignWriter(old, [])({ ...campaign, runs } as CampaignResult, true);
 
     const tonight = join(store, "tonight");
     t.equal(
@@ -226,16 +226,16 @@ t.test(
   },
 );
 
-/** Starts or resumes a campaign in `out` on a fake simulator made of `play` and `drive`. */
+/** Starts or resumes a campaign in `out` on a fake simulator made of `execute` and `drive`. */
 async function resumeIn(
   out: string,
   more: string,
-  play: (seed: number) => InMemoryResult,
+  execute: (seed: number) => InMemoryResult,
   drive: Simulator["drive"] = () => Promise.reject(new Error("ENOSPC")),
 ) {
   const thread = {
     drive,
-    play: async ({ seed }: { seed: number }) => play(seed),
+    execute: async ({ seed }: { seed: number }) => execute(seed),
     close: () => undefined,
   };
   const driver: Simulator = {
@@ -365,12 +365,12 @@ t.test("an interruption keeps a known verdict, and fails no run", async (t) => {
     Promise.reject(new ClusterError("E_INTERRUPTED", "stopped"));
   const found = { ...valid, judged: { ...valid.judged, verdict: "invalid" as const } };
   const controller = new AbortController();
-  const play: SimulatorThread["play"] = async ({ seed, drainSignal }) => {
+  const execute: SimulatorThread["execute"] = async ({ seed, drainSignal }) => {
     if (seed === 1) return found;
     controller.abort();
     return drainSignal?.aborted ? stopped() : valid;
   };
-  const thread = { drive: stopped, play, close: () => undefined };
+  const thread = { drive: stopped, execute, close: () => undefined };
   const ignore = (): void => undefined;
 
   const { result } = await runCampaign({

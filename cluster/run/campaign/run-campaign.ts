@@ -68,15 +68,15 @@ export async function runCampaign(request: CampaignRequest): Promise<CampaignEnd
   const { canaries } = campaign;
   const record = await openRecord(folder, campaign, request);
   await makeRoom(request);
-  const player = jobRunner(request, record);
+  const runner = jobRunner(request, record);
   const ranNow: CampaignRun[] = [];
-  const play: RunJob = async (cell, how) => {
-    const played = await player(cell, how);
-    if (played.run.skipped === undefined) ranNow.push(played.run);
-    return played;
+  const execute: RunJob = async (cell, how) => {
+    const executed = await runner(cell, how);
+    if (executed.run.skipped === undefined) ranNow.push(executed.run);
+    return executed;
   };
   const tryCanaries = async (thread: SimulatorThread | null): Promise<void> => {
-    const attempt = async (cell: Cell) => (await play(cell, { thread, isSample: false })).run;
+    const attempt = async (cell: Cell) => (await execute(cell, { thread, isSample: false })).run;
     await record.addCanaries(await runCanaries(canaries, attempt, request.onCanary));
   };
   const ends: CellEnd[] = [];
@@ -90,7 +90,7 @@ export async function runCampaign(request: CampaignRequest): Promise<CampaignEnd
     if (canaries.length > 0 && !areTried(request.before?.canaries)) {
       await withThread(request, tryCanaries);
     }
-    await runJobs(request, record, play, ends);
+    await runJobs(request, record, execute, ends);
   } catch (error) {
     fail(error);
     record.stop(messageOf(error));
@@ -136,13 +136,13 @@ async function rebuildRuns(
 async function runJobs(
   request: CampaignRequest,
   record: CampaignRecord,
-  play: RunJob,
+  execute: RunJob,
   ends: CellEnd[],
 ): Promise<void> {
   const { jobs, elsewhere } = request;
   const left = cellsLeft(request, record.earlierCampaigns);
   const runOne = ({ cell, at }: CellLeft, thread: SimulatorThread | null): Promise<JobResult> =>
-    play(cell, { thread, isSample: at % sampledOf === 0 });
+    execute(cell, { thread, isSample: at % sampledOf === 0 });
   const keep = async ({ run, end }: JobResult): Promise<void> => {
     if (end !== null) ends.push(end);
     await record.add(run);
@@ -156,9 +156,9 @@ async function runJobs(
     Array.from({ length: jobs }, () =>
       withThread(request, async (thread) => {
         for (const one of next) {
-          const played = await runOne(one, thread);
-          if (hasNeighbours && isDisturbed(played.run)) disturbed.push({ one, first: played });
-          else await keep(played);
+          const executed = await runOne(one, thread);
+          if (hasNeighbours && isDisturbed(executed.run)) disturbed.push({ one, first: executed });
+          else await keep(executed);
         }
       }),
     ),
@@ -168,9 +168,9 @@ async function runJobs(
     await withThread(request, async (thread) => {
       for (const { one, first } of disturbed) {
         const { run, end } = await runOne(one, thread);
-        const isPlayed = run.skipped === undefined;
+        const wasExecuted = run.skipped === undefined;
         const disturbedBefore = first.run.sentence;
-        await keep(isPlayed ? { run: { ...run, disturbedBefore }, end } : first);
+        await keep(wasExecuted ? { run: { ...run, disturbedBefore }, end } : first);
       }
     });
   }
@@ -184,10 +184,10 @@ function isDisturbed({ verdict, environment, interrupted, digest }: CampaignRun)
 /** The simulator has one thread per parallel job. */
 async function withThread(
   { driver, abortSignal }: CampaignRequest,
-  play: (thread: SimulatorThread | null) => Promise<void>,
+  execute: (thread: SimulatorThread | null) => Promise<void>,
 ): Promise<void> {
   const thread = "openThread" in driver ? driver.openThread(abortSignal) : null;
-  await play(thread).finally(() => thread?.close());
+  await execute(thread).finally(() => thread?.close());
 }
 
 type How = Pick<JobRequest, "thread" | "isSample">;
@@ -216,16 +216,17 @@ function jobRunner(request: CampaignRequest, record: CampaignRecord): RunJob {
       now: record.now,
       whyNot,
     };
-    const played =
+    const executed =
       reason === null
-        ? await (elsewhere?.play(cellRequest, cell) ?? runJob(cellRequest, cell))
+        ? await (elsewhere?.execute(cellRequest, cell) ?? runJob(cellRequest, cell))
         : { run: skippedRun(cell, driver.name, reason), end: null };
-    const { skipped, environment } = played.run;
+    const { skipped, environment } = executed.run;
     if (environment !== undefined && "boot" in driver) broken = await driver.unavailable();
-    const isCutShort = skipped !== undefined || played.run.interrupted || environment !== undefined;
+    const isCutShort =
+      skipped !== undefined || executed.run.interrupted || environment !== undefined;
     if (drainSignal.aborted && isCutShort) record.stop("it was interrupted");
     else if (broken !== null && skipped === broken) record.stop(broken);
-    return played;
+    return executed;
   };
 }
 
@@ -243,10 +244,10 @@ function cellsLeft(
   { campaign, before, budgetMs }: CampaignRequest,
   earlierCampaigns: readonly CampaignSummary[],
 ): CellLeft[] {
-  const played = new Set(before?.runs.map(runKey));
+  const executed = new Set(before?.runs.map(runKey));
   const cells = campaign.runs.map((cell, at) => ({ cell, at }));
   const ordered = Number.isFinite(budgetMs) ? prioritizeRuns(cells, earlierCampaigns) : cells;
-  return ordered.filter(({ cell }) => !played.has(runKey(cell)));
+  return ordered.filter(({ cell }) => !executed.has(runKey(cell)));
 }
 
 /** A failure to remove old runs is reported, and does not stop the campaign. */

@@ -23,7 +23,7 @@ const { canaries } = loadCampaign({
 });
 
 /** Runs the canary. `verdicts` gives the verdicts by start order; all other runs are valid. */
-async function played(verdicts: Readonly<Record<number, CampaignRun["verdict"] | "skipped">>) {
+async function executed(verdicts: Readonly<Record<number, CampaignRun["verdict"] | "skipped">>) {
   const seen: string[] = [];
   const [result] = await runCanaries(canaries, async (cell) => {
     seen.push(`${cell.bug?.toLowerCase()} ${cell.name} ${cell.seed}`);
@@ -35,14 +35,14 @@ async function played(verdicts: Readonly<Record<number, CampaignRun["verdict"] |
 }
 
 t.test("a canary runs with one seed after another until it is caught", async (t) => {
-  t.same(await played({ 3: "invalid" }), {
+  t.same(await executed({ 3: "invalid" }), {
     seen: ["m28 puts 7", "m28 more 7", "m28 puts 8"],
     runs: ["valid", "valid", "invalid"],
   });
 });
 
 t.test("a canary is missed after five runs, not counting skipped runs", async (t) => {
-  t.equal((await played({ 6: "invalid" })).seen.length, 5);
-  const { seen, runs } = await played({ 1: "skipped", 2: "skipped" });
+  t.equal((await executed({ 6: "invalid" })).seen.length, 5);
+  const { seen, runs } = await executed({ 1: "skipped", 2: "skipped" });
   t.same([seen.length, runs?.length], [7, 5]);
 });

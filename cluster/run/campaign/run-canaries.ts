@@ -18,7 +18,7 @@ export function areTried(canaries: readonly CanaryResult[] | undefined): boolean
  */
 export async function runCanaries(
   canaries: readonly Canary[],
-  play: (cell: Cell) => Promise<CampaignRun>,
+  execute: (cell: Cell) => Promise<CampaignRun>,
   onCanary?: (canary: CanaryResult) => void,
 ): Promise<CanaryResult[]> {
   const results: CanaryResult[] = [];
@@ -26,7 +26,7 @@ export async function runCanaries(
     const runs: CampaignRun[] = [];
     let skipped: CampaignRun | null = null;
     for (const cell of cells) {
-      const run = await play(cell);
+      const run = await execute(cell);
       if (run.skipped === undefined) runs.push(run);
       else skipped = run;
       if (isCaught({ name, runs }) || runs.length === triesMax) break;

@@ -130,7 +130,7 @@ async function simulateInMemory(
 ): Promise<JobResult | null> {
   if (thread === null) return null;
   const startedAt = new Date();
-  const { figures, turns, ...outcome } = await thread.play({ ...plan, drainSignal });
+  const { figures, turns, ...outcome } = await thread.execute({ ...plan, drainSignal });
   const result = await resultOf(plan, {
     ...outcome,
     startedAt,

@@ -50,7 +50,7 @@ const orderTimeoutMs = 1000;
 
 /** Creates the clients and the nemesis. The nemesis starts immediately; the caller starts the clients. */
 export function createClientsAndNemesis(options: {
-  readonly play: RunContext;
+  readonly context: RunContext;
   readonly control: Control;
   /** Absent: no system file describes the nodes. */
   readonly runOrder?: RunScript;
@@ -61,9 +61,9 @@ export function createClientsAndNemesis(options: {
   readonly openFaultEnv?: (draws: string | undefined) => ClientEnv & Recorded;
   readonly journal: Journal;
 }): ClientsAndNemesis {
-  const { play, control, env, nemesisEnv = env, openFaultEnv, journal } = options;
-  const { workload, model, subject, seed } = play;
-  const openClient = play.bug?.openClient ?? subject.openClient;
+  const { context, control, env, nemesisEnv = env, openFaultEnv, journal } = options;
+  const { workload, model, subject, seed } = context;
+  const openClient = context.bug?.openClient ?? subject.openClient;
   const rng = createRng(seed);
   const failure: ClientsAndNemesis["failure"] = { error: null };
   const defaultRecoveryMs = subject.timeouts?.recoveryMs ?? 10_000;
@@ -102,7 +102,7 @@ export function createClientsAndNemesis(options: {
     restartMs: subject.timeouts?.restartMs,
     sequence: { leadership, recoveryMs, onEnd: interpreter.stop },
     rng: rng.fork("nemesis"),
-    faults: play.faults,
+    faults: context.faults,
     control,
     voters: voterNames(workload),
     clock: env.clock,
@@ -115,7 +115,7 @@ export function createClientsAndNemesis(options: {
       },
     },
     record: ({ f, value }) => recorder.record(nemesisLine(f, value)),
-    onProgress: play.onProgress && withTimestamps(env.clock, play.onProgress),
+    onProgress: context.onProgress && withTimestamps(env.clock, context.onProgress),
   });
   return { interpreter, nemesis, recorder, recoveryMs, failure };
 }

@@ -49,7 +49,7 @@ export async function runLoadPhase(options: LoadOptions): Promise<Load> {
     onAnomaly: (anomaly) => request.onViolation(describeAnomaly(anomaly)),
   });
   const actors = createClientsAndNemesis({
-    play: request,
+    context: request,
     control: cluster.control,
     ...(cluster.runOrder !== undefined && { runOrder: cluster.runOrder }),
     env: options.env,

@@ -58,13 +58,13 @@ function signalling(runDir: string, nodes: readonly string[], signal: string): D
 
 t.test("the load ends with a finding when all nodes have crashed", async (t) => {
   const runDir = t.testdir({});
-  const said: string[] = [];
+  const output: string[] = [];
   const driver = signalling(runDir, ["n1", "n2", "n3"], "SIGUSR2");
-  const result = await play(text, driver, runDir, (line) => said.push(line));
+  const result = await play(text, driver, runDir, (line) => output.push(line));
 
   t.match(result, { verdict: "invalid", sentence: /n\d crashed/ });
   t.strictSame(result.environment, []);
-  t.equal(said.filter((line) => line.includes("all nodes have exited")).length, 1);
+  t.equal(output.filter((line) => line.includes("all nodes have exited")).length, 1);
 });
 
 t.test(
@@ -115,10 +115,10 @@ t.test("unreachable nodes are reported once, and a failed heal is not retried", 
   const nemesis =
     "nemesis: { faults: [{ fault: pause, nodes: random, every: 200ms, for: 30m }], quiet: { first: 0s } }\n";
 
-  const said: string[] = [];
-  const result = await play(text + nemesis, driver, runDir, (line) => said.push(line));
+  const output: string[] = [];
+  const result = await play(text + nemesis, driver, runDir, (line) => output.push(line));
 
-  for (const lines of [said, result.environment]) {
+  for (const lines of [output, result.environment]) {
     t.equal(lines.filter((line) => line.includes("the engine is mute")).length, 1);
   }
   t.equal(resumeCount, 1);

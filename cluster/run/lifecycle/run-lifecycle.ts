@@ -47,19 +47,19 @@ export async function runLifecycle(request: RunRequest): Promise<RunResult> {
   });
 
   const { driver } = request;
-  const driven =
+  const driverResult =
     "boot" in driver
       ? await withCluster(request, driver).catch((error: unknown) =>
           Promise.reject(withSavedLogs(error, runDir)),
         )
       : await driver.drive(request);
-  const { load } = driven;
+  const { load } = driverResult;
 
   onProgress(`checking ${plural(load.ops.length, "history line")}`);
-  const durationMs = driven.durationMs ?? Math.round(performance.now() - startedMs);
-  const { checks, environment } = await checkAndRelease(request, driven);
+  const durationMs = driverResult.durationMs ?? Math.round(performance.now() - startedMs);
+  const { checks, environment } = await checkAndRelease(request, driverResult);
   const traces = await tracesForAnomaly(runDir, checks);
-  const { clockErrorNs = 0 } = driven;
+  const { clockErrorNs = 0 } = driverResult;
   const judged = judge({
     workload,
     load,
@@ -75,13 +75,13 @@ export async function runLifecycle(request: RunRequest): Promise<RunResult> {
   const result = await resultOf(request, {
     judged,
     nodes: load.nodes,
-    startedAt: new Date(driven.loadAtMs ?? startedAt),
+    startedAt: new Date(driverResult.loadAtMs ?? startedAt),
     durationMs,
     interrupted: request.drainSignal.aborted,
     clockErrorNs,
-    provenance: { ...driven.provenance, ...load.machine },
+    provenance: { ...driverResult.provenance, ...load.machine },
   });
-  await keepMessages(runDir, result, driven.loadNs);
+  await keepMessages(runDir, result, driverResult.loadNs);
   onProgress("writing the report");
   const unwritten = await writeAll(runDir, load.schedule, result);
   return { ...result, environment: [...result.environment, ...unwritten] };
@@ -101,28 +101,29 @@ async function writeInputs({ runDir, workload, subject, faults }: RunRequest): P
 /** Releases a cluster that is waiting for the verdict, even if the checks throw. */
 async function checkAndRelease(
   request: RunRequest,
-  driven: DriverResult,
+  driverResult: DriverResult,
 ): Promise<{ readonly checks: readonly CheckerResult[]; readonly environment: readonly string[] }> {
   const environment: string[] = [];
-  let checks = driven.checks ?? [];
+  let checks = driverResult.checks ?? [];
   try {
-    if (driven.checks === undefined) checks = await checkAll(request, driven);
+    if (driverResult.checks === undefined) checks = await checkAll(request, driverResult);
   } finally {
     const isFound = checks.some(({ verdict }) => verdict === "invalid");
-    environment.push(...((await driven.release?.(isFound)) ?? []));
+    environment.push(...((await driverResult.release?.(isFound)) ?? []));
   }
   return { checks, environment };
 }
 
 /** Checks the history before the nodes' traces, because more of a trace is kept where a client got a wrong response. */
-async function checkAll(request: RunRequest, driven: DriverResult): Promise<CheckerResult[]> {
-  const { ops } = driven.load;
+async function checkAll(request: RunRequest, driverResult: DriverResult): Promise<CheckerResult[]> {
+  const { ops } = driverResult.load;
   const checks = await checkHistory(request, ops);
-  const nodes = await checkNodes(request, driven, namedMoments(checks, ops));
+  const nodes = await checkNodes(request, driverResult, namedMoments(checks, ops));
   const others = (await request.findExits?.(request.runDir, ops)) ?? [];
-  const exits = checkExits([...driven.load.exits, ...others], ops);
+  const exits = checkExits([...driverResult.load.exits, ...others], ops);
   // Without the workload's checks, availability alone must not make an abandoned run valid.
-  const availability = checks.length === 0 ? [] : checkAvailability(request.workload, driven.load);
+  const availability =
+    checks.length === 0 ? [] : checkAvailability(request.workload, driverResult.load);
   return [...checks, ...nodes, ...exits, ...availability];
 }
 
@@ -136,13 +137,13 @@ async function checkHistory(request: RunRequest, ops: readonly Op[]): Promise<Ch
 /** Checks the nodes' own traces, if the subject records traces that can be checked. */
 async function checkNodes(
   request: RunRequest,
-  driven: DriverResult,
+  driverResult: DriverResult,
   moments: readonly Moment[],
 ): Promise<CheckerResult[]> {
   const { subject, runDir, abortSignal } = request;
-  if (abortSignal.aborted || driven.collectedNs === undefined) return [];
-  const { nodes } = driven.load;
-  const { collectedNs, clockErrorNs = 0 } = driven;
+  if (abortSignal.aborted || driverResult.collectedNs === undefined) return [];
+  const { nodes } = driverResult.load;
+  const { collectedNs, clockErrorNs = 0 } = driverResult;
   const near = moments.map(({ node, from, to }) => ({
     node,
     from: from - clockErrorNs,
@@ -154,7 +155,7 @@ async function checkNodes(
     ...(subject.checkTraces === null ? [] : [await subject.checkTraces(traces)]),
     ...(subject.protocol === undefined
       ? []
-      : [await checkProtocol(subject.protocol, traces, driven.load.ops)]),
+      : [await checkProtocol(subject.protocol, traces, driverResult.load.ops)]),
   ];
 }
 
@@ -238,28 +239,28 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<DriverR
     const began = isUp ? { loadAtMs: Date.now() } : {};
     const clock = createHostClock(originNs + loadNs);
     const options = { request, cluster, env: { ...env, clock }, header: headerOf(request) };
-    const played = isUp ? await runLoadPhase(options) : emptyLoad(options, exits);
-    const ended = played.exits.map((exit) => ({ ...exit, atNs: exit.atNs - loadNs }));
-    const load = { ...played, exits: ended };
+    const executed = isUp ? await runLoadPhase(options) : emptyLoad(options, exits);
+    const ended = executed.exits.map((exit) => ({ ...exit, atNs: exit.atNs - loadNs }));
+    const load = { ...executed, exits: ended };
     const collectedNs = clock.now();
     await collect(request, cluster, env);
     await countFromLoad(request.runDir, loadNs, "trace", "logs");
     const clockErrorNs = cluster.clockErrorNs();
     const provenance = { ...cluster.provenance, ...startsAgain(load.exits) };
-    const driven = { load, provenance, collectedNs, clockErrorNs, loadNs, ...began };
-    const failing = (await cluster.failingBeside?.()) ?? [];
+    const driverResult = { load, provenance, collectedNs, clockErrorNs, loadNs, ...began };
+    const failing = (await cluster.failingSidecars?.()) ?? [];
     const release = async (isFound: boolean): Promise<string[]> => [
       ...failing,
       ...(await endCluster(request, cluster, isFound)),
     ];
     // Remove the cluster while the history is checked, unless keeping it depends on the verdict.
     const down = request.keep === "failed" ? null : release(false);
-    return { ...driven, release: (isFound) => down ?? release(isFound) };
+    return { ...driverResult, release: (isFound) => down ?? release(isFound) };
   } catch (error) {
     await collect(request, cluster, env);
     // A side service that failed to form the cluster is the likely cause.
     if (error instanceof ClusterError)
-      error.message = [error.message, ...((await cluster.failingBeside?.()) ?? [])].join("\n");
+      error.message = [error.message, ...((await cluster.failingSidecars?.()) ?? [])].join("\n");
     const downErrors = await endCluster(request, cluster, false);
     if (downErrors.length === 0) throw error;
     throw new AggregateError([error, ...downErrors], String(error));

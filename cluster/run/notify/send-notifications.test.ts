@@ -39,8 +39,8 @@ async function tell(
   const warnings: string[] = [];
   const onWarning = (line: string): number => warnings.push(line);
   const filled = fillAddresses(addresses, { SECRET: secret }, onWarning);
-  const played = { result, earlier: earlier.map((one) => summaryOf(one, "../")) };
-  await sendNotifications(filled, played, { signal, onWarning, waitsMs: [1, 1] });
+  const executed = { result, earlier: earlier.map((one) => summaryOf(one, "../")) };
+  await sendNotifications(filled, executed, { signal, onWarning, waitsMs: [1, 1] });
   return warnings;
 }
 

@@ -13,8 +13,8 @@ export function runId(
 ): string {
   const { workload, bug, seed } = of;
   if (driver !== "sim") return `${workload.name}-${seed}-${timestamp(new Date())}`;
-  const played = { workload, subject: workload.subject, bug, seed, version: projectVersion };
-  const digest = createHash("sha256").update(JSON.stringify(played)).digest("hex");
+  const executed = { workload, subject: workload.subject, bug, seed, version: projectVersion };
+  const digest = createHash("sha256").update(JSON.stringify(executed)).digest("hex");
   return `${workload.name}-${seed}-${digest.slice(0, 12)}`;
 }
 

@@ -136,7 +136,7 @@ async function processJob(
   onNote(`    ${runLabel(cellNameOf(cell), cell.seed)}: started`);
   const { driver } = means;
   const thread = "openThread" in driver ? (idle.pop() ?? driver.openThread(abortSignal)) : null;
-  const played = await runJob(
+  const executed = await runJob(
     {
       ...means,
       thread,
@@ -153,7 +153,7 @@ async function processJob(
     cell,
   );
   if (thread !== null) idle.push(thread);
-  const { run } = played;
+  const { run } = executed;
   onRun(run);
   if (stop.aborted && run.verdict !== "invalid") return null;
   const broken =
@@ -164,7 +164,7 @@ async function processJob(
     return null;
   }
   state.count++;
-  return sendBack(client, place, played);
+  return sendBack(client, place, executed);
 }
 
 /** Uploads the result, and returns its Redis key. */

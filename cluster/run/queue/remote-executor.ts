@@ -13,7 +13,7 @@ import { type WatchedRun, type WatchOptions, watchQueue } from "./watch-queue.ts
 /** The campaign's side of the queue. */
 export type RemoteExecutor = {
   /** Queues a run, unless an earlier start already did, and waits for its outcome. */
-  play(request: RemoteRequest, cell: Cell): Promise<JobResult>;
+  execute(request: RemoteRequest, cell: Cell): Promise<JobResult>;
   close(): Promise<void>;
 };
 
@@ -46,7 +46,7 @@ export async function openRemoteExecutor(
   queue.on("error", () => undefined);
   const watch = await watchQueue(redis, campaign);
 
-  async function play(request: RemoteRequest, cell: Cell): Promise<JobResult> {
+  async function execute(request: RemoteRequest, cell: Cell): Promise<JobResult> {
     const { runDir, isSample } = request;
     const jobId = `${id}-${basename(runDir)}`;
     const watched = watch.begin(jobId, cell, request);
@@ -59,11 +59,11 @@ export async function openRemoteExecutor(
         const reason = await untilOver(job, request, watched);
         if (reason !== null) return { run: skippedRun(cell, driver, reason), end: null };
         const over = await queue.getJob(jobId);
-        const played =
+        const executed =
           over === undefined ? null : await takeResult(redis, over, { ...request, driver });
         await over?.remove();
         // Otherwise the result has expired, because it was not fetched for a week.
-        if (played !== null) return played;
+        if (executed !== null) return executed;
       }
     } catch (error) {
       throw redis.explain(error);
@@ -73,7 +73,7 @@ export async function openRemoteExecutor(
   }
 
   return {
-    play,
+    execute,
     close: async () => {
       await watch.close();
       await queue.close();

@@ -58,7 +58,15 @@ export function runVirtualSystem(
   const env = { clock } as Partial<ClientEnv> as ClientEnv;
   const { faults } = registries;
   const actors = createClientsAndNemesis({
-    play: { workload, model: system.model, subject, bug: null, faults, seed: 1, onProgress: null },
+    context: {
+      workload,
+      model: system.model,
+      subject,
+      bug: null,
+      faults,
+      seed: 1,
+      onProgress: null,
+    },
     control,
     env,
     journal: { append: (op) => ops.push(op) },

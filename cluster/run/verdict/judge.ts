@@ -68,9 +68,9 @@ export function judge(options: {
   const causes = reasons.length > 0 ? reasons : checks.flatMap(provedNothing);
   const isCutShort = options.isInterrupted === true && causes.length > 0;
   const vacuous = isCutShort ? [interrupted] : causes;
-  const played = faultKinds(workload.nemesis);
+  const executed = faultKinds(workload.nemesis);
   const unpromisedFaults = (options.unpromisedFaults ?? []).filter(
-    (kind) => !played.includes(kind),
+    (kind) => !executed.includes(kind),
   );
   const verdicts = checks.map(({ verdict }) => verdict);
   const known = verdicts.includes("invalid")

@@ -23,16 +23,16 @@ t.test(
   "the summary refers to the response that the checks name, without calling it the first",
   async (t) => {
     const clients = check("linearizable", { kind: "unordered", operation: 1, related: [] });
-    const said = (time: number) => {
+    const output = (time: number) => {
       const inside = check(traceChecker, { kind: "broken-invariant", related: [], time });
       return describeWhichCameFirst(inside, [inside, clients], ops).summary;
     };
     t.equal(
-      said(6e8),
+      output(6e8),
       "broken; this happened before the wrong response that the checks found (client 43, 7.631 s)",
     );
     t.equal(
-      said(8e9),
+      output(8e9),
       "broken; this happened after the wrong response that the checks found (client 43, 7.631 s)",
     );
     const far = describeWhichCameFirst(

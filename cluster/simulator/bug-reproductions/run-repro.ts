@@ -52,7 +52,7 @@ export function runRepro({ repro, subject, bug, seed }: ReproRequest): ReproRun 
 
   let isSetUp = true;
   try {
-    repro.play(stage);
+    repro.script(stage);
   } catch (error) {
     if (!(error instanceof NotSetUp)) throw error;
     isSetUp = false;

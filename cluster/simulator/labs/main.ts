@@ -28,7 +28,7 @@ function parseFlags(): Flags {
 }
 
 /** Returns whether all scenarios pass. */
-function play({ chosen, seeds }: Flags): boolean {
+function execute({ chosen, seeds }: Flags): boolean {
   let failed = 0;
   for (const scenario of chosen) {
     const failures = runScenario(scenario, seeds);
@@ -47,4 +47,4 @@ try {
 } catch (error) {
   process.stderr.write(`${messageOf(error)}\n`);
 }
-process.exitCode = flags === null ? 64 : play(flags) ? 0 : 1;
+process.exitCode = flags === null ? 64 : execute(flags) ? 0 : 1;

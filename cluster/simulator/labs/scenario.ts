@@ -9,7 +9,7 @@ export type Scenario = {
 export function scenario<Lab>(
   name: string,
   open: (seed: number) => Lab,
-  play: (lab: Lab) => void,
+  script: (lab: Lab) => void,
 ): Scenario {
-  return { name, run: (seed) => play(open(seed)) };
+  return { name, run: (seed) => script(open(seed)) };
 }

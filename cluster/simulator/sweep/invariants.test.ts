@@ -19,7 +19,7 @@ const brokenRunsMax = 150;
 
 const workload = { ...loadBuiltIn("sim-default"), durationMs: 10_000 };
 
-function player(
+function runner(
   bug: string | null,
   broken: Partial<RaftRules> = {},
 ): (seed: number) => readonly Violation[] {
@@ -33,7 +33,7 @@ function player(
 }
 
 t.test("the correct build violates no invariant", async (t) => {
-  const play = player(null);
+  const play = runner(null);
   for (let seed = 0; seed < cleanRuns; seed++) t.same(play(seed), [], `seed ${seed}`);
 });
 
@@ -51,7 +51,7 @@ t.test("checking a run's traces from files gives the same result", async (t) => 
 });
 
 t.test("M28 violates no invariant, and only clients see its stale read", async (t) => {
-  const play = player("M28");
+  const play = runner("M28");
   for (let seed = 0; seed < cleanRuns; seed++) t.same(play(seed), [], `seed ${seed}`);
 });
 
@@ -68,7 +68,7 @@ const shown: readonly (readonly [name: string, broken: Partial<RaftRules>, as: I
 
 for (const [name, broken, as] of shown) {
   t.test(`${name}: ${as.join(" or ")}`, async (t) => {
-    const play = player(null, broken);
+    const play = runner(null, broken);
     let [seed, found] = [0, play(0)];
     while (found.length === 0 && ++seed < brokenRunsMax) found = play(seed);
     const [first] = found;
@@ -79,5 +79,5 @@ for (const [name, broken, as] of shown) {
 }
 
 t.test("M20: a leader applies uncommitted entries", async (t) => {
-  t.match(player("M20")(0)[0], { invariant: "apply-order" });
+  t.match(runner("M20")(0)[0], { invariant: "apply-order" });
 });

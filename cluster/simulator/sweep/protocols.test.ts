@@ -9,9 +9,9 @@ import { loadBuiltIn, registries } from "../testing/shipped-workload.ts";
 /** These bugs show only after a fault that a shorter run does not have. */
 const seconds: Record<string, number> = { T11: 36, G13: 30 };
 
-function judge(shipped: Workload, bug: string | null) {
+function judge(builtIn: Workload, bug: string | null) {
   const durationMs = (seconds[bug ?? ""] ?? 22) * 1000;
-  const workload = { ...shipped, ratePerSecond: 15, ...(bug !== null && { durationMs }) };
+  const workload = { ...builtIn, ratePerSecond: 15, ...(bug !== null && { durationMs }) };
   return simulateAndCheck(createPlan({ workload, bug }, registries), 1).judged;
 }
 
@@ -27,11 +27,11 @@ const expected: Record<string, Record<string, string>> = {
 
 for (const [name, bugs] of Object.entries(expected)) {
   t.test(`${name} is valid, and reports what its bugs break`, async (t) => {
-    const shipped = loadBuiltIn(name);
-    const { verdict, sentence } = judge(shipped, null);
+    const builtIn = loadBuiltIn(name);
+    const { verdict, sentence } = judge(builtIn, null);
     t.equal(verdict, "valid", sentence);
     for (const [bug, broken] of Object.entries(bugs)) {
-      const found = judge(shipped, bug).checks.flatMap(({ anomalies: [first], class: anomaly }) =>
+      const found = judge(builtIn, bug).checks.flatMap(({ anomalies: [first], class: anomaly }) =>
         first?.detail?.kind === "promise" ? first.detail.name : (anomaly ?? []),
       );
       t.ok(found.includes(broken), `${bug}: ${found.join(", ")}`);

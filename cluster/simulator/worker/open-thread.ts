@@ -51,7 +51,7 @@ export function openThread(abortSignal: AbortSignal): SimulatorThread {
     }
   }
   return {
-    play: (request) => run(request, { kind: "memory", seed: request.seed }),
+    execute: (request) => run(request, { kind: "memory", seed: request.seed }),
     drive: async (request) => {
       const { seed, runDir, drainSignal, onProgress, onViolation } = request;
       const interrupted = new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT);
@@ -59,12 +59,12 @@ export function openThread(abortSignal: AbortSignal): SimulatorThread {
       if (drainSignal.aborted) interrupt();
       drainSignal.addEventListener("abort", interrupt, { once: true });
       const job = { kind: "files", seed, runDir, header: headerOf(request), interrupted } as const;
-      const driven = await run(request, job, (event) => {
+      const driverResult = await run(request, job, (event) => {
         if ("progress" in event) onProgress(event.progress);
         else onViolation(describeAnomaly(event.anomaly));
       }).finally(() => drainSignal.removeEventListener("abort", interrupt));
       const { ops } = await readHistory(join(runDir, "history.jsonl"));
-      return { ...driven, load: { ...driven.load, ops } };
+      return { ...driverResult, load: { ...driverResult.load, ops } };
     },
     close: () => void close(),
   };

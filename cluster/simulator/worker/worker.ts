@@ -20,12 +20,12 @@ function runJob(plan: SimPlan, job: Job): ResultOf<Job> {
   if (job.kind === "sweep") return simulateSeed(plan, job.seed, job.repeats);
   if (job.kind === "memory") return simulateInMemory(plan, job.seed);
   const flag = new Int32Array(job.interrupted);
-  const driven = simulateRun(plan, {
+  const driverResult = simulateRun(plan, {
     ...job,
     isInterrupted: () => Atomics.load(flag, 0) !== 0,
     onProgress: (progress) => send({ progress }),
     onAnomaly: (anomaly) => send({ anomaly }),
   });
   // The history is on disk. A copy in the message would be in memory three times.
-  return { ...driven, load: { ...driven.load, ops: [] } };
+  return { ...driverResult, load: { ...driverResult.load, ops: [] } };
 }

@@ -30,7 +30,7 @@ export class Master {
         return respond(refusal === "not-leader" ? notLeader(raft.state()?.leader) : outcomeUnknown);
       env.reach("after-log");
       respond(this.#answer(call, isDone === true));
-      env.clock.setTimer(0, () => this.#current()?.mend());
+      env.clock.setTimer(0, () => this.#current()?.repair());
     });
   }
 

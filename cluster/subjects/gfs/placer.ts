@@ -89,11 +89,11 @@ export class Placer {
     const { env, nodes, metadata } = this.#parts;
     if (this.#alive().length === nodes.length)
       env.trace({ kind: "round", chunks: [...metadata.chunks.keys()] });
-    this.mend();
+    this.repair();
   }
 
   /** Starts moving the chunks that need a new version. */
-  mend(): void {
+  repair(): void {
     const { env, raft, metadata } = this.#parts;
     const nowMs = this.#nowMs();
     for (const chunk of metadata.chunks.values()) {

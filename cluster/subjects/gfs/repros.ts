@@ -23,18 +23,18 @@ function replicasAfter(stage: ReproHarness, append: Call): Omit<Cast, "client"> 
 
 /** Builds a repro that ends with a client reading all replicas. */
 function repro(
-  play: (stage: ReproHarness, cast: Cast) => void,
+  script: (stage: ReproHarness, cast: Cast) => void,
   shows: BugRepro["shows"] = "anomaly",
 ): BugRepro {
   return {
     shows,
     nodes: 5,
     model: "records",
-    play(stage) {
+    script(stage) {
       stage.leader();
       stage.run(2000);
       const client = stage.client(stage.nodes, 6000);
-      play(stage, { client, ...replicasAfter(stage, client.begin("append", "<first>")) });
+      script(stage, { client, ...replicasAfter(stage, client.begin("append", "<first>")) });
       stage.settle(ask(stage, "read"));
     },
   };

@@ -70,7 +70,7 @@ export class ChunkWatch implements ProtocolWatch {
     const newest = this.#primaries.get(id);
     if (newest === undefined || version > newest.version) this.#primaries.set(id, acted);
     else if (newest.node !== node && newest.time < (this.#askedAt.get(node) ?? 0)) {
-      const told = (one: Acted): StoryEvent => ({
+      const eventOf = (one: Acted): StoryEvent => ({
         who: one.node,
         time: one.time,
         text: `serves a client as primary of version ${one.version}`,
@@ -81,7 +81,10 @@ export class ChunkWatch implements ProtocolWatch {
         nodes: [node, newest.node],
         observed: `${node} acted as primary of chunk ${id} at version ${version}, after ${newest.node} had become its primary at version ${newest.version}`,
         story: () =>
-          storyOf(`Primaries of chunk ${id}`, [told(newest), { ...told(acted), mark: "wrong" }]),
+          storyOf(`Primaries of chunk ${id}`, [
+            eventOf(newest),
+            { ...eventOf(acted), mark: "wrong" },
+          ]),
       });
     }
   }

@@ -123,7 +123,7 @@ export class TakeOverWatch implements ProtocolWatch {
       time,
       record: { index },
     } = backup;
-    const told = (one: Executed): StoryEvent => ({
+    const eventOf = (one: Executed): StoryEvent => ({
       who: one.node,
       time: one.time,
       text: `has state ${(one.record.hash >>> 0).toString(16)} after operation ${index}`,
@@ -133,7 +133,7 @@ export class TakeOverWatch implements ProtocolWatch {
       time,
       nodes: [node, primary.node],
       observed: `${node} had a different state than its primary ${primary.node} after operation ${index}`,
-      story: () => this.#story([told(primary), { ...told(backup), mark: "wrong" }]),
+      story: () => this.#story([eventOf(primary), { ...eventOf(backup), mark: "wrong" }]),
     };
   }
 

@@ -89,12 +89,12 @@ export class Coordinator {
       if (open.ticks === 1) continue;
       const silent = open.parts.filter(isSilent);
       if (silent.length > 0 && open.ticks > ticksMax) this.#abort(open);
-      else for (const { site, prepare } of silent) this.#groups.tellAgain(site, prepare);
+      else for (const { site, prepare } of silent) this.#groups.notifyAgain(site, prepare);
     }
     const { sitesById } = this.#decisions;
     for (const id of this.#old) {
       const silent = sitesById.get(id)?.filter((site) => !this.#acknowledged.get(id)?.has(site));
-      for (const site of silent ?? []) this.#groups.tellAgain(site, { type: "commit", id });
+      for (const site of silent ?? []) this.#groups.notifyAgain(site, { type: "commit", id });
     }
     const isLeader = this.raft.state()?.role === "leader";
     this.#old = isLeader ? [...sitesById.keys()] : [];
@@ -173,7 +173,7 @@ export class Coordinator {
     const type = isDecided ? "commit" : this.#rules.presume(this.#open.has(id));
     if (type === null) return;
     if (!isDecided) this.#trace(id, `presumed-${type}`);
-    this.#groups.tellAgain(site, { type, id });
+    this.#groups.notifyAgain(site, { type, id });
   }
 
   #trace(id: number, event: TransactionRecord["event"]): void {

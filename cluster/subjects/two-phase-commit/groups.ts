@@ -70,7 +70,7 @@ export class Groups {
   }
 
   /** Like `notify`, but relayed by every node, because two leaders may each have a majority but no link to each other. */
-  tellAgain(group: Group, message: Message): void {
+  notifyAgain(group: Group, message: Message): void {
     const { node, network } = this.#env;
     if (this.#leaderOf(group) === node) {
       this.notify(group, message);

@@ -41,7 +41,7 @@ export function startParticipant(
 
   function answer(reply: ToCoordinator, isRepeated: boolean): void {
     env.reach(reply.type === "vote" ? "before-vote" : "before-acknowledge");
-    if (isRepeated) groups.tellAgain("coordinator", reply);
+    if (isRepeated) groups.notifyAgain("coordinator", reply);
     else groups.notify("coordinator", reply);
     if (reply.type === "vote") env.reach("after-vote");
   }
@@ -53,7 +53,7 @@ export function startParticipant(
     doubts = new Map(prepared.map(({ id }) => [id, doubts.get(id) ?? nowMs]));
     for (const [id, sinceMs] of doubts) {
       const next = rules.inDoubt(nowMs - sinceMs);
-      if (next === "ask") groups.tellAgain("coordinator", { type: "ask", id, site });
+      if (next === "ask") groups.notifyAgain("coordinator", { type: "ask", id, site });
       else if (next === "abort") log({ type: "abort", id });
     }
   };

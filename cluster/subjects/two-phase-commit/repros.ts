@@ -18,19 +18,19 @@ const sent =
     frame["type"] === type && frame["group"] === group;
 
 /** n1 is the coordinator but no site's leader, so their messages cross the network. Finally, a client reads both keys. */
-function repro(play: BugRepro["play"], shows: BugRepro["shows"] = "anomaly"): BugRepro {
+function repro(script: BugRepro["script"], shows: BugRepro["shows"] = "anomaly"): BugRepro {
   return {
     shows,
     nodes: 3,
     model: "list-append",
     options: { snapshotEntriesMax: 4 },
-    play(stage) {
+    script(stage) {
       stage.hold(
         ({ type, group, from }) =>
           type === "preVote" && (group === "coordinator") !== (from === "n1"),
       );
       stage.run(4000);
-      play(stage);
+      script(stage);
       stage.run(5000);
       const read = readBoth(stage);
       stage.settle(read);
@@ -50,7 +50,7 @@ const crashAt =
 
 /** Runs `meanwhile` when site A has applied a transaction and site B is still in doubt. */
 const halfCommitted =
-  (meanwhile: BugRepro["play"]) =>
+  (meanwhile: BugRepro["script"]) =>
   (stage: ReproHarness): void => {
     let first: unknown;
     const release = stage.hold((frame) => {

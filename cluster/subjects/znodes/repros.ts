@@ -3,20 +3,20 @@ import type { BugRepro, HarnessClient, ReproHarness } from "../../interfaces/bug
 /** `writer` has a session at the leader, n1, and has created `k`. `reader` has a session at n2, and watches `k`. */
 type Cast = { readonly writer: HarnessClient; readonly reader: HarnessClient };
 
-function repro(play: (stage: ReproHarness, cast: Cast) => void): BugRepro {
+function repro(script: (stage: ReproHarness, cast: Cast) => void): BugRepro {
   return {
     shows: "anomaly",
     nodes: 3,
     model: "znodes",
     options: { snapshotEntriesMax: 4 },
     checks: [{ checker: "znodes", options: { fresh: "after-sync", expiresWithinMs: 4000 } }],
-    play(stage) {
+    script(stage) {
       stage.favour("n1");
       stage.leads("n1");
       const [writer, reader] = [stage.client(["n1", "n2"], 4000), stage.client(["n2"], 4000)];
       stage.ok(writer.begin("create", { value: "first" }));
       stage.ok(reader.begin("watch"));
-      play(stage, { writer, reader });
+      script(stage, { writer, reader });
     },
   };
 }

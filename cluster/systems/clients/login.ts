@@ -10,16 +10,16 @@ export type LoggedIn =
   | { readonly token: string }
   | { readonly kind: "not-sent"; readonly error: string };
 
-type Ask = (question: ClientRequest) => Promise<TextOutcome>;
+type Ask = (request: ClientRequest) => Promise<TextOutcome>;
 
 /** The token that a store issues for a password. All clients of a run share it. */
 export class LogIn {
-  readonly #question: LoginRequest;
+  readonly #request: LoginRequest;
   #last: Promise<LoggedIn> | null = null;
   #token: string | null = null;
 
-  constructor(question: LoginRequest) {
-    this.#question = question;
+  constructor(request: LoginRequest) {
+    this.#request = request;
   }
 
   /** Requests a token unless another client already has. Never rejects. */
@@ -43,14 +43,14 @@ export class LogIn {
   }
 
   async #logIn(values: Values, ask: Ask): Promise<LoggedIn> {
-    const outcome = await ask(fillRequest(this.#question, {}, values));
+    const outcome = await ask(fillRequest(this.#request, {}, values));
     if (outcome.kind !== "answer") return refuse(outcome.error);
     const { status, text } = outcome;
-    const said = `${status} ${plainText(text)}`.trim().slice(0, 200);
-    if (status === null || status >= 300) return refuse(said);
-    const token = this.#question.token(responseValues(values, outcome));
+    const output = `${status} ${plainText(text)}`.trim().slice(0, 200);
+    if (status === null || status >= 300) return refuse(output);
+    const token = this.#request.token(responseValues(values, outcome));
     if (typeof token !== "string" || token === "") {
-      return refuse(`auth.token found no token in ${said}`);
+      return refuse(`auth.token found no token in ${output}`);
     }
     addSecret(token);
     return { token };

@@ -8,7 +8,7 @@ import t from "tap";
 import { Connections } from "./connections.ts";
 
 const folder = t.testdir({});
-const question = { method: "GET", path: "/", headers: {}, body: null };
+const request = { method: "GET", path: "/", headers: {}, body: null };
 
 /** A node with a self-signed certificate. */
 async function startNode(name: string) {
@@ -35,7 +35,7 @@ t.test("a node is trusted by its certificate, regardless of its address", async 
   ] as const) {
     const tls = { ca: trusted, cert: null, key: null, nameOf: () => name };
     const connections = new Connections(tls);
-    t.match(await connections.exchange("n1", address, question, 10_000), outcome);
+    t.match(await connections.exchange("n1", address, request, 10_000), outcome);
     connections.close();
   }
 });

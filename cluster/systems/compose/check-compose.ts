@@ -2,7 +2,7 @@ import type { Diagnostic } from "../../../workloads/yaml/diagnostic.ts";
 import type { SystemConfig } from "../system-config.ts";
 
 /** System file keys that the Compose file defines instead. */
-const saidByServices = ["command", "user", "env", "files", "restart"] as const;
+const setByServices = ["command", "user", "env", "files", "restart"] as const;
 
 /** Rules that the schema cannot express, for a system whose nodes are defined in a Compose file. */
 export function* checkCompose(written: SystemConfig): Generator<Diagnostic> {
@@ -25,7 +25,7 @@ export function* checkCompose(written: SystemConfig): Generator<Diagnostic> {
       message: `nodes: expected each service once, got ${nodes[twice]} again`,
     };
   }
-  for (const key of saidByServices) {
+  for (const key of setByServices) {
     if (written[key] === undefined) continue;
     const message = `${key}: cannot be combined with \`compose\`. Set it in ${compose} instead`;
     yield { path: [key], message, at: "key" };

@@ -30,7 +30,7 @@ function sample(name: string): string {
 }
 
 const oneNode = (line: string): string => `services:\n  db1:\n    image: store\n    ${line}\n`;
-const sideNames = ({ topology }: Compose): string[] => topology.beside.map(({ name }) => name);
+const sideNames = ({ topology }: Compose): string[] => topology.sidecars.map(({ name }) => name);
 
 t.test("include is rejected with its line, unless it is ignored", async (t) => {
   t.throws(() => read(sample("include")), /compose\.yaml:1:1: include .*ignore: \[include\]/);
@@ -138,7 +138,7 @@ t.test("ulimits, mount options, build options and address ranges are passed on",
 t.test("restart policies come from deploy too, and on-failure is not always", async (t) => {
   t.equal(read(sample("deploy")).isRestarted, true);
   t.same(
-    read(sample("restart")).topology.beside.map(({ restarts }) => restarts),
+    read(sample("restart")).topology.sidecars.map(({ restarts }) => restarts),
     ["on-failure", "on-failure", "always"],
   );
 });

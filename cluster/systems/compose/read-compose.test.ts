@@ -80,7 +80,7 @@ networks: { ring: { driver: bridge } }
       n2: { hostname: "db2", aliases: ["db2", "second"] },
     },
     startsAfter: { n2: [{ name: "n1", until: "healthy" }] },
-    beside: [],
+    sidecars: [],
   });
   t.equal(hideSecrets("it is correct-horse"), "it is ***");
   t.match(compose.told, [/^14: ports is not applied$/, /^16: cap_add: NET_ADMIN is ignored/]);
@@ -310,8 +310,8 @@ t.test("other services run next to the nodes, except those that cannot", async (
   t.same(problems, []);
   t.equal(run.ownImages, undefined, "own:latest is own");
   t.match(run, { images: [{ build: /read-compose/, args: { MODE: "fast" } }] });
-  t.match(topology.beside, [{ name: "init", images: run.images, restarts: "on-failure" }]);
-  t.equal(topology.beside.length, 1);
+  t.match(topology.sidecars, [{ name: "init", images: run.images, restarts: "on-failure" }]);
+  t.equal(topology.sidecars.length, 1);
   t.match(topology.startsAfter["init"], [{ name: "n1" }, { name: "n2" }]);
   t.match(told, [/^5: viewer is ignored: volumes: \/dev\/null is a system path/]);
 });

@@ -51,8 +51,8 @@ export function readCompose(file: string, text: string, { nodes, ignored, kept }
   const services = nodes
     .filter((name) => known.includes(name))
     .map((name) => convertService(source, name, ignored));
-  const beside = chooseSideServices(source, services, ignored);
-  const all = [...services, ...beside];
+  const sidecars = chooseSideServices(source, services, ignored);
+  const all = [...services, ...sidecars];
   /** Nodes are renamed to n1, n2, ... Other services keep their names. */
   const nameOf = (name: string): string => {
     const at = nodes.indexOf(name);
@@ -85,7 +85,7 @@ export function readCompose(file: string, text: string, { nodes, ignored, kept }
     healthyWithinMs: Math.max(0, ...[...checks.values()].map(healthyWithinMs)),
     topology: {
       ...readPlaces(source, all, nameOf),
-      beside: beside.map((service) => ({
+      sidecars: sidecars.map((service) => ({
         name: service.name,
         images: [service.image],
         container: containerOf(service),

@@ -2,7 +2,7 @@ import { median } from "../../median.ts";
 import type { CampaignResult, CampaignRun, CellName } from "../campaign.ts";
 import { cellKey, cellName, namesIn } from "../cells.ts";
 import { mayBe, namesById } from "../findings/name-finding.ts";
-import { type Figure, figures, isPlayed } from "../run-figures.ts";
+import { type Figure, figures, wasExecuted } from "../run-figures.ts";
 import { isShareBeyondChance, pairsMin, type Share, trendBeyondChance } from "./significance.ts";
 
 /** Two builds that ran the same cells and seeds: two images of a system, or a subject with and without a planted bug. */
@@ -63,7 +63,7 @@ export function compareBuilds({
   const builds = buildsByCell(planned.length > 0 ? planned : runs.map(cellName));
   if ([...builds.values()].every(({ size }) => size === 1)) return [];
   const compared = new Map<string, Sides>();
-  for (const run of runs.filter(isPlayed)) {
+  for (const run of runs.filter(wasExecuted)) {
     const cell = cellName(run);
     const own = buildName(cell);
     const [old, ...others] = builds.get(cellKey(withoutBuild(cell))) ?? new Set();

@@ -28,7 +28,7 @@ t.test("two equal builds rarely show a significant difference", async (t) => {
     return state / 2_147_483_647 - 0.5;
   };
   let alarms = 0;
-  for (let night = 0; night < 2000; night++) {
+  for (let summary = 0; summary < 2000; summary++) {
     if (trendBeyondChance(Array.from({ length: 20 }, random)) !== 0) alarms++;
   }
   t.ok(alarms > 0 && alarms <= 20 + 15, `${alarms} of 2000 nights`);

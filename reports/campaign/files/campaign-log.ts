@@ -37,7 +37,7 @@ export async function readCampaignLog(parent: string): Promise<Map<string, Remem
 /** Throws a `ReportError` and writes nothing if a later version has written to the file. */
 export async function appendCampaignLog(
   parent: string,
-  nights: readonly RememberedCampaign[],
+  campaigns: readonly RememberedCampaign[],
 ): Promise<void> {
   const file = join(parent, campaignLogFile);
   const newer = (await readLines(parent)).find(({ whitewater }) => Number(whitewater) > format);
@@ -48,7 +48,7 @@ export async function appendCampaignLog(
       { folder: parent },
     );
   }
-  const lines = nights.map((night) => `${JSON.stringify({ whitewater: format, ...night })}\n`);
+  const lines = campaigns.map((night) => `${JSON.stringify({ whitewater: format, ...night })}\n`);
   if (lines.length === 0) return;
   await appendFile(file, lines.join("")).catch((error: unknown) => {
     // Without write permission, skip the update. The campaign folders are then read again next time.

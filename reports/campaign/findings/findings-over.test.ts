@@ -12,7 +12,7 @@ const stuck: Symptom = { checker: "liveness", class: "stuck", rule: null };
 const staleName = "raft-kv, stale read";
 
 /** A campaign with `valid` clean runs in one cell, plus one run for each entry of `found`. */
-function night(day: number, valid: number, ...found: Symptom[][]) {
+function summary(day: number, valid: number, ...found: Symptom[][]) {
   const runOf = (symptoms: readonly Symptom[], seed: number): CampaignRun => ({
     workload: "kv",
     schedule: "own",
@@ -34,18 +34,18 @@ function night(day: number, valid: number, ...found: Symptom[][]) {
 const states = (findings: readonly Finding[]) => findings.map(({ name, state }) => [name, state]);
 
 t.test("a finding that no earlier campaign had is new, except in the first campaign", async (t) => {
-  const first = night(1, 3, [stale]);
+  const first = summary(1, 3, [stale]);
   t.same(states(findingsOver([first])), [[staleName, "known"]]);
-  const [fresh, known] = findingsOver([first, night(2, 3, [stale], [twice])]);
+  const [fresh, known] = findingsOver([first, summary(2, 3, [stale], [twice])]);
   t.match([fresh, known].map((one) => one?.state).sort(), ["known", "new"]);
 });
 
 t.test("first seen, last seen, rate and version cover all campaigns", async (t) => {
   const [finding] = findingsOver([
-    night(1, 5),
-    night(2, 3, [stale]),
-    night(3, 2, [stale], [stale]),
-    night(4, 1),
+    summary(1, 5),
+    summary(2, 3, [stale]),
+    summary(3, 2, [stale], [stale]),
+    summary(4, 1),
   ]);
   t.match(finding, {
     name: staleName,
@@ -60,34 +60,34 @@ t.test("first seen, last seen, rate and version cover all campaigns", async (t) 
 });
 
 t.test("a finding is gone only when its absence is statistically significant", async (t) => {
-  const seen = [night(1, 2), night(2, 6, [stale], [stale], [stale])];
+  const seen = [summary(1, 2), summary(2, 6, [stale], [stale], [stale])];
   const stateAfter = (...nights: (typeof seen)[number][]) =>
     findingsOver([...seen, ...nights])[0]?.state;
 
-  t.equal(stateAfter(night(3, 1)), "missing");
-  t.equal(stateAfter(night(3, 20)), "gone");
-  t.equal(stateAfter(night(3, 5), night(4, 5), night(5, 5)), "gone", "nights add up");
-  t.equal(stateAfter(night(3, 20), night(4, 5, [stale])), "back");
-  t.equal(stateAfter(night(3, 1), night(4, 5, [stale])), "known", "it had never been gone");
+  t.equal(stateAfter(summary(3, 1)), "missing");
+  t.equal(stateAfter(summary(3, 20)), "gone");
+  t.equal(stateAfter(summary(3, 5), summary(4, 5), summary(5, 5)), "gone", "nights add up");
+  t.equal(stateAfter(summary(3, 20), summary(4, 5, [stale])), "back");
+  t.equal(stateAfter(summary(3, 1), summary(4, 5, [stale])), "known", "it had never been gone");
 });
 
 t.test("a known finding is worse only if its rate rose significantly", async (t) => {
   const once = [stale];
-  const before = [night(1, 30, once), night(2, 29, once)];
-  const stateAfter = (now: ReturnType<typeof night>) => findingsOver([...before, now])[0]?.state;
+  const before = [summary(1, 30, once), summary(2, 29, once)];
+  const stateAfter = (now: ReturnType<typeof summary>) => findingsOver([...before, now])[0]?.state;
 
-  t.equal(stateAfter(night(3, 28, once, once)), "known");
-  t.equal(stateAfter(night(3, 20, ...Array.from({ length: 10 }, () => once))), "worse");
+  t.equal(stateAfter(summary(3, 28, once, once)), "known");
+  t.equal(stateAfter(summary(3, 20, ...Array.from({ length: 10 }, () => once))), "worse");
 });
 
 t.test("undecided runs and runs with other findings do not count toward gone", async (t) => {
   const others = Array.from({ length: 50 }, () => [twice]);
-  const findings = findingsOver([night(1, 0, [stale], [stale]), night(2, 0, ...others)]);
+  const findings = findingsOver([summary(1, 0, [stale], [stale]), summary(2, 0, ...others)]);
   t.equal(findings.find(({ name }) => name === staleName)?.state, "missing");
 });
 
 t.test("a secondary finding is not new when it later appears alone", async (t) => {
-  const nights = [night(1, 3, [stale, stuck]), night(2, 3, [stuck])];
+  const nights = [summary(1, 3, [stale, stuck]), summary(2, 3, [stuck])];
   const [alone, named] = findingsOver(nights);
   t.match(alone, { name: "raft-kv, liveness failure (liveness)", state: "known", runs: 1 });
   t.match(named, { name: staleName, beside: { "raft-kv, liveness failure (liveness)": 1 } });
@@ -96,16 +96,16 @@ t.test("a secondary finding is not new when it later appears alone", async (t) =
 t.test("an unexplained missing order is merged with the more specific finding", async (t) => {
   const unordered: Symptom = { checker: "linearizable", class: "unordered", rule: null };
   for (const nights of [
-    [night(1, 3, [stale]), night(2, 3, [unordered])],
-    [night(1, 3, [unordered]), night(2, 3, [stale])],
+    [summary(1, 3, [stale]), summary(2, 3, [unordered])],
+    [summary(1, 3, [unordered]), summary(2, 3, [stale])],
   ]) {
     t.match(findingsOver(nights), [{ name: staleName, state: "known", runs: 2, nights: 2 }]);
   }
-  t.match(findingsOver([night(1, 3, [unordered])]), [{ name: "raft-kv, consistency violation" }]);
+  t.match(findingsOver([summary(1, 3, [unordered])]), [{ name: "raft-kv, consistency violation" }]);
 });
 
 t.test("a finding that recurs after being noted as fixed is a regression", async (t) => {
-  const findings = findingsOver([night(1, 3, [stale]), night(2, 3, [stale])]);
+  const findings = findingsOver([summary(1, 3, [stale]), summary(2, 3, [stale])]);
   const stateWith = (note: string) => withNotes(findings, { [staleName]: note })[0]?.state;
   t.equal(stateWith("mended in v2.3"), "back");
   t.equal(stateWith("Fixed by #12"), "back");

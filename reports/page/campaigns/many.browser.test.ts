@@ -224,10 +224,10 @@ t.test("a served home page filters, and a running campaign updates", { skip }, a
     /^Campaign nightly: .* of 99 runs .*, 96 not run\.$/,
     "the headline follows",
   );
-  const played = result.runs
+  const executed = result.runs
     .slice(0, 3)
     .map(({ operations: { ok, fail, info } }) => ok + fail + info);
-  const operations = played.reduce((sum, count) => sum + count).toLocaleString("en-US");
+  const operations = executed.reduce((sum, count) => sum + count).toLocaleString("en-US");
   t.match(await page.textContent("#head .facts"), `${operations} operations`, "and the figures do");
   t.equal(await page.evaluate(() => "harmed" in window), false);
   t.same(troubles, []);

@@ -8,10 +8,10 @@ export function Figures({ stats }: { stats: CheckerResult["stats"] | undefined }
   const entries = Object.entries(stats ?? {}).filter(([name]) => name !== "context");
   const plain = entries.filter(([, value]) => isPlain(value));
   const others = entries.filter(([, value]) => !isPlain(value));
-  const told = plain.map(([name, value]) => `${inWords(name)}: ${formatFigure(name, value)}`);
+  const described = plain.map(([name, value]) => `${inWords(name)}: ${formatFigure(name, value)}`);
   return (
     <>
-      {entries.length === 0 ? "–" : told.join(" · ")}
+      {entries.length === 0 ? "–" : described.join(" · ")}
       {others.length > 0 && (
         <details>
           <summary>{others.map(([name]) => inWords(name)).join(", ")}</summary>

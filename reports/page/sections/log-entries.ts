@@ -53,10 +53,10 @@ function nodeEntries({ node, events, log }: InsideNode): LogEntry[] {
   const traced = events.map(({ at, kind, text }) => {
     return { ...none, at, kind, text, source: "trace" as const, isRoutine: routineKinds.has(kind) };
   });
-  const said = log.lines.map(({ at, text }) => {
+  const parts = log.lines.map(({ at, text }) => {
     return { ...none, at, kind: "log", text, source: "log" as const, isRoutine: false };
   });
-  return [...traced, ...said];
+  return [...traced, ...parts];
 }
 
 function faultEntries(band: FaultBand): LogEntry[] {

@@ -9,11 +9,11 @@ import { campaignCommand } from "../campaign.ts";
 
 const registries = await loadRegistries();
 const ignore = (): void => undefined;
-const planOf = ({ workload, bug }: Parameters<SimulatorThread["play"]>[0]) =>
+const planOf = ({ workload, bug }: Parameters<SimulatorThread["execute"]>[0]) =>
   createPlan({ workload, bug: bug?.id ?? null }, registries);
 
 const thisThread: SimulatorThread = {
-  play: async (run) => simulateInMemory(planOf(run), run.seed),
+  execute: async (run) => simulateInMemory(planOf(run), run.seed),
   drive: async (run) =>
     simulateRun(planOf(run), {
       ...run,

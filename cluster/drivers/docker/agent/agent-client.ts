@@ -40,7 +40,7 @@ export function rpcOverStream<Command extends { readonly kind: string }>(
 ): Pick<RpcClient<Command>, "ask"> & { readonly close: () => void } {
   const complaints: string[] = [];
   const { ask, onAnswer, onGone } = createRpcClient<Command>(
-    (question) => stream.write(`${JSON.stringify(question)}\n`),
+    (request) => stream.write(`${JSON.stringify(request)}\n`),
     (what) => errorOf(complaints.length === 0 ? what : `${what}: ${complaints.join(" | ")}`),
   );
   const output = new PassThrough();

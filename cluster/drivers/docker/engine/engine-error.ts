@@ -5,7 +5,7 @@ import {
 } from "../../../interfaces/errors.ts";
 
 /** Remedies by error message, because engines provide no error codes. */
-const remedies: readonly (readonly [said: RegExp, remedy: string])[] = [
+const remedies: readonly (readonly [output: RegExp, remedy: string])[] = [
   [
     /no space left on device|ENOSPC|disk quota exceeded/i,
     'free disk space on the Docker host ("docker system df" shows the usage, and "docker system prune" removes unused data)',
@@ -62,9 +62,9 @@ export function engineError(
 ): ClusterError {
   if (error instanceof ClusterError) return error;
   const { code = "E_DOCKER", advice, details = {} } = options;
-  const said = reasonOf(error);
-  const remedy = remedies.find(([words]) => words.test(said))?.[1] ?? advice;
-  const message = [`${what}: ${said}`, ...(remedy === undefined ? [] : [remedy])].join("; ");
+  const output = reasonOf(error);
+  const remedy = remedies.find(([words]) => words.test(output))?.[1] ?? advice;
+  const message = [`${what}: ${output}`, ...(remedy === undefined ? [] : [remedy])].join("; ");
   return new ClusterError(code, message, details, { cause: error });
 }
 

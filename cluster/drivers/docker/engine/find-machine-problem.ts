@@ -87,8 +87,8 @@ async function tryOut(
     await container.start();
     const { StatusCode: status } = (await container.wait()) as { readonly StatusCode: number };
     if (status === 0) return null;
-    const said = (await readContainerLog(container)).toString("utf8").trim();
-    return said.split(/\s*\n\s*/).join(": ") || `the test program exited with code ${status}`;
+    const output = (await readContainerLog(container)).toString("utf8").trim();
+    return output.split(/\s*\n\s*/).join(": ") || `the test program exited with code ${status}`;
   } finally {
     await container.remove({ force: true });
   }

@@ -83,8 +83,8 @@ function failureIn(lines: readonly ProgressLine[]): Error | null {
   const error = failed.errorDetail?.message ?? failed.error ?? "Docker gave no reason";
   const status = /returned a non-zero code: (\d+)$/.exec(error)?.[1];
   if (status === undefined) return new Error(error);
-  const said = lines.map(({ stream = "" }) => stripVTControlCharacters(stream).trim());
-  const last = said.filter((text) => text !== "").slice(-3);
+  const output = lines.map(({ stream = "" }) => stripVTControlCharacters(stream).trim());
+  const last = output.filter((text) => text !== "").slice(-3);
   return new Error(`a build step exited with code ${status}: ${last.join(" | ")}`);
 }
 

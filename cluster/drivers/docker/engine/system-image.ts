@@ -31,7 +31,7 @@ export async function ensureSystemImages(
     const image =
       had.get(JSON.stringify(sources)) ??
       (await ensureFirst(engine, sources, context).catch((error: Error) => {
-        if (!plan.topology?.beside.some(({ name }) => name === user)) throw error;
+        if (!plan.topology?.sidecars.some(({ name }) => name === user)) throw error;
         const advice = `To run without it, write \`ignore: [${user}]\` in the system file`;
         const message = `supporting service ${user}: ${error.message}. ${advice}`;
         throw new ClusterError("E_IMAGE_MISSING", message, {}, { cause: error });

@@ -113,9 +113,9 @@ async function timeAgent(
   const untilMs = performance.now() + withinMs;
   for (;;) {
     const startMs = performance.now();
-    const said = await hear(address, withinMs);
-    if (said === boot) return performance.now() - startMs;
-    if (said !== "" || !isRetried || performance.now() > untilMs) return Number.NaN;
+    const output = await hear(address, withinMs);
+    if (output === boot) return performance.now() - startMs;
+    if (output !== "" || !isRetried || performance.now() > untilMs) return Number.NaN;
     await sleep(retryEveryMs);
   }
 }
@@ -124,13 +124,13 @@ async function timeAgent(
 function hear({ host, port }: Address, withinMs: number): Promise<string> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, timeout: withinMs });
-    let said = "";
+    let output = "";
     socket.setEncoding("utf8");
     socket.on("data", (text: string) => {
-      said += text;
+      output += text;
     });
     socket.on("timeout", () => socket.destroy());
     socket.on("error", () => socket.destroy()); // "close" then resolves the promise
-    socket.on("close", () => resolve(said));
+    socket.on("close", () => resolve(output));
   });
 }

@@ -19,13 +19,13 @@ t.test(
     const args = ["--import=tsx", "--conditions=source", script, run];
     const orchestrator = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });
     t.teardown(() => orchestrator.kill("SIGKILL"));
-    let said = "";
+    let output = "";
     orchestrator.stdout.on("data", (text) => {
-      said += text;
+      output += text;
     });
     const [code] = await once(orchestrator, "close");
     t.equal(code, 0, "it ends by itself");
-    const [node] = JSON.parse(said) as KeptNode[];
+    const [node] = JSON.parse(output) as KeptNode[];
     t.match(node, { node: "n1", address: /:\d+$/, look: /^docker exec -it \S+ sh$/ });
 
     const next = await bootEcho({ run: `${run}-next` });

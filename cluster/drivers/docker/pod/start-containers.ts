@@ -37,14 +37,14 @@ export async function startContainers(
     return [node, { container, isRestarted, start: async () => nodes.get(node)?.start() }] as const;
   });
   const all = new Map([...own, ...others]);
-  const beside = [...others].map(([name, { container }]) => {
+  const sidecars = [...others].map(([name, { container }]) => {
     const read = async (file: string): Promise<Buffer> =>
       file === "log" ? readLogs(container, []) : Buffer.alloc(0);
     return [name, { read, findFailure: () => findFailure(container) }] as const;
   });
-  for (const [name, source] of [...nodes, ...beside]) creation.sources.set(name, source);
+  for (const [name, source] of [...nodes, ...sidecars]) creation.sources.set(name, source);
   await startInOrder(all, plan.topology.startsAfter, { ...limits, onLeftOut: plan.onLeftOut });
-  return new Map(beside);
+  return new Map(sidecars);
 }
 
 async function findFailure(container: Startable["container"]): Promise<string | null> {
@@ -69,8 +69,8 @@ async function createSidecars(
   images: SystemImages,
   { watchOutput, detachers }: Creation,
 ): Promise<ReadonlyMap<string, Startable>> {
-  const { beside, places } = plan.topology;
-  const created = beside.map(async ({ name, container: described, restarts }) => {
+  const { sidecars, places } = plan.topology;
+  const created = sidecars.map(async ({ name, container: described, restarts }) => {
     const { hostname = name, aliases = [name], ip = null, searchDomains = [] } = places[name] ?? {};
     const address = ip === null ? {} : { IPAMConfig: { IPv4Address: ip } };
     const container = await createDescribed(engine, plan, {

@@ -20,7 +20,7 @@ export function thirdPartySoftware(
 ): PodSoftware {
   const { port, version, topology } = containers;
   const imageOf = (node: string) => images.get(node) ?? memberOf(images, theNodes);
-  const told = nodes.map(imageOf).map(({ name, id }) => `${name} ${id}`);
+  const described = nodes.map(imageOf).map(({ name, id }) => `${name} ${id}`);
   const digests = [...images].map(([user, { digest }]) => [imageFact(user), digest]);
   // The user knows the nodes by their service names, not as n1, n2, ...
   const names = nodes.map((node) => `${node} is ${topology?.places[node]?.aliases[0] ?? node}`);
@@ -30,7 +30,7 @@ export function thirdPartySoftware(
     code: null,
     logs: containers.logs,
     provenance: {
-      system: [...new Set(told)].join(", "),
+      system: [...new Set(described)].join(", "),
       ...Object.fromEntries(digests),
       ...(topology === undefined ? {} : { nodes: names.join(", ") }),
     },

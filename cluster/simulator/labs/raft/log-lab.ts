@@ -195,7 +195,7 @@ export class LogLab extends Lab {
 export function logScenario(
   name: string,
   options: Omit<LabOptions, "program" | "seed">,
-  play: (lab: LogLab) => void,
+  script: (lab: LogLab) => void,
 ): Scenario {
-  return scenario(name, (seed) => new LogLab({ ...options, seed }), play);
+  return scenario(name, (seed) => new LogLab({ ...options, seed }), script);
 }

@@ -33,7 +33,7 @@ export const P3: BugRepro = withBackup((stage) => {
 export const P4: BugRepro = {
   shows: "anomaly",
   nodes: 3,
-  play(stage) {
+  script(stage) {
     stage.leads("n2");
     stage.kill("n3");
     stage.run(1000);

@@ -1,17 +1,17 @@
 import type { BugRepro, Call, ReproHarness } from "../../../interfaces/bug-repro.ts";
 
 /** Builds a repro with conditional puts. It starts when n2 is primary, n3 is its backup, and one put has completed. */
-export function withBackup(play: (stage: ReproHarness) => void): BugRepro {
+export function withBackup(script: (stage: ReproHarness) => void): BugRepro {
   return {
     shows: "anomaly",
     nodes: 3,
     model: "versioned-kv",
-    play(stage) {
+    script(stage) {
       stage.leads("n2");
       // Enough time for n3 to join.
       stage.run(1000);
       stage.ok(put(stage, "n2", "first", 0));
-      play(stage);
+      script(stage);
     },
   };
 }

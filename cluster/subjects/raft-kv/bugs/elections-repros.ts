@@ -21,7 +21,7 @@ function runTogether(stage: ReproHarness): void {
 export const M1: BugRepro = {
   shows: "invariant",
   nodes: 3,
-  play(stage) {
+  script(stage) {
     runTogether(stage);
     stage.kill("n3");
     stage.start("n3");
@@ -35,7 +35,7 @@ export const M1: BugRepro = {
 export const M2: BugRepro = {
   shows: "anomaly",
   nodes: 3,
-  play(stage) {
+  script(stage) {
     for (let round = 0; round < 4; round++) {
       const old = stage.leader();
       stage.kill(old);
@@ -98,7 +98,7 @@ export const M48: BugRepro = ledByN1({ shows: "liveness", nodes: 5 }, (stage) =>
 export const M50: BugRepro = {
   shows: "liveness",
   nodes: 5,
-  play(stage) {
+  script(stage) {
     stage.ok(stage.append(stage.leader()));
     stage.leaveOut("n5");
     stage.run(2000);
@@ -129,7 +129,7 @@ export const M51: BugRepro = ledByN1(
 export const S4: BugRepro = {
   shows: "invariant",
   nodes: 3,
-  play(stage) {
+  script(stage) {
     runTogether(stage);
     stage.join();
     stage.run(200);

@@ -2,17 +2,17 @@ import type { BugRepro, ReproHarness } from "../../../interfaces/bug-repro.ts";
 
 /** Builds a repro that starts when n1 is the leader. By default, it uses three nodes and shows an anomaly. */
 export function ledByN1(
-  setting: Partial<Omit<BugRepro, "play">>,
-  play: (stage: ReproHarness) => void,
+  setting: Partial<Omit<BugRepro, "script">>,
+  script: (stage: ReproHarness) => void,
 ): BugRepro {
   return {
     shows: "anomaly",
     nodes: 3,
     ...setting,
-    play(stage) {
+    script(stage) {
       stage.favour("n1");
       stage.leads("n1");
-      play(stage);
+      script(stage);
     },
   };
 }

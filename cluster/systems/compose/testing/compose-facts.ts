@@ -160,7 +160,7 @@ function fileFacts(project: Mapping, service: Mapping, env: Variables): Mapping 
 
 /** The same facts from our reader. `theirs` only supplies the order of mounts and the names of networks. */
 export function factsOfReader(read: Compose, nodes: readonly string[], theirs: Mapping): Mapping {
-  const { beside, places, startsAfter, subnet, ipRange, gateway } = read.topology;
+  const { sidecars, places, startsAfter, subnet, ipRange, gateway } = read.topology;
   const own = Object.entries(read.containers).map(([name, container]) => ({
     name,
     container,
@@ -168,7 +168,7 @@ export function factsOfReader(read: Compose, nodes: readonly string[], theirs: M
     restarts: read.isRestarted ? "always" : "no",
   }));
   const serviceOf = (name: string): string => nodes[Number(/^n(\d+)$/.exec(name)?.[1]) - 1] ?? name;
-  const services = [...own, ...beside].map(({ name, container, images, restarts }) => {
+  const services = [...own, ...sidecars].map(({ name, container, images, restarts }) => {
     const waits = (startsAfter[name] ?? []).map(({ name, until, isOptional }) => [
       serviceOf(name),
       { condition: conditions[until], required: !isOptional },

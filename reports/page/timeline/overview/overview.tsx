@@ -123,7 +123,7 @@ function keepBrush({ state, data }: Timeline, box: HTMLElement): () => void {
     if (now.viewport === before.viewport) return;
     if (frame === 0) frame = requestAnimationFrame(place);
     clearTimeout(timer);
-    timer = setTimeout(refresh, tellMs);
+    timer = setTimeout(refresh, refreshMs);
   });
   return () => {
     cancelAnimationFrame(frame);
@@ -135,7 +135,7 @@ function keepBrush({ state, data }: Timeline, box: HTMLElement): () => void {
 
 const brushWidthMin = 2;
 /** Throttles announcements, because nobody can listen to a new value 60 times a second. */
-const tellMs = 100;
+const refreshMs = 100;
 
 function updateBrush(box: HTMLElement, { from, to }: Viewport): void {
   for (const grip of box.querySelectorAll<HTMLElement>(".grip")) {
