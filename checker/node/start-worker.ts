@@ -25,6 +25,7 @@ function packSource(module: string): URL {
   const { buildSync } = createRequire(import.meta.url)("esbuild");
   const { outputFiles } = buildSync({
     entryPoints: [fileURLToPath(new URL(`./${module}.ts`, import.meta.url))],
+    absWorkingDir: fileURLToPath(new URL(".", import.meta.url)),
     bundle: true,
     platform: "node",
     format: "esm",

@@ -1,3 +1,4 @@
+// Runs in its own process: esbuild remembers the working directory, which this test changes and then deletes.
 import {
   existsSync,
   mkdirSync,

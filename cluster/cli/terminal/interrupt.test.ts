@@ -76,7 +76,7 @@ t.test("Ctrl-C ends a scorecard with 130, and says that it is partial", async (t
   const bugs = ["--bugs", "K1,K2,K3", "K5", "L1", "L2", "L3"];
   const args = ["scorecard", ...bugs, "--runs", "1", "--jobs", "1", "--out", out, "--json"];
   const scorecard = startCli(args);
-  await scorecard.until(/1 of 7: \w+ caught/);
+  await scorecard.until(/1 of 7: \w+ detected/);
   scorecard.child.kill("SIGINT");
   const { code, stdout, stderr } = await scorecard.ended;
 
