@@ -3,7 +3,7 @@
 // Loading tap and the sources takes longer than most test files do, so unit tests of one folder share a process.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { Reporter } from "./reporter.mjs";
@@ -50,14 +50,25 @@ async function runBatch(files, reporter) {
   const args = [...flags, "--enable-source-maps", ".ci/tests/batch.mjs", ...files];
   const child = spawn(process.execPath, args, {
     stdio: ["ignore", "pipe", "inherit"],
-    // Each file has its own timeout.
-    env: { ...process.env, TAP_TIMEOUT: "0" },
+    // Each file has its own timeout, and `removeFixtures` replaces tap's removal.
+    env: { ...process.env, TAP_TIMEOUT: "0", TAP_SAVE_FIXTURE: "1" },
   });
   const watchdog = setTimeout(() => child.kill("SIGKILL"), silenceMaxMs);
   child.stdout.on("data", () => watchdog.refresh());
   const exit = once(child, "exit").then(([code, signal]) => signal ?? code);
   await reporter.read(files, child.stdout, exit);
   clearTimeout(watchdog);
+  removeFixtures(files);
+}
+
+/** tap would remove a test's folder as soon as the test ends, and fail the test if a late log line arrived meanwhile. */
+function removeFixtures(files) {
+  const folder = ".tap/fixtures";
+  const prefixes = files.map((file) => `.ci-tests-batch.mjs-${file.replace(/[^\w.-]+/g, "-")}`);
+  for (const name of existsSync(folder) ? readdirSync(folder) : []) {
+    if (!prefixes.some((prefix) => name.startsWith(prefix))) continue;
+    rmSync(`${folder}/${name}`, { recursive: true, force: true, maxRetries: 5 });
+  }
 }
 
 process.chdir(fileURLToPath(new URL("../..", import.meta.url)));

@@ -105,7 +105,11 @@ t.test(
     t.match(await ask("append", "v1"), { type: "ok", value: "v1" });
     t.match(await ask("append", "v2"), { type: "fail", error: "READONLY k" });
     t.same((await ask("read")).value, read.value, "the same process goes on");
-    t.match(readFileSync(join(folder, "logs", "client-0.log"), "utf8"), /^did read\ndid append\n/);
+    // Standard error is a separate pipe, so its lines may arrive after the responses.
+    const file = join(folder, "logs", "client-0.log");
+    const log = () => (existsSync(file) ? readFileSync(file, "utf8") : "");
+    while (log().split("\n").length < 5) await new Promise((resolve) => setTimeout(resolve, 20));
+    t.equal(log(), "did read\ndid append\ndid append\ndid read\n");
   },
 );
 
