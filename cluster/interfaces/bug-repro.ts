@@ -1,4 +1,5 @@
-import type { ClockSetting, DiskShape, LinkShape, MessageLoss, Unsynced } from "./control.ts";
+import type { ClockSetting, LinkShape, MessageLoss } from "./control.ts";
+import type { DiskShape, Unsynced } from "./disks.ts";
 import type { Json, NodeName } from "./node-env.ts";
 import type { NodeOptions } from "./program.ts";
 import type { Completion } from "./subject.ts";

@@ -28,6 +28,8 @@ export type ContainerSettings = {
   readonly workingFolder?: string;
   /** Volumes, by absolute path in the container. They are removed with the run. */
   readonly disks?: Readonly<Record<string, Disk>>;
+  /** The directory that disk faults affect and that an upgrade keeps. Default: the image's only `VOLUME`. */
+  readonly dataPath?: string;
   readonly copies?: readonly FileCopy[];
   /** Mode and owner of `files`, by path. Default: 0644, owned by root. */
   readonly fileAccess?: Readonly<Record<string, FileAccess>>;
@@ -186,6 +188,8 @@ export type ContainerPlan = {
   readonly client: { readonly images: readonly ImageSource[]; readonly folder: string } | null;
   /** Whether a node is restarted after it exits unexpectedly. */
   readonly isRestarted: boolean;
+  /** The size of each node's file system in a run with disk faults. Default: 1 GiB. */
+  readonly dataBytes?: number;
   readonly topology?: ComposeTopology;
   /** The local process that replaces a container when Docker is unavailable. If absent, Docker is required. */
   readonly localOf?: (place: LocalPlace) => LocalProgram;

@@ -1,4 +1,5 @@
 import type { ContainerPlan } from "./container.ts";
+import type { DiskShape, DiskState, FileDamage, Unsynced } from "./disks.ts";
 import type { ProcessExit } from "./exits.ts";
 import type { Address, ClientLauncher, NodeName, Requester } from "./node-env.ts";
 import type { BugModule, NodeOptions } from "./program.ts";
@@ -6,8 +7,8 @@ import type { Readiness, ReadyProbe } from "./ready.ts";
 import type { RunningCluster } from "./running.ts";
 import type { Timeouts } from "./timeouts.ts";
 
-/** The actions that drivers can perform on a cluster. The simulator supports all, and other drivers a subset. */
-export const allCapabilities = [
+/** The actions that the simulator can perform on a cluster. Other drivers support a subset. */
+export const simulatedCapabilities = [
   "kill",
   "pause",
   "cut",
@@ -16,15 +17,38 @@ export const allCapabilities = [
   "shape-links",
   "double-frames",
   "reset-links",
+  // A full disk and bit rot.
   "disk",
+  // Slow disks and I/O errors.
+  "disk-io",
+  // Lost and misdirected writes.
+  "silent-writes",
   "power-loss",
+  // A power loss that keeps a part of the unsynced writes.
+  "torn-writes",
   "crash-point",
   "crash-step",
   "wipe",
 ] as const;
 
+/** The actions that need real nodes. */
+const realCapabilities = [
+  // A stall, and damage to files.
+  "file-system",
+  // Flush errors, and an error at the n-th operation.
+  "block-device",
+  "throttle-cpu",
+  "limit-memory",
+  "upgrade",
+] as const;
+
 /** A schedule that needs a capability that its driver lacks is rejected before anything boots. */
-export type Capability = (typeof allCapabilities)[number];
+export type Capability = (typeof simulatedCapabilities | typeof realCapabilities)[number];
+
+export const allCapabilities: readonly Capability[] = [
+  ...simulatedCapabilities,
+  ...realCapabilities,
+];
 
 /** `foreign-clock` is the ability to skew the clocks of third-party programs. */
 export type MachineNeed = Capability | "foreign-clock";
@@ -82,35 +106,6 @@ export const plainLink: LinkShape = {
   drainMs: 0,
 };
 
-/** The faults of a disk. Probabilities are in thousandths, per operation. */
-export type DiskShape = {
-  /** Added to every fsync. */
-  readonly slowMs: number;
-  readonly isFull: boolean;
-  readonly readErrorPermille: number;
-  readonly writeErrorPermille: number;
-  /** The write is acknowledged as durable but never written. */
-  readonly lostWritePermille: number;
-  /** The write is acknowledged as durable but overwrites another record. */
-  readonly misdirectedWritePermille: number;
-  /** The probability that a read finds a record corrupted (bit rot). The corruption is permanent. */
-  readonly rotPermille: number;
-};
-
-/** A disk without faults. */
-export const plainDisk: DiskShape = {
-  slowMs: 0,
-  isFull: false,
-  readErrorPermille: 0,
-  writeErrorPermille: 0,
-  lostWritePermille: 0,
-  misdirectedWritePermille: 0,
-  rotPermille: 0,
-};
-
-/** Which writes survive a power loss if no fsync has confirmed them. Writes are ordered oldest first. */
-export type Unsynced = "all" | "none" | "prefix" | "torn";
-
 /**
  * Crash points just before or after a call to a port. After an append or replace, the data is durable but the node has not
  * been notified. An example is the moment between writing a snapshot and truncating the log.
@@ -143,6 +138,8 @@ export const noCounters = {
   writesRefusedFull: 0,
   readErrors: 0,
   writeErrors: 0,
+  flushesShaped: 0,
+  flushErrors: 0,
   writesLost: 0,
   writesMisdirected: 0,
   recordsRotten: 0,
@@ -221,6 +218,13 @@ export type Control = {
   crashAt(node: NodeName, point: string | null, done: Done): void;
   /** Erases the disk of a stopped node. */
   wipe(node: NodeName, done: Done): void;
+  /** Changes the files of a stopped node, which may then exit at any start. Present with `file-system`. */
+  readonly damageFiles?: (node: NodeName, damage: FileDamage, done: Done) => void;
+  /** Observes a real disk, after it has been mounted again if it lost power. Present with `file-system`. */
+  readonly probeDisk?: (
+    node: NodeName,
+    done: (error: Error | null, state?: DiskState) => void,
+  ) => void;
   /** Returns either a copy or the live object that the driver keeps updating, so read it immediately. */
   counters(node: NodeName, done: (error: Error | null, counters: Counters) => void): void;
   /**

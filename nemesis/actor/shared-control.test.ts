@@ -1,4 +1,5 @@
 import t from "tap";
+import { plainDisk } from "../../cluster/interfaces/disks.ts";
 import { createFakeCluster, type FakeCluster } from "../testing/fake-cluster.ts";
 import { createSharedControl, type SharedControl } from "./shared-control.ts";
 
@@ -174,15 +175,7 @@ t.test("with several shapes on a link, the highest value of each setting applies
 t.test("a disk belongs to one instance at a time", async (t) => {
   const { cluster, effects, errors, run } = setUp();
   const done = (error: Error | null) => errors.push(error);
-  const slowDisk = {
-    slowMs: 10,
-    isFull: false,
-    readErrorPermille: 0,
-    writeErrorPermille: 0,
-    lostWritePermille: 0,
-    misdirectedWritePermille: 0,
-    rotPermille: 0,
-  };
+  const slowDisk = { ...plainDisk, slowMs: 10, isFull: false };
   const [one, other] = [effects.forInstance("one"), effects.forInstance("other")];
   one.setDisk("n1", slowDisk, done);
   other.setDisk("n1", slowDisk, done);

@@ -38,6 +38,8 @@ type Shared =
   | "probeLinks"
   | "counters"
   | "readClock"
+  | "probeDisk"
+  | "damageFiles"
   | "isReady"
   | "clientTraffic";
 type NodeCalls = Omit<Control, keyof LinkCalls | Shared>;

@@ -1,5 +1,6 @@
 import { forEach, inTurn } from "../../cluster/interfaces/callbacks.ts";
-import { type Done, plainDisk } from "../../cluster/interfaces/control.ts";
+import type { Done } from "../../cluster/interfaces/control.ts";
+import { plainDisk } from "../../cluster/interfaces/disks.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Effect } from "../effect.ts";
 import type { Fault, Observation } from "../fault.ts";

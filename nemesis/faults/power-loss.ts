@@ -1,4 +1,4 @@
-import type { Unsynced } from "../../cluster/interfaces/control.ts";
+import type { Unsynced } from "../../cluster/interfaces/disks.ts";
 import type { Fault } from "../fault.ts";
 import { stopFault } from "./shared/stop-fault.ts";
 

@@ -3,7 +3,6 @@ import {
   type ClockSetting,
   type Control,
   type Counters,
-  type DiskShape,
   type Done,
   type Link,
   type LinkShape,
@@ -11,6 +10,7 @@ import {
   type MessageLoss,
   type RunScript,
 } from "../../cluster/interfaces/control.ts";
+import type { DiskShape } from "../../cluster/interfaces/disks.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import { createRng } from "../../cluster/interfaces/rng.ts";
 import type { AdminCommand } from "../../cluster/interfaces/subject.ts";

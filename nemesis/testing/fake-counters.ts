@@ -1,10 +1,10 @@
 import {
   type Counter,
   type Counters,
-  type DiskShape,
   type LinkShape,
   noCounters,
 } from "../../cluster/interfaces/control.ts";
+import type { DiskShape } from "../../cluster/interfaces/disks.ts";
 import type { Clock, NodeName } from "../../cluster/interfaces/node-env.ts";
 
 /** Counters for a cluster without real traffic. Each active shape counts ten events per millisecond. */

@@ -115,7 +115,7 @@ async function createContainers(
   const common = { originNs, clock, ...wantsOf(boot), logs: software.logs };
   const pods = await allSettled(
     holders.map(async (holder): Promise<Pod> => {
-      const container = await software.create(plan, { holder, holders, clock });
+      const container = await software.create(plan, { holder, holders, clock, dataVolume: null });
       return { ...holder, ...common, container };
     }),
   );

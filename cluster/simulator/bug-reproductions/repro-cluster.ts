@@ -2,13 +2,11 @@ import type { Op } from "porcupine-ts";
 import type { Call, HarnessClient } from "../../interfaces/bug-repro.ts";
 import {
   type ClockSetting,
-  type DiskShape,
   type LinkShape,
   type MessageLoss,
-  plainDisk,
   plainLink,
-  type Unsynced,
 } from "../../interfaces/control.ts";
+import { type DiskShape, plainDisk, type Unsynced } from "../../interfaces/disks.ts";
 import type { Json, NodeName, TraceRecord } from "../../interfaces/node-env.ts";
 import type { OpenClient } from "../../interfaces/subject.ts";
 import { openObserved } from "../../run/lifecycle/observe-client.ts";

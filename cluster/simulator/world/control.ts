@@ -1,11 +1,11 @@
 import {
-  allCapabilities,
   type Capability,
   type Control,
   type Done,
   type Link,
   type LinkState,
   noCounters,
+  simulatedCapabilities,
 } from "../../interfaces/control.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import { addCall } from "./clocks.ts";
@@ -14,7 +14,7 @@ import type { SimLink, SimNetwork } from "./network.ts";
 import type { SimNode } from "./sim-node.ts";
 
 /** A simulation has every capability. */
-export const capabilities: ReadonlySet<Capability> = new Set(allCapabilities);
+export const capabilities: ReadonlySet<Capability> = new Set(simulatedCapabilities);
 
 /** The nemesis's controls for a simulated cluster. Each takes effect instantly, and calls `done` in a later event. */
 export function createControl({

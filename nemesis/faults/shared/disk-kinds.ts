@@ -1,4 +1,4 @@
-import type { DiskShape } from "../../../cluster/interfaces/control.ts";
+import type { DiskShape } from "../../../cluster/interfaces/disks.ts";
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
 import type { Effect } from "../../effect.ts";
 import type { AtlasMode } from "../../fault.ts";

@@ -8,6 +8,7 @@ import type { FileCopy, HealthCheck, NodeContainer } from "../../../interfaces/c
 import type { Engine } from "../engine/engine.ts";
 import { engineError } from "../engine/engine-error.ts";
 import type { Labels } from "../run-labels.ts";
+import { findDataPath } from "./data-path.ts";
 import { grantUlimits } from "./grant-ulimits.ts";
 import { type PodPlan, volumeOf } from "./pod.ts";
 import type { Container } from "./pod-software.ts";
@@ -25,6 +26,7 @@ export async function createDescribed(
     image,
     platform,
     described,
+    dataVolume = null,
     network: { HostConfig: host, ...network },
   }: {
     readonly name: string;
@@ -32,10 +34,14 @@ export async function createDescribed(
     readonly image: string;
     readonly platform?: string | undefined;
     readonly described: NodeContainer;
+    /** An existing volume that replaces the data directory. */
+    readonly dataVolume?: string | null;
     readonly network: Docker.ContainerCreateOptions;
   },
 ): Promise<Container> {
-  const { HostConfig: settings, ...what } = optionsOf(described, plan);
+  const { HostConfig: settings, ...what } = optionsOf(described);
+  const mounts = mountsOf(described, plan);
+  const path = dataVolume === null ? null : await findDataPath(engine, image, described);
   const { health, ulimits = [] } = described;
   const granted = await grantUlimits(engine, plan, ulimits);
   const container = await engine.createContainer({
@@ -50,6 +56,12 @@ export async function createDescribed(
       LogConfig: { Type: "json-file", Config: { "max-size": "8m", "max-file": "2" } },
       RestartPolicy: { Name: "no" },
       ...(granted.length > 0 && { Ulimits: granted }),
+      Mounts: [
+        ...mounts.filter(({ Target }) => Target !== path),
+        ...(path === null
+          ? []
+          : [{ Type: "volume" as const, Source: dataVolume ?? "", Target: path }]),
+      ],
       ...settings,
       ...host,
     },
@@ -69,10 +81,12 @@ async function send(container: Container, archive: Pack): Promise<void> {
   await Promise.race([container.putArchive(archive, { path: "/" }), failed]);
 }
 
-function optionsOf(
-  { command, user, env, ...settings }: NodeContainer,
-  plan: PodPlan,
-): Docker.ContainerCreateOptions {
+function optionsOf({
+  command,
+  user,
+  env,
+  ...settings
+}: NodeContainer): Docker.ContainerCreateOptions {
   const { entrypoint, workingFolder, capabilities = [], inMemory = [] } = settings;
   const { memoryBytes, sharedMemoryBytes, cpus, hasInit } = settings;
   const isScript = command !== null && "script" in command;
@@ -84,7 +98,6 @@ function optionsOf(
     ...(workingFolder === undefined ? {} : { WorkingDir: workingFolder }),
     Env: Object.entries(env).map(([name, value]) => `${name}=${value}`),
     HostConfig: {
-      Mounts: mountsOf(settings, plan),
       Tmpfs: Object.fromEntries(inMemory.map(splitTmpfs)),
       CapAdd: [...capabilities],
       ...(hasInit === undefined ? {} : { Init: hasInit }),

@@ -22,9 +22,19 @@ const readWithinMs = 120_000;
 const restartPauseMs = 500;
 
 /** One execution of a node's process, from start to exit. */
-type Life = { isEndExpected: boolean; ended: Promise<void> };
+type Life = {
+  isEndExpected: boolean;
+  /** A fault has given the process a reason to exit, which may take effect after the heal. */
+  mayExit: boolean;
+  ended: Promise<void>;
+};
 
 export type NodeContainer = RealNode & {
+  /**
+   * While a cause such as `full disk` is allowed, an exit is not reported. That also holds for the rest of the life of a process
+   * that has been exposed to the cause.
+   */
+  allowExit(cause: string, isAllowed: boolean): void;
   /** Leaves the container as it is and stops watching it. Returns how the user can reach the node. */
   leave(): Promise<{ readonly isUp: boolean; readonly look: string }>;
 };
@@ -50,10 +60,11 @@ export function createNodeContainer(
   let pid: number | null = null;
   let unfollow: (() => void) | null = null;
   const left = new AbortController();
+  const exitCauses = new Set<string>();
 
   async function watch(watched: Life): Promise<void> {
     const exit = await untilExit(pod, {
-      isExpected: () => watched.isEndExpected,
+      isExpected: () => watched.isEndExpected || watched.mayExit,
       signal: left.signal,
     });
     if (exit === null) return;
@@ -105,7 +116,7 @@ export function createNodeContainer(
     const call = container.start();
     const isNew = await reach(pod, { aim: (state) => state.Running, what: "started", call });
     if (isNew) {
-      life = { isEndExpected: false, ended: Promise.resolve() };
+      life = { isEndExpected: false, mayExit: exitCauses.size > 0, ended: Promise.resolve() };
       life.ended = watch(life);
     }
     await clock.afterStart();
@@ -121,6 +132,10 @@ export function createNodeContainer(
     setClock: (setting) => inTurn(() => clock.set(setting)),
     ...(pod.turnsClocks && { readClock: () => pod.agent.ask("wall", {}) }),
     pid: () => pid,
+    allowExit(cause, isAllowed) {
+      exitCauses[isAllowed ? "add" : "delete"](cause);
+      if (life !== null) life.mayExit ||= isAllowed;
+    },
     leave: () =>
       inTurn(async () => {
         left.abort();

@@ -26,6 +26,8 @@ export type PodSoftware = {
       readonly holder: Holder;
       readonly holders: readonly Holder[];
       readonly clock: EngineClock;
+      /** The volume to mount at the node's data directory; null if the run has no disk faults. */
+      readonly dataVolume: string | null;
     },
   ): Promise<Container>;
   /** See `RunOrder`. */

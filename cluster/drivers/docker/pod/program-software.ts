@@ -1,4 +1,5 @@
 import type { BootOptions, ProgramBoot } from "../../../interfaces/control.ts";
+import { nodeFiles } from "../../../interfaces/node-launch.ts";
 import { bundleProgram } from "../../bundle-program.ts";
 import { podFiles } from "../agent/agent-protocol.ts";
 import type { Engine } from "../engine/engine.ts";
@@ -25,7 +26,7 @@ export async function programSoftware(
       throw new Error(`${node} runs a built-in system, which has no admin commands`);
     },
     settle: async () => ({}),
-    create(plan, { holder, holders, clock }) {
+    create(plan, { holder, holders, clock, dataVolume }) {
       const others = holders.filter((other) => other !== holder);
       const launch = {
         node: holder.node,
@@ -51,7 +52,10 @@ export async function programSoftware(
         ),
         HostConfig: {
           ...confined,
-          Binds: [`${volume}:/whitewater`],
+          Binds: [
+            `${volume}:/whitewater`,
+            ...(dataVolume === null ? [] : [`${dataVolume}:${nodeFiles(podFiles.node).data}`]),
+          ],
           LogConfig: { Type: "json-file", Config: { "max-size": "8m", "max-file": "2" } },
           NetworkMode: `container:${holder.containerId}`,
         },

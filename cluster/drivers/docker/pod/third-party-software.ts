@@ -34,13 +34,14 @@ export function thirdPartySoftware(
       ...Object.fromEntries(digests),
       ...(topology === undefined ? {} : { nodes: names.join(", ") }),
     },
-    create: (plan, { holder }) =>
+    create: (plan, { holder, dataVolume }) =>
       createDescribed(engine, plan, {
         name: holder.node,
         labels: { [nodeLabel]: holder.node },
         image: imageOf(holder.node).id,
         platform: imageOf(holder.node).platform,
         described: containers.containerOf(placeOf(holder)),
+        dataVolume,
         network: {
           HostConfig: {
             NetworkMode: `container:${holder.containerId}`,

@@ -1,10 +1,6 @@
 import t from "tap";
-import {
-  type CrashPoint,
-  type DiskShape,
-  plainDisk,
-  type Unsynced,
-} from "../../../interfaces/control.ts";
+import type { CrashPoint } from "../../../interfaces/control.ts";
+import { type DiskShape, plainDisk, type Unsynced } from "../../../interfaces/disks.ts";
 import type { FileContent } from "../../../interfaces/node-env.ts";
 import { append, createEchoWorld, type EchoWorld, echo } from "../../testing/echo-world.ts";
 import { calm } from "../background-faults.ts";

@@ -1,4 +1,4 @@
-import type { DiskShape, Unsynced } from "../../../interfaces/control.ts";
+import type { DiskShape, Unsynced } from "../../../interfaces/disks.ts";
 import type { FileContent, Json } from "../../../interfaces/node-env.ts";
 import type { Rng } from "../../../interfaces/rng.ts";
 import type { MutableCounters } from "../mutable-counters.ts";
