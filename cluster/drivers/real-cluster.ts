@@ -38,6 +38,10 @@ export type RealCluster = {
   readonly provenance: Readonly<Record<string, string>>;
   /** See `Cluster.clockErrorNs`. Absent: there is no clock error. */
   readonly clockErrorNs?: () => number;
+  /** Adds the faults that only this driver has. */
+  readonly extendControl?: (control: Control) => Control;
+  /** See `Cluster.syncDisks`. */
+  readonly syncDisks?: () => Promise<void>;
   /** See `Cluster.keep`. */
   keep(): Promise<readonly KeptNode[]>;
 };
@@ -77,19 +81,20 @@ export async function bootCluster(
       watchOutput: output.watch,
       onExit: (exit) => crashes.count(exit) || exits.push(exit),
     });
-    const { nodes, links, clients, provenance, runOrder } = cluster;
+    const { nodes, links, clients, provenance, runOrder, extendControl, syncDisks } = cluster;
     signal.throwIfAborted();
     const { proxy, addresses, ...launcher } = await routeClients(boot, cluster);
     const requester = createHttpRequester(addresses);
     const direct = createHttpRequester(clients);
     detachers.push(requester.close, direct.close, ...(proxy === null ? [] : [proxy.close]));
-    const control = createRealControl(nodes, links, proxy);
+    const control = crashes.addTo(createRealControl(nodes, links, proxy), direct);
     const { control: readyControl, ...ready } = readinessOf(boot, cluster, output, detachers);
     // Once more at the end of the list, so that the clients disconnect before the nodes are removed.
     cleanUps.push(detach);
     signal.throwIfAborted();
     return {
-      control: { ...crashes.addTo(control, direct), ...readyControl },
+      control: { ...(extendControl?.(control) ?? control), ...readyControl },
+      ...(syncDisks !== undefined && { syncDisks }),
       ...ready,
       ...(runOrder !== undefined && {
         runOrder: (node, order, done) => finish(runOrder(node, order), done),

@@ -283,6 +283,8 @@ export type Cluster = {
   readonly clientLauncher?: ClientLauncher;
   /** Facts for `result.json`: image digest, base, how clients reach nodes, ... */
   readonly provenance: Readonly<Record<string, string>>;
+  /** Makes all data so far durable, so that the first power loss does not undo the setup. Absent without disk faults. */
+  readonly syncDisks?: () => Promise<void>;
   /** Returns the unexpected exits since the last call. */
   unexpectedExits(): readonly ProcessExit[];
   /** Describes each failing side container in a sentence, since the system may not be set up as intended. Never throws. */

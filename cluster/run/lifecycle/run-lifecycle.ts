@@ -233,6 +233,7 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<DriverR
         }
       });
     }
+    await cluster.syncDisks?.();
     // The load is time 0 in all output and charts, because building an image may have taken minutes before it.
     const isUp = exits.length === 0;
     const loadNs = isUp ? env.clock.now() : 0;
