@@ -4,13 +4,15 @@ import type { BootOptions, Driver } from "../../interfaces/control.ts";
 import { interruptible } from "../../interfaces/errors.ts";
 import type { ProcessExit } from "../../interfaces/exits.ts";
 import { defaultStartMs } from "../../interfaces/timeouts.ts";
+import { allSettled } from "../all-settled.ts";
 import { bundleModule } from "../bundle-program.ts";
 import { bootCluster, type Creation, type RealCluster } from "../real-cluster.ts";
 import { memberOf, shapingCapabilities } from "../real-control.ts";
 import { currentOwner } from "../run-owner.ts";
+import { createClusterDisks, fuseCapabilities, loopCapabilities } from "./disk/cluster-disks.ts";
 import { type Engine, requireEngine, unavailable } from "./engine/engine.ts";
 import { engineError } from "./engine/engine-error.ts";
-import { findMachineProblem } from "./engine/find-machine-problem.ts";
+import { findMachineProblems } from "./engine/find-machine-problem.ts";
 import { createNetwork } from "./engine/network.ts";
 import { ensureNodeImage, type ImageChoice, type NodeImage } from "./engine/node-image.ts";
 import { removeBoot, removeLeftovers } from "./engine/remove-leftovers.ts";
@@ -28,6 +30,8 @@ import { startContainers } from "./pod/start-containers.ts";
 import { thirdPartySoftware } from "./pod/third-party-software.ts";
 import { bootLabel, ownerLabels, runLabel } from "./run-labels.ts";
 
+const capabilities = [...shapingCapabilities, ...loopCapabilities, ...fuseCapabilities];
+
 /**
  * Runs each node in a real container. A one-way cut drops the packets of one direction, which include the acknowledgements for
  * the other direction.
@@ -38,21 +42,15 @@ export function dockerDriver(
 ): Driver {
   return {
     name: "docker",
-    capabilities: new Set([...shapingCapabilities].filter((can) => !missing.has(can))),
+    capabilities: new Set(capabilities.filter((can) => !missing.has(can))),
     missing,
     unavailable,
     async onThisMachine(needs, progress) {
-      const problems = new Map<string, string>();
-      // All other capabilities work on any engine.
-      for (const need of ["shape-links", "foreign-clock"] as const) {
-        if (!needs.has(need)) continue;
-        const problem = await interruptible(
-          progress.signal,
-          "while checking which faults work on this machine",
-          () => findMachineProblem(need, choice, progress),
-        );
-        if (problem !== null) problems.set(need, problem);
-      }
+      const problems = await interruptible(
+        progress.signal,
+        "while checking which faults work on this machine",
+        () => findMachineProblems(needs, choice, progress),
+      );
       return dockerDriver(choice, problems);
     },
     getImages: (containers, progress) =>
@@ -70,13 +68,9 @@ export function dockerDriver(
   };
 }
 
-async function createContainers(
-  boot: BootOptions,
-  choice: ImageChoice,
-  creation: Creation,
-): Promise<RealCluster> {
-  const { cleanUps } = creation;
-  const { signal, nodes, originNs, onProgress, ready } = boot;
+/** Gets the images, and creates the network. */
+async function preparePods(boot: BootOptions, choice: ImageChoice, { cleanUps }: Creation) {
+  const { signal, onProgress, ready } = boot;
   const engine = await requireEngine();
   await removeLeftovers(engine, onProgress);
   const agent = await bundleModule("./docker/agent/agent-main");
@@ -107,15 +101,37 @@ async function createContainers(
     topology: topologyOf(boot),
     onLeftOut: leftOut.add,
   };
-  const holders = await allSettled(nodes.map((node) => startHolder(engine, plan, node)));
-  cleanUps.push(...holders.map(({ agent }) => agent.close));
+  return { engine, image, software, images, leftOut, plan };
+}
+
+async function createContainers(
+  boot: BootOptions,
+  choice: ImageChoice,
+  creation: Creation,
+): Promise<RealCluster> {
+  const { cleanUps } = creation;
+  const { signal, nodes, originNs } = boot;
+  const { engine, image, software, images, leftOut, plan } = await preparePods(
+    boot,
+    choice,
+    creation,
+  );
+  const starting = nodes.map(async (node) => {
+    const holder = await startHolder(engine, plan, node);
+    cleanUps.push(holder.agent.close);
+    return holder;
+  });
+  const creating = createClusterDisks(engine, plan, boot, creation);
+  await allSettled<unknown>([...starting, creating]);
+  const [holders, disks] = [await Promise.all(starting), await creating];
   const [{ agent: anyAgent }] = holders as [Holder];
   const clock = await openEngineClock(anyAgent, originNs);
   cleanUps.push(clock.close);
   const common = { originNs, clock, ...wantsOf(boot), logs: software.logs };
   const pods = await allSettled(
     holders.map(async (holder): Promise<Pod> => {
-      const container = await software.create(plan, { holder, holders, clock, dataVolume: null });
+      const dataVolume = disks.dataVolume(holder.node);
+      const container = await software.create(plan, { holder, holders, clock, dataVolume });
       return { ...holder, ...common, container };
     }),
   );
@@ -127,7 +143,7 @@ async function createContainers(
   const { runReady } = software;
   const podOf = new Map(pods.map((pod) => [pod.node, pod]));
   const { Version: engineVersion } = await engine.version();
-  return {
+  const cluster: RealCluster = {
     nodes: containers,
     sidecars: others,
     clockErrorNs: clock.errorNs,
@@ -148,11 +164,13 @@ async function createContainers(
       image: `${image.name} ${image.id}`,
       base: image.base,
       ...software.provenance,
+      ...disks.provenance,
       ...told,
       ...leftOut.provenance(),
       clients: describeClients(boot, clients.described),
     },
   };
+  return disks.addTo(cluster, containers);
 }
 
 function trackLeftOut(onProgress: BootOptions["onProgress"]) {
@@ -242,13 +260,4 @@ function wantsOf({ needs, ...boot }: BootOptions): Pick<PodPlan, Wants> {
 function topologyOf(boot: BootOptions): ComposeTopology {
   const plain = { subnet: null, sidecars: [], places: {}, startsAfter: {} };
   return ("containers" in boot ? boot.containers.topology : undefined) ?? plain;
-}
-
-/**
- * Waits until all have settled, and then throws the first error. Otherwise the cleanup would miss resources that are still
- * being created.
- */
-async function allSettled<Result>(works: readonly Promise<Result>[]): Promise<Result[]> {
-  await Promise.allSettled(works);
-  return Promise.all(works);
 }

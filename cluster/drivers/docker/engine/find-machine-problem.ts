@@ -3,56 +3,93 @@ import { existsSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import type { MachineNeed } from "../../../interfaces/control.ts";
 import { projectVersion } from "../../../interfaces/project.ts";
 import { bundleModule } from "../../bundle-program.ts";
 import { currentOwner } from "../../run-owner.ts";
 import { clockCapabilities } from "../agent/agent-protocol.ts";
-import { bootLabel, ownerLabels, runLabel } from "../run-labels.ts";
-import { readContainerLog } from "./container-log.ts";
+import { fuseCapabilities, loopCapabilities } from "../disk/cluster-disks.ts";
+import { tryDisk } from "../disk/try-disk.ts";
+import { bootLabel, type Labels, ownerLabels, runLabel } from "../run-labels.ts";
 import { type Engine, requireEngine } from "./engine.ts";
 import { engineError } from "./engine-error.ts";
 import { hashOf } from "./image-store.ts";
 import { ensureNodeImage, type ImageChoice, type Progress } from "./node-image.ts";
+import { removeBoot } from "./remove-leftovers.ts";
+import { runOnce } from "./run-once.ts";
 
 type Trial = {
   /** The name of the cache file that records success. */
   readonly name: string;
-  readonly module: string;
-  readonly capabilities: readonly string[];
+  readonly covers: readonly MachineNeed[];
   readonly question: string;
   readonly needs: string;
+  /** Returns why the feature does not work, or null. Everything that it creates has the labels. */
+  readonly run: (engine: Engine, place: TrialPlace) => Promise<string | null>;
 };
 
-/** Features that need more than an engine. Each has a test module that exits with 0 if it works, and its requirements. */
-const trials: Readonly<Record<"shape-links" | "foreign-clock", Trial>> = {
-  "shape-links": {
+type TrialPlace = { readonly name: string; readonly image: string; readonly labels: Labels };
+
+const diskNeeds =
+  "disk faults need an engine that runs as root on Linux 5.8 or later, with loop devices and ext4, and the node image needs perl and e2fsprogs";
+
+/** Features that need more than an engine. */
+const trials: readonly Trial[] = [
+  {
     name: "slow-links",
-    module: "./docker/agent/try-shaping",
-    capabilities: ["NET_ADMIN"],
+    covers: ["shape-links"],
     question: "whether packet delay and loss work",
     needs:
       "the Docker host's kernel needs iptables with NFQUEUE (modules xt_NFQUEUE and nfnetlink_queue), and the node image needs perl",
+    run: runModule("./docker/agent/try-shaping", ["NET_ADMIN"]),
   },
-  "foreign-clock": {
+  {
     name: "clocks",
-    module: "./docker/agent/try-clocks",
-    capabilities: clockCapabilities,
+    covers: ["foreign-clock"],
     question: "whether clock faults work for third-party systems",
     needs: "clock faults on this system need a Docker host with another kernel or processor",
+    run: runModule("./docker/agent/try-clocks", clockCapabilities),
   },
-};
+  {
+    name: "disks",
+    covers: loopCapabilities,
+    question: "whether power loss and disk faults work",
+    needs: diskNeeds,
+    run: (engine, place) => tryDisk(engine, { ...place, hasFuse: false }),
+  },
+  {
+    name: "fuse",
+    covers: fuseCapabilities,
+    question: "whether I/O errors, slow disks and torn writes work",
+    needs: `${diskNeeds}. These faults also need /dev/fuse on the Docker host`,
+    run: (engine, place) => tryDisk(engine, { ...place, hasFuse: true }),
+  },
+];
 
 /**
- * Why a feature does not work on the Docker host, with a remedy; null if it works. The test runs in a temporary container.
+ * For each need that does not work on the Docker host, the reason and a remedy. The tests run in temporary containers.
  * Success is recorded in the user's cache. A failure is tested again next time, because the kernel may have gained the missing
  * feature.
  */
-export async function findMachineProblem(
-  trial: keyof typeof trials,
+export async function findMachineProblems(
+  needs: ReadonlySet<MachineNeed>,
+  choice: ImageChoice,
+  progress: Progress,
+): Promise<Map<MachineNeed, string>> {
+  const problems = new Map<MachineNeed, string>();
+  for (const trial of trials) {
+    if (!trial.covers.some((need) => needs.has(need))) continue;
+    const problem = await findProblem(trial, choice, progress);
+    if (problem !== null) for (const need of trial.covers) problems.set(need, problem);
+  }
+  return problems;
+}
+
+async function findProblem(
+  { name, question, needs, run }: Trial,
   choice: ImageChoice,
   progress: Progress,
 ): Promise<string | null> {
-  const { name, question, needs } = trials[trial];
   const engine = await requireEngine();
   const { ID: id, KernelVersion: kernel } = await engine.info();
   const machine = JSON.stringify([projectVersion, id, kernel, choice.image, choice.base]);
@@ -60,38 +97,24 @@ export async function findMachineProblem(
   if (existsSync(known)) return null;
   progress.onProgress(`checking ${question} on this machine (first run only)`);
   const image = await ensureNodeImage(engine, choice, progress);
-  const reason = await tryOut(engine, image.id, trials[trial]).catch((error: unknown) => {
-    throw engineError(`cannot check ${question}`, error);
-  });
+  const boot = randomBytes(4).toString("hex");
+  const labels = { [runLabel]: "look", [bootLabel]: boot, ...ownerLabels(currentOwner()) };
+  const reason = await run(engine, { name: `whitewater-${boot}-look`, image: image.id, labels })
+    .catch((error: unknown) => {
+      throw engineError(`cannot check ${question}`, error);
+    })
+    .finally(() => removeBoot(engine, boot));
   if (reason === null) await remember(known);
   return reason === null ? null : `${reason}; ${needs}`;
 }
 
-async function tryOut(
-  engine: Engine,
-  image: string,
-  { module, capabilities }: Trial,
-): Promise<string | null> {
-  const { code } = await bundleModule(module);
-  const boot = randomBytes(4).toString("hex");
-  const container = await engine.createContainer({
-    name: `whitewater-${boot}-look`,
-    Image: image,
-    Labels: { [runLabel]: "look", [bootLabel]: boot, ...ownerLabels(currentOwner()) },
-    User: "0:0",
-    Entrypoint: ["node"],
-    Cmd: ["-e", Buffer.from(code).toString("utf8")],
-    HostConfig: { NetworkMode: "none", CapDrop: ["ALL"], CapAdd: [...capabilities] },
-  });
-  try {
-    await container.start();
-    const { StatusCode: status } = (await container.wait()) as { readonly StatusCode: number };
-    if (status === 0) return null;
-    const output = (await readContainerLog(container)).toString("utf8").trim();
-    return output.split(/\s*\n\s*/).join(": ") || `the test program exited with code ${status}`;
-  } finally {
-    await container.remove({ force: true });
-  }
+/** A trial that runs a module, which exits with 0 if the feature works. */
+function runModule(module: string, capabilities: readonly string[]): Trial["run"] {
+  return async (engine, { image, labels }) => {
+    const { code } = await bundleModule(module);
+    const command = ["node", "-e", Buffer.from(code).toString("utf8")];
+    return runOnce(engine, { image, labels, command, host: { CapAdd: [...capabilities] } });
+  };
 }
 
 function cacheFolder(): string {

@@ -13,9 +13,9 @@ const publicBase = `node:22-${publicSuite}-slim`;
  */
 const dockerfile = `ARG BASE
 FROM \${BASE}
-RUN if command -v iptables && ls /usr/lib/*/faketime/libfaketimeMT.so.1; then exit 0; fi; \\
+RUN if command -v iptables && command -v mkfs.ext4 && ls /usr/lib/*/faketime/libfaketimeMT.so.1; then exit 0; fi; \\
     apt-get update \\
-    && apt-get install -y --no-install-recommends iptables libfaketime \\
+    && apt-get install -y --no-install-recommends iptables libfaketime e2fsprogs \\
     && rm -rf /var/lib/apt/lists/*
 RUN node -e "process.exit(Number(process.versions.node.split('.')[0]) >= 18 ? 0 : 1)"
 `;
@@ -81,7 +81,7 @@ async function findOrBuild(
     throw engineError(`cannot build the node image from ${chosen.name}`, error, {
       code: "E_IMAGE_BUILD",
       advice:
-        "the base image needs Node 18 or later. It also needs iptables and libfaketime, or apt-get to install them",
+        "the base image needs Node 18 or later. It also needs iptables, libfaketime and e2fsprogs, or apt-get to install them",
     });
   });
   return { id, name, base: described };

@@ -2,6 +2,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { ContainerInfo } from "dockerode";
 import type { Leftover } from "../../leftover.ts";
 import { currentOwner, judgeOwner, processStartTime } from "../../run-owner.ts";
+import { parseDiskRecord } from "../disk/disk-labels.ts";
+import { removeDevices, thawDisks } from "../disk/release-disks.ts";
 import {
   bootLabel,
   isKeptName,
@@ -71,7 +73,7 @@ async function findKept(engine: Engine): Promise<ReadonlySet<string | undefined>
   return new Set(kept.map(({ Labels: labels }) => labels[bootLabel]));
 }
 
-/** Removes all containers, networks and volumes of one boot, and returns the errors. Idempotent. */
+/** Removes all containers, networks, volumes and loop devices of one boot, and returns the errors. Idempotent. */
 export async function removeBoot(engine: Engine, boot: string): Promise<unknown[]> {
   const filters = { label: [`${bootLabel}=${boot}`] };
   const errors: unknown[] = [];
@@ -86,6 +88,15 @@ export async function removeBoot(engine: Engine, boot: string): Promise<unknown[
     await Promise.all(items.map((item) => patiently(() => remove(item)).catch(keep)));
   }
 
+  const listVolumes = async () => (await engine.listVolumes({ filters })).Volumes ?? [];
+  const marked = await listVolumes().catch((error) => {
+    keep(error);
+    return [];
+  });
+  const disks = marked.flatMap(({ Labels: labels }) => parseDiskRecord(labels) ?? []);
+  // A container that the cleanup starts belongs to the same boot, in case the cleanup is killed too.
+  const labels = marked[0]?.Labels ?? {};
+  await thawDisks(engine, disks, labels);
   const removeContainer = ({ Id }: ContainerInfo): Promise<void> =>
     // 409: another process is removing it.
     accepting([409], engine.getContainer(Id).remove({ force: true, v: true }));
@@ -100,7 +111,8 @@ export async function removeBoot(engine: Engine, boot: string): Promise<unknown[
     containers.filter((container) => !isNode(container)),
     removeContainer,
   );
-  const volumes = engine.listVolumes({ filters }).then(({ Volumes }) => Volumes ?? []);
+  // If a device stays, so must the volume that names it.
+  const volumes = removeDevices(engine, disks, labels).then(listVolumes);
   await Promise.all([
     removeEach(volumes, ({ Name }) => engine.getVolume(Name).remove()).catch(keep),
     removeEach(engine.listNetworks({ filters }), async ({ Id }) => {

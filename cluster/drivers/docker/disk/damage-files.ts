@@ -1,0 +1,133 @@
+import { createHash } from "node:crypto";
+import { createReadStream, existsSync } from "node:fs";
+import { type FileHandle, open, readdir, rm, stat, truncate } from "node:fs/promises";
+import { basename, join } from "node:path";
+import type { DamagedFile, FileDamage } from "../../../interfaces/disks.ts";
+import { createRng, type Rng } from "../../../interfaces/rng.ts";
+import { globToRegExp } from "../engine/glob.ts";
+import { runTool } from "./run-tool.ts";
+
+const chunkBytes = 2 ** 20;
+
+/** Changes files in `data`, and returns those that differ when they are read again. `copy` is where a copy is kept. */
+export async function damageFiles(
+  { data, copy }: { readonly data: string; readonly copy: string },
+  { action, pattern, seed }: FileDamage,
+): Promise<DamagedFile[]> {
+  if (action === "restore") return restore(data, copy, pattern);
+  if (action === "copy") {
+    await rm(copy, { recursive: true, force: true });
+    await runTool("cp", ["-a", "--sparse=always", data, copy]);
+    return [];
+  }
+  const rng = createRng(seed);
+  for (const file of rng.shuffle(await listFiles(data, pattern))) {
+    const path = join(data, file);
+    const length = await contentLength(path);
+    // Damage to an empty file, such as a lock, would test nothing.
+    if (length === 0) continue;
+    const place = await actions[action](path, length, rng);
+    return place === null ? [] : [{ action, file, ...place }];
+  }
+  return [];
+}
+
+/** Null if the file is unchanged afterwards. */
+type Action = (path: string, length: number, rng: Rng) => Promise<{ offset?: number } | null>;
+
+const actions: Readonly<Record<"flip" | "truncate" | "delete", Action>> = {
+  async flip(path, length, rng) {
+    const offset = rng.int(0, length - 1);
+    const byteOf = async (file: FileHandle): Promise<number> =>
+      (await file.read(Buffer.alloc(1), 0, 1, offset)).buffer.readUInt8();
+    const flipped = (await withFile(path, byteOf)) ^ (1 << rng.int(0, 7));
+    await withFile(path, (file) => file.write(Buffer.of(flipped), 0, 1, offset));
+    return (await withFile(path, byteOf)) === flipped ? { offset } : null;
+  },
+  async truncate(path, length, rng) {
+    const offset = rng.int(Math.floor(length / 2), length - 1);
+    await truncate(path, offset);
+    return (await stat(path)).size === offset ? { offset } : null;
+  },
+  async delete(path) {
+    await rm(path);
+    return existsSync(path) ? null : {};
+  },
+};
+
+async function restore(data: string, copy: string, pattern: string): Promise<DamagedFile[]> {
+  if (!existsSync(copy)) return [];
+  const before = await hashFiles(data, pattern);
+  if (pattern === "*") {
+    // Directories and links go back too.
+    await emptyFolder(data);
+    await runTool("cp", ["-a", `${copy}/.`, data]);
+  } else {
+    for (const file of before.keys()) await rm(join(data, file));
+    for (const file of await listFiles(copy, pattern))
+      await runTool("cp", ["-a", "--parents", "--", file, data], copy);
+  }
+  await rm(copy, { recursive: true });
+  const after = await hashFiles(data, pattern);
+  return [...new Set([...before.keys(), ...after.keys()])]
+    .filter((file) => before.get(file) !== after.get(file))
+    .map((file) => ({ action: "restore", file }));
+}
+
+/** Keeps the folder itself, which the node has mounted. */
+export async function emptyFolder(folder: string): Promise<void> {
+  for (const name of await readdir(folder)) await rm(join(folder, name), { recursive: true });
+}
+
+/** The relative paths of the regular files that match, sorted. Links are not followed. */
+export async function listFiles(folder: string, pattern: string): Promise<string[]> {
+  const matcher = globToRegExp(pattern.replace(/^\.\//, ""));
+  const files: string[] = [];
+  async function visit(inner: string): Promise<void> {
+    for (const entry of await readdir(join(folder, inner), { withFileTypes: true })) {
+      const file = join(inner, entry.name);
+      if (entry.isDirectory()) await visit(file);
+      else if (entry.isFile()) files.push(file);
+    }
+  }
+  await visit("");
+  return files.filter((file) => matcher.test(pattern.includes("/") ? file : basename(file))).sort();
+}
+
+async function hashFiles(folder: string, pattern: string): Promise<Map<string, string>> {
+  const hashes = new Map<string, string>();
+  for (const file of await listFiles(folder, pattern)) {
+    const hash = createHash("sha1");
+    for await (const chunk of createReadStream(join(folder, file))) hash.update(chunk);
+    hashes.set(file, hash.digest("hex"));
+  }
+  return hashes;
+}
+
+/** The length without trailing zeros. Stores preallocate their logs, and never read that part. */
+function contentLength(path: string): Promise<number> {
+  const zeros = Buffer.alloc(chunkBytes);
+  const buffer = Buffer.alloc(chunkBytes);
+  return withFile(path, async (file) => {
+    for (let end = (await file.stat()).size; end > 0; end -= chunkBytes) {
+      const start = Math.max(0, end - chunkBytes);
+      await file.read(buffer, 0, end - start, start);
+      const chunk = buffer.subarray(0, end - start);
+      if (!chunk.equals(zeros.subarray(0, chunk.length)))
+        return start + chunk.findLastIndex((byte) => byte !== 0) + 1;
+    }
+    return 0;
+  });
+}
+
+async function withFile<Result>(
+  path: string,
+  use: (file: FileHandle) => Promise<Result>,
+): Promise<Result> {
+  const file = await open(path, "r+");
+  try {
+    return await use(file);
+  } finally {
+    await file.close();
+  }
+}
