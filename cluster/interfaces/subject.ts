@@ -175,6 +175,8 @@ export type ThirdPartySystem = ForeignSoftware & {
   readonly writtenOrders: readonly string[];
   /** Faults that the system does not claim to survive. They are skipped unless a workload requests them. */
   readonly unpromisedFaults: readonly string[];
+  /** Whether `survives` lists `data-loss`: a minority of nodes may forget what they acknowledged. */
+  readonly survivesDataLoss: boolean;
   /** Additional schedules for the matching workload in a campaign that does not list schedules. */
   readonly schedules: readonly string[];
   readonly timeouts: Timeouts;

@@ -129,6 +129,30 @@ t.test("faults that a system does not promise to survive are left out, and liste
   t.end();
 });
 
+t.test("the default run ends with a power loss only if `survives` lists it", async (t) => {
+  const survives = ["kill", "power-loss"];
+  const last = (changes: Partial<System>) => workloadOf(changes).nemesis.faults.at(-1);
+  const on = (nodes: string) => ({ fault: "power-loss", parameters: { nodes, survives: "none" } });
+
+  t.match(last({ survives, allowsRestartAll: true }), on("all"));
+  t.match(last({ survives, nodesDefault: 1 }), on("all"));
+  t.match(last({ survives, allowsRestartAll: false }), on("leader"));
+  t.same(kindsOf({ survives: ["kill", "data-loss"] }), ["kill"]);
+});
+
+t.test("campaigns run durability if all nodes may lose power", async (t) => {
+  const system = {
+    leader: null,
+    nodesDefault: 3,
+    survives: ["power-loss"],
+    allowsRestartAll: true,
+  };
+
+  t.same(defaultSchedules(system), ["durability"]);
+  t.same(defaultSchedules({ ...system, allowsRestartAll: false }), []);
+  t.same(defaultSchedules({ ...system, survives: null }), []);
+});
+
 t.test("campaigns run late-answers if the leader is known and the system survives pauses", (t) => {
   const leader = {} as NonNullable<System["leader"]>;
   const cases = [

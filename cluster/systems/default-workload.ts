@@ -14,14 +14,29 @@ export const defaultFaults: readonly string[] = [
 /** An election after a full restart may take as long as a failover, so the limit is as generous. */
 const recoveryDefaultMs = 30_000;
 
-/** The default schedule, in order. The faults that find the most come first, because `--duration` may cut it short. */
+/** Whether the system file makes a promise that no system is assumed to make. */
+export function promises(
+  { survives }: Pick<System, "survives">,
+  loss: "power-loss" | "data-loss",
+): boolean {
+  return survives?.includes(loss) === true;
+}
+
+/**
+ * The default schedule, in order. The faults that find the most come first, because `--duration` may cut it short. Power losses
+ * come last, so that the final reads cover the writes that they may have lost.
+ */
 function scheduleOf(system: System): readonly { readonly fault: string }[] {
   const { nodesDefault, hasFailover, allowsRestartAll, timeouts } = system;
   const loseMessages = { fault: "lose-messages", replies: "10%", for: "3s" };
+  const powerLoss = { fault: "power-loss", survives: "none" };
+  const blackout = { ...powerLoss, nodes: "all", restartAfter: "1s" };
+  // A store that syncs on a timer may have done so just before one of them.
+  const blackouts = [blackout, { ...blackout }];
   if (nodesDefault === 1) {
     const kill = { fault: "kill", nodes: "all", restartAfter: "1s..2s" };
     const pause = { fault: "pause", nodes: "all", for: "5s" };
-    return [kill, pause, kill, loseMessages, kill];
+    return [kill, pause, kill, loseMessages, kill, ...blackouts];
   }
   const until = hasFailover ? { until: "failover" } : {};
   const hold = hasFailover ? formatDuration(timeouts.failoverMs) : "8s";
@@ -34,7 +49,9 @@ function scheduleOf(system: System): readonly { readonly fault: string }[] {
     { fault: "partition", shape: "halves", for: "4s" },
   ];
   const restartAll = { fault: "kill", nodes: "all", restartAfter: "1s" };
-  return allowsRestartAll ? [...faults, restartAll] : faults;
+  return allowsRestartAll
+    ? [...faults, restartAll, ...blackouts]
+    : [...faults, { ...powerLoss, nodes: "leader", ...until, restartAfter: hold }];
 }
 
 /** The default faults that a system does not promise to survive. */
@@ -44,14 +61,19 @@ export function unpromisedFaults({ survives }: Pick<System, "survives">): readon
 
 /**
  * The schedules that a campaign runs with the default workload, in addition to its own faults. `late-answers` targets a leader
- * and needs three nodes, so it proves nothing if the leader is unknown.
+ * and needs three nodes, so it proves nothing if the leader is unknown. `durability` stops all nodes at once.
  */
 export function defaultSchedules(
-  system: Pick<System, "leader" | "nodesDefault" | "survives">,
+  system: Pick<System, "leader" | "nodesDefault" | "survives"> &
+    Partial<Pick<System, "allowsRestartAll">>,
 ): readonly string[] {
   const unpromised = unpromisedFaults(system);
   const isOwed = !unpromised.includes("pause") && !unpromised.includes("slow-links");
-  return system.leader !== null && system.nodesDefault >= 3 && isOwed ? ["late-answers"] : [];
+  const canStopAll = system.allowsRestartAll !== false || system.nodesDefault === 1;
+  return [
+    ...(system.leader !== null && system.nodesDefault >= 3 && isOwed ? ["late-answers"] : []),
+    ...(promises(system, "power-loss") && canStopAll ? ["durability"] : []),
+  ];
 }
 
 /** The workload of `run SYSTEM.yaml`, with clients, faults and checks that suit the model. */
@@ -61,6 +83,8 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
   const { keys, operations } = models[model].load;
   const checks = checksFor(model, promise);
   const unpromised = unpromisedFaults(system);
+  const isPromised = (fault: string): boolean =>
+    fault === "power-loss" ? promises(system, fault) : !unpromised.includes(fault);
   return {
     name,
     subject: name,
@@ -69,7 +93,7 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
     operations: operations.filter(({ f }) => operationsOf(system).includes(f)),
     nemesis: {
       sequential: true,
-      faults: scheduleOf(system).filter(({ fault }) => !unpromised.includes(fault)),
+      faults: scheduleOf(system).filter(({ fault }) => isPromised(fault)),
     },
     // Reading the system file rejects a guarantee that no checker supports.
     check: [

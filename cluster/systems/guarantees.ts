@@ -25,8 +25,13 @@ export const guaranteeKeys: KeySchemas = {
     "For a queue: whether messages are delivered in the order in which they were sent. Default: `fifo`, or `any` with `consistency: eventual`.",
   ),
   survives: key(
-    { title: "a list of faults", type: "array", uniqueItems: true, items: oneOf(defaultFaults) },
-    "The faults that the system tolerates. The default run skips the other faults and lists them with the verdict. Your own workloads can still inject them. Default: all.",
+    {
+      title: "a list of faults",
+      type: "array",
+      uniqueItems: true,
+      items: oneOf([...defaultFaults, "power-loss", "data-loss"]),
+    },
+    "The faults that the system tolerates. The default run skips the other faults and lists them with the verdict. Your own workloads can still inject them. `power-loss` adds power losses to the default run. `data-loss` promises that a minority of nodes may forget what they acknowledged, as after a wipe. Default: all except `power-loss` and `data-loss`.",
   ),
   failover: key(
     boolean,
@@ -35,7 +40,7 @@ export const guaranteeKeys: KeySchemas = {
   ),
   restartAll: key(
     boolean,
-    "Whether the default run kills and restarts all nodes at once. Set it to `false` if the system needs an operator after that, as Galera does. Default: `true`, but `false` for an existing cluster.",
+    "Whether the default run kills all nodes at once, or cuts their power. Set it to `false` if the system needs an operator after that, as Galera does. Default: `true`, but `false` for an existing cluster.",
   ),
 };
 

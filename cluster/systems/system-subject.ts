@@ -9,7 +9,7 @@ import { trustRun } from "./archive/trusted-runs.ts";
 import type { ProgramUser } from "./clients/client-programs.ts";
 import { summaryOf } from "./clients/open-http-client.ts";
 import { RunClients } from "./clients/run-clients.ts";
-import { defaultSchedules, unpromisedFaults } from "./default-workload.ts";
+import { defaultSchedules, promises, unpromisedFaults } from "./default-workload.ts";
 import {
   type Answered,
   type FirstCheck,
@@ -43,6 +43,7 @@ export function systemSubject(system: System): Subject {
     ...system.software,
     writtenOrders: writtenOrders(system),
     unpromisedFaults: unpromisedFaults(system),
+    survivesDataLoss: promises(system, "data-loss"),
     schedules: defaultSchedules(system),
     timeouts: system.timeouts,
     allowsRestartAll: system.allowsRestartAll,

@@ -101,7 +101,7 @@ export type System = {
   /** Checker options that the file states: `consistency` for transactions, `delivery` and `order` for a queue. */
   readonly checkOptions: Readonly<Record<string, string>>;
   readonly promise: ConsistencyLevel;
-  /** The default faults that the store promises to survive; null: all of them. */
+  /** What the store promises to survive. Null: the default faults, which do not include `power-loss` and `data-loss`. */
   readonly survives: readonly string[] | null;
   /** Whether another node takes over automatically when the leader is lost. */
   readonly hasFailover: boolean;
