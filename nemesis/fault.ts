@@ -25,6 +25,8 @@ export type ClusterView = {
   readonly retired: ReadonlySet<NodeName>;
   readonly away: ReadonlySet<NodeName>;
   readonly atlas: AtlasMode;
+  /** Whether the nodes store their data on real file systems that the driver can break. */
+  readonly hasRealDisks?: boolean;
 };
 
 /**
@@ -92,10 +94,28 @@ export type Judgement = {
   readonly effective: boolean | null;
   /** Set if the fault saw none of the system's traffic. Briefly describes what was missing. */
   readonly missed?: string;
+  /** Set if the effect leaves a trace, so that the proof holds even if the heal came before the probe. */
+  readonly leavesTrace?: true;
   /** Whether the effect was gone after the heal. */
   readonly healed: boolean;
   /** One sentence for the report on what the probes saw before, during and after. Called only at the end. */
   readonly evidence: () => string;
+};
+
+/** A parameter, such as `kind`, whose values need different capabilities. It has the same name in an instance's detail. */
+export type Variants = {
+  readonly parameter: string;
+  readonly values: readonly string[];
+  /** The values to choose from if a schedule entry omits the parameter. */
+  defaults(hasRealDisks: boolean): readonly string[];
+  /** The value of a scripted instance whose detail omits it. */
+  readonly scriptDefault: string;
+  /** What `value` needs in addition to `Fault.needs`. `because` names another parameter in `given` that causes the need. */
+  needs(
+    value: string,
+    given: Observation,
+    hasRealDisks: boolean,
+  ): { readonly capability: Capability; readonly because?: string };
 };
 
 export type Fault = {
@@ -107,6 +127,7 @@ export type Fault = {
   readonly examples?: readonly string[];
   /** A driver capability, `orders` (the subject accepts admin commands) or `written-orders` (its system file defines them). */
   readonly needs: Capability | "orders" | "written-orders";
+  readonly variants?: Variants;
   /** Set if the fault is over once it is injected, so that `heal` has nothing to undo. */
   readonly isMomentary?: true;
   /** The JSON Schema of each parameter, in addition to `fault`, `every` and `for`, which all faults have. */
@@ -123,7 +144,10 @@ export type Fault = {
    * misstate it. Returns a short reason if the instance would do nothing. If the method is absent, the effect in the script is
    * used. Must be pure.
    */
-  effectOf?(instance: Instance, view: Pick<ClusterView, "nodes" | "atlas">): Effect | string;
+  effectOf?(
+    instance: Instance,
+    view: Pick<ClusterView, "nodes" | "atlas" | "hasRealDisks">,
+  ): Effect | string;
   /**
    * Creates one instance, taking all randomness from `rng`. Returns a short reason if there is no target, such as `no leader
    * known` or `already down`.

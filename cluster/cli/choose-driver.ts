@@ -1,15 +1,10 @@
-import { faultKinds } from "../../nemesis/plan/fault-kinds.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import type { ImageChoice } from "../drivers/docker/engine/node-image.ts";
-import {
-  type Driver,
-  type DriverName,
-  isCapability,
-  type MachineNeed,
-} from "../interfaces/control.ts";
+import type { Driver, DriverName, MachineNeed } from "../interfaces/control.ts";
 import { ClusterError, InputError } from "../interfaces/errors.ts";
 import type { RunningCluster } from "../interfaces/running.ts";
 import type { Registries } from "../run/planning/plan-run.ts";
+import { capabilitiesOf } from "../run/planning/supported-faults.ts";
 import type { AnyDriver } from "../run/run-request.ts";
 import { simDriver } from "../simulator/driver/driver.ts";
 
@@ -122,12 +117,9 @@ export async function onThisMachine(
   if (!("onThisMachine" in driver)) return driver;
   const { faults, subjects } = options;
   const needs = workloads.flatMap(({ nemesis, subject }): MachineNeed[] => {
-    const own = faultKinds(nemesis).map((kind) => faults.get(kind)?.needs);
+    const own = capabilitiesOf(nemesis, { driver, faults });
     const isForeign = "containers" in (subjects.get(subject) ?? {});
-    return [
-      ...own.filter(isCapability),
-      ...(isForeign && own.includes("clock") ? (["foreign-clock"] as const) : []),
-    ];
+    return [...own, ...(isForeign && own.has("clock") ? (["foreign-clock"] as const) : [])];
   });
   return driver.onThisMachine(new Set(needs), options);
 }

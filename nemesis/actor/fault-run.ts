@@ -278,7 +278,7 @@ export class FaultRun {
 
   #finish(isOver: boolean): void {
     const judged = this.#proof.judge();
-    const isUnseen = this.isHealedByStep && !this.#wasProbed;
+    const isUnseen = this.isHealedByStep && !this.#wasProbed && judged.leavesTrace !== true;
     const effective = isUnseen ? null : judged.effective;
     const { restartMs } = this.#options;
     const isLate = !isOver && this.instance.effect.down !== undefined && restartMs !== undefined;

@@ -25,6 +25,8 @@ export type NemesisOptions = Requests & {
   readonly control: Control;
   /** The voters of the healthy cluster. Default: all nodes. */
   readonly voters?: readonly NodeName[];
+  /** Whether the system promises to survive a minority of nodes that forget what they acknowledged. */
+  readonly survivesDataLoss?: boolean | undefined;
   readonly clock: Clock;
   readonly simulated?: Simulated | undefined;
   /** Appends a line to the history, which adds `index` and `time`. */

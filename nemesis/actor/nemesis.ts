@@ -1,8 +1,8 @@
 import type { NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import { createAdmin } from "../admin/admin.ts";
-import { type Effect, marked } from "../effect.ts";
-import type { ClusterView, Fault, Instance, Observation } from "../fault.ts";
+import type { Effect } from "../effect.ts";
+import type { Fault, Instance, Observation } from "../fault.ts";
 import { formatSchedule } from "../plan/format-schedule.ts";
 import type { NemesisSpec, SimulatorTiming } from "../plan/nemesis-spec.ts";
 import { planFaults } from "../plan/plan-faults.ts";
@@ -13,8 +13,8 @@ import { varySchedule } from "../plan/vary-schedule.ts";
 import { findLeader, type Known, viewCluster, wholeView } from "../probes/view-cluster.ts";
 import { hasConnectedMajority } from "../verdict/connected-majority.ts";
 import { type FaultRecord, faultRecords, type NemesisLine } from "../verdict/fault-records.ts";
-import { whyNotRestarted, whyNotSurvivable } from "../verdict/survivable.ts";
 import { ActiveFaults } from "./active-faults.ts";
+import { Admission, type Draw } from "./admission.ts";
 import { finished, recordedScript, replaySteps, type Started } from "./exact-replay.ts";
 import { againMs, atMoment, FaultRun } from "./fault-run.ts";
 import type { NemesisOptions } from "./nemesis-options.ts";
@@ -27,8 +27,6 @@ import { type Asked, StepsRunner } from "./steps-runner.ts";
 const patienceMs = 1000;
 /** How long before a scripted injection its baseline probe starts. */
 const baselineAheadMs = 1000;
-/** A restart that takes longer than this no longer holds up every other fault. */
-const slowRestartMs = 10_000;
 const startOf = { draw: "probe", turn: "probe", play: "time", told: "step" } as const;
 
 export type Nemesis = {
@@ -49,8 +47,6 @@ export type Nemesis = {
   schedule(): string;
 };
 
-type Draw = Extract<PlannedFault["what"], { readonly kind: "draw" }>;
-
 /** Starts the actor that runs a fault schedule against a booted cluster. */
 export function startNemesis(options: NemesisOptions): Nemesis {
   return new Actor(options);
@@ -63,6 +59,7 @@ class Actor implements Nemesis {
   readonly #startedNs: number;
   readonly #sharedControl: SharedControl;
   readonly #active = new ActiveFaults();
+  readonly #admission: Admission;
   readonly #retries: RetryPlanner;
   readonly #lines: (NemesisLine & { readonly time: number })[] = [];
   /** The timers of planned faults that have not begun. */
@@ -86,8 +83,10 @@ class Actor implements Nemesis {
       nodes: options.control.nodes,
       voters: options.voters ?? options.control.nodes,
       atlas: this.#spec.atlas ?? "within",
+      hasRealDisks: options.control.probeDisk !== undefined,
       effects: () => this.#active.effects(),
     };
+    this.#admission = new Admission({ ...options, spec: this.#spec }, this.#known, this.#active);
     this.#startedNs = options.clock.now();
     this.#sharedControl = createSharedControl(options.control);
     const plan = planFaults({ ...options, spec: this.#spec });
@@ -204,7 +203,7 @@ class Actor implements Nemesis {
     const untilMs = this.#options.durationMs - this.#spec.quiet.lastMs;
     const planned = { id, fault: name, fromMs: this.#nowMs(), untilMs };
     const drawn = fault.resolve(wholeView(this.#known, target), parameters, rng.fork(id));
-    const instance = typeof drawn === "string" ? drawn : this.#complete(fault, drawn);
+    const instance = typeof drawn === "string" ? drawn : this.#admission.complete(fault, drawn);
     if (typeof instance !== "string") {
       const named = target === leader ? instance : withoutLeader(instance);
       return this.#begin({ ...planned, what: { kind, instance: named, leader } }, fault, named);
@@ -230,32 +229,16 @@ class Actor implements Nemesis {
       this.#draw(planned, fault, what);
       return;
     }
-    const instance = this.#complete(fault, what.instance);
+    const instance = this.#admission.complete(fault, what.instance);
     if (typeof instance !== "string") this.#begin(planned, fault, instance);
     else this.#skip(planned, instance);
-  }
-
-  /** Returns a scripted instance with its full effect, or the reason why it is skipped. */
-  #complete(fault: Fault, instance: Instance): Instance | string {
-    const effect = fault.effectOf?.(instance, this.#known) ?? instance.effect;
-    if (typeof effect === "string") return effect;
-    // A run's schedule.yaml does not record `faultLimits`, so the limits apply only if a script sets `within` explicitly.
-    const whyNot =
-      this.#spec.atlas === "within"
-        ? this.#whyNot(effect)
-        : whyNotRestarted(this.#known.effects(), effect);
-    return whyNot ?? this.#fit(fault, { ...instance, effect });
-  }
-
-  #fit(fault: Fault, instance: Instance): Instance | string {
-    return fault.fit?.(instance, this.#options.control.capabilities) ?? instance;
   }
 
   /** Searches for targets repeatedly until it finds some or the window ends. */
   #draw(planned: PlannedFault, fault: Fault, what: Draw): void {
     viewCluster(this.#known, this.#options, (view) => {
       if (this.#isStopping) return;
-      const instance = this.#resolve(fault, view, what);
+      const instance = this.#admission.resolve(fault, view, what);
       const endsMs = Math.max(planned.untilMs, planned.fromMs + patienceMs);
       if (typeof instance !== "string") this.#begin(planned, fault, instance);
       else if (this.#nowMs() + againMs < endsMs) this.#later(againMs, () => this.#attempt(planned));
@@ -268,33 +251,6 @@ class Actor implements Nemesis {
 
   #skip({ id, fault }: PlannedFault, reason: string): void {
     this.#emit("skip", { id, fault, reason });
-  }
-
-  /** Returns an instance, or a short reason why none is possible right now. */
-  #resolve(fault: Fault, view: ClusterView, { parameters, rng }: Draw): Instance | string {
-    const slow = this.#spec.overlap ? [] : this.#slowRestarts();
-    if (!this.#spec.overlap && this.#active.size > slow.length) return "another fault was active";
-    const drawn = fault.resolve(view, parameters, rng);
-    const instance = typeof drawn === "string" ? drawn : this.#fit(fault, drawn);
-    // A schedule without overlap did not ask for two faults that together take the majority away.
-    if (typeof instance !== "string" && slow.length > 0) {
-      if (!hasConnectedMajority(this.#known.voters, [...slow, instance.effect])) {
-        return `${marked(slow, "down").join(", ")} had not finished restarting`;
-      }
-    }
-    if (typeof instance === "string" || this.#known.atlas === "beyond") return instance;
-    return this.#whyNot(instance.effect) ?? instance;
-  }
-
-  #slowRestarts(): Effect[] {
-    const beforeNs = this.#options.clock.now() - slowRestartMs * 1e6;
-    return this.#active
-      .restarting()
-      .flatMap(({ healedNs, instance }) => ((healedNs ?? 0) < beforeNs ? instance.effect : []));
-  }
-
-  #whyNot(effect: Effect): string | null {
-    return whyNotSurvivable(this.#known.voters, this.#known.effects(), effect);
   }
 
   #begin(planned: PlannedFault, fault: Fault, instance: Instance): FaultRun {

@@ -33,6 +33,13 @@ export const fault: Fault = {
     "{ fault: disk, nodes: random, kind: [rot, lost-writes], chance: 30%, for: 2s }",
   ],
   needs: "disk",
+  variants: {
+    parameter: "kind",
+    values: diskKindNames,
+    defaults: () => diskKindNames,
+    scriptDefault: "slow",
+    needs: (kind) => ({ capability: diskKind(kind).needs }),
+  },
   parameters: {
     nodes: nodesSchema,
     kind: {

@@ -1,14 +1,13 @@
-import type { Unsynced } from "../../cluster/interfaces/disks.ts";
+import type { PowerLoss, Unsynced } from "../../cluster/interfaces/disks.ts";
 import type { Fault } from "../fault.ts";
+import { addedTo, hasDisks, withDisks } from "../probes/disk-probe.ts";
+import { describeAnswers } from "../probes/status-probe.ts";
+import { partOf } from "../probes/stop-probe.ts";
 import { stopFault } from "./shared/stop-fault.ts";
 
 const survivals = ["all", "none", "prefix", "torn"] as const satisfies readonly Unsynced[];
 
-/**
- * Cuts the power of its targets and restarts them later. Writes that no fsync has confirmed are lost, partly lost or torn. The
- * fault may hit all nodes at once, because no node may rely on such writes.
- */
-export const fault: Fault = stopFault({
+const stop = stopFault({
   name: "power-loss",
   summary: "Kill nodes, discard writes that they did not fsync, and restart them later",
   examples: [
@@ -19,7 +18,7 @@ export const fault: Fault = stopFault({
     survives: {
       values: survivals,
       description:
-        "Which unsynced writes survive: `all`, `none`, the oldest ones (`prefix`), or the oldest ones and a partly written record (`torn`). Default: chosen at random.",
+        "Which unsynced writes survive: `all`, `none`, the oldest ones (`prefix`), or the oldest ones and a partly written record (`torn`). Default: `none` in Docker, and chosen at random in the simulator.",
     },
   },
   stop: (control, node, done, { survives }) =>
@@ -27,3 +26,53 @@ export const fault: Fault = stopFault({
   counter: "powerLosses",
   evidence: (answers, hits) => `${answers}; ${hits} power losses`,
 });
+
+/**
+ * Cuts the power of its targets and restarts them later. Writes that no fsync has confirmed are lost, partly lost or torn. The
+ * fault may hit all nodes at once, because no node may rely on such writes.
+ */
+export const fault: Fault = {
+  ...stop,
+  variants: {
+    parameter: "survives",
+    values: survivals,
+    defaults: defaultSurvivals,
+    scriptDefault: "none",
+    needs: (survives) => ({
+      capability: survives === "prefix" || survives === "torn" ? "torn-writes" : "power-loss",
+    }),
+  },
+
+  resolve: (view, parameters, rng) =>
+    stop.resolve(view, { survives: defaultSurvivals(view.hasRealDisks), ...parameters }, rng),
+
+  probe: withDisks(stop.probe),
+
+  judge(instance, looks) {
+    const counted = stop.judge(instance, looks);
+    if (!hasDisks(looks) || instance.detail["survives"] === "all") return counted;
+    // A baseline that a script took early may precede other power losses, so this one is the last.
+    const losses = addedTo("powerLosses", looks).map(([node, all]) => [node, all.at(-1)] as const);
+    const described = losses.map(([node, loss]) => `${node} ${describeLoss(loss)}`);
+    return {
+      effective: losses.length > 0 && losses.every(([, loss]) => loss?.isUnsyncedLost === true),
+      leavesTrace: true,
+      healed: counted.healed,
+      evidence: () => [...described, describeAnswers(partOf(looks, "answers"))].join("; "),
+    };
+  },
+};
+
+/** Real disks lose a part of their unsynced writes only with a FUSE layer, which a plain power loss should not need. */
+function defaultSurvivals(hasRealDisks = false): readonly Unsynced[] {
+  return hasRealDisks ? ["none"] : survivals;
+}
+
+function describeLoss(loss: PowerLoss | undefined): string {
+  if (loss === undefined) return "did not lose power";
+  if (!loss.isUnsyncedLost) return "kept an unsynced test write";
+  const { lostMs, sectors } = loss;
+  const lost = `lost the last ${(lostMs / 1000).toFixed(1)} s of unsynced writes`;
+  if (sectors === undefined) return lost;
+  return `${lost}, and ${sectors.lost} of ${sectors.lost + sectors.kept} unflushed sectors`;
+}

@@ -1,32 +1,70 @@
-import type { NemesisSpec, Step } from "./nemesis-spec.ts";
+import type { Observation } from "../fault.ts";
+import type { NemesisSpec, ScriptStep, Step } from "./nemesis-spec.ts";
 
-/** The distinct fault types in a schedule, whether random or scripted. */
-export function faultKinds({ faults, script = [], steps = [] }: NemesisSpec): string[] {
-  const entries = [
-    ...faults,
-    ...script.filter((step) => step.action === "inject"),
-    ...steps.flatMap(({ act }) => (act?.kind === "inject" ? act : [])),
+/** A place where a schedule asks for a fault. `given` holds its parameters, or the detail of a scripted instance. */
+export type Entry = {
+  readonly fault: string;
+  readonly given: Observation;
+  /** Present for a scripted instance. */
+  readonly targets?: readonly string[];
+};
+
+/** Every entry of a schedule, whether random or scripted. */
+export function entriesOf({ faults, script = [], steps = [] }: NemesisSpec): Entry[] {
+  return [
+    ...faults.map(entryOf),
+    ...script.filter((step) => step.action === "inject").map(scriptedEntryOf),
+    ...steps.flatMap(({ act }) => (act?.kind === "inject" ? entryOf(act) : [])),
   ];
-  return [...new Set(entries.map(({ fault }) => fault))];
 }
 
-/** The schedule without these fault types. For a script, their heals are removed too. */
+/** The distinct fault types in a schedule. */
+export function faultKinds(spec: NemesisSpec): string[] {
+  return [...new Set(entriesOf(spec).map(({ fault }) => fault))];
+}
+
+/** The schedule without these fault types. */
 export function withoutKinds(spec: NemesisSpec, kinds: ReadonlySet<string>): NemesisSpec {
+  return narrowEntries(spec, ({ fault, given }) => (kinds.has(fault) ? null : given));
+}
+
+/** Returns the parameters that an entry keeps, or null to remove the entry. */
+type Narrow = (entry: Entry) => Observation | null;
+
+/** Narrows or removes each entry. A scripted instance is kept as it is, or removed together with its heal. */
+export function narrowEntries(spec: NemesisSpec, narrow: Narrow): NemesisSpec {
   const { faults, script, steps } = spec;
-  const isLeft = ({ fault }: { readonly fault: string }): boolean => !kinds.has(fault);
-  if (steps !== undefined) return { ...spec, steps: stepsWithout(steps, kinds) };
-  if (script === undefined) return { ...spec, faults: faults.filter(isLeft) };
-  const injected = script.filter((step) => step.action === "inject").filter(isLeft);
+  if (steps !== undefined) return { ...spec, steps: narrowSteps(steps, narrow) };
+  if (script === undefined) return { ...spec, faults: faults.flatMap((one) => left(one, narrow)) };
+  const injected = script
+    .filter((step) => step.action === "inject")
+    .filter((step) => narrow(scriptedEntryOf(step)) !== null);
   const ids = new Set(injected.map(({ id }) => id));
   return { ...spec, script: script.filter(({ id }) => ids.has(id)) };
 }
 
 /** Keeps the waits of removed steps, so that the other steps run at the same times. */
-function stepsWithout(steps: readonly Step[], kinds: ReadonlySet<string>): Step[] {
+function narrowSteps(steps: readonly Step[], narrow: Narrow): Step[] {
   const gone = new Set(
-    steps.flatMap(({ act }) => (act?.kind === "inject" && kinds.has(act.fault) ? act.id : [])),
+    steps.flatMap(({ act }) => (act?.kind === "inject" && !narrow(entryOf(act)) ? act.id : [])),
   );
-  return steps.map(({ act, ...waits }) =>
-    act === undefined || gone.has(act.id) ? waits : { ...waits, act },
-  );
+  return steps.map(({ act, ...waits }) => {
+    if (act === undefined || gone.has(act.id)) return waits;
+    return { ...waits, act: act.kind === "inject" ? (left(act, narrow)[0] ?? act) : act };
+  });
+}
+
+type Drawn = { readonly fault: string; readonly parameters: Observation };
+
+function left<One extends Drawn>(one: One, narrow: Narrow): One[] {
+  const parameters = narrow(entryOf(one));
+  return parameters === null ? [] : [{ ...one, parameters }];
+}
+
+function entryOf({ fault, parameters }: Drawn): Entry {
+  return { fault, given: parameters };
+}
+
+function scriptedEntryOf({ fault, instance }: Extract<ScriptStep, { action: "inject" }>): Entry {
+  return { fault, given: instance.detail ?? {}, targets: instance.targets };
 }

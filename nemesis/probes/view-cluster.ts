@@ -9,6 +9,7 @@ import { queryStatus } from "./status-probe.ts";
 export type Known = {
   readonly nodes: readonly NodeName[];
   readonly atlas: AtlasMode;
+  readonly hasRealDisks?: boolean;
   /** Returns the current effects of all instances. */
   readonly effects: () => readonly Effect[];
   /** The voters of the healthy cluster. Default: all nodes. */
@@ -71,9 +72,8 @@ export function leaderAmong(probes: Probes): Lead | null {
 }
 
 /** The view of a healthy cluster. A script that chooses its own targets ignores other active faults. */
-export function wholeView({ nodes, voters, atlas }: Known, leader: NodeName | null): ClusterView {
-  const view = viewOf({ nodes, atlas, effects: () => [], ...(voters && { voters }) }, {});
-  return { ...view, leader };
+export function wholeView(known: Known, leader: NodeName | null): ClusterView {
+  return { ...viewOf({ ...known, effects: () => [] }, {}), leader };
 }
 
 /** A node that refuses connections is down, whatever stopped it. */
@@ -98,5 +98,6 @@ function viewOf(known: Known, probes: Probes): ClusterView {
     retired: new Set(marked(effects, "retired")),
     away: new Set(marked(effects, "away")),
     atlas,
+    ...(known.hasRealDisks === true && { hasRealDisks: true }),
   };
 }

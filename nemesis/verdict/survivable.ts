@@ -70,19 +70,30 @@ export type Expectations = {
 
 /**
  * Retired nodes affect only liveness, and only if no majority is left. Once a node silently loses data and may rejoin, nothing
- * is guaranteed any more.
+ * is guaranteed any more, unless the system promises to survive that and only a minority has lost data.
  */
 export function expectationsOf(
   voters: readonly NodeName[],
   records: readonly Pick<FaultRecord, "injectedAt" | "effect">[],
+  survivesDataLoss = false,
 ): Expectations {
-  const injected = records.filter(({ injectedAt }) => injectedAt !== null);
-  const forgotten = injected.filter(({ effect }) => marked([effect], "forgets").length > 0);
-  const safeUntilNs = Math.min(Infinity, ...forgotten.map(({ injectedAt }) => injectedAt ?? 0));
+  const injected = records
+    .filter(({ injectedAt }) => injectedAt !== null)
+    .sort((one, other) => (one.injectedAt ?? 0) - (other.injectedAt ?? 0));
   const effects = injected.map(({ effect }) => effect);
-  const retired = among(voters, marked(effects, "retired"));
-  const isMajorityLeft = voters.length - retired.size >= majoritySize(voters.length);
-  return { safeUntilNs, liveness: forgotten.length === 0 && isMajorityLeft };
+  const lostMax = voters.length - majoritySize(voters.length);
+  const lost = new Set<NodeName>();
+  let hasForgotten = false;
+  for (const { injectedAt, effect } of injected) {
+    const { retired = [], forgets = [] } = effect;
+    for (const node of among(voters, [...retired, ...forgets])) lost.add(node);
+    hasForgotten ||= forgets.length > 0;
+    if (hasForgotten && (!survivesDataLoss || lost.size > lostMax)) {
+      return { safeUntilNs: injectedAt ?? 0, liveness: false };
+    }
+  }
+  const liveness = among(voters, marked(effects, "retired")).size <= lostMax;
+  return { safeUntilNs: Number.POSITIVE_INFINITY, liveness };
 }
 
 /** Losing a node that does not vote does not affect the majority. */

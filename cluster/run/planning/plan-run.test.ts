@@ -2,6 +2,7 @@ import { resolve } from "node:path";
 import t from "tap";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import { processDriver } from "../../drivers/process/process-driver.ts";
+import { allCapabilities } from "../../interfaces/control.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { Subject } from "../../interfaces/subject.ts";
 import { loadRegistries } from "../../registry/registry.ts";
@@ -136,4 +137,33 @@ t.test("admin commands need no driver capability", async (t) => {
     const { needs, skippedFaults } = plan("raft-kv", `${transfer}, ${membership}`, driver);
     t.same([[...needs], skippedFaults], [[], []]);
   }
+});
+
+const withDisks: AnyDriver = {
+  ...processDriver(),
+  name: "docker",
+  capabilities: new Set(allCapabilities.filter((each) => each !== "silent-writes")),
+};
+
+t.test("a disk fault or a power loss needs only what its parameters ask for", async (t) => {
+  const needsOf = (faults: string) => [...plan("raft-kv", faults, withDisks).needs];
+  t.same(needsOf("{ fault: power-loss, for: 1s }"), ["power-loss"]);
+  t.same(needsOf("{ fault: power-loss, survives: [none, torn], for: 1s }"), [
+    "power-loss",
+    "torn-writes",
+  ]);
+  t.same(needsOf("{ fault: disk, kind: full, for: 1s }"), ["disk"]);
+  const instance = "{ targets: [n1], detail: { kind: slow } }";
+  const script = `{ at: 1s, action: inject, id: a, fault: disk, instance: ${instance} }`;
+  t.same(needsOf(script), ["disk", "disk-io"]);
+});
+
+t.test("an unsupported kind is refused by name, or is the only one skipped", async (t) => {
+  const faults = "{ fault: disk, kind: [full, lost-writes], for: 1s }";
+  t.throws(() => plan("raft-kv", faults, withDisks), {
+    message: /disk \(kind: lost-writes\): not supported by the docker driver/,
+  });
+  const left = plan("raft-kv", faults, withDisks, { skipUnsupported: true });
+  t.same(left.skippedFaults, ["disk (kind: lost-writes)"]);
+  t.same(left.workload.nemesis.faults[0]?.parameters["kind"], ["full"]);
 });

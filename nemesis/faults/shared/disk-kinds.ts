@@ -1,3 +1,4 @@
+import type { Capability } from "../../../cluster/interfaces/control.ts";
 import type { DiskShape } from "../../../cluster/interfaces/disks.ts";
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
 import type { Effect } from "../../effect.ts";
@@ -6,6 +7,7 @@ import type { Counted } from "../../probes/counter-probe.ts";
 
 /** One kind of disk fault. */
 export type DiskKind = {
+  readonly needs: Capability;
   /** `chancePermille` is in thousandths. Only the `slow` kind uses `slowMs`. */
   readonly shape: (chancePermille: number, slowMs: number) => Partial<DiskShape>;
   readonly counted: Counted;
@@ -22,28 +24,33 @@ export type DiskKind = {
 
 const diskKinds: Readonly<Record<string, DiskKind>> = {
   slow: {
+    needs: "disk-io",
     shape: (_chance, slowMs) => ({ slowMs }),
     counted: { hit: ["writesSlowed"] },
     node: "lives",
   },
   full: {
+    needs: "disk",
     shape: () => ({ isFull: true }),
     counted: { met: ["writesShaped"], hit: ["writesRefusedFull"] },
     node: "ends",
   },
   "write-errors": {
+    needs: "disk-io",
     shape: (writeErrorPermille) => ({ writeErrorPermille }),
     counted: { met: ["writesShaped"], hit: ["writeErrors"] },
     hasChance: true,
     node: "ends",
   },
   "read-errors": {
+    needs: "disk-io",
     shape: () => ({ readErrorPermille: 1000 }),
     counted: { hit: ["readErrors"] },
     restarts: true,
     node: "ends",
   },
   rot: {
+    needs: "disk",
     shape: (rotPermille) => ({ rotPermille }),
     counted: { met: ["recordsReadShaped"], hit: ["recordsRotten"] },
     hasChance: true,
@@ -51,12 +58,14 @@ const diskKinds: Readonly<Record<string, DiskKind>> = {
     node: "corrupt",
   },
   "lost-writes": {
+    needs: "silent-writes",
     shape: (lostWritePermille) => ({ lostWritePermille }),
     counted: { met: ["writesShaped"], hit: ["writesLost"] },
     hasChance: true,
     node: "deceived",
   },
   "misdirected-writes": {
+    needs: "silent-writes",
     shape: (misdirectedWritePermille) => ({ misdirectedWritePermille }),
     counted: { met: ["writesShaped"], hit: ["writesMisdirected"] },
     hasChance: true,

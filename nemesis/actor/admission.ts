@@ -1,0 +1,73 @@
+import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import { type Effect, marked } from "../effect.ts";
+import type { ClusterView, Fault, Instance } from "../fault.ts";
+import type { PlannedFault } from "../plan/planned-fault.ts";
+import type { Known } from "../probes/view-cluster.ts";
+import { hasConnectedMajority } from "../verdict/connected-majority.ts";
+import { whyNotRestarted, whyNotSurvivable } from "../verdict/survivable.ts";
+import type { ActiveFaults } from "./active-faults.ts";
+import type { NemesisOptions } from "./nemesis-options.ts";
+
+/** A restart that takes longer than this no longer holds up every other fault. */
+const slowRestartMs = 10_000;
+
+export type Draw = Extract<PlannedFault["what"], { readonly kind: "draw" }>;
+
+type Cluster = Known & { readonly voters: readonly NodeName[] };
+
+/** Decides whether an instance may start, given the active faults, the fault limits and the driver. */
+export class Admission {
+  readonly #options: NemesisOptions;
+  readonly #known: Cluster;
+  readonly #active: ActiveFaults;
+
+  constructor(options: NemesisOptions, known: Cluster, active: ActiveFaults) {
+    this.#options = options;
+    this.#known = known;
+    this.#active = active;
+  }
+
+  /** Returns a random instance, or a short reason why none is possible right now. */
+  resolve(fault: Fault, view: ClusterView, { parameters, rng }: Draw): Instance | string {
+    const { overlap } = this.#options.spec;
+    const slow = overlap ? [] : this.#slowRestarts();
+    if (!overlap && this.#active.size > slow.length) return "another fault was active";
+    const drawn = fault.resolve(view, parameters, rng);
+    const instance = typeof drawn === "string" ? drawn : this.#fit(fault, drawn);
+    // A schedule without overlap did not ask for two faults that together take the majority away.
+    if (typeof instance !== "string" && slow.length > 0) {
+      if (!hasConnectedMajority(this.#known.voters, [...slow, instance.effect])) {
+        return `${marked(slow, "down").join(", ")} had not finished restarting`;
+      }
+    }
+    if (typeof instance === "string" || this.#known.atlas === "beyond") return instance;
+    return this.#whyNot(instance.effect) ?? instance;
+  }
+
+  /** Returns a scripted instance with its full effect, or the reason why it is skipped. */
+  complete(fault: Fault, instance: Instance): Instance | string {
+    const effect = fault.effectOf?.(instance, this.#known) ?? instance.effect;
+    if (typeof effect === "string") return effect;
+    // A run's schedule.yaml does not record `faultLimits`, so the limits apply only if a script sets `within` explicitly.
+    const whyNot =
+      this.#options.spec.atlas === "within"
+        ? this.#whyNot(effect)
+        : whyNotRestarted(this.#known.effects(), effect);
+    return whyNot ?? this.#fit(fault, { ...instance, effect });
+  }
+
+  #fit(fault: Fault, instance: Instance): Instance | string {
+    return fault.fit?.(instance, this.#options.control.capabilities) ?? instance;
+  }
+
+  #slowRestarts(): Effect[] {
+    const beforeNs = this.#options.clock.now() - slowRestartMs * 1e6;
+    return this.#active
+      .restarting()
+      .flatMap(({ healedNs, instance }) => ((healedNs ?? 0) < beforeNs ? instance.effect : []));
+  }
+
+  #whyNot(effect: Effect): string | null {
+    return whyNotSurvivable(this.#known.voters, this.#known.effects(), effect);
+  }
+}
