@@ -9,7 +9,7 @@ import { isStoredRun } from "./read-stored-run.ts";
 
 /** Keys that start nothing unless they hold an expression. Every other key is shown, including any added later. */
 const inertKeys: ReadonlySet<string> = new Set(
-  `system summary port model consistency delivery order survives failover restartAll timeouts
+  `system summary port data model consistency delivery order survives failover restartAll timeouts
    headers operations leader fail tryNextNode`.split(/\s+/),
 );
 

@@ -28,8 +28,12 @@ export type ContainerSettings = {
   readonly workingFolder?: string;
   /** Volumes, by absolute path in the container. They are removed with the run. */
   readonly disks?: Readonly<Record<string, Disk>>;
-  /** The directory that disk faults affect and that an upgrade keeps. Default: the image's only `VOLUME`. */
+  /** The directory that disk faults affect and that an upgrade keeps. Default: see `chooseDataPath`. */
   readonly dataPath?: string;
+  /** The paths of the `disks` that may hold data: they are writable, and are not a folder of configuration files. */
+  readonly dataDisks?: readonly string[];
+  /** The other Compose services that mount each of the `disks`, by path. */
+  readonly sharedDisks?: Readonly<Record<string, readonly string[]>>;
   readonly copies?: readonly FileCopy[];
   /** Mode and owner of `files`, by path. Default: 0644, owned by root. */
   readonly fileAccess?: Readonly<Record<string, FileAccess>>;

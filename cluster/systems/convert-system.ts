@@ -14,9 +14,11 @@ import type {
 } from "../interfaces/container.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
 import type { RunningCluster } from "../interfaces/running.ts";
+import { readBytes } from "../interfaces/sizes.ts";
 import { findExpiry, type Tls } from "./clients/tls.ts";
 import { compileTemplate, type Template, TemplateError } from "./compile-template.ts";
 import type { Compose } from "./compose/read-compose.ts";
+import { dataOf, placeOfDataPath } from "./data-directory.ts";
 import { parseGuarantees } from "./guarantees.ts";
 import { filledTexts, localValues, type PlaceValues, placeValues } from "./place-values.ts";
 import { convertReady } from "./ready.ts";
@@ -141,12 +143,18 @@ class Converter {
     const setup = written.setup === undefined ? [] : [written.setup].flat();
     const steps = setup.map((text, at) => this.text(text, placeNames, ["setup", at]));
     const described = this.container(written);
-    const containerOf = (place: NodePlace): NodeContainer =>
-      compose?.containers[place.node] ?? described(placeValues(place, port));
+    const { path, size } = dataOf(written.data);
+    const dataPath = path && this.text(path, placeNames, placeOfDataPath(written.data));
+    const dataBytes = readBytes(size);
+    const containerOf = (place: NodePlace): NodeContainer => ({
+      ...(compose?.containers[place.node] ?? described(placeValues(place, port))),
+      ...(dataPath && { dataPath: String(dataPath(placeValues(place, port))) }),
+    });
     return {
       ...(image === undefined && compose !== null ? compose.run : { images: this.images(image) }),
       port,
       containerOf,
+      ...(dataBytes !== null && { dataBytes }),
       setup: (place) =>
         steps.map((text, at) => ({
           place: this.#context.placeOf(Array.isArray(written.setup) ? ["setup", at] : ["setup"]),

@@ -29,6 +29,7 @@ import { checkRequests, warnAnswers } from "./check-requests.ts";
 import { checkCompose } from "./compose/check-compose.ts";
 import { type Compose, readCompose } from "./compose/read-compose.ts";
 import { convertSystem } from "./convert-system.ts";
+import { checkData, type DataConfig, dataOf } from "./data-directory.ts";
 import { isIsolationLevel, parseGuarantees } from "./guarantees.ts";
 import { checkReady } from "./ready.ts";
 import { checkRunningNodes, runningPlaces } from "./running-nodes.ts";
@@ -66,6 +67,7 @@ export function readSystem(
     ...checkGuarantees(written),
     ...checkTimeouts(written.timeouts),
     ...checkReady(written),
+    ...checkData(written.data),
     ...checkLocal(written),
     ...checkRunningNodes(written),
   ];
@@ -156,15 +158,25 @@ export function readExtended(
   const source = withCurrentKeys(parsed, mappingIn(base.value)["consistency"]);
   const { extends: _, ...part } = mappingIn(source.value);
   const own = { system: basename(path, extname(path)), ...part };
-  // A probe replaces the inherited one, which may be of another kind.
-  const inherited =
-    "ready" in part && isMapping(base.value) ? { ...base.value, ready: false } : base.value;
   return {
-    value: overlay(inherited, own),
+    value: isMapping(base.value) ? inherit(base.value, own) : own,
     problems: [...source.problems, ...base.problems],
     files: [path, ...base.files],
     locate: (finding) => (has(part, finding.path) ? source : base).locate(finding),
   };
+}
+
+function inherit(base: Mapping, own: Mapping): Mapping {
+  // A probe replaces the inherited one, which may be of another kind.
+  const merged = mappingIn(overlay("ready" in own ? { ...base, ready: false } : base, own));
+  const { data: _, ...withoutData } = merged;
+  // An existing cluster may extend the file of a system that Whitewater starts.
+  if (runningPlaces(merged as SystemConfig) !== null && !("data" in own)) return withoutData;
+  // `data: /path` is short for `data: { path: /path }`, so one form keeps the other part of the other form.
+  const forms = [base["data"], own["data"]];
+  if (!forms.some(isMapping) || !forms.some((form) => typeof form === "string")) return merged;
+  const [under, over] = forms.map((form) => dataOf(form as DataConfig));
+  return { ...merged, data: overlay(under, over) };
 }
 
 /**
@@ -195,6 +207,8 @@ function overlay(under: unknown, over: unknown): unknown {
 
 function has(value: unknown, [step, ...rest]: Path): boolean {
   if (step === undefined) return true;
+  // The short form of `data`.
+  if (step === "path" && typeof value === "string") return true;
   const inside = typeof value === "object" && value !== null ? (value as Mapping)[step] : undefined;
   return inside !== undefined && has(inside, rest);
 }

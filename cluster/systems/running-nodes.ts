@@ -35,6 +35,11 @@ export function* checkRunningNodes(written: SystemConfig): Generator<Diagnostic>
     yield { path: ["commands"], message, at: "key" };
     return;
   }
+  if (written.data !== undefined) {
+    const message =
+      "data: applies only to nodes that Whitewater starts, but `nodes` lists the addresses of an existing cluster. Remove `data`";
+    yield { path: ["data"], message, at: "key" };
+  }
   const schemes = new Set(nodes.map((place) => /^https:/i.test(place)));
   if (schemes.size > 1) {
     const message = "nodes: all addresses must use the same scheme, got both http and https";

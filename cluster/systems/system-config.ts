@@ -1,4 +1,5 @@
 import type { ImageConfig } from "../../workloads/reader/image.ts";
+import type { DataConfig } from "./data-directory.ts";
 import type { TimeoutsConfig } from "./timeouts.ts";
 
 export type TemplatesConfig = Readonly<Record<string, string | number | boolean>>;
@@ -45,6 +46,7 @@ export type SystemConfig = {
   readonly files?: Readonly<
     Record<string, string | { readonly from: string; readonly template?: boolean }>
   >;
+  readonly data?: DataConfig;
   readonly nodes?: number | readonly string[];
   readonly port: number;
   readonly commands?: Readonly<Record<string, string>>;

@@ -14,6 +14,7 @@ import {
   type Schema,
   sentence,
 } from "../../workloads/yaml/schema.ts";
+import { dataSchema } from "./data-directory.ts";
 import { guaranteeKeys } from "./guarantees.ts";
 import { readyTimeoutDefault } from "./ready.ts";
 import { timeoutsSchema } from "./timeouts.ts";
@@ -284,6 +285,10 @@ export function systemSchema(
       "Another system file to inherit from. Keys in this file override the inherited keys, and required keys can be inherited. `system` then defaults to the name of this file. Each path is relative to the file that contains it.",
     ),
     ...software,
+    data: key(
+      dataSchema,
+      "The nodes' data directory, which disk faults affect and an upgrade keeps: an absolute path, or a mapping with `path` and `size`. Not available for an existing cluster. Default: the Compose service's only writable volume, or the image's only `VOLUME`.",
+    ),
     nodes: key(
       nodes,
       "The number of nodes, which are named `n1`, `n2` and so on and reach each other by these names. With `compose`, the list of services that are nodes. For an existing cluster, the list of node addresses.",

@@ -206,3 +206,20 @@ t.test("a node that lost its power, or may crash, is started by its last holder"
   t.ok(cluster.isWhole());
   t.same(errors, [null, null, null, null, null]);
 });
+
+t.test("files are damaged only after the kill of their node has finished", async (t) => {
+  const calls: string[] = [];
+  let finishKill = (_error: null): void => {};
+  const control = createSharedControl({
+    ...createFakeCluster().control,
+    kill: (_node, done) => {
+      finishKill = done;
+    },
+    damageFiles: (node) => calls.push(node),
+  }).forInstance("one");
+  control.kill("n1", () => {});
+  control.damageFiles?.("n1", { action: "flip", pattern: "*", seed: 1 }, () => {});
+  t.same(calls, []);
+  finishKill(null);
+  t.same(calls, ["n1"]);
+});

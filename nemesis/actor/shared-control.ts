@@ -39,7 +39,6 @@ type Shared =
   | "counters"
   | "readClock"
   | "probeDisk"
-  | "damageFiles"
   | "isReady"
   | "clientTraffic";
 type NodeCalls = Omit<Control, keyof LinkCalls | Shared>;
@@ -51,6 +50,7 @@ type NodeCalls = Omit<Control, keyof LinkCalls | Shared>;
 function shareNodes(control: Control, inTurn: Turns): (id: string) => NodeCalls {
   const [down, paused, clocks, disks] = [new Claims(), new Claims(), new Claims(), new Claims()];
   const losses = new Claims<MessageLoss>();
+  const { damageFiles } = control;
   return (id) => {
     const stop = (claims: Claims, node: NodeName, done: Done, call: Call): void =>
       inTurn(node, done, (next) => {
@@ -82,6 +82,10 @@ function shareNodes(control: Control, inTurn: Turns): (id: string) => NodeCalls 
           control.crashAt(node, point, next);
         }),
       wipe: (node, done) => inTurn(node, done, (next) => control.wipe(node, next)),
+      ...(damageFiles !== undefined && {
+        damageFiles: (node, damage, done) =>
+          inTurn(node, done, (next) => damageFiles(node, damage, next)),
+      }),
       start: (node, done) => release(down, node, done, (next) => control.start(node, next)),
       pause: (node, done) => stop(paused, node, done, (next) => control.pause(node, next)),
       resume: (node, done) => release(paused, node, done, (next) => control.resume(node, next)),

@@ -6,6 +6,7 @@ import type { Path } from "../../../workloads/yaml/diagnostic.ts";
 import type { Problem } from "../../../workloads/yaml/workload-error.ts";
 import { isMapping, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import { mapValues } from "../../interfaces/callbacks.ts";
+import { readBytes } from "../../interfaces/sizes.ts";
 import type { SystemPart } from "../system.ts";
 import { parseComposeYaml, UnquotedDate } from "./compose-yaml.ts";
 import {
@@ -15,7 +16,6 @@ import {
   type Variables,
 } from "./fill-variables.ts";
 import { readEnvFile } from "./read-env-file.ts";
-import { readBytes } from "./units.ts";
 
 /** Null: the name has no value. */
 type Pairs = Readonly<Record<string, string | null>>;

@@ -16,7 +16,9 @@ type Mount = {
   /** The options for its type, such as `nocopy` for a volume or `size` for a tmpfs. */
   readonly options: Mapping;
 };
-export type Mounts = Required<Pick<ContainerSettings, "disks" | "copies" | "inMemory">>;
+export type Mounts = Required<
+  Pick<ContainerSettings, "disks" | "dataDisks" | "copies" | "inMemory">
+>;
 
 const copiedBytesMax = 1e9;
 /** Names of files that people write, as opposed to stores. Redis keeps its cluster state in `nodes.conf`. */
@@ -36,6 +38,7 @@ const ofTheMachine = /^\/($|(proc|sys|dev|run|boot|var\/run|var\/lib\/(docker|co
 export function readMounts(source: ComposeSource, written: unknown, path: Path): Mounts {
   const disks: Record<string, Disk> = {};
   const copies: FileCopy[] = [];
+  const dataDisks: string[] = [];
   const inMemory: string[] = [];
   const mounts = listIn(written).map(readMount);
   for (const [at, mount] of mounts.entries()) {
@@ -45,17 +48,20 @@ export function readMounts(source: ComposeSource, written: unknown, path: Path):
     if (mounts.findLast((other) => other.target === target) !== mount) continue;
     source.noteOtherKeys(place, ["type", "source", "target", "read_only", "consistency", type]);
     if (type === "tmpfs") inMemory.push(tmpfsOf(source, mount, place));
-    else if (type === "volume") disks[target] = diskOf(source, mount, place);
-    else if (type === "bind") {
+    else if (type === "volume") {
+      disks[target] = diskOf(source, mount, place);
+      if (!mount.isReadOnly) dataDisks.push(target);
+    } else if (type === "bind") {
       const copy = copyOf(source, mount, place);
       // A mount hides the image's files at that path. A writable folder is shared by all containers that mount it.
       const folder = source.resolve(mount.source);
       const name = mount.isReadOnly ? place.join(" ") : `folder ${folder}`;
       if (copy?.isFolder !== false) disks[target] = { name, isEmpty: true };
       if (copy !== null) copies.push(copy);
+      if (!mount.isReadOnly && copy?.mayHoldData !== false) dataDisks.push(target);
     } else source.refuse(place, `volumes: expected a volume, bind or tmpfs, got ${type}`);
   }
-  return { disks, copies, inMemory };
+  return { disks, dataDisks, copies, inMemory };
 }
 
 function readMount(entry: unknown): Mount {
@@ -115,7 +121,7 @@ function copyOf(
   source: ComposeSource,
   mount: Mount,
   place: Path,
-): (FileCopy & { readonly isFolder: boolean }) | null {
+): (FileCopy & { readonly isFolder: boolean; readonly mayHoldData: boolean }) | null {
   const named = source.resolve(mount.source);
   const refuse = (why: string): null => {
     source.refuse(place, `volumes: ${mount.source} ${why}`);
@@ -146,7 +152,10 @@ function copyOf(
     const message = `volumes: ${mount.source} starts ${begins}, and your folder is not modified. To copy all its files, mount it read-only (:ro)`;
     source.note(place, message);
   }
-  return { from, to: mount.target, files, isFolder };
+  // A run's stored copy of a folder must give the same result as the original.
+  const fresh = files ?? (isFolder && !mount.isReadOnly ? [...filesIn(from)] : []);
+  const mayHoldData = isFolder && !fresh.some((file) => configuration.test(join(from, file)));
+  return { from, to: mount.target, files, isFolder, mayHoldData };
 }
 
 /**

@@ -73,7 +73,7 @@ export function readCompose(file: string, text: string, { nodes, ignored, kept }
   const checks = new Map(all.map((one) => [one, healthOf(source, one, waitedFor.has(one.name))]));
   const containerOf = (service: Service): NodeContainer => {
     const health = checks.get(service);
-    return health == null ? service.container : { ...service.container, health };
+    return { ...service.container, ...sharedDisksOf(service, all), ...(health && { health }) };
   };
   noteOverride(source, file);
   return {
@@ -103,6 +103,19 @@ export function readCompose(file: string, text: string, { nodes, ignored, kept }
     problems: source.problems,
     notes: source.notes,
   };
+}
+
+function sharedDisksOf(
+  service: Service,
+  all: readonly Service[],
+): Pick<NodeContainer, "sharedDisks"> {
+  const shared = Object.entries(service.container.disks ?? {}).flatMap(([path, { name }]) => {
+    const mounts = ({ container }: Service): boolean =>
+      Object.values(container.disks ?? {}).some((disk) => disk.name === name);
+    const others = all.filter((other) => other !== service && mounts(other));
+    return others.length === 0 ? [] : [[path, others.map((other) => other.name)] as const];
+  });
+  return shared.length === 0 ? {} : { sharedDisks: Object.fromEntries(shared) };
 }
 
 function imagesOf(

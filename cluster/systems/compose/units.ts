@@ -1,5 +1,3 @@
-/** Each is 1,024 times the one before. */
-const sizeUnits = "bkmgt";
 const msOf: Readonly<Record<string, number>> = {
   ns: 1e-6,
   us: 1e-3,
@@ -8,14 +6,6 @@ const msOf: Readonly<Record<string, number>> = {
   m: 60_000,
   h: 3_600_000,
 };
-
-/** `512m`, `1.5gb`, `1024`; null for anything else. */
-export function readBytes(written: unknown): number | null {
-  const size = /^(?<number>\d+(\.\d+)?)\s*(?:(?<unit>[kmgt])i?b?|b)?$/i.exec(String(written));
-  if (size === null) return null;
-  const { number, unit = "b" } = size.groups ?? {};
-  return Math.round(Number(number) * 1024 ** sizeUnits.indexOf(unit.toLowerCase()));
-}
 
 /** `10s`, `1m30s`, `500ms`; null for anything else. */
 export function readDuration(written: unknown): number | null {

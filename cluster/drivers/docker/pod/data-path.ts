@@ -13,20 +13,25 @@ export async function findDataPath(
   return chooseDataPath(described, Object.keys(config?.Volumes ?? {}));
 }
 
-export function chooseDataPath(
-  { dataPath, disks = {}, inMemory = [] }: Pick<NodeContainer, "dataPath" | "disks" | "inMemory">,
-  imageVolumes: readonly string[],
-): string {
+type Storage = Pick<NodeContainer, "dataPath" | "disks" | "dataDisks" | "sharedDisks" | "inMemory">;
+
+/** `data` from the system file; otherwise the Compose service's only volume for data; otherwise the image's only `VOLUME`. */
+export function chooseDataPath(described: Storage, imageVolumes: readonly string[]): string {
+  const { dataPath, disks = {}, sharedDisks = {}, inMemory = [] } = described;
   const volumes = imageVolumes.map(normalize);
-  const written = dataPath ?? (volumes.length === 1 ? volumes[0] : undefined);
-  if (written === undefined) {
-    const found = volumes.length === 0 ? "no VOLUME" : `several volumes (${volumes.join(", ")})`;
+  const written = dataPath ?? defaultPath(described, volumes);
+  const path = normalize(written);
+  if (!written.startsWith("/") || path === "/") {
+    throw new InputError(`data: expected an absolute path other than /, got "${written}"`);
+  }
+  const [, sharers] =
+    Object.entries(sharedDisks).find(([mount]) => normalize(mount) === path) ?? [];
+  if (sharers !== undefined) {
     throw new InputError(
-      `the schedule's faults need the nodes' data directory, but the image has ${found}. ` +
-        "Add it to the system file, for example `data: /var/lib/store`.",
+      `the volume at ${path} cannot be a node's disk, because it is shared with ${sharers.join(", ")}. ` +
+        "Give each node its own volume, or set `data` to a directory that only this node uses.",
     );
   }
-  const path = normalize(written);
   const tmpfs = inMemory.map((entry) => normalize(entry.split(":")[0] ?? ""));
   if (tmpfs.includes(path)) {
     throw new InputError(
@@ -39,6 +44,21 @@ export function chooseDataPath(
   throw new InputError(
     `${inner} is a separate mount inside the data directory ${path}, so faults would not affect its files. ` +
       `Set \`data: ${inner}\` in the system file.`,
+  );
+}
+
+function defaultPath({ dataDisks = [], sharedDisks = {} }: Storage, volumes: string[]): string {
+  const own = dataDisks.filter((path) => sharedDisks[path] === undefined).map(normalize);
+  const declared = own.filter((path) => volumes.includes(path));
+  // A shared volume comes last, so that the error says why it cannot be used.
+  const found = [declared, own, volumes, dataDisks].find((paths) => paths.length > 0) ?? [];
+  const [only] = found;
+  if (only !== undefined && found.length === 1) return only;
+  const owner = found === volumes || only === undefined ? "image" : "service";
+  const has = only === undefined ? "no VOLUME" : `several volumes (${found.join(", ")})`;
+  throw new InputError(
+    `the schedule's faults need the nodes' data directory, but the ${owner} has ${has}. ` +
+      `Add it to the system file, for example \`data: ${only ?? "/var/lib/store"}\`.`,
   );
 }
 

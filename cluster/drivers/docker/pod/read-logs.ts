@@ -4,6 +4,7 @@ import { extract } from "tar-stream";
 import { clipNotice } from "../../save-files.ts";
 import { readContainerLog } from "../engine/container-log.ts";
 import { statusOf } from "../engine/engine-error.ts";
+import { globToRegExp } from "../engine/glob.ts";
 import { runScript } from "../engine/run-script.ts";
 import type { Container } from "./pod-software.ts";
 
@@ -85,14 +86,4 @@ async function copyFiles(container: Container, pattern: string): Promise<Files> 
     parts.push(Buffer.from(`==> ${pattern}: ${why}\n`));
   }
   return { bytes: Buffer.concat(parts), isClipped };
-}
-
-/** Understands `*`, `?` and `[...]` as `sh` does. */
-function globToRegExp(glob: string): RegExp {
-  const source = glob.replace(/\[!?(?:\w-\w|\w)+\]|[^\w/]/g, (part) => {
-    if (part === "*") return "[^/]*";
-    if (part === "?") return "[^/]";
-    return part.length > 1 ? part.replace("[!", "[^") : `\\${part}`;
-  });
-  return new RegExp(`^${source}$`);
 }
