@@ -88,6 +88,8 @@ export type Disk = {
    * record, nothing, or a torn write.
    */
   append(file: string, record: Json, onDurable: (error: Error | null) => void): void;
+  /** Like `append`, but without fdatasync, so the record survives only a kill. For planted bugs; absent in the simulator. */
+  readonly appendUnsynced?: Disk["append"];
   /** Replaces the file atomically: a crash leaves the old or the new one, whole and durable. */
   replace(file: string, records: readonly Json[], onDurable: (error: Error | null) => void): void;
 };

@@ -15,7 +15,7 @@ function open(t: Test, folder: string, traceFile: string = join(folder, "n1.json
     node: "n1",
     clock: createNodeClock(0),
     traceFile,
-    dataDir: folder,
+    folder,
     onError: (error) => errors.push(error),
   });
   t.teardown(trace.flush);

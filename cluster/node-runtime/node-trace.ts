@@ -16,16 +16,17 @@ export function openNodeTrace({
   node,
   clock,
   traceFile,
-  dataDir,
+  folder,
   onError,
 }: {
   readonly node: NodeName;
   readonly clock: Clock;
   readonly traceFile: string;
-  readonly dataDir: string;
+  /** Where the starts are counted. It must be outside the data directory, where a disk fault would reset the count. */
+  readonly folder: string;
   readonly onError: (error: Error) => void;
 }): NodeTrace {
-  const inc = nextIncarnation(join(dataDir, "incarnation"));
+  const inc = nextIncarnation(join(folder, "incarnation"));
   const { add, flush } = openLineFile({ file: traceFile, onError });
   const name = JSON.stringify(node);
   let seq = 0;

@@ -39,7 +39,7 @@ export function runNode<Rules>(program: NodeProgram<Rules>, rules: Rules): void 
     node,
     clock,
     traceFile: files.trace,
-    dataDir: files.data,
+    folder,
     onError: (error) => log(`${traceEnds}: ${error.message}`),
   });
   // Flush the trace before any effect leaves the node.

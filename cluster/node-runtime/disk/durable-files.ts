@@ -6,8 +6,8 @@ import { join } from "node:path";
 export type DurableFiles = {
   /** Returns only durable data, even if an earlier incarnation wrote it without syncing. */
   read(file: string): Promise<Buffer>;
-  /** Appends bytes, creating the file if necessary. Resolves when they are durable. */
-  append(file: string, bytes: Uint8Array): Promise<void>;
+  /** Appends bytes, creating the file if necessary. Resolves when they are durable, unless `skipsSync` is set. */
+  append(file: string, bytes: Uint8Array, skipsSync?: boolean): Promise<void>;
   /** Replaces the file atomically: a crash leaves either the old file or the new file. */
   replace(file: string, bytes: Uint8Array): Promise<void>;
 };
@@ -32,17 +32,21 @@ export function openDurableFiles(folder: string): DurableFiles {
 
   return {
     read: (file) =>
-      withHandle(join(folder, file), "r", async (handle) => {
+      withHandle(join(folder, file), "r+", async (handle) => {
         const bytes = await handle.readFile();
+        // After a failed fsync, Linux keeps the data in its cache but marks it as written. Only a new write gets it to the disk.
+        for (let at = 0; at < bytes.length; ) at += writeSync(handle.fd, bytes, at, undefined, at);
         await handle.datasync();
+        // An earlier incarnation may have been killed just after a rename.
+        await syncFolder(folder);
         return bytes;
       }),
-    async append(file, bytes) {
+    async append(file, bytes, skipsSync = false) {
       try {
         const handle = handles.get(file) ?? (await openForAppend(file));
         // A synchronous write to the page cache takes microseconds, which is less than a round trip to the thread pool.
         for (let at = 0; at < bytes.length; ) at += writeSync(handle.fd, bytes, at);
-        await handle.datasync();
+        if (!skipsSync) await handle.datasync();
       } catch (error) {
         await close(file).catch(() => undefined); // report the first error
         throw error;

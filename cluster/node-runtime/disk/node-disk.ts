@@ -6,7 +6,7 @@ type Task =
   | { readonly kind: "read"; readonly file: string; readonly done: Parameters<Disk["read"]>[1] }
   | Write;
 type Write = {
-  readonly kind: "append" | "replace";
+  readonly kind: "append" | "append-unsynced" | "replace";
   readonly file: string;
   readonly records: readonly Json[];
   readonly onDurable: (error: Error | null) => void;
@@ -52,9 +52,13 @@ export function createNodeDisk({
 
   async function write(task: Write): Promise<void> {
     beforeEffect();
-    const group = task.kind === "append" ? [task, ...takeAppends(queue, task.file)] : [task];
+    const group = task.kind === "replace" ? [task] : [task, ...takeAppends(queue, task)];
     const bytes = encodeRecords(group.flatMap(({ records }) => records));
-    const error = await files[task.kind](task.file, bytes).then(
+    const writing =
+      task.kind === "replace"
+        ? files.replace(task.file, bytes)
+        : files.append(task.file, bytes, task.kind === "append-unsynced");
+    const error = await writing.then(
       () => null,
       (reason: Error) => reason,
     );
@@ -65,14 +69,16 @@ export function createNodeDisk({
     read: (file, done) => enqueue({ kind: "read", file, done }),
     append: (file, record, onDurable) =>
       enqueue({ kind: "append", file, records: [record], onDurable }),
+    appendUnsynced: (file, record, onDurable) =>
+      enqueue({ kind: "append-unsynced", file, records: [record], onDurable }),
     replace: (file, records, onDurable) => enqueue({ kind: "replace", file, records, onDurable }),
   };
 }
 
-/** Removes the appends to this file from the head of the queue. */
-function takeAppends(queue: Task[], file: string): Write[] {
+/** Removes the appends of this kind to this file from the head of the queue. */
+function takeAppends(queue: Task[], { kind, file }: Write): Write[] {
   const taken: Write[] = [];
-  for (let next = queue[0]; next?.kind === "append" && next.file === file; next = queue[0]) {
+  for (let next = queue[0]; next?.kind === kind && next.file === file; next = queue[0]) {
     taken.push(next);
     queue.shift();
   }

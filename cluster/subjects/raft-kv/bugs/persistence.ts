@@ -21,7 +21,7 @@ function emptyFiles(env: NodeEnv, isGivenUp: (content: FileContent) => boolean):
   });
 }
 
-/** A write counts as durable when it is submitted, without waiting for the fsync. */
+/** A write counts as durable when it is submitted, without waiting for the fsync. On a real disk, the fsync is skipped. */
 export const M21: Bug<Rules> = {
   breaks: "a node acknowledges entries before they are on disk",
   clientMaySee: "a lost write after a power loss",
@@ -29,6 +29,8 @@ export const M21: Bug<Rules> = {
   wrap: (env) =>
     withDisk(env, {
       append: (file, record, onDurable) => {
+        // A real fsync would finish long before a power loss could interrupt it.
+        if (env.disk.appendUnsynced) return env.disk.appendUnsynced(file, record, onDurable);
         env.disk.append(file, record, (error) => {
           if (error !== null) env.fatal(`cannot write ${file}: ${error.message}`);
         });
