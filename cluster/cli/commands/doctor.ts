@@ -25,6 +25,11 @@ const gib = 2 ** 30;
 const memoryMin = gib;
 const diskMin = 2 * gib;
 
+const loopAdvice =
+  "Use a Docker engine that runs as root on Linux 5.8 or later, with loop devices and ext4.";
+const fuseAdvice =
+  "Use a Docker engine that runs as root, on a host with loop devices and /dev/fuse.";
+
 /** Each fault's display name, and advice for when it does not work. */
 const faults: Readonly<Partial<Record<Capability, readonly [name: string, advice: string]>>> = {
   kill: ["kill", "Check that `docker kill` works."],
@@ -36,6 +41,13 @@ const faults: Readonly<Partial<Record<Capability, readonly [name: string, advice
     "lost messages",
     "Check for a firewall between this machine and the Docker host.",
   ],
+  "power-loss": ["power loss", loopAdvice],
+  disk: ["full disk", loopAdvice],
+  "file-system": ["disk stall, file damage", loopAdvice],
+  wipe: ["wipe", loopAdvice],
+  "disk-io": ["slow disk, I/O errors", fuseAdvice],
+  "block-device": ["flush errors", fuseAdvice],
+  "torn-writes": ["torn sectors", fuseAdvice],
 };
 
 export function declareDoctor(command: Command): void {
@@ -65,7 +77,7 @@ async function doctorCommand(output: Output): Promise<number> {
     advice:
       reason === null
         ? null
-        : "Start Docker, or set DOCKER_HOST. Without Docker, nodes run as local processes, and system files that need containers cannot run.",
+        : "Start Docker, or set DOCKER_HOST. Without Docker, nodes run as local processes, system files that need containers cannot run, and there are no disk or resource faults.",
   };
   const driver =
     reason === null
@@ -107,22 +119,30 @@ async function checkFaults(driver: Driver, output: Output): Promise<Finding[]> {
     second: "still removing the nodes",
     further: "still removing the nodes",
   });
+  const progress = { onProgress: output.progress, signal: interrupt.drainSignal };
   try {
-    const cluster = await driver.boot({
+    const here = (await driver.onThisMachine?.(driver.capabilities, progress)) ?? driver;
+    const missing = [...(here.missing ?? [])].map(([fault, problem]) => ({
+      fault: fault as Capability,
+      problem,
+    }));
+    const cluster = await here.boot({
       run: `doctor-${timestamp(new Date())}`,
       subject: "doctor",
       programFile: siblingModule(import.meta.url, "../doctor/clock-program"),
       options: {},
       nodes: ["n1", "n2"],
-      needs: driver.capabilities,
+      needs: here.capabilities,
       originNs: Number(process.hrtime.bigint()),
       seed: 1,
-      onProgress: output.progress,
-      signal: interrupt.drainSignal,
+      ...progress,
     });
     try {
       output.progress("testing each fault");
-      return (await tryFaults(cluster)).map(describe);
+      const order = Object.keys(faults);
+      return [...(await tryFaults(cluster)), ...missing]
+        .sort((one, other) => order.indexOf(one.fault) - order.indexOf(other.fault))
+        .map(describe);
     } finally {
       await cluster.down();
     }

@@ -1,22 +1,18 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "porcupine-ts";
 import {
   type Capability,
   type Cluster,
   type Control,
-  type Done,
   type Link,
   type LinkState,
   plainLink,
 } from "../../interfaces/control.ts";
-import type { NodeName } from "../../interfaces/node-env.ts";
+import { call, expectSilence, restart, untilWall } from "./observe-node.ts";
+import { diskTrials } from "./try-disk-faults.ts";
 
 /** The result of one fault. `problem` is null if its effect appeared and then disappeared after the heal. */
 export type Tried = { readonly fault: Capability; readonly problem: string | null };
 
-/** How long an effect may take to appear, and a node to respond again. */
-const showsWithinMs = 5_000;
-const silentForMs = 300;
 const wrongByMs = 60_000;
 /** Each link fault uses its own direction. */
 const cutLink = { from: "n1", to: "n2" };
@@ -46,14 +42,21 @@ export async function tryFaults(cluster: Cluster): Promise<readonly Tried[]> {
     attempt("kill", () => tryKill(cluster)),
     attempt("pause", () => tryPause(cluster)),
   ]);
+  const pending = [...diskTrials];
+  const workOn = async (node: string): Promise<void> => {
+    for (let next = pending.shift(); next !== undefined; next = pending.shift()) {
+      const [fault, trial] = next;
+      await attempt(fault, () => restart(cluster, node).then(() => trial(cluster, node)));
+    }
+  };
+  await Promise.all(["n1", "n2"].map(workOn));
   return tried;
 }
 
 async function tryKill(cluster: Cluster): Promise<void> {
   await call((done) => cluster.control.kill("n1", done));
   await expectSilence(cluster, "n1", "a killed node still responds");
-  await call((done) => cluster.control.start("n1", done));
-  await untilWall(cluster, "n1", () => true);
+  await restart(cluster, "n1");
 }
 
 async function tryPause(cluster: Cluster): Promise<void> {
@@ -98,45 +101,6 @@ async function tryShape(control: Control): Promise<void> {
   await expectLink(control, shapedLink, "cut", "packets still arrive at 100% loss");
   await call((done) => control.shapeLinks([shapedLink], null, done));
   await expectLink(control, shapedLink, "open", "a link still drops packets after it is healed");
-}
-
-function call(work: (done: Done) => void): Promise<void> {
-  return new Promise((resolve, reject) => {
-    work((error) => (error === null ? resolve() : reject(error)));
-  });
-}
-
-/** The clock of a node, or null if it does not respond. */
-function wallOf({ requester }: Cluster, node: NodeName, timeoutMs: number): Promise<number | null> {
-  return new Promise((resolve) => {
-    requester.request(node, { method: "GET", path: "/" }, timeoutMs, (outcome) =>
-      resolve(outcome.kind === "response" ? Number(outcome.body) : null),
-    );
-  });
-}
-
-async function expectSilence(cluster: Cluster, node: NodeName, otherwise: string): Promise<void> {
-  if ((await wallOf(cluster, node, silentForMs)) !== null) throw new Error(otherwise);
-}
-
-async function untilWall(
-  cluster: Cluster,
-  node: NodeName,
-  isExpected: (wallMs: number) => boolean,
-): Promise<void> {
-  const untilMs = performance.now() + showsWithinMs;
-  for (;;) {
-    const wallMs = await wallOf(cluster, node, 1_000);
-    if (wallMs !== null && isExpected(wallMs)) return;
-    if (performance.now() > untilMs) {
-      throw new Error(
-        wallMs === null
-          ? `${node} did not respond within ${showsWithinMs / 1000} s`
-          : `the clock of ${node} did not change to the requested time`,
-      );
-    }
-    await sleep(20);
-  }
 }
 
 async function expectLink(
