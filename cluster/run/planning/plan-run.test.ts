@@ -147,8 +147,8 @@ const withDisks: AnyDriver = {
 
 t.test("a disk fault or a power loss needs only what its parameters ask for", async (t) => {
   const needsOf = (faults: string) => [...plan("raft-kv", faults, withDisks).needs];
-  t.same(needsOf("{ fault: power-loss, for: 1s }"), ["power-loss"]);
-  t.same(needsOf("{ fault: power-loss, survives: [none, torn], for: 1s }"), [
+  t.same(needsOf("{ fault: power-loss, restartAfter: 1s }"), ["power-loss"]);
+  t.same(needsOf("{ fault: power-loss, survives: [none, torn], restartAfter: 1s }"), [
     "power-loss",
     "torn-writes",
   ]);
