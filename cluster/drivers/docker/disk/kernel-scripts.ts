@@ -49,8 +49,10 @@ ioctl($device, 0x4C0A, $config) or die "cannot set up the loop device (Linux 5.8
 close $image;
 print "ready\n";
 while (<STDIN>) {
+  my $until = time + 60;
   until (sysopen(my $alone, "/dev/own", O_RDONLY | O_EXCL)) {
     $!{EBUSY} or die "cannot open the loop device: $!\n";
+    time < $until or die "the disk is still mounted elsewhere, perhaps in a container that mounts Docker's data directory\n";
     select(undef, undef, undef, 0.01);
   }
   print "unmounted\n";

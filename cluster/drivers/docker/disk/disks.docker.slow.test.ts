@@ -51,8 +51,8 @@ for (const [at, [need, step]] of ["plain", "fuse"]
   t.test(`cleanup after kill -9 during ${step} leaves nothing (${need})`, docker, async (t) => {
     const run = `disk-kill-${process.pid}-${at}`;
     const args = [
-      "--import=tsx",
-      "--conditions=source",
+      ...process.execArgv,
+
       script,
       run,
       need,
@@ -68,8 +68,10 @@ for (const [at, [need, step]] of ["plain", "fuse"]
     if (step === "stall without agents") {
       // The mount agent would thaw the disk when its input ends.
       const filters = { label: [`whitewater.run=${run}`], name: ["-disk-"] };
-      for (const { Id } of await engine.listContainers({ filters }))
-        await engine.getContainer(Id).kill();
+      const agents = await engine.listContainers({ filters });
+      t.equal(agents.length, 2);
+      // The engine reports an error, because a thread of the agent is blocked on the frozen disk.
+      await Promise.allSettled(agents.map(({ Id }) => engine.getContainer(Id).kill()));
     }
     orchestrator.kill("SIGKILL");
     await once(orchestrator, "exit");
