@@ -22,6 +22,8 @@ export type Effect = {
   readonly reset?: readonly Link[];
   /** Nodes with a disk fault. */
   readonly disks?: readonly NodeName[];
+  /** Nodes whose disk blocks all writes. They cannot be stopped or paused until the heal. */
+  readonly stalled?: readonly NodeName[];
   /** Nodes that are not voters until the heal. Their data and votes do not count. */
   readonly away?: readonly NodeName[];
   /** The node that is to become the leader. No node stops. */
@@ -32,6 +34,8 @@ export type Effect = {
   readonly retired?: readonly NodeName[];
   /** Nodes that lost durable data but restart anyway. */
   readonly forgets?: readonly NodeName[];
+  /** Nodes whose files on a real disk were damaged. They are started again, but may stay down for the rest of the run. */
+  readonly damaged?: readonly NodeName[];
 };
 
 export type Mark = keyof Effect;

@@ -158,6 +158,8 @@ export type Fault = {
   inject(context: FaultContext, instance: Instance, done: Done): void;
   /** Undoes `inject`, even a failed one. Must be idempotent and touch only its own targets. */
   heal(context: FaultContext, instance: Instance, done: Done): void;
+  /** Repeated after the heal until the effect is gone. Default: `heal`. Needed if `heal` stops a node that is starting. */
+  healAgain?(context: FaultContext, instance: Instance, done: Done): void;
   /** Observes the targets by a route independent of the injection. Called before, during and after the fault. */
   probe(
     context: FaultContext,

@@ -1,5 +1,6 @@
 import { randomInt } from "node:crypto";
 import { join } from "node:path";
+import { entriesOf } from "../../nemesis/plan/fault-kinds.ts";
 import { createRunDir } from "../../reports/store/run-folder.ts";
 import { tooShortNote } from "../../reports/wording/exercised.ts";
 import { loadWorkload, type Overrides } from "../../workloads/reader/load-workload.ts";
@@ -9,6 +10,7 @@ import { type FullRegistries, loadRegistries } from "../registry/registry.ts";
 import { planRun, type RunPlan } from "../run/planning/plan-run.ts";
 import { type PlanFlags, typedCommand } from "../run/planning/repeat-command.ts";
 import { timestamp } from "../run/planning/run-id.ts";
+import { whyBeyondLimits } from "../run/planning/supported-faults.ts";
 import type { RunRequest } from "../run/run-request.ts";
 import { tooShortForFailover } from "../run/verdict/exercised.ts";
 import { chooseDriver, driverOfRunning, onThisMachine } from "./choose-driver.ts";
@@ -54,6 +56,10 @@ export async function prepareRun(
   const plan = planRun({ workload, source: name, flags, registries, driver, seed });
   if (driver.name === "sim" && plan.keep !== "never") {
     onNote("warning: --keep has no effect, because a simulated run has no real nodes");
+  }
+  for (const entry of entriesOf(plan.workload.nemesis)) {
+    const reason = whyBeyondLimits(entry, plan.workload, plan);
+    if (reason !== null) onNote(`warning: ${entry.fault} will always be skipped: ${reason}`);
   }
   const needsMs = tooShortForFailover(plan.workload);
   if (needsMs !== null) onNote(tooShortNote(needsMs));

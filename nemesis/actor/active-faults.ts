@@ -74,6 +74,10 @@ export class ActiveFaults {
       other === id ? [] : effect,
     );
     // A node that lost data may detect the loss and refuse to start.
-    return new Set([...marked(others, "retired"), ...marked(others, "forgets")]);
+    return new Set([
+      ...marked(others, "retired"),
+      ...marked(others, "forgets"),
+      ...marked(others, "damaged"),
+    ]);
   }
 }

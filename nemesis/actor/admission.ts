@@ -1,6 +1,7 @@
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import { type Effect, marked } from "../effect.ts";
 import type { ClusterView, Fault, Instance } from "../fault.ts";
+import { hasLimits } from "../plan/fault-limits.ts";
 import type { PlannedFault } from "../plan/planned-fault.ts";
 import type { Known } from "../probes/view-cluster.ts";
 import { hasConnectedMajority } from "../verdict/connected-majority.ts";
@@ -48,11 +49,9 @@ export class Admission {
   complete(fault: Fault, instance: Instance): Instance | string {
     const effect = fault.effectOf?.(instance, this.#known) ?? instance.effect;
     if (typeof effect === "string") return effect;
-    // A run's schedule.yaml does not record `faultLimits`, so the limits apply only if a script sets `within` explicitly.
-    const whyNot =
-      this.#options.spec.atlas === "within"
-        ? this.#whyNot(effect)
-        : whyNotRestarted(this.#known.effects(), effect);
+    const whyNot = hasLimits(this.#options.spec, this.#known.hasRealDisks)
+      ? this.#whyNot(effect)
+      : whyNotRestarted(this.#known.effects(), effect);
     return whyNot ?? this.#fit(fault, { ...instance, effect });
   }
 
@@ -68,6 +67,7 @@ export class Admission {
   }
 
   #whyNot(effect: Effect): string | null {
-    return whyNotSurvivable(this.#known.voters, this.#known.effects(), effect);
+    const { voters, effects } = this.#known;
+    return whyNotSurvivable(voters, effects(), effect, this.#options.survivesDataLoss);
   }
 }

@@ -4,6 +4,7 @@ import type { Instance, Observation } from "../fault.ts";
 import { EffectProof, type ProofOptions } from "../probes/effect-proof.ts";
 import { disturbs, isHidden, withoutGone } from "../probes/visible-part.ts";
 import { type NemesisFunction, tooLate } from "../verdict/fault-records.ts";
+import { whyNotWithStall } from "../verdict/survivable.ts";
 
 /** The interval between probes, and between all other retries. */
 export const againMs = 250;
@@ -11,6 +12,8 @@ export const againMs = 250;
 const outliveMs = 20_000;
 /** The same limit for nodes that were down. They restart under load, and may have to catch up before they respond. */
 const restartDefaultMs = 60_000;
+/** How long to wait for a node with damaged files, which may refuse to start. */
+const damagedRestartMs = 5000;
 const probesBeforeMax = 3;
 /** The retry interval of the baseline probe while another fault hides the targets. */
 const hiddenMs = 1;
@@ -172,14 +175,25 @@ export class FaultRun {
     });
   }
 
-  #abandon(): void {
+  #abandon(reason = tooLate): void {
     const { emit, fault } = this.#options;
-    emit("skip", { id: this.id, fault: fault.name, reason: tooLate });
+    emit("skip", { id: this.id, fault: fault.name, reason });
     this.#enter("finished");
   }
 
   #inject(): void {
-    const { context, emit, fault, instance, leader } = this.#options;
+    const { context, emit, fault, instance, leader, others } = this.#options;
+    // Scripts prepare their faults in advance, so an overlap is known only now.
+    const overlap = whyNotWithStall(
+      others().map(({ effect }) => effect),
+      instance.effect,
+    );
+    if (overlap !== null) {
+      this.#dueTimer?.cancel();
+      this.#abandon(overlap);
+      this.#completeStep();
+      return;
+    }
     const { targets, detail } = instance;
     const effect = instance.effect as Observation;
     const knownLeader = leader === undefined ? {} : { leader };
@@ -247,7 +261,10 @@ export class FaultRun {
   #probeAfter(deadlineNs: number): void {
     const left = withoutGone(this.instance, this.#options.gone());
     if (left === null) {
-      this.#finish(true);
+      // No heal can be observed any more, but the effect's trace may have appeared only with the heal.
+      if (this.#proof.judge().leavesTrace)
+        this.#proof.probeAfter(this.instance, () => this.#finish(true));
+      else this.#finish(true);
       return;
     }
     if (isHidden(left, this.#options.others())) {
@@ -255,7 +272,8 @@ export class FaultRun {
       return;
     }
     const decide = (isOver: boolean): void => {
-      if (isOver || this.#isPast(deadlineNs)) this.#finish(isOver);
+      const mayStayDown = this.instance.effect.damaged !== undefined;
+      if (isOver || this.#isPast(deadlineNs)) this.#finish(isOver || mayStayDown);
       else this.#again(() => this.#healAgain(this.#extended(deadlineNs)));
     };
     this.#proof.probeAfter(left, (isOver) =>
@@ -273,7 +291,8 @@ export class FaultRun {
   /** A node may crash after its disk was healed, because of a write that failed earlier. */
   #healAgain(deadlineNs: number): void {
     const { context, fault, instance } = this.#options;
-    fault.heal(context, instance, () => this.#probeAfter(deadlineNs));
+    const heal = fault.healAgain ?? fault.heal;
+    heal.call(fault, context, instance, () => this.#probeAfter(deadlineNs));
   }
 
   #finish(isOver: boolean): void {
@@ -306,7 +325,9 @@ export class FaultRun {
 
   #deadlineNs(): number {
     const { restartMs = restartDefaultMs } = this.#options;
-    const withinMs = this.instance.effect.down === undefined ? outliveMs : restartMs;
+    const { down, damaged } = this.instance.effect;
+    const isDamaged = damaged !== undefined && this.phase === "verifying";
+    const withinMs = isDamaged ? damagedRestartMs : down === undefined ? outliveMs : restartMs;
     return this.#options.context.clock.now() + withinMs * 1e6;
   }
 

@@ -1,12 +1,4 @@
-import { forEach, inTurn } from "../../cluster/interfaces/callbacks.ts";
-import type { Done } from "../../cluster/interfaces/control.ts";
-import { plainDisk } from "../../cluster/interfaces/disks.ts";
-import type { NodeName } from "../../cluster/interfaces/node-env.ts";
-import type { Effect } from "../effect.ts";
-import type { Fault, Observation } from "../fault.ts";
-import { describeHits, isQuiet, wasHit } from "../probes/counter-probe.ts";
-import { allAre, describeAnswers } from "../probes/status-probe.ts";
-import { partOf, probeStops } from "../probes/stop-probe.ts";
+import type { Fault } from "../fault.ts";
 import {
   amountSchema,
   drawNumber,
@@ -14,42 +6,63 @@ import {
   permilleSchema,
   shareSchema,
 } from "../targets/draw-numbers.ts";
-import { drawWord, wordsSchema } from "../targets/draw-words.ts";
+import { drawEntry, drawWord, orListOf, wordsSchema } from "../targets/draw-words.ts";
 import { drawNodes, nodesSchema } from "../targets/select-nodes.ts";
-import { diskEffect, diskKind, diskKindNames } from "./shared/disk-kinds.ts";
+import { diskActions } from "./shared/disk-actions.ts";
+import { defaultDiskKinds, diskEffect, diskKind, diskKindNames } from "./shared/disk-kinds.ts";
+import { diskProofs } from "./shared/disk-proofs.ts";
+
+const patternSchema = { type: "string", minLength: 1 };
+const nthSchema = { type: "integer", minimum: 1 };
 
 /**
- * Injects one kind of disk fault on its targets. For kinds that show only at startup, it kills the targets first and restarts
- * them on the faulty disk.
+ * Injects one kind of disk fault on its targets. For kinds that show only at startup, it kills the targets first.
  *
- * A node that lost data never rejoins in that run, unless `faultLimits` is `beyond`. After bit rot, the node exits on its own. A
- * node whose writes were lost or misdirected is killed at the heal, so that it cannot start without them.
+ * A simulated node that lost data never rejoins in that run, unless `faultLimits` is `beyond`. After bit rot, it exits on its
+ * own. If its writes were lost or misdirected, it is killed at the heal, so that it cannot start without them. A real node is
+ * always started again, and may refuse.
  */
 export const fault: Fault = {
   name: "disk",
-  summary: "Make disks slow or full, or inject I/O errors, corruption and lost writes",
+  summary: "Make disks slow, full or stalled, inject I/O errors, or damage files",
   examples: [
     "{ fault: disk, nodes: leader, kind: slow, slowBy: 100ms, every: 10s, for: 2s }",
-    "{ fault: disk, nodes: random, kind: [rot, lost-writes], chance: 30%, for: 2s }",
+    "{ fault: disk, nodes: random, kind: [full, write-errors], chance: 30%, for: 2s }",
+    '{ fault: disk, nodes: follower, kind: rot, files: "*.wal", for: 1s }',
   ],
   needs: "disk",
   variants: {
     parameter: "kind",
     values: diskKindNames,
-    defaults: () => diskKindNames,
+    defaults: defaultDiskKinds,
     scriptDefault: "slow",
-    needs: (kind) => ({ capability: diskKind(kind).needs }),
+    needs(name, { nth }, hasRealDisks) {
+      const { needs, hasNth } = diskKind(name, hasRealDisks);
+      const isCounted = hasNth === true && nth !== undefined;
+      return isCounted ? { capability: "block-device", because: "nth" } : { capability: needs };
+    },
   },
   parameters: {
     nodes: nodesSchema,
     kind: {
       ...wordsSchema(diskKindNames),
-      description: "The kind of disk failure. Default: chosen at random.",
+      description:
+        "The kind of disk failure. Default: `full` or `stall` in Docker, and any supported kind in the simulator.",
     },
     chance: {
       ...shareSchema,
       description:
-        "The probability that a disk operation is affected. Applies to `write-errors`, `rot`, `lost-writes` and `misdirected-writes`. Default: `20%`.",
+        "The probability that a disk operation is affected. Applies to `write-errors` and `flush-errors`, and in the simulator to `rot`, `lost-writes` and `misdirected-writes`. Default: `20%`.",
+    },
+    nth: {
+      ...orListOf("a whole number from 1, or a list of these to choose from", nthSchema),
+      description:
+        "With `write-errors` or `flush-errors` in Docker, only the n-th write or flush after the injection fails, and `chance` is ignored.",
+    },
+    files: {
+      ...orListOf("a file pattern, or a list of patterns to choose from", patternSchema),
+      description:
+        "The files that `rot`, `truncate`, `delete` and `rollback` choose from in Docker, relative to the data directory. A pattern without a slash matches file names at any depth. Default: `*`.",
     },
     slowBy: {
       ...durationSchema,
@@ -59,88 +72,45 @@ export const fault: Fault = {
   required: [],
 
   resolve(view, parameters, rng) {
-    const kind = drawWord(parameters["kind"], diskKindNames, rng);
+    const { hasRealDisks } = view;
+    const name = drawWord(parameters["kind"] ?? defaultDiskKinds(hasRealDisks), diskKindNames, rng);
+    const kind = diskKind(name, hasRealDisks);
     const drawn = drawNodes(parameters["nodes"], view, rng);
     if (typeof drawn === "string") return drawn;
     const targets = drawn.filter((node) => !view.disks.has(node));
     if (targets.length === 0) return "the disks already have a fault";
     const chancePermille = drawNumber(parameters["chance"], rng, 200);
     const slowMs = drawNumber(parameters["slowBy"], rng, 50);
+    const nth = kind.hasNth && drawEntry(parameters["nth"], rng);
     const detail = {
-      kind,
-      ...(diskKind(kind).hasChance && { chancePermille }),
-      ...(kind === "slow" && { slowMs }),
+      kind: name,
+      ...(kind.hasChance && (nth === undefined ? { chancePermille } : { nth })),
+      ...(name === "slow" && { slowMs }),
+      ...(kind.damage !== undefined && { files: drawEntry(parameters["files"], rng) ?? "*" }),
+      ...(kind.damage !== undefined && name !== "rollback" && { seed: rng.int(0, 999_999) }),
     };
-    return { targets, detail, effect: diskEffect(diskKind(kind), targets, view.atlas) };
+    return { targets, detail, effect: diskEffect(kind, targets, view.atlas) };
   },
 
   detail: () => ({
     kind: { enum: diskKindNames },
     chancePermille: permilleSchema,
     slowMs: amountSchema,
+    nth: nthSchema,
+    files: patternSchema,
+    seed: { type: "integer", minimum: 0 },
   }),
 
-  effectOf({ targets, detail, effect }, { atlas }) {
+  effectOf({ targets, detail, effect }, { atlas, hasRealDisks }) {
     // A run's schedule does not record `faultLimits`, but its effect shows what happened to the node.
     const isBeyond = effect.forgets !== undefined || (atlas === "beyond" && !effect.retired);
-    return diskEffect(diskKind(detail["kind"]), targets, isBeyond ? "beyond" : "within");
+    return diskEffect(
+      diskKind(detail["kind"], hasRealDisks),
+      targets,
+      isBeyond ? "beyond" : "within",
+    );
   },
 
-  inject({ control }, { targets, detail }, done) {
-    const { shape, restarts } = diskKind(detail["kind"]);
-    const broken = { ...plainDisk, ...shape(chanceOf(detail), Number(detail["slowMs"] ?? 0)) };
-    const breakDisk = (node: NodeName, next: Done): void => control.setDisk(node, broken, next);
-    const restart = (node: NodeName, next: Done): void =>
-      inTurn(
-        [
-          (step) => control.kill(node, step),
-          (step) => breakDisk(node, step),
-          (step) => control.start(node, step),
-        ],
-        next,
-      );
-    forEach(targets, restarts ? restart : breakDisk, done);
-  },
-
-  heal({ control }, { targets, detail, effect }, done) {
-    const then = isKeptAway(detail, effect) ? control.kill : control.start;
-    const restore = (node: NodeName, next: Done): void =>
-      inTurn([(step) => control.setDisk(node, null, step), (step) => then(node, step)], next);
-    forEach(targets, restore, done);
-  },
-
-  probe: probeStops((detail) => diskKind(detail["kind"]).counted),
-
-  // A node that must stay down after the heal still responds before the injection.
-  isClean: ({ answers, counts }) =>
-    isQuiet((counts ?? {}) as Observation) && allAre((answers ?? {}) as Observation, "answers"),
-
-  judge({ detail, effect }, looks) {
-    const answers = partOf(looks, "answers");
-    const counts = partOf(looks, "counts");
-    return {
-      effective: wasHit(counts, chanceOf(detail)),
-      healed: isQuiet(counts.after) && isWhereItBelongs(detail, effect, answers.after),
-      evidence: () =>
-        `${String(detail["kind"])}: affected ${describeHits(counts)} disk operations; ` +
-        describeAnswers(answers),
-    };
-  },
+  ...diskActions,
+  ...diskProofs,
 };
-
-function chanceOf(detail: Observation): number {
-  return Number(detail["chancePermille"] ?? 1000);
-}
-
-/** The node cannot detect that it lost data, so the heal must keep it down. */
-function isKeptAway(detail: Observation, effect: Effect): boolean {
-  return diskKind(detail["kind"]).node === "deceived" && effect.retired !== undefined;
-}
-
-function isWhereItBelongs(detail: Observation, effect: Effect, after: Observation): boolean {
-  if (isKeptAway(detail, effect))
-    return Object.values(after).every((answer) => answer !== "answers");
-  // The node may stay down because it detected data loss, or may have found that nothing is missing.
-  const mayStayAway = effect.retired !== undefined || effect.forgets !== undefined;
-  return mayStayAway || allAre(after, "answers");
-}

@@ -11,7 +11,11 @@ export const fault: Fault = stopFault({
   summary: "Kill nodes and restart them with an empty disk, which Raft does not tolerate",
   examples: ["{ fault: wipe, nodes: minority, every: 12s, for: 1s }"],
   needs: "wipe",
-  effect: (targets) => ({ down: targets, forgets: targets }),
+  effect: (targets, hasRealDisks) => ({
+    down: targets,
+    forgets: targets,
+    ...(hasRealDisks && { damaged: targets }),
+  }),
   stop: (control, node, done) =>
     inTurn([(next) => control.kill(node, next), (next) => control.wipe(node, next)], done),
   counter: "wipes",

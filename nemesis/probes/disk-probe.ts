@@ -40,11 +40,14 @@ export function disksIn(look: Observation): Readonly<Record<NodeName, DiskState>
 export function addedTo<List extends "powerLosses" | "damaged">(
   list: List,
   looks: Observations,
+  isWanted: (entry: DiskState[List][number]) => boolean = () => true,
 ): [NodeName, DiskState[List][number][]][] {
   const [before, during, after] = [looks.before, looks.during, looks.after].map(disksIn);
   return Object.keys({ ...during, ...after }).map((node) => {
     const known = before?.[node]?.[list].length ?? 0;
-    const added = [during, after].map((disks) => disks?.[node]?.[list].slice(known) ?? []);
+    const added = [during, after].map((disks) =>
+      (disks?.[node]?.[list].slice(known) ?? []).filter(isWanted),
+    );
     return [node, added.find((some) => some.length > 0) ?? []];
   });
 }

@@ -82,12 +82,14 @@ function viewOf(known: Known, probes: Probes): ClusterView {
   const effects = known.effects();
   const lead = leaderAmong(probes);
   const refusing = nodes.filter((node) => probes[node]?.kind === "refused");
+  // Behind a proxy, a node that refuses to start is silent.
+  const broken = marked(effects, "damaged").filter((node) => probes[node]?.kind === "silent");
   return {
     nodes,
     leader: lead?.leader ?? null,
     electorate: known.voters ?? nodes,
     voters: lead?.members?.voters ?? null,
-    down: new Set([...refusing, ...marked(effects, "down")]),
+    down: new Set([...refusing, ...broken, ...marked(effects, "down")]),
     paused: new Set(marked(effects, "paused")),
     cut: marked(effects, "cut"),
     skewed: new Set(marked(effects, "skewed").map(({ node }) => node)),

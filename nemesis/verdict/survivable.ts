@@ -10,13 +10,18 @@ import type { FaultRecord } from "./fault-records.ts";
  * Stopped nodes, cut links and clock skew have no limit, because they affect only liveness, and only while they last. Data
  * loss is limited: a node that has lost durable state (an acknowledged entry or a vote) must never rejoin, and at most a
  * minority may be lost this way. A node that is temporarily not a voter counts toward that minority, so the remaining voters
- * are always a majority of all voters.
+ * are always a majority of all voters. So does a node with damaged files, and one that forgets with the system's consent.
  */
 
 /** The part of an effect that remains after the heal, or null if nothing remains. */
-export function lastingOf({ retired = [], forgets = [] }: Effect): Effect | null {
-  if (retired.length === 0 && forgets.length === 0) return null;
-  return { retired, forgets };
+export function lastingOf({ retired = [], forgets = [], damaged }: Effect): Effect | null {
+  if (retired.length === 0 && forgets.length === 0 && damaged === undefined) return null;
+  return { retired, forgets, ...(damaged && { damaged }) };
+}
+
+/** The nodes whose data cannot be relied on any more. */
+function lostIn(effects: readonly Effect[]): NodeName[] {
+  return (["retired", "forgets", "damaged"] as const).flatMap((mark) => marked(effects, mark));
 }
 
 /**
@@ -27,19 +32,20 @@ export function whyNotSurvivable(
   voters: readonly NodeName[],
   effects: readonly Effect[],
   next: Effect,
+  survivesDataLoss = false,
 ): string | null {
-  const retired = new Set(marked(effects, "retired"));
   const away = new Set(marked(effects, "away"));
   const forgetful = next.forgets ?? [];
-  if (forgetful.length > 0) return `${list(forgetful)} would rejoin after losing durable data`;
+  if (forgetful.length > 0 && !survivesDataLoss)
+    return `${list(forgetful)} would rejoin after losing durable data`;
   const whyNotStarted = whyNotRestarted(effects, next);
   if (whyNotStarted !== null) return whyNotStarted;
-  const stranded = (next.retired ?? []).filter((node) => away.has(node));
+  const stranded = lostIn([next]).filter((node) => away.has(node));
   if (stranded.length > 0) return `${list(stranded)} could never become a voter again`;
   // The next instance loses no further node.
-  if (next.retired === undefined && next.away === undefined) return null;
-  const missing = among(voters, [...retired, ...away]);
-  const lost = among(voters, [...missing, ...(next.retired ?? []), ...(next.away ?? [])]);
+  if (lostIn([next]).length === 0 && next.away === undefined) return null;
+  const missing = among(voters, [...lostIn(effects), ...away]);
+  const lost = among(voters, [...missing, ...lostIn([next]), ...(next.away ?? [])]);
   const lostMax = voters.length - majoritySize(voters.length);
   if (lost.size > missing.size && lost.size > lostMax) {
     const isAway = away.size > 0 || next.away !== undefined;
@@ -60,6 +66,19 @@ export function whyNotRestarted(effects: readonly Effect[], next: Effect): strin
   return returning.length > 0 ? `${list(returning)} lost data and must not restart` : null;
 }
 
+/**
+ * The rule for stalls, which also applies to every schedule. A process that writes to a stalled disk cannot be killed or
+ * paused, so the driver would have to end the stall early. `active` has the effects that are injected and not yet healed.
+ */
+export function whyNotWithStall(active: readonly Effect[], next: Effect): string | null {
+  const heldIn = (effects: readonly Effect[]): NodeName[] =>
+    (["down", "paused", "disks"] as const).flatMap((mark) => marked(effects, mark));
+  const stalled = marked(active, "stalled").filter((node) => heldIn([next]).includes(node));
+  if (stalled.length > 0) return `the disk of ${list(stalled)} is stalled`;
+  const busy = (next.stalled ?? []).filter((node) => heldIn(active).includes(node));
+  return busy.length > 0 ? `a stall cannot overlap the other fault on ${list(busy)}` : null;
+}
+
 /** The guarantees that a cluster must provide in one run. */
 export type Expectations = {
   /** Safety (no lost acknowledged write, at most one leader per term, and so on) must hold until this time (ns). */
@@ -69,7 +88,7 @@ export type Expectations = {
 };
 
 /**
- * Retired nodes affect only liveness, and only if no majority is left. Once a node silently loses data and may rejoin, nothing
+ * Retired and damaged nodes affect only liveness, and only if no majority is left. Once a node silently loses data and may rejoin, nothing
  * is guaranteed any more, unless the system promises to survive that and only a minority has lost data.
  */
 export function expectationsOf(
@@ -80,20 +99,17 @@ export function expectationsOf(
   const injected = records
     .filter(({ injectedAt }) => injectedAt !== null)
     .sort((one, other) => (one.injectedAt ?? 0) - (other.injectedAt ?? 0));
-  const effects = injected.map(({ effect }) => effect);
   const lostMax = voters.length - majoritySize(voters.length);
   const lost = new Set<NodeName>();
   let hasForgotten = false;
   for (const { injectedAt, effect } of injected) {
-    const { retired = [], forgets = [] } = effect;
-    for (const node of among(voters, [...retired, ...forgets])) lost.add(node);
-    hasForgotten ||= forgets.length > 0;
+    for (const node of among(voters, lostIn([effect]))) lost.add(node);
+    hasForgotten ||= (effect.forgets ?? []).length > 0;
     if (hasForgotten && (!survivesDataLoss || lost.size > lostMax)) {
       return { safeUntilNs: injectedAt ?? 0, liveness: false };
     }
   }
-  const liveness = among(voters, marked(effects, "retired")).size <= lostMax;
-  return { safeUntilNs: Number.POSITIVE_INFINITY, liveness };
+  return { safeUntilNs: Number.POSITIVE_INFINITY, liveness: lost.size <= lostMax };
 }
 
 /** Losing a node that does not vote does not affect the majority. */

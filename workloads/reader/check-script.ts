@@ -102,6 +102,8 @@ function effectSchema(nodes: readonly string[]): Schema {
     ordered: some,
     retired: some,
     forgets: some,
+    stalled: some,
+    damaged: some,
   };
   return mapping("a mapping of the fault's effects", marks);
 }

@@ -48,7 +48,7 @@ export function nemesisSchema({ faults }: Pick<Registries, "faults">): Schema {
     ),
     faultLimits: key(
       withAlias("atlas", oneOf(["within", "beyond"])),
-      "The fault limits. `within` injects only faults that a correct Raft cluster must tolerate. `beyond` allows more, such as data loss on a majority. Only safety is then checked, as far as it is still defined. Default: `within`, but a script or a sequential schedule is limited only if you set `within` explicitly.",
+      "The fault limits. `within` injects only faults that a correct Raft cluster must tolerate. `beyond` allows more, such as data loss on a majority. Only safety is then checked, as far as it is still defined. Default: `within`, but a timed script is limited only if you set `within` explicitly. The same holds for steps and sequential schedules, unless they inject disk faults in Docker.",
     ),
     faults: {
       title: "a list of faults",

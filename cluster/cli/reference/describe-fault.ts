@@ -1,6 +1,7 @@
 import type { Fault } from "../../../nemesis/fault.ts";
 import { faultSchema } from "../../../workloads/reader/nemesis-schema.ts";
 import { runningDriver } from "../../drivers/external/external-driver.ts";
+import type { Driver } from "../../interfaces/control.ts";
 import type { RunningCluster } from "../../interfaces/running.ts";
 import type { Subject } from "../../interfaces/subject.ts";
 import { loadRegistries } from "../../registry/registry.ts";
@@ -41,7 +42,7 @@ async function driverSupport(
   const docker = await remoteDriver("docker");
   const onBuiltIn = (driver: typeof sim): string => {
     const able = builtIn.filter((subject) => whyNot(fault, { driver, subject }) === null);
-    if (able.length === builtIn.length) return "yes";
+    if (able.length === builtIn.length) return supportOfVariants(fault, driver);
     return able.map(({ name }) => `\`${name}\``).join(", ") || "no";
   };
   // A stand-in for a system file, with only the fields that `whyNot` reads.
@@ -63,9 +64,19 @@ async function driverSupport(
     "Process, built-in system": onBuiltIn(local),
     "Docker, built-in system": onBuiltIn(docker),
     "Process, system file": works(local, containers) ? "yes" : "no",
-    "Docker, system file": works(docker, containers) ? "yes" : withOrders,
+    "Docker, system file": works(docker, containers)
+      ? supportOfVariants(fault, docker)
+      : withOrders,
     "Existing cluster": worksOnExisting() ? "yes" : withCommands,
   };
+}
+
+/** `yes`, with the values of a parameter such as `kind` that the driver does not support. */
+function supportOfVariants({ variants }: Fault, { name, capabilities }: Driver): string {
+  const lacking = (variants?.values ?? []).filter(
+    (value) => variants && !capabilities.has(variants.needs(value, {}, name !== "sim").capability),
+  );
+  return lacking.length === 0 ? "yes" : `except ${lacking.map((one) => `\`${one}\``).join(", ")}`;
 }
 
 /** The description for a terminal with this many columns. */

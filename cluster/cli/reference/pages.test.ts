@@ -63,7 +63,10 @@ nemesis:
 t.test("driver support depends on the driver and on the system", async (t) => {
   const support = async (name: string) => Object.values((await describeFault(name)).drivers);
 
-  t.same(await support("disk"), ["yes", "no", "no", "no", "no", "no"]);
+  const simulated = "except `stall`, `flush-errors`, `truncate`, `delete`, `rollback`";
+  const real = "except `lost-writes`, `misdirected-writes`";
+  t.same(await support("disk"), [simulated, "no", real, "no", real, "no"]);
+  t.same(await support("power-loss"), ["yes", "no", "yes", "no", "yes", "no"]);
   t.same(await support("slow-links"), ["yes", "no", "yes", "no", "yes", "no"]);
   t.same(await support("clock"), ["yes", "yes", "yes", "no", "yes", "no"]);
   t.same(await support("order"), [

@@ -54,7 +54,7 @@ export function planRun(options: {
       `${subject.name} is an existing cluster, which a campaign cannot test. Use \`whitewater run\`.`,
     );
   }
-  const { needs, unsupported, nemesis } = splitFaults(workload.nemesis, {
+  const { needs, unsupported, nemesis } = splitFaults(workload, {
     driver,
     subject,
     faults,

@@ -1,10 +1,13 @@
 import type { Fault, Observation } from "../../../nemesis/fault.ts";
 import { type Entry, entriesOf, narrowEntries } from "../../../nemesis/plan/fault-kinds.ts";
+import { hasLimits, whyAlwaysBeyond } from "../../../nemesis/plan/fault-limits.ts";
 import type { NemesisSpec } from "../../../nemesis/plan/nemesis-spec.ts";
 import { variantsOf } from "../../../nemesis/plan/variants.ts";
+import type { Workload } from "../../../workloads/workload.ts";
 import { type Capability, isCapability } from "../../interfaces/control.ts";
 import { isThirdParty } from "../../interfaces/subject.ts";
 import type { RunRequest } from "../run-request.ts";
+import { nodeNames, voterNames } from "./node-names.ts";
 
 type Run = Pick<RunRequest, "driver" | "subject" | "faults">;
 
@@ -54,28 +57,53 @@ export function capabilitiesOf(
   return new Set(needs.filter(isCapability));
 }
 
-/** Splits a schedule into the part that the driver and the subject support, with its needs, and the rest. */
+/** Splits a schedule into the part that can run here, with its needs, and the rest. */
 export function splitFaults(
-  spec: NemesisSpec,
+  workload: Workload,
   run: Run,
 ): { nemesis: NemesisSpec; needs: Set<Capability>; unsupported: Unsupported } {
+  const hasRealDisks = run.driver.name !== "sim";
   const unsupported: Unsupported = new Map();
-  const isSupported = (name: string, fault: Pick<Fault, "needs"> | undefined): boolean => {
-    const reason = whyNot(fault, run);
-    if (reason !== null) unsupported.set(name, { reason, need: fault?.needs ?? "" });
+  const passes = (name: string, reason: string | null, need = ""): boolean => {
+    if (reason !== null) unsupported.set(name, { reason, need });
     return reason === null;
   };
-  const nemesis = narrowEntries(spec, (entry: Entry): Observation | null => {
-    const fault = run.faults.get(entry.fault);
-    if (!isSupported(entry.fault, fault)) return null;
-    if (fault?.variants === undefined) return entry.given;
-    const all = variantsOf(fault, entry, run.driver.name !== "sim");
-    const left = all.filter((variant) => isSupported(variant.name, variant));
-    if (left.length === all.length) return entry.given;
-    if (left.length === 0) return null;
-    return { ...entry.given, [fault.variants.parameter]: left.map(({ value }) => value) };
+  // The simulator runs such a schedule and skips each instance, so that a sweep can include it.
+  const isWithinLimits = (name: string, entry: Entry): boolean =>
+    !hasRealDisks || passes(name, whyBeyondLimits(entry, workload, run), "limits");
+  const nemesis = narrowEntries(workload.nemesis, (entry): Observation | null => {
+    const { fault: name, given } = entry;
+    const fault = run.faults.get(name);
+    if (!passes(name, whyNot(fault, run), fault?.needs)) return null;
+    if (fault?.variants === undefined) return isWithinLimits(name, entry) ? given : null;
+    const { parameter } = fault.variants;
+    const all = variantsOf(fault, entry, hasRealDisks);
+    const left = all.filter(
+      (one) =>
+        passes(one.name, whyNot(one, run), one.needs) &&
+        isWithinLimits(one.name, { ...entry, given: { ...given, [parameter]: one.value } }),
+    );
+    if (left.length === all.length) return given;
+    return left.length === 0 ? null : { ...given, [parameter]: left.map(({ value }) => value) };
   });
   return { nemesis, needs: capabilitiesOf(nemesis, run), unsupported };
+}
+
+/** Why the fault limits forbid every instance of an entry, or null. */
+export function whyBeyondLimits(
+  entry: Entry,
+  workload: Workload,
+  { driver, subject, faults }: Run,
+): string | null {
+  const hasRealDisks = driver.name !== "sim";
+  const fault = faults.get(entry.fault);
+  if (fault === undefined || !hasLimits(workload.nemesis, hasRealDisks)) return null;
+  return whyAlwaysBeyond(fault, entry, {
+    nodes: nodeNames(workload.nodes),
+    voters: voterNames(workload),
+    hasRealDisks,
+    survivesDataLoss: "survivesDataLoss" in subject && subject.survivesDataLoss === true,
+  });
 }
 
 export function whyUnsupported(
@@ -87,7 +115,7 @@ export function whyUnsupported(
   for (const [name, { reason, need }] of unsupported) {
     namesByReason.set(reason, [...(namesByReason.get(reason) ?? []), name]);
     if (["orders", "written-orders", "crash-step"].includes(need)) instead.add("another subject");
-    else if (!isThirdParty(subject)) instead.add("another driver");
+    else if (need !== "limits" && !isThirdParty(subject)) instead.add("another driver");
   }
   const lines = [...namesByReason].map(([reason, names]) => `${names.join(", ")}: ${reason}`);
   const ways = [...instead, "--skip-unsupported to run without these faults"];

@@ -1,28 +1,33 @@
 import type { Capability } from "../../../cluster/interfaces/control.ts";
-import type { DiskShape } from "../../../cluster/interfaces/disks.ts";
+import type { DamagedFile, DiskShape, DiskState } from "../../../cluster/interfaces/disks.ts";
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
 import type { Effect } from "../../effect.ts";
 import type { AtlasMode } from "../../fault.ts";
 import type { Counted } from "../../probes/counter-probe.ts";
 
-/** One kind of disk fault. */
+/** One kind of disk fault. It either shapes the disk until the heal, or damages files. */
 export type DiskKind = {
   readonly needs: Capability;
   /** `chancePermille` is in thousandths. Only the `slow` kind uses `slowMs`. */
-  readonly shape: (chancePermille: number, slowMs: number) => Partial<DiskShape>;
-  readonly counted: Counted;
+  readonly shape?: (chancePermille: number, slowMs: number) => Partial<DiskShape>;
+  readonly damage?: DamagedFile["action"];
+  /** The counters that prove the shape. */
+  readonly counted?: Counted;
+  /** The outcome of a test write that proves the shape. */
+  readonly write?: DiskState["write"];
   /** Absent when every operation is hit, whatever the chance. */
   readonly hasChance?: true;
+  readonly hasNth?: true;
   /** Nodes read their disk only at startup, so the node is killed and restarted on the faulty disk. */
   readonly restarts?: true;
   /**
-   * What happens to the node. `lives`: it keeps running. `ends`: it exits and loses no data. `corrupt`: it detects data loss
-   * and stays down. `deceived`: it loses data and cannot detect that.
+   * What happens to the node. `lives`: it keeps running. `ends`: it exits and loses no data. `stalls`: it blocks, and its
+   * watchdog may end it. `corrupt`: it detects data loss and stays down. `deceived`: it loses data and cannot detect that.
    */
-  readonly node: "lives" | "ends" | "corrupt" | "deceived";
+  readonly node: "lives" | "ends" | "stalls" | "corrupt" | "deceived";
 };
 
-const diskKinds: Readonly<Record<string, DiskKind>> = {
+const simulatedKinds: Readonly<Record<string, DiskKind>> = {
   slow: {
     needs: "disk-io",
     shape: (_chance, slowMs) => ({ slowMs }),
@@ -39,6 +44,7 @@ const diskKinds: Readonly<Record<string, DiskKind>> = {
     needs: "disk-io",
     shape: (writeErrorPermille) => ({ writeErrorPermille }),
     counted: { met: ["writesShaped"], hit: ["writeErrors"] },
+    hasNth: true,
     hasChance: true,
     node: "ends",
   },
@@ -73,18 +79,53 @@ const diskKinds: Readonly<Record<string, DiskKind>> = {
   },
 };
 
-export const diskKindNames: readonly string[] = Object.keys(diskKinds);
+/** The kinds that differ on a real disk, or exist only there. */
+const realKinds: Readonly<Record<string, DiskKind>> = {
+  full: { needs: "disk", shape: () => ({ isFull: true }), write: "full", node: "ends" },
+  stall: {
+    needs: "file-system",
+    shape: () => ({ isStalled: true }),
+    write: "blocked",
+    node: "stalls",
+  },
+  "flush-errors": {
+    needs: "block-device",
+    shape: (flushErrorPermille) => ({ flushErrorPermille }),
+    counted: { met: ["flushesShaped"], hit: ["flushErrors"] },
+    hasChance: true,
+    hasNth: true,
+    node: "ends",
+  },
+  rot: { needs: "file-system", damage: "flip", node: "corrupt" },
+  truncate: { needs: "file-system", damage: "truncate", node: "deceived" },
+  delete: { needs: "file-system", damage: "delete", node: "deceived" },
+  rollback: { needs: "file-system", damage: "restore", node: "deceived" },
+};
 
-export function diskKind(name: unknown): DiskKind {
-  return diskKinds[diskKindNames.find((kind) => kind === name) ?? "slow"] as DiskKind;
+export const diskKindNames: readonly string[] = Object.keys({ ...simulatedKinds, ...realKinds });
+
+/** On real disks, the defaults need no FUSE layer and lose no data. */
+export function defaultDiskKinds(hasRealDisks = false): readonly string[] {
+  return hasRealDisks ? ["full", "stall"] : Object.keys(simulatedKinds);
 }
 
-/** With `faultLimits: within`, a `deceived` node never restarts. To the other nodes, it has crashed permanently. */
+export function diskKind(name: unknown, hasRealDisks = false): DiskKind {
+  const known = diskKindNames.find((kind) => kind === name) ?? "slow";
+  const [simulated, real] = [simulatedKinds[known], realKinds[known]];
+  return (hasRealDisks ? (real ?? simulated) : (simulated ?? real)) as DiskKind;
+}
+
+/** With `faultLimits: within`, a node that a shape has `deceived` never restarts. To the other nodes, it has crashed permanently. */
 export function diskEffect(
-  { node }: DiskKind,
+  { node, damage }: DiskKind,
   targets: readonly NodeName[],
   atlas: AtlasMode,
 ): Effect {
+  const stopped = { disks: targets, down: targets };
+  if (node === "stalls") return { ...stopped, stalled: targets };
+  if (damage !== undefined) {
+    return { ...stopped, damaged: targets, ...(node === "deceived" && { forgets: targets }) };
+  }
   const isGone = node === "corrupt" || (node === "deceived" && atlas === "within");
   return {
     disks: targets,

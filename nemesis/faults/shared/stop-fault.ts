@@ -18,7 +18,7 @@ export type StopFault = Pick<Fault, "name" | "summary" | "examples" | "needs"> &
   /** If set, a parameter that the schedule omits is left out of the detail instead of chosen at random. */
   readonly drawsOnlyWritten?: boolean;
   /** The effect on the targets. Default: `down`. */
-  readonly effect?: (targets: readonly NodeName[]) => Effect;
+  readonly effect?: (targets: readonly NodeName[], hasRealDisks?: boolean) => Effect;
   stop(control: Control, node: NodeName, done: Done, detail: Observation): void;
   start?(control: Control, node: NodeName, done: Done): void;
   /** The driver counter that distinguishes this fault from any other stop. */
@@ -55,12 +55,16 @@ export function stopFault({
       const drawn = Object.entries(words)
         .filter(([name]) => !drawsOnlyWritten || parameters[name] !== undefined)
         .map(([name, { values }]) => [name, drawWord(parameters[name], values, rng)]);
-      return { targets, detail: Object.fromEntries(drawn), effect: effect(targets) };
+      return {
+        targets,
+        detail: Object.fromEntries(drawn),
+        effect: effect(targets, view.hasRealDisks),
+      };
     },
 
     detail: () => mapValues(words, ({ values }) => ({ enum: values })),
 
-    effectOf: ({ targets }) => effect(targets),
+    effectOf: ({ targets }, { hasRealDisks }) => effect(targets, hasRealDisks),
 
     inject({ control }, { targets, detail }, done) {
       forEach(targets, (node, next) => stop(control, node, next, detail), done);

@@ -1,0 +1,71 @@
+import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import { createRng } from "../../cluster/interfaces/rng.ts";
+import type { Effect } from "../effect.ts";
+import type { Fault } from "../fault.ts";
+import { wholeView } from "../probes/view-cluster.ts";
+import { majoritySize } from "../targets/majority-size.ts";
+import { whyNotSurvivable } from "../verdict/survivable.ts";
+import type { Entry } from "./fault-kinds.ts";
+import type { NemesisSpec } from "./nemesis-spec.ts";
+
+/** Enough draws to meet every selector in a list. */
+const draws = 100;
+
+/**
+ * Whether the fault limits apply to a schedule. A run's schedule.yaml does not record `faultLimits`, so a timed script is
+ * limited only if it says so. Without real disks, the same holds for steps and sequential schedules.
+ */
+export function hasLimits(spec: NemesisSpec, hasRealDisks = false): boolean {
+  if (spec.atlas !== undefined) return spec.atlas === "within";
+  if (spec.script !== undefined) return false;
+  return hasRealDisks || (spec.steps === undefined && spec.sequential !== true);
+}
+
+export type LimitedCluster = {
+  readonly nodes: readonly NodeName[];
+  readonly voters: readonly NodeName[];
+  readonly hasRealDisks: boolean;
+  readonly survivesDataLoss: boolean;
+};
+
+/** Why the limits on data loss forbid every instance of an entry even on a healthy cluster, and what to do. Otherwise null. */
+export function whyAlwaysBeyond(
+  fault: Fault,
+  entry: Omit<Entry, "fault">,
+  cluster: LimitedCluster,
+): string | null {
+  if (fault.needs !== "disk" && fault.needs !== "wipe") return null;
+  const { voters, survivesDataLoss } = cluster;
+  const effects = possibleEffects(fault, entry, cluster);
+  const isAllowed = (effect: Effect): boolean =>
+    whyNotSurvivable(voters, [], effect, survivesDataLoss) === null;
+  if (effects.length === 0 || effects.some(isAllowed)) return null;
+  const lostMax = voters.length - majoritySize(voters.length);
+  if (lostMax === 0) {
+    return `only a minority of nodes may lose data, and a cluster of ${voters.length} has no minority. Add nodes, or set \`faultLimits: beyond\``;
+  }
+  if (!survivesDataLoss && effects.some(({ forgets }) => forgets !== undefined)) {
+    return (
+      "a node would forget what it acknowledged. If the system tolerates that on a minority of nodes, add `data-loss` to " +
+      "`survives` in its system file. Otherwise set `faultLimits: beyond`"
+    );
+  }
+  return `at most ${lostMax} of ${voters.length} nodes may lose data. Choose fewer \`nodes\`, or set \`faultLimits: beyond\``;
+}
+
+function possibleEffects(
+  fault: Fault,
+  { given, targets }: Omit<Entry, "fault">,
+  cluster: LimitedCluster,
+): Effect[] {
+  const known = { ...cluster, atlas: "within", effects: () => [] } as const;
+  const view = wholeView(known, cluster.voters[0] ?? null);
+  if (targets !== undefined) {
+    const effect = fault.effectOf?.({ targets, detail: given, effect: {} }, view);
+    return typeof effect === "object" ? [effect] : [];
+  }
+  const rng = createRng(0);
+  return Array.from({ length: draws }, () => fault.resolve(view, given, rng)).flatMap((drawn) =>
+    typeof drawn === "string" ? [] : drawn.effect,
+  );
+}
