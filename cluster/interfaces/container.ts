@@ -172,6 +172,13 @@ export type LocalProgram = {
   readonly workingFolder: string;
 };
 
+/** Another image or configuration that a node can be restarted with. */
+export type Version = {
+  /** Null: each node keeps its initial image. */
+  readonly images: readonly ImageSource[] | null;
+  readonly containerOf: (place: NodePlace) => NodeContainer;
+};
+
 /** A cluster of containers that run unmodified third-party software. */
 export type ContainerPlan = {
   /** The first available image is used. */
@@ -181,6 +188,8 @@ export type ContainerPlan = {
   /** The port on which nodes serve clients. */
   readonly port: number;
   readonly containerOf: (place: NodePlace) => NodeContainer;
+  /** The versions that the `upgrade` fault can switch to, by name. */
+  readonly versions?: Readonly<Record<string, Version>>;
   readonly setup: (place: NodePlace) => readonly SetupStep[];
   /** Admin commands that a schedule may run on a node, by name. */
   readonly orders?: Readonly<Record<string, CommandConfig<NodePlace>>>;

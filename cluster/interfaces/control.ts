@@ -4,8 +4,10 @@ import type { ProcessExit } from "./exits.ts";
 import type { Address, ClientLauncher, NodeName, Requester } from "./node-env.ts";
 import type { BugModule, NodeOptions } from "./program.ts";
 import type { Readiness, ReadyProbe } from "./ready.ts";
+import type { ResourceControl } from "./resources.ts";
 import type { RunningCluster } from "./running.ts";
 import type { Timeouts } from "./timeouts.ts";
+import type { VersionControl } from "./versions.ts";
 
 /** The actions that the simulator can perform on a cluster. Other drivers support a subset. */
 export const simulatedCapabilities = [
@@ -225,6 +227,10 @@ export type Control = {
     node: NodeName,
     done: (error: Error | null, state?: DiskState) => void,
   ) => void;
+  /** Present with `throttle-cpu` or `limit-memory`. */
+  readonly resources?: ResourceControl;
+  /** Present with `upgrade`. */
+  readonly versions?: VersionControl;
   /** Returns either a copy or the live object that the driver keeps updating, so read it immediately. */
   counters(node: NodeName, done: (error: Error | null, counters: Counters) => void): void;
   /**

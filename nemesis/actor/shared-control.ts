@@ -39,6 +39,8 @@ type Shared =
   | "counters"
   | "readClock"
   | "probeDisk"
+  | "resources"
+  | "versions"
   | "isReady"
   | "clientTraffic";
 type NodeCalls = Omit<Control, keyof LinkCalls | Shared>;

@@ -1,0 +1,42 @@
+import type { NodeName } from "./node-env.ts";
+
+/** A size, or a share of the node's current memory use in thousandths. */
+export type MemoryLimit = { readonly bytes: number } | { readonly permille: number };
+
+/** A node's limits and their effects. Counters of the kernel start at 0 with each process. */
+export type ResourceState = {
+  readonly isRunning: boolean;
+  /** The configured CPU limit in cores; null if there is none. */
+  readonly cpus: number | null;
+  /** The scheduler periods in which the kernel stopped the node because it had used its share. */
+  readonly throttledPeriods: number;
+  /** The memory in use, without the file cache that the kernel can drop at no cost. */
+  readonly usedBytes: number;
+  /** The memory limit that the kernel enforces, at most the machine's memory. 0 if the node is not running. */
+  readonly limitBytes: number;
+  /** How often an allocation met the limit. Only cgroup v1 reports this. */
+  readonly limitHits: number;
+  /** How many of the node's starts have led to an out-of-memory kill. */
+  readonly oomKills: number;
+  /** Set while the limit is higher than requested, because the kernel or the engine refused a lower one. */
+  readonly requestedBytes?: number;
+};
+
+/** Limits the resources of nodes. A limit persists across restarts. Null restores the node's own limit. */
+export type ResourceControl = {
+  readonly limitCpu: (
+    node: NodeName,
+    cpus: number | null,
+    done: (error: Error | null) => void,
+  ) => void;
+  /** An exit under the limit does not count as unexpected. */
+  readonly limitMemory: (
+    node: NodeName,
+    limit: MemoryLimit | null,
+    done: (error: Error | null) => void,
+  ) => void;
+  readonly probe: (
+    node: NodeName,
+    done: (error: Error | null, state?: ResourceState) => void,
+  ) => void;
+};
