@@ -1,10 +1,15 @@
 import t from "tap";
+import { remoteDriver } from "../../cluster/cli/choose-driver.ts";
+import type { Subject } from "../../cluster/interfaces/subject.ts";
 import { loadRegistries } from "../../cluster/registry/registry.ts";
+import { splitFaults } from "../../cluster/run/planning/supported-faults.ts";
 import { loadSchedule } from "../../workloads/reader/load-schedule.ts";
 import { loadWorkload } from "../../workloads/reader/load-workload.ts";
 import { faultKinds } from "../plan/fault-kinds.ts";
 
 const registries = await loadRegistries();
+const driver = await remoteDriver("docker");
+const subject = registries.subjects.get("raft-kv") as Subject;
 
 t.test("late-answers is the same schedule as delayed-messages", async (t) => {
   const load = (file: string) =>
@@ -12,22 +17,27 @@ t.test("late-answers is the same schedule as delayed-messages", async (t) => {
   t.same(load("late-answers"), load("delayed-messages"));
 });
 
-t.test("every named schedule loads without a warning, by the name of its file", async (t) => {
-  t.ok(registries.schedules.has("none") && registries.schedules.has("everything"));
-  for (const [name, text] of registries.schedules) {
-    t.match(text, `name: ${name}\n`);
-    const { nemesis } = loadWorkload({
-      file: "w.yaml",
-      text: `name: w
+t.test(
+  "every named schedule loads without a warning, and says if Docker cannot run it",
+  async (t) => {
+    t.ok(registries.schedules.has("none") && registries.schedules.has("everything"));
+    for (const [name, text] of registries.schedules) {
+      t.match(text, `name: ${name}\n`);
+      const workload = loadWorkload({
+        file: "w.yaml",
+        text: `name: w
 subject: raft-kv
 duration: 60s
 operations: [{ f: get }]
 check: [{ checker: linearizable, model: versioned-kv }]
 nemesis: ${name}
 `,
-      registries,
-      onWarning: (warning) => t.fail(warning),
-    });
-    t.equal(faultKinds(nemesis).length > 0, name !== "none", name);
-  }
-});
+        registries,
+        onWarning: (warning) => t.fail(warning),
+      });
+      t.equal(faultKinds(workload.nemesis).length > 0, name !== "none", name);
+      const { unsupported } = splitFaults(workload, { driver, subject, faults: registries.faults });
+      t.equal(text.includes("(simulator only)"), unsupported.size > 0, `${name} in Docker`);
+    }
+  },
+);

@@ -5,6 +5,7 @@ import type { Fault, Observation } from "../fault.ts";
 import type { FaultSpec, NemesisSpec } from "../plan/nemesis-spec.ts";
 import { type FaultRecord, faultRecords, type NemesisLine } from "../verdict/fault-records.ts";
 import { createFakeCluster, type FakeCluster } from "./fake-cluster.ts";
+import { type FakeDiskOptions, withFakeDisks } from "./fake-disks.ts";
 import { loadFaults } from "./load-faults.ts";
 
 export const faults: ReadonlyMap<string, Fault> = await loadFaults();
@@ -40,12 +41,16 @@ export function beginRun(
     seed = 1,
     known = faults,
     lacks = [],
+    realDisks,
+    survivesDataLoss,
   }: {
     readonly durationMs?: number;
     readonly seed?: number;
     readonly known?: ReadonlyMap<string, Fault>;
     /** The capabilities that this driver lacks. */
     readonly lacks?: readonly Capability[];
+    readonly realDisks?: FakeDiskOptions;
+    readonly survivesDataLoss?: boolean;
   } = {},
 ): Run {
   const cluster = createFakeCluster(`${seed}/cluster`);
@@ -56,8 +61,9 @@ export function beginRun(
     durationMs,
     rng: createRng(seed),
     faults: known,
+    survivesDataLoss,
     control: {
-      ...cluster.control,
+      ...(realDisks === undefined ? cluster.control : withFakeDisks(cluster, realDisks)),
       capabilities: new Set(allCapabilities.filter((each) => !lacks.includes(each))),
     },
     clock,

@@ -36,7 +36,7 @@ export type FakeCluster = FaultContext & {
   readonly runOrder: RunScript;
   readonly clock: VirtualClock;
   /** Every driver call except probes, in order, such as `kill n1` or `cut n1>n2`. */
-  readonly calls: readonly string[];
+  readonly calls: string[];
   /** Whether no effect of any fault remains. */
   isWhole(): boolean;
   /** A driver call has no effect if this function returns an error for it. */

@@ -70,6 +70,8 @@ function meetDisk(count: Record<Counter, number>, disk: DiskShape, met: number):
   if (disk.isFull) count.writesRefusedFull += met;
   count.readErrors += share(disk.readErrorPermille);
   count.writeErrors += share(disk.writeErrorPermille);
+  if (disk.flushErrorPermille > 0) count.flushesShaped += met;
+  count.flushErrors += share(disk.flushErrorPermille);
   count.writesLost += share(disk.lostWritePermille);
   count.writesMisdirected += share(disk.misdirectedWritePermille);
   count.recordsRotten += share(disk.rotPermille);

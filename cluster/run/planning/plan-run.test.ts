@@ -167,3 +167,17 @@ t.test("an unsupported kind is refused by name, or is the only one skipped", asy
   t.same(left.skippedFaults, ["disk (kind: lost-writes)"]);
   t.same(left.workload.nemesis.faults[0]?.parameters["kind"], ["full"]);
 });
+
+t.test("a fault that the limits always forbid is refused with the remedy", async (t) => {
+  const wipe = "{ fault: wipe, for: 1s }";
+  t.throws(() => plan("raft-kv", wipe, withDisks), {
+    message: /wipe: a node would forget .* `data-loss` .* `faultLimits: beyond`/,
+  });
+  t.throws(() => plan("raft-kv", "{ fault: disk, kind: rot, nodes: all, for: 1s }", withDisks), {
+    message: /disk \(kind: rot\): at most \d of \d nodes may lose data/,
+  });
+  t.same(plan("raft-kv", wipe, simDriver()).skippedFaults, [], "the simulator still runs it");
+  const promising = { ...registries.subjects.get("raft-kv"), survivesDataLoss: true } as Subject;
+  const known = { ...registries, subjects: new Map([["raft-kv", promising]]) };
+  t.same(plan("raft-kv", wipe, withDisks, {}, known).skippedFaults, []);
+});
