@@ -24,6 +24,12 @@ export type Effect = {
   readonly disks?: readonly NodeName[];
   /** Nodes whose disk blocks all writes. They cannot be stopped or paused until the heal. */
   readonly stalled?: readonly NodeName[];
+  /** Nodes that get only a share of a CPU core. */
+  readonly throttled?: readonly NodeName[];
+  /** Nodes under a memory limit. They are also `down`, because they may exit. */
+  readonly memoryLimited?: readonly NodeName[];
+  /** Nodes that are restarted into another version, one at a time. */
+  readonly upgraded?: readonly NodeName[];
   /** Nodes that are not voters until the heal. Their data and votes do not count. */
   readonly away?: readonly NodeName[];
   /** The node that is to become the leader. No node stops. */

@@ -22,6 +22,8 @@ export type ClusterView = {
   readonly reset: readonly Link[];
   /** Nodes with an active disk fault. */
   readonly disks: ReadonlySet<NodeName>;
+  readonly throttled?: ReadonlySet<NodeName>;
+  readonly upgraded?: ReadonlySet<NodeName>;
   readonly retired: ReadonlySet<NodeName>;
   readonly away: ReadonlySet<NodeName>;
   readonly atlas: AtlasMode;

@@ -97,6 +97,8 @@ function viewOf(known: Known, probes: Probes): ClusterView {
     lossy: marked(effects, "lossy"),
     reset: marked(effects, "reset"),
     disks: new Set(marked(effects, "disks")),
+    throttled: new Set(marked(effects, "throttled")),
+    upgraded: new Set(marked(effects, "upgraded")),
     retired: new Set(marked(effects, "retired")),
     away: new Set(marked(effects, "away")),
     atlas,

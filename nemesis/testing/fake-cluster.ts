@@ -19,6 +19,7 @@ import type { Standing } from "../admin/change-member.ts";
 import type { FaultContext } from "../fault.ts";
 import { majoritySize } from "../targets/majority-size.ts";
 import { createFakeCounters } from "./fake-counters.ts";
+import { createFakeEngine } from "./fake-engine.ts";
 import { createVirtualClock, type VirtualClock } from "./virtual-clock.ts";
 
 export const fiveNodes: readonly NodeName[] = ["n1", "n2", "n3", "n4", "n5"];
@@ -93,11 +94,13 @@ export function createFakeCluster(seed: number | string = 1): FakeCluster {
   let term = 1;
   let leader: NodeName | null = names[0] ?? null;
 
+  const engine = createFakeEngine(call, nodeOf);
   const cluster: FakeCluster = {
     clock,
     calls,
     failing: () => null,
     isWhole: () =>
+      engine.isWhole() &&
       cutLinks.size === 0 &&
       shapes.size === 0 &&
       [...nodes.values()].every(
@@ -137,6 +140,7 @@ export function createFakeCluster(seed: number | string = 1): FakeCluster {
       tally.add(name, counter);
     };
     return {
+      ...engine.control,
       nodes: names,
       capabilities: new Set(allCapabilities),
       kill: change("kill", { isDown: true }),

@@ -4,7 +4,7 @@ import { type Effect, marked } from "../effect.ts";
 import { majoritySize } from "../targets/majority-size.ts";
 
 /** A node with one of these marks cannot be part of a majority. */
-const missingMarks = ["down", "paused", "retired", "damaged", "away"] as const;
+const missingMarks = ["down", "paused", "retired", "damaged", "away", "throttled"] as const;
 
 /**
  * Whether more than half of the voters are still voters, running, not paused and all connected both ways while all these

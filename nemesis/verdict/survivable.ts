@@ -72,7 +72,7 @@ export function whyNotRestarted(effects: readonly Effect[], next: Effect): strin
  */
 export function whyNotWithStall(active: readonly Effect[], next: Effect): string | null {
   const heldIn = (effects: readonly Effect[]): NodeName[] =>
-    (["down", "paused", "disks"] as const).flatMap((mark) => marked(effects, mark));
+    (["down", "paused", "disks", "upgraded"] as const).flatMap((mark) => marked(effects, mark));
   const stalled = marked(active, "stalled").filter((node) => heldIn([next]).includes(node));
   if (stalled.length > 0) return `the disk of ${list(stalled)} is stalled`;
   const busy = (next.stalled ?? []).filter((node) => heldIn(active).includes(node));

@@ -104,6 +104,9 @@ function effectSchema(nodes: readonly string[]): Schema {
     forgets: some,
     stalled: some,
     damaged: some,
+    throttled: some,
+    memoryLimited: some,
+    upgraded: some,
   };
   return mapping("a mapping of the fault's effects", marks);
 }

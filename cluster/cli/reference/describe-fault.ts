@@ -55,7 +55,8 @@ async function driverSupport(
     return works(runningDriver(running as RunningCluster), { running }, names);
   };
   const containers = { containers: {} };
-  const withOrders = works(docker, containers, ["promote"]) ? "with `admin`" : "no";
+  const withVersions = works(docker, { containers: { versions: {} } }) ? "with `versions`" : "no";
+  const withOrders = works(docker, containers, ["promote"]) ? "with `admin`" : withVersions;
   const withCommands = worksOnExisting("kill", "start", "pause", "resume", "promote")
     ? "with `commands`"
     : "no";

@@ -34,6 +34,12 @@ export function whyNot(
     const problem = driver.missing?.get("foreign-clock");
     return problem === undefined ? null : `not supported on this machine (${problem})`;
   }
+  if (need === "upgrade" && !("running" in subject)) {
+    if (!("containers" in subject))
+      return `${subject.name} is built in, and only a system file can define \`versions\``;
+    if (subject.containers.versions === undefined)
+      return `${subject.name} has no \`versions\` in its system file`;
+  }
   if ("running" in subject && !driver.capabilities.has(need ?? "kill")) {
     return `${subject.name} is an existing cluster, and its \`commands\` do not cover this fault`;
   }
@@ -115,7 +121,8 @@ export function whyUnsupported(
   for (const [name, { reason, need }] of unsupported) {
     namesByReason.set(reason, [...(namesByReason.get(reason) ?? []), name]);
     if (["orders", "written-orders", "crash-step"].includes(need)) instead.add("another subject");
-    else if (need !== "limits" && !isThirdParty(subject)) instead.add("another driver");
+    else if (need !== "limits" && !isThirdParty(subject))
+      instead.add(need === "upgrade" ? "another subject" : "another driver");
   }
   const lines = [...namesByReason].map(([reason, names]) => `${names.join(", ")}: ${reason}`);
   const ways = [...instead, "--skip-unsupported to run without these faults"];
