@@ -33,6 +33,23 @@ export type Dependency = {
   readonly reason: string;
 };
 
+/** An order of two writes that no read shows directly. It holds because the opposite order closes a cycle. */
+export type ForcedOrder = {
+  /** The conclusion, as a `ww` dependency. */
+  readonly order: Dependency;
+  /** The cycle that the opposite order would close. It may use earlier forced orders. */
+  readonly otherwise: readonly Dependency[];
+};
+
+/** One of the two possible orders of two writes, and why it fails. Either `cycle` or `cases` is empty. */
+export type IsolationCase = {
+  /** The order that this case assumes, as a `ww` dependency. */
+  readonly assumed: Dependency;
+  readonly forced: readonly ForcedOrder[];
+  readonly cycle: readonly Dependency[];
+  readonly cases: readonly IsolationCase[];
+};
+
 /** A machine-readable form of a transaction anomaly. */
 export type IsolationAnomaly = {
   readonly name: AnomalyName;
@@ -44,4 +61,8 @@ export type IsolationAnomaly = {
   readonly transactions: readonly NamedTransaction[];
   /** A cycle in which each edge leads to the next and the last to the first; empty if the anomaly needs no cycle. */
   readonly cycle: readonly Dependency[];
+  /** The orders of writes on which `cycle` or `cases` depend, in the order of their deduction. */
+  readonly forced?: readonly ForcedOrder[];
+  /** If no single cycle explains the anomaly: two cases that both fail. `cycle` is then empty. */
+  readonly cases?: readonly IsolationCase[];
 };
