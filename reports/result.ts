@@ -51,6 +51,8 @@ export type FaultResult = {
   readonly effective: boolean | null;
   /** What the probes saw before, during and after the fault. */
   readonly evidence: string;
+  /** For a power loss of real disks: the unsynced writes of this many milliseconds were discarded, by node. */
+  readonly unsyncedLostMs?: Readonly<Record<string, Duration>>;
   /** Why the fault was not injected. Null if it was. */
   readonly skipped: string | null;
 };
@@ -84,6 +86,8 @@ export type Exercised = {
   readonly restarts: Count;
   readonly fullRestarts: Count;
   readonly skipped: readonly { readonly fault: string; readonly reason: string }[];
+  /** Present if a real cluster had no effective power loss: why, and how to test durability. */
+  readonly durabilityNotTested?: string;
 };
 
 /** The contents of `result.json`. The file is written last and atomically, so a folder that has it holds a finished run. */
@@ -125,6 +129,11 @@ export type RunResult = {
   readonly unpromisedFaults?: readonly string[];
   /** What the verdict might seem to cover but does not, such as an unfinished lab. Absent if there is nothing. */
   readonly notJudged?: readonly string[];
+  /**
+   * Present if a node forgot acknowledged data: the time from which the history was not checked. Null if all of it was, because
+   * the system promises to survive that.
+   */
+  readonly checkedUntilNs?: number | null;
   readonly checks: readonly CheckerResult[];
   /** Environment failures during the run, such as effects that outlasted their heal or nodes that the host killed. */
   readonly environment: readonly string[];

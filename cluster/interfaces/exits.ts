@@ -17,6 +17,8 @@ export type Exit = {
 export type ProcessExit = Exit & {
   /** The host killed the process, could not run it or can no longer monitor it. This says nothing about the program. */
   readonly isEnvironment: boolean;
+  /** The only sign of an environment failure is a disk error in the log. */
+  readonly isDiskError?: true;
   /** The runtime that hosts the nodes no longer responds, so none of the nodes can be controlled. */
   readonly isOutOfReach?: true;
   /** This system's nodes are restarted when they exit, so the exit is counted but is not a finding. */
@@ -36,9 +38,10 @@ const lineCharsMax = 500;
 /** Signals that come from outside the program: the OOM killer, an operator, or a host shutdown. */
 const sentFromOutside: ReadonlySet<string> = new Set(["SIGKILL", "SIGTERM", "SIGINT", "SIGHUP"]);
 
-/** Errors that only the host can cause, because no driver of real nodes injects disk faults or occupies ports. */
-const machineErrors =
-  /\b(?:ENOSPC|EDQUOT|EROFS|EIO|EMFILE|ENFILE|ENOMEM|EACCES|EADDRINUSE|EADDRNOTAVAIL)\b/;
+/** Errors that the host causes, unless a fault has touched the node's disk. */
+const diskErrors = /\b(?:ENOSPC|EDQUOT|EROFS|EIO)\b/;
+/** Errors that only the host can cause. */
+const machineErrors = /\b(?:EMFILE|ENFILE|ENOMEM|EACCES|EADDRINUSE|EADDRNOTAVAIL)\b/;
 
 /** A shell's exit codes for a missing or non-executable program, and Node's exit code for an unknown flag. */
 const neverRan: ReadonlySet<number> = new Set([126, 127, 9]);
@@ -73,34 +76,37 @@ export function processExit({
   /** The kernel killed the process because it ran out of memory. */
   readonly isOutOfMemory?: boolean;
 }): ProcessExit {
-  const lines = plainText(log)
-    .split("\n")
-    .map((line) => line.trimEnd().replaceAll("\t", "  ").slice(0, lineCharsMax))
-    .filter((line) => line !== "");
   const { code, signal } = ending;
-  const lastLines = lastLinesOf(lines, code);
+  const lastLines = lastLinesOfLog(log, code);
   const last = lastLines.at(-1) ?? "";
   const fatal = fatalLine.exec(last)?.groups?.["message"];
   const logged = code === goFatal.code ? goFatal.line.exec(last)?.groups?.["message"] : undefined;
   const message = fatal ?? logged ?? lastLines.findLast((line) => errorLine.test(line)) ?? null;
   const status = signal === null ? `exit status ${code}` : `killed by ${signal}`;
   const how = isOutOfMemory ? "killed by the kernel, out of memory" : status;
+  const isByHost =
+    isOutOfMemory ||
+    (signal !== null && sentFromOutside.has(signal)) ||
+    (code !== null && neverRan.has(code)) ||
+    (message !== null && (machineErrors.test(message) || notFound.test(message)));
+  const isDiskError = !isByHost && message !== null && diskErrors.test(message);
   return {
     node,
     reason: message === null || isOutOfMemory ? how : `${message} (${how})`,
     atNs,
     isFatal: fatal !== undefined,
-    isEnvironment:
-      isOutOfMemory ||
-      (signal !== null && sentFromOutside.has(signal)) ||
-      (code !== null && neverRan.has(code)) ||
-      (message !== null && (machineErrors.test(message) || notFound.test(message))),
+    isEnvironment: isByHost || isDiskError,
+    ...(isDiskError && { isDiskError }),
     lastLines,
   };
 }
 
 /** Returns the last lines of the log, or the first lines of a Go crash report, whose stacks can be long. */
-function lastLinesOf(lines: readonly string[], code: number | null): readonly string[] {
+export function lastLinesOfLog(log: string, code: number | null = null): readonly string[] {
+  const lines = plainText(log)
+    .split("\n")
+    .map((line) => line.trimEnd().replaceAll("\t", "  ").slice(0, lineCharsMax))
+    .filter((line) => line !== "");
   const crash = lines.findLastIndex((line) => goCrashLines.get(code)?.test(line));
   return crash < 0 ? lines.slice(-linesMax) : lines.slice(crash, crash + crashLinesMax);
 }

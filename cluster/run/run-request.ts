@@ -28,6 +28,8 @@ export type RunRequest = {
   readonly repeat: string;
   /** Fault kinds that were requested but skipped. */
   readonly skippedFaults: readonly string[];
+  /** Why each of them was skipped. */
+  readonly skipReasons?: Readonly<Record<string, string>>;
   /** Whether the cluster is left running at the end. `failed`: only if the run found something. */
   readonly keep: Keep;
   /** The first Ctrl-C: end early and shut down gracefully. */

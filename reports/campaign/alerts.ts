@@ -2,7 +2,12 @@ import { plural } from "../wording/describe.ts";
 import { type CampaignResult, campaignVerdict, type Evidence, isCaught } from "./campaign.ts";
 import type { CampaignSummary } from "./campaign-summary.ts";
 import { canaryInWords } from "./canary-in-words.ts";
-import { budgetInWords, incompleteInWords, vacuousInWords } from "./evidence-gaps.ts";
+import {
+  budgetInWords,
+  durabilityInWords,
+  incompleteInWords,
+  vacuousInWords,
+} from "./evidence-gaps.ts";
 import { missedCampaigns } from "./missed-campaigns.ts";
 
 /** A notice that is shown above everything else about a campaign. */
@@ -28,7 +33,8 @@ export function alertsOf(
     ...lostCampaigns(result, earlier),
   ];
   const warnings = [...budgetInWords(result), ...alarms].map((text) => ({ text, isAlarm: true }));
-  const news = [...warnings, ...vacuousInWords(result)];
+  const untested = durabilityInWords(result).map((text) => ({ text, isAlarm: false }));
+  const news = [...warnings, ...vacuousInWords(result), ...untested];
   if (alarms.length > 0 || campaignVerdict(result) !== "valid") return news;
   const green = 1 + countLatest(earlier, isGreen);
   return green < 2

@@ -80,6 +80,8 @@ export type CampaignRun = {
   readonly failedBefore?: string;
   /** Why the first attempt, in parallel with other runs, lacked the CPU for a verdict. This record describes the rerun. */
   readonly disturbedBefore?: string;
+  /** Present if a real cluster had no effective power loss: why, and how to test durability. */
+  readonly durabilityNotTested?: string;
   /** The run was interrupted, and runs again when the campaign resumes. */
   readonly interrupted?: true;
   // Absent in files of earlier versions.

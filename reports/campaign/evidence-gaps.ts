@@ -1,6 +1,6 @@
 import { formatCount, plural } from "../wording/describe.ts";
 import { type CampaignResult, type CampaignRun, skipReasons, vacuousRuns } from "./campaign.ts";
-import { cellName, cellsOf, subjectName } from "./cells.ts";
+import { cellName, cellsOf, groupBy, subjectName } from "./cells.ts";
 
 // Sentences about the evidence that a campaign lacks, for the terminal, reports and notifications.
 
@@ -48,6 +48,20 @@ export function vacuousInWords(
   ];
   if (alarms.length > 0) return alarms.map((text) => ({ text, isAlarm: true }));
   return [{ text: `${count}, within ${limit}: ${some(runs.map(runTitle))}.`, isAlarm: false }];
+}
+
+/** Names the real systems that lost power in none of their runs, one sentence for each reason. */
+export function durabilityInWords({ runs }: Pick<CampaignResult, "runs">): string[] {
+  const finished = runs.filter(
+    ({ skipped, environment }) => (skipped ?? environment) === undefined,
+  );
+  const untested = groupBy(finished, (run) => cellName(run).subject)
+    .filter((own) => own.every(({ durabilityNotTested }) => durabilityNotTested !== undefined))
+    .map(([first]) => first);
+  return groupBy(untested, ({ durabilityNotTested = "" }) => durabilityNotTested).map((same) => {
+    const subjects = same.map((run) => cellName(run).subject).join(", ");
+    return `Durability was not tested for ${subjects}: ${same[0].durabilityNotTested}.`;
+  });
 }
 
 /** `kv, partitions, raft-kv, seed 3`. */

@@ -131,6 +131,11 @@ export const classes = {
     title: "Node crash",
     meaning: "A node exited unexpectedly. No fault had stopped it.",
   },
+  "failed-restart": {
+    title: "Failed restart",
+    meaning:
+      "A node did not come back after a power loss, although no fault had damaged its files.",
+  },
   unordered: {
     title: "Consistency violation",
     meaning:
@@ -157,8 +162,9 @@ export function isAnomalyClass(name: unknown): name is AnomalyClass {
 }
 
 /** `Stale read on k2`: the headline of an anomaly in the summary, the report and the terminal. */
-export function headlineOf(title: string, key: string | null): string {
-  return key === null ? title : `${title} on ${formatKey(key)}`;
+export function headlineOf(title: string, key: string | null, after?: string): string {
+  const name = key === null ? title : `${title} on ${formatKey(key)}`;
+  return after === undefined ? name : `${name} ${after}`;
 }
 
 /** Starts a run's summary with the name of its anomaly, which the summaries of earlier versions lack. */

@@ -10,7 +10,12 @@ import { describeByChecker, isDescribedByChecker } from "./by-checker/explain-by
 import { explainAnomaly } from "./explain-anomaly.ts";
 import { joinClauses } from "./join-clauses.ts";
 import { withMistake } from "./locks/lock-mistakes.ts";
-import { describeExit, describeInvariantViolation, lastDown } from "./nodes/describe-invariant.ts";
+import {
+  describeExit,
+  describeFailedRestart,
+  describeInvariantViolation,
+  lastDown,
+} from "./nodes/describe-invariant.ts";
 import { describeStall } from "./nodes/explain-stuck.ts";
 import { duringBand, faultNear, type NearFault } from "./nodes/nearest-fault.ts";
 import {
@@ -31,6 +36,7 @@ import { ruleOf, ruleOfMistake } from "./raft/rules.ts";
 import type { Explained, RunFacts } from "./run-facts.ts";
 import { killClause, lostAtKill } from "./values/lost-at-kill.ts";
 import { activeClause, lostAtOrder } from "./values/lost-at-order.ts";
+import { lostAtPowerLoss } from "./values/lost-at-power-loss.ts";
 import { withLoss } from "./values/lost-write.ts";
 import { answeredFrom, bearingOn, type Served } from "./values/related-violation.ts";
 import {
@@ -72,6 +78,33 @@ export function describeAnomaly(
   anomaly: Anomaly,
   facts: RunFacts,
 ): Explained {
+  const explained = describeWithoutPowerLoss(check, anomaly, facts);
+  const { serving, rule } = explained;
+  const loss = anomaly.kind === "stuck" ? null : lostAtPowerLoss(explained, facts);
+  if (loss === null) return explained;
+  const { band, effect, headline, clause } = loss;
+  // What the nodes' traces show explains more than the timing does, unless a real disk was seen to lose data.
+  const isTraced = serving !== null || rule !== null || anomaly.story !== undefined;
+  const isTotal = band.targets.length === facts.nodes?.length;
+  if (isTraced && (headline === undefined || !(isTotal || band.unsyncedLostMs !== undefined))) {
+    return explained;
+  }
+  if (serving !== null && isDeposed(serving)) return explained;
+  return {
+    ...explained,
+    sentence: joinClauses([explained.text, clause]),
+    cause: joinClauses([clause]),
+    fault: { band, effect },
+    ...(headline !== undefined && { after: headline }),
+    ...(rule?.certainty !== "proven" && { rule: null }),
+  };
+}
+
+function describeWithoutPowerLoss(
+  check: CheckerResult,
+  anomaly: Anomaly,
+  facts: RunFacts,
+): Explained {
   if (isDescribedByChecker(anomaly)) return describeByChecker(anomaly, facts);
   const { lookup, traces } = facts;
   const plain = withLoss(explainAnomaly(check, anomaly, lookup, facts.copies), lookup, traces);
@@ -79,6 +112,7 @@ export function describeAnomaly(
   if (anomaly.kind === "broken-invariant") {
     return describeInvariantViolation(finding, withRecord(check, anomaly), facts);
   }
+  if (finding.class === "failed-restart") return describeFailedRestart(finding, anomaly, facts);
   if (anomaly.kind === "gave-up") return describeExit(finding, anomaly, facts);
   if (anomaly.kind === "stuck") return describeStall(finding, anomaly, facts);
   const served = [finding.culprit, finding.rival].map((operation) =>

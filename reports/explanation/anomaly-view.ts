@@ -48,6 +48,8 @@ export type Focus = {
   readonly sentence: string;
   /** The summary without its claim, for output that lists the operations itself. */
   readonly cause?: string;
+  /** Continues the headline if a power loss explains the anomaly. */
+  readonly after?: string;
   /** The rule that was broken, or that the facts point to. */
   readonly rule: Rule | null;
   /** One sentence on which roles are unknown because traces are missing. */
@@ -144,6 +146,7 @@ function focusOn(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Focus
     lastLines: lastWordsOf(check, anomaly),
     sentence: explained.sentence,
     ...(explained.cause !== undefined && { cause: explained.cause }),
+    ...(explained.after !== undefined && { after: explained.after }),
     rule: explained.rule,
     gap: explained.gap === undefined ? null : `${capitalized(explained.gap)}.`,
     serving: explained.serving,

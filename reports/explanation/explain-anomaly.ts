@@ -28,6 +28,9 @@ export function explainAnomaly(
   if (anomaly.kind === "broken-invariant") {
     return { class: "broken-invariant", text: insideClaim(anomaly), culprit: null, rival: null };
   }
+  if (check.checker === "restarts") {
+    return { class: "failed-restart", text: anomaly.observed ?? "", culprit: null, rival: null };
+  }
   if (anomaly.kind === "gave-up") {
     return { class: "gave-up", text: exitClaim(anomaly), culprit: null, rival: null };
   }

@@ -52,7 +52,17 @@ type ResultPieces = Pick<
   RunResult,
   "verdict" | "checks" | "faults" | "vacuous" | "operations" | "durationMs" | "environment"
 > &
-  Partial<Pick<RunResult, "arrivals" | "droppedArrivals" | "unpromisedFaults" | "notJudged">>;
+  Partial<
+    Pick<
+      RunResult,
+      | "arrivals"
+      | "droppedArrivals"
+      | "unpromisedFaults"
+      | "notJudged"
+      | "exercised"
+      | "checkedUntilNs"
+    >
+  >;
 
 /** A run's one-line summary. It names the anomaly, client, key, values, times and fault, or gives the statistics. */
 export function sentenceFor(pieces: SentencePieces): string {
@@ -99,13 +109,14 @@ function validSentence(pieces: ResultPieces): string {
   const seconds = `${(pieces.durationMs / 1000).toFixed(0)} s`;
   const outcomes = `${formatCount(ok)} ok, ${formatCount(fail)} failed, ${formatCount(info)} unknown`;
   const total = `${plural(ok + fail + info, "operation")} over ${seconds} (${outcomes})`;
-  const forgetting = firstForgetting(pieces.faults);
+  const forgetting = firstForgetting(pieces);
   const sentences =
     forgetting === null
       ? [
           `No anomalies in ${total}`,
           faultFigures(pieces.faults),
           leftOut(pieces),
+          pieces.exercised?.durabilityNotTested === undefined ? "" : "Durability was not tested",
           unsentFigures(pieces),
           ...(pieces.notJudged ?? []).map(capitalized),
         ]
@@ -130,11 +141,20 @@ function unsentFigures({ arrivals, droppedArrivals = 0 }: ResultPieces): string 
 }
 
 /** The first fault after which nodes rejoined without state that they had promised to keep. */
-function firstForgetting(faults: readonly FaultResult[]): FaultResult | null {
+function firstForgetting({ faults, checkedUntilNs }: ResultPieces): FaultResult | null {
+  if (checkedUntilNs === null) return null;
   const forgetting = faults.filter(
-    ({ injectedAt, effect }) => injectedAt !== null && (effect?.forgets ?? []).length > 0,
+    ({ injectedAt, effect }) =>
+      injectedAt !== null &&
+      (checkedUntilNs === undefined
+        ? (effect?.forgets ?? []).length > 0
+        : injectedAt === checkedUntilNs && lostBy(effect).length > 0),
   );
   return forgetting.sort((a, b) => (a.injectedAt ?? 0) - (b.injectedAt ?? 0))[0] ?? null;
+}
+
+function lostBy(effect: FaultResult["effect"]): readonly string[] {
+  return effect?.forgets ?? effect?.retired ?? [];
 }
 
 function untilForgotten(
@@ -142,7 +162,7 @@ function untilForgotten(
   { injectedAt, effect }: FaultResult,
 ): string[] {
   const until = injectedAt ?? 0;
-  const nodes = (effect?.forgets ?? []).join(" and ");
+  const nodes = lostBy(effect).join(" and ");
   return [
     `No anomalies before ${formatMoment(until)}`,
     `${faultFigures(faults.filter((fault) => (fault.injectedAt ?? until) < until))} by then`,
@@ -180,8 +200,18 @@ function invalidSentence({ checks }: ResultPieces, facts: () => RunFacts): strin
     withoutStop(exampleOf(check, lostWritesClause(checks), facts)),
     keysClause(checks),
     otherCrashes(checks).map(describeCrash).join(", "),
+    otherFailedRestarts(checks, check),
   ];
   return `${clauses.filter((clause) => clause !== "").join("; ")}.`;
+}
+
+function otherFailedRestarts(checks: readonly CheckerResult[], leading: CheckerResult): string {
+  const check = checks.find(({ checker }) => checker === "restarts");
+  const failed = check?.anomalies.slice(check === leading ? 1 : 0) ?? [];
+  const nodes = failed.flatMap(({ nodes = [] }) => nodes);
+  return nodes.length === 0
+    ? ""
+    : `${nodes.join(", ")} ${check === leading ? "also " : ""}failed to restart`;
 }
 
 function exampleOf(check: CheckerResult, lost: string, facts: () => RunFacts): string {
@@ -190,12 +220,13 @@ function exampleOf(check: CheckerResult, lost: string, facts: () => RunFacts): s
   if (anomaly === undefined) return withoutRepeats(withoutStop(withClients(check.summary))) + total;
   const explained = describeAnomaly(check, anomaly, facts());
   const { title } = headOf(explained.class, anomaly.isolation);
-  return `${headlineOf(title, keyOf(anomaly, explained))}${total}: ${explained.sentence}`;
+  return `${headlineOf(title, keyOf(anomaly, explained), explained.after)}${total}: ${explained.sentence}`;
 }
 
 /** The crashes that the summary's example does not describe. */
 export function otherCrashes(checks: readonly CheckerResult[]): Crash[] {
-  const isExample = leadingCheck(checks)?.anomalies[0]?.kind === "gave-up";
+  const leading = leadingCheck(checks);
+  const isExample = leading?.anomalies[0]?.kind === "gave-up" && leading.checker !== "restarts";
   return crashesOf(checks).slice(isExample ? 1 : 0);
 }
 
@@ -218,7 +249,7 @@ function rankOf(check: CheckerResult): number {
   // A client report that its own responses refute outranks an unexplained missing order.
   if (anomaly?.operation !== undefined && anomaly.kind !== "stuck") return ranks[anomaly.kind] ?? 0;
   // A node exit comes with a reason, and the failed recovery is only its consequence.
-  return check.checker === "exits" ? 3 : 4;
+  return ["exits", "restarts"].includes(check.checker) ? 3 : 4;
 }
 
 /** A node that fails at every start is reported once. */

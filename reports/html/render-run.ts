@@ -9,7 +9,7 @@ import { packTable } from "../operations/packed-table.ts";
 import type { RunResult } from "../result.ts";
 import type { RunFiles } from "../run-files.ts";
 import { type ViewModel, viewModel } from "../view-model.ts";
-import { formatCount, plural, printable } from "../wording/describe.ts";
+import { asSentence, formatCount, plural, printable } from "../wording/describe.ts";
 import { embedJson, escapeHtml } from "../wording/escape-html.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";
 import { bundlePage } from "./bundle-page.ts";
@@ -62,7 +62,7 @@ function headline({ verdict, sentence }: RunResult): string {
   const text = printable(sentence);
   const end = verdict === "invalid" ? endOfClause(text) : -1;
   if (end < 0) return escapeHtml(text);
-  const rest = escapeHtml(text.slice(end + 2));
+  const rest = escapeHtml(asSentence(text.slice(end + 2)));
   return `${escapeHtml(text.slice(0, end))}<span class="rest"><i>; </i>${rest}</span>`;
 }
 

@@ -18,6 +18,10 @@ export type FaultBand = {
   readonly from: number;
   readonly to: number;
   readonly effective: boolean | null;
+  /** For a power loss of real disks: the longest time whose unsynced writes a node lost. */
+  readonly unsyncedLostMs?: number;
+  /** For a power loss with `survives: all`. */
+  readonly keepsUnsynced?: true;
   /** The fault's effect on each affected node. */
   readonly touched: readonly NodeEffect[];
 };
@@ -73,6 +77,7 @@ export function faultBands(faults: readonly FaultResult[], endNs: number): Fault
   const bands: FaultBand[] = [];
   for (const fault of faults) {
     if (fault.injectedAt === null || fault.skipped !== null) continue;
+    const lostMs = Object.values(fault.unsyncedLostMs ?? {});
     bands.push({
       id: fault.id,
       kind: fault.fault,
@@ -83,6 +88,8 @@ export function faultBands(faults: readonly FaultResult[], endNs: number): Fault
       from: fault.injectedAt,
       to: Math.max(fault.injectedAt, fault.healedAt ?? endNs),
       effective: fault.effective,
+      ...(lostMs.length > 0 && { unsyncedLostMs: Math.max(...lostMs) }),
+      ...(fault.detail["survives"] === "all" && { keepsUnsynced: true }),
       touched: touchedNodes(fault),
     });
   }
@@ -132,7 +139,12 @@ const diskClauses: Readonly<Record<string, string>> = {
   slow: "had a slow disk",
   full: "had a full disk",
   "write-errors": "had disk write errors",
+  "flush-errors": "had disk flush errors",
   "read-errors": "had disk read errors",
+  stall: "had a stalled disk",
+  truncate: "had a truncated file",
+  delete: "had a deleted file",
+  rollback: "had an older copy of its files",
   rot: "had disk corruption",
   "lost-writes": "had a disk that lost writes",
   "misdirected-writes": "had a disk that misdirected writes",

@@ -1,7 +1,8 @@
+import { faultBands } from "../nodes/fault-bands.ts";
 import type { Exercised, RunResult } from "../result.ts";
 import { formatCount, formatMoment, plural } from "./describe.ts";
 
-const failoversShownMax = 6;
+const shownMax = 6;
 
 type Line = readonly [label: string, text: string];
 
@@ -20,8 +21,21 @@ export function exercisedLines(result: RunResult): Line[] {
   return [
     ...(nodes.length === 1 ? [] : [["Failovers", describeFailovers(exercised) + short] as const]),
     ["Restarts", restarts === 0 ? "none" : `${plural(restarts, "node restart")}${all}`],
+    ...describePowerLosses(result),
     ...reasons,
   ];
+}
+
+function describePowerLosses({ faults, exercised }: RunResult): Line[] {
+  const why = exercised?.durabilityNotTested;
+  if (why !== undefined) return [["Durability", `not tested: ${why}`]];
+  const losses = faultBands(faults, 0).flatMap(({ from, unsyncedLostMs: ms }) =>
+    ms === undefined ? [] : `${formatMoment(ms * 1e6, 1)} (at ${formatMoment(from, 1)})`,
+  );
+  if (losses.length === 0) return [];
+  const shown = losses.slice(0, shownMax).join(", ") + (losses.length > shownMax ? ", …" : "");
+  const count = plural(losses.length, "power loss", "power losses");
+  return [["Durability", `${count} discarded the unsynced writes of the last ${shown}`]];
 }
 
 function leftOutOfOlderRun({ skippedFaults, unpromisedFaults = [] }: RunResult): Line[] {
@@ -42,7 +56,7 @@ function describeFailovers({ leader, failovers }: Exercised): string {
   if (leader === "unknown") return "not observable, because the leader is not known";
   if (failovers.length === 0) return "none observed";
   const shown = failovers
-    .slice(0, failoversShownMax)
+    .slice(0, shownMax)
     .map(({ from, to, at }) => `${from} → ${to} at ${formatMoment(at, 1)}`);
   const more = failovers.length > shown.length ? ", …" : "";
   const how = leader === "inferred" ? "inferred from writes" : "observed";

@@ -24,10 +24,13 @@ export type Generator = {
    * until the queue is empty. Empty if the model has nothing to read.
    */
   finalReads(): Invocation[];
+  /** Adds the latest keys to the final reads, however many keys are used later. */
+  keepRecentKeys?(): void;
 };
 
 /** Limits the final reads, so that they finish within seconds. */
 const finalReadsMax = 1000;
+const recentKeysMax = 250;
 
 /** A slot holds one key at a time, and rotation replaces it: `k3`, then `k3-1`, `k3-2` and so on. */
 type Slot = { generation: number; operations: number; key: string };
@@ -58,6 +61,7 @@ export function createGenerator(
     key: `k${index}`,
   }));
   const touched: string[] = [];
+  let kept: string[] = [];
 
   function drawKey(operation: OperationSpec): string {
     const index = choosers.get(operation.keys ?? keys.count)?.() ?? 0;
@@ -94,9 +98,11 @@ export function createGenerator(
     finalReads: () => {
       const f = finalFunctionOf(model);
       if (f === undefined) return [];
-      return touched
-        .slice(-finalReadsMax)
-        .flatMap((key) => modelGenerator.finalReads?.(key) ?? { f, key });
+      const keys = new Set([...kept, ...touched.slice(-finalReadsMax)]);
+      return [...keys].flatMap((key) => modelGenerator.finalReads?.(key) ?? { f, key });
+    },
+    keepRecentKeys: () => {
+      kept = [...kept, ...touched.slice(-recentKeysMax)].slice(-finalReadsMax);
     },
   };
 }

@@ -87,7 +87,7 @@ function printAnomaly(output: Output, focus: Focus, checks: readonly CheckerResu
   const pair = named.filter(({ index }) => index === focus.operation || index === focus.rival);
   const shown = named.length <= operationsShownMax ? named : pair;
   output.say("");
-  output.paragraph(anomalyHeading(headlineOf(title, key), checks), "  ");
+  output.paragraph(anomalyHeading(headlineOf(title, key, focus.after), checks), "  ");
   output.rows(
     shown.map((one) => {
       const name = one.f === "txn" ? `  T${one.index}` : "";
@@ -117,7 +117,7 @@ function printCaveats(output: Output, runDir: string, result: RunResult): void {
   } else if (
     verdict === "invalid" ||
     checks.length === 0 ||
-    faults.some(({ effect }) => effect?.forgets?.length)
+    (result.checkedUntilNs !== null && faults.some(({ effect }) => effect?.forgets?.length))
   ) {
     output.say("");
     output.paragraph(result.sentence, "  ");

@@ -6,6 +6,7 @@ import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matri
 /** The campaign's record of a run that has a result. */
 export function finishedRun(cell: Cell, driver: string, result: RunResult): CampaignRun {
   const { verdict, sentence, durationMs, operations, environment, startedAt } = result;
+  const { durabilityNotTested } = result.exercised ?? {};
   return {
     ...emptyRun(cell, driver),
     verdict,
@@ -14,6 +15,7 @@ export function finishedRun(cell: Cell, driver: string, result: RunResult): Camp
     operations,
     startedAt,
     ...(environment.length === 0 ? {} : { environment: environment.join("; ") }),
+    ...(durabilityNotTested !== undefined && { durabilityNotTested }),
     ...(result.interrupted ? { interrupted: true as const } : {}),
   };
 }

@@ -10,6 +10,7 @@ import { nodeNames } from "../planning/node-names.ts";
 import type { RunPlan } from "../planning/plan-run.ts";
 import { loadOf } from "../run-request.ts";
 import { judge } from "../verdict/judge.ts";
+import { termsOf } from "../verdict/run-terms.ts";
 import { soundOnPrefix } from "../verdict/sound-on-prefix.ts";
 
 // A run on a real cluster does not repeat, so what it found must survive a full disk.
@@ -35,7 +36,7 @@ export async function findingInPrefix(
   const nodes = nodeNames(workload.nodes);
   const load = loadOf(ops, nodes);
   const durationMs = Date.now() - startedAt.getTime();
-  const judged = judge({ workload, load, checks, durationMs, environment: [] });
+  const judged = judge({ workload, load, checks, durationMs, environment: [], ...termsOf(plan) });
   return resultOf(plan, {
     judged: { ...judged, environment: [reason] },
     nodes,

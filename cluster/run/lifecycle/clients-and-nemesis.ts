@@ -25,7 +25,7 @@ export type RunContext = {
   /** The model that the clients implement. */
   readonly model: string;
   readonly subject: Pick<Subject, "openClient" | "status" | "order" | "protocol"> &
-    Partial<Pick<ThirdPartySystem, "timeouts">>;
+    Partial<Pick<ThirdPartySystem, "timeouts" | "survivesDataLoss">>;
   readonly bug: Pick<BugInfo, "openClient"> | null;
   readonly faults: ReadonlyMap<string, Fault>;
   readonly seed: number;
@@ -40,6 +40,7 @@ export type ClientsAndNemesis = {
   readonly recorder: Recorder;
   /** How soon the system must serve requests after all faults are healed. */
   readonly recoveryMs: number;
+  readonly survivesDataLoss?: boolean | undefined;
   /** Holds the error once writing the history has failed. */
   readonly failure: { error: Error | null };
 };
@@ -64,6 +65,7 @@ export function createClientsAndNemesis(options: {
   const { context, control, env, nemesisEnv = env, openFaultEnv, journal } = options;
   const { workload, model, subject, seed } = context;
   const openClient = context.bug?.openClient ?? subject.openClient;
+  const { survivesDataLoss } = subject;
   const rng = createRng(seed);
   const failure: ClientsAndNemesis["failure"] = { error: null };
   const defaultRecoveryMs = subject.timeouts?.recoveryMs ?? 10_000;
@@ -78,9 +80,10 @@ export function createClientsAndNemesis(options: {
       interpreter.stop();
     },
   });
+  const generator = createGenerator(workload, model, rng.fork("workload"));
   const interpreter = createInterpreter({
     workload,
-    generator: createGenerator(workload, model, rng.fork("workload")),
+    generator,
     clock: env.clock,
     originNs: 0,
     rng: rng.fork("arrivals"),
@@ -100,6 +103,7 @@ export function createClientsAndNemesis(options: {
     spec: workload.nemesis,
     durationMs: loadLimitMs(workload),
     restartMs: subject.timeouts?.restartMs,
+    survivesDataLoss,
     sequence: { leadership, recoveryMs, onEnd: interpreter.stop },
     rng: rng.fork("nemesis"),
     faults: context.faults,
@@ -114,10 +118,15 @@ export function createClientsAndNemesis(options: {
         return { ...requestsOf(subject, own), draws: own.draws, isQueued: own.isQueued };
       },
     },
-    record: ({ f, value }) => recorder.record(nemesisLine(f, value)),
+    record: ({ f, value }) => {
+      // Not in the simulator, where other final reads would change the run of a seed.
+      const isReal = control.probeDisk !== undefined;
+      if (isReal && f === "inject" && value["fault"] === "power-loss") generator.keepRecentKeys?.();
+      recorder.record(nemesisLine(f, value));
+    },
     onProgress: context.onProgress && withTimestamps(env.clock, context.onProgress),
   });
-  return { interpreter, nemesis, recorder, recoveryMs, failure };
+  return { interpreter, nemesis, recorder, recoveryMs, survivesDataLoss, failure };
 }
 
 /** Starts each line with the run's time, which is the time in the history and in the report: `[10.9s] kill n1`. */

@@ -12,6 +12,7 @@ import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { isThirdParty } from "../../interfaces/subject.ts";
 import { voterNames } from "../planning/node-names.ts";
 import { type Load, loadOf, type RunRequest } from "../run-request.ts";
+import { damagedNodes, failedRestarts, withPowerLoss } from "../verdict/failed-restarts.ts";
 import {
   type ClientsAndNemesis,
   createClientsAndNemesis,
@@ -81,11 +82,15 @@ export async function runLoadPhase(options: LoadOptions): Promise<Load> {
   if (actors.failure.error !== null) throw actors.failure.error;
 
   const { ops } = await readHistory(historyFile);
+  const load = loadOf(ops, cluster.control.nodes);
+  const lastExits = cluster
+    .unexpectedExits()
+    .map((exit) => withPowerLoss(exit, load.records, options.env.clock.now()));
   return {
-    ...loadOf(ops, cluster.control.nodes),
+    ...load,
     schedule: actors.nemesis.schedule(),
     droppedArrivals: actors.interpreter.counts().droppedArrivals,
-    exits: [...exits, ...cluster.unexpectedExits()],
+    exits: [...exits, ...lastExits],
     machine,
   };
 }
@@ -122,9 +127,9 @@ async function runUntilEnd(
   actors: ClientsAndNemesis,
   exits: ProcessExit[],
 ): Promise<void> {
-  const { workload, subject, drainSignal } = request;
+  const { workload, drainSignal } = request;
   const onProgress = withTimestamps(env.clock, request.onProgress);
-  const { interpreter, recorder } = actors;
+  const { interpreter } = actors;
   let isDeserted = false;
   const isOver = (): boolean =>
     drainSignal.aborted || isDeserted || exits.some(({ isEnvironment }) => isEnvironment);
@@ -135,9 +140,13 @@ async function runUntilEnd(
     process.stderr.isTTY === true ? 500 : 10_000,
   );
   let end = (): void => undefined;
+  let endLoad = end;
   let areOutOfReach = false;
   const watcher = setInterval(() => {
-    const seen = cluster.unexpectedExits();
+    const records = actors.nemesis.records();
+    const seen = cluster
+      .unexpectedExits()
+      .map((exit) => withPowerLoss(exit, records, env.clock.now()));
     exits.push(...seen);
     for (const { node, reason, isOutOfReach } of seen) {
       if (isOutOfReach !== true) onProgress(`${node} exited: ${reason}`);
@@ -151,27 +160,20 @@ async function runUntilEnd(
       onProgress("all nodes have exited; stopping the load");
     }
     if (isOver()) end();
+    // Each further fault would wait for the node in vain. The final reads still run.
+    else if (failedRestarts({ records, exits }).length > 0) endLoad();
   }, 500);
-  const liveness = {
-    core: voterNames(workload),
-    subject,
-    env,
-    interpreter,
-    record: recorder.record,
-    isOver,
-    withinMs: checkOption(workload, "liveness", "withinMs", 10_000),
-  };
   const phases: PhasesOptions = {
     actors,
     workload,
     clock: env.clock,
     isOver,
     onProgress: request.onProgress,
-    demandLiveness: (done) => demandLiveness(liveness, done),
+    demandLiveness: (done) => demandOfIntactNodes({ request, env }, actors, isOver, done),
   };
   try {
     await new Promise<void>((resolve) => {
-      end = runPhases(phases, resolve).end;
+      ({ end, endLoad } = runPhases(phases, resolve));
       drainSignal.addEventListener("abort", end, { once: true });
       if (drainSignal.aborted) end();
     });
@@ -180,6 +182,22 @@ async function runUntilEnd(
     clearInterval(watcher);
     drainSignal.removeEventListener("abort", end);
   }
+}
+
+/** A node with damaged files may stay away, so the liveness check leaves it out. */
+function demandOfIntactNodes(
+  { request: { workload, subject }, env }: Pick<LoadOptions, "request" | "env">,
+  { interpreter, recorder, nemesis }: ClientsAndNemesis,
+  isOver: () => boolean,
+  done: () => void,
+): void {
+  const damaged = damagedNodes(nemesis.records());
+  const voters = voterNames(workload);
+  const intact = voters.filter((node) => !damaged.has(node));
+  const core = intact.length * 2 > voters.length ? intact : voters;
+  const withinMs = checkOption(workload, "liveness", "withinMs", 10_000);
+  const { record } = recorder;
+  demandLiveness({ core, subject, env, interpreter, record, isOver, withinMs }, done);
 }
 
 function describeOutcomes({ ok, fail, info }: RunResult["operations"]): string {

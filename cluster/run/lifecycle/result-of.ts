@@ -7,7 +7,16 @@ import { hostProvenance } from "./watch-host.ts";
 
 type Plan = Pick<
   RunRequest,
-  "run" | "workload" | "subject" | "driver" | "seed" | "bug" | "repeat" | "faults" | "skippedFaults"
+  | "run"
+  | "workload"
+  | "subject"
+  | "driver"
+  | "seed"
+  | "bug"
+  | "repeat"
+  | "faults"
+  | "skippedFaults"
+  | "skipReasons"
 >;
 
 /** Builds `result.json`: what ran, in which environment, and with which verdict. */
@@ -57,7 +66,7 @@ function withPlannedSkips(exercised: Exercised, plan: Plan): Exercised {
   const { subject, workload, faults, skippedFaults } = plan;
   const skipped = skippedFaults.map((fault) => ({
     fault,
-    reason: whyNot(faults.get(fault), plan) ?? "",
+    reason: plan.skipReasons?.[fault] ?? whyNot(faults.get(fault), plan) ?? "",
   }));
   const isOptedOut = isThirdParty(subject) && !subject.allowsRestartAll && workload.nodes > 1;
   if (isOptedOut && workload.nemesis.sequential === true && exercised.fullRestarts === 0) {

@@ -3,26 +3,31 @@ import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { messageOf, type Op } from "porcupine-ts";
 import { runChecks } from "porcupine-ts/node";
+import { expectationsOf } from "../../../nemesis/verdict/survivable.ts";
 import { type Lives, livesOf } from "../../../reports/nodes/fault-holds.ts";
+import { readLogs } from "../../../reports/nodes/read-logs.ts";
 import { linesOf, readTraces } from "../../../reports/nodes/read-recordings.ts";
 import type { CheckerResult, RunResult } from "../../../reports/result.ts";
 import type { RunFiles } from "../../../reports/run-files.ts";
 import { writeReport, writeResult } from "../../../reports/store/run-folder.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import { formatWorkload } from "../../../workloads/reader/convert-workload.ts";
+import type { CheckSpec } from "../../../workloads/workload.ts";
 import type { BootOptions, Cluster, Driver, Software } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { createHostClock } from "../../interfaces/host-clock.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { isThirdParty } from "../../interfaces/subject.ts";
 import type { Moment } from "../../interfaces/trace-check.ts";
-import { nodeNames } from "../planning/node-names.ts";
+import { nodeNames, voterNames } from "../planning/node-names.ts";
 import { type DriverResult, headerOf, type Load, type RunRequest } from "../run-request.ts";
-import { checkAvailability } from "../verdict/availability.ts";
+import { checkAvailability, needsLiveness } from "../verdict/availability.ts";
 import { checkProtocol } from "../verdict/check-protocol.ts";
+import { checkRestarts, failedRestarts, isPartOf } from "../verdict/failed-restarts.ts";
 import { judge } from "../verdict/judge.ts";
 import { namedMoments } from "../verdict/named-moments.ts";
 import { exitsResult, startsAgain } from "../verdict/node-exits.ts";
+import { termsOf } from "../verdict/run-terms.ts";
 import { untilHealthy } from "./await-health.ts";
 import { countFromLoad } from "./count-from-load.ts";
 import { whileAllLive } from "./ended-early.ts";
@@ -67,7 +72,7 @@ export async function runLifecycle(request: RunRequest): Promise<RunResult> {
     durationMs,
     environment,
     clockErrorNs,
-    unpromisedFaults: isThirdParty(request.subject) ? request.subject.unpromisedFaults : [],
+    ...termsOf(request),
     notJudged: request.notJudged ?? [],
     isInterrupted: request.drainSignal.aborted,
     ...traces,
@@ -116,21 +121,40 @@ async function checkAndRelease(
 
 /** Checks the history before the nodes' traces, because more of a trace is kept where a client got a wrong response. */
 async function checkAll(request: RunRequest, driverResult: DriverResult): Promise<CheckerResult[]> {
-  const { ops } = driverResult.load;
-  const checks = await checkHistory(request, ops);
+  const { workload, runDir } = request;
+  const { load } = driverResult;
+  const { ops, records } = load;
+  const { survivesDataLoss } = termsOf(request);
+  const { safeUntilNs, liveness } = expectationsOf(voterNames(workload), records, survivesDataLoss);
+  const asked = workload.check.filter(({ checker }) => liveness || !needsLiveness.has(checker));
+  if (Number.isFinite(safeUntilNs)) {
+    // Nodes have lost more data than the system promises to survive, so nothing after that is a finding.
+    return checkHistory(
+      request,
+      asked,
+      ops.filter(({ time }) => time < safeUntilNs),
+    );
+  }
+  const checks = await checkHistory(request, asked, ops);
   const nodes = await checkNodes(request, driverResult, namedMoments(checks, ops));
-  const others = (await request.findExits?.(request.runDir, ops)) ?? [];
-  const exits = checkExits([...driverResult.load.exits, ...others], ops);
+  const others = (await request.findExits?.(runDir, ops)) ?? [];
+  const failed = failedRestarts(load);
+  const crashes = load.exits.filter((exit) => !failed.some((restart) => isPartOf(restart, exit)));
+  const exits = checkExits([...crashes, ...others], ops);
+  const restarts = failed.length === 0 ? [] : checkRestarts(load, (await readLogs(runDir)).logs);
   // Without the workload's checks, availability alone must not make an abandoned run valid.
-  const availability =
-    checks.length === 0 ? [] : checkAvailability(request.workload, driverResult.load);
-  return [...checks, ...nodes, ...exits, ...availability];
+  const availability = checks.length === 0 ? [] : checkAvailability(workload, load);
+  return [...checks, ...nodes, ...exits, ...restarts, ...availability];
 }
 
 /** Runs in a worker with time and memory limits. The second Ctrl-C aborts it. */
-async function checkHistory(request: RunRequest, ops: readonly Op[]): Promise<CheckerResult[]> {
+async function checkHistory(
+  request: RunRequest,
+  asked: readonly CheckSpec[],
+  ops: readonly Op[],
+): Promise<CheckerResult[]> {
   if (request.abortSignal.aborted) return [];
-  const checks = runChecks({ ops, checks: request.workload.check, ...checkLimits });
+  const checks = runChecks({ ops, checks: asked, ...checkLimits });
   return Promise.race([checks, once(request.abortSignal, "abort").then(() => [])]);
 }
 

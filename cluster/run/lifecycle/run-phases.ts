@@ -20,6 +20,8 @@ export type PhasesOptions = {
 export type Phases = {
   /** Call once `isOver` is true. No new operation starts, and those in flight end. */
   end(): void;
+  /** Ends the load if it is still running. The later phases run as usual. */
+  endLoad(): void;
 };
 
 /**
@@ -32,6 +34,7 @@ export function runPhases(options: PhasesOptions, done: () => void): Phases {
   const { interpreter, nemesis, recorder, recoveryMs } = actors;
   const checksLiveness = workload.check.some(({ checker }) => checker === "liveness");
   let settling: Timer | null = null;
+  let isLoading = true;
   let healedAt = 0;
   let isOwed = false;
   let isServing: boolean | null = null;
@@ -41,6 +44,7 @@ export function runPhases(options: PhasesOptions, done: () => void): Phases {
   }
 
   function heal(): void {
+    isLoading = false;
     onProgress?.("healing all faults");
     nemesis.stop(awaitService);
   }
@@ -49,7 +53,7 @@ export function runPhases(options: PhasesOptions, done: () => void): Phases {
   function awaitService(): void {
     const records = nemesis.records();
     healedAt = Math.round(clock.now());
-    isOwed = owesService(workload, records);
+    isOwed = owesService(workload, records, actors.survivesDataLoss);
     if (isOver() || !isOwed || checksLiveness) {
       settle();
       return;
@@ -99,6 +103,9 @@ export function runPhases(options: PhasesOptions, done: () => void): Phases {
 
   interpreter.start(heal);
   return {
+    endLoad: () => {
+      if (isLoading) interpreter.stop();
+    },
     end: () => {
       interpreter.stop();
       if (settling === null) return;

@@ -20,12 +20,19 @@ export type EndOfRun = {
   readonly reads: FinalReadsOutcome | null;
 };
 
+/** The checkers that do not apply once a cluster has lost too much data to make progress. */
+export const needsLiveness: ReadonlySet<string> = new Set(["liveness", "recovery", "service"]);
+
 /** Whether the system must serve requests once these faults are healed. */
-export function owesService(workload: Workload, records: readonly FaultRecord[]): boolean {
+export function owesService(
+  workload: Workload,
+  records: readonly FaultRecord[],
+  survivesDataLoss = false,
+): boolean {
   const lost = new Set(records.flatMap(({ effect }) => effect.retired ?? []));
   return (
     workload.nemesis.atlas !== "beyond" &&
-    expectationsOf(voterNames(workload), records).liveness &&
+    expectationsOf(voterNames(workload), records, survivesDataLoss).liveness &&
     // Every client may be pinned to a node that is gone for good.
     lost.size < workload.clients
   );

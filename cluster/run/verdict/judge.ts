@@ -6,6 +6,8 @@ import { lookupOf } from "../../../reports/explanation/anomaly-analysis.ts";
 import { anomalyKeys } from "../../../reports/explanation/anomaly-sentence.ts";
 import { classified } from "../../../reports/explanation/classify.ts";
 import { sentenceFor } from "../../../reports/explanation/run-sentence.ts";
+import { withRolledBack } from "../../../reports/explanation/values/rolled-back-writes.ts";
+import { faultBands } from "../../../reports/nodes/fault-bands.ts";
 import type { Lives } from "../../../reports/nodes/fault-holds.ts";
 import { attemptsIn } from "../../../reports/operations/request-attempts.ts";
 import { tableOf } from "../../../reports/operations/table-builder.ts";
@@ -16,8 +18,11 @@ import { checkOption } from "../../../workloads/check-option.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { voterNames } from "../planning/node-names.ts";
 import type { Load } from "../run-request.ts";
+import { testsDurability, unreadAfterPowerLoss, unsyncedLostIn } from "./durability.ts";
 import { exercisedIn } from "./exercised.ts";
+import { damagedNodes } from "./failed-restarts.ts";
 import type { Judged } from "./judged.ts";
+import type { RunTerms } from "./run-terms.ts";
 import { type VacuousReason, vacuousReasons } from "./vacuous-reasons.ts";
 import { describeWhichCameFirst } from "./which-came-first.ts";
 
@@ -26,16 +31,13 @@ const interrupted = {
   text: "the run was interrupted before it had tested enough",
 };
 
-/** Computes the verdict of a recorded run from the checkers' results and from whether the run proved anything. */
-export function judge(options: {
+type JudgeOptions = RunTerms & {
   readonly workload: Workload;
   readonly load: Load;
   readonly checks: readonly CheckerResult[];
   readonly durationMs: number;
   /** Environment problems, such as a failed cleanup. */
   readonly environment: readonly string[];
-  /** Faults that the subject does not promise to survive. Default: none. */
-  readonly unpromisedFaults?: readonly string[];
   readonly notJudged?: readonly string[];
   readonly isInterrupted?: boolean;
   /** The nodes' traces, for an anomaly's summary. Without them, the summary names no roles. */
@@ -44,27 +46,21 @@ export function judge(options: {
   readonly lives?: Lives;
   /** The maximum offset between the nodes' timestamps and the history's, in nanoseconds. */
   readonly clockErrorNs?: number;
-}): Judged {
+};
+
+/** Computes the verdict of a recorded run from the checkers' results and from whether the run proved anything. */
+export function judge(options: JudgeOptions): Judged {
   const { workload, load, notJudged = [] } = options;
   const { ops, records } = load;
   const checks = options.checks.map((check) =>
     describeWhichCameFirst(check, options.checks, ops, options.clockErrorNs),
   );
   // Nothing that happens after a node has lost its durable state proves a violation.
-  const { safeUntilNs } = expectationsOf(voterNames(workload), records);
-  const isWhole = safeUntilNs === Number.POSITIVE_INFINITY;
-  const promised = records.filter(({ injectedAt }) => (injectedAt ?? 0) < safeUntilNs);
+  const { safeUntilNs } = expectationsOf(voterNames(workload), records, options.survivesDataLoss);
+  const checkedUntilNs = Number.isFinite(safeUntilNs) ? safeUntilNs : null;
+  const hasForgotten = records.some(({ effect }) => effect.forgets !== undefined);
   const { exercised, vacuous: noFailover } = exercisedIn(workload, load);
-  const reasons = vacuousReasons({
-    noFailover,
-    isSequential: workload.nemesis.sequential === true,
-    ops: isWhole ? ops : ops.filter(({ time }) => time < safeUntilNs),
-    records: promised,
-    kinds: isWhole ? kindsRequested(workload, records) : kindsIn(promised),
-    voters: voterNames(workload),
-    okAtLeast: checkOption(workload, "stats", "okAtLeast", 100),
-    withinMs: checkOption(workload, "recovery", "withinMs", 10_000),
-  });
+  const reasons = whyVacuous(options, safeUntilNs, noFailover);
   const causes = reasons.length > 0 ? reasons : checks.flatMap(provedNothing);
   const isCutShort = options.isInterrupted === true && causes.length > 0;
   const vacuous = isCutShort ? [interrupted] : causes;
@@ -76,6 +72,8 @@ export function judge(options: {
   const known = verdicts.includes("invalid")
     ? { table: tableOf(ops), copies: attemptsIn(ops, anomalyKeys(checks)) }
     : null;
+  const faults = records.map(faultResult);
+  const bands = known === null ? [] : faultBands(faults, ops.at(-1)?.time ?? 0);
   const pieces = {
     verdict: mergeVerdicts([
       ...verdicts,
@@ -85,8 +83,11 @@ export function judge(options: {
     checks:
       known === null
         ? checks
-        : classified(checks, lookupOf(known.table), options.traces, known.copies),
-    faults: records.map(faultResult),
+        : classified(checks, lookupOf(known.table), options.traces, known.copies).map((check) =>
+            withRolledBack(check, known.table, bands),
+          ),
+    faults,
+    ...(hasForgotten && { checkedUntilNs }),
     vacuous: vacuous.map(({ text }) => text),
     vacuousCodes: vacuous.map(({ code }) => code),
     ...(unpromisedFaults.length > 0 && { unpromisedFaults }),
@@ -95,7 +96,7 @@ export function judge(options: {
     ...countArrivals(load),
     environment: [
       ...endedByMachine(load),
-      ...outlivedHeal(load),
+      ...outlivedHeal(load, checks),
       ...failedOrders(load),
       ...expiredCertificates(load),
       ...options.environment,
@@ -109,8 +110,32 @@ export function judge(options: {
       reason === null ? [] : { fault, reason },
     ),
   ];
-  const sentence = sentenceFor({ ...pieces, ...facts });
-  return { ...pieces, exercised: { ...exercised, skipped }, sentence };
+  const why = records.some(testsDurability) ? undefined : options.whyNoPowerLoss;
+  const untested = why === undefined ? {} : { durabilityNotTested: why };
+  const result = { ...pieces, exercised: { ...exercised, skipped, ...untested } };
+  return { ...result, sentence: sentenceFor({ ...result, ...facts }) };
+}
+
+/** Only the part of the run before `safeUntilNs` counts as evidence. */
+function whyVacuous(
+  { workload, load: { ops, records } }: JudgeOptions,
+  safeUntilNs: number,
+  noFailover: readonly string[],
+): VacuousReason[] {
+  const isWhole = safeUntilNs === Number.POSITIVE_INFINITY;
+  const promised = records.filter(({ injectedAt }) => (injectedAt ?? 0) < safeUntilNs);
+  const reasons = vacuousReasons({
+    noFailover,
+    isSequential: workload.nemesis.sequential === true,
+    ops: isWhole ? ops : ops.filter(({ time }) => time < safeUntilNs),
+    records: promised,
+    kinds: isWhole ? kindsRequested(workload, records) : kindsIn(promised),
+    voters: voterNames(workload),
+    okAtLeast: checkOption(workload, "stats", "okAtLeast", 100),
+    withinMs: checkOption(workload, "recovery", "withinMs", 10_000),
+  });
+  // The summary of a partly checked run already says where its claim ends.
+  return isWhole ? [...reasons, ...unreadAfterPowerLoss(workload, ops, records)] : reasons;
 }
 
 function provedNothing({ checker, verdict, summary }: CheckerResult): VacuousReason[] {
@@ -139,11 +164,14 @@ function endedByMachine({ exits }: Load): string[] {
   ];
 }
 
-/** If a crashed node does not respond, the crash is the cause and not the fault. */
-function outlivedHeal({ records, exits }: Load): string[] {
-  const ended = new Set(exits.map(({ node }) => node));
+/** If a node that crashed, failed to restart or has damaged files does not respond, the fault is not the cause. */
+function outlivedHeal({ records, exits }: Load, checks: readonly CheckerResult[]): string[] {
+  const notRestarted = checks.find(({ checker }) => checker === "restarts")?.stats?.["nodes"];
+  const ended = new Set([...exits.map(({ node }) => node), ...[notRestarted].flat()]);
+  const isExplained = ({ targets, healedAt }: FaultRecord): boolean =>
+    targets.some((node) => ended.has(node) || damagedNodes(records, healedAt ?? -1).has(node));
   return records
-    .filter(({ healed, targets }) => healed === false && !targets.some((node) => ended.has(node)))
+    .filter((record) => record.healed === false && !isExplained(record))
     .map((record) => `${record.id} was still in effect after it was healed: ${record.evidence}`);
 }
 
@@ -167,7 +195,15 @@ function faultResult(record: FaultRecord): FaultResult {
   const { id, fault, targets, detail, effect, skipped, evidence, leader } = record;
   const { injectedAt, healedAt, effective } = record;
   const fields = { id, fault, targets, detail, effect, ...(leader !== undefined && { leader }) };
-  return { ...fields, injectedAt, healedAt, effective, evidence, skipped };
+  return {
+    ...fields,
+    injectedAt,
+    healedAt,
+    effective,
+    evidence,
+    skipped,
+    ...unsyncedLostIn(record),
+  };
 }
 
 /** Counts the operations of a fixed-rate load. Each one that was sent records its scheduled start. */

@@ -13,6 +13,7 @@ export type Judged = Pick<
   | "vacuous"
   | "unpromisedFaults"
   | "notJudged"
+  | "checkedUntilNs"
   | "checks"
   | "environment"
 > & {

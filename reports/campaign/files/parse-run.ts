@@ -9,6 +9,7 @@ const optionalTexts = [
   "environment",
   "failedBefore",
   "disturbedBefore",
+  "durabilityNotTested",
   "subject",
   "image",
   "driver",

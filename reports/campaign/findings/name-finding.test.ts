@@ -72,6 +72,7 @@ const released: Record<Symptom["class"], readonly [name: string, oldName: string
   stuck: ["liveness failure", mixedUp],
   "broken-invariant": ["invariant violation", "broken invariant"],
   "gave-up": ["node crash", mixedUp],
+  "failed-restart": ["failed restart", contradiction("failed-restart")],
   unordered: ["consistency violation", "contradiction between clients"],
 };
 

@@ -8,7 +8,8 @@ export type Crash = { readonly node: string; readonly at: number; readonly reaso
 /** The first crash of each node. */
 export function crashesOf(checks: readonly CheckerResult[]): Crash[] {
   const crashes = new Map<string, Crash>();
-  for (const anomaly of checks.flatMap(({ anomalies }) => anomalies)) {
+  const others = checks.filter(({ checker }) => checker !== "restarts");
+  for (const anomaly of others.flatMap(({ anomalies }) => anomalies)) {
     const { nodes: [node] = [], time: at = 0 } = anomaly;
     const detail = detailOf(anomaly);
     if (detail?.kind !== "exit" || node === undefined || crashes.has(node)) continue;

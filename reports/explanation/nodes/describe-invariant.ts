@@ -55,6 +55,19 @@ export function describeExit(
   return explained({ ...finding, text }, fault, likely(order, because));
 }
 
+/** Describes a node that did not come back after a power loss. The finding's text already names the fault. */
+export function describeFailedRestart(
+  finding: AnomalyAnalysis,
+  { nodes: [node] = [], time = 0 }: Anomaly,
+  { bands }: RunFacts,
+): Explained {
+  const fault = heldEffects(bands).findLast(
+    ({ band, effect }) => band.kind === "power-loss" && effect.node === node && band.from <= time,
+  );
+  const sentence = joinClauses([finding.text]);
+  return { ...finding, sentence, rule: null, serving: null, fault: fault ?? null };
+}
+
 function explained(
   finding: AnomalyAnalysis,
   fault: NearFault | null,

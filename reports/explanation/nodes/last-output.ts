@@ -1,13 +1,15 @@
 import type { Anomaly } from "porcupine-ts";
 import type { CheckerResult } from "../../result.ts";
 
-/** The last log lines of a node that exited unexpectedly, oldest first. */
+/** The last log lines of a node that exited unexpectedly or failed to restart, oldest first. */
 export type LastWords = { readonly node: string; readonly lines: readonly string[] };
 
 /** The lines that a real driver kept, by node. Empty in a simulation, which keeps the error instead. */
 export function lastWords(checks: readonly CheckerResult[]): LastWords[] {
   return checks
-    .filter(({ checker, verdict }) => checker === "exits" && verdict === "invalid")
+    .filter(
+      ({ checker, verdict }) => ["exits", "restarts"].includes(checker) && verdict === "invalid",
+    )
     .flatMap(({ stats }) => Object.entries(stats?.["lastLines"] ?? {}))
     .map(([node, lines]) => ({ node, lines: Array.isArray(lines) ? lines.map(String) : [] }));
 }

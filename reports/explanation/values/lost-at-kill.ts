@@ -46,7 +46,7 @@ export function lostAtKill(
   return null;
 }
 
-function mayCauseFailover({ effective, touched }: FaultBand): boolean {
+export function mayCauseFailover({ effective, touched }: FaultBand): boolean {
   return (
     effective === true && touched.some(({ state }) => ["cut", "paused", "down"].includes(state))
   );

@@ -132,7 +132,7 @@ type FaultRowProps = {
 
 function FaultRow({ fault, met, isGone }: FaultRowProps) {
   const from = fault.injectedAt;
-  const shape = fault.detail["shape"];
+  const shape = fault.detail["shape"] ?? fault.detail["kind"];
   const effect = { true: "✓ yes", false: "✕ no", null: "not verified" }[`${fault.effective}`];
   return (
     <tr>

@@ -25,6 +25,12 @@ const faultHues = new Map([
   ["kill", 2],
   ["pause", 3],
   ["clock", 4],
+  ["power-loss", 6],
+  ["disk", 7],
+  ["wipe", 7],
+  ["throttle-cpu", 8],
+  ["limit-memory", 8],
+  ["upgrade", 9],
 ]);
 
 /** Reads the current colours, which depend on the colour scheme. */

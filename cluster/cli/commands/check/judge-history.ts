@@ -5,7 +5,7 @@ import {
   type FileFacts,
   type ReadingProgress,
 } from "porcupine-ts/node";
-import { plural } from "../../../../reports/wording/describe.ts";
+import { formatMoment, plural } from "../../../../reports/wording/describe.ts";
 import type { Output } from "../../terminal/output.ts";
 import { announceCheck } from "./announce-check.ts";
 import { checkJson } from "./check-json.ts";
@@ -36,7 +36,11 @@ export async function judgeHistory(
   output: Output,
 ): Promise<Judged> {
   const prefix = isNamed ? `${name}: ` : "";
-  const checked = await withHistory(name, async ({ file, folder }) => {
+  const checked = await withHistory(name, async ({ file, folder, untilNs }) => {
+    if (untilNs !== undefined) {
+      const why = "when nodes lost more data than the system promises to survive";
+      output.note(`${prefix}checking the history until ${formatMoment(untilNs)}, ${why}`);
+    }
     try {
       const { checker, options } = chosen ?? checkerOf(file);
       const judged = await checkFile({

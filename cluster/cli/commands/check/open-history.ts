@@ -5,13 +5,15 @@ import {
   existsSync,
   mkdtempSync,
   openSync,
+  readFileSync,
   readSync,
   rmSync,
   statSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { PassThrough } from "node:stream";
+import { createInterface } from "node:readline";
+import { PassThrough, Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
 import { InputError } from "../../../interfaces/errors.ts";
@@ -23,6 +25,8 @@ type OpenHistory = {
   readonly file: string;
   /** Set if the user named the folder of a run. */
   readonly folder?: string;
+  /** Set if `file` ends at this time, because the run checked no later operation either. */
+  readonly untilNs?: number;
   close(): void;
 };
 
@@ -64,7 +68,31 @@ async function openHistory(name: string): Promise<OpenHistory> {
     const expected = `expected a run folder, but it has no ${historyNames.join(" and no ")}`;
     throw new InputError(`cannot read ${name}: ${expected}`);
   }
-  return { file, folder: name, close: () => {} };
+  const untilNs = checkedUntil(name);
+  if (untilNs === null) return { file, folder: name, close: () => {} };
+  return { ...(await keep(Readable.from(linesBefore(file, untilNs)))), folder: name, untilNs };
+}
+
+/** The time from which the run's own checks ignored the history, or null if they covered all of it. */
+function checkedUntil(folder: string): number | null {
+  try {
+    const { checkedUntilNs } = JSON.parse(readFileSync(join(folder, "result.json"), "utf8"));
+    return typeof checkedUntilNs === "number" ? checkedUntilNs : null;
+  } catch {
+    return null; // Jepsen's folders and interrupted runs have no result.
+  }
+}
+
+async function* linesBefore(file: string, untilNs: number): AsyncGenerator<string> {
+  const input = createReadStream(file);
+  try {
+    for await (const line of createInterface({ input })) {
+      if (Number(/"time":(\d+)/.exec(line)?.[1]) >= untilNs) return;
+      yield `${line}\n`;
+    }
+  } finally {
+    input.destroy();
+  }
 }
 
 async function unpack(name: string): Promise<OpenHistory> {

@@ -1,0 +1,252 @@
+import { checkers, type Op } from "porcupine-ts";
+import t from "tap";
+import type { Effect } from "../../../nemesis/effect.ts";
+import type { CheckerResult } from "../../../reports/result.ts";
+import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
+import type { Driver } from "../../interfaces/control.ts";
+import { endingOf, type ProcessExit, processExit } from "../../interfaces/exits.ts";
+import type { Subject } from "../../interfaces/subject.ts";
+import { loadRegistries } from "../../registry/registry.ts";
+import { type Load, loadOf } from "../run-request.ts";
+import { checkRestarts, withPowerLoss } from "./failed-restarts.ts";
+import { judge } from "./judge.ts";
+import { type RunTerms, termsOf } from "./run-terms.ts";
+
+const text = `
+name: durable
+subject: raft-kv
+nodes: 3
+duration: 20s
+operations: [{ f: get }]
+check: [{ checker: linearizable, model: versioned-kv }, { checker: stats, okAtLeast: 0 }]
+`;
+const registries = await loadRegistries();
+const workload = loadWorkload({ file: "durable.yaml", text, registries });
+const nodes = ["n1", "n2", "n3"];
+
+/** A history line with its time in seconds. */
+type Line = Omit<Op, "index">;
+
+function call(time: number, f: string, value: unknown, answer = value, key = "k"): Line[] {
+  const asked = { process: 0, f, key };
+  return [
+    { ...asked, time, type: "invoke", value },
+    { ...asked, time: time + 0.01, type: "ok", value: answer },
+  ];
+}
+
+function nemesis(time: number, f: string, value: object): Line {
+  return { time, process: "nemesis", type: "info", f, value };
+}
+
+/** A fault of half a second. If some nodes stay `silent`, Whitewater waits 60 s for them. */
+function fault(
+  name: string,
+  at: number,
+  {
+    targets = nodes,
+    effect = { down: targets } as Effect,
+    detail = {},
+    silent = [] as string[],
+  } = {},
+): Line[] {
+  const id = `${name}-${at}`;
+  const each = (of: (node: string) => unknown) =>
+    Object.fromEntries(targets.map((node) => [node, of(node)]));
+  const after = {
+    answers: each((node) => (silent.includes(node) ? "silent" : "answers")),
+    disks: each(() => ({ powerLosses: [{ isUnsyncedLost: true, lostMs: 1500 }] })),
+  };
+  const healed = silent.length === 0;
+  return [
+    nemesis(at, "inject", { id, fault: name, targets, detail, effect }),
+    nemesis(at + 0.5, "heal", { id }),
+    nemesis(at + 0.5, "healed", { id }),
+    nemesis(at + (healed ? 0.6 : 60.5), "judge", { id, effective: true, healed, looks: { after } }),
+  ];
+}
+
+function loadFrom(lines: readonly Line[][], exits: readonly ProcessExit[] = []): Load {
+  const sorted = lines.flat().sort((a, b) => a.time - b.time);
+  const ops = sorted.map((line, index) => ({ ...line, index, time: Math.round(line.time * 1e9) }));
+  return { ...loadOf(ops, nodes), exits };
+}
+
+function verdictOf(load: Load, checks: readonly CheckerResult[], terms: RunTerms = {}) {
+  return judge({ workload, load, checks, durationMs: 20_000, environment: [], ...terms });
+}
+
+function check(load: Load, checker: string, options = {}): CheckerResult {
+  const budget = { stepsMax: 1e6, configurationsMax: 1e6, shouldStop: () => false };
+  return {
+    ...checkers[checker]?.check(load.ops, options, budget),
+    checker,
+    tookMs: 0,
+  } as CheckerResult;
+}
+
+const passed: CheckerResult[] = [
+  { checker: "set", verdict: "valid", summary: "", anomalies: [], tookMs: 0 },
+];
+const powerLoss = fault("power-loss", 5);
+const put = (time: number, version: number) => call(time, "put", { value: `v${time}`, version });
+
+t.test("the headline names the power loss and counts the lost writes", async (t) => {
+  const writes = (f: string) => [call(1, f, "a"), call(4, f, "b"), call(4.5, f, "c")];
+  const emptied = call(8, "dequeue", null).map(
+    (line): Line => (line.type === "ok" ? { ...line, type: "fail", error: "empty" } : line),
+  );
+  const cases: [checker: string, model: string, lines: Line[][]][] = [
+    ["linearizable", "append-list", [...writes("append"), call(7, "read", null, ["a"])]],
+    ["linearizable", "set", [...writes("add"), call(7, "read", null, ["a"])]],
+    ["set", "set", [...writes("add"), call(7, "read", null, ["a"])]],
+    ["queue", "queue", [...writes("enqueue"), call(7, "dequeue", null, "a"), emptied]],
+    [
+      "linearizable",
+      "register",
+      [
+        ...writes("write"),
+        call(7, "read", null, "a"),
+        call(8, "write", "d"),
+        call(9, "read", null, "d"),
+      ],
+    ],
+    [
+      "linearizable",
+      "versioned-kv",
+      [
+        put(1, 0),
+        put(4, 1),
+        put(4.5, 2),
+        put(7, 1),
+        call(9, "get", null, { value: "v7", version: 2 }),
+      ],
+    ],
+  ];
+  for (const [checker, model, lines] of cases) {
+    const load = loadFrom([
+      ...lines,
+      powerLoss,
+      fault("pause", 6.4, { effect: { paused: nodes } }),
+    ]);
+    const options = checker === "linearizable" ? { model } : {};
+    const { sentence } = verdictOf(load, [check(load, checker, options)]);
+
+    t.match(
+      sentence,
+      /^[\w ]+ on k after the power loss of all nodes at 5\.0 s \((at least )?2 acknowledged writes lost on 1 key\): /,
+      model,
+    );
+    t.match(sentence, /; all nodes restarted without .* in the last 1\.5 s\.$/);
+    t.notMatch(sentence, "pause");
+  }
+});
+
+t.test("a power loss is blamed only if nothing else can have lost the write", async (t) => {
+  const sentenceOf = (...lines: Line[][]): string => {
+    const load = loadFrom([call(1, "add", "a"), call(9, "read", null, []), ...lines]);
+    return verdictOf(load, [check(load, "set")]).sentence;
+  };
+  const kill = fault("kill", 2, { targets: ["n1"] });
+
+  t.match(sentenceOf(kill, powerLoss), /^Lost write on k \(.*kill n1 at 2\.0 s and the power loss/);
+  t.match(
+    sentenceOf(kill, call(3, "read", null, ["a"]), call(4, "add", "a"), powerLoss),
+    "on k after the power loss",
+  );
+  t.notMatch(sentenceOf(fault("power-loss", 0)), "power loss");
+  t.notMatch(sentenceOf(fault("power-loss", 5, { detail: { survives: "all" } })), "power");
+});
+
+t.test("a pass needs a read of earlier writes after the last power loss", async (t) => {
+  const judged = (read: Line[]) => verdictOf(loadFrom([put(1, 0), powerLoss, read]), passed);
+
+  t.match(judged(call(7, "get", null)), {
+    verdict: "valid",
+    faults: [{ unsyncedLostMs: { n1: 1500, n2: 1500, n3: 1500 } }],
+  });
+  for (const read of [call(4, "get", null), call(7, "get", null, null, "other"), put(7, 1)]) {
+    t.match(judged(read), { verdict: "vacuous", vacuousCodes: ["unread-after-power-loss"] });
+  }
+});
+
+t.test("a real run without a power loss says that durability was not tested", async (t) => {
+  const subject = registries.subjects.get("raft-kv") as Subject;
+  const judged = (driver: object, faults: Line[] = []) => {
+    const terms = termsOf({ workload, subject, driver: driver as Driver });
+    return verdictOf(loadFrom([put(1, 0), faults, call(7, "get", null)]), passed, terms);
+  };
+  const why = (driver: object, faults?: Line[]) =>
+    judged(driver, faults).exercised?.durabilityNotTested;
+  const docker = { name: "docker", capabilities: new Set(["power-loss"]) };
+
+  t.match(judged(docker).sentence, /\. Durability was not tested\.$/);
+  t.match(why(docker), /the schedule has no power loss.*--nemesis durability/);
+  t.match(why({ ...docker, missing: new Map([["power-loss", "rootless"]]) }), /rootless.*doctor/);
+  t.match(why({ name: "process" }), "Docker");
+  t.equal(why(docker, powerLoss), undefined);
+  t.equal(why({ name: "sim" }), undefined);
+});
+
+t.test("a wipe limits the verdict, unless the system promises to survive it", async (t) => {
+  const wipe = fault("wipe", 5, {
+    targets: ["n1"],
+    effect: { down: ["n1"], forgets: ["n1"] },
+    silent: ["n1"],
+  });
+  const load = loadFrom([put(1, 0), wipe]);
+
+  t.match(verdictOf(load, passed), { checkedUntilNs: 5e9, sentence: /^No anomalies before 5/ });
+  const promised = verdictOf(load, passed, { survivesDataLoss: true });
+  t.match(promised, { checkedUntilNs: null, sentence: /^No anomalies in/ });
+  t.same(promised.environment, [], "the node may stay away");
+});
+
+const stuck = fault("power-loss", 5, { silent: ["n2"] });
+const log = "replaying\nfatal: cannot read wal: EIO\n";
+
+function restarted(lines: readonly Line[][], exits: readonly ProcessExit[] = []) {
+  const load = loadFrom([put(1, 0), call(70, "get", null), ...lines], exits);
+  return verdictOf(load, [...passed, ...checkRestarts(load, { n2: "replaying\n" })]);
+}
+
+t.test("a node that stays silent after a power loss is a finding", async (t) => {
+  const { verdict, sentence, environment, checks } = restarted([stuck]);
+
+  t.equal(verdict, "invalid");
+  t.match(
+    sentence,
+    /^Failed restart: n2 did not come back after the power loss at 5\.0 s: .*60 s.*timeouts\.restart/,
+  );
+  t.notMatch(sentence, "crashed");
+  t.same(environment, []);
+  t.same(checks.at(-1)?.stats?.["lastLines"], { n2: ["replaying"] });
+});
+
+t.test("a disk error at startup after a power loss is not the host's", async (t) => {
+  const ended = { node: "n2", atNs: 6e9, log };
+  const after = (lines: Line[], status = 1, nowNs = 6e9) =>
+    withPowerLoss(
+      processExit({ ...ended, ending: endingOf(status) }),
+      loadFrom([lines]).records,
+      nowNs,
+    );
+  const { sentence, environment } = restarted([stuck], [after(stuck)]);
+
+  t.match(sentence, /^Failed restart: n2 .* exited during startup with cannot read wal: EIO/);
+  t.same(environment, []);
+  t.ok(after(fault("kill", 5)).isEnvironment, "after a kill");
+  t.ok(after(stuck, 137).isEnvironment, "killed from outside");
+  t.ok(after(powerLoss, 1, 600e9).isEnvironment, "long after its recovery");
+});
+
+t.test("a silent node is not blamed for a slow machine or for damaged files", async (t) => {
+  const stall = (ms: number) => [nemesis(40, "stall", { ms })];
+  const rot = fault("disk", 2, { targets: ["n2"], detail: { kind: "rot" } });
+
+  t.match(restarted([stuck, stall(20_000)]), { verdict: "unknown", sentence: /machine stalled/ });
+  t.equal(restarted([stuck, stall(600)]).verdict, "invalid", "one short stall explains nothing");
+  const damaged = restarted([rot, stuck]);
+  t.equal(damaged.verdict, "valid");
+  t.same(damaged.environment, []);
+});

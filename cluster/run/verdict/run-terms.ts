@@ -1,0 +1,42 @@
+import { faultKinds } from "../../../nemesis/plan/fault-kinds.ts";
+import { isThirdParty, type ThirdPartySystem } from "../../interfaces/subject.ts";
+import { whyNot } from "../planning/supported-faults.ts";
+import type { RunRequest } from "../run-request.ts";
+
+/** What a verdict depends on besides the workload and the history. */
+export type RunTerms = {
+  /** Faults that the subject does not promise to survive. Default: none. */
+  readonly unpromisedFaults?: readonly string[];
+  /** Whether the subject promises that a minority of nodes may forget what they acknowledged. Default: false. */
+  readonly survivesDataLoss?: boolean;
+  /** Why durability was not tested and how to test it, in case no power loss takes effect. Absent in the simulator. */
+  readonly whyNoPowerLoss?: string;
+};
+
+type Plan = Pick<RunRequest, "subject" | "driver" | "workload">;
+
+export function termsOf(plan: Plan): RunTerms {
+  const { subject, driver } = plan;
+  const system: Partial<ThirdPartySystem> = isThirdParty(subject) ? subject : {};
+  const { unpromisedFaults = [], survivesDataLoss = false } = system;
+  const real = driver.name === "sim" ? {} : { whyNoPowerLoss: whyNoPowerLoss(plan) };
+  return { unpromisedFaults, survivesDataLoss, ...real };
+}
+
+function whyNoPowerLoss(plan: Plan): string {
+  const { subject, driver, workload } = plan;
+  const schedule = "`--nemesis durability`";
+  if (driver.name !== "docker") {
+    return `power loss needs nodes that Whitewater starts in Docker. Run there with ${schedule}`;
+  }
+  const unsupported = whyNot({ needs: "power-loss" }, plan);
+  if (unsupported !== null) return `power loss is ${unsupported}. See \`npx whitewater doctor\``;
+  if (faultKinds(workload.nemesis).includes("power-loss")) {
+    return `no power loss discarded unsynced writes. Run longer, or with ${schedule}`;
+  }
+  const isDefaultRun =
+    isThirdParty(subject) && workload.name === subject.name && workload.nemesis.sequential === true;
+  return isDefaultRun
+    ? `\`survives\` does not list \`power-loss\`. List it, or run with ${schedule}`
+    : `the schedule has no power loss. Run with ${schedule}`;
+}

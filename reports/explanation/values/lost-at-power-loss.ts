@@ -1,0 +1,84 @@
+import type { FaultBand } from "../../nodes/fault-bands.ts";
+import { holdsWithinNs } from "../../nodes/fault-holds.ts";
+import type { PairedOperation } from "../../operations/operation.ts";
+import { formatMoment, isRead } from "../../wording/describe.ts";
+import { type AnomalyAnalysis, endOf } from "../anomaly-analysis.ts";
+import type { AnomalyClass } from "../anomaly-classes.ts";
+import type { NearFault } from "../nodes/nearest-fault.ts";
+import type { RunFacts } from "../run-facts.ts";
+import { mayCauseFailover } from "./lost-at-kill.ts";
+import { isSame } from "./versions.ts";
+
+/** A power loss between a response and a later one that contradicts it. */
+export type PowerLossCause = NearFault & {
+  /** `after the power loss of n1 at 4.0 s`. Absent if an earlier fault may have lost the data too. */
+  readonly headline?: string;
+  readonly clause: string;
+};
+
+/** Going back to an older state cannot produce these. */
+const notRollbacks: ReadonlySet<AnomalyClass> = new Set(["phantom", "dirty-read", "torn-read"]);
+
+/** Finds the power loss that separates the last sign of some state from the response that lacks it. */
+export function lostAtPowerLoss(
+  { class: kind, culprit, rival }: AnomalyAnalysis,
+  { bands, lookup, nodes = [] }: RunFacts,
+): PowerLossCause | null {
+  if (culprit === null || rival === null || notRollbacks.has(kind)) return null;
+  const losses = bands.filter(discardsWrites);
+  if (losses.length === 0) return null;
+  const [earlier, later] = endOf(rival) <= endOf(culprit) ? [rival, culprit] : [culprit, rival];
+  if (earlier.outcome !== "ok") return null;
+  const seenNs = lastSeen(earlier, later, lookup.onKey(earlier.key ?? ""));
+  const involved = [earlier.node, later.node];
+  const band = losses.find(
+    ({ from, to, targets }) =>
+      // Killing several nodes takes time, and the others respond meanwhile.
+      seenNs < (targets.length < nodes.length ? from + holdsWithinNs : to) &&
+      from < endOf(later) &&
+      involved.some((node) => node === null || targets.includes(node)),
+  );
+  if (band === undefined) return null;
+  const who = nodesOf(band, nodes);
+  const name = `the power loss of ${who} at ${formatMoment(band.from, 1)}`;
+  const effect = band.touched.find(({ node }) => node === later.node) ?? band.touched[0] ?? null;
+  const other = bands.find(
+    (one) => one.from < band.from && one.to > seenNs && nodes.length !== 1 && mayCauseFailover(one),
+  );
+  if (other !== undefined) {
+    const clause = `${other.label} at ${formatMoment(other.from, 1)} and ${name} both came in between`;
+    return { band, effect, clause };
+  }
+  return { band, effect, headline: `after ${name}`, clause: lossClause(band, who) };
+}
+
+export function discardsWrites({ kind, effective, keepsUnsynced }: FaultBand): boolean {
+  return kind === "power-loss" && effective === true && keepsUnsynced !== true;
+}
+
+/** When a client last saw the effect of `earlier`. An element stays in its list, so later reads show it too. */
+function lastSeen(
+  earlier: PairedOperation,
+  later: PairedOperation,
+  onKey: readonly PairedOperation[],
+): number {
+  if (isRead(earlier)) return endOf(earlier);
+  const read = onKey.findLast(
+    ({ call, output }) =>
+      call < later.call &&
+      Array.isArray(output) &&
+      output.some((one) => isSame(one, earlier.input)),
+  );
+  return Math.max(endOf(earlier), read?.call ?? 0);
+}
+
+function nodesOf({ targets }: FaultBand, nodes: readonly string[]): string {
+  return targets.length > 1 && targets.length === nodes.length ? "all nodes" : targets.join(", ");
+}
+
+function lossClause({ unsyncedLostMs }: FaultBand, who: string): string {
+  const lost = `${who} restarted without the writes that were not synced to disk`;
+  return unsyncedLostMs === undefined
+    ? lost
+    : `${lost} in the last ${formatMoment(unsyncedLostMs * 1e6, 1)}`;
+}
