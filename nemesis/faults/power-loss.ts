@@ -55,7 +55,7 @@ export const fault: Fault = {
     const losses = addedTo("powerLosses", looks).map(([node, all]) => [node, all.at(-1)] as const);
     const described = losses.map(([node, loss]) => `${node} ${describeLoss(loss)}`);
     return {
-      effective: losses.length > 0 && losses.every(([, loss]) => loss?.isUnsyncedLost === true),
+      effective: tookEffect(losses.map(([, loss]) => loss)),
       leavesTrace: true,
       healed: counted.healed,
       evidence: () => [...described, describeAnswers(partOf(looks, "answers"))].join("; "),
@@ -68,11 +68,21 @@ function defaultSurvivals(hasRealDisks = false): readonly Unsynced[] {
   return hasRealDisks ? ["none"] : survivals;
 }
 
+/** With `prefix` and `torn`, all writes may survive by chance, which proves nothing either way. */
+function tookEffect(losses: readonly (PowerLoss | undefined)[]): boolean | null {
+  const isProven = (loss?: PowerLoss): boolean =>
+    loss?.isUnsyncedLost === true || (loss?.sectors?.lost ?? 0) > 0;
+  if (losses.length === 0 || losses.some((loss) => !isProven(loss) && loss?.sectors === undefined))
+    return false;
+  return losses.some(isProven) ? true : null;
+}
+
 function describeLoss(loss: PowerLoss | undefined): string {
   if (loss === undefined) return "did not lose power";
-  if (!loss.isUnsyncedLost) return "kept an unsynced test write";
-  const { lostMs, sectors } = loss;
-  const lost = `lost the last ${(lostMs / 1000).toFixed(1)} s of unsynced writes`;
-  if (sectors === undefined) return lost;
-  return `${lost}, and ${sectors.lost} of ${sectors.lost + sectors.kept} unflushed sectors`;
+  const { isUnsyncedLost, lostMs, sectors } = loss;
+  const writes = isUnsyncedLost
+    ? `lost the last ${(lostMs / 1000).toFixed(1)} s of unsynced writes`
+    : "kept an unsynced test write";
+  if (sectors === undefined) return writes;
+  return `${writes} (${sectors.lost} of ${sectors.lost + sectors.kept} unflushed sectors lost)`;
 }

@@ -64,6 +64,8 @@ t.test("a power loss is proven by the remounted disk, however soon it is healed"
     t.match(run(spec, { realDisks: { isInert: true } }).records[0], { effective: false });
   }
   t.match(run(once("power-loss", { survives: "torn" })).records[0]?.evidence, "3 of 8 unflushed");
+  const lucky = run(once("power-loss", { survives: "torn" }), { realDisks: { isInert: true } });
+  t.equal(lucky.records[0]?.effective, null, "all sectors may survive by chance");
 });
 
 t.test("a heal restarts the node once after a disk error, and not after a stall", async (t) => {

@@ -36,7 +36,7 @@ export function withFakeDisks(
       control.setDisk(node, isInert ? null : shape, done);
     },
     losePower(node, survives, done) {
-      const sectors = survives === "torn" && { sectors: { lost: 3, kept: 5 } };
+      const sectors = survives === "torn" && { sectors: { lost: isInert ? 0 : 3, kept: 5 } };
       diskOf(node).powerLosses.push({ isUnsyncedLost: !isInert, lostMs: 2500, ...sectors });
       control.losePower(node, survives, done);
     },
