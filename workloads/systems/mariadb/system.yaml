@@ -13,16 +13,19 @@ nodes: 3
 port: 3306
 
 # A multi-line command is an sh script that runs at every start. The first node's first start bootstraps the cluster.
+# A restart first recovers the node's position in the cluster's history, as Galera's systemd unit does.
 command: |
-  D=/var/lib/mysql/own; NEW=
-  if ! test -d $D/mysql; then
+  D=/var/lib/mysql/own; START=
+  SERVER="mariadbd --no-defaults --datadir=$D --socket=/tmp/own.sock --binlog-format=ROW --innodb-autoinc-lock-mode=2
+    --innodb-buffer-pool-size=64M --wsrep-on=ON --wsrep-provider=/usr/lib/galera/libgalera_smm.so --wsrep-sst-method=rsync
+    --wsrep-node-address=${node} --wsrep-cluster-address=gcomm://${nodes.join(",")}"
+  if test -d $D/mysql; then
+    START=$($SERVER --wsrep-recover 2>&1 | sed -n 's/.*Recovered position: */--wsrep-start-position=/p')
+  else
     mariadb-install-db --no-defaults --datadir=$D --auth-root-authentication-method=normal --skip-test-db > /dev/null
-    test ${node} = ${first} && NEW=--wsrep-new-cluster
+    test ${node} = ${first} && START=--wsrep-new-cluster
   fi
-  exec mariadbd --no-defaults --datadir=$D --socket=/tmp/own.sock --bind-address=0.0.0.0 $NEW \
-    --binlog-format=ROW --innodb-autoinc-lock-mode=2 --innodb-buffer-pool-size=64M \
-    --wsrep-on=ON --wsrep-provider=/usr/lib/galera/libgalera_smm.so --wsrep-sst-method=rsync \
-    --wsrep-node-address=${node} --wsrep-cluster-address=gcomm://${nodes.join(",")}
+  exec $SERVER --bind-address=0.0.0.0 $START
 
 # Retried on n1 until it exits with code 0. Once all nodes have joined, it creates a user and a table.
 setup: |
@@ -32,6 +35,10 @@ setup: |
     CREATE TABLE IF NOT EXISTS own.kv (k VARCHAR(50) PRIMARY KEY, val VARCHAR(50), version INT)"
 version: mariadbd --version
 
+# The data directory, which power loss and disk faults affect.
+data: /var/lib/mysql
+# The faults of the default run. By default, InnoDB syncs its log at every commit, so `power-loss` is included.
+survives: [kill, pause, partition, lose-messages, slow-links, power-loss]
 # After all nodes were killed, an operator has to bootstrap the cluster again.
 restartAll: false
 

@@ -25,6 +25,11 @@ command: |
   END
   exec nats-server -c /data/nats.conf
 
+# The data directory, which power loss and disk faults affect.
+data: /data
+# The faults of the default run. `power-loss` is omitted, because JetStream acknowledges writes before it syncs them.
+survives: [kill, pause, partition, lose-messages, slow-links]
+
 # The data model: a write names the version that it replaces, and reads are never stale.
 model: versioned-kv
 operations: [get, put]

@@ -13,6 +13,10 @@ command: |
   cd && RABBITMQ_LOGS=- exec /usr/lib/rabbitmq/bin/rabbitmq-server
 setup: rabbitmqctl await_online_nodes ${nodes.length}
 timeouts: { start: 5m, setup: 5m, restart: 5m, recovery: 5m } # A node needs minutes to boot on a busy machine.
+# The data directory, which power loss and disk faults affect.
+data: /var/lib/rabbitmq/mnesia
+# The faults of the default run. A quorum queue syncs a message before it confirms it, so `power-loss` is included.
+survives: [kill, pause, partition, lose-messages, slow-links, power-loss]
 model: queue
 delivery: at-least-once # The broker requeues a message if its consumer disconnects before the ack.
 operations: [enqueue, dequeue]

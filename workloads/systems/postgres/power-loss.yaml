@@ -1,0 +1,15 @@
+# PostgreSQL loses power under load, and acknowledged commits are lost.
+name: postgres-power-loss
+system: ./async-commit.yaml
+clients: 3
+clientsMax: 3
+duration: 15s
+rate: 100/s
+timeout: 2s
+keys: { count: 5 }
+operations: [{ f: append, weight: 4, value: unique }, { f: read }]
+nemesis:
+  quiet: { first: 2s, last: 2s }
+  faults: [{ fault: power-loss, nodes: all, survives: none, every: 5s, restartAfter: 1s }]
+after: { settle: 1s, readEveryKey: true }
+check: [{ checker: linearizable, model: append-list }, { checker: stats, okAtLeast: 10 }]
