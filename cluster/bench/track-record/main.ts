@@ -4,6 +4,7 @@ import { messageOf } from "porcupine-ts";
 import { exitCodes } from "../../cli/terminal/exit-code.ts";
 import { parseInteger } from "../../cli/terminal/inputs.ts";
 import { runCli } from "../../testing/cli.ts";
+import { durabilityPairs, exitCodeOfPairs } from "./durability-pairs.ts";
 import { type KnownBug, listKnownBugs, pickKnownBugs } from "./known-bugs.ts";
 import {
   exitCodeOf,
@@ -17,6 +18,7 @@ import {
 //
 //   npm run track-record                             until each is found, five runs at most
 //   npm run track-record -- --runs 10 redis etcd     some of them, ten times each, for the rate
+//   npm run track-record -- --durability             the power losses and their controls instead, five times each
 
 try {
   process.exitCode = await runAll(readArguments());
@@ -25,25 +27,31 @@ try {
   process.exitCode = exitCodes.badInput;
 }
 
-type Asked = { readonly bugs: readonly KnownBug[]; readonly runs: number | null };
+type Asked = {
+  readonly bugs: readonly KnownBug[];
+  readonly runs: number | null;
+  readonly isDurability: boolean;
+};
 
 function readArguments(): Asked {
   const { values, positionals } = parseArgs({
-    options: { runs: { type: "string" } },
+    options: { runs: { type: "string" }, durability: { type: "boolean" } },
     allowPositionals: true,
   });
   const systems = fileURLToPath(new URL("../../../workloads/systems", import.meta.url));
+  const { durability: isDurability = false, runs = isDurability ? "5" : undefined } = values;
   return {
-    bugs: pickKnownBugs(listKnownBugs(systems), positionals),
-    runs: values.runs === undefined ? null : parseInteger("--runs", values.runs, 1, 1000),
+    bugs: pickKnownBugs(isDurability ? durabilityPairs : listKnownBugs(systems), positionals),
+    runs: runs === undefined ? null : parseInteger("--runs", runs, 1, 1000),
+    isDurability,
   };
 }
 
-async function runAll({ bugs, runs }: Asked): Promise<number> {
+async function runAll({ bugs, runs, isDurability }: Asked): Promise<number> {
   const scores: KnownBugScore[] = [];
   for (const bug of bugs) scores.push(await reproduceKnownBug(bug, runs, execute));
   console.log(`\n${formatScores(scores)}`);
-  return exitCodeOf(scores);
+  return isDurability && runs !== null ? exitCodeOfPairs(scores, runs) : exitCodeOf(scores);
 }
 
 async function execute(workload: string, seed: number): Promise<RunEnd> {
