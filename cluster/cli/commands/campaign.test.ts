@@ -235,6 +235,7 @@ t.test("each workload runs on each system, including the system's default worklo
     [
       { workload: "strong", subject: "strong", schedule: "own" },
       { workload: "strong", subject: "strong", schedule: "late-answers" },
+      { workload: "strong", subject: "strong", schedule: "durability" },
       { workload: "on-keys", subject: "strong", schedule: "own", loadMs: 5_000 },
     ],
     stderr,
@@ -263,6 +264,7 @@ t.test("a system file next to a campaign acts as a workload that suits its model
   t.match(result.cells, [
     { workload: "own", subject: "own", skipped },
     { workload: "own", subject: "own", schedule: "late-answers", skipped },
+    { workload: "own", subject: "own", schedule: "durability", skipped },
     { workload: "on-keys", subject: "own", loadMs: 5_000, skipped },
   ]);
 });
