@@ -1,5 +1,5 @@
 import { fstatSync } from "node:fs";
-import { parentPort, workerData } from "node:worker_threads";
+import { parentPort } from "node:worker_threads";
 import { HistoryError } from "../base/errors.ts";
 import { numberOrNull } from "../base/numbers.ts";
 import { checkLinearizable, checker as linearizable } from "../checkers/order/linearizable.ts";
@@ -30,9 +30,10 @@ import { loadTransactions } from "./load-transactions.ts";
 import { OpReader } from "./op-reader.ts";
 import { formatOf, readOperations } from "./read-operations.ts";
 
-/** The entry point of the `checkFile` worker thread. It both reads and checks the file, so nothing is copied. */
+/** The entry point of the `checkFile` worker thread. It both reads and checks a file, so nothing is copied. */
 
-const input = workerData as FileWorkerInput;
+/** The current request. The parent sends the next one only after the result of this one. */
+let input: FileWorkerInput;
 
 /** The file's format, once it has been read. */
 let readFormat: string | null = null;
@@ -62,18 +63,29 @@ const tablesShare = 0.8;
 const countedBytes = 64;
 
 const progressEveryMs = 1_000;
-let progressSentMs = performance.now();
+let progressSentMs = 0;
 
 /** A key with more operations than this is not read again for an explanation. */
 const explainedMax = 4_000_000;
 
-try {
-  await run();
-} catch (error) {
-  if (!(error instanceof HistoryError)) throw error;
-  const { message, details } = located(error);
-  send({ kind: "refused", message: withClientNames(message, clientNames), details });
-}
+parentPort?.on("message", (request: FileWorkerInput) => {
+  input = request;
+  readFormat = null;
+  clientNames = {};
+  progressSentMs = performance.now();
+  run()
+    .catch((error: unknown) => {
+      if (!(error instanceof HistoryError)) throw error;
+      const { message, details } = located(error);
+      send({ kind: "refused", message: withClientNames(message, clientNames), details });
+    })
+    // An uncaught exception reaches the parent whatever `--unhandled-rejections` is set to.
+    .catch((error: unknown) =>
+      process.nextTick(() => {
+        throw error;
+      }),
+    );
+});
 
 /** Adds the line number to an op's error. If the reader fails before that line, returns the reader's error instead. */
 function located(error: HistoryError): HistoryError {

@@ -31,6 +31,35 @@ const stale: Line[] = [
   { type: "ok", ...read, value: null },
 ];
 
+t.test("a reused thread carries nothing over from one file to the next", async (t) => {
+  const named = '{"process":"ann","type":"invoke","f":"write","value":1}\n';
+  const dir = t.testdir({
+    named,
+    bad: textOf(stale),
+    broken: "{:type",
+    good: textOf(stale.slice(0, 2)),
+  });
+  let started = 0;
+  const count = (): number => started++;
+  process.on("worker", count);
+  t.teardown(() => process.off("worker", count));
+  const check = (name: string) =>
+    checkFile({
+      ...input,
+      options: { model: "register" },
+      file: join(dir, name),
+      reuseThread: true,
+    });
+
+  t.same((await check("named")).facts?.clientNames, { 1000001: "ann" });
+  t.equal((await check("bad")).result.verdict, "invalid");
+  await t.rejects(check("broken"), { code: "E_HISTORY" });
+  const good = await check("good");
+  t.equal(good.result.verdict, "valid");
+  t.same(good.facts?.clientNames ?? {}, {});
+  t.ok(started < 4, `${started} threads for four files`);
+});
+
 t.test("a file is read and checked in one thread, with figures", async (t) => {
   const dir = t.testdir({
     bad: textOf(stale),

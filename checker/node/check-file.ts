@@ -12,9 +12,9 @@ import type {
   ReadingProgress,
   TimedOperation,
 } from "./check-file-messages.ts";
+import { type FileThread, keepThread, takeThread } from "./file-threads.ts";
 import { memoryRanOut } from "./limits.ts";
 import { refuseCompressed, refuseSpecial } from "./refuse-file.ts";
-import { startWorker } from "./start-worker.ts";
 import { Supervisor } from "./supervisor.ts";
 
 export type CheckFileInput = {
@@ -34,6 +34,8 @@ export type CheckFileInput = {
   readonly timeoutMs: number;
   /** The limit on the growth of the process's resident size, including reading. */
   readonly memoryBytes: number;
+  /** Leaves the worker thread idle for the next call that sets this, which makes many small files much faster to check. */
+  readonly reuseThread?: boolean;
   /** Called about once a second while the file is read. */
   readonly onReading?: (progress: ReadingProgress) => void;
   /** Called when the file was read. */
@@ -46,7 +48,7 @@ export type CheckedFile = {
   readonly facts: FileFacts | null;
   /** The first anomaly's core, or otherwise the operations that it names, in call order. */
   readonly core: readonly TimedOperation[];
-  /** The check alone, in a thread that has checked nothing before. */
+  /** The check alone, in a thread that has checked nothing before unless `reuseThread` is set. */
   readonly checkMs: number;
   /** The peak resident size during reading and checking, minus the size before the file was opened. */
   readonly peakRssBytes: number;
@@ -90,9 +92,14 @@ export async function checkFile(input: CheckFileInput): Promise<CheckedFile> {
       memoryBytes,
       stop,
     };
-    // The heap is part of the monitored resident size. This limit catches growth that is too fast for sampling.
-    const worker = startWorker("check-file-worker", workerInput, memoryBytes);
-    return await watch(new Supervisor(worker), input, stop);
+    const thread = takeThread(memoryBytes, input.reuseThread === true);
+    try {
+      thread.worker.postMessage(workerInput);
+    } catch (error) {
+      await thread.worker.terminate();
+      throw error;
+    }
+    return await watch(thread, input, stop);
   } finally {
     closeSync(fd);
   }
@@ -100,10 +107,12 @@ export async function checkFile(input: CheckFileInput): Promise<CheckedFile> {
 
 /** Waits for the worker's result, or until a limit is reached. */
 async function watch(
-  supervisor: Supervisor,
-  { timeoutMs, memoryBytes, onReading, onRead }: CheckFileInput,
+  thread: FileThread,
+  { timeoutMs, memoryBytes, reuseThread = false, onReading, onRead }: CheckFileInput,
   stop: Int32Array,
 ): Promise<CheckedFile> {
+  const supervisor = new Supervisor(thread.worker);
+  let isIdle = false;
   let facts: FileFacts | null = null;
   let checked: Pick<CheckedFile, "core" | "checkMs"> | undefined;
   let before = Infinity;
@@ -119,7 +128,8 @@ async function watch(
     if (Atomics.exchange(stop, 0, 1) === 1) return;
     timers.push(setTimeout(() => supervisor.giveUp(memoryReason()), stopGraceMs));
   };
-  const outcome = await supervisor.run((message: FileWorkerMessage) => {
+  const onMessage = (message: FileWorkerMessage) => {
+    isIdle = message.kind === "checked" || message.kind === "refused";
     switch (message.kind) {
       case "begin":
         before = message.rssBytes;
@@ -146,7 +156,9 @@ async function watch(
       case "refused":
         return supervisor.finish(new HistoryError(message.message, message.details));
     }
-  }, memoryReason);
+  };
+  const keep = (): boolean => reuseThread && isIdle && keepThread(thread);
+  const outcome = await supervisor.run(onMessage, memoryReason, keep);
   for (const timer of timers) clearTimeout(timer);
   if (!("verdict" in outcome)) throw outcome;
   const { core = [], checkMs = facts === null ? 0 : supervisor.checkMs } = checked ?? {};

@@ -26,24 +26,28 @@ export class Supervisor {
   }
 
   /**
-   * Passes on the worker's messages until the supervision ends, and then terminates the worker. Returns the outcome
-   * given to `finish`, the result of an interrupted check, or the error that the worker threw.
+   * Passes on the worker's messages until the supervision ends, and then terminates the worker unless `keep` returns true.
+   * Returns the outcome given to `finish`, the result of an interrupted check, or the error that the worker threw.
    */
   async run<Message>(
     onMessage: (message: Message) => void,
     memoryReason: () => string,
+    keep: () => boolean = () => false,
   ): Promise<CheckResult | Error> {
+    const receive = (message: Message): void => {
+      if (!this.isOver) onMessage(message);
+    };
+    const onError = (error: Error): void =>
+      isOutOfMemory(error) ? this.giveUp(memoryReason()) : this.finish(error);
+    const onExit = (code: number): void =>
+      this.giveUp(`the checker's worker thread exited with code ${code}`);
     const outcome = await new Promise<CheckResult | Error>((resolve) => {
       this.#settle = resolve;
-      this.#worker
-        .on("message", (message) => this.isOver || onMessage(message))
-        .on("error", (error) =>
-          isOutOfMemory(error) ? this.giveUp(memoryReason()) : this.finish(error),
-        )
-        .on("exit", (code) => this.giveUp(`the checker's worker thread exited with code ${code}`));
+      this.#worker.on("message", receive).on("error", onError).on("exit", onExit);
     });
     clearTimeout(this.#timer);
-    await this.#worker.terminate();
+    if (keep()) this.#worker.off("message", receive).off("error", onError).off("exit", onExit);
+    else await this.#worker.terminate();
     return outcome;
   }
 

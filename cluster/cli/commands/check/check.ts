@@ -155,6 +155,7 @@ function requestOf(flags: CheckFlags, isNamed: boolean): CheckRequest {
     memoryBytes: parseMemory(flags.memory),
     isExplained: flags.explain === true,
     isNamed,
+    reuseThread: isNamed,
   };
 }
 
