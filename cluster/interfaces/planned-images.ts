@@ -5,6 +5,11 @@ import type { ContainerPlan, ImageSource } from "./container.ts";
 export const theNodes = "the nodes";
 export const theClients = "the clients";
 
+/** The user of the image of a version. */
+export function theVersion(name: string): string {
+  return `version ${name}`;
+}
+
 /** The key of an image's digest in a run's provenance. */
 export function imageFact(user: string): string {
   return `image of ${user}`;
@@ -12,10 +17,13 @@ export function imageFact(user: string): string {
 
 /** All images of a system, keyed by their user. */
 export function plannedImages(plan: ContainerPlan): Map<string, readonly ImageSource[]> {
-  const { images, ownImages = {}, topology, client } = plan;
+  const { images, ownImages = {}, versions = {}, topology, client } = plan;
   return new Map([
     [theNodes, images],
     ...Object.entries(ownImages),
+    ...Object.entries(versions).flatMap(([name, { images }]) =>
+      images === null ? [] : [[theVersion(name), images] as const],
+    ),
     ...(topology?.sidecars ?? []).map(({ name, images }) => [name, images] as const),
     ...(client === null ? [] : [[theClients, client.images] as const]),
   ]);
@@ -31,7 +39,7 @@ export function withImagesOfRun(
     const [platform] = sources.flatMap((source) => ("platform" in source ? source.platform : []));
     return name === undefined ? sources : [{ name, ...(platform && { platform }) }, ...sources];
   };
-  const { images, ownImages = {}, topology, client } = plan;
+  const { images, ownImages = {}, versions, topology, client } = plan;
   const sidecars = (topology?.sidecars ?? []).map((side) => {
     return { ...side, images: pinned(side.name, side.images) };
   });
@@ -39,6 +47,12 @@ export function withImagesOfRun(
     ...plan,
     images: pinned(theNodes, images),
     ownImages: mapValues(ownImages, (sources, node) => pinned(node, sources)),
+    ...(versions && {
+      versions: mapValues(versions, (version, name) => ({
+        ...version,
+        images: version.images && pinned(theVersion(name), version.images),
+      })),
+    }),
     client: client && { ...client, images: pinned(theClients, client.images) },
     ...(topology && { topology: { ...topology, sidecars } }),
   };

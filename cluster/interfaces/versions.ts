@@ -3,6 +3,9 @@ import type { NodeName } from "./node-env.ts";
 /** The name of the version that the nodes boot with. */
 export const initialVersion = "initial";
 
+/** The version that an upgrade switches to if the schedule names none. */
+export const defaultVersion = "next";
+
 /** What a node's container runs, according to the engine. */
 export type VersionState = {
   readonly version: string;

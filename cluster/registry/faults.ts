@@ -5,6 +5,7 @@ import { fault as crash } from "../../nemesis/faults/crash.ts";
 import { fault as crashPoint } from "../../nemesis/faults/crash-point.ts";
 import { fault as disk } from "../../nemesis/faults/disk.ts";
 import { fault as kill } from "../../nemesis/faults/kill.ts";
+import { fault as limitMemory } from "../../nemesis/faults/limit-memory.ts";
 import { fault as loseMessages } from "../../nemesis/faults/lose-messages.ts";
 import { fault as lossyLinks } from "../../nemesis/faults/lossy-links.ts";
 import { fault as membership } from "../../nemesis/faults/membership.ts";
@@ -14,7 +15,9 @@ import { fault as pause } from "../../nemesis/faults/pause.ts";
 import { fault as powerLoss } from "../../nemesis/faults/power-loss.ts";
 import { fault as reset } from "../../nemesis/faults/reset.ts";
 import { fault as slowLinks } from "../../nemesis/faults/slow-links.ts";
+import { fault as throttleCpu } from "../../nemesis/faults/throttle-cpu.ts";
 import { fault as transfer } from "../../nemesis/faults/transfer.ts";
+import { fault as upgrade } from "../../nemesis/faults/upgrade.ts";
 import { fault as wipe } from "../../nemesis/faults/wipe.ts";
 
 import { loadOwn } from "./load-own.ts";
@@ -26,6 +29,7 @@ const builtIn: readonly Fault[] = [
   crashPoint,
   disk,
   kill,
+  limitMemory,
   loseMessages,
   lossyLinks,
   membership,
@@ -35,7 +39,9 @@ const builtIn: readonly Fault[] = [
   powerLoss,
   reset,
   slowLinks,
+  throttleCpu,
   transfer,
+  upgrade,
   wipe,
 ];
 

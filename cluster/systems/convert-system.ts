@@ -11,6 +11,7 @@ import type {
   ImageSource,
   NodeContainer,
   NodePlace,
+  Version,
 } from "../interfaces/container.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
 import type { RunningCluster } from "../interfaces/running.ts";
@@ -38,6 +39,7 @@ import type {
   RequestConfig,
   SystemConfig,
   TemplatesConfig,
+  VersionConfig,
 } from "./system-config.ts";
 import { secretProblems } from "./system-secrets.ts";
 import { parseTimeouts } from "./timeouts.ts";
@@ -154,6 +156,11 @@ class Converter {
       ...(image === undefined && compose !== null ? compose.run : { images: this.images(image) }),
       port,
       containerOf,
+      ...(written.versions && {
+        versions: mapValues(written.versions, (version, name) =>
+          this.version(version, ["versions", name], containerOf, port),
+        ),
+      }),
       ...(dataBytes !== null && { dataBytes }),
       setup: (place) =>
         steps.map((text, at) => ({
@@ -168,6 +175,28 @@ class Converter {
       isRestarted: compose?.isRestarted ?? written.restart === "always",
       ...(compose === null ? {} : { topology: compose.topology }),
       ...this.local(written),
+    };
+  }
+
+  version(
+    written: VersionConfig,
+    path: Path,
+    initialOf: ContainerPlan["containerOf"],
+    port: number,
+  ): Version {
+    const changesOf = this.container(written, path);
+    return {
+      images: written.image === undefined ? null : this.images(written.image, [...path, "image"]),
+      containerOf: (place) => {
+        const [initial, changes] = [initialOf(place), changesOf(placeValues(place, port))];
+        return {
+          ...initial,
+          command: changes.command ?? initial.command,
+          user: changes.user ?? initial.user,
+          env: { ...initial.env, ...changes.env },
+          files: { ...initial.files, ...changes.files },
+        };
+      },
     };
   }
 
@@ -223,16 +252,15 @@ class Converter {
     return { images, folder: this.#context.folderOf(["client", "command"]) };
   }
 
-  container({
-    command,
-    user,
-    env,
-    files = {},
-  }: SystemConfig): (values: PlaceValues) => NodeContainer {
-    const commandText = command === undefined ? null : this.text(command, placeNames, ["command"]);
+  container(
+    { command, user, env, files = {} }: VersionConfig,
+    at: Path = [],
+  ): (values: PlaceValues) => NodeContainer {
+    const commandText =
+      command === undefined ? null : this.text(command, placeNames, [...at, "command"]);
     const isScript = command?.includes("\n") === true;
-    const envTexts = this.texts(env, placeNames, ["env"]);
-    const contents = mapValues(files, (file, path) => this.file(path, file));
+    const envTexts = this.texts(env, placeNames, [...at, "env"]);
+    const contents = mapValues(files, (file, path) => this.file([...at, "files", path], file));
     return (values) => {
       const text = commandText === null ? null : String(commandText(values));
       return {
@@ -245,13 +273,13 @@ class Converter {
   }
 
   file(
-    path: string,
+    path: Path,
     written: string | { readonly from: string; readonly template?: boolean },
   ): (values: PlaceValues) => Uint8Array {
     const { from, template = false } = typeof written === "string" ? { from: written } : written;
-    const bytes = this.read(from, ["files", path]);
+    const bytes = this.read(from, path);
     if (!template) return () => bytes;
-    const text = this.text(bytes.toString("utf8"), placeNames, ["files", path]);
+    const text = this.text(bytes.toString("utf8"), placeNames, path);
     return (values) => Buffer.from(String(text(values)));
   }
 

@@ -32,12 +32,13 @@ import { convertSystem } from "./convert-system.ts";
 import { checkData, type DataConfig, dataOf } from "./data-directory.ts";
 import { isIsolationLevel, parseGuarantees } from "./guarantees.ts";
 import { checkReady } from "./ready.ts";
-import { checkRunningNodes, runningPlaces } from "./running-nodes.ts";
+import { checkRunningNodes, ownNodeKeys, runningPlaces } from "./running-nodes.ts";
 import type { System, SystemPart } from "./system.ts";
-import type { SystemConfig } from "./system-config.ts";
+import type { SystemConfig, VersionConfig } from "./system-config.ts";
 import { systemSchema } from "./system-schema.ts";
 import { textToKeep } from "./system-secrets.ts";
 import { checkTimeouts } from "./timeouts.ts";
+import { checkVersions } from "./versions.ts";
 import { warnCertificates } from "./warn-certificates.ts";
 
 /** The functions of each model, by its name. */
@@ -68,6 +69,7 @@ export function readSystem(
     ...checkTimeouts(written.timeouts),
     ...checkReady(written),
     ...checkData(written.data),
+    ...checkVersions(written),
     ...checkLocal(written),
     ...checkRunningNodes(written),
   ];
@@ -83,9 +85,7 @@ export function readSystem(
   throwIfAny([...problems.map(source.locate), ...(compose?.problems ?? [])]);
   const text = textToKeep(written);
   const isWhole = text === stringify(written);
-  const files = Object.entries(written.files ?? {}).map(([path, file]) =>
-    resolve(folderOf(["files", path]), typeof file === "string" ? file : file.from),
-  );
+  const files = copiedFiles(written, folderOf);
   const { name: _, ...certificates } = typeof written.tls === "object" ? written.tls : {};
   const ofTls = Object.entries(certificates).map(([key, file]) =>
     resolve(folderOf(["tls", key]), file),
@@ -115,6 +115,19 @@ export function readSystem(
   };
 }
 
+/** The files that are copied into the nodes, in any version. */
+function copiedFiles(written: SystemConfig, folderOf: (path: Path) => string): string[] {
+  const filesOf = ({ files = {} }: VersionConfig, at: Path): string[] =>
+    Object.entries(files).map(([path, file]) =>
+      resolve(folderOf([...at, "files", path]), typeof file === "string" ? file : file.from),
+    );
+  const versions = Object.entries(written.versions ?? {});
+  return [
+    ...filesOf(written, []),
+    ...versions.flatMap(([name, version]) => filesOf(version, ["versions", name])),
+  ];
+}
+
 /** Null if the nodes are not Compose services. */
 function composeOf(
   { compose, nodes, ignore = [] }: SystemConfig,
@@ -136,7 +149,11 @@ function schemaOf(value: unknown, models: ModelFunctions): Schema {
 
 function* namedFolders({ software, client }: Pick<System, "software" | "client">) {
   const containers = "containers" in software ? software.containers : null;
-  const images = [...(containers?.images ?? []), ...(containers?.client?.images ?? [])];
+  const images = [
+    containers,
+    containers?.client,
+    ...Object.values(containers?.versions ?? {}),
+  ].flatMap((user) => user?.images ?? []);
   for (const image of images) if ("build" in image) yield image.build;
   // A program's command may use any file in its folder.
   if (client.kind === "program") yield client.folder;
@@ -169,9 +186,11 @@ export function readExtended(
 function inherit(base: Mapping, own: Mapping): Mapping {
   // A probe replaces the inherited one, which may be of another kind.
   const merged = mappingIn(overlay("ready" in own ? { ...base, ready: false } : base, own));
-  const { data: _, ...withoutData } = merged;
   // An existing cluster may extend the file of a system that Whitewater starts.
-  if (runningPlaces(merged as SystemConfig) !== null && !("data" in own)) return withoutData;
+  if (runningPlaces(merged as SystemConfig) !== null) {
+    const dropped: string[] = ownNodeKeys.filter((key) => !(key in own));
+    return Object.fromEntries(Object.entries(merged).filter(([key]) => !dropped.includes(key)));
+  }
   // `data: /path` is short for `data: { path: /path }`, so one form keeps the other part of the other form.
   const forms = [base["data"], own["data"]];
   if (!forms.some(isMapping) || !forms.some((form) => typeof form === "string")) return merged;

@@ -2,6 +2,9 @@ import { type Diagnostic, unexpected } from "../../workloads/yaml/diagnostic.ts"
 import type { Address, NodeName } from "../interfaces/node-env.ts";
 import type { SystemConfig } from "./system-config.ts";
 
+/** The keys that an existing cluster rejects, and does not inherit. */
+export const ownNodeKeys = ["data", "versions"] as const;
+
 /** The addresses of an existing cluster's nodes, by their names in a run: n1, n2, ... */
 export function addressesOf(
   places: readonly string[],
@@ -35,10 +38,9 @@ export function* checkRunningNodes(written: SystemConfig): Generator<Diagnostic>
     yield { path: ["commands"], message, at: "key" };
     return;
   }
-  if (written.data !== undefined) {
-    const message =
-      "data: applies only to nodes that Whitewater starts, but `nodes` lists the addresses of an existing cluster. Remove `data`";
-    yield { path: ["data"], message, at: "key" };
+  for (const key of ownNodeKeys.filter((key) => written[key] !== undefined)) {
+    const message = `${key}: applies only to nodes that Whitewater starts, but \`nodes\` lists the addresses of an existing cluster. Remove \`${key}\``;
+    yield { path: [key], message, at: "key" };
   }
   const schemes = new Set(nodes.map((place) => /^https:/i.test(place)));
   if (schemes.size > 1) {

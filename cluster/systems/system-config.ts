@@ -32,6 +32,11 @@ export type ReadyConfig = Omit<RequestConfig, "tcp"> & {
   readonly timeout?: string;
 };
 
+/** What a version changes. */
+export type VersionConfig = Partial<
+  Pick<SystemConfig, "image" | "command" | "user" | "env" | "files">
+>;
+
 /** A system file that fits its schema, with the current name of each key. */
 export type SystemConfig = {
   readonly system: string;
@@ -47,6 +52,7 @@ export type SystemConfig = {
     Record<string, string | { readonly from: string; readonly template?: boolean }>
   >;
   readonly data?: DataConfig;
+  readonly versions?: Readonly<Record<string, VersionConfig>>;
   readonly nodes?: number | readonly string[];
   readonly port: number;
   readonly commands?: Readonly<Record<string, string>>;

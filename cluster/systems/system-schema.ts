@@ -18,6 +18,7 @@ import { dataSchema } from "./data-directory.ts";
 import { guaranteeKeys } from "./guarantees.ts";
 import { readyTimeoutDefault } from "./ready.ts";
 import { timeoutsSchema } from "./timeouts.ts";
+import { versionsSchema } from "./versions.ts";
 
 const text: Schema = { title: "a string", type: "string" };
 const texts: Schema = {
@@ -226,6 +227,17 @@ const software: KeySchemas = {
   },
 };
 
+const dataAndVersions: KeySchemas = {
+  data: key(
+    dataSchema,
+    "The nodes' data directory, which disk faults affect and an upgrade keeps: an absolute path, or a mapping with `path` and `size`. Not available for an existing cluster. Default: the Compose service's only writable volume, or the image's only `VOLUME`.",
+  ),
+  versions: key(
+    versionsSchema(software),
+    "Other images or configurations by name. The `upgrade` fault restarts nodes into them. Not available for an existing cluster.",
+  ),
+};
+
 /** How clients send operations and interpret the responses. */
 const clientKeys: KeySchemas = {
   headers: key(texts, "HTTP headers to send with every operation."),
@@ -285,10 +297,7 @@ export function systemSchema(
       "Another system file to inherit from. Keys in this file override the inherited keys, and required keys can be inherited. `system` then defaults to the name of this file. Each path is relative to the file that contains it.",
     ),
     ...software,
-    data: key(
-      dataSchema,
-      "The nodes' data directory, which disk faults affect and an upgrade keeps: an absolute path, or a mapping with `path` and `size`. Not available for an existing cluster. Default: the Compose service's only writable volume, or the image's only `VOLUME`.",
-    ),
+    ...dataAndVersions,
     nodes: key(
       nodes,
       "The number of nodes, which are named `n1`, `n2` and so on and reach each other by these names. With `compose`, the list of services that are nodes. For an existing cluster, the list of node addresses.",

@@ -28,7 +28,10 @@ export function createSharedControl(control: Control): SharedControl {
   const inTurn = createTurns();
   const nodeCalls = shareNodes(control, inTurn);
   const linkCalls = shareLinks(control, inTurn);
-  return { forInstance: (id) => ({ ...control, ...nodeCalls(id), ...linkCalls(id) }) };
+  const engineCalls = shareEngine(control, inTurn);
+  return {
+    forInstance: (id) => ({ ...control, ...nodeCalls(id), ...linkCalls(id), ...engineCalls(id) }),
+  };
 }
 
 type LinkCalls = Pick<Control, "cut" | "join" | "shapeLinks" | "resetLinks">;
@@ -61,17 +64,7 @@ function shareNodes(control: Control, inTurn: Turns): (id: string) => NodeCalls 
       });
     const release = (claims: Claims, node: NodeName, done: Done, call: Call): void =>
       inTurn(node, done, (next) => (claims.release(node, id) ? call(next) : next(null)));
-    const set =
-      (claims: Claims, what: string, node: NodeName, isHeal: boolean, call: Call): Call =>
-      (next) => {
-        const holder = [...claims.of(node).keys()].find((one) => one !== id);
-        if (holder !== undefined) {
-          next(isHeal ? null : new Error(`${holder} already controls the ${what} of ${node}`));
-          return;
-        }
-        claims.want(node, id, isHeal ? null : true);
-        call(next);
-      };
+    const set = exclusiveFor(id);
     return {
       kill: (node, done) => stop(down, node, done, (next) => control.kill(node, next)),
       terminate: (node, done) => stop(down, node, done, (next) => control.terminate(node, next)),
@@ -106,6 +99,53 @@ function shareNodes(control: Control, inTurn: Turns): (id: string) => NodeCalls 
           losses.want(node, id, isNone ? null : loss);
           control.loseMessages(node, heaviest(losses.of(node)) ?? loss, next);
         }),
+    };
+  };
+}
+
+/** Wraps a call that changes a resource which only one instance may control. The heal of another instance does nothing. */
+function exclusiveFor(id: string) {
+  return (claims: Claims, what: string, node: NodeName, isHeal: boolean, call: Call): Call =>
+    (next) => {
+      const holder = [...claims.of(node).keys()].find((one) => one !== id);
+      if (holder !== undefined) {
+        next(isHeal ? null : new Error(`${holder} already controls the ${what} of ${node}`));
+        return;
+      }
+      claims.want(node, id, isHeal ? null : true);
+      call(next);
+    };
+}
+
+/** Only one instance at a time controls a node's CPU or memory. */
+function shareEngine(
+  { resources, versions }: Control,
+  inTurn: Turns,
+): (id: string) => Pick<Control, "resources" | "versions"> {
+  const [cpus, memories] = [new Claims(), new Claims()];
+  return (id) => {
+    const set = exclusiveFor(id);
+    return {
+      ...(resources !== undefined && {
+        resources: {
+          probe: resources.probe,
+          limitCpu: (node, share, done) => {
+            const call: Call = (next) => resources.limitCpu(node, share, next);
+            inTurn(node, done, set(cpus, "CPU", node, share === null, call));
+          },
+          limitMemory: (node, limit, done) => {
+            const call: Call = (next) => resources.limitMemory(node, limit, next);
+            inTurn(node, done, set(memories, "memory", node, limit === null, call));
+          },
+        },
+      }),
+      ...(versions !== undefined && {
+        versions: {
+          ...versions,
+          select: (node, version, done) =>
+            inTurn(node, done, (next) => versions.select(node, version, next)),
+        },
+      }),
     };
   };
 }

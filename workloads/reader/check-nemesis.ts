@@ -1,3 +1,4 @@
+import { defaultVersion } from "../../cluster/interfaces/versions.ts";
 import type { Observation } from "../../nemesis/fault.ts";
 import { namesLeader } from "../../nemesis/plan/sequence.ts";
 import { nodeParameters, roles } from "../../nemesis/targets/roles.ts";
@@ -42,7 +43,14 @@ export function* checkNemesis(written: unknown, context: NemesisContext): Genera
   } else if (steps.some(({ at }) => at === undefined)) {
     const message = "at: must be set in every step of a script, or in none";
     yield { path: ["script", late, "at"], message };
-  } else if (nodes !== undefined) yield* checkScript(listIn(script), { ...context, nodes });
+  } else if (nodes !== undefined) {
+    yield* checkScript(listIn(script), { ...context, nodes });
+    for (const [at, { fault, instance }] of steps.entries()) {
+      if (fault !== "upgrade") continue;
+      const detail = mappingIn(mappingIn(instance)["detail"]);
+      yield* checkVersion(detail, ["script", at, "instance", "detail"], context.versions);
+    }
+  }
   if (written["end"] !== undefined && (script === undefined || (late === -1 && steps.length > 0))) {
     yield { path: ["end"], message: "end: needs a script whose steps have at", at: "key" };
   }
@@ -82,7 +90,7 @@ function* checkSequential(written: Mapping): Generator<Diagnostic> {
 function* checkFault(
   fault: Mapping,
   path: Path,
-  { nodes, orders = [], steps }: NemesisContext,
+  { nodes, orders = [], steps, versions }: NemesisContext,
   others: readonly string[] = [],
 ): Generator<Diagnostic> {
   for (const [key, value] of Object.entries(fault)) {
@@ -111,13 +119,29 @@ function* checkFault(
     yield* checkNodes(fault["order"], [...path, "order"], orders, orders);
   }
   if (steps !== undefined) yield* checkNodes(fault["step"], [...path, "step"], steps, steps);
-  const { from, to, nodes: some, direction } = fault;
+  if (fault["fault"] === "upgrade") yield* checkVersion(fault, path, versions);
+  // For these faults, `to` is not a node.
+  const hasOwnTo = fault["fault"] === "upgrade" || fault["fault"] === "limit-memory";
+  const named: Mapping = hasOwnTo ? { nodes: fault["nodes"] } : fault;
+  const { from, to, nodes: some, direction } = named;
   if ((from ?? to) !== undefined && (some ?? direction) !== undefined) {
     yield { path, message: "expected from and to, or nodes and direction, got both" };
   }
   if (nodes === undefined) return;
   const known = [...new Set([...selectors, ...others, ...nodes])];
-  for (const key of nodeParameters) yield* checkNodes(fault[key], [...path, key], nodes, known);
+  for (const key of nodeParameters) yield* checkNodes(named[key], [...path, key], nodes, known);
+}
+
+/** A system without versions does not support the fault at all, which is reported when the run is planned. */
+function* checkVersion(
+  { to }: Mapping,
+  path: Path,
+  versions: NemesisContext["versions"],
+): Generator<Diagnostic> {
+  if (versions === undefined) return;
+  if (to !== undefined) yield* checkNodes(to, [...path, "to"], versions, versions);
+  else if (!versions.includes(defaultVersion))
+    yield { path, message: `missing key to: expected one of ${versions.join(", ")}` };
 }
 
 /**

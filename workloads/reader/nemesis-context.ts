@@ -1,3 +1,4 @@
+import { initialVersion } from "../../cluster/interfaces/versions.ts";
 import type { Fault } from "../../nemesis/fault.ts";
 import { durationIn } from "../yaml/units.ts";
 import { mappingIn } from "../yaml/yaml-source.ts";
@@ -11,6 +12,8 @@ export type NemesisContext = {
   readonly durationMs: number | undefined;
   /** The names of the admin commands in the system file. Absent if there is no system file. */
   readonly orders?: readonly string[];
+  /** The names that `upgrade` can switch to. Absent if the system file defines no versions. */
+  readonly versions?: readonly string[];
   /** The protocol steps at which the subject's nodes can crash. Absent if the subject names none. */
   readonly steps?: readonly string[];
 };
@@ -21,7 +24,9 @@ export function nemesisContext(written: unknown, { subjects, faults }: Registrie
   const subject = subjects.get(workload["subject"] as string);
   const { duration, nodes = subject?.nodesDefault } = workload;
   const { protocol, writtenOrders: orders = protocol?.orders } = subject ?? {};
+  const versions = subject?.containers?.versions;
   return {
+    ...(versions !== undefined && { versions: [...Object.keys(versions), initialVersion] }),
     ...(orders !== undefined && { orders }),
     ...(protocol !== undefined && { steps: protocol.steps }),
     faults,

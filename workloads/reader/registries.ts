@@ -1,4 +1,5 @@
 import type { Checker, Model } from "porcupine-ts";
+import type { ContainerPlan } from "../../cluster/interfaces/container.ts";
 import type { Subject, ThirdPartySystem } from "../../cluster/interfaces/subject.ts";
 import type { Fault } from "../../nemesis/fault.ts";
 
@@ -14,7 +15,9 @@ export type RegisteredSubject = Pick<
   | "protocol"
   | "transactionKeysMax"
 > &
-  Partial<Pick<ThirdPartySystem, "schedules" | "writtenOrders" | "timeouts">>;
+  Partial<Pick<ThirdPartySystem, "schedules" | "writtenOrders" | "timeouts">> & {
+    readonly containers?: Pick<ContainerPlan, "versions">;
+  };
 
 /** Everything that a workload file can refer to, by name. */
 export type Registries = {

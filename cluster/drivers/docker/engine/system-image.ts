@@ -1,14 +1,15 @@
 import { existsSync } from "node:fs";
 import type { ContainerPlan, ImageSource } from "../../../interfaces/container.ts";
+import type { Capability } from "../../../interfaces/control.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
-import { plannedImages } from "../../../interfaces/planned-images.ts";
+import { plannedImages, theVersion } from "../../../interfaces/planned-images.ts";
 import { buildFolder } from "./build-folder.ts";
 import type { Engine } from "./engine.ts";
 import { reasonOf } from "./engine-error.ts";
 import { buildImage, findImage, hashOf, packDockerfile, pullImage } from "./image-store.ts";
 import type { NodeImage, Progress } from "./node-image.ts";
 
-type SystemImage = {
+export type SystemImage = {
   readonly id: string;
   readonly name: string;
   /** The variant that the source asked for. Containers must be created with it. */
@@ -18,19 +19,27 @@ type SystemImage = {
 /** Keyed by what runs the image. `digest` is the registry digest, or the id of a locally built image. */
 export type SystemImages = ReadonlyMap<string, SystemImage & { readonly digest: string }>;
 
-/** Pulls or builds all images of a system. Throws E_IMAGE_MISSING. */
+/** Pulls or builds all images of a system, but those of other versions only if `needs` may use them. Throws E_IMAGE_MISSING. */
 export async function ensureSystemImages(
   engine: Engine,
   plan: ContainerPlan,
-  context: Progress & { readonly base: NodeImage },
+  context: Progress & { readonly base: NodeImage; readonly needs?: ReadonlySet<Capability> },
 ): Promise<SystemImages> {
+  const used = context.needs?.has("upgrade") === false ? { ...plan, versions: {} } : plan;
   const images = [];
   /** Several nodes may name one build. */
   const had = new Map<string, SystemImage>();
-  for (const [user, sources] of plannedImages(plan)) {
+  for (const [user, sources] of plannedImages(used)) {
     const image =
       had.get(JSON.stringify(sources)) ??
       (await ensureFirst(engine, sources, context).catch((error: Error) => {
+        if (Object.keys(plan.versions ?? {}).some((name) => theVersion(name) === user))
+          throw new ClusterError(
+            "E_IMAGE_MISSING",
+            `${user}: ${error.message}`,
+            {},
+            { cause: error },
+          );
         if (!plan.topology?.sidecars.some(({ name }) => name === user)) throw error;
         const advice = `To run without it, write \`ignore: [${user}]\` in the system file`;
         const message = `supporting service ${user}: ${error.message}. ${advice}`;

@@ -9,8 +9,13 @@ export async function findDataPath(
   image: string,
   described: NodeContainer,
 ): Promise<string> {
+  return chooseDataPath(described, await readVolumes(engine, image));
+}
+
+/** The paths of an image's `VOLUME` instructions. */
+export async function readVolumes(engine: Engine, image: string): Promise<string[]> {
   const { Config: config } = await engine.getImage(image).inspect();
-  return chooseDataPath(described, Object.keys(config?.Volumes ?? {}));
+  return Object.keys(config?.Volumes ?? {});
 }
 
 type Storage = Pick<NodeContainer, "dataPath" | "disks" | "dataDisks" | "sharedDisks" | "inMemory">;

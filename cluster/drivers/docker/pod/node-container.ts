@@ -26,6 +26,7 @@ type Life = {
   isEndExpected: boolean;
   /** A fault has given the process a reason to exit, which may take effect after the heal. */
   mayExit: boolean;
+  hasCrashed?: boolean;
   ended: Promise<void>;
 };
 
@@ -35,6 +36,8 @@ export type NodeContainer = RealNode & {
    * that has been exposed to the cause.
    */
   allowExit(cause: string, isAllowed: boolean): void;
+  /** Whether the latest process exited unexpectedly and is not restarted. */
+  hasCrashed(): boolean;
   /** Leaves the container as it is and stops watching it. Returns how the user can reach the node. */
   leave(): Promise<{ readonly isUp: boolean; readonly look: string }>;
 };
@@ -53,7 +56,6 @@ export function createNodeContainer(
     readonly watchOutput: WatchOutput | null;
   },
 ): NodeContainer {
-  const { container } = pod;
   const clock = createContainerClock(pod);
   const inTurn = createTurns();
   let life: Life | null = null;
@@ -68,6 +70,7 @@ export function createNodeContainer(
       signal: left.signal,
     });
     if (exit === null) return;
+    watched.hasCrashed = !isRestarted;
     onExit(isRestarted ? { ...exit, isStartedAgain: true } : exit);
     if (isRestarted) void startAgain(watched, exit);
   }
@@ -77,20 +80,14 @@ export function createNodeContainer(
     await inTurn(async () => {
       // Restart it, unless a fault keeps it down or has already started it.
       if (life === ended && !left.signal.aborted) await start();
-    }).catch((error: Error) =>
-      onExit({
-        ...exit,
-        isEnvironment: true,
-        reason: `it could not be restarted: ${error.message}`,
-      }),
-    );
+    }).catch((error: Error) => onExit(notRestarted(exit, error)));
   }
 
   async function kill(): Promise<void> {
     if (life === null) return;
     life.isEndExpected = true;
     pid = null;
-    const call = container.kill({ signal: "SIGKILL" });
+    const call = pod.container.kill({ signal: "SIGKILL" });
     await reach(pod, { aim: (state) => !state.Running, what: "killed", call });
     await life.ended;
     unfollow?.();
@@ -101,13 +98,14 @@ export function createNodeContainer(
   async function terminate(): Promise<void> {
     if (life === null) return;
     life.isEndExpected = true;
-    const call = container.kill({ signal: "SIGTERM" });
+    const call = pod.container.kill({ signal: "SIGTERM" });
     await reach(pod, { aim: (state) => !state.Running, what: "terminated", call });
     await Promise.race([life.ended, sleep(terminateWithinMs, undefined, { ref: false })]);
     await kill();
   }
 
   async function start(): Promise<void> {
+    const { container } = pod;
     await clock.beforeStart();
     if (watchOutput !== null && !(await container.inspect()).State.Running) {
       unfollow?.();
@@ -132,6 +130,7 @@ export function createNodeContainer(
     setClock: (setting) => inTurn(() => clock.set(setting)),
     ...(pod.turnsClocks && { readClock: () => pod.agent.ask("wall", {}) }),
     pid: () => pid,
+    hasCrashed: () => life?.hasCrashed === true,
     allowExit(cause, isAllowed) {
       exitCauses[isAllowed ? "add" : "delete"](cause);
       if (life !== null) life.mayExit ||= isAllowed;
@@ -144,6 +143,10 @@ export function createNodeContainer(
       }),
     read: (file, bytesMax) => readNodeFile(pod, file, bytesMax),
   };
+}
+
+function notRestarted(exit: ProcessExit, { message }: Error): ProcessExit {
+  return { ...exit, isEnvironment: true, reason: `it could not be restarted: ${message}` };
 }
 
 async function pause(pod: Pod): Promise<void> {
@@ -220,7 +223,7 @@ const linesRead = 2000;
 
 /** Waits until a node's process exits, and returns how. Null if the exit was expected by then, or `signal` is aborted. */
 async function untilExit(
-  { node, container, originNs }: Pod,
+  { node, container, originNs, version }: Pod,
   { isExpected, signal }: { readonly isExpected: () => boolean; readonly signal: AbortSignal },
 ): Promise<ProcessExit | null> {
   const now = (): number => Number(process.hrtime.bigint()) - originNs;
@@ -233,7 +236,9 @@ async function untilExit(
     const { State } = await container.inspect();
     const log = (await readContainerLog(container, { tail: linesRead })).toString("utf8");
     const isOutOfMemory = State.OOMKilled;
-    return processExit({ node, atNs, ending: endingOf(StatusCode), isOutOfMemory, log });
+    const exit = processExit({ node, atNs, ending: endingOf(StatusCode), isOutOfMemory, log });
+    if (version === undefined) return exit;
+    return { ...exit, reason: `${exit.reason}, after its restart into the version ${version}` };
   } catch (error) {
     if (signal.aborted) return null;
     const reason = `Whitewater lost track of its container: ${reasonOf(error)}`;
@@ -252,11 +257,11 @@ type ContainerClock = {
 };
 
 function createContainerClock(pod: Pod): ContainerClock {
-  const { container, agent, wantsClock, turnsClocks } = pod;
+  const { agent, wantsClock, turnsClocks } = pod;
   let skew: ClockSkew | null = null;
 
   async function startedAtMs(): Promise<number | null> {
-    const { State: state } = await container.inspect();
+    const { State: state } = await pod.container.inspect();
     return state.Running ? Date.parse(state.StartedAt) : null;
   }
 

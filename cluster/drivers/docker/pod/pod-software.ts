@@ -30,6 +30,8 @@ export type PodSoftware = {
       readonly dataVolume: string | null;
     },
   ): Promise<Container>;
+  /** Creates the container that replaces the pod's current one with another version, without starting it. */
+  recreate(pod: Pod, version: string): Promise<Container>;
   /** See `RunOrder`. */
   runOrder(pod: Pod, order: string): Promise<void>;
   /** Runs the command of a `ready` probe. Absent: the nodes have no such probe. */

@@ -64,7 +64,7 @@ export type Holder = {
   readonly containerId: string;
 };
 
-/** A holder, and a node's container that was never started. */
+/** A holder, and a node's container. */
 export type Pod = Holder & {
   /** The start of the run on this machine's monotonic clock, in nanoseconds. */
   readonly originNs: number;
@@ -75,7 +75,9 @@ export type Pod = Holder & {
   readonly wantsClock: boolean;
   /** Whether the agent skews it by patching process memory. */
   readonly turnsClocks: boolean;
-  readonly container: ReturnType<Engine["getContainer"]>;
+  /** An upgrade replaces the container and sets `version`, so do not keep a reference across a start. */
+  container: ReturnType<Engine["getContainer"]>;
+  version?: string;
 };
 
 export async function startHolder(engine: Engine, plan: PodPlan, node: string): Promise<Holder> {

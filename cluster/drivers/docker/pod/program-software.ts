@@ -25,6 +25,9 @@ export async function programSoftware(
     runOrder: async ({ node }) => {
       throw new Error(`${node} runs a built-in system, which has no admin commands`);
     },
+    recreate: async ({ node }) => {
+      throw new Error(`${node} runs a built-in system, which has no other versions`);
+    },
     settle: async () => ({}),
     create(plan, { holder, holders, clock, dataVolume }) {
       const others = holders.filter((other) => other !== holder);

@@ -1,13 +1,11 @@
 import type { ContainerPlan } from "../../../interfaces/container.ts";
 import type { BootOptions } from "../../../interfaces/control.ts";
-import { imageFact, theNodes } from "../../../interfaces/planned-images.ts";
+import { imageFact } from "../../../interfaces/planned-images.ts";
 import { commandError, commandWithinMs } from "../../command-end.ts";
-import { memberOf } from "../../real-control.ts";
 import type { Engine } from "../engine/engine.ts";
 import { runScript } from "../engine/run-script.ts";
 import type { SystemImages } from "../engine/system-image.ts";
-import { nodeLabel } from "../run-labels.ts";
-import { createDescribed } from "./create-described.ts";
+import { describedNodes, imageOf } from "./described-nodes.ts";
 import type { Holder } from "./pod.ts";
 import type { PodSoftware } from "./pod-software.ts";
 import { runSetup } from "./run-setup.ts";
@@ -15,12 +13,14 @@ import { runSetup } from "./run-setup.ts";
 /** Unmodified third-party nodes, with their own image, user and file system, which survive kills. */
 export function thirdPartySoftware(
   engine: Engine,
-  { nodes, containers }: BootOptions & { readonly containers: ContainerPlan },
+  boot: BootOptions & { readonly containers: ContainerPlan },
   images: SystemImages,
 ): PodSoftware {
+  const { nodes, containers } = boot;
   const { port, version, topology } = containers;
-  const imageOf = (node: string) => images.get(node) ?? memberOf(images, theNodes);
-  const described = nodes.map(imageOf).map(({ name, id }) => `${name} ${id}`);
+  const described = nodes
+    .map((node) => imageOf(images, node))
+    .map(({ name, id }) => `${name} ${id}`);
   const digests = [...images].map(([user, { digest }]) => [imageFact(user), digest]);
   // The user knows the nodes by their service names, not as n1, n2, ...
   const names = nodes.map((node) => `${node} is ${topology?.places[node]?.aliases[0] ?? node}`);
@@ -34,21 +34,7 @@ export function thirdPartySoftware(
       ...Object.fromEntries(digests),
       ...(topology === undefined ? {} : { nodes: names.join(", ") }),
     },
-    create: (plan, { holder, dataVolume }) =>
-      createDescribed(engine, plan, {
-        name: holder.node,
-        labels: { [nodeLabel]: holder.node },
-        image: imageOf(holder.node).id,
-        platform: imageOf(holder.node).platform,
-        described: containers.containerOf(placeOf(holder)),
-        dataVolume,
-        network: {
-          HostConfig: {
-            NetworkMode: `container:${holder.containerId}`,
-            ...(plan.turnsClocks && { PidMode: `container:${holder.containerId}` }),
-          },
-        },
-      }),
+    ...describedNodes(engine, boot, images),
     async runOrder(pod, name) {
       const order = containers.orders?.[name];
       if (order === undefined) throw new RangeError(`unknown admin command ${name}`);

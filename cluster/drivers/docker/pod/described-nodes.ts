@@ -1,0 +1,123 @@
+import { createHash } from "node:crypto";
+import type { ContainerPlan, NodeContainer } from "../../../interfaces/container.ts";
+import type { BootOptions } from "../../../interfaces/control.ts";
+import type { NodeName } from "../../../interfaces/node-env.ts";
+import { theNodes, theVersion } from "../../../interfaces/planned-images.ts";
+import { initialVersion } from "../../../interfaces/versions.ts";
+import { memberOf } from "../../real-control.ts";
+import type { Engine } from "../engine/engine.ts";
+import type { SystemImage, SystemImages } from "../engine/system-image.ts";
+import { nodeLabel } from "../run-labels.ts";
+import { createDescribed } from "./create-described.ts";
+import { chooseDataPath, readVolumes } from "./data-path.ts";
+import { isEmptyDirectory, makeWritable, withKeptData, withoutKeptFiles } from "./kept-data.ts";
+import { filesLabel, versionLabel } from "./node-versions.ts";
+import type { Holder, PodPlan } from "./pod.ts";
+import type { Container, PodSoftware } from "./pod-software.ts";
+
+type Boot = BootOptions & { readonly containers: ContainerPlan };
+
+/** What all containers of one node have in common. */
+type Lineage = {
+  readonly plan: PodPlan;
+  readonly holder: Holder;
+  readonly dataVolume: string | null;
+  readonly versions: ReadonlyMap<string, NodeContainer>;
+  count: number;
+};
+
+/** Creates the containers of third-party nodes: the first one, and one more for each change of version. */
+export function describedNodes(
+  engine: Engine,
+  boot: Boot,
+  images: SystemImages,
+): Pick<PodSoftware, "create" | "recreate"> {
+  const lineages = new Map<NodeName, Lineage>();
+
+  function create(lineage: Lineage, version: string, previous?: NodeContainer): Promise<Container> {
+    const { plan, holder, dataVolume } = lineage;
+    const described = memberOf(lineage.versions, version);
+    const { id, platform } = imageOf(images, holder.node, version);
+    const files = createHash("sha256");
+    for (const [path, bytes] of Object.entries(described.files)) files.update(path).update(bytes);
+    lineage.count += 1;
+    return createDescribed(engine, plan, {
+      name: lineage.count === 1 ? holder.node : `${holder.node}-${lineage.count}`,
+      labels: {
+        [nodeLabel]: holder.node,
+        [versionLabel]: version,
+        [filesLabel]: files.digest("hex").slice(0, 8),
+      },
+      image: id,
+      platform,
+      described: previous === undefined ? described : withoutKeptFiles(described, previous),
+      dataVolume,
+      network: {
+        HostConfig: {
+          NetworkMode: `container:${holder.containerId}`,
+          ...(plan.turnsClocks && { PidMode: `container:${holder.containerId}` }),
+        },
+      },
+    });
+  }
+
+  return {
+    async create(plan, { holder, dataVolume }) {
+      const versions = await describeVersions(engine, boot, images, holder, dataVolume !== null);
+      const lineage = { plan, holder, dataVolume, versions, count: 0 };
+      lineages.set(holder.node, lineage);
+      const container = await create(lineage, initialVersion);
+      const { dataPath, disks = {} } = memberOf(versions, initialVersion);
+      if (versions.size > 1 && dataVolume === null && dataPath !== undefined && dataPath in disks)
+        await makeWritable(container, dataPath);
+      return container;
+    },
+    async recreate({ node, version: from = initialVersion }, version) {
+      const lineage = memberOf(lineages, node);
+      const previous = memberOf(lineage.versions, from);
+      const container = await create(lineage, version, previous);
+      const { dataPath } = previous;
+      const isFirst = lineage.count === 2 && dataPath !== undefined;
+      if (isFirst && (await isEmptyDirectory(container, dataPath).catch(() => true))) {
+        lineage.plan.onLeftOut(
+          `the data directory ${dataPath} is empty, so an upgraded node starts without data. Check \`data\` in the system file`,
+        );
+      }
+      return container;
+    },
+  };
+}
+
+export function imageOf(
+  images: SystemImages,
+  node: NodeName,
+  version: string = initialVersion,
+): SystemImage {
+  return images.get(theVersion(version)) ?? images.get(node) ?? memberOf(images, theNodes);
+}
+
+/** Describes every version before anything starts, so that a mistake in one does not end the run halfway. */
+async function describeVersions(
+  engine: Engine,
+  { nodes, containers, needs }: Boot,
+  images: SystemImages,
+  { node, address: ip }: Holder,
+  hasOwnDisk: boolean,
+): Promise<ReadonlyMap<string, NodeContainer>> {
+  const place = { node, nodes, ip };
+  const initial = containers.containerOf(place);
+  if (!needs.has("upgrade")) return new Map([[initialVersion, initial]]);
+  const volumes = await readVolumes(engine, imageOf(images, node).id);
+  // A later image may declare other volumes, but the data stays where it is.
+  const data = hasOwnDisk ? { dataPath: chooseDataPath(initial, volumes) } : {};
+  const all = { [initialVersion]: containers, ...containers.versions };
+  const described = Object.entries(all).map(async ([name, { containerOf }]) => {
+    const own = await readVolumes(engine, imageOf(images, node, name).id);
+    const container = { ...containerOf(place), ...data };
+    // The initial image alone decides whether the node has data to keep.
+    const kept = withKeptData(node, withKeptData(node, container, volumes), [...volumes, ...own]);
+    if (hasOwnDisk) chooseDataPath(kept, own);
+    return [name, kept] as const;
+  });
+  return new Map(await Promise.all(described));
+}

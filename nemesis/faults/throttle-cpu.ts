@@ -1,0 +1,96 @@
+import { forEach } from "../../cluster/interfaces/callbacks.ts";
+import type { ResourceState } from "../../cluster/interfaces/resources.ts";
+import type { Fault, Observation } from "../fault.ts";
+import { drawNumber } from "../targets/draw-numbers.ts";
+import { orListOf } from "../targets/draw-words.ts";
+import { drawNodes, nodesSchema, whyAsleep } from "../targets/select-nodes.ts";
+import {
+  allSeen,
+  coursesOf,
+  describeCourses,
+  growth,
+  partOf,
+  probeStates,
+} from "./shared/engine-states.ts";
+
+const defaultCpus = 0.05;
+/** The kernel's shortest quota is a hundredth of its period. */
+const cpusSchema = { title: "a number from 0.01 to 1", type: "number", minimum: 0.01, maximum: 1 };
+const share = "(0\\.(0[1-9]|[1-9][0-9]?)|1)";
+const title = "a share of a core from 0.01 to 1, or a range such as 0.02..0.1";
+
+function cpusIn(detail: Observation): number {
+  return Number(detail["cpus"] ?? defaultCpus);
+}
+
+/**
+ * Gives its targets only a share of one CPU core.
+ *
+ * A throttled node is slow but alive. It may send heartbeats in time and still serve nothing, so that no failover happens.
+ */
+export const fault: Fault = {
+  name: "throttle-cpu",
+  summary: "Limit nodes to a share of one CPU core",
+  examples: ["{ fault: throttle-cpu, nodes: leader, cpus: 0.02..0.1, every: 15s, for: 5s }"],
+  needs: "throttle-cpu",
+  parameters: {
+    nodes: nodesSchema,
+    cpus: {
+      ...orListOf(title, {
+        title,
+        anyOf: [cpusSchema, { type: "string", pattern: `^${share}\\.\\.${share}$` }],
+      }),
+      description: `The share of one core that each node may use. Default: \`${defaultCpus}\`.`,
+    },
+  },
+  required: [],
+
+  resolve(view, parameters, rng) {
+    const whyNot = whyAsleep(view);
+    const targets = drawNodes(parameters["nodes"], view, rng, (node) =>
+      view.throttled?.has(node) === true ? "already throttled" : whyNot(node),
+    );
+    if (typeof targets === "string") return targets;
+    const cpus = drawNumber(parameters["cpus"], rng, defaultCpus, 100);
+    return { targets, detail: { cpus }, effect: { throttled: targets } };
+  },
+
+  detail: () => ({ cpus: cpusSchema }),
+
+  effectOf: ({ targets }) => ({ throttled: targets }),
+
+  inject({ control }, { targets, detail }, done) {
+    const { limitCpu } = partOf(control, "resources");
+    forEach(targets, (node, next) => limitCpu(node, cpusIn(detail), next), done);
+  },
+
+  heal({ control }, { targets }, done) {
+    forEach(targets, (node, next) => partOf(control, "resources").limitCpu(node, null, next), done);
+  },
+
+  probe: probeStates("resources"),
+
+  judge({ targets, detail }, looks) {
+    const courses = coursesOf<ResourceState>(targets, looks);
+    const isLimited = ({ cpus }: ResourceState): boolean =>
+      cpus !== null && cpus < cpusIn(detail) + 0.001;
+    // Nothing changed for a node that never wanted more than its share, or whose own limit is no higher.
+    const wasThrottled = courses.some(
+      ({ before, during }) =>
+        during !== undefined &&
+        during.cpus !== before?.cpus &&
+        growth(before?.throttledPeriods, during.throttledPeriods) > 0,
+    );
+    return {
+      effective: allSeen(courses, "during", isLimited) && (wasThrottled || null),
+      healed: allSeen(courses, "after", (after, { before }) =>
+        before === undefined ? !isLimited(after) : after.cpus === before.cpus,
+      ),
+      evidence: () =>
+        describeCourses(courses, ({ cpus, throttledPeriods }) => {
+          const limit = cpus === null ? "no CPU limit" : `${cpus} CPUs`;
+          return `${limit}, ${throttledPeriods} throttled periods`;
+        }),
+    };
+  },
+};
