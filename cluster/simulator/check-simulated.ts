@@ -5,7 +5,7 @@ import type { CheckSpec, Workload } from "../../workloads/workload.ts";
 import type { Invariants, Violation } from "../raft/invariants.ts";
 import { invariantsResult } from "../raft/trace-check/invariants-result.ts";
 import { voterNames } from "../run/planning/node-names.ts";
-import { checkAvailability } from "../run/verdict/availability.ts";
+import { checkAvailability, needsLiveness } from "../run/verdict/availability.ts";
 import { judge } from "../run/verdict/judge.ts";
 import type { Judged } from "../run/verdict/judged.ts";
 import { namedMoments } from "../run/verdict/named-moments.ts";
@@ -15,8 +15,6 @@ import { type Simulated, simulate } from "./simulate.ts";
 
 /** The budget counts steps, never time, because a verdict must be the same on every machine. */
 const budget = { stepsMax: 20_000_000, configurationsMax: 4_000_000, shouldStop: () => false };
-
-const needsLiveness: ReadonlySet<string> = new Set(["liveness", "recovery", "service"]);
 
 /** Simulates one seed in memory, and computes its verdict. Calls `onSimulated` between the two steps. */
 export function simulateAndCheck(

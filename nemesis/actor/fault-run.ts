@@ -1,6 +1,6 @@
 import { collectByName } from "../../cluster/interfaces/callbacks.ts";
 import type { Clock, NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
-import type { Instance, Observation } from "../fault.ts";
+import type { Instance, Judgement, Observation } from "../fault.ts";
 import { EffectProof, type ProofOptions } from "../probes/effect-proof.ts";
 import { disturbs, isHidden, withoutGone } from "../probes/visible-part.ts";
 import { type NemesisFunction, tooLate } from "../verdict/fault-records.ts";
@@ -298,7 +298,7 @@ export class FaultRun {
   #finish(isOver: boolean): void {
     const judged = this.#proof.judge();
     const isUnseen = this.isHealedByStep && !this.#wasProbed && judged.leavesTrace !== true;
-    const effective = isUnseen ? null : judged.effective;
+    const effective = isUnseen || this.#wasInVain(judged) ? null : judged.effective;
     const { restartMs } = this.#options;
     const isLate = !isOver && this.instance.effect.down !== undefined && restartMs !== undefined;
     const late = isLate
@@ -316,6 +316,13 @@ export class FaultRun {
       looks: { ...this.#proof.looks },
     });
     this.#enter("finished");
+  }
+
+  /** Whether the fault could have no effect, because its targets had refused to start on damaged files. */
+  #wasInVain({ effective, leavesTrace }: Judgement): boolean {
+    const { context, gone } = this.#options;
+    if (effective !== false || leavesTrace || context.control.probeDisk === undefined) return false;
+    return withoutGone(this.instance, gone()) === null;
   }
 
   #isPast(deadlineNs: number): boolean {

@@ -1,9 +1,11 @@
+import type { Effect } from "../effect.ts";
 import type { NemesisLine } from "../verdict/fault-records.ts";
 
 /** What healing these faults does to a node. */
 const healVerbs = new Map([
   ["kill", "restart"],
   ["power-loss", "restart"],
+  ["wipe", "restart"],
   ["pause", "resume"],
 ]);
 
@@ -16,7 +18,7 @@ export function progressText(
   const injected = lines.findLast(
     (line) => line.f === "inject" && line.value["id"] === value["id"],
   );
-  const { fault, targets = [], detail = {} } = injected?.value ?? {};
+  const { fault, targets = [], detail = {}, effect = {} } = injected?.value ?? {};
   const nodes = [targets].flat().join(", ");
   if (f === "inject") return [fault, nodes, ...settings(detail)].filter(Boolean).join(" ");
   if (f === "judge" && value["healed"] === false) {
@@ -24,6 +26,7 @@ export function progressText(
   }
   if (f !== "healed") return null;
   if (value["error"] !== undefined) return `cannot heal ${fault} ${nodes}: ${value["error"]}`;
+  if ((effect as Effect).damaged !== undefined) return `restart ${nodes}`;
   return `${healVerbs.get(String(fault)) ?? `heal ${fault}`} ${nodes}`;
 }
 

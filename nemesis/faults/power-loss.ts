@@ -80,9 +80,11 @@ function tookEffect(losses: readonly (PowerLoss | undefined)[]): boolean | null 
 function describeLoss(loss: PowerLoss | undefined): string {
   if (loss === undefined) return "did not lose power";
   const { isUnsyncedLost, lostMs, sectors } = loss;
-  const writes = isUnsyncedLost
-    ? `lost the last ${(lostMs / 1000).toFixed(1)} s of unsynced writes`
+  const seconds = `${(lostMs / 1000).toFixed(1)} s`;
+  // Each file loses its own share, so the test file does not speak for the others.
+  if (sectors !== undefined)
+    return `lost ${sectors.lost} of ${sectors.lost + sectors.kept} unflushed sectors, and the last ${seconds} of a test file`;
+  return isUnsyncedLost
+    ? `lost the last ${seconds} of unsynced writes`
     : "kept an unsynced test write";
-  if (sectors === undefined) return writes;
-  return `${writes} (${sectors.lost} of ${sectors.lost + sectors.kept} unflushed sectors lost)`;
 }

@@ -108,6 +108,33 @@ t.test("a node may refuse to start on damaged files", async (t) => {
   t.match(records, [{ effective: true, healed: true, evidence: /after n2 refused$/ }]);
 });
 
+t.test(
+  "a node that stays down can still be wiped, and a kill of it counts neither way",
+  async (t) => {
+    const wait = { afterMs: { from: 8000, to: 8000 } };
+    const rot = [inject("a", "disk", { kind: "rot" }), heal("a"), wait];
+    const faults = ["wipe", "kill"].map(
+      (fault, at): ScriptStep => ({
+        atMs: 12_000 + at * 4000,
+        action: "inject",
+        id: fault,
+        fault,
+        instance: { targets: ["n2"] },
+      }),
+    );
+    const realDisks = { detectsDamage: true };
+    const script = [
+      ...scriptOf(run({ steps: rot }, { realDisks }).records),
+      ...faults,
+      { atMs: 13_000, action: "heal", id: "wipe" } as const,
+    ];
+    t.same(
+      run({ script }, { realDisks }).records.map(({ effective }) => effective),
+      [true, true, null],
+    );
+  },
+);
+
 t.test("only a minority loses data, and forgets only with the system's promise", async (t) => {
   const losers = (faults: NemesisSpec["faults"], survivesDataLoss: boolean) => {
     const { records, cluster } = run({ faults }, { survivesDataLoss, durationMs: 60_000 });
