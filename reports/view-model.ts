@@ -3,6 +3,7 @@ import { dataSoundIn, insideOf, raftHeldIn } from "./explanation/anomaly-sentenc
 import { type Focus, focuses } from "./explanation/anomaly-view.ts";
 import { type Evidence, evidenceOf, missingTraces } from "./explanation/missing-evidence.ts";
 import type { RunFacts } from "./explanation/run-facts.ts";
+import type { HistorySource } from "./history/history-source.ts";
 import { type FaultBand, faultBands } from "./nodes/fault-bands.ts";
 import { asFelt, livesOf } from "./nodes/fault-holds.ts";
 import { type NodeLane, nodeLanes } from "./nodes/node-lanes.ts";
@@ -26,6 +27,8 @@ export type ViewModel = {
   readonly evidence: Evidence;
   /** How many bytes of its log the page omits, for each node whose log is too long. */
   readonly omittedLogBytes: Readonly<Record<string, number>>;
+  /** Present if the page shows a plain history instead of a run. */
+  readonly history?: HistorySource;
 };
 
 /** Pure: the same files give the same view. The operations are passed separately, in their table. */

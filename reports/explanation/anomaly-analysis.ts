@@ -66,6 +66,15 @@ export type Case = {
   readonly copies: Attempts | undefined;
 };
 
+/** Stands for the only object of a history without keys. */
+export const noKey = "";
+
+/** The keys of a table in natural order, or `noKey` if no operation has one. */
+export function keysOf(table: OperationTable): string[] {
+  const keys = table.words(table.key);
+  return keys.length === 0 && table.size > 0 ? [noKey] : keys;
+}
+
 /** The operation objects for a key are created on first use. */
 export function lookupOf(table: OperationTable): Lookup {
   const byKey = new Map<string, readonly PairedOperation[]>();
@@ -82,7 +91,7 @@ export function lookupOf(table: OperationTable): Lookup {
 function operationsOn(table: OperationTable, key: string): PairedOperation[] {
   const code = table.codeOf(key);
   const found: PairedOperation[] = [];
-  for (let row = 0; code >= 0 && row < table.size; row++) {
+  for (let row = 0; (code >= 0 || key === noKey) && row < table.size; row++) {
     if (table.key[row] === code) found.push(table.at(row));
   }
   return found;

@@ -1,5 +1,7 @@
 import type { PhrasingContent } from "mdast";
+import type { Dependency } from "porcupine-ts";
 import type { Focus, FocusOperation } from "../explanation/anomaly-view.ts";
+import type { Argument } from "../explanation/by-checker/isolation-argument.ts";
 import type { Side } from "../explanation/core/comparison.ts";
 import { letterOf } from "../explanation/core/core-orders.ts";
 import { aboutRecords, isDescribedByRule } from "../explanation/raft/context-records.ts";
@@ -12,6 +14,7 @@ import {
   plural,
   withClients,
 } from "../wording/describe.ts";
+import { clientName } from "../wording/notation.ts";
 import {
   type Block,
   code,
@@ -53,7 +56,7 @@ export function anomalyBlocks(focus: Focus, { bands, headline, again }: Context)
     ...(facts.length === 0 ? [] : [list(facts)]),
     ...storyBlocks(focus),
     ...core(focus),
-    ...cycle(focus),
+    ...argument(focus),
     ...records(focus),
   ];
 }
@@ -139,17 +142,30 @@ function storyBlocks({ story }: Focus): Block[] {
   ];
 }
 
-function cycle({ cycle: edges }: Focus): Block[] {
-  if (edges.length === 0) return [];
-  const reasons = edges.map(({ from, to, kind, reason }) => [
+/** Markdown has no room for nesting, so cases are numbered: 1, 1.1, 1.2, 2. */
+function argument({ forced = [], cycle, cases = [] }: Argument, within = ""): Block[] {
+  const closed = "Dependency cycle. Each transaction must precede the next, which is impossible:";
+  return [
+    ...forced.flatMap(({ order, otherwise }) => [
+      paragraph(
+        text("Forced order. "),
+        ...edgeWords(order),
+        text(". The opposite order would close this cycle:"),
+      ),
+      list(otherwise.map(edgeWords)),
+    ]),
+    ...(cycle.length === 0 ? [] : [paragraph(text(closed)), list(cycle.map(edgeWords))]),
+    ...cases.flatMap((one, place) => [
+      paragraph(text(`Case ${within}${place + 1}. `), ...edgeWords(one.assumed), text(".")),
+      ...argument(one, `${within}${place + 1}.`),
+    ]),
+  ];
+}
+
+function edgeWords({ from, to, kind, reason }: Dependency): Words {
+  return [
     strong(`T${from} before T${to} (${kind}):`),
     text(` ${short(withClients(reason), sentenceMax)}`),
-  ]);
-  return [
-    paragraph(
-      text("Dependency cycle. Each transaction must precede the next, which is impossible:"),
-    ),
-    list(reasons),
   ];
 }
 
@@ -157,7 +173,7 @@ function row(operation: FocusOperation, place: number): Words {
   const { index, part, process, node, call, return: returned, asked, answered, label } = operation;
   return [
     text(`${letterOf(place)} ${part === "culprit" ? "◆" : "◇"} ${index}`),
-    text(String(process)),
+    text(clientName(process)),
     text(node ?? "–"),
     text(formatMoment(call, 3)),
     text(returned === null ? "never" : formatMoment(returned, 3)),

@@ -8,7 +8,12 @@ import { escapeHtml } from "../wording/escape-html.ts";
 export function plainPage(view: ViewModel): string {
   const { limits, anomalies, repeat, details } = runBlocks(view.result, view);
   const end = "Enable JavaScript to see the timeline, logs and plots.";
-  return [limits, ...anomalies, repeat, ...details, [paragraph(text(end))]]
+  return plainSections([limits, ...anomalies, repeat, ...details], end);
+}
+
+/** Sections of Markdown as escaped HTML, followed by the sentence `end`. */
+export function plainSections(sections: readonly (readonly Nodes[])[], end: string): string {
+  return [...sections, [paragraph(text(end))]]
     .filter((section) => section.length > 0)
     .map((section) => `<section>${section.map(htmlOf).join("\n")}</section>`)
     .join("\n");

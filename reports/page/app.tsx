@@ -3,6 +3,7 @@ import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { followAddress } from "./address/address.ts";
 import { stateOfHash } from "./address/hash.ts";
 import { AnomalySection } from "./core/anomaly.tsx";
+import { Inconclusive, Levels, Reading, UndrawnCore } from "./history/history-sections.tsx";
 import { LinearizationSection } from "./orders/linearization.tsx";
 import { Plots } from "./plots/plots.tsx";
 import { Logs } from "./sections/logs.tsx";
@@ -36,42 +37,66 @@ export function App({ data }: { data: PageData }): VNode {
   useEffect(() => timeline.end, [timeline]);
   // A hash cannot be applied until the operations are loaded. After that, no click may be missed.
   useLayoutEffect(() => (data.isRead ? followAddress(timeline, moves) : undefined), [timeline]);
-  useEffect(() => {
-    const toTimeline = () => {
-      if (state.get().selected !== null) document.querySelector("#timeline")?.scrollIntoView();
-    };
-    toTimeline();
-    addEventListener("hashchange", toTimeline);
-    return () => removeEventListener("hashchange", toTimeline);
-  }, []);
+  useEffect(() => scrollToSelected(timeline), []);
 
+  const anomaly = view.focuses[position] !== undefined && (
+    <AnomalySection
+      focuses={view.focuses}
+      position={position}
+      bands={view.bands}
+      nodes={view.nodes}
+      selected={selected}
+      onPosition={moves.showAnomaly}
+      onSelect={moves.select}
+    />
+  );
+  const linearization = (
+    <LinearizationSection
+      data={data}
+      keyAtFirst={view.focuses[position]?.key ?? null}
+      onSelect={moves.select}
+    />
+  );
+  const { history } = view;
+  if (history !== undefined) {
+    const isDrawn = view.laneCount > 0;
+    return (
+      <main>
+        <Inconclusive result={result} onSelect={moves.select} />
+        {anomaly}
+        {!isDrawn && <UndrawnCore check={result.checks[0]} />}
+        <Levels check={result.checks[0]} />
+        <Reading history={history} result={result} />
+        {isDrawn && <Timeline timeline={timeline} moves={moves} />}
+        {linearization}
+        {!history.isByPosition && <Plots timeline={timeline} moves={moves} />}
+        <Checks checks={result.checks} />
+      </main>
+    );
+  }
   return (
     <main>
       <NothingClaimed result={result} />
-      {view.focuses[position] !== undefined && (
-        <AnomalySection
-          focuses={view.focuses}
-          position={position}
-          bands={view.bands}
-          nodes={view.nodes}
-          selected={selected}
-          onPosition={moves.showAnomaly}
-          onSelect={moves.select}
-        />
-      )}
+      {anomaly}
       <Exercised result={result} />
       <Timeline timeline={timeline} moves={moves} />
       <Faults view={view} />
       <Repeat command={result.repeat} />
       <Logs view={view} inside={data.inside} />
       <Plots timeline={timeline} moves={moves} />
-      <LinearizationSection
-        data={data}
-        keyAtFirst={view.focuses[position]?.key ?? null}
-        onSelect={moves.select}
-      />
+      {linearization}
       <Checks checks={result.checks} />
       <Environment result={result} />
     </main>
   );
+}
+
+/** Shows the timeline whenever the URL selects an operation. Returns a function that stops this. */
+function scrollToSelected({ state }: ReturnType<typeof createTimeline>): () => void {
+  const toTimeline = () => {
+    if (state.get().selected !== null) document.querySelector("#timeline")?.scrollIntoView();
+  };
+  toTimeline();
+  addEventListener("hashchange", toTimeline);
+  return () => removeEventListener("hashchange", toTimeline);
 }

@@ -1,4 +1,5 @@
 import { render } from "preact";
+import { setNotation } from "../wording/notation.ts";
 import { App } from "./app.tsx";
 import { readOperations, readView } from "./shared/page-data.ts";
 import { followPrinting } from "./shared/print-mode.ts";
@@ -11,6 +12,7 @@ if (root !== null) void show(root);
 
 async function show(root: Element): Promise<void> {
   const first = readView();
+  if (first.view.history !== undefined) setNotation(first.view.history);
   root.replaceChildren();
   render(<App data={first} />, root);
   try {

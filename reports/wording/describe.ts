@@ -1,17 +1,22 @@
 import type { MicroOperation } from "porcupine-ts";
 import type { PairedOperation } from "../operations/operation.ts";
 import type { RecordedAttempt } from "../operations/request-attempts.ts";
+import { isByPosition, nsPerPosition } from "./notation.ts";
 
 const valueCharactersMax = 60;
 const reads = new Set(["get", "read"]);
+
+/** The error of a read that returned nil, in a history where nil carries no information. */
+export const ignoredNil = "nil, ignored by the check";
 
 /** True if the operation is read-only. */
 export function isRead(operation: Pick<PairedOperation, "f">): boolean {
   return reads.has(operation.f);
 }
 
-/** `12.41 s`: a moment of the run. */
+/** `12.41 s`: a moment of the run. In a history without times, `position 12`. */
 export function formatMoment(ns: number, decimals = 2): string {
+  if (isByPosition()) return `position ${Math.round(ns / nsPerPosition)}`;
   return `${(ns / 1e9).toFixed(decimals)} s`;
 }
 
@@ -29,6 +34,7 @@ export function decimalsFor(tookNs: number): number {
 
 /** `3.2 ms`: how long something took. */
 export function formatTook(ns: number): string {
+  if (isByPosition()) return plural(Math.round(ns / nsPerPosition), "position");
   if (ns < 1e6) return `${(ns / 1e3).toFixed(0)} µs`;
   if (ns < 1e9) return `${(ns / 1e6).toFixed(ns < 1e7 ? 1 : 0)} ms`;
   return `${(ns / 1e9).toFixed(2)} s`;
@@ -107,6 +113,7 @@ export function describeCall(operation: PairedOperation): string {
 
 /** The result: `v41 (version 5)`, `ok: version 4`, `rejected: ErrVersion`. */
 export function describeResult(operation: PairedOperation): string {
+  if (operation.error === ignoredNil) return ignoredNil;
   if (operation.outcome === "fail") return `rejected: ${operation.error ?? "no reason given"}`;
   if (operation.outcome === "info") {
     return `outcome unknown: ${operation.error ?? "no response recorded"}`;

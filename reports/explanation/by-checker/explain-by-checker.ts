@@ -6,10 +6,8 @@ import { joinClauses } from "../join-clauses.ts";
 import { faultNear } from "../nodes/nearest-fault.ts";
 import type { Explained, RunFacts } from "../run-facts.ts";
 import { activeClause } from "../values/lost-at-order.ts";
-import { classOfIsolation } from "./isolation-class.ts";
-
-/** For a longer cycle, the summary names only the transactions, and the page gives the reasons. */
-const explainedEdgesMax = 3;
+import { abridged } from "./isolation-argument.ts";
+import { classOfIsolation, keepsTitle } from "./isolation-class.ts";
 
 /** Whether the checker explains the anomaly better than two operations on one key could. */
 export function isDescribedByChecker({ isolation, kind, story }: Anomaly): boolean {
@@ -23,11 +21,7 @@ export function explainByChecker(anomaly: Anomaly, lookup: Lookup): AnomalyAnaly
   const found = isolation === undefined ? classOfKind(kind) : classOfIsolation(isolation);
   const [culprit = null, rival = null] = [lookup.at(operation), lookup.at(related[0] ?? -1)];
   const when = culprit === null ? "" : `at ${formatMoment(endOf(culprit))}, `;
-  const names = isolation?.cycle.map(({ from }) => `T${from}`) ?? [];
-  const why =
-    names.length > explainedEdgesMax
-      ? `${names.length} transactions, from ${names[0]} to ${names.at(-1)}, form a dependency cycle`
-      : withClients(reason).replaceAll("; ", ", and ");
+  const why = (isolation && abridged(isolation)) ?? withClients(reason).replaceAll("; ", ", and ");
   return { class: found, text: when + why, culprit, rival, isByChecker: true };
 }
 
@@ -47,10 +41,11 @@ export function headOf(
   if (isolation === undefined) return classes[name];
   const variant = capitalized(isolation.title);
   // The catch-all class says less than the checker's title does.
-  const title = name === "unordered" ? variant : classes[name].title;
+  const isKept = keepsTitle(isolation);
+  const title = name === "unordered" || isKept ? variant : classes[name].title;
   const levels = `It violates ${isolation.excludes.join(", ")} and every stronger level.`;
   return {
-    title: isolation.name === name ? title : `${title} (${isolation.name})`,
+    title: isolation.name === name || isKept ? title : `${title} (${isolation.name})`,
     meaning: `${variant === title ? "" : `${variant}. `}Typical effect: ${isolation.effect}. ${levels}`,
   };
 }

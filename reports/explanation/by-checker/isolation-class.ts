@@ -20,6 +20,20 @@ const classByName: { readonly [name in IsolationAnomaly["name"]]?: AnomalyClass 
   "G-single-realtime": "stale-read",
 };
 
+/** Anomalies whose own name is the usual one, and more precise than the name of their class. */
+const classOfSelfNamed: Readonly<Record<string, AnomalyClass>> = {
+  "fractured-read": "read-skew",
+  "non-monotonic-view": "read-skew",
+  "causality-violation": "stale-read",
+  "non-repeatable-read": "unrepeatable-read",
+  "torn-append": "dirty-write",
+};
+
 export function classOfIsolation({ name }: IsolationAnomaly): AnomalyClass {
-  return classByName[name] ?? "unordered";
+  return classByName[name] ?? classOfSelfNamed[name] ?? "unordered";
+}
+
+/** Whether reports show the checker's title for this anomaly instead of the title of its class. */
+export function keepsTitle({ name }: IsolationAnomaly): boolean {
+  return Object.hasOwn(classOfSelfNamed, name);
 }

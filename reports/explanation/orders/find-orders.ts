@@ -1,7 +1,7 @@
-import { type Model, models } from "porcupine-ts";
+import { beginWith, type Model, models } from "porcupine-ts";
 import type { OperationTable } from "../../operations/operation-table.ts";
 import type { RunResult } from "../../result.ts";
-import { lookupOf } from "../anomaly-analysis.ts";
+import { keysOf, lookupOf } from "../anomaly-analysis.ts";
 import { anomalyKeys } from "../anomaly-sentence.ts";
 import { findOrder, type Order } from "./find-order.ts";
 
@@ -15,11 +15,16 @@ export type KeyOrder = Order & { readonly key: string };
 
 /**
  * The orders to embed in a run's page, keys with anomalies first. Null if no check searched for an order. The limit counts
- * steps instead of time, so the same run always gives the same page.
+ * steps instead of time, so the same run always gives the same page. `initial` is the first value of every key (see `beginWith`).
  */
-export function findOrders(result: RunResult, table: OperationTable): readonly KeyOrder[] | null {
-  const model = modelOf(result);
-  if (model === null) return null;
+export function findOrders(
+  result: RunResult,
+  table: OperationTable,
+  initial: unknown = null,
+): readonly KeyOrder[] | null {
+  const known = modelOf(result);
+  if (known === null) return null;
+  const model = beginWith(known, initial);
   const lookup = lookupOf(table);
   const sizes = new Map<number, number>();
   for (const code of table.key) sizes.set(code, (sizes.get(code) ?? 0) + 1);
@@ -27,9 +32,10 @@ export function findOrders(result: RunResult, table: OperationTable): readonly K
   let questions = 0;
   const shouldStop = () => ++questions > questionsMax;
   let ordered = 0;
-  return [...new Set([...withAnomalies, ...table.words(table.key)])].flatMap((key) => {
+  return [...new Set([...withAnomalies, ...keysOf(table)])].flatMap((key) => {
     const size = sizes.get(table.codeOf(key)) ?? 0;
-    const most = withAnomalies.has(key) ? orderedMax.withAnomalies : orderedMax.withOthers;
+    const most =
+      withAnomalies.has(key) || sizes.size === 1 ? orderedMax.withAnomalies : orderedMax.withOthers;
     if (size === 0 || ordered + size > most) return [];
     ordered += size;
     return { key, ...findOrder(model, lookup.onKey(key), shouldStop) };

@@ -6,7 +6,8 @@ import { aboutRecords, isDescribedByRule } from "../../explanation/raft/context-
 import type { FaultBand } from "../../nodes/fault-bands.ts";
 import type { NodeLane } from "../../nodes/node-lanes.ts";
 import { asSentence, formatKey, formatMoment, plural } from "../../wording/describe.ts";
-import { Cycle } from "../transactions/cycle.tsx";
+import { clientName } from "../../wording/notation.ts";
+import { Argument } from "../transactions/argument.tsx";
 import { CoreDrawing } from "./core-drawing.tsx";
 import { Pager } from "./pager.tsx";
 import { StoryTable } from "./story.tsx";
@@ -74,7 +75,7 @@ export function AnomalySection(props: Props): VNode | null {
           onSelect={onSelect}
         />
       )}
-      {focus.cycle.length > 0 && <Cycle cycle={focus.cycle} onSelect={onSelect} />}
+      <Argument key={position} steps={focus} onSelect={onSelect} />
       <Writer focus={focus} onSelect={onSelect} />
       {focus.orders !== null && <Struck orders={focus.orders} />}
       <Sidecar focus={focus} onSelect={onSelect} />
@@ -222,8 +223,8 @@ function Sidecar({ focus, onSelect }: OfFocus) {
         {others.map(({ index, process, node, asked, answered, call }) => (
           <li key={index}>
             <button type="button" onClick={() => onSelect(index)}>
-              {formatMoment(call, 3)} client {process} {node !== null && `· ${node}`}: {asked} →{" "}
-              {answered}
+              {formatMoment(call, 3)} client {clientName(process)} {node !== null && `· ${node}`}:{" "}
+              {asked} → {answered}
             </button>
           </li>
         ))}

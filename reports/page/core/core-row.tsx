@@ -1,6 +1,7 @@
 import type { VNode } from "preact";
 import { type FaultBand, heldFrom } from "../../nodes/fault-bands.ts";
 import { decimalsFor, formatMoment, formatResent, formatTook } from "../../wording/describe.ts";
+import { clientName, isByPosition } from "../../wording/notation.ts";
 import { percent, stretch } from "./core-place.ts";
 import { type CoreRowPlaces, headHeight, lineHeight } from "./core-rows.ts";
 import type { Stretch } from "./core-scale.ts";
@@ -54,7 +55,7 @@ function Who({ row, letter }: Pick<Props, "row" | "letter">) {
         <b class="letter">{letter}</b>
         <span>
           <span class="client">
-            <b>client {process}</b>
+            <b>client {clientName(process)}</b>
             {node !== null && ` · ${node}`} <small>#{index}</small>
             {resent !== "" && <small>, {resent}</small>}
           </span>
@@ -122,7 +123,8 @@ function Answer({ row }: Pick<Props, "row">) {
         {answered}
       </span>
       <small>
-        {formatMoment(call, decimals)} to {until}, {took}
+        {formatMoment(call, decimals)} to {until}
+        {(returned === null || !isByPosition()) && `, ${took}`}
       </small>
     </span>
   );

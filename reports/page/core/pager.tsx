@@ -3,6 +3,7 @@ import { endOf } from "../../explanation/anomaly-analysis.ts";
 import { headlineOf } from "../../explanation/anomaly-classes.ts";
 import type { Focus } from "../../explanation/anomaly-view.ts";
 import { formatMoment } from "../../wording/describe.ts";
+import { clientName } from "../../wording/notation.ts";
 
 type Props = {
   readonly focuses: readonly Focus[];
@@ -51,6 +52,6 @@ function nameOf({ title, key, at, operation, operations }: Focus): string {
   const culprit = operations.find(({ index }) => index === operation);
   const time = culprit === undefined ? at : endOf(culprit);
   const when = time === null ? "" : ` at ${formatMoment(time, 4)}`;
-  const client = culprit === undefined ? "" : `, client ${culprit.process}`;
+  const client = culprit === undefined ? "" : `, client ${clientName(culprit.process)}`;
   return headlineOf(title, key) + when + client;
 }

@@ -1,6 +1,7 @@
 import { type Outcome, outcomes as outcomeNames } from "../../operations/operation.ts";
 import type { OperationTable } from "../../operations/operation-table.ts";
 import { type ValueColumns, valueForms } from "../../operations/value-columns.ts";
+import { clientName } from "../../wording/notation.ts";
 import { parseQuery, type Term } from "./query.ts";
 
 /** Selects the operations to highlight. Null matches any value. */
@@ -129,7 +130,8 @@ function* positiveTestOf(table: FilterSource, term: Term): Generator<void, RowTe
   const { field, value, isExact } = term;
   switch (field) {
     case "client":
-      return (row) => table.process[row] === Number(value);
+      return (row) =>
+        table.process[row] === Number(value) || clientName(table.process[row] as number) === value;
     case "op":
       return (row) => table.index[row] === Number(value);
     case "version":

@@ -1,3 +1,4 @@
+import { isClientName } from "../../wording/notation.ts";
 /** What a term looks at; `any` = key, function, node, error, argument and result. */
 export type Field = "any" | (typeof fields)[number];
 
@@ -83,7 +84,7 @@ function termOf({ name, operator, value, isNegated }: Parts): Term | string | nu
     const word = `${name ?? ""}${operator ?? ""}${value}`.toLowerCase();
     return word === "" ? null : { field: "any", value: word, isExact: false, isNegated };
   }
-  if (numeric.has(field) && !/^\d+$/.test(value)) {
+  if (numeric.has(field) && !/^\d+$/.test(value) && !(field === "client" && isClientName(value))) {
     return `${field} expects a number, not "${value}".`;
   }
   if (field === "outcome") {

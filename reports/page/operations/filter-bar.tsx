@@ -3,6 +3,7 @@ import { useMemo } from "preact/hooks";
 import { outcomes } from "../../operations/operation.ts";
 import type { OperationTable } from "../../operations/operation-table.ts";
 import { formatCount } from "../../wording/describe.ts";
+import { clientName } from "../../wording/notation.ts";
 import { countOf } from "../address/hash.ts";
 import { type Filter, isOpen, noFilter } from "../filter/filter.ts";
 import { useObserved } from "../shared/observable.ts";
@@ -55,12 +56,14 @@ export function FilterBar({ timeline, moves, search }: Props): VNode {
         isNumber
         onChoice={(text) => moves.filter({ client: countOf(text) })}
       />
-      <Choice
-        label="node"
-        value={filter.node}
-        options={choices.nodes}
-        onChoice={(node) => moves.filter({ node })}
-      />
+      {(choices.nodes.length > 0 || timeline.data.view.history === undefined) && (
+        <Choice
+          label="node"
+          value={filter.node}
+          options={choices.nodes}
+          onChoice={(node) => moves.filter({ node })}
+        />
+      )}
       <Choice
         label="function"
         value={filter.f}
@@ -85,6 +88,7 @@ function Choice(props: {
   readonly onChoice: (value: string | null) => void;
 }) {
   const { label, value, options, isNumber = false, onChoice } = props;
+  const nameOf = (option: string) => (isNumber ? clientName(Number(option)) : option);
   const chosen = (text: string) => onChoice(text === "" ? null : text);
   if (options.length > optionsMax) {
     const list = `options-${label}`;
@@ -104,7 +108,7 @@ function Choice(props: {
         />
         <datalist id={list}>
           {options.slice(0, 1000).map((option) => (
-            <option key={option} value={option} />
+            <option key={option} value={option} label={nameOf(option)} />
           ))}
         </datalist>
       </label>
@@ -123,7 +127,7 @@ function Choice(props: {
         <option value="">any</option>
         {all.map((option) => (
           <option key={option} value={option}>
-            {option}
+            {nameOf(option)}
           </option>
         ))}
       </select>

@@ -1,6 +1,7 @@
 import type { ComponentChildren, VNode } from "preact";
 import type { LaidOperation } from "../../operations/operation.ts";
 import { describeCall, describeResult, formatMoment, formatTook } from "../../wording/describe.ts";
+import { clientName, isByPosition } from "../../wording/notation.ts";
 import type { Filter } from "../filter/filter.ts";
 import { CopyButton } from "../shared/copy-button.tsx";
 import type { Moves } from "../timeline/model/timeline-moves.ts";
@@ -46,11 +47,11 @@ function Fields({ operation, moves }: { operation: LaidOperation; moves: Moves }
     ["operation", `#${operation.index}`],
     ["function", by({ f }, f)],
     ["key", key === null ? "–" : by({ key }, key)],
-    ["client", by({ client: process }, String(process))],
+    ["client", by({ client: process }, clientName(process))],
     ["node", node === null ? "unknown" : by({ node }, node)],
     ["invoked at", formatMoment(call, 6)],
     ["completed at", returned === null ? "never" : formatMoment(returned, 6)],
-    ["took", returned === null ? "–" : formatTook(returned - call)],
+    ["took", returned === null || isByPosition() ? "–" : formatTook(returned - call)],
     ["outcome", operation.outcome],
     ["error", operation.error ?? "–"],
     ["argument", JSON.stringify(operation.input) ?? "–"],

@@ -8,6 +8,7 @@ import {
   formatTook,
   plural,
 } from "../../wording/describe.ts";
+import { clientName, isByPosition } from "../../wording/notation.ts";
 import { type SortColumn, sortRows } from "../filter/row-order.ts";
 import { useObserved, useSettled } from "../shared/observable.ts";
 import { marksOf, type Timeline } from "../timeline/model/timeline-model.ts";
@@ -232,13 +233,13 @@ function Row(props: {
   const { index, process, outcome, call, return: returned } = operation;
   const cells: readonly string[] = [
     String(index),
-    String(process),
+    clientName(process),
     describeCall(operation),
     operation.key ?? "–",
     operation.node ?? "–",
     outcome,
     describeResult(operation),
-    returned === null ? "–" : formatTook(returned - call),
+    returned === null || isByPosition() ? "–" : formatTook(returned - call),
   ];
   return (
     <tr

@@ -1,6 +1,6 @@
 import type { VNode } from "preact";
 import { useMemo, useState } from "preact/hooks";
-import { lookupOf } from "../../explanation/anomaly-analysis.ts";
+import { keysOf, lookupOf, noKey } from "../../explanation/anomaly-analysis.ts";
 import type { KeyOrder } from "../../explanation/orders/find-orders.ts";
 import type { PairedOperation } from "../../operations/operation.ts";
 import {
@@ -10,6 +10,7 @@ import {
   formatMoment,
   plural,
 } from "../../wording/describe.ts";
+import { clientName } from "../../wording/notation.ts";
 import { percent } from "../core/core-place.ts";
 import type { PageData } from "../shared/page-data.ts";
 import { type Point, pageOf, pointsOf, underWay } from "./order-points.ts";
@@ -29,7 +30,7 @@ export function LinearizationSection(props: {
   const { data, keyAtFirst, onSelect } = props;
   const { orders, table } = data;
   const lookup = useMemo(() => lookupOf(table), [table]);
-  const keys = useMemo(() => table.words(table.key), [table]);
+  const keys = useMemo(() => keysOf(table), [table]);
   const [key, setKey] = useState<string | null>(null);
   if (orders === null || keys.length === 0) return null;
   const chosen = key ?? keyAtFirst ?? keys[0] ?? "";
@@ -40,14 +41,16 @@ export function LinearizationSection(props: {
     <section id="linearization" aria-labelledby="linearization-title">
       <div class="bar">
         <h2 id="linearization-title">Linearization</h2>
-        <label>
-          key{" "}
-          <select value={chosen} onChange={(event) => setKey(event.currentTarget.value)}>
-            {keys.map((name) => (
-              <option key={name}>{name}</option>
-            ))}
-          </select>
-        </label>
+        {chosen !== noKey && (
+          <label>
+            key{" "}
+            <select value={chosen} onChange={(event) => setKey(event.currentTarget.value)}>
+              {keys.map((name) => (
+                <option key={name}>{name}</option>
+              ))}
+            </select>
+          </label>
+        )}
         {key === null && (
           <button type="button" onClick={() => setKey(chosen)}>
             Show linearization
@@ -152,8 +155,8 @@ function summaryOf(
       ? ""
       : `The earlier responses fit this order of ${plural(points.length, "operation")}, which ends in the state ${last.state}. `;
   return (
-    `This key has ${plural(operations.length, "operation")}. No order explains all responses up to ${formatMoment(stuck.return ?? stuck.call, 3)}. ` +
-    `${known}Client ${stuck.process}'s ${describeCall(stuck)} → ${describeResult(stuck)} completed at that time and fits in no order.${others}`
+    `${found.key === noKey ? "The history" : "This key"} has ${plural(operations.length, "operation")}. No order explains all responses up to ${formatMoment(stuck.return ?? stuck.call, 3)}. ` +
+    `${known}Client ${clientName(stuck.process)}'s ${describeCall(stuck)} → ${describeResult(stuck)} completed at that time and fits in no order.${others}`
   );
 }
 
@@ -187,7 +190,7 @@ function Drawing(props: {
             onClick={() => onSelect(operation.index)}
           >
             <span class="op-line">
-              client {operation.process}: {describeCall(operation)}
+              client {clientName(operation.process)}: {describeCall(operation)}
             </span>
             <span class="track">
               <i class={`op ${operation.outcome}`} style={bar(operation)} />
@@ -205,7 +208,7 @@ function Drawing(props: {
             onClick={() => onSelect(stuck.index)}
           >
             <span class="op-line">
-              client {stuck.process}: {describeCall(stuck)}
+              client {clientName(stuck.process)}: {describeCall(stuck)}
             </span>
             <span class="track">
               <i class={`op ${stuck.outcome}`} style={bar(stuck)} />

@@ -1,3 +1,4 @@
+import { noKey } from "../../explanation/anomaly-analysis.ts";
 import type { PairedOperation } from "../../operations/operation.ts";
 import type { CheckerResult } from "../../result.ts";
 
@@ -39,7 +40,7 @@ export function partialOrders(
 ): PartialOrders | null {
   const anomaly = checks
     .flatMap(({ anomalies }) => anomalies)
-    .find((one) => one.key === key && one.orders !== undefined);
+    .find((one) => (one.key ?? noKey) === key && one.orders !== undefined);
   if (anomaly?.orders === undefined) return null;
   const byIndex = new Map(operations.map((operation) => [operation.index, operation]));
   const partial = anomaly.orders.deadEnds.flatMap(({ kind, order, states, moreStates, orders }) => {

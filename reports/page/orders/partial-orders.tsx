@@ -1,6 +1,7 @@
 import type { VNode } from "preact";
 import type { PairedOperation } from "../../operations/operation.ts";
 import { describeCall, describeResult, formatCount, plural } from "../../wording/describe.ts";
+import { clientName } from "../../wording/notation.ts";
 import type { PartialOrder, PartialOrders } from "./order-prefixes.ts";
 
 /** One line for each of a core's longest partial orders, with the point at which it fails. */
@@ -45,7 +46,7 @@ function Alone(props: {
         <span class="dies">
           ✕{" "}
           <button type="button" class="link" onClick={() => props.onSelect(dies.index)}>
-            client {dies.process}: {wordsOf(dies)}
+            client {clientName(dies.process)}: {wordsOf(dies)}
           </button>
         </span>
       </p>
@@ -74,12 +75,12 @@ function Line(props: {
       {orders > 1 ? ` (${plural(orders, "order")})` : ""}:{" "}
       {held.map((operation) => (
         <>
-          {link(operation, `client ${operation.process}: ${wordsOf(operation)}`)}
+          {link(operation, `client ${clientName(operation.process)}: ${wordsOf(operation)}`)}
           {" › "}
         </>
       ))}
       <span class="dies">
-        ✕ {link(dies, `client ${dies.process}: ${wordsOf(dies)}`)}
+        ✕ {link(dies, `client ${clientName(dies.process)}: ${wordsOf(dies)}`)}
         {isTwice ? ", unless a write took effect twice; the state is " : ", in the state "}
         {states.join(" or ")}
         {others}

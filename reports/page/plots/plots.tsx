@@ -30,6 +30,7 @@ const settleMs = 150;
 export function Plots({ timeline, moves }: Props): VNode {
   const { data } = timeline;
   const { view } = data;
+  const isRun = view.history === undefined;
   const { at, latency, rate, open } = view.series;
   const { viewport } = useSettled(timeline.state, settleMs);
   const isWhole = useObserved(
@@ -57,12 +58,12 @@ export function Plots({ timeline, moves }: Props): VNode {
   );
   return (
     <section id="plots" aria-labelledby="plots-title">
-      <h2 id="plots-title">Latency, rate, clocks and logs</h2>
+      <h2 id="plots-title">{isRun ? "Latency, rate, clocks and logs" : "Latency and rate"}</h2>
       <p class="hint">
         The plots follow the timeline's visible range, with a margin if that range is short. Drag
         over a plot to select another time range.{" "}
         <button type="button" disabled={isWhole} onClick={moves.fit}>
-          Whole run
+          {isRun ? "Whole run" : "Whole history"}
         </button>
       </p>
       <Scatter data={data} {...common} />

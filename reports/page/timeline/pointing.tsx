@@ -9,6 +9,7 @@ import {
   formatTook,
   truncated,
 } from "../../wording/describe.ts";
+import { clientName, isByPosition } from "../../wording/notation.ts";
 import { messageAt } from "./draw/draw-messages.ts";
 import { firstEndingAt } from "./lanes/lane-summary.ts";
 import { type Row, toTime, toX } from "./model/layout.ts";
@@ -104,8 +105,8 @@ function operationLines(operation: LaidOperation): string[] {
   return [
     describeCall(operation),
     `→ ${describeResult(operation)}`,
-    `op ${index} · client ${process}${node === null ? "" : ` · ${node}`} · ${outcome}`,
-    `${formatMoment(call, 6)}${until}, ${took}`,
+    `op ${index} · client ${clientName(process)}${node === null ? "" : ` · ${node}`} · ${outcome}`,
+    `${formatMoment(call, 6)}${until}${returned !== null && isByPosition() ? "" : `, ${took}`}`,
     ...(error === null ? [] : [`error ${truncated(error, valueCharactersMax)}`]),
     ...value("argument", operation.input),
     ...value("result", operation.output),

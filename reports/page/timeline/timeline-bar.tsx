@@ -7,7 +7,7 @@ import { keyZoom } from "./timeline-keys.ts";
 
 /** Title, legend and tools above the timeline. */
 export function TimelineBar({ timeline, moves }: { timeline: Timeline; moves: Moves }): VNode {
-  const { focuses, nodes } = timeline.data.view;
+  const { focuses, nodes, history } = timeline.data.view;
   const anomaly = useObserved(timeline.state, (state) => state.anomaly);
   const hasAnomaly = marksOf(focuses[anomaly]).length > 0 || focuses[anomaly]?.at != null;
   return (
@@ -31,7 +31,7 @@ export function TimelineBar({ timeline, moves }: { timeline: Timeline; moves: Mo
           −
         </button>
         <button type="button" onClick={moves.fit}>
-          Whole run
+          {history === undefined ? "Whole run" : "Whole history"}
         </button>
       </span>
     </div>

@@ -7,7 +7,7 @@ export const keyZoom = 0.6;
 export const keyHelp: readonly (readonly [keys: string, does: string])[] = [
   ["← →", "pan"],
   ["↑ ↓ or + −", "zoom"],
-  ["0", "whole run"],
+  ["0", "show all"],
   ["a", "anomaly"],
   ["n p", "next, previous operation in the lane"],
   ["N P", "next, previous match"],

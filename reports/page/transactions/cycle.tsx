@@ -1,6 +1,7 @@
 import type { Dependency } from "porcupine-ts";
 import type { VNode } from "preact";
-import { plural, printable, withClients } from "../../wording/describe.ts";
+import { useId } from "preact/hooks";
+import { asSentence, plural, printable, withClients } from "../../wording/describe.ts";
 
 type Props = { readonly cycle: readonly Dependency[]; readonly onSelect: (index: number) => void };
 
@@ -22,18 +23,9 @@ const meanings: Readonly<Record<string, string>> = {
 export function Cycle({ cycle, onSelect }: Props): VNode {
   const isLong = cycle.length > drawnMax;
   const edges = isLong ? fromClosingEdge(cycle) : cycle;
-  const link = (index: number) => (
-    <button type="button" title="Show on the timeline" onClick={() => onSelect(index)}>
-      T{index}
-    </button>
-  );
-  const reasons = edges.map(({ from, to, kind, reason }) => (
-    <li key={from}>
-      {link(from)} before {link(to)}{" "}
-      <small>
-        {kind}: {meanings[kind]}
-      </small>
-      <p>{printable(withClients(reason))}.</p>
+  const reasons = edges.map((edge, place) => (
+    <li key={place}>
+      <Edge edge={edge} onSelect={onSelect} />
     </li>
   ));
   return (
@@ -50,6 +42,25 @@ export function Cycle({ cycle, onSelect }: Props): VNode {
         )}
       </div>
     </div>
+  );
+}
+
+/** One dependency with its reason. The names of its transactions select them on the timeline. */
+export function Edge({ edge, onSelect }: { edge: Dependency } & Pick<Props, "onSelect">): VNode {
+  const { from, to, kind, reason } = edge;
+  const link = (index: number) => (
+    <button type="button" title="Show on the timeline" onClick={() => onSelect(index)}>
+      T{index}
+    </button>
+  );
+  return (
+    <>
+      {link(from)} before {link(to)}{" "}
+      <small>
+        {kind}: {meanings[kind]}
+      </small>
+      <p>{asSentence(printable(withClients(reason)))}.</p>
+    </>
   );
 }
 
@@ -71,6 +82,7 @@ function placesOf(cycle: readonly Dependency[]) {
 
 function Ring({ cycle }: Pick<Props, "cycle">) {
   const places = placesOf(cycle);
+  const head = useId();
   const step = (2 * Math.PI) / places.length;
   /** The part of the ring that a transaction covers, to each side. */
   const covered = (nodeRadius + 3) / ringRadius;
@@ -85,7 +97,7 @@ function Ring({ cycle }: Pick<Props, "cycle">) {
       aria-label={`A cycle of ${cycle.length} transactions`}
     >
       <marker
-        id="cycle-head"
+        id={head}
         viewBox="0 0 8 8"
         refX="7"
         refY="4"
@@ -100,8 +112,8 @@ function Ring({ cycle }: Pick<Props, "cycle">) {
         const [node, start, end] = [at(angle), at(angle + covered), at(angle + step - covered)];
         const arc = `M${start.x} ${start.y}A${ringRadius} ${ringRadius} 0 0 1 ${end.x} ${end.y}`;
         return (
-          <g key={name} class={isGap ? "gap" : undefined}>
-            <path class="edge" d={arc} marker-end="url(#cycle-head)" />
+          <g key={place} class={isGap ? "gap" : undefined}>
+            <path class="edge" d={arc} marker-end={`url(#${head})`} />
             <text {...at(angle + step / 2, ringRadius + 12 + kind.length * 2)}>{kind}</text>
             <circle cx={node.x} cy={node.y} r={nodeRadius} />
             <text class="name" {...node}>

@@ -1,3 +1,4 @@
+import { clientName, isByPosition } from "../../../wording/notation.ts";
 import { axisHeight, gutter, toX } from "../model/layout.ts";
 import type { Scene } from "../model/scene.ts";
 import { fit, measure } from "./draw-marks.ts";
@@ -8,7 +9,8 @@ const labelGap = 6;
 export function drawAxis(context: CanvasRenderingContext2D, scene: Scene): void {
   const { viewport, width, layout, palette } = scene;
   const seconds = (viewport.to - viewport.from) / 1e9;
-  const step = niceStep(seconds / Math.max(2, (width - gutter) / 110));
+  const stepMin = isByPosition() ? 1 : 0;
+  const step = Math.max(stepMin, niceStep(seconds / Math.max(2, (width - gutter) / 110)));
   const decimals = Math.max(0, Math.min(6, -Math.floor(Math.log10(step))));
   const first = Math.ceil(viewport.from / 1e9 / step);
   const last = Math.floor(viewport.to / 1e9 / step);
@@ -19,7 +21,7 @@ export function drawAxis(context: CanvasRenderingContext2D, scene: Scene): void 
     context.fillStyle = palette.line;
     context.fillRect(x, axisHeight - 4, 1, layout.height);
     context.fillStyle = palette.muted;
-    const text = `${(tick * step).toFixed(decimals)} s`;
+    const text = `${(tick * step).toFixed(decimals)}${isByPosition() ? "" : " s"}`;
     const half = context.measureText(text).width / 2;
     const middle = Math.max(gutter + half, Math.min(width - half, x));
     // Long labels at the edge are pushed inwards. Skip a label instead of overlapping two.
@@ -41,6 +43,7 @@ export function drawGutter(context: CanvasRenderingContext2D, scene: Scene): voi
   context.fillStyle = palette.muted;
   const right = gutter - 8;
   const room = gutter - 12;
+  if (isByPosition()) context.fillText("position", right, axisHeight / 2 - 1);
   for (const row of layout.faultRows) {
     context.fillText(fit(context, row.kind, room), right, row.top + row.height / 2);
   }
@@ -69,7 +72,8 @@ function drawLaneNames(
     // If two labels are close, the lower label moves down.
     const y = Math.max(middleOf(lane), (taken.at(-1) ?? 0) + namePx);
     taken.push(y);
-    const text = [`${letters} client ${process}`, `${letters} c. ${process}`, letters].find(
+    const client = clientName(process);
+    const text = [`${letters} client ${client}`, `${letters} c. ${client}`, letters].find(
       (one) => context.measureText(one).width <= room,
     );
     if (text !== undefined) context.fillText(text, right, y);
@@ -81,8 +85,9 @@ function drawLaneNames(
     const y = middleOf(lane);
     if (taken.some((other) => Math.abs(other - y) < namePx)) continue;
     const name = laneName(table, lane, viewport);
-    const text = [name, name.replace(" …", "")].find((one) => measure(context, one) <= room);
-    if (text !== undefined) context.fillText(text, right, y);
+    const short = name.replace(" …", "");
+    const text = [name, short].find((one) => measure(context, one) <= room);
+    context.fillText(text ?? fit(context, short.replace("client ", ""), room), right, y);
   }
 }
 

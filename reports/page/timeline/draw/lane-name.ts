@@ -1,5 +1,6 @@
 import { firstPlace } from "../../../first-place.ts";
 import type { OperationTable } from "../../../operations/operation-table.ts";
+import { clientName } from "../../../wording/notation.ts";
 import { firstEndingAt } from "../lanes/lane-summary.ts";
 import type { Viewport } from "../model/viewport.ts";
 
@@ -17,9 +18,9 @@ export function laneName(table: Lanes, lane: number, { from, to }: Viewport): st
   if (rows.length === 0) return "";
   const first = Math.min(firstEndingAt(table, rows as Int32Array, from), rows.length - 1);
   const last = Math.max(first, lastCalledBy(table, rows, to));
-  const client = table.process[rows[first] as number];
+  const client = table.process[rows[first] as number] as number;
   const isSame = client === table.process[rows[last] as number];
-  return `client ${client}${isSame ? "" : " …"}`;
+  return `client ${clientName(client)}${isSame ? "" : " …"}`;
 }
 
 /** Position in `rows` of the last operation called at `ns` or before; -1 if there is none. */

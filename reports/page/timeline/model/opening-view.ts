@@ -1,10 +1,12 @@
 import type { ViewModel } from "../../../view-model.ts";
+import { isByPosition, nsPerPosition } from "../../../wording/notation.ts";
 import { frame, type Viewport, zoom } from "./viewport.ts";
 
 export type Run = Pick<ViewModel, "endNs" | "focuses">;
 
 /** The minimum initial range around an anomaly, which is enough to show the nearby faults and elections. */
 const homeSpanNs = 3e9;
+const homePositions = 40;
 
 /** The timeline's initial range: around an anomaly, or the whole run if no anomaly has a time. */
 export function homeOf({ endNs, focuses }: Run, anomaly: number): Viewport {
@@ -13,7 +15,8 @@ export function homeOf({ endNs, focuses }: Run, anomaly: number): Viewport {
   const near = frame(core.from, core.to, endNs);
   const span = near.to - near.from;
   const middle = (core.from + core.to) / 2;
-  return span >= homeSpanNs ? near : zoom(near, homeSpanNs / span, middle, endNs);
+  const spanMin = isByPosition() ? homePositions * nsPerPosition : homeSpanNs;
+  return span >= spanMin ? near : zoom(near, spanMin / span, middle, endNs);
 }
 
 /** From the first call to the last return of the contradicting operations. Null if nothing has a time. */

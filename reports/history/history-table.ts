@@ -1,0 +1,141 @@
+import { type OperationSink, outcomes as readOutcomes, type SinkEvent } from "porcupine-ts";
+import { OperationTable } from "../operations/operation-table.ts";
+import { TableBuilder } from "../operations/table-builder.ts";
+import { type ValueColumns, valueForms } from "../operations/value-columns.ts";
+import { formatCount, ignoredNil, isRead, plural } from "../wording/describe.ts";
+import { nsPerPosition } from "../wording/notation.ts";
+
+/** Reads a history into a sink as its check did, except that `nil` overrides the meaning of a nil read. */
+export type ReadInto = (
+  sink: OperationSink & { readonly count: number },
+  nil?: "absent",
+) => { readonly integersMax: number | null };
+
+/** A browser needs several seconds and about a gigabyte for a page at these limits. */
+export const drawnMax = { operations: 1_000_000, valueCharacters: 100_000_000 };
+
+/** Times that span less than this are probably counters or another unit, and would all be printed as 0.00 s. */
+const spanMinNs = 10e6;
+
+export type HistoryTable = {
+  /** The operations on the axis that the page shows. */
+  readonly table: OperationTable;
+  /** The operations by position, which orders events with equal times as the checker does. */
+  readonly byPosition: OperationTable;
+  /** The history's time at the start of the axis. Null if the axis shows positions. */
+  readonly originNs: number | null;
+  /** Sentences about the axis. */
+  readonly notes: readonly string[];
+};
+
+/** The history exceeds `drawnMax`. The message completes the sentence "The history has". */
+export class TooLarge extends Error {}
+
+export function refuseTooMany(operations: number): void {
+  if (operations <= drawnMax.operations) return;
+  throw new TooLarge(`more than ${plural(drawnMax.operations, "operation")}`);
+}
+
+/** Builds a table by position, and keeps the times aside, because only the whole history shows whether they are usable. */
+class PositionBuilder extends TableBuilder {
+  readonly calls: number[] = [];
+  readonly returns: (number | null)[] = [];
+  readonly #isNilIgnored: boolean;
+  readonly #isRead: boolean[] = [];
+  #position = -1;
+  #measured = 0;
+  #characters = 0;
+
+  constructor(isNilIgnored: boolean) {
+    super();
+    this.#isNilIgnored = isNilIgnored;
+  }
+
+  get count(): number {
+    return this.calls.length;
+  }
+
+  override onCall(event: SinkEvent): number {
+    refuseTooMany(this.calls.push(event.time));
+    this.#measureValues();
+    this.returns.push(null);
+    this.#isRead.push(isRead({ f: this.functions.list[event.f] ?? "" }));
+    this.#position = event.position;
+    return super.onCall({ ...event, time: event.position * nsPerPosition });
+  }
+
+  override onReturn(row: number, event: SinkEvent): void {
+    this.returns[row] = event.time;
+    // The checker gives a timeout no position, but its line follows the previous event.
+    this.#position = event.outcome === readOutcomes.open ? this.#position + 1 : event.position;
+    const placed = { ...event, time: this.#position * nsPerPosition };
+    const isNil =
+      event.outcome === readOutcomes.ok && event.form <= valueForms.plain && event.a === 0;
+    if (this.#isNilIgnored && isNil && this.#isRead[row] === true) {
+      placed.outcome = readOutcomes.refused;
+      placed.error = this.errors.intern(ignoredNil);
+    }
+    super.onReturn(row, placed);
+  }
+
+  #measureValues(): void {
+    while (this.#measured < this.values.count) {
+      this.#characters += this.values.text(this.#measured++).length;
+    }
+    if (this.#characters <= drawnMax.valueCharacters) return;
+    throw new TooLarge(`more than ${drawnMax.valueCharacters / 1e6} MB of values`);
+  }
+}
+
+/** Throws `TooLarge`, and whatever `read` throws. */
+export function readHistoryTable(read: ReadInto, isNilIgnored: boolean): HistoryTable {
+  const builder = new PositionBuilder(isNilIgnored);
+  // The reader would turn an ignored read into a failure that looks like any other.
+  const { integersMax } = isNilIgnored ? read(builder, "absent") : read(builder);
+  const built = builder.finish();
+  const byPosition = integersMax === null ? built : withIntegers(built);
+  const { calls, returns } = builder;
+  const times = [...calls, ...returns.filter((time) => time !== null)];
+  const first = times.reduce((a, b) => Math.min(a, b), Infinity);
+  const span = times.reduce((a, b) => Math.max(a, b), -Infinity) - first;
+  const problem = problemOfTimes(builder, times, span);
+  if (problem !== null) {
+    const note = `${problem}, so the report draws its events in order, one position apart. The length of a bar is not a duration.`;
+    return { table: byPosition, byPosition, originNs: null, notes: [note] };
+  }
+  // Wall-clock times would leave the axis empty, except for its last pixel.
+  const originNs = first < 0 || first > span ? first : 0;
+  const call = Float64Array.from(calls, (time) => time - originNs);
+  const took = Float64Array.from(returns, (time, row) =>
+    time === null ? -1 : time - (calls[row] as number),
+  );
+  const notes = originNs === 0 ? [] : ["Times count from the first operation."];
+  return { table: new OperationTable({ ...byPosition, call, took }), byPosition, originNs, notes };
+}
+
+function problemOfTimes(
+  { calls, returns }: PositionBuilder,
+  times: readonly number[],
+  span: number,
+): string | null {
+  const missing = times.filter(Number.isNaN).length;
+  if (missing === times.length) return "The history has no times";
+  if (missing > 0) return `The time of ${plural(missing, "event")} is missing or goes backwards`;
+  if (span < spanMinNs) return `The history's times span only ${formatCount(Math.round(span))} ns`;
+  const instant = calls.filter((time, row) => time === returns[row]).length;
+  return instant > calls.length / 2 ? "The history's clock is too coarse for its operations" : null;
+}
+
+/** For a format whose values are their own ids. The page embeds every id, so they are renumbered without gaps. */
+function withIntegers(table: OperationTable): OperationTable {
+  const ids = new Map<number, number>([[0, 0]]);
+  const idOf = (value: number): number => ids.get(value) ?? ids.set(value, ids.size).size - 1;
+  const [input, output] = [table.input, table.output].map(({ form, a, b }) => ({
+    form,
+    a: a.map(idOf),
+    b: b.map((value, row) => (form[row] === valueForms.pair ? idOf(value) : value)),
+  })) as [ValueColumns, ValueColumns];
+  const values = [...ids.keys()];
+  const text = (id: number): string => (id === 0 ? "null" : String(values[id]));
+  return new OperationTable({ ...table, input, output, texts: { count: ids.size, text } });
+}

@@ -1,0 +1,87 @@
+import { promisify } from "node:util";
+import { deflateRaw } from "node:zlib";
+import type { KeyOrder } from "../explanation/orders/find-orders.ts";
+import { insideOf, packInside } from "../nodes/recordings.ts";
+import { packTable } from "../operations/packed-table.ts";
+import type { RunResult } from "../result.ts";
+import type { RunFiles } from "../run-files.ts";
+import type { ViewModel } from "../view-model.ts";
+import { printable } from "../wording/describe.ts";
+import { embedJson, escapeHtml } from "../wording/escape-html.ts";
+import { verdictMarks } from "../wording/verdict-mark.ts";
+import { bundlePage } from "./bundle-page.ts";
+import { pageFrame } from "./page-frame.ts";
+
+type Page = {
+  readonly title: string;
+  /** HTML, like `plain`, which is the content for a browser without scripts. */
+  readonly header: string;
+  readonly plain: string;
+  readonly view: ViewModel;
+  readonly files: RunFiles;
+  readonly orders: readonly KeyOrder[] | null;
+};
+
+/**
+ * Assembles the page of a run or a history as one self-contained HTML file.
+ *
+ * The verdict is in the static markup, so that it shows at first paint and without scripts. The data for the first render
+ * comes next, as readable JSON. Large data follows the script, in parts that the browser's parser skips.
+ */
+export async function reportPage(page: Page): Promise<string> {
+  const { script, styles } = await bundlePage();
+  const body = `${page.header}
+<div id="page"><noscript><main>${page.plain}</main></noscript></div>
+<script type="application/json" id="data">${embedJson(page.view)}</script>
+<script>${script}</script>
+${await embedParts(page)}`;
+  return pageFrame({ title: page.title, styles, body });
+}
+
+/** Embeds the large data, deflated and base64-encoded. The page loads it with `part(name)` after its first paint. */
+async function embedParts({ files, orders }: Page): Promise<string> {
+  const parts = {
+    operations: packTable(files.table),
+    inside: packInside(insideOf(files)),
+    orders: JSON.stringify(orders),
+    logs: JSON.stringify(files.logs),
+  };
+  const elements = Object.entries(parts).map(async ([name, content]) => {
+    const packed = await promisify(deflateRaw)(content);
+    return `<script type="application/octet-stream" data-part="${name}">${packed.toString("base64")}</script>`;
+  });
+  return (await Promise.all(elements)).join("\n");
+}
+
+type Judged = Pick<RunResult, "verdict" | "sentence">;
+
+/** The verdict, its summary and a line of facts. `above` and `below` are HTML around the facts. */
+export function verdictHeader(
+  result: Judged,
+  parts: { readonly facts: readonly string[]; readonly above?: string; readonly below?: string },
+): string {
+  const { facts, above = "", below = "" } = parts;
+  const mark = `<span class="mark" aria-hidden="true">${verdictMarks[result.verdict]}</span>`;
+  return `<header class="verdict ${result.verdict}">
+<p class="badge">${mark} ${result.verdict}</p>
+<h1>${headline(result)}</h1>${above}
+<ul class="facts">${facts.map((fact) => `<li>${escapeHtml(fact)}</li>`).join("")}</ul>${below}
+</header>`;
+}
+
+/** For an anomaly, the first clause is the decisive one. The rest is shown below it. */
+function headline({ verdict, sentence }: Judged): string {
+  const text = printable(sentence);
+  const end = verdict === "invalid" ? endOfClause(text) : -1;
+  if (end < 0) return escapeHtml(text);
+  const rest = escapeHtml(text.slice(end + 2));
+  return `${escapeHtml(text.slice(0, end))}<span class="rest"><i>; </i>${rest}</span>`;
+}
+
+/** The index of the first `; ` outside brackets, or -1. */
+function endOfClause(text: string): number {
+  const isWhole = (clause: string) => clause.split("(").length === clause.split(")").length;
+  let end = text.indexOf("; ");
+  while (end >= 0 && !isWhole(text.slice(0, end))) end = text.indexOf("; ", end + 1);
+  return end;
+}
