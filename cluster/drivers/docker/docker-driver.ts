@@ -20,6 +20,7 @@ import { ensureSystemImages, type SystemImages } from "./engine/system-image.ts"
 import { findClientAddresses } from "./pod/client-addresses.ts";
 import { startClientContainer } from "./pod/client-container.ts";
 import { openEngineClock } from "./pod/engine-clock.ts";
+import { engineCapabilities, withEngineFaults } from "./pod/engine-faults.ts";
 import { keepPods } from "./pod/keep-pods.ts";
 import { createNodeContainer } from "./pod/node-container.ts";
 import { type Holder, type Pod, type PodPlan, startHolder } from "./pod/pod.ts";
@@ -30,7 +31,12 @@ import { startContainers } from "./pod/start-containers.ts";
 import { thirdPartySoftware } from "./pod/third-party-software.ts";
 import { bootLabel, ownerLabels, runLabel } from "./run-labels.ts";
 
-const capabilities = [...shapingCapabilities, ...loopCapabilities, ...fuseCapabilities];
+const capabilities = [
+  ...shapingCapabilities,
+  ...loopCapabilities,
+  ...fuseCapabilities,
+  ...engineCapabilities,
+];
 
 /**
  * Runs each node in a real container. A one-way cut drops the packets of one direction, which include the acknowledgements for
@@ -170,7 +176,7 @@ async function createContainers(
       clients: describeClients(boot, clients.described),
     },
   };
-  return disks.addTo(cluster, containers);
+  return disks.addTo(await withEngineFaults(cluster, engine, { ...parts, containers }), containers);
 }
 
 function trackLeftOut(onProgress: BootOptions["onProgress"]) {

@@ -10,6 +10,7 @@ import { currentOwner } from "../../run-owner.ts";
 import { clockCapabilities } from "../agent/agent-protocol.ts";
 import { fuseCapabilities, loopCapabilities } from "../disk/cluster-disks.ts";
 import { tryDisk } from "../disk/try-disk.ts";
+import { findResourceProblems } from "../pod/node-resources.ts";
 import { bootLabel, type Labels, ownerLabels, runLabel } from "../run-labels.ts";
 import { type Engine, requireEngine } from "./engine.ts";
 import { engineError } from "./engine-error.ts";
@@ -76,7 +77,10 @@ export async function findMachineProblems(
   choice: ImageChoice,
   progress: Progress,
 ): Promise<Map<MachineNeed, string>> {
-  const problems = new Map<MachineNeed, string>();
+  const hasLimits = needs.has("throttle-cpu") || needs.has("limit-memory");
+  const problems = new Map<MachineNeed, string>(
+    hasLimits ? await findResourceProblems(await requireEngine()) : [],
+  );
   for (const trial of trials) {
     if (!trial.covers.some((need) => needs.has(need))) continue;
     const problem = await findProblem(trial, choice, progress);
