@@ -39,3 +39,19 @@ t.test("only a fault on the leader in a sequential schedule waits for a failover
   t.match(messages({ sequential }, { every: "5s" }), [/^every: a sequential schedule/]);
   t.match(messages({ sequential, overlap: true }, {}), [/^overlap: cannot be combined/]);
 });
+
+t.test("an upgrade must name a version of the system file", async (t) => {
+  const context = { nodes: ["n1"], faults: new Map(), durationMs: undefined };
+  const messages = (written: object): string[] =>
+    [...checkNemesis(written, { ...context, versions: ["v2", "initial"] })].map(
+      (one) => one.message,
+    );
+  const upgrade = { fault: "upgrade", nodes: "all", for: "3s" };
+  t.same(messages({ faults: [{ ...upgrade, to: ["v2", "initial"] }] }), []);
+  t.same(messages({ faults: [{ ...upgrade, fault: "limit-memory", to: "50%" }] }), []);
+  t.match(messages({ faults: [{ ...upgrade, to: "v3" }] }), [/one of v2, initial, got "v3"/]);
+  t.match(messages({ faults: [upgrade] }), [/^missing key to/]);
+  const instance = { targets: ["n1"], detail: { to: "v3" } };
+  const step = { at: "1s", action: "inject", id: "a", fault: "upgrade", instance };
+  t.match(messages({ script: [step] }), [/got "v3"/]);
+});
