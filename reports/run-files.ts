@@ -11,6 +11,8 @@ import type { RunResult, TraceLine } from "./result.ts";
 export type RunFiles = {
   readonly result: RunResult;
   readonly table: OperationTable;
+  /** For a plain history: keys start with a value that no operation wrote. */
+  readonly hasInitial?: boolean;
   /** The last part of each node's log, by node. */
   readonly logs: Readonly<Record<string, string>>;
   /** How many bytes of each log are missing from `logs`, by node. Absent if every log is complete. */

@@ -65,7 +65,7 @@ export function viewModel(files: RunFiles): ViewModel {
 export function factsOf(files: RunFiles, endNs: number = endOf(files)): RunFacts {
   const { result, table, trace, around } = files;
   return {
-    lookup: lookupOf(table),
+    lookup: { ...lookupOf(table), hasInitial: files.hasInitial === true },
     bands: asFelt(faultBands(result.faults, endNs), {
       table,
       lives: livesOf(around.traces),

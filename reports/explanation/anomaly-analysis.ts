@@ -18,6 +18,8 @@ export type Lookup = {
   at(index: number): PairedOperation | undefined;
   /** All operations on a key, in call order. */
   onKey(key: string): readonly PairedOperation[];
+  /** Keys start with a value that no operation wrote. */
+  readonly hasInitial?: boolean;
 };
 
 /** The essence of an anomaly: its class and two operations that contradict each other. */
@@ -92,7 +94,7 @@ function operationsOn(table: OperationTable, key: string): PairedOperation[] {
   const code = table.codeOf(key);
   const found: PairedOperation[] = [];
   for (let row = 0; (code >= 0 || key === noKey) && row < table.size; row++) {
-    if (table.key[row] === code) found.push(table.at(row));
+    if (table.key[row] === -1 ? key === noKey : table.key[row] === code) found.push(table.at(row));
   }
   return found;
 }
@@ -160,7 +162,8 @@ export function momentOf(operation: PairedOperation, other?: PairedOperation): s
 /** `client 7 read k3 = v41 (version 5) from n2 at 12.41 s`. */
 export function readClaim(read: PairedOperation, rival?: PairedOperation): string {
   const state = seenBy(read);
-  return `${who(read)} read ${formatKey(read.key ?? "it")} = ${state}${fromNode(read)} at ${momentOf(read, rival)}`;
+  const place = read.key === null ? "" : `${formatKey(read.key)} = `;
+  return `${who(read)} read ${place}${state}${fromNode(read)} at ${momentOf(read, rival)}`;
 }
 
 /** The value that a read returned. Lists are described by their length. */

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { Anomaly, Dependency, Story } from "porcupine-ts";
+import type { Anomaly, Dependency, IsolationAnomaly, Story } from "porcupine-ts";
 import type { PairedOperation } from "../operations/operation.ts";
 import { type RecordedAttempt, versionStated } from "../operations/request-attempts.ts";
 import type { CheckerResult } from "../result.ts";
@@ -72,6 +72,10 @@ export type Focus = {
   readonly operations: readonly FocusOperation[];
   /** For transactions, why each must precede the next, and the last must precede the first. */
   readonly cycle: readonly Dependency[];
+  /** The orders of writes on which `cycle` or `cases` depend. */
+  readonly forced?: IsolationAnomaly["forced"];
+  /** If no single cycle explains the anomaly: two cases that both fail. */
+  readonly cases?: IsolationAnomaly["cases"];
   readonly story: Story | null;
   /** The expected and observed values for the two operations in the summary. */
   readonly comparison: Comparison | null;
@@ -142,6 +146,8 @@ function focusOn(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Focus
     class: explained.class,
     ...headOf(explained.class, anomaly.isolation),
     cycle: anomaly.isolation?.cycle ?? [],
+    forced: anomaly.isolation?.forced ?? [],
+    cases: anomaly.isolation?.cases ?? [],
     story: anomaly.story ?? null,
     lastLines: lastWordsOf(check, anomaly),
     sentence: explained.sentence,

@@ -2,7 +2,7 @@ import { type OperationSink, outcomes as readOutcomes, type SinkEvent } from "po
 import { OperationTable } from "../operations/operation-table.ts";
 import { TableBuilder } from "../operations/table-builder.ts";
 import { type ValueColumns, valueForms } from "../operations/value-columns.ts";
-import { formatCount, ignoredNil, isRead, plural } from "../wording/describe.ts";
+import { formatCount, formatTook, ignoredNil, isRead, plural } from "../wording/describe.ts";
 import { nsPerPosition } from "../wording/notation.ts";
 
 /** Reads a history into a sink as its check did, except that `nil` overrides the meaning of a nil read. */
@@ -121,7 +121,10 @@ function problemOfTimes(
   const missing = times.filter(Number.isNaN).length;
   if (missing === times.length) return "The history has no times";
   if (missing > 0) return `The time of ${plural(missing, "event")} is missing or goes backwards`;
-  if (span < spanMinNs) return `The history's times span only ${formatCount(Math.round(span))} ns`;
+  if (span < spanMinNs) {
+    const length = span < 1e6 ? `${formatCount(Math.round(span))} ns` : formatTook(span);
+    return `The history's times span only ${length}`;
+  }
   const instant = calls.filter((time, row) => time === returns[row]).length;
   return instant > calls.length / 2 ? "The history's clock is too coarse for its operations" : null;
 }

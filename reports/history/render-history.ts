@@ -41,7 +41,8 @@ export type HistoryReport = Pick<HistorySource, "undrawn"> & {
 
 /** Renders the report of a history as one self-contained HTML file. A history that is too large gets no timeline. */
 export async function renderHistory(checked: CheckedHistory): Promise<HistoryReport> {
-  const { name, checker, facts, initial = null } = checked;
+  const { checker, facts, initial = null } = checked;
+  const name = checked.name === "-" ? "standard input" : checked.name;
   const { undrawn, ...drawn } = operationsOf(checked);
   const clientNames = facts?.clientNames ?? {};
   const source: HistorySource = {
@@ -52,7 +53,7 @@ export async function renderHistory(checked: CheckedHistory): Promise<HistoryRep
     notes: [...checked.notes.map(asNote), ...(drawn.originNs === null ? [] : drawn.notes)],
     undrawn,
   };
-  const files = filesOf(checked, drawn);
+  const files = { ...filesOf(checked, drawn), hasInitial: initial !== null };
   const named = (_: string, value: unknown): unknown =>
     typeof value === "string" ? withClientNames(value, clientNames) : value;
   const { view, plain } = withNotation(source, () => {
@@ -66,7 +67,7 @@ export async function renderHistory(checked: CheckedHistory): Promise<HistoryRep
     name,
     `${checker} checker`,
     ...(facts?.model == null ? [] : [`${facts.model} model`]),
-    ...(facts === null ? [] : [plural(facts.operationCount, "operation")]),
+    ...(facts === null ? [] : [plural(drawn.table.size || facts.operationCount, "operation")]),
   ];
   const warnings = [undrawn ?? [], drawn.originNs === null ? drawn.notes : []].flat();
   const below = warnings.map((one) => `\n<p class="incomplete">${escapeHtml(one)}</p>`).join("");
@@ -100,16 +101,15 @@ function operationsOf({
   }
 }
 
-function readingFacts({ name, facts, initial = null }: CheckedHistory): HistorySource["facts"] {
+function readingFacts({ facts, initial = null }: CheckedHistory): HistorySource["facts"] {
   const count = (value: number | null | undefined) => (value ? formatCount(value) : null);
   const all: [string, string | null | undefined][] = [
-    ["file", name === "-" ? "standard input" : printable(name)],
     ["format", facts?.format === "auto" ? null : facts?.format],
     ["model", facts?.model],
     ["initial value", initial === null ? null : JSON.stringify(initial)],
     ["lines", count(facts?.lines)],
     ["lines without an operation", count(facts?.skipped)],
-    ["operations", facts && formatCount(facts.operationCount)],
+    ["operations checked", facts && formatCount(facts.operationCount)],
   ];
   return all.flatMap(([label, value]) => (value == null ? [] : [[label, value] as const]));
 }

@@ -6,7 +6,7 @@ import { packTable } from "../operations/packed-table.ts";
 import type { RunResult } from "../result.ts";
 import type { RunFiles } from "../run-files.ts";
 import type { ViewModel } from "../view-model.ts";
-import { printable } from "../wording/describe.ts";
+import { asSentence, printable } from "../wording/describe.ts";
 import { embedJson, escapeHtml } from "../wording/escape-html.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";
 import { bundlePage } from "./bundle-page.ts";
@@ -74,7 +74,7 @@ function headline({ verdict, sentence }: Judged): string {
   const text = printable(sentence);
   const end = verdict === "invalid" ? endOfClause(text) : -1;
   if (end < 0) return escapeHtml(text);
-  const rest = escapeHtml(text.slice(end + 2));
+  const rest = escapeHtml(asSentence(text.slice(end + 2)));
   return `${escapeHtml(text.slice(0, end))}<span class="rest"><i>; </i>${rest}</span>`;
 }
 

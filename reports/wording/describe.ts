@@ -131,10 +131,10 @@ export function describeResult(operation: PairedOperation): string {
     : `ok: ${formatValue(operation.output)}`;
 }
 
-/** The steps of a transaction, or null for any other operation. */
+/** The steps of a transaction, without the colons of EDN keywords. Null for any other operation. */
 function stepsOf({ f }: PairedOperation, value: unknown): readonly MicroOperation[] | null {
   return f === "txn" && Array.isArray(value) && value.every(Array.isArray)
-    ? (value as never)
+    ? value.map(([step, key, content]) => [String(step).replace(/^:/, ""), key, content] as const)
     : null;
 }
 

@@ -8,6 +8,7 @@ import {
   fromNode,
   isBefore,
   momentOf,
+  noKey,
   outcomeOf,
   who,
 } from "../anomaly-analysis.ts";
@@ -20,6 +21,9 @@ const adds: ReadonlySet<string> = new Set(["append", "add"]);
 export function explainList(one: Case): Explanation | null {
   const list = listOf(one.culprit);
   if (list === null) return null;
+  // These explanations assume that every element comes from an append, which is false for a register that holds lists.
+  const isReplaced = one.lookup.onKey(one.culprit.key ?? noKey).some(({ f }) => f === "write");
+  if (isReplaced || one.lookup.hasInitial === true) return null;
   return twice(one, list) ?? unheardOf(one, list) ?? missing(one, list) ?? otherOrder(one, list);
 }
 
@@ -43,8 +47,9 @@ function readOf(read: PairedOperation, rival?: PairedOperation): string {
 }
 
 function appendsOf({ culprit, lookup }: Case): readonly PairedOperation[] {
-  if (culprit.key === null) return [];
-  return lookup.onKey(culprit.key).filter(({ f, call }) => adds.has(f) && call < endOf(culprit));
+  return lookup
+    .onKey(culprit.key ?? noKey)
+    .filter(({ f, call }) => adds.has(f) && call < endOf(culprit));
 }
 
 function twice(one: Case, list: readonly string[]): Explanation | null {
@@ -88,7 +93,7 @@ function unheardOf(one: Case, list: readonly string[]): Explanation | null {
   const element = list.find((each) => !possible.has(each));
   if (element === undefined) return null;
   const rival = asked.get(element) ?? null;
-  const isList = !lookup.onKey(culprit.key ?? "").some(({ f }) => f === "add");
+  const isList = !lookup.onKey(culprit.key ?? noKey).some(({ f }) => f === "add");
   const why =
     rival === null
       ? `no client had ${isList ? "appended" : "added"} it by then`
@@ -108,7 +113,7 @@ function missing(one: Case, list: readonly string[]): Explanation | null {
   const element = rival === undefined ? null : lacking(rival, list);
   if (rival === undefined || element === null) return null;
   const later = lookup
-    .onKey(culprit.key ?? "")
+    .onKey(culprit.key ?? noKey)
     .some((read) => read.call > culprit.call && (listOf(read) ?? []).includes(element));
   const source = appendsOf(one).find(({ input }) => text(input) === element);
   if (!later && isRead(rival) && source?.outcome === "ok" && isBefore(source, culprit)) {

@@ -2,6 +2,7 @@ import type { VNode } from "preact";
 import { type FaultBand, formatTimes, heldFrom } from "../../nodes/fault-bands.ts";
 import { type NodeLane, roleName, type StateSpan } from "../../nodes/node-lanes.ts";
 import { formatMoment, formatTook } from "../../wording/describe.ts";
+import { isByPosition } from "../../wording/notation.ts";
 import { percent, stretch } from "./core-place.ts";
 import { isSeen, placeOn, type Stretch } from "./core-scale.ts";
 import { statesSeen } from "./core-states.ts";
@@ -115,7 +116,7 @@ export function Axis({ scale }: { readonly scale: readonly Stretch[] }): VNode {
           .filter(({ isGap }) => isGap)
           .map(({ from, to, left, width }) => (
             <span key={left} class="gap" style={{ left: percent(left), width: percent(width) }}>
-              {formatTook(to - from)}
+              {!isByPosition() && formatTook(to - from)}
             </span>
           ))}
       </span>

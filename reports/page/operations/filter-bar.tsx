@@ -3,7 +3,7 @@ import { useMemo } from "preact/hooks";
 import { outcomes } from "../../operations/operation.ts";
 import type { OperationTable } from "../../operations/operation-table.ts";
 import { formatCount } from "../../wording/describe.ts";
-import { clientName } from "../../wording/notation.ts";
+import { clientName, isByPosition } from "../../wording/notation.ts";
 import { countOf } from "../address/hash.ts";
 import { type Filter, isOpen, noFilter } from "../filter/filter.ts";
 import { useObserved } from "../shared/observable.ts";
@@ -25,13 +25,14 @@ const searchHelp =
 export function FilterBar({ timeline, moves, search }: Props): VNode {
   const filter = useObserved(timeline.state, (state) => state.filter);
   const choices = useMemo(() => choicesOf(timeline.data.table), [timeline]);
+  const isRun = timeline.data.view.history === undefined;
   return (
     <search class="filter">
       <input
         ref={search}
         type="search"
         aria-label="Search operations"
-        placeholder="Search: v41  key:k3  took>100ms"
+        placeholder={`Search: v41  key:k3  ${isByPosition() ? "f:read" : "took>100ms"}`}
         title={searchHelp}
         value={filter.text}
         onInput={(event) => moves.filter({ text: event.currentTarget.value })}
@@ -43,12 +44,14 @@ export function FilterBar({ timeline, moves, search }: Props): VNode {
         }}
       />
       <Count timeline={timeline} moves={moves} filter={filter} />
-      <Choice
-        label="key"
-        value={filter.key}
-        options={choices.keys}
-        onChoice={(key) => moves.filter({ key })}
-      />
+      {(isRun || choices.keys.length > 0) && (
+        <Choice
+          label="key"
+          value={filter.key}
+          options={choices.keys}
+          onChoice={(key) => moves.filter({ key })}
+        />
+      )}
       <Choice
         label="client"
         value={filter.client === null ? null : String(filter.client)}
@@ -56,7 +59,7 @@ export function FilterBar({ timeline, moves, search }: Props): VNode {
         isNumber
         onChoice={(text) => moves.filter({ client: countOf(text) })}
       />
-      {(choices.nodes.length > 0 || timeline.data.view.history === undefined) && (
+      {(isRun || choices.nodes.length > 0) && (
         <Choice
           label="node"
           value={filter.node}

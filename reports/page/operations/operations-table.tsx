@@ -46,13 +46,22 @@ export function OperationsTable({ timeline, moves }: Props): VNode {
   const sort = useObserved(timeline.state, (state) => state.sort);
   const selected = useObserved(timeline.state, (state) => state.selected);
   return (
-    <details class="operations" id="operations" open>
+    <details class={`operations ${useEmptyColumns(timeline)}`} id="operations" open>
       <summary>
         {plural(rows.length, "operation")} <small>in the visible range</small>
       </summary>
       <Grid timeline={timeline} rows={rows} sort={sort} selected={selected} moves={moves} />
     </details>
   );
+}
+
+/** Classes that hide the columns that a plain history cannot fill. */
+function useEmptyColumns({ data: { table, view } }: Timeline): string {
+  return useMemo(() => {
+    if (view.history === undefined) return "";
+    const empty = (["key", "node"] as const).filter((by) => table[by].every((code) => code === -1));
+    return [...empty, ...(isByPosition() ? ["took"] : [])].map((by) => `no-${by}`).join(" ");
+  }, [table]);
 }
 
 /** Applies a new sort order immediately, and follows the timeline once it stops moving. */
@@ -239,7 +248,7 @@ function Row(props: {
     operation.node ?? "–",
     outcome,
     describeResult(operation),
-    returned === null || isByPosition() ? "–" : formatTook(returned - call),
+    returned === null ? "–" : formatTook(returned - call),
   ];
   return (
     <tr
