@@ -1,7 +1,7 @@
 import { beginWith, type Model, models } from "porcupine-ts";
 import type { OperationTable } from "../../operations/operation-table.ts";
 import type { RunResult } from "../../result.ts";
-import { keysOf, lookupOf } from "../anomaly-analysis.ts";
+import { keysOf, lookupOf, noKey } from "../anomaly-analysis.ts";
 import { anomalyKeys } from "../anomaly-sentence.ts";
 import { findOrder, type Order } from "./find-order.ts";
 
@@ -33,7 +33,7 @@ export function findOrders(
   const shouldStop = () => ++questions > questionsMax;
   let ordered = 0;
   return [...new Set([...withAnomalies, ...keysOf(table)])].flatMap((key) => {
-    const size = sizes.get(table.codeOf(key)) ?? 0;
+    const size = key === noKey ? lookup.onKey(key).length : (sizes.get(table.codeOf(key)) ?? 0);
     const most =
       withAnomalies.has(key) || sizes.size === 1 ? orderedMax.withAnomalies : orderedMax.withOthers;
     if (size === 0 || ordered + size > most) return [];

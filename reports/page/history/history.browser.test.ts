@@ -26,7 +26,7 @@ t.test("the page of a history has only the sections that it can fill", { skip },
     "Linearization",
     "Checks",
   ]);
-  t.same(await stale.texts(".core .client b"), ["client ann", "client bob"]);
+  t.same(await stale.texts(".core .client b"), ["client ann", "client ann", "client bob"]);
   await stale.page.click("text=Show linearization");
   await stale.page.waitForSelector(".linear .stuck");
   t.match(await stale.texts("#linearization > p"), [/up to position 5\..*Client bob's read/]);
