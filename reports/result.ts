@@ -37,6 +37,11 @@ export type FaultResult = {
     readonly disks?: readonly string[];
     readonly retired?: readonly string[];
     readonly forgets?: readonly string[];
+    readonly damaged?: readonly string[];
+    readonly stalled?: readonly string[];
+    readonly throttled?: readonly string[];
+    readonly memoryLimited?: readonly string[];
+    readonly upgraded?: readonly string[];
     readonly skewed?: readonly {
       readonly node: string;
       readonly setting: { readonly offsetMs: number; readonly rate: number };

@@ -206,3 +206,20 @@ t.test("bidi controls and line breaks in a key or value are escaped", async (t) 
   const checks = [{ ...check({ kind: "unordered", related: [] }), summary, anomalies: [] }];
   t.equal(sentenceFor({ ...pieces, checks }), "the key a\\u202eb was lost.");
 });
+
+t.test(
+  "resource faults and upgrades are described, and a memory limit is no downtime",
+  async (t) => {
+    const on = ["n2"];
+    const cases = [
+      ["throttle-cpu", { cpus: 0.1 }, { throttled: on }, "was limited to 0.1 CPUs"],
+      ["limit-memory", {}, { down: on, memoryLimited: on }, "was under a memory limit"],
+      ["upgrade", { to: "next" }, { upgraded: on }, "was upgraded to next"],
+      ["disk", { kind: "stall" }, { disks: on, down: on, stalled: on }, "had a stalled disk"],
+    ] as const;
+    for (const [fault, detail, effect, clause] of cases) {
+      const faults = [{ ...isolated, fault, detail, effect }];
+      t.match(sentenceFor({ ...pieces, faults }), `; n2 ${clause} from 9.2 s to 12.3 s.`);
+    }
+  },
+);

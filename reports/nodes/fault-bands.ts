@@ -40,6 +40,9 @@ export type NodeEffect = {
     | "lossy"
     | "reset"
     | "disk"
+    | "throttled"
+    | "low memory"
+    | "upgraded"
     | "retired";
   /** A clause with the node as its subject: `was isolated`. */
   readonly clause: string;
@@ -104,8 +107,9 @@ function labelOf(fault: FaultResult): string {
   return words.join(" ");
 }
 
-function shapeOf({ detail }: FaultResult): string | null {
-  const shape = detail["shape"] ?? detail["point"] ?? detail["kind"] ?? detail["order"];
+function shapeOf({ fault, detail }: FaultResult): string | null {
+  const version = fault === "upgrade" ? detail["to"] : undefined;
+  const shape = detail["shape"] ?? detail["point"] ?? detail["kind"] ?? detail["order"] ?? version;
   return typeof shape === "string" ? shape : null;
 }
 
@@ -113,9 +117,17 @@ function shapeOf({ detail }: FaultResult): string | null {
 function touchedNodes(fault: FaultResult): NodeEffect[] {
   const effect = fault.effect;
   if (effect === undefined) return fault.targets.flatMap((node) => byName(fault.fault, node));
+  const { down = [], memoryLimited: limited = [], throttled = [], upgraded = [] } = effect;
+  // A node under a memory limit may exit, but it need not.
+  const stopped = down.filter((node) => !limited.includes(node));
   return [
     ...(effect.disks ?? []).map((node) => touch(node, "disk", diskClause(fault))),
-    ...(effect.down ?? []).map((node) => touch(node, "down", "was down")),
+    ...stopped.map((node) => touch(node, "down", "was down")),
+    ...limited.map((node) => touch(node, "low memory", "was under a memory limit")),
+    ...throttled.map((node) =>
+      touch(node, "throttled", `was limited to ${fault.detail["cpus"]} CPUs`),
+    ),
+    ...upgraded.map((node) => touch(node, "upgraded", `was upgraded to ${shapeOf(fault)}`)),
     ...(effect.paused ?? []).map((node) => touch(node, "paused", "was paused")),
     ...(effect.away ?? []).map((node) => touch(node, "away", "was not a voter")),
     ...cutNodes(effect.cut ?? []),
@@ -144,7 +156,7 @@ const diskClauses: Readonly<Record<string, string>> = {
   stall: "had a stalled disk",
   truncate: "had a truncated file",
   delete: "had a deleted file",
-  rollback: "had an older copy of its files",
+  rollback: "had its files rolled back",
   rot: "had disk corruption",
   "lost-writes": "had a disk that lost writes",
   "misdirected-writes": "had a disk that misdirected writes",

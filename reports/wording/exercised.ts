@@ -30,12 +30,17 @@ function describePowerLosses({ faults, exercised }: RunResult): Line[] {
   const why = exercised?.durabilityNotTested;
   if (why !== undefined) return [["Durability", `not tested: ${why}`]];
   const losses = faultBands(faults, 0).flatMap(({ from, unsyncedLostMs: ms }) =>
-    ms === undefined ? [] : `${formatMoment(ms * 1e6, 1)} (at ${formatMoment(from, 1)})`,
+    ms === undefined ? [] : { at: formatMoment(from, 1), lost: formatMoment(ms * 1e6, 1) },
   );
   if (losses.length === 0) return [];
-  const shown = losses.slice(0, shownMax).join(", ") + (losses.length > shownMax ? ", …" : "");
+  const shown = losses
+    .slice(0, shownMax)
+    .map(({ at, lost }, place) =>
+      place === 0 ? `at ${at} (${lost} of unsynced writes lost)` : `${at} (${lost})`,
+    );
+  const more = losses.length > shownMax ? ", …" : "";
   const count = plural(losses.length, "power loss", "power losses");
-  return [["Durability", `${count} discarded the unsynced writes of the last ${shown}`]];
+  return [["Durability", `${count} ${shown.join(", ")}${more}`]];
 }
 
 function leftOutOfOlderRun({ skippedFaults, unpromisedFaults = [] }: RunResult): Line[] {

@@ -88,7 +88,7 @@ export function campaignSchema({ subjects, schedules }: Registries): Schema {
     ),
     schedules: key(
       listOf("schedules", schedule),
-      "Fault schedules, by name or path. Each workload runs with each schedule. `own` is the workload's `nemesis`. Default: `[own]`, plus `delayed-messages` (reported as `late-answers`) for the default run of a system that reports its leader.",
+      "Fault schedules, by name or path. Each workload runs with each schedule. `own` is the workload's `nemesis`. Default: `[own]`, plus `delayed-messages` (reported as `late-answers`) for the default run of a system that reports its leader, and `durability` if it survives `power-loss`.",
     ),
     bugs: key(
       listOf("planted bugs", bug),

@@ -10,6 +10,7 @@ import type { CheckerResult, RunResult } from "../../../reports/result.ts";
 import { readRun, writtenPage } from "../../../reports/store/run-folder.ts";
 import { factsOf } from "../../../reports/view-model.ts";
 import {
+  asSentence,
   capitalized,
   formatCount,
   formatMoment,
@@ -98,7 +99,7 @@ function printAnomaly(output: Output, focus: Focus, checks: readonly CheckerResu
   const { title: lead, pieces = [], by } = comparison?.expected ?? {};
   const expected = `${lead} ${pieces.map(({ text }) => text).join(" ")} (${by}).`;
   // The sentence repeats the operations, so it is only for anomalies that a comparison cannot show.
-  const lines = comparison === null ? [focus.sentence] : [expected, focus.cause ?? ""];
+  const lines = comparison === null ? [focus.sentence] : [expected, asSentence(focus.cause ?? "")];
   const certainty = rule?.certainty === "proven" ? "Violated" : "Likely violated";
   if (comparison !== null && rule !== null) lines.push(`${certainty} rule: ${rule.text}.`);
   for (const line of lines.filter(Boolean)) output.paragraph(line, "    ");

@@ -29,7 +29,9 @@ export function owesService(
   records: readonly FaultRecord[],
   survivesDataLoss = false,
 ): boolean {
-  const lost = new Set(records.flatMap(({ effect }) => effect.retired ?? []));
+  const lost = new Set(
+    records.flatMap(({ effect: { retired = [], damaged = [] } }) => [...retired, ...damaged]),
+  );
   return (
     workload.nemesis.atlas !== "beyond" &&
     expectationsOf(voterNames(workload), records, survivesDataLoss).liveness &&

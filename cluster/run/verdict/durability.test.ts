@@ -137,7 +137,10 @@ t.test("the headline names the power loss and counts the lost writes", async (t)
       /^[\w ]+ on k after the power loss of all nodes at 5\.0 s \((at least )?2 acknowledged writes lost on 1 key\): /,
       model,
     );
-    t.match(sentence, /; all nodes restarted without .* in the last 1\.5 s\.$/);
+    t.match(
+      sentence,
+      /; all nodes lost the writes of the last 1\.5 s that had not been synced to disk\.$/,
+    );
     t.notMatch(sentence, "pause");
   }
 });

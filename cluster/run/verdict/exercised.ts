@@ -18,9 +18,14 @@ export function exercisedIn(
   const { ops, records, nodes } = load;
   const leadership = new Leadership(nodes.length);
   for (const op of ops) leadership.push(op);
-  const restarted = records.flatMap(({ effect: { down }, effective, healed }) =>
-    down !== undefined && effective === true && healed === true ? [down] : [],
-  );
+  const restarted = records.flatMap(({ effect, effective, healed }) => {
+    const { down, stalled, memoryLimited, upgraded = [] } = effect;
+    if (effective !== true || healed !== true) return [];
+    // Under a stall or a memory limit, `down` means only that the node may stop.
+    if (down === undefined || (stalled ?? memoryLimited) !== undefined)
+      return upgraded.map((node) => [node]);
+    return [down];
+  });
   const needsMs = tooShortForFailover(workload);
   const exercised = {
     leader: leadership.source,

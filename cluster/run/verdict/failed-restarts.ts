@@ -26,7 +26,8 @@ export function damagedNodes(
     records.flatMap(({ fault, detail, targets, injectedAt, effect }) => {
       if (injectedAt === null || injectedAt > untilNs) return [];
       const isDamage = fault === "disk" && !harmless.has(detail["kind"]);
-      return isDamage ? targets : [...(effect.retired ?? []), ...(effect.forgets ?? [])];
+      const { retired = [], forgets = [], damaged = [] } = effect;
+      return isDamage ? targets : [...retired, ...forgets, ...damaged];
     }),
   );
 }

@@ -34,9 +34,8 @@ function whyNoPowerLoss(plan: Plan): string {
   if (faultKinds(workload.nemesis).includes("power-loss")) {
     return `no power loss discarded unsynced writes. Run longer, or with ${schedule}`;
   }
-  const isDefaultRun =
-    isThirdParty(subject) && workload.name === subject.name && workload.nemesis.sequential === true;
-  return isDefaultRun
-    ? `\`survives\` does not list \`power-loss\`. List it, or run with ${schedule}`
-    : `the schedule has no power loss. Run with ${schedule}`;
+  const inDefaultRun = isThirdParty(subject)
+    ? ", or list `power-loss` under `survives` for the default run"
+    : "";
+  return `the schedule has no power loss. Run with ${schedule}${inDefaultRun}`;
 }

@@ -145,7 +145,7 @@ function neverEffective(run: Run): VacuousReason[] {
       : `Set a longer \`duration\` for more attempts${skipped.length > 0 ? ", unless the reason for skipping is permanent" : ""}`;
     return reason(
       `no-effect:${kind}`,
-      `no ${kind} fault had an observable effect${why}. ${remedy}`,
+      `no ${kind} fault had an observable effect${why}. ${own.map(checkFiles).find(Boolean) ?? remedy}`,
     );
   });
 }
@@ -174,7 +174,7 @@ function notSeen({ windows }: Run): VacuousReason[] {
       (other) =>
         other.record.effective === true &&
         other.from < window.to &&
-        (window.from < other.to || other.record.effect.retired !== undefined) &&
+        (window.from < other.to || mayStayAway(other.record)) &&
         hides(other.record, record),
     );
     if (isExplained) return [];
@@ -182,9 +182,20 @@ function notSeen({ windows }: Run): VacuousReason[] {
     const longer = `Set a longer \`${lastingKey(record.fault)}\` to give it more time`;
     return reason(
       `no-effect:${record.fault}`,
-      `${record.id} was injected without effect: ${record.evidence}. ${longer}`,
+      `${record.id} was injected without effect: ${record.evidence}. ${checkFiles(record) ?? longer}`,
     );
   });
+}
+
+function mayStayAway({ effect }: FaultRecord): boolean {
+  return (effect.retired ?? effect.damaged) !== undefined;
+}
+
+/** A longer fault does not help if its pattern matched no file. */
+function checkFiles({ detail, effective }: FaultRecord): string | null {
+  return detail["files"] === undefined || effective !== false
+    ? null
+    : "Check that `files` matches the node's files";
 }
 
 function notInjected({ id, fault, failure }: FaultRecord): VacuousReason {
@@ -199,10 +210,13 @@ function hides(other: FaultRecord, record: FaultRecord): boolean {
     ...(record.effect.cut ?? []).flatMap(({ from, to }) => [from, to]),
   ]);
   const { down = [], paused = [], retired = [], skewed = [] } = other.effect;
+  const { damaged = [], throttled = [], upgraded = [] } = other.effect;
   // A fault with no effect on nodes or links drops client traffic, which includes probes.
   const losesProbes = Object.keys(other.effect).length === 0 && record.effect.cut === undefined;
   return (
-    [...down, ...paused, ...retired].some((node) => nodes.has(node)) ||
+    [...down, ...paused, ...retired, ...damaged, ...throttled, ...upgraded].some((node) =>
+      nodes.has(node),
+    ) ||
     (losesProbes && other.targets.some((node) => nodes.has(node))) ||
     (record.effect.skewed !== undefined && skewed.some(({ node }) => nodes.has(node))) ||
     (other.effect.cut ?? []).some((link) => cut.has(linkKey(link)))

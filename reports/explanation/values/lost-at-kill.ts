@@ -47,9 +47,8 @@ export function lostAtKill(
 }
 
 export function mayCauseFailover({ effective, touched }: FaultBand): boolean {
-  return (
-    effective === true && touched.some(({ state }) => ["cut", "paused", "down"].includes(state))
-  );
+  const states = ["cut", "paused", "down", "upgraded", "low memory"];
+  return effective === true && touched.some(({ state }) => states.includes(state));
 }
 
 /** Converts a "no such key" error into the equivalent read. */

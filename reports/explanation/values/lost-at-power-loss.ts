@@ -43,7 +43,7 @@ export function lostAtPowerLoss(
   const name = `the power loss of ${who} at ${formatMoment(band.from, 1)}`;
   const effect = band.touched.find(({ node }) => node === later.node) ?? band.touched[0] ?? null;
   const other = bands.find(
-    (one) => one.from < band.from && one.to > seenNs && nodes.length !== 1 && mayCauseFailover(one),
+    (one) => one.from < band.from && one.to > seenNs && mayLoseData(one, nodes),
   );
   if (other !== undefined) {
     const clause = `${other.label} at ${formatMoment(other.from, 1)} and ${name} both came in between`;
@@ -77,8 +77,13 @@ function nodesOf({ targets }: FaultBand, nodes: readonly string[]): string {
 }
 
 function lossClause({ unsyncedLostMs }: FaultBand, who: string): string {
-  const lost = `${who} restarted without the writes that were not synced to disk`;
-  return unsyncedLostMs === undefined
-    ? lost
-    : `${lost} in the last ${formatMoment(unsyncedLostMs * 1e6, 1)}`;
+  const span =
+    unsyncedLostMs === undefined ? "" : ` of the last ${formatMoment(unsyncedLostMs * 1e6, 1)}`;
+  return `${who} lost the writes${span} that had not been synced to disk`;
+}
+
+/** A single node has no failover, but a fault on its files can lose data too. */
+function mayLoseData(band: FaultBand, nodes: readonly string[]): boolean {
+  const isOnFiles = band.kind === "wipe" || (band.kind === "disk" && band.shape !== "slow");
+  return isOnFiles ? band.effective === true : nodes.length !== 1 && mayCauseFailover(band);
 }

@@ -10,7 +10,14 @@ import { type Box, cross, dashes, hatch } from "./draw-marks.ts";
 import { wordsOf } from "./draw-words.ts";
 
 /** States of a running node are a dashed line below its role. Link states go above the role instead. */
-const atBottom: ReadonlySet<string> = new Set(["skewed", "away", "disk"]);
+const atBottom: ReadonlySet<string> = new Set([
+  "skewed",
+  "away",
+  "disk",
+  "throttled",
+  "low memory",
+  "upgraded",
+]);
 const onLinks: ReadonlySet<string> = new Set(["slow", "lossy", "reset", "partly-cut"]);
 /** States in which the node has no process. */
 const isGone: ReadonlySet<string> = new Set(["down", "retired", "exited"]);
