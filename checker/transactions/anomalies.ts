@@ -1,6 +1,6 @@
 import type { Level } from "./levels.ts";
 
-type CycleName = "G0" | "G1c" | "G-single" | "G-nonadjacent" | "G2-item";
+export type CycleName = "G0" | "G1c" | "G-single" | "G-nonadjacent" | "G2-item";
 
 /** Transaction anomalies, by their standard names (Adya 1999; Kingsbury & Alvaro 2020). */
 export type AnomalyName =
@@ -14,6 +14,11 @@ export type AnomalyName =
   | "future-read"
   | "internal"
   | "lost-update"
+  | "torn-append"
+  | "non-repeatable-read"
+  | "non-monotonic-view"
+  | "fractured-read"
+  | "causality-violation"
   | CycleName
   | `${CycleName}-process`
   | `${CycleName}-realtime`;
@@ -32,6 +37,11 @@ export const excludedBy: Readonly<Record<AnomalyName, readonly Level[]>> = {
   "future-read": ["read-committed"],
   internal: ["read-atomic"],
   "lost-update": ["update-atomic", "cursor-stability"],
+  "torn-append": ["read-atomic"],
+  "non-repeatable-read": ["read-atomic", "repeatable-read"],
+  "non-monotonic-view": ["monotonic-atomic-view", "repeatable-read"],
+  "fractured-read": ["read-atomic", "repeatable-read"],
+  "causality-violation": ["causal"],
   "G-single": ["consistent-view", "repeatable-read"],
   "G-nonadjacent": ["snapshot-isolation", "repeatable-read"],
   "G2-item": ["repeatable-read"],
@@ -64,6 +74,11 @@ const titles: Readonly<Record<string, readonly [title: string, effect: string]>>
   "future-read": ["future read", "a change is visible before it is made"],
   internal: ["internal inconsistency", "a transaction does not see what it just read or wrote"],
   "lost-update": ["lost update", "two people change the same record, and one change is lost"],
+  "torn-append": ["torn append", "a list shows only a part of one change"],
+  "non-repeatable-read": ["non-repeatable read", "a report shows two balances for one account"],
+  "non-monotonic-view": ["non-monotonic view", "a user sees a new order, and then not its items"],
+  "fractured-read": ["fractured read", "a user sees one half of a transfer"],
+  "causality-violation": ["causality violation", "a user sees a reply, but not its question"],
   "G-single": ["read skew", "a report shows one account before a transfer and the other after it"],
   "G-nonadjacent": ["long fork", "two people see two payments arrive in opposite orders"],
   "G2-item": ["write skew", "two people book the same seat because each saw it as free"],

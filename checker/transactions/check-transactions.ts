@@ -1,119 +1,156 @@
 import { formatCount, plural } from "../base/plural.ts";
-import type { Anomaly } from "../contracts/anomaly.ts";
-import type { CheckResult } from "../contracts/checker.ts";
+import type { Budget, CheckResult } from "../contracts/checker.ts";
 import { nothingToJudge } from "../contracts/nothing-to-judge.ts";
-import { type AnomalyName, describeName, excludedBy } from "./anomalies.ts";
-import { describeTransaction } from "./explanation/describe-transaction.ts";
-import { explainFinding } from "./explanation/explain-finding.ts";
-import { explainStep } from "./explanation/explain-step.ts";
-import { findInternal } from "./findings/find-internal.ts";
-import { findLostUpdates } from "./findings/find-lost-updates.ts";
-import { findDirtyUpdates, findWrongValues } from "./findings/find-wrong-values.ts";
-import type { IsolationFinding } from "./findings/finding.ts";
-import { type Cycle, findCycles } from "./graph/find-cycles.ts";
-import { dependencies, type Graph, GraphBuilder } from "./graph/graph.ts";
-import { type Roles, rolesOf } from "./history/roles.ts";
-import { endings, type Transactions } from "./history/transactions.ts";
-import { fallWith, has, type Level, strongestLeft, weakestOf } from "./levels.ts";
-import { addListOrder } from "./orders/add-list-order.ts";
-import { addRealTime } from "./orders/add-real-time.ts";
-import { addRegisterOrder, type CyclicVersions } from "./orders/add-register-order.ts";
-import type { AssumptionName } from "./orders/assumptions.ts";
+import { decidingLevel, LevelDecision } from "./decide-levels.ts";
+import { dependencies, type Graph } from "./graph/graph.ts";
+import { access, endings, type Transactions } from "./history/transactions.ts";
+import { withInitial } from "./history/with-initial.ts";
+import { has, impliedBy, type Level, levels, strongestOf, weakestOf } from "./levels.ts";
+import type { TransactionOptions } from "./parse-options.ts";
+import { searchedRules } from "./search/rules.ts";
+import { visibilityAnomalies } from "./weak/check-visibility.ts";
 
-export type TransactionOptions = {
-  /** The level that the database claims. Anything that this level allows is not an anomaly. */
-  readonly consistency: Level;
-  /** What may be assumed about its registers. */
-  readonly assume: readonly AssumptionName[];
+export type { TransactionOptions };
+
+/** One event of an order that explains a history. `run` is a begin and a commit at once. */
+export type WitnessEvent = { readonly index: number; readonly event: "begin" | "commit" | "run" };
+
+const defaultBudget: Budget = {
+  stepsMax: 1e9,
+  configurationsMax: Infinity,
+  shouldStop: () => false,
 };
 
-/** The maximum number of anomalies explained per name. */
-const explainedMax = 10;
-
 /**
- * Determines which isolation levels a history of transactions excludes, and why (Adya 1999). The verdict is `invalid` iff
- * `consistency` is one of them. It is `vacuous` if no transaction depends on another, because no anomaly could then have
- * appeared.
+ * Determines which isolation levels a history of transactions satisfies and violates, and why (Adya 1999). The verdict is about
+ * `consistency`. It is `vacuous` if no transaction depends on another, because no anomaly could then have appeared.
  */
 export function checkTransactions(
-  transactions: Transactions,
-  { consistency, assume }: TransactionOptions,
+  recorded: Transactions,
+  options: TransactionOptions,
+  budget: Budget = defaultBudget,
 ): CheckResult {
-  const { count, keyKind } = transactions;
-  if (count === 0) return nothingToJudge;
-  const roles = rolesOf(transactions);
-  const builder = new GraphBuilder(count);
-  const isList = keyKind === "list-append";
-  if (isList) addListOrder(transactions, roles, builder);
-  const cyclic = isList ? [] : addRegisterOrder(transactions, roles, builder, assume);
-  addRealTime(transactions, builder);
-  const graph = builder.finish();
-
-  const counts = new Map<AnomalyName, number>();
-  const anomalies: Anomaly[] = [];
-  const add = (name: AnomalyName, explain: () => Anomaly): void => {
-    const times = counts.get(name) ?? 0;
-    counts.set(name, times + 1);
-    const isWrong = has(fallWith(excludedBy[name]), consistency);
-    if (isWrong && times < explainedMax) anomalies.push(explain());
+  if (recorded.count === 0) return nothingToJudge;
+  const transactions = withInitial(recorded, options.initial ?? null);
+  const decision = new LevelDecision(transactions, options, budget);
+  const { tally } = decision;
+  const { consistency } = options;
+  const checked = plural(transactions.count, "transaction");
+  const invalid = (): CheckResult => {
+    const names = [...new Set(tally.anomalies.map(({ isolation }) => isolation?.name))];
+    const possible = strongestOf(~tally.fallen & ~tally.unchecked);
+    const left = possible.length === 0 ? "no isolation level" : `at most ${possible.join(" or ")}`;
+    const violated = weakestOf(tally.fallen);
+    const isNamed = violated.some((level) => has(impliedBy(consistency), level));
+    const listed = (isNamed ? violated : [consistency, ...violated]).join(", ");
+    const summary = `${names.join(", ") || "no valid order"} in ${checked}: violates ${listed}; satisfies ${left}`;
+    return {
+      verdict: "invalid",
+      summary,
+      anomalies: [...tally.anomalies],
+      stats: statsOf(transactions, options, decision),
+    };
   };
-  for (const one of cyclic) add("cyclic-versions", () => ofVersions(transactions, one));
-  for (const finding of findingsOf(transactions, roles)) {
-    add(finding.name, () => ofFinding(transactions, finding));
-  }
-  for (const cycle of findCycles(graph)) {
-    add(cycle.name, () => ofCycle(transactions, roles, cycle));
-  }
+  decision.run(() => budget.onInvalid?.(invalid()));
+  if (tally.anomalies.length > 0) return invalid();
 
-  const names = [...counts.keys()];
-  const fallen = fallWith(names.flatMap((name) => excludedBy[name]));
-  const [excluded, strongest] = [weakestOf(fallen), strongestLeft(fallen)];
-  const stats = {
+  const stats = statsOf(transactions, options, decision);
+  const isProven = has(decision.proven, consistency);
+  if (!isProven && tally.allowed.size === 0 && decision.undecided.has(decidingLevel(consistency))) {
+    const summary = `no violation found in ${checked}, but the check of ${consistency} reached its limit. Raise the time limit, or check a shorter history`;
+    return { verdict: "unknown", summary, anomalies: [], stats };
+  }
+  if (
+    tally.fallen === 0 &&
+    !hasForeignRead(transactions) &&
+    !hasDependency(transactions, decision.graph)
+  ) {
+    const summary = `no dependencies among ${checked}, so no anomaly could appear`;
+    return { verdict: "vacuous", summary, anomalies: [], stats };
+  }
+  const open = transactions.ending
+    .subarray(0, transactions.count)
+    .filter((one) => one === endings.unknown).length;
+  const among = open === 0 ? checked : `${checked} (${formatCount(open)} with an unknown outcome)`;
+  if (!isProven) {
+    const limitation = limitationOf(consistency, [...tally.allowed]);
+    const summary = `no violation found in ${among}, but ${consistency} is not proven: ${limitation}`;
+    return { verdict: "valid", summary, anomalies: [], stats: { ...stats, limitation } };
+  }
+  const witness = options.witness === true ? witnessOf(transactions, decision, consistency) : {};
+  const summary = `no violations of ${consistency} in ${among}`;
+  return { verdict: "valid", summary, anomalies: [], stats: { ...stats, ...witness } };
+}
+
+function statsOf(
+  { count, keyCount, keyKind }: Transactions,
+  { consistency, assume }: TransactionOptions,
+  { tally, proven }: LevelDecision,
+): Readonly<Record<string, unknown>> {
+  const stateOf = (level: Level): string => {
+    if (has(tally.fallen, level)) return "violated";
+    return has(proven, level) ? "proven" : "unknown";
+  };
+  return {
     transactions: count,
-    keys: transactions.keyCount,
+    keys: keyCount,
     kind: keyKind,
     consistency,
     assume,
-    excluded,
-    strongest,
-    found: Object.fromEntries(counts),
+    excluded: weakestOf(tally.fallen),
+    strongest: strongestOf(proven),
+    levels: Object.fromEntries(levels.map((level) => [level, stateOf(level)])),
+    found: Object.fromEntries(tally.counts),
   };
-  const read = plural(count, "transaction");
-  if (has(fallen, consistency)) {
-    const told = anomalies.map(({ isolation }) => isolation?.name ?? "");
-    const left =
-      strongest.length === 0
-        ? "satisfies no isolation level"
-        : `satisfies at most ${strongest.join(" or ")}`;
-    const summary = `${[...new Set(told)].join(", ")} in ${read}: violates ${excluded.join(", ")}; ${left}`;
-    return { verdict: "invalid", summary, anomalies, stats };
-  }
-  if (names.length === 0 && !isTelling(transactions, graph)) {
-    const summary = `no dependencies among ${read}, so no anomaly could appear`;
-    return { verdict: "vacuous", summary, anomalies, stats };
-  }
-  const isLoose = keyKind !== "list-append" && assume.length === 0;
-  const hint = isLoose ? "; set `assume` to detect more anomalies in registers" : "";
-  const open = transactions.ending
-    .subarray(0, count)
-    .filter((one) => one === endings.unknown).length;
-  const unknown = open === 0 ? "" : ` (${formatCount(open)} with an unknown outcome)`;
-  const summary = `no violations of ${consistency} in ${read}${unknown}${hint}`;
-  return { verdict: "valid", summary, anomalies, stats };
 }
 
-function* findingsOf(transactions: Transactions, roles: Roles): Generator<IsolationFinding> {
-  yield* findWrongValues(transactions, roles);
-  yield* findInternal(transactions);
-  yield* findDirtyUpdates(transactions);
-  yield* findLostUpdates(transactions, roles);
+/** Why a level without a known violation is not proven. */
+function limitationOf(level: Level, allowed: readonly string[]): string {
+  if (allowed.length > 0)
+    return `the history has ${allowed.join(", ")}, which is allowed and can hide other anomalies`;
+  if (visibilityAnomalies.has(level))
+    return "on lists, only the last element of each read counts as seen";
+  return "this level is checked only for known anomalies, and no stronger level could be proven";
+}
+
+/** The witness of the weakest searched level that implies this one. Weak levels may be proven without one. */
+function witnessOf({ index }: Transactions, { search }: LevelDecision, wanted: Level): object {
+  const [level, witness] =
+    [...search.witnesses].findLast(([one]) => has(impliedBy(one), wanted)) ?? [];
+  if (level === undefined || witness === undefined) return {};
+  const hasSnapshots = searchedRules.get(level)?.hasSnapshots;
+  const events = [...witness].flatMap((code): WitnessEvent[] => {
+    const event = code % 2 === 0 ? "begin" : "commit";
+    if (!hasSnapshots && event === "begin") return [];
+    return [{ index: index[code >> 1] as number, event: hasSnapshots ? event : "run" }];
+  });
+  return { witness: { level, events } };
+}
+
+/** Whether one committed transaction read the write of another. That is a dependency, and needs no graph. */
+function hasForeignRead(transactions: Transactions): boolean {
+  const { count, keyKind, ending, from, to, kind, key, value, writer, trunks } = transactions;
+  for (let t = 0; t < count; t++) {
+    for (
+      let at = from[t] as number;
+      ending[t] === endings.committed && at < (to[t] as number);
+      at++
+    ) {
+      const seen = value[at] as number;
+      const version =
+        keyKind === "list-append" ? trunks[key[at] as number]?.elements[seen - 1] : seen;
+      const by = writer[version ?? -1] ?? t;
+      if (kind[at] === access.read && by !== t && ending[by] === endings.committed) return true;
+    }
+  }
+  return false;
 }
 
 /**
  * Whether any transaction depends on another. For registers both must be committed, because a transaction of unknown outcome
  * has no place in their order.
  */
-function isTelling({ keyKind, ending }: Transactions, graph: Graph): boolean {
+function hasDependency({ keyKind, ending }: Transactions, graph: Graph): boolean {
   const { junctions, offsets, kinds, targets } = graph;
   const isKnown = (t: number): boolean =>
     keyKind === "list-append" || t >= junctions || ending[t] === endings.committed;
@@ -125,56 +162,4 @@ function isTelling({ keyKind, ending }: Transactions, graph: Graph): boolean {
     }
   }
   return false;
-}
-
-function ofFinding(transactions: Transactions, finding: IsolationFinding): Anomaly {
-  const reason = explainFinding(transactions, finding);
-  return anomalyOf(transactions, finding.name, finding.transactions, { reason, key: finding.key });
-}
-
-function ofCycle(transactions: Transactions, roles: Roles, { name, steps }: Cycle): Anomaly {
-  const cycle = steps.map((step) => explainStep(transactions, roles, step));
-  const reason = cycle.map((one) => one.reason).join("; ");
-  const involved = steps.map(({ from }) => from);
-  return anomalyOf(transactions, name, involved, { reason, cycle });
-}
-
-function ofVersions(
-  transactions: Transactions,
-  { key, versions, assumed }: CyclicVersions,
-): Anomaly {
-  const { valueText, keyText, writer } = transactions;
-  const values = versions.map((version) => (version === -1 ? "nothing" : valueText(version)));
-  const order = [...values, values[0]].join(" before ");
-  const reason = `assuming ${assumed.join(" and ")}, key ${keyText(key)} would have had ${order}`;
-  const writers = versions.map((version) => writer[version] ?? -1).filter((t) => t !== -1);
-  return anomalyOf(transactions, "cyclic-versions", writers, { reason, key });
-}
-
-function anomalyOf(
-  transactions: Transactions,
-  name: AnomalyName,
-  involved: readonly number[],
-  {
-    reason,
-    key,
-    cycle = [],
-  }: { reason: string; key?: number; cycle?: NonNullable<Anomaly["isolation"]>["cycle"] },
-): Anomaly {
-  const distinct = [...new Set(involved)];
-  const [operation, ...related] = distinct.map((t) => transactions.index[t] as number);
-  return {
-    kind: "unordered",
-    ...(key === undefined ? {} : { key: transactions.keyText(key) }),
-    ...(operation === undefined ? {} : { operation }),
-    related: related.sort((a, b) => a - b),
-    reason,
-    isolation: {
-      name,
-      ...describeName(name),
-      excludes: excludedBy[name],
-      transactions: distinct.map((t) => describeTransaction(transactions, t)),
-      cycle,
-    },
-  };
 }

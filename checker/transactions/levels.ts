@@ -4,11 +4,13 @@ const weaker = {
   "strong-session-serializable": ["serializable", "strong-session-snapshot-isolation"],
   serializable: ["repeatable-read", "snapshot-isolation"],
   "strong-snapshot-isolation": ["strong-session-snapshot-isolation", "strong-read-committed"],
-  "strong-session-snapshot-isolation": ["snapshot-isolation", "strong-session-read-committed"],
+  "strong-session-snapshot-isolation": ["snapshot-isolation", "causal"],
   "snapshot-isolation": ["consistent-view", "parallel-snapshot-isolation"],
   "parallel-snapshot-isolation": ["update-atomic"],
   "update-atomic": ["read-atomic"],
-  "read-atomic": ["read-committed"],
+  causal: ["read-atomic", "strong-session-read-committed"],
+  "read-atomic": ["monotonic-atomic-view"],
+  "monotonic-atomic-view": ["read-committed"],
   "repeatable-read": ["cursor-stability"],
   "consistent-view": ["cursor-stability"],
   "cursor-stability": ["read-committed"],
@@ -39,6 +41,36 @@ for (const level of [...levels].reverse()) {
   );
 }
 
+/** The names that Elle uses now or also accepts. */
+export const levelAliases: Readonly<Record<string, Level>> = {
+  "strong-serializable": "strict-serializable",
+  "strict-1SR": "strict-serializable",
+  "conflict-serializable": "serializable",
+  "PL-SS": "strict-serializable",
+  "PL-3": "serializable",
+  "PL-SI": "snapshot-isolation",
+  "PL-2.99": "repeatable-read",
+  "PL-2+": "consistent-view",
+  "PL-CS": "cursor-stability",
+  "PL-2": "read-committed",
+  "PL-1": "read-uncommitted",
+};
+
+/** Programs read the fields `excluded` and `strongest`, so these list only the levels that they have always known. */
+const listed = levels.filter((level) => level !== "causal" && level !== "monotonic-atomic-view");
+
+/** What a history records about the order of its transactions. */
+export const knownOrders = ["real-time", "session", "none"] as const;
+export type KnownOrder = (typeof knownOrders)[number];
+
+/** The levels that need more than the known order. */
+export function uncheckable(order: KnownOrder): LevelSet {
+  if (order === "real-time") return 0;
+  return fallWith([
+    order === "none" ? "strong-session-read-uncommitted" : "strong-read-uncommitted",
+  ]);
+}
+
 /** The levels that are excluded along with these: each of them, and all levels that imply one. */
 export function fallWith(excluded: readonly Level[]): LevelSet {
   const fallen = levels.filter((level) => excluded.some((one) => has(impliedBy(level), one)));
@@ -49,21 +81,19 @@ export function has(set: LevelSet, level: Level): boolean {
   return (set & (1 << levels.indexOf(level))) !== 0;
 }
 
-/** The excluded levels that imply no other excluded level. */
-export function weakestOf(fallen: LevelSet): Level[] {
-  return levels.filter((level) => has(fallen, level) && only(impliedBy(level) & fallen, level));
+/** The levels of a set that imply no other level of it. */
+export function weakestOf(set: LevelSet): Level[] {
+  const some = listed.filter((level) => has(set, level));
+  return some.filter((level) => !some.some((one) => one !== level && has(impliedBy(level), one)));
 }
 
-/** The remaining levels that no other remaining level implies. */
-export function strongestLeft(fallen: LevelSet): Level[] {
-  const left = levels.filter((level) => !has(fallen, level));
-  return left.filter((level) => !left.some((one) => one !== level && has(impliedBy(one), level)));
+/** The levels of a set that no other level of it implies. */
+export function strongestOf(set: LevelSet): Level[] {
+  const some = listed.filter((level) => has(set, level));
+  return some.filter((level) => !some.some((one) => one !== level && has(impliedBy(one), level)));
 }
 
-function impliedBy(level: Level): LevelSet {
+/** The level itself and all that it implies. */
+export function impliedBy(level: Level): LevelSet {
   return implied.get(level) ?? 0;
-}
-
-function only(set: LevelSet, level: Level): boolean {
-  return set === 1 << levels.indexOf(level);
 }

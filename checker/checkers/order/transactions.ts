@@ -2,20 +2,21 @@ import type { Checker, CheckOptions } from "../../contracts/checker.ts";
 import { transactionFunction } from "../../contracts/refuse-foreign.ts";
 import { checkTransactions } from "../../transactions/check-transactions.ts";
 import { transactionsOf } from "../../transactions/history/transactions-of.ts";
-import { levels } from "../../transactions/levels.ts";
+import { knownOrders, levelAliases, levels } from "../../transactions/levels.ts";
 import { assumptions } from "../../transactions/orders/assumptions.ts";
-import { parseOptions } from "../../transactions/parse-options.ts";
+import { anomalyNames, parseOptions } from "../../transactions/parse-options.ts";
 
 /**
  * Determines which isolation levels a history of transactions on lists (`append`) or registers (`w`) excludes. Finds the
- * anomalies of Adya 1999 as Elle does (Kingsbury & Alvaro 2020). `invalid` iff `consistency` is excluded.
+ * anomalies of Adya 1999 as Elle does (Kingsbury & Alvaro 2020), and searches for a witness order of the serializable and
+ * snapshot levels.
  */
 export const checker: Checker = {
   name: "transactions",
   summary: "transactions satisfy their isolation level",
   options: {
     consistency: {
-      enum: levels,
+      enum: [...levels, ...Object.keys(levelAliases)],
       default: "strict-serializable",
       description: "The isolation level that the database guarantees.",
     },
@@ -24,11 +25,31 @@ export const checker: Checker = {
       items: { enum: Object.keys(assumptions) },
       default: [],
       description:
-        "Additional guarantees that the database gives for each single key. They help to order the writes of registers. Default: none.",
+        "Additional guarantees that the database gives for each single key. They order the writes of registers at levels that do not imply them. Default: none.",
+    },
+    allow: {
+      type: "array",
+      items: { enum: anomalyNames },
+      description: "Anomalies that do not make the history invalid. Default: none.",
+    },
+    initial: {
+      type: ["string", "number", "boolean"],
+      description:
+        "The value that every register holds before the first transaction. Default: no value.",
+    },
+    knownOrder: {
+      enum: knownOrders,
+      description:
+        "What the history records about the order of its transactions. Levels that need more are not checked. Default: `real-time`.",
+    },
+    witness: {
+      type: "boolean",
+      description:
+        "Whether a valid result lists the order that explains the history, in `stats.witness`. Default: `false`.",
     },
   },
   required: [],
   functions: [transactionFunction],
-  check: (ops, options: CheckOptions) =>
-    checkTransactions(transactionsOf(ops), parseOptions(options)),
+  check: (ops, options: CheckOptions, budget) =>
+    checkTransactions(transactionsOf(ops), parseOptions(options), budget),
 };

@@ -28,9 +28,12 @@ export function describeTransaction(transactions: Transactions, t: number): Name
   };
 }
 
-/** The value of a version, null for `nothing`. */
-export function versionValue({ valueText }: Transactions, version: number): unknown {
-  return version === nothing ? null : JSON.parse(valueText(version));
+/** The value of a version, or the initial value for `nothing`. */
+export function versionValue(
+  { valueText, initialText = "null" }: Transactions,
+  version: number,
+): unknown {
+  return JSON.parse(version === nothing ? initialText : valueText(version));
 }
 
 /** What a read showed: a list, or the value of a register. */

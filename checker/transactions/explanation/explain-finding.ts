@@ -31,6 +31,10 @@ const sentences: Partial<Record<AnomalyName, (words: Words) => string>> = {
     `${first} read ${key} = ${seen} before it wrote ${value} itself`,
   internal: ({ first, key, seen }) =>
     `${first} read ${key} = ${seen}, which contradicts its own earlier reads and writes`,
+  "torn-append": ({ first, second, key, seen, value }) =>
+    `${first} read ${key} = ${seen}, which does not show the appends of ${second} around ${value} together and in order`,
+  "non-repeatable-read": ({ first, second, key, seen }) =>
+    `${first} read ${key} twice without writing it, and got two values; ${second} wrote one of them, and the second was ${seen}`,
   "lost-update": ({ first, second, key, seen }) =>
     `${second} and ${first} both read ${key} = ${seen} and then wrote it, so one missed the other's write`,
 };

@@ -17,19 +17,40 @@ type Meeting = {
   readonly distance: number;
 };
 
+type Ends = Pick<Step, "from" | "to">;
+
 /** One edge of a cycle, with the values that prove it. */
 export function explainStep(transactions: Transactions, roles: Roles, step: Step): Dependency {
-  const { index, process } = transactions;
   const kind = names.get(step.kind) ?? "ww";
+  if (kind === "process" || kind === "realtime") return explainTime(transactions, step, kind);
+  const meeting = nearest(meetingsOf(transactions, roles, step, kind));
+  return explainMeeting(transactions, step, kind, { ...meeting, isShown: true });
+}
+
+export function explainTime(
+  transactions: Transactions,
+  step: Ends,
+  kind: "process" | "realtime",
+): Dependency {
+  const { index, process } = transactions;
+  const [first, second] = [nameOf(transactions, step.from), nameOf(transactions, step.to)];
+  const reason =
+    kind === "process"
+      ? `client ${process[step.from]} ran ${first}, then ${second}`
+      : `${first} completed before ${second} started`;
+  return { from: index[step.from] as number, to: index[step.to] as number, kind, reason };
+}
+
+/** `isShown` is false for an order of writes that is assumed or deduced, and not shown by a list. */
+export function explainMeeting(
+  transactions: Transactions,
+  step: Ends,
+  kind: "ww" | "wr" | "rw",
+  meeting: Pick<Meeting, "from" | "to"> & { readonly isShown: boolean },
+): Dependency {
+  const { index } = transactions;
   const [first, second] = [nameOf(transactions, step.from), nameOf(transactions, step.to)];
   const ends = { from: index[step.from] as number, to: index[step.to] as number, kind };
-  if (kind === "process") {
-    return { ...ends, reason: `client ${process[step.from]} ran ${first}, then ${second}` };
-  }
-  if (kind === "realtime") {
-    return { ...ends, reason: `${first} completed before ${second} started` };
-  }
-  const meeting = nearest(meetingsOf(transactions, roles, step, kind));
   const { key, value } = transactions;
   const own: unknown = JSON.parse(transactions.keyText(key[meeting.from] as number));
   const place = `key ${shorten(own)}`;
@@ -40,7 +61,7 @@ export function explainStep(transactions: Transactions, roles: Roles, step: Step
     return { ...ends, key: own, before: written, reason };
   }
   const after = versionValue(transactions, value[meeting.to] as number);
-  const shownBy = witnessOf(transactions, meeting.to);
+  const shownBy = meeting.isShown ? witnessOf(transactions, meeting.to) : null;
   const before =
     kind === "ww"
       ? versionValue(transactions, value[meeting.from] as number)

@@ -33,9 +33,9 @@ export function* findInternal(transactions: Transactions): Generator<IsolationFi
         if (!isRight(transactions, at, previous)) yield { ...where, name: "internal", access: at };
         continue;
       }
-      const read = lastReadBefore(transactions, at, previous);
       const version = transactions.value[at] as number;
-      if (read !== -1 && shows(transactions, read, version)) {
+      const read = readOfLater(transactions, at, previous);
+      if (read !== -1) {
         yield { ...where, name: "future-read", access: read, version };
       }
     }
@@ -68,11 +68,16 @@ function isListRight(transactions: Transactions, at: number, previous: Previous)
   return true;
 }
 
-/** For a register, only the read itself can have shown the value. For a list, the last read includes all earlier ones. */
-function lastReadBefore({ kind }: Transactions, at: number, previous: Previous): number {
-  let earlier = previous(at);
-  while (earlier !== -1 && kind[earlier] === access.write) earlier = previous(earlier);
-  return earlier;
+/** The latest earlier read that showed the value of this write, or -1. */
+function readOfLater(transactions: Transactions, write: number, previous: Previous): number {
+  const { kind, value } = transactions;
+  let at = previous(write);
+  while (
+    at !== -1 &&
+    !(kind[at] === access.read && shows(transactions, at, value[write] as number))
+  )
+    at = previous(at);
+  return at;
 }
 
 function shows(transactions: Transactions, read: number, version: number): boolean {

@@ -94,7 +94,7 @@ function shown(transactions: Transactions, at: number): Omit<IsolationFinding, "
 }
 
 /** The transaction that an access belongs to. Needed only for reported anomalies. */
-function ownerOf({ count, from, to }: Transactions, at: number): number {
+export function ownerOf({ count, from, to }: Transactions, at: number): number {
   for (let t = 0; t < count; t++) {
     if ((from[t] as number) <= at && at < (to[t] as number)) return t;
   }

@@ -1,8 +1,8 @@
-import { type AnomalyName, excludedBy } from "../anomalies.ts";
+import { type AnomalyName, type CycleName, excludedBy } from "../anomalies.ts";
 import { fallWith, type LevelSet } from "../levels.ts";
 import { components } from "./components.ts";
 import { partOf, withRwApart } from "./derived-graphs.ts";
-import { type DependencyName, dependencies, type Graph } from "./graph.ts";
+import { dependencies, type Graph } from "./graph.ts";
 import { readSkew } from "./read-skew.ts";
 import type { Step } from "./shortest-way.ts";
 import { shortestCycle } from "./shortest-way.ts";
@@ -25,8 +25,7 @@ const { ww, wr, rw, process, realtime } = dependencies;
 /** Most severe first, so that a cycle found by one search does not also match a more severe anomaly. */
 const searches: readonly Search[] = (["", "-process", "-realtime"] as const).flatMap((suffix) => {
   const more = { "": 0, "-process": process, "-realtime": realtime }[suffix];
-  const fall = (name: "G0" | "G1c" | "G-single" | "G-nonadjacent" | "G2-item"): LevelSet =>
-    fallWith(excludedBy[`${name}${suffix}`]);
+  const fall = (name: CycleName): LevelSet => fallWith(excludedBy[`${name}${suffix}`]);
   const all = ww | wr | rw | more;
   // With sessions or real time, one `rw` excludes the same levels as several nonadjacent ones.
   const single: Search[] =
@@ -94,14 +93,18 @@ function fromFirst(steps: readonly Step[]): Step[] {
   return [...steps.slice(at), ...steps.slice(0, at)];
 }
 
-/** Names a cycle after the most severe anomaly that its edges match. */
 function nameOf(steps: readonly Step[]): AnomalyName {
-  const has = (name: DependencyName): boolean =>
-    steps.some(({ kind }) => kind === dependencies[name]);
-  const suffix = has("realtime") ? "-realtime" : has("process") ? "-process" : "";
-  const reads = steps.filter(({ kind }) => kind === rw).length;
-  if (reads === 0) return has("wr") ? `G1c${suffix}` : `G0${suffix}`;
-  if (reads === 1) return `G-single${suffix}`;
-  const isInRow = steps.some(({ kind }, at) => kind === rw && steps.at(at - 1)?.kind === rw);
-  return isInRow ? `G2-item${suffix}` : `G-nonadjacent${suffix}`;
+  const kinds = steps.map(({ kind }) => kind);
+  const suffix = kinds.includes(realtime) ? "-realtime" : kinds.includes(process) ? "-process" : "";
+  return `${classOf(kinds)}${suffix}`;
+}
+
+/** The most severe anomaly that the edges of a cycle match. */
+export function classOf(kinds: readonly number[]): CycleName {
+  const reads = kinds.filter((kind) => kind === rw).length;
+  if (reads === 0) return kinds.includes(wr) ? "G1c" : "G0";
+  if (reads === 1) return "G-single";
+  return kinds.some((kind, at) => kind === rw && kinds.at(at - 1) === rw)
+    ? "G2-item"
+    : "G-nonadjacent";
 }

@@ -50,6 +50,8 @@ export type Transactions = {
   readonly versions: PairTable;
   /** JSON of a version's value. */
   readonly valueText: (version: number) => string;
+  /** JSON of the value with which every register starts. Default: `null`. */
+  readonly initialText?: string;
   /** The writer of each version; -1 for none. */
   readonly writer: Int32Array;
   /** Each version's position in its key's trunk, from 0; -1 if it is not there. */
