@@ -110,7 +110,9 @@ const streamedRows: readonly Row[] = (["hist1", "jsonl"] as const).map((format) 
 
 /** Includes reading the file. */
 function transactional(shape: LargeTransactions, goal: Goal): Row {
-  const name = `${shape.kind} ${shape.transactions / 1000}k transactions`;
+  const contended =
+    shape.contendedKeys === undefined ? "" : `, 50 clients, ${shape.contendedKeys} keys`;
+  const name = `${shape.kind} ${shape.transactions / 1000}k transactions${contended}`;
   return { name, goal: { verdict: "valid", ...goal }, what: { kind: "transactions", shape } };
 }
 
@@ -118,6 +120,13 @@ const transactionRows: readonly Row[] = [
   transactional({ kind: "list-append", transactions: 100_000 }, { warmMs: 500, coldMs: 1000 }),
   transactional({ kind: "list-append", transactions: million }, { memoryMb: 1536 }),
   transactional({ kind: "rw-register", transactions: 100_000 }, { warmMs: 667 }),
+  ...[20, 1000, 10_000].flatMap((contendedKeys) => [
+    transactional({ kind: "rw-register", transactions: 10_000, contendedKeys }, { coldMs: 1000 }),
+    transactional(
+      { kind: "rw-register", transactions: 100_000, contendedKeys },
+      { coldMs: 8000, memoryMb: 1024 },
+    ),
+  ]),
 ];
 
 const even = Array.from({ length: 52 }, (_, half) => 2 * half);

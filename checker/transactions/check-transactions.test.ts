@@ -54,7 +54,7 @@ const examples: readonly Example[] = [
   },
   {
     name: "G-single",
-    excluded: ["repeatable-read", "consistent-view"],
+    excluded: ["read-atomic", "repeatable-read", "consistent-view"],
     ops: together(
       [
         ["append", "x", 1],

@@ -12,10 +12,10 @@ import {
 const shape = { transactions: 30, processes: 4, keys: 4, length: 4, unknown: 0.1 };
 
 for (const kind of ["list-append", "rw-register"] as const) {
-  t.test(`${kind}: no level is excluded that an exhaustive search finds possible`, async (t) => {
+  t.test(`${kind}: the excluded levels are those that an exhaustive search refutes`, async (t) => {
     const { tooStrict, tooLenient, excluded, histories } = compareWithSearch(kind, { seeds: 1000 });
     t.same(tooStrict, []);
-    t.ok(tooLenient < histories / 50, `${tooLenient} of ${histories} say less than could be said`);
+    t.equal(tooLenient, 0);
     t.ok(excluded > histories / 20, "enough of them are wrong");
   });
 

@@ -54,7 +54,7 @@ function soakTransactions(): void {
   for (const kind of ["list-append", "rw-register"] as const) {
     const { histories, tooStrict, tooLenient } = compareWithSearch(kind, { seeds: 100_000 });
     const found = `${tooStrict.length} isolation levels wrongly ruled out in ${histories} histories`;
-    check(`${kind}: ${found}, ${tooLenient} too lenient`, tooStrict.length === 0);
+    check(`${kind}: ${found}, ${tooLenient} too lenient`, tooStrict.length + tooLenient === 0);
     for (const isolation of isolations) {
       const accused = accusedSeeds({ ...shape, kind, isolation }, 10_000).length;
       check(`${kind}: ${accused} false positives in 10,000 ${isolation} histories`, accused === 0);
