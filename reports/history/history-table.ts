@@ -17,6 +17,9 @@ export const drawnMax = { operations: 1_000_000, valueCharacters: 100_000_000 };
 /** Times that span less than this are probably counters or another unit, and would all be printed as 0.00 s. */
 const spanMinNs = 10e6;
 
+/** With more clients, the timeline has no room to name each lane, so clients share lanes as in a run. */
+const ownLanesMax = 28;
+
 export type HistoryTable = {
   /** The operations on the axis that the page shows. */
   readonly table: OperationTable;
@@ -92,8 +95,12 @@ export function readHistoryTable(read: ReadInto, isNilIgnored: boolean): History
   const builder = new PositionBuilder(isNilIgnored);
   // The reader would turn an ignored read into a failure that looks like any other.
   const { integersMax } = isNilIgnored ? read(builder, "absent") : read(builder);
-  const built = builder.finish();
-  const byPosition = integersMax === null ? built : withIntegers(built);
+  const columns = builder.finish();
+  const byPosition = new OperationTable({
+    ...columns,
+    ...(integersMax !== null && integerValues(columns)),
+    isLanePerClient: new Set(columns.process).size <= ownLanesMax,
+  });
   const { calls, returns } = builder;
   const times = [...calls, ...returns.filter((time) => time !== null)];
   const first = times.reduce((a, b) => Math.min(a, b), Infinity);
@@ -130,7 +137,7 @@ function problemOfTimes(
 }
 
 /** For a format whose values are their own ids. The page embeds every id, so they are renumbered without gaps. */
-function withIntegers(table: OperationTable): OperationTable {
+function integerValues(table: OperationTable): Pick<OperationTable, "input" | "output" | "texts"> {
   const ids = new Map<number, number>([[0, 0]]);
   const idOf = (value: number): number => ids.get(value) ?? ids.set(value, ids.size).size - 1;
   const [input, output] = [table.input, table.output].map(({ form, a, b }) => ({
@@ -140,5 +147,5 @@ function withIntegers(table: OperationTable): OperationTable {
   })) as [ValueColumns, ValueColumns];
   const values = [...ids.keys()];
   const text = (id: number): string => (id === 0 ? "null" : String(values[id]));
-  return new OperationTable({ ...table, input, output, texts: { count: ids.size, text } });
+  return { input, output, texts: { count: ids.size, text } };
 }

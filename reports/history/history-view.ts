@@ -47,7 +47,12 @@ export function historyView(files: RunFiles, history: HistorySource): ViewModel 
   const sentence =
     result.verdict === "invalid" ? sentenceOf(result, () => factsOf(files)) : result.sentence;
   const evidence = { history: null, inside: [], hasTraces: false };
-  return { ...viewModel({ ...files, result: { ...result, sentence } }), evidence, history };
+  const view = viewModel({ ...files, result: { ...result, sentence } });
+  // The possible orders of a core refer to its drawing.
+  const focuses = view.focuses.map((focus) =>
+    history.undrawn === null ? focus : { ...focus, orders: null },
+  );
+  return { ...view, focuses, evidence, history };
 }
 
 /** The fields of a run that a history cannot fill. The page of a history shows none of them. */

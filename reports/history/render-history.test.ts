@@ -1,4 +1,5 @@
 import t from "tap";
+import { packTable, unpackTable } from "../operations/packed-table.ts";
 import {
   checkedHistory,
   type Line,
@@ -37,6 +38,11 @@ t.test("times are used only if they can be drawn", async (t) => {
   t.match(axisOf(timed((place) => place)).notes, [/span only 5 ns/]);
   t.match(axisOf(timed((place) => (place === 3 ? 0 : place * 1e9))).notes, [/goes backwards/]);
   t.match(axisOf(timed((place) => (place >> 1) * 1e9)).notes, [/too coarse/]);
+});
+
+t.test("clients that never overlap still get their own lanes, also in the page", async (t) => {
+  const { table } = readHistoryTable(register(staleRead()).read, false);
+  t.same([...unpackTable(packTable(table)).lane], [0, 0, 1]);
 });
 
 t.test("an ignored read of nil is not drawn as a success or a rejection", async (t) => {

@@ -6,12 +6,15 @@ import type { OperationColumns } from "./operation-columns.ts";
  * A process keeps its lane until its last operation is over; the lowest free lane is taken next. A
  * thread whose process was retired after `info` thus continues on its lane under the new process.
  */
-export function layLanes(columns: Pick<OperationColumns, "process" | "call" | "took">): {
+export function layLanes(
+  columns: Pick<OperationColumns, "process" | "call" | "took" | "isLanePerClient">,
+): {
   /** The lane of each row. */
   readonly lane: Int32Array;
   readonly laneCount: number;
 } {
   const { places, from, until } = lifetimesOf(columns);
+  if (columns.isLanePerClient === true) return { lane: places, laneCount: from.length };
   const byStart = from.map((_, place) => place).sort((a, b) => at(from, a) - at(from, b));
   const byEnd = until.map((_, place) => place).sort((a, b) => at(until, a) - at(until, b));
   const laneOf = new Int32Array(from.length).fill(-1);

@@ -22,4 +22,6 @@ export type OperationColumns = {
   /** Distinct strings. */
   readonly dictionary: readonly string[];
   readonly texts: Texts;
+  /** Clients never share a lane. By default, a client takes over the lane of a client that has finished. */
+  readonly isLanePerClient?: boolean;
 };

@@ -20,6 +20,7 @@ export class OperationTable implements OperationColumns {
   readonly output: ValueColumns;
   readonly dictionary: readonly string[];
   readonly texts: Texts;
+  readonly isLanePerClient: boolean;
   /** The timeline lane of each row. Operations in one lane never overlap. */
   readonly lane: Int32Array;
   readonly laneCount: number;
@@ -43,6 +44,7 @@ export class OperationTable implements OperationColumns {
     this.output = columns.output;
     this.dictionary = columns.dictionary;
     this.texts = columns.texts;
+    this.isLanePerClient = columns.isLanePerClient ?? false;
     const { lane, laneCount } = layLanes(columns);
     this.lane = lane;
     this.laneCount = laneCount;

@@ -3,13 +3,17 @@ import type { OperationColumns } from "./operation-columns.ts";
 import { OperationTable } from "./operation-table.ts";
 import type { ValueColumns } from "./value-columns.ts";
 
-type NumberColumn = Exclude<keyof OperationColumns, "input" | "output" | "dictionary" | "texts">;
+type NumberColumn = Exclude<
+  keyof OperationColumns,
+  "input" | "output" | "dictionary" | "texts" | "isLanePerClient"
+>;
 
 type Packed = Readonly<Record<NumberColumn, number[]>> & {
   readonly input: PackedValues;
   readonly output: PackedValues;
   readonly dictionary: readonly string[];
   readonly texts: readonly string[];
+  readonly isLanePerClient: boolean;
 };
 
 type PackedValues = { readonly [Name in keyof ValueColumns]: number[] };
@@ -32,6 +36,7 @@ export function packTable(table: OperationColumns): string {
     output: packValues(table.output),
     dictionary,
     texts: Array.from({ length: texts.count }, (_, id) => texts.text(id)),
+    isLanePerClient: table.isLanePerClient ?? false,
   };
   return JSON.stringify(packed);
 }
@@ -54,6 +59,7 @@ export function unpackTable(text: string): OperationTable {
     output: unpackValues(packed.output),
     dictionary: packed.dictionary,
     texts: { count: texts.length, text: (id) => texts[id] ?? "null" },
+    isLanePerClient: packed.isLanePerClient,
   });
 }
 

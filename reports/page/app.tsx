@@ -22,6 +22,9 @@ import { movesOf } from "./timeline/model/timeline-moves.ts";
 import { initialState } from "./timeline/model/timeline-state.ts";
 import { Timeline } from "./timeline-section.tsx";
 
+/** A history with fewer time windows than this is too short for plots. */
+const plottedMin = 10;
+
 /** Everything below the verdict, in the order in which a reader needs it. */
 export function App({ data }: { data: PageData }): VNode {
   const { view } = data;
@@ -69,7 +72,9 @@ export function App({ data }: { data: PageData }): VNode {
         <Reading history={history} result={result} />
         {isDrawn && <Timeline timeline={timeline} moves={moves} />}
         {linearization}
-        {!history.isByPosition && <Plots timeline={timeline} moves={moves} />}
+        {!history.isByPosition && view.series.at.length >= plottedMin && (
+          <Plots timeline={timeline} moves={moves} />
+        )}
         <Checks checks={result.checks} />
       </main>
     );

@@ -108,7 +108,7 @@ export function Axis({ scale }: { readonly scale: readonly Stretch[] }): VNode {
       <span class="track">
         {parts.map(({ from, to, left, width }) => (
           <span key={left} class="moments" style={{ left: percent(left), width: percent(width) }}>
-            <span>{formatMoment(from, 3)}</span>
+            <span>{formatMoment(Math.max(0, from), 3)}</span>
             <span>{formatMoment(to, 3)}</span>
           </span>
         ))}

@@ -46,7 +46,7 @@ export function OperationsTable({ timeline, moves }: Props): VNode {
   const sort = useObserved(timeline.state, (state) => state.sort);
   const selected = useObserved(timeline.state, (state) => state.selected);
   return (
-    <details class={`operations ${useEmptyColumns(timeline)}`} id="operations" open>
+    <details class={`operations ${useColumnClasses(timeline)}`} id="operations" open>
       <summary>
         {plural(rows.length, "operation")} <small>in the visible range</small>
       </summary>
@@ -55,12 +55,14 @@ export function OperationsTable({ timeline, moves }: Props): VNode {
   );
 }
 
-/** Classes that hide the columns that a plain history cannot fill. */
-function useEmptyColumns({ data: { table, view } }: Timeline): string {
+/** Classes that hide the columns that a plain history cannot fill, and make room for the names of its clients. */
+function useColumnClasses({ data: { table, view } }: Timeline): string {
   return useMemo(() => {
     if (view.history === undefined) return "";
     const empty = (["key", "node"] as const).filter((by) => table[by].every((code) => code === -1));
-    return [...empty, ...(isByPosition() ? ["took"] : [])].map((by) => `no-${by}`).join(" ");
+    const hidden = [...empty, ...(isByPosition() ? ["took"] : [])].map((by) => `no-${by}`);
+    const isNamed = Object.keys(view.history.clientNames).length > 0;
+    return [...hidden, ...(isNamed ? ["named-clients"] : [])].join(" ");
   }, [table]);
 }
 
