@@ -280,7 +280,8 @@ class Actor implements Nemesis {
         admin: createAdmin(this.#known, { status, clock }, requests),
       },
       others: () => this.#active.othersThan(run),
-      gone: () => this.#active.goneBut(id),
+      // Further damage gives a node another chance to start, and the evidence should show whether it did.
+      gone: () => (instance.effect.damaged ? new Set() : this.#active.goneBut(id)),
       emit: (f, value) => this.#emit(f, value),
       onPhase: () => {
         if (run.phase === "finished") this.#onFinished(run, planned);

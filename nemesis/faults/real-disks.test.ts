@@ -89,7 +89,10 @@ t.test("a rollback copies the files at the injection and restores them at the he
     inject("b", "disk", { kind: "rollback" }),
     heal("b"),
   ];
-  t.match(run({ steps, atlas: "beyond" }).records, [{ effective: true }, { effective: true }]);
+  t.match(run({ steps, atlas: "beyond" }).records, [
+    { effective: true },
+    { effective: true, evidence: /after n2 responded$/ },
+  ]);
 });
 
 t.test("a pattern that matches nothing is named", async (t) => {
