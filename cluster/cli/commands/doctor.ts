@@ -48,6 +48,14 @@ const faults: Readonly<Partial<Record<Capability, readonly [name: string, advice
   "disk-io": ["slow disk, I/O errors", fuseAdvice],
   "block-device": ["flush errors", fuseAdvice],
   "torn-writes": ["torn sectors", fuseAdvice],
+  "throttle-cpu": [
+    "CPU throttling",
+    "Docker needs the cgroup cpu controller. Check that `docker run --cpus 0.5` works.",
+  ],
+  "limit-memory": [
+    "memory limit",
+    "Docker needs the cgroup memory controller. Check that `docker run --memory 64m` works.",
+  ],
 };
 
 export function declareDoctor(command: Command): void {

@@ -9,6 +9,7 @@ import {
 } from "../../interfaces/control.ts";
 import { call, expectSilence, restart, untilWall } from "./observe-node.ts";
 import { diskTrials } from "./try-disk-faults.ts";
+import { resourceTrials } from "./try-resource-faults.ts";
 
 /** The result of one fault. `problem` is null if its effect appeared and then disappeared after the heal. */
 export type Tried = { readonly fault: Capability; readonly problem: string | null };
@@ -42,7 +43,7 @@ export async function tryFaults(cluster: Cluster): Promise<readonly Tried[]> {
     attempt("kill", () => tryKill(cluster)),
     attempt("pause", () => tryPause(cluster)),
   ]);
-  const pending = [...diskTrials];
+  const pending = [...diskTrials, ...resourceTrials];
   const workOn = async (node: string): Promise<void> => {
     for (let next = pending.shift(); next !== undefined; next = pending.shift()) {
       const [fault, trial] = next;
