@@ -1,7 +1,6 @@
 import { countWhile } from "../../base/numbers.ts";
 import type { Model } from "../../contracts/model.ts";
 import type { Operation } from "../../history/operation.ts";
-import { operationAt } from "../../history/operations.ts";
 import type { Relaxation } from "./relax.ts";
 
 /** An order of a relaxed history with the earliest moments at which its operations can take effect. */
@@ -12,12 +11,12 @@ export class Timeline {
   readonly #times: number[];
   readonly #stepOf = new Map<number, number>();
 
-  constructor(model: Model, { operations }: Relaxation, order: Iterable<number>) {
+  constructor(model: Model, relaxation: Relaxation, order: Iterable<number>) {
     this.#model = model;
     this.#states = [model.init()];
     this.#times = [-Infinity];
     for (const place of order) {
-      const operation = operationAt(operations, place);
+      const operation = relaxation.at(place);
       const state = this.#states.at(-1);
       // An operation that was relaxed in this order is legal either as recorded or as one that did nothing.
       let next = model.step(state, operation);

@@ -1,6 +1,6 @@
 import type { Budget } from "../../contracts/checker.ts";
 import type { Model } from "../../contracts/model.ts";
-import { type Operations, operationAt, outcomes } from "../../history/operations.ts";
+import { type Operations, outcomes } from "../../history/operations.ts";
 import { stopSignal } from "../search/machines/machine.ts";
 import { Timeline } from "./forced-operations.ts";
 import { firmerCore } from "./prefer-acknowledged.ts";
@@ -149,14 +149,14 @@ function describe(probe: Probe, core: readonly number[]): Core {
     const place = core.find((one) => rows[one] === row);
     const { order } = place === undefined ? { order: null } : probe.ask(without(place));
     if (place === undefined || order === null) return [];
-    const operation = operationAt(relaxation.operations, place);
+    const operation = relaxation.at(place);
     return new Timeline(model, relaxation, order()).between(operation);
   };
   return {
     rows: Int32Array.from(core, (place) => rows[place] ?? 0),
     isMinimal,
     areOthersTimely: relaxation.areOthersTimely,
-    relaxed: () => relaxation.keep(core).operations,
+    relaxed: () => relaxation.keep(core),
     statesAt,
   };
 }

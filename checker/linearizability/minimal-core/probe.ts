@@ -1,8 +1,10 @@
 import type { Budget } from "../../contracts/checker.ts";
+import type { FastPath } from "../../contracts/fast-path.ts";
 import type { Model } from "../../contracts/model.ts";
 import type { Operations } from "../../history/operations.ts";
-import { decide } from "../decide.ts";
-import { Relaxation } from "./relax.ts";
+import { replay } from "../replay.ts";
+import { WingGongSearch } from "../search/wing-gong-search.ts";
+import { placeOf, Relaxation } from "./relax.ts";
 
 /** The step limit of one probe. A probe that exceeds it is abandoned and proves nothing. */
 const probeStepsMax = 20_000;
@@ -15,9 +17,12 @@ export type Probed = {
   readonly order: (() => Int32Array) | null;
 };
 
+const unproven: Probed = { isInvalid: false, order: null };
+const refuted: Probed = { isInvalid: true, order: null };
+
 /**
  * Tests whether the history still has no order when only a given set of places is kept. Costs are counted, not timed: one unit
- * is one copied operation or one search step.
+ * is one operation of a relaxed history or one search step.
  */
 export class Probe {
   readonly model: Model;
@@ -28,6 +33,8 @@ export class Probe {
   readonly #budget: Budget;
   readonly #known = new Map<string, Probed>();
   readonly #costMax: number;
+  readonly #decideFast: ReturnType<FastPath["prepare"]> | undefined;
+  #search: WingGongSearch | null = null;
 
   constructor(
     model: Model,
@@ -44,6 +51,7 @@ export class Probe {
     });
     this.#budget = budget;
     this.#costMax = costMax;
+    this.#decideFast = model.fastPath?.prepare(this.relaxation.variants);
   }
 
   /** Whether the budget is used up, so that every further probe returns "not proven". */
@@ -52,35 +60,72 @@ export class Probe {
   }
 
   ask(kept: readonly number[]): Probed {
-    const name = [...kept].sort((a, b) => a - b).join();
+    const name = nameOf(kept);
     let probed = this.#known.get(name);
     if (probed === undefined) {
-      if (this.isSpent) return { isInvalid: false, order: null };
-      probed = this.#ask(kept);
+      if (this.isSpent) return unproven;
+      const rows = this.relaxation.choose(kept);
+      this.cost += rows.length + 1;
+      probed = this.#byFastPath(rows) ?? this.#byReplay(rows) ?? this.#bySearch(rows);
       this.#known.set(name, probed);
+      const isSmallest = kept.length < (this.smallest?.length ?? Infinity);
+      if (probed.isInvalid && isSmallest) this.smallest = kept;
     }
     return probed;
   }
 
-  #ask(kept: readonly number[]): Probed {
-    const { operations, places } = this.relaxation.keep(kept);
-    const { shouldStop, configurationsMax, stepsMax } = this.#budget;
-    const decision = decide(this.model, operations, {
-      stepsMax: Math.min(probeStepsMax, stepsMax),
-      configurationsMax,
-      shouldStop,
-    });
-    this.cost += places.length + decision.steps + 1;
-    const isInvalid = decision.verdict === "invalid";
-    if (isInvalid && kept.length < (this.smallest?.length ?? Infinity)) this.smallest = kept;
-    if (decision.verdict !== "valid") {
-      return { isInvalid, order: null };
+  #byFastPath(rows: Int32Array): Probed | null {
+    if (rows.length === 0) return this.#ordered(() => rows);
+    if (this.#decideFast === undefined || rows.length < (this.model.fastPath?.rowsMin ?? 0)) {
+      return null;
     }
+    // A witness is computed later, from the rows.
+    const decision = this.#decideFast(rows.slice());
+    if (decision === null) return null;
+    return decision.verdict === "invalid" ? refuted : this.#ordered(() => decision.witness());
+  }
+
+  #byReplay(rows: Int32Array): Probed | null {
+    const passed = replay(this.model, this.relaxation.variants, rows, this.#budget.shouldStop);
+    if (passed === null) return null;
+    this.cost += passed;
+    const order = rows.slice();
+    return passed < rows.length ? refuted : this.#ordered(() => order);
+  }
+
+  #bySearch(rows: Int32Array): Probed {
+    const { shouldStop, configurationsMax, stepsMax } = this.#budget;
+    this.#search ??= new WingGongSearch(this.model, this.relaxation.variants);
+    const search = this.#search;
+    if (!search.load(rows, shouldStop)) return unproven;
+    const before = search.steps;
+    const result = search.advance(Math.min(probeStepsMax, stepsMax), configurationsMax, shouldStop);
+    this.cost += search.steps - before;
+    // Its buffers would count against the memory limit of every later probe.
+    if (result === "full") this.#search = null;
+    if (result !== "valid") return result === "invalid" ? refuted : unproven;
+    const order = search.witness.map((at) => rows[at] ?? 0);
+    return this.#ordered(() => order);
+  }
+
+  #ordered(witness: () => Int32Array): Probed {
     const order = (): Int32Array => {
-      this.cost += places.length;
-      const list = Array.from(decision.witnesses(), (rows) => [...rows]).flat();
-      return Int32Array.from(list, (row) => places[row] ?? 0);
+      const rows = witness();
+      this.cost += rows.length;
+      return rows.map(placeOf);
     };
     return { isInvalid: false, order };
   }
+}
+
+/** The same text for the same set of places, in any order: one bit for each place. */
+function nameOf(places: readonly number[]): string {
+  const words: number[] = [];
+  for (const place of places) {
+    while (words.length <= place >> 4) words.push(0);
+    words[place >> 4] = (words[place >> 4] ?? 0) | (1 << (place & 15));
+  }
+  let name = "";
+  for (const word of words) name += String.fromCharCode(word);
+  return name;
 }

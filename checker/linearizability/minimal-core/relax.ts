@@ -1,4 +1,5 @@
 import type { Model } from "../../contracts/model.ts";
+import type { Operation } from "../../history/operation.ts";
 import {
   forms,
   never,
@@ -31,7 +32,7 @@ export function relax(
     if (place === undefined) throw new RangeError(`row ${row} is not in this partition`);
     return place;
   });
-  return new Relaxation(model, operations, rows, { areOthersTimely }).keep(keptPlaces).operations;
+  return new Relaxation(model, operations, rows, { areOthersTimely }).keep(keptPlaces);
 }
 
 /** Rows processed between two polls of `shouldStop`. */
@@ -48,8 +49,16 @@ export class Relaxation {
   readonly rows: Int32Array;
   /** The operations of the rows, by place. */
   readonly operations: Operations;
+  /**
+   * Every operation twice: as recorded in row `2 * place`, and relaxed in the next row. Each relaxed history is a choice among
+   * these rows, so an engine is prepared once for all of them, and no column is copied.
+   */
+  readonly variants: Operations;
   readonly isObserver: Uint8Array;
   readonly areOthersTimely: boolean;
+  readonly #objects: (Operation | undefined)[];
+  readonly #isKept: Uint8Array;
+  readonly #chosen: Int32Array;
 
   /** `rows` must be in call order. Throws `stopSignal` if `shouldStop` returns true. */
   constructor(
@@ -67,42 +76,63 @@ export class Relaxation {
       if (place % rowsUnasked === rowsUnasked - 1 && shouldStop()) throw stopSignal;
       this.isObserver[place] = model.isObserver(operationAt(this.operations, place)) ? 1 : 0;
     }
+    this.variants = variantsOf(this.operations, areOthersTimely);
+    this.#objects = new Array(rows.length);
+    this.#isKept = new Uint8Array(rows.length);
+    this.#chosen = new Int32Array(rows.length);
   }
 
-  /** The relaxed history, and the place of each of its rows. */
-  keep(kept: readonly number[]): { readonly operations: Operations; readonly places: Int32Array } {
-    const all = this.operations;
-    const isKept = new Uint8Array(all.count);
+  /** The recorded operation at a place, as an object. */
+  at(place: number): Operation {
+    this.#objects[place] ??= operationAt(this.operations, place);
+    return this.#objects[place];
+  }
+
+  /** The rows of `variants` that form the relaxed history, in call order. The next call overwrites them. */
+  choose(kept: readonly number[]): Int32Array {
+    const { call, return: ends, count } = this.operations;
+    const isKept = this.#isKept.fill(0);
     let end = -1;
     for (const place of kept) {
       isKept[place] = 1;
-      end = Math.max(end, all.return[place] ?? -1);
+      end = Math.max(end, ends[place] ?? -1);
     }
-    const places = new Int32Array(all.count);
-    let count = 0;
-    for (let place = 0; place < all.count; place++) {
-      if ((all.call[place] ?? 0) > end) break;
-      if (isKept[place] === 1 || this.isObserver[place] === 0) places[count++] = place;
+    let length = 0;
+    for (let place = 0; place < count && (call[place] ?? 0) <= end; place++) {
+      if (isKept[place] === 1) this.#chosen[length++] = 2 * place;
+      else if (this.isObserver[place] === 0) this.#chosen[length++] = 2 * place + 1;
     }
-    const chosen = places.subarray(0, count);
-    const operations = pick(all, chosen);
-    for (let row = 0; row < count; row++) {
-      if (isKept[chosen[row] ?? 0] === 1) continue;
-      // The operation keeps its result. A missing result means null if it was acknowledged, and unknown otherwise.
-      const hasNone = operations.output.form[row] === forms.none;
-      if (hasNone && operations.outcome[row] === outcomes.ok)
-        operations.output.form[row] = forms.plain;
-      operations.error[row] = 0;
-      if (this.areOthersTimely) {
-        if (operations.return[row] !== never) operations.outcome[row] = outcomes.maybe;
-        continue;
-      }
-      operations.outcome[row] = outcomes.open;
-      operations.return[row] = never;
-      operations.returnTime[row] = NaN;
-    }
-    return { operations, places: chosen };
+    return this.#chosen.subarray(0, length);
   }
+
+  /** The relaxed history as columns of its own. */
+  keep(kept: readonly number[]): Operations {
+    return pick(this.variants, this.choose(kept));
+  }
+}
+
+/** The place of a row of `Relaxation.variants`. */
+export function placeOf(variant: number): number {
+  return variant >> 1;
+}
+
+function variantsOf(operations: Operations, areOthersTimely: boolean): Operations {
+  const places = new Int32Array(2 * operations.count).map((_, row) => placeOf(row));
+  const variants = pick(operations, places);
+  for (let row = 1; row < variants.count; row += 2) {
+    // The operation keeps its result. A missing result means null if it was acknowledged, and unknown otherwise.
+    const hasNone = variants.output.form[row] === forms.none;
+    if (hasNone && variants.outcome[row] === outcomes.ok) variants.output.form[row] = forms.plain;
+    variants.error[row] = 0;
+    if (areOthersTimely) {
+      if (variants.return[row] !== never) variants.outcome[row] = outcomes.maybe;
+      continue;
+    }
+    variants.outcome[row] = outcomes.open;
+    variants.return[row] = never;
+    variants.returnTime[row] = NaN;
+  }
+  return variants;
 }
 
 /** Copies only these rows and renumbers their values, so that later work depends only on the number of rows. */

@@ -1,4 +1,3 @@
-import { operationAt } from "../../history/operations.ts";
 import { Timeline } from "./forced-operations.ts";
 import type { Probe } from "./probe.ts";
 
@@ -73,7 +72,7 @@ function unfulfilledBy(probe: Probe, universe: readonly number[], order: Int32Ar
   probe.cost += universe.length;
   const timeline = new Timeline(model, relaxation, order);
   return universe.filter((place) => {
-    const operation = operationAt(relaxation.operations, place);
+    const operation = relaxation.at(place);
     return !timeline.fulfils(operation, place, relaxation.isObserver[place] === 1);
   });
 }
