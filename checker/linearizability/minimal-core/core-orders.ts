@@ -111,8 +111,10 @@ class Walk {
         if (this.#steps++ > stepsMax) return null;
         if (this.#steps % stepsUnasked === 0 && this.#shouldStop()) return null;
         const after = this.#model.step(state, operation);
-        if (after === undefined || known.has(this.#model.key(after))) continue;
-        known.add(this.#model.key(after));
+        if (after === undefined || after === state) continue;
+        const key = this.#model.key(after);
+        if (known.has(key)) continue;
+        known.add(key);
         if (!isOnTheWay(after)) continue;
         if (reached.length === statesMax) return null;
         reached.push(after);

@@ -37,7 +37,9 @@ export class Timeline {
     if ((this.#times[step] ?? Infinity) > operation.return) return false;
     const before = this.#states[step - 1];
     const next = this.#model.step(before, operation);
-    return next !== undefined && this.#model.key(next) === this.#model.key(this.#states[step]);
+    if (next === undefined) return false;
+    const after = this.#states[step];
+    return next === after || this.#model.key(next) === this.#model.key(after);
   }
 
   /** The states that the order passes through between call and return. */

@@ -129,8 +129,8 @@ function withOutcome(probe: Probe): number[] {
 function firstWithoutOrder(probe: Probe, all: readonly number[], passed: number): number[] {
   let low = Math.min(passed, all.length - 1);
   let high = all.length - 1;
-  while (low < high) {
-    const middle = (low + high) >> 1;
+  // The search usually stopped at that very return, so it is tried before bisecting.
+  for (let middle = passed > 0 ? low : high >> 1; low < high; middle = (low + high) >> 1) {
     const probed = probe.ask(all.slice(0, middle + 1));
     if (probed.isInvalid) high = middle;
     else if (probed.order !== null) low = middle + 1;

@@ -8,13 +8,18 @@ import { placeOf, Relaxation } from "./relax.ts";
 
 /** The step limit of one probe. A probe that exceeds it is abandoned and proves nothing. */
 const probeStepsMax = 20_000;
+/** How many of the latest sets without an order are compared with a new set. */
+const refutedMax = 256;
+/** After the fast path has declined this many probes in a row, short histories go to the search first. */
+const declinedMax = 8;
+const shortMax = 128;
 
 /** The result of probing a set of kept places. */
 export type Probed = {
   /** No order of the relaxed history exists: the set contains a core. */
   readonly isInvalid: boolean;
   /** Returns the places in a valid order; null if there is none, or the probe was abandoned. */
-  readonly order: (() => Int32Array) | null;
+  readonly order: (() => readonly number[]) | null;
 };
 
 const unproven: Probed = { isInvalid: false, order: null };
@@ -32,8 +37,12 @@ export class Probe {
   smallest: readonly number[] | null = null;
   readonly #budget: Budget;
   readonly #known = new Map<string, Probed>();
+  /** The probed sets that have no order, as bits. */
+  readonly #refuted: (readonly number[])[] = [];
   readonly #costMax: number;
   readonly #decideFast: ReturnType<FastPath["prepare"]> | undefined;
+  /** How many probes in a row the fast path has left undecided. */
+  #declined = 0;
   #search: WingGongSearch | null = null;
 
   constructor(
@@ -60,36 +69,61 @@ export class Probe {
   }
 
   ask(kept: readonly number[]): Probed {
-    const name = nameOf(kept);
+    const bits = bitsOf(kept);
+    const name = nameOf(bits);
     let probed = this.#known.get(name);
     if (probed === undefined) {
       if (this.isSpent) return unproven;
+      if (this.#holdsRefuted(bits)) {
+        this.cost += kept.length + 1;
+        return refuted;
+      }
       const rows = this.relaxation.choose(kept);
       this.cost += rows.length + 1;
-      probed = this.#byFastPath(rows) ?? this.#byReplay(rows) ?? this.#bySearch(rows);
+      probed = this.#decide(rows);
       this.#known.set(name, probed);
+      if (probed.isInvalid) this.#refuted.push(bits);
       const isSmallest = kept.length < (this.smallest?.length ?? Infinity);
       if (probed.isInvalid && isSmallest) this.smallest = kept;
     }
     return probed;
   }
 
+  /** Keeping more operations never brings an order back. */
+  #holdsRefuted(bits: readonly number[]): boolean {
+    const first = Math.max(0, this.#refuted.length - refutedMax);
+    for (let at = this.#refuted.length - 1; at >= first; at--) {
+      if (isSubset(this.#refuted[at] ?? [], bits)) return true;
+    }
+    return false;
+  }
+
+  #decide(rows: Int32Array): Probed {
+    if (rows.length === 0) return this.#ordered(() => []);
+    if (this.#declined < declinedMax || rows.length > shortMax) {
+      return this.#byFastPath(rows) ?? this.#byReplay(rows) ?? this.#bySearch(rows);
+    }
+    const probed = this.#byReplay(rows) ?? this.#bySearch(rows);
+    return probed === unproven ? (this.#byFastPath(rows) ?? unproven) : probed;
+  }
+
   #byFastPath(rows: Int32Array): Probed | null {
-    if (rows.length === 0) return this.#ordered(() => rows);
     if (this.#decideFast === undefined || rows.length < (this.model.fastPath?.rowsMin ?? 0)) {
       return null;
     }
     // A witness is computed later, from the rows.
     const decision = this.#decideFast(rows.slice());
+    this.#declined = decision === null ? this.#declined + 1 : 0;
     if (decision === null) return null;
-    return decision.verdict === "invalid" ? refuted : this.#ordered(() => decision.witness());
+    if (decision.verdict === "invalid") return refuted;
+    return this.#ordered(() => [...decision.witness()]);
   }
 
   #byReplay(rows: Int32Array): Probed | null {
     const passed = replay(this.model, this.relaxation.variants, rows, this.#budget.shouldStop);
     if (passed === null) return null;
     this.cost += passed;
-    const order = rows.slice();
+    const order = [...rows];
     return passed < rows.length ? refuted : this.#ordered(() => order);
   }
 
@@ -104,12 +138,13 @@ export class Probe {
     // Its buffers would count against the memory limit of every later probe.
     if (result === "full") this.#search = null;
     if (result !== "valid") return result === "invalid" ? refuted : unproven;
-    const order = search.witness.map((at) => rows[at] ?? 0);
+    const order: number[] = [];
+    for (const at of search.witness) order.push(rows[at] ?? 0);
     return this.#ordered(() => order);
   }
 
-  #ordered(witness: () => Int32Array): Probed {
-    const order = (): Int32Array => {
+  #ordered(witness: () => readonly number[]): Probed {
+    const order = (): number[] => {
       const rows = witness();
       this.cost += rows.length;
       return rows.map(placeOf);
@@ -118,14 +153,26 @@ export class Probe {
   }
 }
 
-/** The same text for the same set of places, in any order: one bit for each place. */
-function nameOf(places: readonly number[]): string {
+/** One bit for each place, in words of 16 bits so that each word is also a character. */
+function bitsOf(places: readonly number[]): number[] {
   const words: number[] = [];
   for (const place of places) {
     while (words.length <= place >> 4) words.push(0);
     words[place >> 4] = (words[place >> 4] ?? 0) | (1 << (place & 15));
   }
+  return words;
+}
+
+function nameOf(bits: readonly number[]): string {
   let name = "";
-  for (const word of words) name += String.fromCharCode(word);
+  for (const word of bits) name += String.fromCharCode(word);
   return name;
+}
+
+function isSubset(some: readonly number[], all: readonly number[]): boolean {
+  if (some.length > all.length) return false;
+  for (let at = some.length - 1; at >= 0; at--) {
+    if (((some[at] ?? 0) & ~(all[at] ?? 0)) !== 0) return false;
+  }
+  return true;
 }

@@ -32,7 +32,8 @@ export function relax(
     if (place === undefined) throw new RangeError(`row ${row} is not in this partition`);
     return place;
   });
-  return new Relaxation(model, operations, rows, { areOthersTimely }).keep(keptPlaces);
+  const relaxation = new Relaxation(model, operations, rows, { areOthersTimely });
+  return { ...operations, ...relaxation.keep(keptPlaces) };
 }
 
 /** Rows processed between two polls of `shouldStop`. */
@@ -69,8 +70,7 @@ export class Relaxation {
   ) {
     this.rows = rows;
     this.areOthersTimely = areOthersTimely;
-    const own = select(operations, rows);
-    this.operations = model.partitionByKey ? withOneKey(own) : own;
+    this.operations = select(operations, rows, model.partitionByKey);
     this.isObserver = new Uint8Array(rows.length);
     for (let place = 0; place < rows.length; place++) {
       if (place % rowsUnasked === rowsUnasked - 1 && shouldStop()) throw stopSignal;
@@ -135,29 +135,30 @@ function variantsOf(operations: Operations, areOthersTimely: boolean): Operation
   return variants;
 }
 
-/** Copies only these rows and renumbers their values, so that later work depends only on the number of rows. */
-function select(operations: Operations, rows: Int32Array): Operations {
+/** Copies only these rows and renumbers their values and their key, so that later work depends only on the number of rows. */
+function select(operations: Operations, rows: Int32Array, hasOneKey: boolean): Operations {
   const values = new SomeValues(operations.values);
-  const own = pick(operations, rows);
+  const key = operations.keys[operations.key[rows[0] ?? -1] ?? -1];
+  const onlyKey = key === undefined ? [] : [key];
+  const own = pick(operations, rows, values, hasOneKey ? onlyKey : operations.keys);
+  if (hasOneKey) own.key.fill(onlyKey.length - 1);
   for (const { form, a, b } of [own.input, own.output]) {
     for (let row = 0; row < own.count; row++) {
       if (form[row] !== forms.none) a[row] = values.numberOf(a[row] ?? 0);
       if (form[row] === forms.pair) b[row] = values.numberOf(b[row] ?? 0);
     }
   }
-  return { ...own, values };
+  return own;
 }
 
-function withOneKey(operations: Operations): Operations {
-  const key = operations.keys[operations.key[0] ?? -1];
-  const column = new Int32Array(operations.count).fill(key === undefined ? -1 : 0);
-  return { ...operations, keys: key === undefined ? [] : [key], key: column };
-}
-
-/** Copies of the columns, of these rows only. */
-function pick(operations: Operations, rows: Int32Array): Operations {
+/** Copies of the columns, of these rows only. Spreading would give the copies many shapes, which slows down the engines. */
+function pick(
+  operations: Operations,
+  rows: Int32Array,
+  values = operations.values,
+  keys = operations.keys,
+): Operations {
   return {
-    ...operations,
     count: rows.length,
     index: gather(operations.index, new Int32Array(rows.length), rows),
     process: gather(operations.process, new Int32Array(rows.length), rows),
@@ -172,6 +173,11 @@ function pick(operations: Operations, rows: Int32Array): Operations {
     callTime: gather(operations.callTime, new Float64Array(rows.length), rows),
     returnTime: gather(operations.returnTime, new Float64Array(rows.length), rows),
     node: gather(operations.node, new Int16Array(rows.length), rows),
+    functions: operations.functions,
+    keys,
+    errors: operations.errors,
+    nodes: operations.nodes,
+    values,
   };
 }
 

@@ -1,9 +1,11 @@
 import { Timeline } from "./forced-operations.ts";
+import { hittingSet } from "./hitting-set.ts";
 import type { Probe } from "./probe.ts";
+import { returnOf } from "./shrink-core.ts";
 
 /**
- * The smallest core among the places in `universe`, if it is smaller than `core`. Returns null if there is none, or if
- * `isSpent` becomes true first.
+ * The smallest core among the places in `universe` (sorted by return), if it is smaller than `core`. Returns null if there is
+ * none, or if `isSpent` becomes true first.
  *
  * Uses hitting sets: every core must hit the complement of any set that has an order. The smallest set that hits all
  * complements so far is either a smallest core, or has an order, in which case it is grown to give another complement.
@@ -15,84 +17,82 @@ export function smallerCore(
   isSpent: () => boolean,
 ): number[] | null {
   const complements: number[][] = [];
-  // Try the places nearest to the end first. Among equally small cores, that one is the easiest to read.
-  const nearest = [...universe].reverse();
+  /** By place: the number of complements that contain it. */
+  const uses = new Int32Array(probe.relaxation.rows.length);
+  const untested = new Set(core);
+  // Most operations of a core are in every core. One probe proves that, where growing would take many.
+  const indispensable = (hitting: readonly number[]): number[] | null => {
+    const place = core.find((one) => untested.has(one) && !hitting.includes(one));
+    if (place === undefined) return null;
+    untested.delete(place);
+    return probe.ask(universe.filter((other) => other !== place)).order === null ? null : [place];
+  };
   for (let size = 1; size < core.length && !isSpent(); ) {
-    const hitting = hittingSet(complements, size, []);
+    const hitting = hittingSet(complements, size);
     if (hitting === "too hard") return null;
     if (hitting === null) {
       size++;
       continue;
     }
-    const { isInvalid, order } = probe.ask(hitting);
-    if (isInvalid) return hitting.sort((a, b) => a - b);
-    if (order === null) return null;
-    const unfulfilled = grow(probe, nearest, order(), isSpent);
-    complements.push(unfulfilled);
+    let complement = indispensable(hitting);
+    if (complement === null) {
+      const { isInvalid, order } = probe.ask(hitting);
+      if (isInvalid) return hitting.sort((a, b) => a - b);
+      if (order === null) return null;
+      // Keeping the places of earlier complements makes the new one differ from them, so that it rules out more hitting sets.
+      const wanted = universe
+        .filter((place) => !hitting.includes(place))
+        .sort((a, b) => (uses[b] ?? 0) - (uses[a] ?? 0));
+      complement = grow(probe, hitting, wanted, order(), isSpent);
+    }
+    for (const place of complement) uses[place] = (uses[place] ?? 0) + 1;
+    // Try the places nearest to the end first. Among equally small cores, that one is the easiest to read.
+    complements.push(complement.sort((a, b) => returnOf(probe, b) - returnOf(probe, a)));
     complements.sort((a, b) => a.length - b.length);
   }
   return null;
 }
 
-/** Keeps as many places as can be ordered together, and returns the rest. */
+/** Adds each of `wanted` in turn to `seed`, which has the order `first`, if an order remains. Returns those left out. */
 function grow(
   probe: Probe,
-  universe: readonly number[],
-  first: Int32Array,
+  seed: readonly number[],
+  wanted: readonly number[],
+  first: readonly number[],
   isSpent: () => boolean,
 ): number[] {
-  let left = unfulfilledBy(probe, universe, first);
-  let tried = 0;
+  const refused: number[] = [];
+  let others = wanted;
+  // Only the places that the latest order does not already fulfil need a probe.
+  let left = unfulfilledBy(probe, others, first);
   let chunk = left.length >> 1;
-  while (tried < left.length && !isSpent()) {
-    const isTried = new Set(left.slice(0, tried));
-    chunk = Math.max(1, Math.min(chunk, left.length - tried));
-    const added = left.slice(tried, tried + chunk);
-    const isLeft = new Set(left);
-    const kept = [...universe.filter((place) => !isLeft.has(place)), ...added];
-    const { order } = probe.ask(kept);
-    if (order === null) {
-      if (chunk === 1) tried++;
-      chunk >>= 1;
-      continue;
+  while (left.length > 0 && !isSpent()) {
+    chunk = Math.max(1, Math.min(chunk, left.length));
+    const end = chunk === left.length ? others.length : others.indexOf(left[chunk] ?? -1);
+    const { order } = probe.ask(seed.concat(others.slice(0, end)));
+    if (order !== null) {
+      left = unfulfilledBy(probe, others.slice(end), order());
+      chunk *= 2;
+    } else if (chunk > 1) chunk >>= 1;
+    else {
+      const place = left.shift() ?? -1;
+      refused.push(place);
+      others = others.filter((other) => other !== place);
     }
-    const rest = unfulfilledBy(probe, universe, order());
-    left = [
-      ...rest.filter((place) => isTried.has(place)),
-      ...rest.filter((place) => !isTried.has(place)),
-    ];
-    tried = left.filter((place) => isTried.has(place)).length;
-    chunk *= 2;
   }
-  return left;
+  return [...refused, ...left];
 }
 
-function unfulfilledBy(probe: Probe, universe: readonly number[], order: Int32Array): number[] {
+function unfulfilledBy(
+  probe: Probe,
+  places: readonly number[],
+  order: readonly number[],
+): number[] {
+  if (places.length === 0) return [];
   const { model, relaxation } = probe;
-  probe.cost += universe.length;
+  probe.cost += places.length;
   const timeline = new Timeline(model, relaxation, order);
-  return universe.filter((place) => {
-    const operation = relaxation.at(place);
-    return !timeline.fulfils(operation, place, relaxation.isObserver[place] === 1);
-  });
-}
-
-const nodesMax = 20_000;
-
-/** At most `size` places that hit every set; null when there are none, "too hard" after many attempts. */
-function hittingSet(
-  sets: readonly (readonly number[])[],
-  size: number,
-  chosen: readonly number[],
-  attempts: { count: number } = { count: 0 },
-): number[] | null | "too hard" {
-  const missed = sets.find((set) => !set.some((place) => chosen.includes(place)));
-  if (missed === undefined) return [...chosen];
-  if (chosen.length === size) return null;
-  for (const place of missed) {
-    if (attempts.count++ > nodesMax) return "too hard";
-    const found = hittingSet(sets, size, [...chosen, place], attempts);
-    if (found !== null) return found;
-  }
-  return null;
+  return places.filter(
+    (place) => !timeline.fulfils(relaxation.at(place), place, relaxation.isObserver[place] === 1),
+  );
 }
