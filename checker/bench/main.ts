@@ -6,9 +6,10 @@ import { fileURLToPath } from "node:url";
 import { parseArgs, promisify } from "node:util";
 import { build } from "esbuild";
 import { messageOf } from "../base/errors.ts";
+import { corpora, type Timed } from "./explanation.ts";
 import type { Measured } from "./measure.ts";
 import { type Row, rows } from "./rows.ts";
-import { goalsMissed, type Line, renderTable } from "./table.ts";
+import { type CorpusLine, goalsMissed, type Line, renderCorpora, renderTable } from "./table.ts";
 
 /**
  * `npm run bench:checker`: checks the speed and memory goals, measuring each row in a separate process.
@@ -46,7 +47,11 @@ async function main(): Promise<void> {
       process.stderr.write(`${row.name}\n`);
       lines.push({ row, result: await resultOf(row, program, values.data) });
     }
-    print(lines);
+    const [cpu] = cpus();
+    const today = new Date().toISOString().slice(0, 10);
+    write(`${today}, Node ${process.version}, ${cpus().length} x ${cpu?.model}`);
+    if (lines.length > 0) print(lines);
+    await printCorpora(program, values.data, values.row);
   } finally {
     rmSync(folder, { recursive: true });
   }
@@ -95,10 +100,6 @@ async function run(program: string, ...args: readonly string[]): Promise<string>
 }
 
 function print(lines: readonly Line[]): void {
-  const [cpu] = cpus();
-  write(
-    `${new Date().toISOString().slice(0, 10)}, Node ${process.version}, ${cpus().length} x ${cpu?.model}`,
-  );
   write("warm: the best of many checks; cold: the first check in a new process");
   write("memory: the peak resident size, minus that of the process without a history\n");
   write(renderTable(lines));
@@ -114,6 +115,24 @@ function print(lines: readonly Line[]): void {
     ({ result }) => typeof result === "string" && result.startsWith("failed"),
   );
   process.exitCode = missed.length > 0 || failed ? 1 : 0;
+}
+
+/** Prints what `checkLinearizable` takes for the verdict alone, and with the explanation. */
+async function printCorpora(program: string, data: string, text: string): Promise<void> {
+  const lines: CorpusLine[] = [];
+  for (const [place, { name }] of corpora.entries()) {
+    if (!name.includes(text)) continue;
+    process.stderr.write(`${name}\n`);
+    const timed = async (task: string): Promise<Timed | null> =>
+      JSON.parse(await run(program, task, String(place), data));
+    const bare = await timed("verdict");
+    const explained = await timed("explain");
+    if (bare === null || explained === null) write(`skipped: ${name}: no etcd*.log in ${data}`);
+    else lines.push({ name, bare, explained });
+  }
+  if (lines.length === 0) return;
+  write("\nCPU time for all histories of a row; warm: the median pass; cold: the first pass\n");
+  write(renderCorpora(lines));
 }
 
 await main();

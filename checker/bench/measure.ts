@@ -27,7 +27,7 @@ export type Measured = {
   readonly core: number | null;
 };
 
-type Subject = {
+export type Subject = {
   readonly model: Model;
   readonly operations: Operations;
   readonly expected: string | undefined;
@@ -99,14 +99,14 @@ function made(model: string, operations: Operations, expected: string | undefine
   return { model: modelOf(model), operations, expected };
 }
 
-function recorded(folder: string, file: string): Subject {
+export function recorded(folder: string, file: string): Subject {
   const model = modelOf(file.startsWith("etcd") ? "cas-register" : "kv");
   const format = file.endsWith(".log") ? "jepsen-log" : "kv";
   const { operations } = withFile(`${folder}/${file}`, (fd) => readOperations(fd, { format }));
   return { model, operations, expected: expectedOf(file) };
 }
 
-function modelOf(name: string): Model {
+export function modelOf(name: string): Model {
   const model = models[name];
   if (model === undefined) throw new RangeError(`no model ${name}`);
   return model;

@@ -1,19 +1,27 @@
 import { generateLarge } from "../testing/large-histories.ts";
 import { writeLarge } from "../testing/transactions/write-large.ts";
 import { writeHist1, writeJsonLines } from "../testing/write-history.ts";
+import { corpora, timeCorpus } from "./explanation.ts";
 import { measure, measureTransactions, stream } from "./measure.ts";
 import { type Row, rows } from "./rows.ts";
 
-// Runs one row, given by its index in the list, in a fresh process. Prints the results as JSON.
+// Runs one row or corpus, given by its index in the list, in a fresh process. Prints the results as JSON.
 
 const [task, place = "0", path = ""] = process.argv.slice(2);
-const row = rows[Number(place)];
-if (row === undefined) throw new RangeError(`no row ${place}`);
-if (task === "write") writeFile(row, path);
+if (task === "verdict" || task === "explain") {
+  process.stdout.write(JSON.stringify(timeCorpus(entryOf(corpora), path, task === "explain")));
+} else if (task === "write") writeFile(entryOf(rows), path);
 else {
+  const row = entryOf(rows);
   const measurer = task === "stream" ? stream : measure;
   const result = task === "transactions" ? measureTransactions(path) : await measurer(row, path);
   process.stdout.write(JSON.stringify(result));
+}
+
+function entryOf<T>(list: readonly T[]): T {
+  const entry = list[Number(place)];
+  if (entry === undefined) throw new RangeError(`no row ${place}`);
+  return entry;
 }
 
 /** Writes the file that a row reads. */

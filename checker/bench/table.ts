@@ -1,3 +1,4 @@
+import type { Timed } from "./explanation.ts";
 import type { Measured } from "./measure.ts";
 import type { Goal, Row } from "./rows.ts";
 
@@ -6,10 +7,29 @@ export type Line = { readonly row: Row; readonly result: Measured | string };
 
 const columns = ["row", "engine", "verdict", "warm", "cold", "cold, CPU", "memory", "goal", "met"];
 
-/** The table as markdown, its columns padded. */
+/** The times of one corpus, without and with the explanation. */
+export type CorpusLine = { readonly name: string; readonly bare: Timed; readonly explained: Timed };
+
 export function renderTable(lines: readonly Line[]): string {
-  const rows = [columns, columns.map(() => "---"), ...lines.map(cellsOf)];
-  const widths = columns.map((_, column) =>
+  return markdown(columns, lines.map(cellsOf));
+}
+
+export function renderCorpora(lines: readonly CorpusLine[]): string {
+  const times = ["verdict, warm", "explained, warm", "verdict, cold", "explained, cold"];
+  return markdown(
+    ["row", "histories", "invalid", "largest core", ...times],
+    lines.map(({ name, bare, explained }) => [
+      name,
+      ...[explained.histories, explained.invalid, explained.largestCore].map(String),
+      ...[bare.warmMs, explained.warmMs, bare.coldMs, explained.coldMs].map(time),
+    ]),
+  );
+}
+
+/** A table with padded columns. */
+function markdown(head: readonly string[], body: readonly (readonly string[])[]): string {
+  const rows = [head, head.map(() => "---"), ...body];
+  const widths = head.map((_, column) =>
     Math.max(...rows.map((cells) => cells[column]?.length ?? 0)),
   );
   return rows

@@ -1,9 +1,11 @@
 import t from "tap";
 import type { Budget } from "../../contracts/checker.ts";
 import type { Op } from "../../history/history.ts";
+import { operationsOf } from "../../history/operations-of.ts";
+import { model as registerModel } from "../../models/register.ts";
 import { generateHistory } from "../../testing/histories.ts";
 import { createRandom } from "../../testing/random.ts";
-import { checker } from "./linearizable.ts";
+import { checker, checkLinearizable } from "./linearizable.ts";
 
 const unbounded: Budget = {
   stepsMax: Infinity,
@@ -213,6 +215,24 @@ for (const model of ["versioned-kv", "append-list", "register", "cas-register", 
     t.match(anomalies, [{ key: victim.key, operation: Number }]);
   });
 }
+
+t.test("`explain: false` gives the verdict and the key without looking for a core", async (t) => {
+  const reading = (value: unknown) =>
+    operationsOf(
+      history(call(0, "write", 1), answer(0, "write"), call(1, "read"), answer(1, "read", value)),
+    );
+  const check = (value: unknown, options = {}) =>
+    checkLinearizable(registerModel, reading(value), unbounded, options);
+
+  const { verdict, summary, anomalies, stats } = check(null, { explain: false });
+
+  const reason = "no order explains the 2 operations on key k1";
+  t.same([verdict, summary], ["invalid", reason]);
+  t.strictSame(anomalies, [{ kind: "unordered", key: "k1", related: [], reason }]);
+  t.equal(stats?.["totals"], undefined);
+  t.equal(check(null).anomalies[0]?.core?.length, 2, "the default is to explain");
+  t.strictSame(check(1, { explain: false }), check(1));
+});
 
 t.test("100 clients on one key, 7 % unknown, are decided", async (t) => {
   const shape = {

@@ -51,11 +51,20 @@ function checkOperations(
   return checkLinearizable(model, operations, budget);
 }
 
+export type LinearizableOptions = {
+  /**
+   * Set to false if you need only the verdict, which usually takes a small part of the time. The anomaly of an invalid history
+   * then names only the key, and `stats` has no `totals`. Default: true.
+   */
+  readonly explain?: boolean;
+};
+
 /** Checks linearizability against any model, built-in or custom. */
 export function checkLinearizable(
   model: Model,
   operations: Operations,
   budget: Budget,
+  { explain = true }: LinearizableOptions = {},
 ): CheckResult {
   const { count } = operations;
   refuseForeignRows(model, operations);
@@ -66,7 +75,9 @@ export function checkLinearizable(
   if (decision.verdict === "invalid") {
     const bare = unexplained(operations, decision.rows);
     const certain = { verdict: "invalid", anomalies: [bare], stats } as const;
-    budget.onInvalid?.({ ...certain, summary: summaryOf(bare) });
+    const unexplainedResult = { ...certain, summary: summaryOf(bare) };
+    budget.onInvalid?.(unexplainedResult);
+    if (!explain) return unexplainedResult;
     const anomaly = explainInvalid(model, operations, decision, budget);
     const evidence = { refuted: decision.rows, isFinal: settledReads(operations, 0) };
     const totals = countTotals(model, operations, evidence, budget);
