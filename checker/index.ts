@@ -34,6 +34,8 @@ export type { Verdict } from "./contracts/verdict.ts";
 export { mergeVerdicts } from "./contracts/verdict.ts";
 export type { Format } from "./formats/detect-format.ts";
 export { detectFormat, formats } from "./formats/detect-format.ts";
+export type { NilReading } from "./formats/op-lines.ts";
+export { type ColumnNames, type RecordField, recordFields } from "./formats/records/columns.ts";
 export type { History, HistoryHeader, Op, OpType } from "./history/history.ts";
 export type { FunctionMap } from "./history/mapped-sink.ts";
 export { Names } from "./history/names.ts";
@@ -41,6 +43,7 @@ export { formatHeader, formatOp, parseHeader, parseOp } from "./history/op-codec
 export type { Operation } from "./history/operation.ts";
 export type {
   HistoryReader,
+  KnownOrder,
   OperationSink,
   ReadSummary,
   SinkEvent,
@@ -62,9 +65,12 @@ export { models } from "./models.ts";
 export type { StreamOptions } from "./streaming/history-stream.ts";
 export { HistoryStream } from "./streaming/history-stream.ts";
 export { OpFeed } from "./streaming/op-feed.ts";
+export type { WitnessEvent } from "./transactions/check-transactions.ts";
 export type {
   Dependency,
+  ForcedOrder,
   IsolationAnomaly,
+  IsolationCase,
   MicroOperation,
   NamedTransaction,
 } from "./transactions/explanation/isolation-anomaly.ts";

@@ -25,6 +25,9 @@ const header = { whitewater: 1, run: "r", seed: 1, subject: "s", model: "registe
 /** A good file of each format. */
 const samples: Readonly<Record<string, string>> = {
   jsonl: [formatHeader(header), ...ops.map(formatOp), ""].join("\n"),
+  json: JSON.stringify(ops, null, 1),
+  plume: "w(1,5,0,0)\nr(1,5,1,1)\nr(2,0,1,1)\nw(2,6,1,-1)\n",
+  csv: 'client,op,value,call,return\n0,write,"[1,2]",1.5,4\n1,write,3,2,\n0,read,3,5,6\n',
   hist1: [
     '#{"format":"hist1","model":"cas","ops":5}',
     "0\t3\t0\t0\t0\t0\t0\t0\t0\t0",

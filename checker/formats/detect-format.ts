@@ -8,7 +8,11 @@ import { isJepsenLogLine, JepsenLogReader } from "./edn/jepsen-log-reader.ts";
 import { excerpt } from "./excerpt.ts";
 import { Hist1Reader, parseHist1Header } from "./hist1-reader.ts";
 import { JsonLinesReader } from "./json-lines-reader.ts";
+import { JsonReader } from "./json-reader.ts";
 import type { NilReading } from "./op-lines.ts";
+import { isBlankOrComment, isPlumeLine, PlumeReader } from "./plume-reader.ts";
+import type { ColumnNames } from "./records/columns.ts";
+import { CsvReader, isLikeCsv } from "./records/csv-reader.ts";
 
 /** A file format for histories. */
 export type Format = {
@@ -16,8 +20,11 @@ export type Format = {
   readonly summary: string;
   /** Whether a file looks like this format. `lines` are its first lines; the last may be cut off. */
   isLike(lines: readonly string[]): boolean;
-  /** `nil` sets the meaning of a nil read if the format leaves that open. Default: `unknown`. */
-  open(sink: OperationSink, nil?: NilReading): HistoryReader;
+  /**
+   * `nil` sets the meaning of a nil read if the format leaves that open. Default: `absent` for records of whole operations,
+   * and otherwise `unknown`. `columns` names the fields of such records.
+   */
+  open(sink: OperationSink, nil?: NilReading, columns?: ColumnNames): HistoryReader;
 };
 
 const kvLine = /^\s*\{(?=.*:key\s)(?!.*:(?:time|index)\s)(?=.*:process\s)/;
@@ -29,7 +36,13 @@ const list: readonly Format[] = [
     summary:
       'JSON Lines, with or without Whitewater\'s header: {"type":"invoke","f":"read","process":0,...}',
     isLike: ([first = ""]) => /^\s*\{\s*"/.test(first),
-    open: (sink, nil) => new DecodedReader(new JsonLinesReader(sink, { nil })),
+    open: (sink, nil, columns) => new DecodedReader(new JsonLinesReader(sink, { nil, columns })),
+  },
+  {
+    name: "json",
+    summary: 'a JSON array: [{"type":"invoke",...}, ...] or [{"call":1,"return":5,...}, ...]',
+    isLike: (lines) => /^\s*(?:\[\s*)?\{\s*"/.test(lines.slice(0, 20).join("")),
+    open: (sink, nil, columns) => new DecodedReader(new JsonReader(sink, { nil, columns })),
   },
   {
     name: "hist1",
@@ -54,9 +67,21 @@ const list: readonly Format[] = [
   },
   {
     name: "jepsen-log",
-    summary: "Jepsen's log: ... jepsen.util - 0 :invoke :write 4",
+    summary: "Jepsen's log or history.txt: ... jepsen.util - 0 :invoke :write 4",
     isLike: (lines) => lines.some(isJepsenLogLine),
     open: (sink, nil) => new DecodedReader(new JepsenLogReader(sink, { nil })),
+  },
+  {
+    name: "plume",
+    summary: "transactions for PolySI, Plume and AWDIT: w(key,value,session,txn) per line",
+    isLike: (lines) => isPlumeLine(lines.find((line) => !isBlankOrComment(line)) ?? ""),
+    open: (sink) => new DecodedReader(new PlumeReader(sink)),
+  },
+  {
+    name: "csv",
+    summary: "a table with one operation per row: client,op,key,value,call,return",
+    isLike: isLikeCsv,
+    open: (sink, nil, columns) => new DecodedReader(new CsvReader(sink, { nil, columns })),
   },
 ];
 

@@ -5,21 +5,18 @@ import type { HistoryHeader } from "../history/history.ts";
 import { parseHeader, parseObject, parseOp } from "../history/op-codec.ts";
 import type { HistoryReader, OperationSink, ReadSummary } from "../history/operation-sink.ts";
 import { takeApart } from "../history/value-form.ts";
-import { isForeign } from "./foreign-ops.ts";
 import { Journal, lineTypes } from "./journal.ts";
 import { JsonScanner, unusual } from "./json-scanner.ts";
-import { Lines, nextLine, textEnd } from "./lines.ts";
-import { OpLines, type OpLinesOptions } from "./op-lines.ts";
-
-/** As in EDN: no client value is nested deeper, and deeper nesting would overflow the stack. */
-const depthMax = 200;
+import { refuseInexact } from "./json-values.ts";
+import { halfWritten, Lines, nextLine, textEnd } from "./lines.ts";
+import { ObjectLines } from "./object-lines.ts";
+import type { ObjectOptions } from "./records/records.ts";
 
 /**
  * Reads Whitewater's JSON lines: a header, then one op per line (see `op-codec.ts`). Nemesis lines are events without an
  * operation. A killed recorder may leave a last line that has no line end and is not JSON; that line is ignored.
  *
- * If the first line is an op instead of the header, another tool recorded the file. Its lines then have Jepsen's fields and
- * meanings (see `OpLines`).
+ * If the first line is not the header, another tool recorded the file (see `ObjectLines`).
  */
 export class JsonLinesReader implements HistoryReader {
   header: HistoryHeader | null = null;
@@ -28,11 +25,11 @@ export class JsonLinesReader implements HistoryReader {
   readonly #scanner: JsonScanner;
   readonly #lines: Lines;
   /** For lines without our header. */
-  #foreign: OpLines | null = null;
-  readonly #options: OpLinesOptions;
+  #foreign: ObjectLines | null = null;
+  readonly #options: ObjectOptions;
   #truncatedAtLine: number | null = null;
 
-  constructor(sink: OperationSink, options: OpLinesOptions = {}) {
+  constructor(sink: OperationSink, options: ObjectOptions = {}) {
     this.#sink = sink;
     this.#options = options;
     this.#journal = new Journal(sink);
@@ -45,7 +42,7 @@ export class JsonLinesReader implements HistoryReader {
   }
 
   get line(): number {
-    return this.#lines.line;
+    return this.#foreign?.line ?? this.#lines.line;
   }
 
   push(chunk: Uint8Array): void {
@@ -58,7 +55,7 @@ export class JsonLinesReader implements HistoryReader {
     if (!this.#hasBegun) {
       refuse(1, `expected a header like {"whitewater":1,"run":...,"model":...}, got nothing`);
     }
-    const summary = this.#foreign?.summary ?? { skipped: this.#journal.skipped, nilReads: 0 };
+    const summary = this.#foreign?.end() ?? { skipped: this.#journal.skipped, nilReads: 0 };
     return { lines, ...summary, truncatedAtLine: this.#truncatedAtLine, integersMax: null };
   }
 
@@ -81,6 +78,7 @@ export class JsonLinesReader implements HistoryReader {
 
   #takeLast(bytes: Uint8Array, from: number, to: number): void {
     if (!this.#hasBegun || isWholeJson(bytes.subarray(from, to))) this.#take(bytes, from, to);
+    else if (this.#foreign?.hasRecords === true) refuse(this.#lines.line + 1, halfWritten);
     else this.#truncatedAtLine = ++this.#lines.line;
   }
 
@@ -95,20 +93,17 @@ export class JsonLinesReader implements HistoryReader {
   }
 
   #begin(text: string, line: number): void {
-    if (!isForeign(parseObject(text, line))) {
+    if ("whitewater" in parseObject(text, line)) {
       this.header = parseHeader(text, line);
       return;
     }
-    this.#foreign = new OpLines(this.#sink, this.#options);
+    this.#foreign = new ObjectLines(this.#sink, this.#options);
     this.#takeText(text, line);
   }
 
   #takeText(text: string, line: number): void {
     if (this.#foreign !== null) {
-      const fields = parseObject(text, line);
-      const problem = problemOf(fields["value"], depthMax);
-      if (problem !== null) refuse(line, problem);
-      this.#foreign.add(fields, line);
+      this.#foreign.add(parseObject(text, line), line, text);
       return;
     }
     const { index, time, process, type, f, key, value, error, node } = parseOp(text, line);
@@ -121,8 +116,7 @@ export class JsonLinesReader implements HistoryReader {
       return;
     }
     if (process > int32Max) refuse(line, `expected "process" up to ${int32Max}, got ${process}`);
-    const problem = problemOf(value, depthMax);
-    if (problem !== null) refuse(line, problem);
+    refuseInexact(value, line);
     event.process = process;
     event.f = this.#sink.functions.intern(f);
     event.key = key === undefined ? -1 : this.#sink.keys.intern(key);
@@ -142,23 +136,4 @@ export class JsonLinesReader implements HistoryReader {
     const { count } = this.#journal;
     if (index !== count) refuse(line, `expected index ${count}, got ${index}`);
   }
-}
-
-/**
- * Describes a value that has more than `levels` levels, or a number that is infinite or beyond 2^53, where two different
- * numbers may have become equal. Returns null if the value is fine.
- */
-function problemOf(value: unknown, levels: number): string | null {
-  if (typeof value === "object" && value !== null) {
-    if (levels === 0) return `expected at most ${depthMax} levels of nesting in "value", got more`;
-    for (const part of Object.values(value)) {
-      const problem = problemOf(part, levels - 1);
-      if (problem !== null) return problem;
-    }
-    return null;
-  }
-  if (typeof value !== "number") return null;
-  const isExact =
-    Number.isFinite(value) && (Number.isSafeInteger(value) || !Number.isInteger(value));
-  return isExact ? null : `a number in "value" would lose precision: write it as a string`;
 }

@@ -1,5 +1,6 @@
 import { HistoryError, refuse } from "../base/errors.ts";
 import { grown } from "../base/grown.ts";
+import { textOfUtf8 } from "../base/utf8.ts";
 
 /** No client operation is longer than this. */
 const lineBytesMax = 64 * 2 ** 20;
@@ -84,4 +85,40 @@ export function nextLine(bytes: Uint8Array, from: number): number {
 export function textEnd(bytes: Uint8Array, from: number, next: number): number {
   const end = next - 1;
   return end > from && bytes[end - 1] === carriageReturn ? end - 1 : end;
+}
+
+/** The error for a cut-off file whose operations are not in time order, so that its first part proves nothing. */
+export const halfWritten: string =
+  "the file ends in the middle of this operation. Restore the complete file, or delete the operation " +
+  "to check the others. A write that is missing can make a correct history invalid.";
+
+/** Passes each line to a callback as a string. `isEnded` is false for a last line without a line end. */
+export class TextLines {
+  readonly #lines = new Lines((bytes, from, to) => this.#split(bytes, from, to, true));
+  readonly #take: (text: string, line: number, isEnded: boolean) => void;
+
+  constructor(take: (text: string, line: number, isEnded: boolean) => void) {
+    this.#take = take;
+  }
+
+  get line(): number {
+    return this.#lines.line;
+  }
+
+  push(chunk: Uint8Array): void {
+    this.#lines.push(chunk);
+  }
+
+  end(): void {
+    this.#lines.end((bytes, from, to) => this.#split(bytes, from, to, false));
+  }
+
+  #split(bytes: Uint8Array, from: number, to: number, isEnded: boolean): void {
+    for (let at = from; at < to; ) {
+      const line = ++this.#lines.line;
+      const next = nextLine(bytes, at);
+      this.#take(textOfUtf8(bytes.subarray(at, textEnd(bytes, at, next))), line, isEnded);
+      at = next;
+    }
+  }
 }

@@ -4,6 +4,7 @@ import { int32Max, isCount } from "../base/numbers.ts";
 import type { OperationSink, ReadSummary } from "../history/operation-sink.ts";
 import { takeApart } from "../history/value-form.ts";
 import { Journal, lineTypes } from "./journal.ts";
+import { LooseTransactions } from "./loose-transactions.ts";
 import { nameOf, type OpFields, shown } from "./op-fields.ts";
 import { type KeyPlace, OpKeys } from "./op-keys.ts";
 import { Processes, refuseSkippedOperation, withClientNames } from "./processes.ts";
@@ -22,7 +23,13 @@ export type OpLinesOptions = {
   readonly tuples?: WeakSet<object>;
 };
 
+/** The part of a summary that does not depend on the file's syntax. */
+export type LinesSummary = Omit<ReadSummary, "lines" | "truncatedAtLine" | "integersMax">;
+
 const reads: ReadonlySet<string | null> = new Set(["read", "get"]);
+
+const repeatedIndex =
+  "some indexes repeat or decrease, so the order of the lines counts, and those transactions have the next free number";
 
 /**
  * Adds lines to a journal for every format that has Jepsen's fields, so that a history means the same in each format. The
@@ -38,7 +45,9 @@ export class OpLines {
   readonly #sink: OperationSink;
   readonly #journal: Journal;
   readonly #keys: OpKeys;
+  readonly #transactions = new LooseTransactions();
   #lastIndex = -1;
+  #lastCallIndex = -1;
   #lastTime = -Infinity;
 
   constructor(sink: OperationSink, { keyPlace, nil = "unknown", tuples }: OpLinesOptions = {}) {
@@ -49,9 +58,15 @@ export class OpLines {
   }
 
   /** What was left out or renamed so far. */
-  get summary(): Pick<ReadSummary, "skipped" | "nilReads" | "clientNames"> {
-    const { skipped } = this.#journal;
-    return { skipped, nilReads: this.#nilReads, clientNames: this.#processes.names };
+  get summary(): LinesSummary {
+    const { knownOrder, notes } = this.#transactions;
+    return {
+      skipped: this.#journal.skipped,
+      nilReads: this.#nilReads,
+      clientNames: this.#processes.names,
+      ...(knownOrder !== "real-time" && { knownOrder }),
+      ...(notes.size > 0 && { notes: [...notes] }),
+    };
   }
 
   isClient(process: unknown, type: string, line: number): boolean {
@@ -59,6 +74,12 @@ export class OpLines {
   }
 
   add(fields: OpFields, line: number): void {
+    const lines = this.#transactions.complete(fields, nameOf(fields["type"]), line);
+    if (lines === null) this.#add(fields, line, false);
+    else for (const whole of lines) this.#add(whole, line, true);
+  }
+
+  #add(fields: OpFields, line: number, isTransaction: boolean): void {
     const type = nameOf(fields["type"]);
     if (!isLineType(type)) {
       refuse(line, `expected :invoke, :ok, :fail or :info as :type, got ${shown(fields["type"])}`);
@@ -73,7 +94,9 @@ export class OpLines {
       return;
     }
     if (f === "") refuse(line, `expected a keyword as :f, got ${shown(fields["f"])}`);
-    event.index = this.#indexOf(fields["index"], line);
+    event.index = isTransaction
+      ? this.#transactionIndexOf(fields["index"], type === "invoke", line)
+      : this.#indexOf(fields["index"], this.#lastIndex, line);
     event.process = process;
     event.f = this.#sink.functions.intern(f);
     const { key, value } = this.#keys.split(f, fields, type === "invoke", line);
@@ -112,12 +135,24 @@ export class OpLines {
     return time;
   }
 
-  #indexOf(field: unknown, line: number): number {
+  /** Results name a transaction by the index of its invocation, so only those indexes must differ. */
+  #transactionIndexOf(field: unknown, isInvoke: boolean, line: number): number {
+    const index = this.#indexOf(field, -1, line);
+    if (!isInvoke) return index;
+    if (index > this.#lastCallIndex) this.#lastCallIndex = index;
+    else {
+      this.#lastCallIndex++;
+      this.#transactions.notes.add(repeatedIndex);
+    }
+    return this.#lastCallIndex;
+  }
+
+  #indexOf(field: unknown, last: number, line: number): number {
     const index = field ?? this.#journal.count;
     if (!isCount(index))
       refuse(line, `expected a non-negative integer as :index, got ${shown(index)}`);
-    if (index <= this.#lastIndex || index > int32Max) {
-      refuse(line, `expected an index from ${this.#lastIndex + 1} to ${int32Max}, got ${index}`);
+    if (index <= last || index > int32Max) {
+      refuse(line, `expected an index from ${last + 1} to ${int32Max}, got ${index}`);
     }
     this.#lastIndex = index;
     return index;

@@ -64,6 +64,9 @@ export interface HistoryReader {
   readonly model: string | null;
 }
 
+/** The order between operations that a history records: real time, only the order within each client, or none. */
+export type KnownOrder = "real-time" | "session" | "none";
+
 export type ReadSummary = {
   /** Lines of the file, its header and empty ones included. */
   readonly lines: number;
@@ -73,6 +76,14 @@ export type ReadSummary = {
   readonly nilReads?: number;
   /** The names of named clients, by the process number assigned to each. */
   readonly clientNames?: Readonly<Record<number, string>>;
+  /** Default: `real-time`. Only transactions can have less. */
+  readonly knownOrder?: KnownOrder;
+  /** False if the file names no clients, so that the reader chose the processes. */
+  readonly hasClients?: boolean;
+  /** What the reader assumed or filled in, as sentences for the user. */
+  readonly notes?: readonly string[];
+  /** The line of each event by its `index`, for formats in which the index does not lead to the line. */
+  readonly sourceLines?: readonly number[];
   /** The number of the last line if it was cut off. That line is ignored. */
   readonly truncatedAtLine: number | null;
   /** If set, values are integers up to this maximum that serve as their own ids (0 = null); the sink's table is empty. */

@@ -2,6 +2,7 @@ import type { HistoryErrorDetails } from "../base/errors.ts";
 import type { CoreOperation } from "../contracts/anomaly.ts";
 import type { CheckOptions, CheckResult } from "../contracts/checker.ts";
 import type { NilReading } from "../formats/op-lines.ts";
+import type { ColumnNames } from "../formats/records/columns.ts";
 import type { FunctionMap } from "../history/mapped-sink.ts";
 import type { ReadSummary } from "../history/operation-sink.ts";
 
@@ -13,9 +14,11 @@ export type FileWorkerInput = {
   readonly file: string;
   readonly format: string;
   readonly nil: NilReading | undefined;
+  readonly columns: ColumnNames | undefined;
   readonly checker: string;
   readonly options: CheckOptions;
   readonly initial: unknown;
+  readonly witness: boolean;
   readonly functions: FunctionMap;
   readonly timeoutMs: number;
   readonly memoryBytes: number;

@@ -25,6 +25,7 @@ import type {
 } from "./check-file-messages.ts";
 import { checkLarge, largeBytes, readKey } from "./check-large.ts";
 import { checkSafely } from "./check-safely.ts";
+import { findWitness } from "./find-witness.ts";
 import { lineOf } from "./line-of.ts";
 import { loadTransactions } from "./load-transactions.ts";
 import { OpReader } from "./op-reader.ts";
@@ -92,7 +93,7 @@ function located(error: HistoryError): HistoryError {
   const { index, line: known } = error.details;
   if (index === undefined || known !== undefined || readFormat === null) return error;
   try {
-    const line = lineOf(input.fd, readFormat, index);
+    const line = lineOf(input.fd, { ...input, format: readFormat }, index);
     if (line === null) return error;
     return new HistoryError(`line ${line}: ${error.message}`, { index, line });
   } catch (cause) {
@@ -120,7 +121,12 @@ async function run(): Promise<void> {
     isStopped: () => Atomics.load(input.stop, 0) === 1,
     onInvalid,
   };
-  const options = facts.model === null ? input.options : { ...input.options, model: facts.model };
+  const options = {
+    ...(checker === transactions && input.initial !== null && { initial: input.initial }),
+    ...(checker === transactions && input.witness && { witness: true }),
+    ...input.options,
+    ...(facts.model !== null && { model: facts.model }),
+  };
   const isBadInput = (error: unknown): boolean => error instanceof HistoryError;
   const { result, tookMs } = checkSafely((budget) => check(options, budget), limits, isBadInput);
   const highest = highestRssBytes();
@@ -136,15 +142,21 @@ function chosenChecker(): Checker {
     const known = Object.keys(checkers).join(", ");
     throw new HistoryError(`unknown checker "${input.checker}", expected one of: ${known}`);
   }
-  if (input.initial === null) return checker;
   if (checker !== linearizable) {
-    const message = `checker ${checker.name} does not accept an initial value; only linearizable does`;
+    if (input.initial === null || checker === transactions) return checker;
+    const message = `checker ${checker.name} does not accept an initial value; only linearizable and transactions do`;
     throw new HistoryError(message);
   }
+  if (input.initial === null && !input.witness) return checker;
   return {
     ...checker,
-    checkOperations: (operations, { model }, budget) =>
-      checkLinearizable(modelNamed(String(model)), operations, budget),
+    checkOperations: (operations, options, budget) => {
+      const model = modelNamed(String(options["model"]));
+      const result = checkLinearizable(model, operations, budget);
+      if (result.verdict !== "valid" || !input.witness) return result;
+      const witness = findWitness(model, operations, budget);
+      return witness === null ? result : { ...result, stats: { ...result.stats, witness } };
+    },
   };
 }
 
@@ -162,6 +174,10 @@ async function load(checker: Checker): Promise<Loaded> {
   if (checkOperations === undefined) return loadJournal(checker);
   const read = readOperations(input.fd, input, sendReading);
   const { integersMax: _, operations, ...summary } = { nilReads: 0, ...read };
+  if (checker.name === "session-guarantees" && read.hasClients === false) {
+    const advice = "Name its column with whitewater check --columns process=NAME.";
+    throw new HistoryError(`checker ${checker.name} needs each operation's client. ${advice}`);
+  }
   return {
     ...summary,
     model: modelFor(checker, read.model, read.format),

@@ -140,7 +140,8 @@ t.test("input that cannot be checked is rejected", async (t) => {
     orphan: textOf(stale.slice(1)),
     log: "jepsen.util - 0 :invoke :read nil\n",
     "none.edn": "[]\n",
-    gzip: gzipSync(textOf(stale)),
+    gzip: gzipSync(textOf(stale)).subarray(0, 40),
+    zstd: Buffer.of(0x28, 0xb5, 0x2f, 0xfd),
     gaps: textOf(stale).replace("\n", "\n\n\n"),
     "foreign.edn":
       "; by hand\n{:type :invoke :f :read :process 0\n :value nil}\n" +
@@ -164,8 +165,8 @@ t.test("input that cannot be checked is rejected", async (t) => {
     [{ file: "log", checker: "stats" }, /stats supports only the jsonl format, got jepsen-log/],
     [{ file: "." }, /expected a file, got a directory$/],
     [{ file: "pipe" }, /expected a file, got a pipe: save its output to a file first$/],
-    [{ file: "gzip" }, /gzip is compressed \(gzip\): decompress it first$/],
-    [{ file: "gzip", format: "edn" }, /gzip is compressed/],
+    [{ file: "gzip" }, /cannot decompress .*gzip: the gzip file is truncated/],
+    [{ file: "zstd", format: "edn" }, /zstd is compressed \(zstd\): decompress it first$/],
     [{ file: "gaps", options: { model: "kv" } }, /^line 4: op 0: model kv has no function "write"/],
     [{ file: "orphan", checker: "stats" }, /^line 2: process 0 completes/],
     [{ file: "foreign.edn", ...register }, /^line 5: op 2: model register has no function "get"/],

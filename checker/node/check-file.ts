@@ -3,6 +3,7 @@ import { HistoryError } from "../base/errors.ts";
 import { plural } from "../base/plural.ts";
 import type { CheckOptions, CheckResult } from "../contracts/checker.ts";
 import type { NilReading } from "../formats/op-lines.ts";
+import type { ColumnNames } from "../formats/records/columns.ts";
 import type { FunctionMap } from "../history/mapped-sink.ts";
 import { describeProgress } from "../linearizability/progress.ts";
 import type {
@@ -14,20 +15,25 @@ import type {
 } from "./check-file-messages.ts";
 import { type FileThread, keepThread, takeThread } from "./file-threads.ts";
 import { memoryRanOut } from "./limits.ts";
-import { refuseCompressed, refuseSpecial } from "./refuse-file.ts";
+import { withPlainFile } from "./plain-file.ts";
+import { refuseCompressed } from "./refuse-file.ts";
 import { Supervisor } from "./supervisor.ts";
 
 export type CheckFileInput = {
   readonly file: string;
   /** A name of `formats`, or `auto`. */
   readonly format: string;
-  /** The meaning of a nil read if the file leaves that open. Default: `unknown`. */
-  readonly nil?: NilReading;
+  /** The meaning of a nil read if the file leaves that open. Default: `absent` for records, otherwise `unknown`. */
+  readonly nil?: NilReading | undefined;
+  /** For records of whole operations: the columns whose names are not recognized. */
+  readonly columns?: ColumnNames | undefined;
   readonly checker: string;
   /** Without a `model`, the model that the file names is used. */
   readonly options: CheckOptions;
-  /** Each object's value before the first operation (see `beginWith`). Only for `linearizable`. Default: null. */
+  /** Each object's value before the first operation (see `beginWith`). For `linearizable` and `transactions`. Default: null. */
   readonly initial?: unknown;
+  /** Adds the order that explains a valid history to `stats.witness`. For `linearizable` and `transactions`. */
+  readonly witness?: boolean;
   /** Renames or ignores the file's functions. */
   readonly functions?: FunctionMap;
   /** For the check alone, without reading. */
@@ -65,16 +71,28 @@ const stopGraceMs = 250;
 const sampleMs = 5;
 
 /**
- * Reads a history of any format and checks it in a worker thread, within time and memory limits.
+ * Reads a history of any format, also compressed with gzip, and checks it in a worker thread, within time and memory limits.
  *
  * A history without operations is `vacuous`. A check that exceeds a limit is `unknown`, or `invalid` with a shorter
  * explanation if that verdict was already certain. Throws `HistoryError` for an invalid history, unsupported operations and
  * unknown names. Throws the file system's error if the file cannot be read.
  */
 export async function checkFile(input: CheckFileInput): Promise<CheckedFile> {
-  const { file, format, nil, checker, options, initial = null, functions = new Map() } = input;
-  const { timeoutMs, memoryBytes } = input;
-  refuseSpecial(file);
+  return await withPlainFile(input.file, (file) => checkPlainFile({ ...input, file }));
+}
+
+async function checkPlainFile(input: CheckFileInput): Promise<CheckedFile> {
+  const {
+    file,
+    format,
+    nil,
+    columns,
+    checker,
+    options,
+    initial = null,
+    functions = new Map(),
+  } = input;
+  const { timeoutMs, memoryBytes, witness = false } = input;
   const fd = openSync(file, "r");
   try {
     refuseCompressed(fd, file);
@@ -84,9 +102,11 @@ export async function checkFile(input: CheckFileInput): Promise<CheckedFile> {
       file,
       format,
       nil,
+      columns,
       checker,
       options,
       initial,
+      witness,
       functions,
       timeoutMs,
       memoryBytes,

@@ -36,7 +36,7 @@ export function checkLarge(input: LargeInput): LargeHistory {
     const { name, open } = formatOf(fd, format);
     const createStream = (): HistoryStream => new HistoryStream(chooseModel(reader.model, name));
     const sink: StreamSink = new StreamSink({ createStream, isWholeRows: name === "hist1" });
-    const reader: HistoryReader = open(mapFunctions(sink, input.functions), nil);
+    const reader: HistoryReader = open(mapFunctions(sink, input.functions), nil, input.columns);
     let read: ReadingProgress = { bytes: 0, fileBytes: fstatSync(fd).size, operations: 0 };
     const isWhole = feed(fd, reader, (bytes) => {
       read = { ...read, bytes, operations: sink.stream?.operations ?? 0 };
@@ -66,7 +66,7 @@ function outOfTime(stream: HistoryStream, { bytes, fileBytes }: ReadingProgress)
 
 /** The operations of one key (undefined: all of them) as columns; null when there are more than `most`. */
 export function readKey(
-  { file, format, nil, functions }: Reading & { readonly file: string },
+  { file, format, nil, columns, functions }: Reading & { readonly file: string },
   key: string | undefined,
   most: number,
 ): Operations | null {
@@ -74,7 +74,7 @@ export function readKey(
     const { name, open } = formatOf(fd, format);
     const sink = new KeySink(key, name === "hist1");
     const { builder } = sink;
-    const reader = open(mapFunctions(sink, functions), nil);
+    const reader = open(mapFunctions(sink, functions), nil, columns);
     if (!feed(fd, reader, () => builder.count > most)) return null;
     const { integersMax } = reader.end();
     return builder.finish(integersMax === null ? builder.values : new IntegerValues(integersMax));

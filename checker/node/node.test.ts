@@ -62,7 +62,7 @@ t.test("a history file is read back, errors name the line", async (t) => {
     code: "E_HISTORY",
     message: `${packed} is compressed (gzip): decompress it first`,
   };
-  await t.rejects(readHistory(packed), refusal);
+  t.same(await readHistory(packed), plain({ header, ops }));
   const nowhere = (): Writable => new Writable({ write: (_chunk, _encoding, done) => done() });
   await t.rejects(exportEdn(packed, nowhere(), { transactions: false }), refusal);
   t.equal(await exportEdn(join(dir, "windows"), nowhere(), { transactions: false }), ops.length);
@@ -102,7 +102,7 @@ t.test("third-party lines are exported and counted the same way as they are chec
   t.match(counted.facts, { operationCount: 2, lines: 6, truncatedAtLine: 6 });
   writeFileSync(at("skipped"), `${text}{"process":"nemesis-client","type":"invoke","f":"write"}\n`);
   await t.rejects(readHistory(at("skipped")), { message: /^line 6: .* named like a nemesis/ });
-  await t.rejects(readHistory(at("others")), { message: /^line 1: expected a header/ });
+  t.equal((await readHistory(at("others"))).ops.length, 4, "without the nemesis");
 });
 
 t.test("no reader replaces an invalid UTF-8 byte with a replacement character", async (t) => {

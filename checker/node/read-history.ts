@@ -1,21 +1,63 @@
-import { refuse } from "../base/errors.ts";
-import type { History, Op } from "../history/history.ts";
+import { readSync } from "node:fs";
+import { basename } from "node:path";
+import type { History, HistoryHeader, Op } from "../history/history.ts";
+import { mapOps } from "../history/mapped-sink.ts";
+import type { ReadSummary } from "../history/operation-sink.ts";
+import { OpsBuilder } from "../history/ops-builder.ts";
+import { IntegerValues } from "../history/values.ts";
 import { OpReader } from "./op-reader.ts";
+import { withPlainFile } from "./plain-file.ts";
+import { type Reading, readInto, withFile } from "./read-operations.ts";
+import { refuseCompressed } from "./refuse-file.ts";
+
+export type ReadHistoryOptions = Partial<Reading>;
+
+export type ReadHistory = History & {
+  /** How a third-party file was read. Pass its `knownOrder` to the transactions checker. Absent for Whitewater's own files. */
+  readonly source?: Omit<ReadSummary, "integersMax"> & { readonly format: string };
+};
 
 /**
- * Reads a Whitewater history file (a header followed by JSON lines) as a stream.
+ * Reads a history file of any format, which may be compressed with gzip.
  *
- * A killed orchestrator may leave a last line that has no line end and is not JSON. That line is ignored and reported in
- * `truncatedAtLine`. Throws `HistoryError` for any other bad line or a compressed file, and the file system's error if the
- * file cannot be read.
+ * Whitewater's own files keep every line and field. Other files yield their clients' operations, numbered from 0, and a header
+ * whose `model` is empty unless the file names one. An ignored, half-written last line is reported in `truncatedAtLine`. Throws
+ * `HistoryError` for any other bad line, and the file system's error if the file cannot be read.
  */
-export async function readHistory(file: string): Promise<History> {
-  const reader = new OpReader();
-  const ops: Op[] = [];
-  for await (const some of reader.read(file)) for (const op of some) ops.push(op);
-  const { header, truncatedAtLine } = reader;
-  if (header === null) {
-    refuse(1, `expected a header like {"whitewater":1,"run":...,"model":...}, got an op`);
-  }
-  return truncatedAtLine === null ? { header, ops } : { header, ops, truncatedAtLine };
+export async function readHistory(
+  file: string,
+  { format = "auto", ...options }: ReadHistoryOptions = {},
+): Promise<ReadHistory> {
+  return await withPlainFile(file, async (plain) => {
+    const mayBeOwn = format === "auto" || format === "jsonl";
+    if (!(mayBeOwn && hasHeader(plain))) return readOther(plain, file, { ...options, format });
+    const reader = new OpReader();
+    const read: Op[] = [];
+    for await (const some of reader.read(plain)) for (const op of some) read.push(op);
+    const ops = mapOps(read, options.functions ?? new Map());
+    const { header, truncatedAtLine } = reader;
+    if (header === null) return readOther(plain, file, { ...options, format });
+    return truncatedAtLine === null ? { header, ops } : { header, ops, truncatedAtLine };
+  });
+}
+
+function hasHeader(file: string): boolean {
+  const start = Buffer.alloc(4096);
+  const length = withFile(file, (fd) => readSync(fd, start));
+  // Without its zero bytes, ASCII text in UTF-16 looks the same.
+  const text = start.toString("latin1", 0, length).replaceAll("\0", "");
+  return /^[^\n[{]*\{[^\n]*"whitewater"\s*:/.test(text);
+}
+
+function readOther(plain: string, file: string, reading: Reading): ReadHistory {
+  const builder = new OpsBuilder();
+  const { integersMax, model, ...source } = withFile(plain, (fd) => {
+    refuseCompressed(fd, file);
+    return readInto(fd, reading, builder, () => {});
+  });
+  const run = basename(file);
+  const header: HistoryHeader = { whitewater: 1, run, seed: 0, subject: "", model: model ?? "" };
+  const ops = builder.finish(integersMax === null ? undefined : new IntegerValues(integersMax));
+  const { truncatedAtLine } = source;
+  return { header, ops, source, ...(truncatedAtLine !== null && { truncatedAtLine }) };
 }

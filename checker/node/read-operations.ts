@@ -2,6 +2,7 @@ import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { HistoryError } from "../base/errors.ts";
 import { detectFormat, type Format, formats } from "../formats/detect-format.ts";
 import type { NilReading } from "../formats/op-lines.ts";
+import type { ColumnNames } from "../formats/records/columns.ts";
 import { type FunctionMap, mapFunctions } from "../history/mapped-sink.ts";
 import type { HistoryReader, OperationSink, ReadSummary } from "../history/operation-sink.ts";
 import type { Operations } from "../history/operations.ts";
@@ -18,6 +19,7 @@ export type Reading = {
   /** A name of `formats`, or `auto`. */
   readonly format: string;
   readonly nil?: NilReading | undefined;
+  readonly columns?: ColumnNames | undefined;
   readonly functions?: FunctionMap;
 };
 
@@ -54,13 +56,13 @@ export function readOperations(
 /** Like `readOperations`, but reads into any sink that counts its operations. */
 export function readInto(
   fd: number,
-  { format, nil, functions }: Reading,
+  { format, nil, columns, functions }: Reading,
   sink: OperationSink & { readonly count: number },
   onProgress: (progress: ReadingProgress) => void,
 ): ReadFile {
   const fileBytes = fstatSync(fd).size;
   const { name, open } = formatOf(fd, format);
-  const reader = open(mapFunctions(sink, functions), nil);
+  const reader = open(mapFunctions(sink, functions), nil, columns);
   feed(fd, reader, (bytes) => {
     onProgress({ bytes, fileBytes, operations: sink.count });
     return false;

@@ -7,6 +7,7 @@ import type { Model } from "../contracts/model.ts";
 import { nothingToJudge } from "../contracts/nothing-to-judge.ts";
 import { detectFormat, type Format } from "../formats/detect-format.ts";
 import type { NilReading } from "../formats/op-lines.ts";
+import type { ColumnNames } from "../formats/records/columns.ts";
 import { type FunctionMap, mapFunctions } from "../history/mapped-sink.ts";
 import type { HistoryReader, ReadSummary } from "../history/operation-sink.ts";
 import { HistoryStream } from "../streaming/history-stream.ts";
@@ -18,7 +19,9 @@ export type StreamHistoryInput = {
   /** Default: detected from the file's first bytes. */
   readonly format?: Format;
   /** The meaning of a nil read if the file leaves that open. Default: `unknown`. */
-  readonly nil?: NilReading;
+  readonly nil?: NilReading | undefined;
+  /** For records of whole operations, which are checked only when the file ends. */
+  readonly columns?: ColumnNames | undefined;
   /** Receives the model that the file names, or null. May throw. */
   readonly chooseModel: (named: string | null) => Model;
   /** Renames or ignores the file's functions. */
@@ -82,7 +85,7 @@ async function readAll(handle: FileHandle, input: StreamHistoryInput): Promise<S
     if (reader === null || sink === null) {
       format ??= detectFormat(chunk);
       sink = new StreamSink({ createStream, isWholeRows: format.name === "hist1" });
-      reader = format.open(mapFunctions(sink, input.functions), input.nil);
+      reader = format.open(mapFunctions(sink, input.functions), input.nil, input.columns);
     }
     reader.push(chunk);
     bytes += chunk.length;

@@ -1,4 +1,4 @@
-import { refuse } from "../../base/errors.ts";
+import { HistoryError, refuse } from "../../base/errors.ts";
 import { grown } from "../../base/grown.ts";
 import { excerpt } from "../excerpt.ts";
 
@@ -26,6 +26,14 @@ const isPlain = Uint8Array.from({ length: 256 }, (_, byte) => {
   return isSpecial || opening.has(byte) || closing.has(byte) ? 0 : 1;
 });
 
+/** What errors call the parts of a file. */
+type Words = { readonly form: string; readonly list: string; readonly example: string };
+const ednWords: Words = {
+  form: "map",
+  list: "vector",
+  example: "a map like {:type :invoke, :f :read, :process 0}",
+};
+
 const tags = { none: 0, afterHash: 1, afterDiscard: 2 };
 const states = { plain: 0, string: 1, stringEscape: 2, comment: 3, character: 4, tag: 5 };
 
@@ -51,8 +59,19 @@ export class EdnForms {
   #restLength = 0;
   #endsLine = true;
 
-  constructor(take: TakeForm) {
-    this.#take = take;
+  readonly #words: Words;
+
+  constructor(take: TakeForm, words: Words = ednWords) {
+    this.#words = words;
+    this.#take = (bytes, from, to, line) => {
+      try {
+        take(bytes, from, to, line);
+      } catch (cause) {
+        if (!(cause instanceof RangeError || cause instanceof HistoryError)) throw cause;
+        if (cause instanceof HistoryError && cause.details.line !== undefined) throw cause;
+        refuse(line, cause.message, cause);
+      }
+    };
   }
 
   push(chunk: Uint8Array): void {
@@ -86,8 +105,14 @@ export class EdnForms {
   end(): void {
     if (this.#depth === 0) return;
     const line = this.#isInForm() ? this.formLine : this.line;
-    const open = this.#isInForm() ? "the map that starts here" : "the vector of operations";
-    refuse(line, `expected the end of ${open}, got the end of the file`);
+    const { form, list } = this.#words;
+    const open = this.#isInForm() ? `the ${form} that starts here` : `the ${list} of operations`;
+    const repairs = [
+      ...(this.#isInForm() ? [`delete this ${form}`] : []),
+      ...(this.#isInVector ? [`close the ${list}`] : []),
+    ];
+    const advice = `Restore the complete file, or ${repairs.join(" and ")} to check the rest.`;
+    refuse(line, `expected the end of ${open}, got the end of the file. ${advice}`);
   }
 
   #isInForm(): boolean {
@@ -161,7 +186,7 @@ export class EdnForms {
   #refuse(chunk: Uint8Array, at: number): never {
     const end = chunk.indexOf(newline, at);
     const got = excerpt(chunk, at, end === -1 ? chunk.length : end);
-    refuse(this.line, `expected a map like {:type :invoke, :f :read, :process 0}, got ${got}`);
+    refuse(this.line, `expected ${this.#words.example}, got ${got}`);
   }
 
   #give(chunk: Uint8Array, from: number, to: number): void {

@@ -1,4 +1,4 @@
-import { HistoryError, refuse } from "../../base/errors.ts";
+import { refuse } from "../../base/errors.ts";
 import { isObject } from "../../base/json.ts";
 import { textOfUtf8 } from "../../base/utf8.ts";
 import type { HistoryReader, OperationSink, ReadSummary } from "../../history/operation-sink.ts";
@@ -24,13 +24,7 @@ export class EdnReader implements HistoryReader {
   constructor(sink: OperationSink, options: OpLinesOptions = {}) {
     this.#lines = new OpLines(sink, { ...options, tuples: this.#parser.tuples });
     this.#forms = new EdnForms((bytes, from, to, line) => {
-      try {
-        this.#lines.add(this.#parse(bytes, from, to, line), line);
-      } catch (cause) {
-        if (!(cause instanceof RangeError || cause instanceof HistoryError)) throw cause;
-        if (cause instanceof HistoryError && cause.details.line !== undefined) throw cause;
-        refuse(line, cause.message, cause);
-      }
+      this.#lines.add(this.#parse(bytes, from, to, line), line);
     });
   }
 

@@ -57,14 +57,17 @@ export class JepsenLogReader implements HistoryReader {
   }
 
   end(): ReadSummary {
+    const before = this.#skipped;
     this.#lines.end();
     const { line: lines } = this.#lines;
+    // A last line without a line end may be the start of an operation.
+    const truncatedAtLine = this.#skipped > before ? lines : null;
     if (lines > 0 && this.#skipped === lines) {
       refuse(lines, "reached the end of the log without finding an operation");
     }
     const { summary } = this.#operations;
     const skipped = this.#skipped + summary.skipped;
-    return { ...summary, lines, skipped, truncatedAtLine: null, integersMax: null };
+    return { ...summary, lines, skipped, truncatedAtLine, integersMax: null };
   }
 
   #take(bytes: Uint8Array, from: number, to: number): void {
@@ -111,7 +114,8 @@ export class JepsenLogReader implements HistoryReader {
       return this.#parser.parseFirst(rest);
     } catch (cause) {
       if (!(cause instanceof SyntaxError)) throw cause;
-      refuse(this.#lines.line, `${cause.message} in the value of ${line}`, cause);
+      const advice = "If the line is half-written, complete or delete it.";
+      refuse(this.#lines.line, `${cause.message} in the value of ${line}. ${advice}`, cause);
     }
   }
 }

@@ -1,0 +1,59 @@
+import type { OperationSink } from "../history/operation-sink.ts";
+import { quoteLongIntegers, refuseInexact } from "./json-values.ts";
+import type { OpFields } from "./op-fields.ts";
+import { type LinesSummary, OpLines } from "./op-lines.ts";
+import { hasCallTime, namesOf } from "./records/columns.ts";
+import { type ObjectOptions, Records } from "./records/records.ts";
+
+/**
+ * Takes the objects of a third-party JSON file. The first decides whether each is an event with Jepsen's fields (`OpLines`)
+ * or a whole operation with its call and return times (`Records`).
+ */
+export class ObjectLines {
+  readonly #sink: OperationSink;
+  readonly #options: ObjectOptions;
+  #target: OpLines | Records | null = null;
+  #line = 0;
+
+  constructor(sink: OperationSink, options: ObjectOptions) {
+    this.#sink = sink;
+    this.#options = options;
+  }
+
+  /** The line of the current event; 0 before the first object. */
+  get line(): number {
+    return this.#target instanceof Records ? this.#target.line : this.#line;
+  }
+
+  get hasRecords(): boolean {
+    return this.#target instanceof Records;
+  }
+
+  /** `text` is the JSON of `fields`. */
+  add(fields: OpFields, line: number, text: string): void {
+    this.#line = line;
+    this.#target ??= this.#open(fields);
+    if (this.#target instanceof Records) {
+      const exact = quoteLongIntegers(text);
+      this.#target.add(exact === text ? fields : JSON.parse(exact), line);
+      return;
+    }
+    refuseInexact(fields["value"], line);
+    this.#target.add(fields, line);
+  }
+
+  end(): LinesSummary {
+    if (this.#target instanceof Records) return this.#target.end();
+    return this.#target?.summary ?? { skipped: 0 };
+  }
+
+  #open(first: OpFields): OpLines | Records {
+    const { nil, columns = {} } = this.#options;
+    const type = String(first["type"]);
+    // A record's type may be its outcome, but never `invoke`.
+    const isEvent =
+      /^:?invoke$/.test(type) ||
+      (/^:?(?:ok|fail|info)$/.test(type) && !hasCallTime(namesOf(first), columns));
+    return isEvent ? new OpLines(this.#sink, { nil }) : new Records(this.#sink, this.#options);
+  }
+}
