@@ -10,7 +10,10 @@ type Checked = {
   readonly name: string;
   readonly checker: string;
   readonly result: CheckResult;
-  readonly facts: Pick<FileFacts, "format" | "model" | "operationCount" | "clientNames"> | null;
+  readonly facts: Pick<
+    FileFacts,
+    "format" | "model" | "operationCount" | "clientNames" | "sourceLines"
+  > | null;
   /** Null with `--follow`, which mostly waits. */
   readonly checkMs: number | null;
   readonly exitCode?: number;
@@ -32,7 +35,7 @@ export function announceCheck(output: Output, checked: Checked): void {
   const header = [name, facts?.format, facts?.model && `${facts.model} model`];
   if (!isNamed) output.say(`${header.filter(Boolean).join(" · ")}\n`);
   output.rows([{ mark: verdict, label: checker, text: summary }]);
-  for (const line of explanationOf(result, isExplained)) {
+  for (const line of explanationOf(result, isExplained, facts?.sourceLines)) {
     output.paragraph(named(line.trimStart()), " ".repeat(line.search(/\S|$/)));
   }
   if (isNamed) return;

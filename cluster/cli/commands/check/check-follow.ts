@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { beginWith, type FunctionMap, formats, models } from "porcupine-ts";
+import { beginWith, type FunctionMap, formats, models, type NilReading } from "porcupine-ts";
 import { streamHistory } from "porcupine-ts/node";
 import { plural } from "../../../../reports/wording/describe.ts";
 import { describeAnomaly } from "../../../run/lifecycle/live-check.ts";
@@ -11,7 +11,7 @@ import { type InterruptWords, watchInterrupts } from "../../terminal/interrupt.t
 import { createOutput } from "../../terminal/output.ts";
 import { announceCheck } from "./announce-check.ts";
 import { checkJson } from "./check-json.ts";
-import { notesOnReading } from "./describe-reading.ts";
+import { printNotes } from "./describe-reading.ts";
 import { accountForTruncation } from "./incomplete-history.ts";
 
 const words: InterruptWords = {
@@ -32,7 +32,7 @@ export async function followHistory(options: {
   readonly format: string;
   /** Maps the file's function names to the model's. */
   readonly functions: FunctionMap;
-  readonly nil: "unknown" | "absent";
+  readonly nil?: NilReading;
   /** See `beginWith`. */
   readonly initial: unknown;
   readonly quiet?: boolean;
@@ -67,7 +67,7 @@ export async function followHistory(options: {
         output.progress(`${plural(operations, "operation")} so far`);
       },
     });
-    notesOnReading(facts).forEach(output.note);
+    printNotes(output, facts);
     const isEarly = interrupt.drainSignal.aborted;
     const read = { file, checker: "linearizable", facts: isEarly ? null : facts };
     const result = accountForTruncation(streamed, read);

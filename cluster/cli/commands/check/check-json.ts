@@ -1,5 +1,6 @@
 import type { CheckResult } from "porcupine-ts";
 import { type FileFacts, withClientNames } from "porcupine-ts/node";
+import { notesOnReading } from "./describe-reading.ts";
 
 /** The result of a check in any mode. A field is null if that mode does not provide it. */
 type Checked = {
@@ -35,6 +36,7 @@ export function checkJson(checked: Checked): object {
     nilReads: facts?.nilReads ?? 0,
     clientNames: facts?.clientNames ?? {},
     truncatedAtLine: facts?.truncatedAtLine ?? null,
+    notes: facts === null ? [] : notesOnReading(facts),
     progress: progress ?? null,
     // For transactions: the weakest isolation levels that are violated, and the strongest that still hold.
     ...("excluded" in stats && { excluded: stats["excluded"], strongest: stats["strongest"] }),

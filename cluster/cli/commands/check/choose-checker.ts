@@ -1,4 +1,4 @@
-import { type CheckOptions, checkers, isolationLevels, keyAssumptions, models } from "porcupine-ts";
+import { type CheckOptions, checkers, keyAssumptions, models } from "porcupine-ts";
 import { InputError } from "../../../interfaces/errors.ts";
 import { checkName, findByName } from "../../../run/planning/find-by-name.ts";
 import { readStart } from "./open-history.ts";
@@ -9,6 +9,8 @@ export type CheckerFlags = {
   readonly consistency?: string;
   /** Comma-separated names. */
   readonly assume?: string;
+  /** Each entry is a list of comma-separated names. */
+  readonly allow?: readonly string[];
 };
 
 export type ChosenChecker = { readonly checker: string; readonly options: CheckOptions };
@@ -23,14 +25,16 @@ const alsoTransactions: ReadonlySet<unknown> = new Set(["list-append", "rw-regis
  * incompatible flags.
  */
 export function chooseChecker(flags: CheckerFlags): ChosenChecker | null {
-  const { model, consistency, assume } = flags;
+  const { model, consistency, assume, allow } = flags;
   const isElle = alsoTransactions.has(flags.checker) || alsoTransactions.has(model);
-  const isolation = consistency !== undefined || assume !== undefined;
+  const isolation = consistency !== undefined || assume !== undefined || allow !== undefined;
   const known = Object.keys(checkers);
   const named =
     isElle || flags.checker === undefined ? undefined : checkName("checker", flags.checker, known);
   if (isolation && named !== undefined && named !== transactions) {
-    throw new InputError(`--consistency and --assume need --checker transactions, got ${named}`);
+    throw new InputError(
+      `--consistency, --assume and --allow need --checker transactions, got ${named}`,
+    );
   }
   if (isElle || isolation || named === transactions) {
     return { checker: transactions, options: isolationOptions(flags) };
@@ -49,25 +53,42 @@ function isOwnChecker(model: string): boolean {
   return Object.hasOwn(checkers, model) && !Object.hasOwn(models, model);
 }
 
-function isolationOptions({ consistency, assume }: CheckerFlags): CheckOptions {
+type NamesSchema = { readonly enum?: readonly string[]; readonly items?: NamesSchema };
+
+/** The names that an option of the transactions checker accepts. */
+export function namesOfOption(option: string): readonly string[] {
+  const schema: NamesSchema = checkers[transactions]?.options[option] ?? {};
+  return (schema.items ?? schema).enum ?? [];
+}
+
+function isolationOptions({ consistency, assume, allow }: CheckerFlags): CheckOptions {
   const assumptions = Object.keys(keyAssumptions);
   return {
     ...(consistency !== undefined && {
-      consistency: checkName("isolation level", consistency, isolationLevels),
+      consistency: checkName("isolation level", consistency, namesOfOption("consistency")),
     }),
     ...(assume !== undefined && {
       assume: assume.split(",").map((name) => checkName("assumption", name.trim(), assumptions)),
     }),
+    ...(allow !== undefined && {
+      allow: allow
+        .flatMap((names) => names.split(","))
+        .map((name) => checkName("anomaly", name.trim(), namesOfOption("allow"))),
+    }),
   };
 }
 
-/** Matches a transaction's function in every format that has transactions. */
-const transaction = /"f"\s*:\s*"txn"|:f\s+:txn\b/;
+/** Signs of transactions: the function in JSON, EDN or a log, a list of micro-operations, or a line of the `plume` format. */
+const transaction =
+  /"f"\s*:\s*":?txn"|\s:txn\s|:f\s+:txn\b|\[\s*\[\s*"*:?(?:r|w|append)"*[\s,]|^\W{0,9}[rw] ?\([^(),]+,/m;
 
 /** Detects the checker for a history if the user chose none. */
 export function checkerOf(file: string): ChosenChecker {
-  const text = readStart(file, 65_536).toString("latin1");
+  // Without its zero bytes, ASCII text in UTF-16 looks the same.
+  const text = readStart(file, 262_144).toString("latin1").replaceAll("\0", "");
   const [, model = ""] = /^\{"whitewater".*"model":"([\w-]+)"/.exec(text) ?? [];
   if (isOwnChecker(model)) return { checker: model, options: {} };
-  return { checker: transaction.test(text) ? transactions : linearizable, options: {} };
+  // In Whitewater's own files, only the function counts, because a value may look like anything.
+  const sign = model === "" ? transaction : /"f"\s*:\s*"txn"/;
+  return { checker: sign.test(text) ? transactions : linearizable, options: {} };
 }

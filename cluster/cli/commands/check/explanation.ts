@@ -1,13 +1,23 @@
-import type { Anomaly, CheckResult, NamedTransaction, OpenOperation, Progress } from "porcupine-ts";
+import type { Anomaly, CheckResult, OpenOperation, Progress } from "porcupine-ts";
 import { classOfKind, headlineOf } from "../../../../reports/explanation/anomaly-classes.ts";
 import { headOf } from "../../../../reports/explanation/by-checker/explain-by-checker.ts";
 import { classOfIsolation } from "../../../../reports/explanation/by-checker/isolation-class.ts";
-import { formatValue, plural } from "../../../../reports/wording/describe.ts";
+import { plural } from "../../../../reports/wording/describe.ts";
 import { anomalyHeading, operationsShownMax } from "../../terminal/announce-run.ts";
+import { isolationLines, type PlaceOf } from "./isolation-lines.ts";
+import { witnessLines } from "./witness-lines.ts";
 
 /** The lines that `check` prints below the checker's result. Without `--explain`, only the first anomaly of each name. */
-export function explanationOf(result: CheckResult, isExplained: boolean): string[] {
+export function explanationOf(
+  result: CheckResult,
+  isExplained: boolean,
+  sourceLines?: readonly number[],
+): string[] {
   const { anomalies, progress } = result;
+  const placeOf: PlaceOf = (index) => (sourceLines ? ` (line ${sourceLines[index]})` : "");
+  if (result.verdict === "valid" && anomalies.length === 0) {
+    return isExplained ? witnessLines(result, placeOf) : [];
+  }
   if (progress !== undefined) return isExplained ? progressLines(progress) : [];
   const titles = anomalies.map(titleOf);
   const shown = anomalies.filter((one, at) => isExplained || titles.indexOf(titleOf(one)) === at);
@@ -16,7 +26,7 @@ export function explanationOf(result: CheckResult, isExplained: boolean): string
     ...shown.flatMap((anomaly, at) => [
       "",
       `  ${anomalyHeading(headlineOf(titleOf(anomaly), anomaly.key ?? null), at === 0 ? [result] : [])}`,
-      ...anomalyLines(anomaly, isExplained).map((line) => `    ${line}`),
+      ...anomalyLines(anomaly, isExplained, placeOf).map((line) => `    ${line}`),
     ]),
     ...(hidden > 0
       ? ["", `  Pass --explain to see ${plural(hidden, "more anomaly", "more anomalies")}.`]
@@ -29,22 +39,10 @@ function titleOf({ isolation, kind }: Anomaly): string {
   return headOf(name, isolation).title;
 }
 
-function transactionLine({ index, process, outcome, operations }: NamedTransaction): string {
-  return `T${index}  client ${process}, ${outcome === "info" ? "unknown" : outcome}: ${operations.map((step) => step.map(formatValue).join(" ")).join(", ")}`;
-}
-
-function anomalyLines(anomaly: Anomaly, isExplained: boolean): string[] {
+function anomalyLines(anomaly: Anomaly, isExplained: boolean, placeOf: PlaceOf): string[] {
   const { isolation, reason, core = [], isMinimal, areOthersTimely, expected, observed } = anomaly;
   const why = reason === undefined ? [] : [`${reason}.`];
-  if (isolation !== undefined) {
-    const { transactions, cycle, effect } = isolation;
-    const isListed = isExplained || transactions.length <= operationsShownMax;
-    const listed = isListed ? transactions : [];
-    const long = `A cycle of ${plural(cycle.length, "transaction")}. Pass --explain to list them.`;
-    const steps = isListed ? cycle.map((edge) => `${edge.reason}.`) : [long];
-    const edges = cycle.length === 0 ? why : steps;
-    return [...listed.map(transactionLine), ...edges, `Typical effect: ${effect}.`];
-  }
+  if (isolation !== undefined) return isolationLines(isolation, { why, isExplained, placeOf });
   if (core.length === 0)
     return [...why, ...labelled("expected", expected), ...labelled("observed", observed)];
   if (!isExplained) {
@@ -52,7 +50,10 @@ function anomalyLines(anomaly: Anomaly, isExplained: boolean): string[] {
       core.length <= operationsShownMax
         ? core
         : core.filter(({ index }) => index === anomaly.operation);
-    return [...listed.map((one) => `op ${one.index}  ${one.observed}`), ...why];
+    return [
+      ...listed.map((one) => `op ${one.index}${placeOf(one.index)}  ${one.observed}`),
+      ...why,
+    ];
   }
   const title = isMinimal === true ? "Minimal core" : "Core (possibly not minimal)";
   const until = areOthersTimely === true ? "before it returns" : "at any time after it is invoked";
@@ -60,7 +61,7 @@ function anomalyLines(anomaly: Anomaly, isExplained: boolean): string[] {
     ...why,
     `${title}: ${plural(core.length, "operation")} with no valid order. This holds even if all other reads are ignored, and each other write takes effect ${until}, or never.`,
     ...core.flatMap(({ index, call, return: end, observed: seen, expected: due }) => [
-      `op ${index}, from position ${call} to ${end ?? "the end"}`,
+      `op ${index}${placeOf(index)}, from position ${call} to ${end ?? "the end"}`,
       ...labelled("  observed", seen),
       ...labelled("  expected", due),
     ]),
