@@ -1,3 +1,4 @@
+import { never } from "../../history/operations.ts";
 import { type Graph, GraphBuilder } from "../graph/graph.ts";
 import { endings, type Transactions } from "../history/transactions.ts";
 import { emitFixed, type Footprint } from "./footprint.ts";
@@ -22,9 +23,7 @@ export function eventsOf(transactions: Transactions, footprint: Footprint, rules
   const builder = new GraphBuilder(rows.length + beginOffset);
   const order = (before: number, after: number): void => builder.add(after, before, 1);
   const returnOf = (member: number): number => returns[rows[member] as number] as number;
-  const byReturn = [...rows.keys()]
-    .filter((member) => ending[rows[member] as number] === endings.committed)
-    .sort((one, other) => returnOf(one) - returnOf(other));
+  const byReturn = sortByReturn(transactions, rows);
 
   const lastOfSession = new Map<number, number>();
   let moment = -1;
@@ -55,6 +54,28 @@ export function eventsOf(transactions: Transactions, footprint: Footprint, rules
     kind === "rw" ? order(from + beginOffset, to) : order(from, to + beginOffset),
   );
   return { beginOffset, earlier: builder.finish(), byReturn };
+}
+
+/** Positions in a history are small and distinct, so they serve as indexes. */
+function sortByReturn(
+  { ending, return: returns }: Transactions,
+  rows: readonly number[],
+): number[] {
+  const isKnown = (row: number): boolean => ending[row] === endings.committed;
+  let [first, last] = [never, 0];
+  for (const row of rows) {
+    if (!isKnown(row)) continue;
+    first = Math.min(first, returns[row] as number);
+    last = Math.max(last, returns[row] as number);
+  }
+  const slots = new Int32Array(Math.max(0, last - first + 1));
+  for (let member = 0; member < rows.length; member++)
+    if (isKnown(rows[member] as number))
+      slots[(returns[rows[member] as number] as number) - first] = member + 1;
+  const members: number[] = [];
+  for (let at = 0; at < slots.length; at++)
+    if (slots[at] !== 0) members.push((slots[at] as number) - 1);
+  return members;
 }
 
 /**

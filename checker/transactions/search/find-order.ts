@@ -41,7 +41,10 @@ export function findOrder(
     slots[2 * (end[member + events.beginOffset] as number)] = 2 * row;
     slots[2 * (end[member] as number) + 1] = 2 * row + 1;
   }
-  return { verdict: "valid", witness: slots.filter((event) => event !== -1) };
+  let length = 0;
+  for (let at = 0; at < slots.length; at++)
+    if (slots[at] !== -1) slots[length++] = slots[at] as number;
+  return { verdict: "valid", witness: slots.subarray(0, length) };
 }
 
 /** Orders overlapping chains, pair by pair. Each pair is a variable, and each of its literals is one of the two orders. */

@@ -1,5 +1,6 @@
 import type { Roles } from "../history/roles.ts";
 import { access, endings, nothing, type Transactions } from "../history/transactions.ts";
+import type { Trunk } from "../history/trunk.ts";
 
 /**
  * What some transactions show to each other: the last write of each to each key, and which of these writes each one read.
@@ -12,8 +13,8 @@ export type Footprint = {
   /** By member: its row in the transactions, ascending. */
   readonly rows: readonly number[];
   /** By write: the member and its access. Both are -1 for the initial state of a key. */
-  readonly writer: readonly number[];
-  readonly writeAccess: readonly number[];
+  readonly writer: Int32Array;
+  readonly writeAccess: Int32Array;
   /** By write: the write that is known to follow it directly, or -1. */
   readonly next: Int32Array;
   /** The reads of write `w` are those from `readStart[w]` to `readStart[w + 1]` (exclusive). */
@@ -30,11 +31,13 @@ export type Footprint = {
 
 /** The reads of other transactions' writes, and for lists how much of each trunk was read. */
 type Reads = {
-  readonly row: number[];
-  readonly access: number[];
+  readonly count: number;
+  readonly row: Int32Array;
+  readonly access: Int32Array;
   /** `nothing` for the initial state. */
-  readonly version: number[];
-  readonly shown: Map<number, number>;
+  readonly version: Int32Array;
+  /** By key. */
+  readonly shown: Int32Array;
 };
 
 /** `candidates` are ascending rows without aborted transactions. The history must have no anomaly that shows without a cycle. */
@@ -48,21 +51,26 @@ export function footprintOf(
   for (const row of candidates) isCandidate[row] = 1;
   const reads = readsOf(transactions, candidates, isCandidate);
   const isRead = new Uint8Array(count);
-  for (const version of reads.version)
+  for (let at = 0; at < reads.count; at++) {
+    const version = reads.version[at] as number;
     if (version !== nothing) isRead[writer[version] as number] = 1;
-  for (const [key, length] of reads.shown) {
-    for (const version of trunks[key]?.elements.subarray(0, length) ?? [])
-      isRead[writer[version] as number] = 1;
+  }
+  for (let key = 0; key < trunks.length; key++) {
+    const { elements } = trunks[key] as Trunk;
+    for (let place = 0; place < (reads.shown[key] as number); place++)
+      isRead[writer[elements[place] as number] as number] = 1;
   }
   const rows = candidates.filter((row) => ending[row] === endings.committed || isRead[row] === 1);
   const writes = new Writes(transactions, roles, rows);
-  const readWrite = reads.version.map((version, at) =>
-    writes.of(transactions.key[reads.access[at] as number] as number, version),
-  );
+  const readWrite = new Int32Array(reads.count);
+  for (let at = 0; at < reads.count; at++) {
+    const key = transactions.key[reads.access[at] as number] as number;
+    readWrite[at] = writes.of(key, reads.version[at] as number);
+  }
   const next = linksOf(transactions, writes, reads, readWrite);
   return {
     rows,
-    writer: writes.writer,
+    writer: writes.writer.subarray(0, writes.count),
     writeAccess: writes.access,
     next,
     ...groupReads(writes, reads, readWrite),
@@ -77,7 +85,18 @@ function readsOf(
 ): Reads {
   const { keyKind, keyCount, ending, from, to, kind, key, value, writer, trunks } = transactions;
   const isList = keyKind === "list-append";
-  const reads: Reads = { row: [], access: [], version: [], shown: new Map() };
+  const most = candidates.reduce(
+    (sum, row) => sum + (to[row] as number) - (from[row] as number),
+    0,
+  );
+  const column = (): Int32Array => new Int32Array(most);
+  const reads = {
+    count: 0,
+    row: column(),
+    access: column(),
+    version: column(),
+    shown: new Int32Array(keyCount),
+  };
   /** By key: the row that accessed it last, and that row's writes before its first read; -1 after that read. */
   const by = new Int32Array(keyCount).fill(-1);
   const written = new Int32Array(keyCount);
@@ -95,7 +114,7 @@ function readsOf(
       }
       written[own] = -1;
       let version = value[at] as number;
-      if (isList && version > (reads.shown.get(own) ?? 0)) reads.shown.set(own, version);
+      if (isList && version > (reads.shown[own] as number)) reads.shown[own] = version;
       if (before === -1) continue;
       if (isList) {
         // Below its own appends, a list still shows those of the others.
@@ -103,9 +122,9 @@ function readsOf(
         do version = --place < 0 ? nothing : (trunks[own]?.elements[place] as number);
         while (isLeftOut(version));
       } else if (before > 0 || isLeftOut(version)) continue;
-      reads.row.push(row);
-      reads.access.push(at);
-      reads.version.push(version);
+      reads.row[reads.count] = row;
+      reads.access[reads.count] = at;
+      reads.version[reads.count++] = version;
     }
   }
   return reads;
@@ -113,10 +132,11 @@ function readsOf(
 
 /** Numbers the members' writes and the initial states. */
 class Writes {
-  readonly writer: number[] = [];
-  readonly access: number[] = [];
+  count = 0;
+  readonly writer: Int32Array;
+  readonly access: Int32Array;
   /** By write: the initial state of its key. */
-  readonly initial: number[] = [];
+  readonly initial: Int32Array;
   /** By row. */
   readonly memberOf: Int32Array;
   /** By version; -1 if it is not a member's last write. */
@@ -125,6 +145,8 @@ class Writes {
 
   constructor(transactions: Transactions, { isFinal }: Roles, rows: readonly number[]) {
     const { count, keyCount, versions, from, to, kind, key, value } = transactions;
+    const column = (): Int32Array => new Int32Array(versions.count + keyCount);
+    [this.writer, this.access, this.initial] = [column(), column(), column()];
     this.memberOf = new Int32Array(count);
     this.ofVersion = new Int32Array(versions.count).fill(-1);
     this.#ofKey = new Int32Array(keyCount).fill(-1);
@@ -141,14 +163,15 @@ class Writes {
 
   of(key: number, version: number): number {
     if (version !== nothing) return this.ofVersion[version] as number;
-    if (this.#ofKey[key] === -1) this.#ofKey[key] = this.#add(-1, -1, this.writer.length);
+    if (this.#ofKey[key] === -1) this.#ofKey[key] = this.#add(-1, -1, this.count);
     return this.#ofKey[key] as number;
   }
 
   #add(member: number, at: number, initial: number): number {
-    this.access.push(at);
-    this.initial.push(initial);
-    return this.writer.push(member) - 1;
+    this.writer[this.count] = member;
+    this.access[this.count] = at;
+    this.initial[this.count] = initial;
+    return this.count++;
   }
 }
 
@@ -160,19 +183,19 @@ function linksOf(
   transactions: Transactions,
   writes: Writes,
   reads: Reads,
-  readWrite: readonly number[],
+  readWrite: Int32Array,
 ): Int32Array {
-  const next = new Int32Array(writes.writer.length).fill(-1);
+  const next = new Int32Array(writes.count).fill(-1);
   const isLinked = new Uint8Array(next.length);
   const link = (before: number, after: number): void => {
     if (next[before] !== -1 || isLinked[after] === 1) return;
     next[before] = after;
     isLinked[after] = 1;
   };
-  for (const [key, length] of reads.shown) {
+  for (const [key, { elements }] of transactions.trunks.entries()) {
     let before = -1;
-    for (const version of transactions.trunks[key]?.elements.subarray(0, length) ?? []) {
-      const write = writes.ofVersion[version] as number;
+    for (let place = 0; place < (reads.shown[key] as number); place++) {
+      const write = writes.ofVersion[elements[place] as number] as number;
       if (write === -1) continue;
       link(before === -1 ? (writes.initial[write] as number) : before, write);
       before = write;
@@ -181,7 +204,8 @@ function linksOf(
   /** By initial state: the latest write to its key, among the members so far. */
   const latest = new Int32Array(next.length);
   let write = 0;
-  for (const [at, read] of readWrite.entries()) {
+  for (let at = 0; at < reads.count; at++) {
+    const read = readWrite[at] as number;
     const member = writes.memberOf[reads.row[at] as number] as number;
     for (; write < next.length && (writes.writer[write] as number) <= member; write++)
       latest[writes.initial[write] as number] = write;
@@ -192,11 +216,11 @@ function linksOf(
 }
 
 function groupReads(
-  { writer, memberOf }: Writes,
+  { count, memberOf }: Writes,
   reads: Reads,
-  readWrite: readonly number[],
+  readWrite: Int32Array,
 ): Pick<Footprint, "readStart" | "reader" | "readAccess"> {
-  const readStart = new Int32Array(writer.length + 2);
+  const readStart = new Int32Array(count + 2);
   for (const write of readWrite) readStart[write + 2] = (readStart[write + 2] as number) + 1;
   for (let at = 2; at < readStart.length; at++)
     readStart[at] = (readStart[at] as number) + (readStart[at - 1] as number);

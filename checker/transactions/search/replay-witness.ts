@@ -47,24 +47,26 @@ function findEarly(
   began: Int32Array,
   committed: Int32Array,
 ): number {
-  /** By session, or for all: the latest commit among the transactions that have returned. */
-  const latest = new Map<number, number>();
-  const groupOf = (row: number): number => (follows === "session" ? (process[row] as number) : 0);
-  const returned = Array.from({ length: count }, (_, row) => row)
-    .filter((row) => ending[row] === endings.committed)
-    .sort((one, other) => (returns[other] as number) - (returns[one] as number));
-  for (let row = 0; row < count; row++) {
-    while (
-      returned.length > 0 &&
-      (returns[returned.at(-1) as number] as number) < (call[row] as number)
-    ) {
-      const done = returned.pop() as number;
-      latest.set(
-        groupOf(done),
-        Math.max(latest.get(groupOf(done)) ?? 0, committed[done] as number),
-      );
+  const isWrong = (row: number, latest: number): boolean =>
+    began[row] !== 0 && (began[row] as number) < latest;
+  if (follows === "session") {
+    const latest = new Map<number, number>();
+    for (let row = 0; row < count; row++) {
+      if (isWrong(row, latest.get(process[row] as number) ?? 0)) return row;
+      if (ending[row] === endings.committed)
+        latest.set(process[row] as number, committed[row] as number);
     }
-    if (began[row] !== 0 && (began[row] as number) < (latest.get(groupOf(row)) ?? 0)) return row;
+    return -1;
+  }
+  /** By position in the history: the commit of the transaction that returns there. */
+  const commitAt = new Int32Array((call[count - 1] as number) + 1);
+  for (let row = 0; row < count; row++)
+    if (ending[row] === endings.committed)
+      commitAt[returns[row] as number] = committed[row] as number;
+  for (let row = 0, position = 0, latest = 0; row < count; row++) {
+    for (; position < (call[row] as number); position++)
+      latest = Math.max(latest, commitAt[position] as number);
+    if (isWrong(row, latest)) return row;
   }
   return -1;
 }
