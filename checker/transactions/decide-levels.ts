@@ -64,6 +64,9 @@ export class LevelDecision {
     const torn = findings.length === 0 ? findTornAppend(transactions, roles) : null;
     const searched = [...searchedRules.keys()].filter((level) => tally.isOpen(level));
     const canSearch = findings.length === 0 && torn === null;
+    // Even an accidental order within clients guides the search, and its witness serves the weaker levels.
+    if (canSearch && this.#options.knownOrder === "none")
+      search.decide("strong-session-serializable");
     // A witness for the strongest level rules out every anomaly.
     if (
       canSearch &&
