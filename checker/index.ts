@@ -3,7 +3,7 @@ export { HistoryError, messageOf } from "./base/errors.ts";
 export { decodeText } from "./base/to-utf8.ts";
 export { stallsIn } from "./checkers/evidence/excuses.ts";
 export { type UnservedTimes, unservedTimes } from "./checkers/evidence/unserved-times.ts";
-export { checkLinearizable } from "./checkers/order/linearizable.ts";
+export { checkLinearizable, type LinearizableOptions } from "./checkers/order/linearizable.ts";
 export { checkers } from "./checkers.ts";
 export type {
   Anomaly,

@@ -99,6 +99,9 @@ export function detectFormat(start: Uint8Array): Format {
   if (packed !== null) refuse(1, `the file is ${packed}`);
   const text = startOf(start);
   const lines = new TextDecoder().decode(text).split(/\r?\n/);
+  if (lines.length === 1 && /\r\S/.test(lines[0] ?? "")) {
+    refuse(1, "the lines end with CR alone. Save the file with LF or CRLF line ends.");
+  }
   const format = list.find(({ isLike }) => isLike(lines));
   if (format !== undefined) return format;
   const end = text.indexOf(0x0a);

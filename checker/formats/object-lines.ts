@@ -1,3 +1,5 @@
+import { refuse } from "../base/errors.ts";
+import { isObject } from "../base/json.ts";
 import type { OperationSink } from "../history/operation-sink.ts";
 import { quoteLongIntegers, refuseInexact } from "./json-values.ts";
 import type { OpFields } from "./op-fields.ts";
@@ -32,7 +34,7 @@ export class ObjectLines {
   /** `text` is the JSON of `fields`. */
   add(fields: OpFields, line: number, text: string): void {
     this.#line = line;
-    this.#target ??= this.#open(fields);
+    this.#target ??= this.#open(fields, line);
     if (this.#target instanceof Records) {
       const exact = quoteLongIntegers(text);
       this.#target.add(exact === text ? fields : JSON.parse(exact), line);
@@ -47,13 +49,18 @@ export class ObjectLines {
     return this.#target?.summary ?? { skipped: 0 };
   }
 
-  #open(first: OpFields): OpLines | Records {
+  #open(first: OpFields, line: number): OpLines | Records {
     const { nil, columns = {} } = this.#options;
     const type = String(first["type"]);
     // A record's type may be its outcome, but never `invoke`.
     const isEvent =
       /^:?invoke$/.test(type) ||
       (/^:?(?:ok|fail|info)$/.test(type) && !hasCallTime(namesOf(first), columns));
+    const list = Object.entries(first).find(([, part]) => Array.isArray(part) && isObject(part[0]));
+    if (!isEvent && list !== undefined && !hasCallTime(namesOf(first), columns)) {
+      const advice = `Extract it, for example with jq .${list[0]}`;
+      refuse(line, `expected an operation, got an object with the list "${list[0]}". ${advice}`);
+    }
     return isEvent ? new OpLines(this.#sink, { nil }) : new Records(this.#sink, this.#options);
   }
 }

@@ -5,7 +5,7 @@ import type { OpFields } from "../op-fields.ts";
 /** The fields of a record, each with the column names that are recognized, best first. */
 const usualNames = {
   call: "call start invoke invocation begin invoked started called sent t0",
-  return: "return end ret finish complete completion returned ended finished completed response t1",
+  return: "return end ret finish complete completion returned ended finished completed t1",
   process: "process client clientid processid thread threadid worker workerid session sessionid",
   f: "f op operation function method action command cmd optype kind type input.op input.operation input.f input.type input.kind",
   key: "key input.key",
@@ -38,7 +38,8 @@ function plain(name: string): string {
 function isNamed(field: RecordField, name: string, usual: string): boolean {
   const text = plain(name);
   if (text === usual) return true;
-  const isTime = field === "call" || field === "return";
+  // `call_s` is in seconds, but `calls` is a plural.
+  const isTime = (field === "call" || field === "return") && name.toLowerCase() !== `${usual}s`;
   return isTime && text.startsWith(usual) && text.slice(usual.length).search(timeSuffix) === 0;
 }
 

@@ -5,6 +5,7 @@ import { quoteLongIntegers } from "../json-values.ts";
 import { halfWritten, TextLines } from "../lines.ts";
 import { type ColumnNames, hasCallTime, type RecordField, refuseMissing } from "./columns.ts";
 import { type ObjectOptions, Records } from "./records.ts";
+import { SpreadsheetTimes } from "./spreadsheet-times.ts";
 
 const delimiters = [",", ";", "\t", "|"];
 /** The header is among this many first lines. */
@@ -60,6 +61,7 @@ export class CsvReader implements HistoryReader {
   /** A row whose quoted cell continues on the next line. */
   #open: { readonly text: string; readonly line: number } | null = null;
   #skipped = 0;
+  readonly #times = new SpreadsheetTimes();
   readonly #notes: string[] = [];
 
   constructor(sink: OperationSink, options: ObjectOptions = {}) {
@@ -82,7 +84,11 @@ export class CsvReader implements HistoryReader {
     if (this.#header === null) this.#refuseHeader();
     if (this.#open?.line === this.#lines.line) refuse(this.#open.line, halfWritten);
     if (this.#open !== null) refuse(this.#open.line, "a quote in this row is never closed");
-    const { notes = [], skipped, ...summary } = this.#records.end(this.#header.line);
+    const {
+      notes = [],
+      skipped,
+      ...summary
+    } = this.#records.end(this.#header.line, () => this.#times.end());
     return {
       ...summary,
       notes: [...notes, ...this.#notes],
@@ -153,7 +159,7 @@ export class CsvReader implements HistoryReader {
   #read(cell: unknown, field: RecordField, line: number): unknown {
     if (typeof cell !== "string" || field === "key" || field === "f" || field === "node")
       return cell;
-    if (field === "call" || field === "return") return this.#timeIn(cell, line);
+    if (field === "call" || field === "return") return this.#times.plain(cell, line);
     if (/^(?:true|false|null)$/i.test(cell)) return JSON.parse(cell.toLowerCase());
     if (cell === "nil" || cell === "<nil>" || cell === "None") return null;
     if (!/^[-\d[{"]/.test(cell)) return cell;
@@ -162,13 +168,5 @@ export class CsvReader implements HistoryReader {
     } catch {
       return cell;
     }
-  }
-
-  /** Spreadsheets that separate cells with semicolons write decimal commas. */
-  #timeIn(cell: string, line: number): string {
-    if (/^\d[.,]\d{1,6}E\+\d\d$/.test(cell)) {
-      refuse(line, `a spreadsheet has rounded the time ${cell}. Export it with all its digits.`);
-    }
-    return this.#header?.delimiter === ";" ? cell.replace(/^(\d+),(\d+\D*)$/, "$1.$2") : cell;
   }
 }

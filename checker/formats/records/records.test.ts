@@ -31,6 +31,7 @@ t.test("records are put in time order, however the file is written", async (t) =
     array: JSON.stringify(records),
     indented: JSON.stringify(records, null, 2),
     lines: csv(...records.map((record) => JSON.stringify(record))),
+    strings: JSON.stringify(records).replace(/(?<="(?:client|call|return)":)\d+/g, '"$&"'),
     porcupine: JSON.stringify(nested),
   })) {
     t.same(readOps(text).events, events, what);
@@ -56,6 +57,7 @@ t.test("times keep their order to the nanosecond, and touching times are concurr
   const long = (last: number): string => `170000000000000000${last}`;
   t.equal(typesOf("1,2", "2,3"), atOnce);
   t.equal(typesOf(`${long(1)},${long(2)}`, `${long(3)},${long(4)}`), inTurn);
+  t.equal(typesOf('900,"1,000.5"', "1 001,1.002.000"), inTurn);
   t.equal(typesOf("1ms,1.5s", "1600ms,2s"), inTurn);
   const day = "2024-05-01T";
   const dates = [
@@ -63,7 +65,9 @@ t.test("times keep their order to the nanosecond, and touching times are concurr
     `${day}12:00:01.000000002Z,${day}12:00:02Z`,
   ];
   t.equal(typesOf(...dates), inTurn);
-  const json = [1, 3].map((at) => `{"op":"write","call":${long(at)},"return":${long(at + 1)}}`);
+  const json = [1, 3].map(
+    (at) => `{"op":"write","value":1,"call":${long(at)},"return":${long(at + 1)}}`,
+  );
   t.same(
     readOps(csv(...json)).ops.map(({ time }) => time),
     [0, 1, 2, 3],
@@ -108,6 +112,10 @@ t.test("a bad record is rejected with its line and what to do", async (t) => {
     [clean + csv(write("50ms,60ms")), /^line 4: mixed time units: .* Write all times in one unit/],
     [csv(header, write("10,15000"), write("20,25000")), /^line 2: mixed time units: every return/],
     [clean + csv(write("1.7E+18,1.7E+18")), /^line 4: a spreadsheet has rounded/],
+    [clean + csv(write("1.200,1.300")), /^line 4: the time 1\.[23]00 may be a fraction or/],
+    [clean.replaceAll("\n", "\r"), /^line 1: the lines end with CR alone/],
+    [`{"calls":[${json}]}`, /^line 1: .* with jq \.calls$/],
+    [csv("op,data,call,return", "write,1,2,3"), /^line 1: .*--columns value=NAME/],
     [clean + csv(write("soon,8")), /^line 4: expected a time such as/],
     [`${clean}0,write,x`, /^line 4: the file ends in the middle .* Restore/],
     [`${clean}0,write,x,"a`, /^line 4: the file ends in the middle/],

@@ -66,8 +66,8 @@ export class Records {
     for (const name of namesOf(fields)) this.#names.add(name);
   }
 
-  /** `headerLine` is blamed for a missing column. Throws `HistoryError`. */
-  end(headerLine: number = this.#rows[0]?.line ?? 1): LinesSummary {
+  /** `headerLine` is blamed for a missing column. `onCellsRead` may reject the cells as a whole. Throws `HistoryError`. */
+  end(headerLine: number = this.#rows[0]?.line ?? 1, onCellsRead?: () => void): LinesSummary {
     if (this.#rows.length === 0) return { skipped: 0 };
     const names = [...this.#names];
     const holdsOutcomes = (name: string): boolean =>
@@ -78,6 +78,7 @@ export class Records {
     const given = this.#options.columns ?? {};
     const columns = findColumns(names, given, { line: headerLine, holdsOutcomes });
     const calls = this.#rows.map((row) => this.#callOf(row, columns, headerLine));
+    onCellsRead?.();
     const { notes = [], ...summary } = this.#replay(calls);
     return { ...summary, notes: [describeColumns(columns, names), ...notes] };
   }
@@ -90,8 +91,9 @@ export class Records {
     const f = isSteps ? transactionFunction : this.#functionOf(cell("f"), line);
     const known = this.#sink.knownAs === undefined ? f : this.#sink.knownAs(f);
     const isRead = reads.has(known);
-    // Otherwise every read would seem to return null.
-    if (isRead && columns.output === undefined && columns.value === undefined) {
+    // Otherwise every read would seem to return null, or every write to store it.
+    const own = isRead ? columns.output : known === "write" || known === "put" ? columns.input : "";
+    if ((own ?? columns.value) === undefined) {
       refuseMissing("value", [...this.#names], headerLine);
     }
     // The values of the `kv` model are strings, whatever they look like.
@@ -112,12 +114,11 @@ export class Records {
       parseTime(cell(field), unitOfColumn(columns[field] ?? ""), line);
     const key = cell("key") ?? null;
     const keyText = typeof key === "string" || key === null ? key : canonicalJson(key);
-    const client = cell("process") ?? null;
     return {
       line,
       call: time("call"),
       return: isNoReturn(cell("return")) ? null : time("return"),
-      client: typeof client === "object" && client !== null ? canonicalJson(client) : client,
+      client: clientOf(cell("process") ?? null),
       common: { f, key: isSteps ? null : keyText },
       input: isRead ? undefined : input,
       ending: {
@@ -140,7 +141,8 @@ export class Records {
 
   /** `Put` is `put`, unless the user has mapped that spelling. A number is a name too, for Go's constants. */
   #functionOf(cell: unknown, line: number): string {
-    const name = typeof cell === "number" || typeof cell === "boolean" ? `${cell}` : nameOf(cell);
+    const name =
+      typeof cell === "number" || typeof cell === "boolean" ? `${cell}` : nameOf(cell).trim();
     if (name === "") refuse(line, "expected the name of a function, such as read, got none");
     return this.#sink.knownAs === undefined || this.#sink.knownAs(name) === name
       ? name.toLowerCase()
@@ -184,6 +186,12 @@ export class Records {
     const sourceLines = events.map(({ call }) => call.line);
     return { ...lines.summary, notes, sourceLines, hasClients };
   }
+}
+
+/** `"3"` is client 3. */
+function clientOf(cell: unknown): unknown {
+  if (typeof cell === "string" && /^(?:0|[1-9]\d{0,8})$/.test(cell)) return Number(cell);
+  return typeof cell === "object" && cell !== null ? canonicalJson(cell) : cell;
 }
 
 function describeColumns(columns: ColumnNames, names: readonly string[]): string {
