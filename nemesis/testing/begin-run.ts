@@ -112,4 +112,7 @@ export const everything: FaultSpec[] = [
   entry("transfer", {}, [10_000, 1000]),
   entry("order", { order: "promote" }, [12_000, 1000]),
   entry("membership", { nodes: ["leader", "random"] }, [16_000, 3000]),
+  entry("throttle-cpu", {}, [17_000, 2000]),
+  entry("limit-memory", {}, [18_000, 2000]),
+  entry("upgrade", { to: "next", nodes: "random" }, [19_000, 2000]),
 ];
