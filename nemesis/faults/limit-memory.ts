@@ -131,5 +131,5 @@ function describe(state: ResourceState, { before }: Course<ResourceState>): stri
 }
 
 function mebibytes(bytes: number): string {
-  return `${Math.round(bytes / 2 ** 20)} MiB`;
+  return `${Number((bytes / 2 ** 20).toFixed(1))} MiB`;
 }
