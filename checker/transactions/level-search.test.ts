@@ -37,7 +37,7 @@ t.test("a stale read of a register is explained by a forced order and a cycle", 
   t.equal(verdict, "invalid");
   t.same(
     isolation.transactions.map(({ index }) => index),
-    [10, 2, 6],
+    [10, 6, 2],
   );
   t.match(isolation, { name: "G-single-realtime", excludes: ["strong-snapshot-isolation"] });
   t.equal(

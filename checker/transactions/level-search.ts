@@ -1,6 +1,7 @@
 import type { Anomaly } from "../contracts/anomaly.ts";
+import { describeTransaction } from "./explanation/describe-transaction.ts";
 import { explainRefutation, nameRefutation } from "./explanation/explain-refutation.ts";
-import { refute } from "./explanation/refute.ts";
+import { cyclesOf, refute } from "./explanation/refute.ts";
 import { anomalyOf } from "./explanation/to-anomaly.ts";
 import type { Roles } from "./history/roles.ts";
 import { endings, type Transactions } from "./history/transactions.ts";
@@ -72,8 +73,14 @@ export class LevelSearch {
       core.length > explainedRowsMax ? null : refute(transactions, footprint(core), rules);
     const name = nameRefutation(refutation, rules);
     const argument = explainRefutation(transactions, refutation, core.length);
-    // The last transaction is usually the one whose read is surprising.
+    // The latest transaction of a cycle is usually the one whose read is surprising. The rest of the core wrote what they read.
     const rows = core.slice(-explainedRowsMax);
-    return anomalyOf(transactions, name, [...rows.slice(-1), ...rows], { ...argument, excludes });
+    const cycles = refutation === null ? [] : cyclesOf(refutation).reverse();
+    const named = cycles.flatMap((cycle) => cycle.map(({ from }) => from).sort((a, b) => b - a));
+    const listed = [...new Set([...named, ...rows])].map((row) =>
+      describeTransaction(transactions, row),
+    );
+    const details = { ...argument, excludes, transactions: listed };
+    return anomalyOf(transactions, name, named.length === 0 ? rows : named, details);
   }
 }

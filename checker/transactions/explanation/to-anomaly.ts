@@ -34,7 +34,9 @@ export function ofVersions(
   return anomalyOf(transactions, "cyclic-versions", writers, { reason, key });
 }
 
-type Details = Partial<Pick<IsolationAnomaly, "excludes" | "cycle" | "forced" | "cases">> & {
+type Details = Partial<
+  Pick<IsolationAnomaly, "excludes" | "transactions" | "cycle" | "forced" | "cases">
+> & {
   readonly reason: string;
   readonly key?: number;
 };
