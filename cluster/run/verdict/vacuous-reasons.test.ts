@@ -107,6 +107,12 @@ const cases: readonly {
     ],
     reasons: [],
   },
+  {
+    name: "a CPU limit that the nodes never reached",
+    records: [{ fault: "throttle-cpu", effect: { throttled: ["n1"] }, effective: null }],
+    kinds: ["throttle-cpu"],
+    reasons: [/Set a lower `cpus`$/],
+  },
   { name: "a kind that took effect", records: [{}], kinds: ["kill"], reasons: [] },
   {
     name: "a kind that never came",

@@ -118,6 +118,16 @@ function moreOk(calls: readonly Call[]): string {
   return error === "timeout" ? `${text}. Set a longer \`timeout\`` : text;
 }
 
+/** More attempts do not help if these faults changed nothing for the nodes. */
+const remediesIfMild: ReadonlyMap<string, string> = new Map([
+  ["throttle-cpu", "The nodes never needed more than their share. Set a lower `cpus`"],
+  [
+    "limit-memory",
+    "The nodes never came near the limit. Set a lower `to`; Docker's lowest limit is 6 MiB",
+  ],
+  ["upgrade", "The nodes already ran that version. Set another `to`"],
+]);
+
 /** A fault kind in the schedule never had an effect that its probe observed. */
 function neverEffective(run: Run): VacuousReason[] {
   const { kinds, records } = run;
@@ -136,6 +146,12 @@ function neverEffective(run: Run): VacuousReason[] {
         "no-effect:crash",
         `no crash took effect: ${missed}. Choose \`nodes\` whose role has that step, or set a longer \`for\``,
       );
+    }
+    const unproven = own.find(({ skipped, effective }) => skipped === null && effective === null);
+    const tooMild = remediesIfMild.get(kind);
+    if (unproven !== undefined && tooMild !== undefined) {
+      const text = `no ${kind} fault had an observable effect: ${unproven.evidence}. ${tooMild}`;
+      return reason(`no-effect:${kind}`, text);
     }
     const skipped = [...new Set(own.flatMap(({ skipped }) => skipped ?? []))];
     const why = skipped.length > 0 ? ` (skipped: ${skipped.join("; ")})` : "";
