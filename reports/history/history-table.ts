@@ -1,4 +1,5 @@
 import { type OperationSink, outcomes as readOutcomes, type SinkEvent } from "porcupine-ts";
+import type { FileFacts } from "porcupine-ts/node";
 import { OperationTable } from "../operations/operation-table.ts";
 import { TableBuilder } from "../operations/table-builder.ts";
 import { type ValueColumns, valueForms } from "../operations/value-columns.ts";
@@ -91,7 +92,11 @@ class PositionBuilder extends TableBuilder {
 }
 
 /** Throws `TooLarge`, and whatever `read` throws. */
-export function readHistoryTable(read: ReadInto, isNilIgnored: boolean): HistoryTable {
+export function readHistoryTable(
+  read: ReadInto,
+  { nilReads = 0, knownOrder = "real-time" }: Pick<FileFacts, "nilReads" | "knownOrder"> = {},
+): HistoryTable {
+  const isNilIgnored = nilReads > 0;
   const builder = new PositionBuilder(isNilIgnored);
   // The reader would turn an ignored read into a failure that looks like any other.
   const { integersMax } = isNilIgnored ? read(builder, "absent") : read(builder);
@@ -101,6 +106,11 @@ export function readHistoryTable(read: ReadInto, isNilIgnored: boolean): History
     ...(integersMax !== null && integerValues(columns)),
     isLanePerClient: new Set(columns.process).size <= ownLanesMax,
   });
+  if (knownOrder !== "real-time") {
+    const note =
+      "The history does not record when transactions ran, so the report draws them in the order of the file. Transactions of different clients may have run in any order.";
+    return { table: byPosition, byPosition, originNs: null, notes: [note] };
+  }
   const { calls, returns } = builder;
   const times = [...calls, ...returns.filter((time) => time !== null)];
   const first = times.reduce((a, b) => Math.min(a, b), Infinity);

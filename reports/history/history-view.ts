@@ -17,17 +17,17 @@ export type HistoryCheck = {
 };
 
 /** A longer witness is left out, because the page would show it as raw JSON. */
-const witnessMax = 1_000;
+const witnessCharactersMax = 50_000;
 
 /** Presents a checked history as a run without nodes or faults, so that it gets the same explanations and drawings. */
 export function filesOf(checked: HistoryCheck, { table, originNs }: HistoryTable): RunFiles {
   const { verdict, summary, anomalies, stats = {} } = checked.result;
-  const { witness, ...figures } = stats as { witness?: { events?: readonly unknown[] } };
+  const { witness, ...figures } = stats;
   const check = {
     ...checked.result,
     checker: checked.checker,
     anomalies: anomalies.map((anomaly) => onAxis(anomaly, originNs)),
-    stats: (witness?.events?.length ?? 0) > witnessMax ? figures : stats,
+    stats: JSON.stringify(witness ?? null).length > witnessCharactersMax ? figures : stats,
     tookMs: checked.checkMs,
   };
   const result: RunResult = {

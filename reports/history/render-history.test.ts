@@ -31,23 +31,26 @@ t.test("a history without times is explained by position, with its clients' name
 });
 
 t.test("times are used only if they can be drawn", async (t) => {
-  const axisOf = (lines: readonly Line[]) => readHistoryTable(register(lines).read, false);
+  const axisOf = (lines: readonly Line[]) => readHistoryTable(register(lines).read);
   const wallClock = axisOf(timed((place) => 2 ** 60 + place * 2 ** 30));
   t.same([...wallClock.table.call], [0, 2 ** 31, 2 ** 32]);
   t.same(wallClock.notes, ["Times count from the first operation."]);
   t.match(axisOf(timed((place) => place)).notes, [/span only 5 ns/]);
   t.match(axisOf(timed((place) => (place === 3 ? 0 : place * 1e9))).notes, [/goes backwards/]);
   t.match(axisOf(timed((place) => (place >> 1) * 1e9)).notes, [/too coarse/]);
+  const { read } = register(timed((place) => place * 1e9));
+  t.equal(readHistoryTable(read).originNs, 0);
+  t.match(readHistoryTable(read, { knownOrder: "session" }).notes, [/order of the file/]);
 });
 
 t.test("clients that never overlap still get their own lanes, also in the page", async (t) => {
-  const { table } = readHistoryTable(register(staleRead()).read, false);
+  const { table } = readHistoryTable(register(staleRead()).read);
   t.same([...unpackTable(packTable(table)).lane], [0, 0, 1]);
 });
 
 t.test("an ignored read of nil is not drawn as a success or a rejection", async (t) => {
   const { read } = register(oneByOne([0, "write", null], [0, "read", null], [0, "read", 1]));
-  const { table } = readHistoryTable(read, true);
+  const { table } = readHistoryTable(read, { nilReads: 1 });
   t.same(
     [0, 1, 2].map((row) => table.at(row).error),
     [null, "nil, ignored by the check", null],

@@ -47,6 +47,7 @@ export async function renderHistory(checked: CheckedHistory): Promise<HistoryRep
   const clientNames = facts?.clientNames ?? {};
   const source: HistorySource = {
     isByPosition: drawn.originNs === null,
+    lacksRealTime: (facts?.knownOrder ?? "real-time") !== "real-time",
     clientNames,
     facts: readingFacts(checked),
     // The header says if the axis shows positions.
@@ -92,7 +93,7 @@ function operationsOf({
   try {
     if (facts === null) throw new TooLarge("too many operations for the memory limit");
     refuseTooMany(facts.operationCount);
-    return { ...readHistoryTable(read, (facts.nilReads ?? 0) > 0), undrawn: null };
+    return { ...readHistoryTable(read, facts), undrawn: null };
   } catch (error) {
     if (!(error instanceof TooLarge)) throw error;
     // Explanations that saw only part of the operations could claim that nobody wrote a value.

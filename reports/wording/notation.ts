@@ -2,6 +2,8 @@
 export type Notation = {
   /** The time axis counts events, `nsPerPosition` apart. */
   readonly isByPosition: boolean;
+  /** The positions only follow the file, and say nothing about when operations ran. */
+  readonly lacksRealTime?: boolean;
   readonly clientNames: Readonly<Record<number, string>>;
 };
 
@@ -29,6 +31,10 @@ export function withNotation<Result>(notation: Notation, write: () => Result): R
 
 export function isByPosition(): boolean {
   return current.isByPosition;
+}
+
+export function hasRealTime(): boolean {
+  return current.lacksRealTime !== true;
 }
 
 /** A client's name in the history, or otherwise its number. */

@@ -1,5 +1,6 @@
 import type { Anomaly, IsolationAnomaly } from "porcupine-ts";
 import { capitalized, formatMoment, withClients } from "../../wording/describe.ts";
+import { isByPosition } from "../../wording/notation.ts";
 import { type AnomalyAnalysis, endOf, type Lookup } from "../anomaly-analysis.ts";
 import { type AnomalyClass, classes, classOfKind } from "../anomaly-classes.ts";
 import { joinClauses } from "../join-clauses.ts";
@@ -20,7 +21,7 @@ export function explainByChecker(anomaly: Anomaly, lookup: Lookup): AnomalyAnaly
   const { isolation, kind, operation = -1, related, reason = "" } = anomaly;
   const found = isolation === undefined ? classOfKind(kind) : classOfIsolation(isolation);
   const [culprit = null, rival = null] = [lookup.at(operation), lookup.at(related[0] ?? -1)];
-  const when = culprit === null ? "" : `at ${formatMoment(endOf(culprit))}, `;
+  const when = culprit === null || isByPosition() ? "" : `at ${formatMoment(endOf(culprit))}, `;
   const why = (isolation && abridged(isolation)) ?? withClients(reason).replaceAll("; ", ", and ");
   return { class: found, text: when + why, culprit, rival, isByChecker: true };
 }

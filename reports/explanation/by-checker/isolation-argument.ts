@@ -23,5 +23,5 @@ export function abridged({ cycle, forced = [], cases = [] }: Argument): string |
     return `${names.length} transactions, from ${names[0]} to ${names.at(-1)}, form a dependency cycle`;
   }
   if (forced.length === 0 || names.length === 0) return null;
-  return `${new Intl.ListFormat("en-GB").format(names)} form a dependency cycle in the only possible order of the writes`;
+  return `${new Intl.ListFormat("en-GB").format(names)} form a dependency cycle, and other orders of the writes lead to other cycles`;
 }

@@ -21,7 +21,7 @@ const classByName: { readonly [name in IsolationAnomaly["name"]]?: AnomalyClass 
 };
 
 /** Anomalies whose own name is the usual one, and more precise than the name of their class. */
-const classOfSelfNamed: Readonly<Record<string, AnomalyClass>> = {
+const classOfSelfNamed: typeof classByName = {
   "fractured-read": "read-skew",
   "non-monotonic-view": "read-skew",
   "causality-violation": "stale-read",

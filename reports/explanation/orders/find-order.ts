@@ -1,4 +1,11 @@
-import { certify, type Model, type Op, operationsOf, pairOperations } from "porcupine-ts";
+import {
+  certify,
+  checkLinearizable,
+  type Model,
+  type Op,
+  operationsOf,
+  pairOperations,
+} from "porcupine-ts";
 import type { PairedOperation } from "../../operations/operation.ts";
 import { truncated } from "../../wording/describe.ts";
 
@@ -101,6 +108,9 @@ function tryOrder(
 ): readonly number[] | "invalid" | "unknown" {
   const operations = operationsOf(lines);
   const budget = { stepsMax, configurationsMax: stepsMax, shouldStop };
+  // `certify` would also search for a minimal core, which costs far more than the verdict.
+  const { verdict } = checkLinearizable(model, operations, budget, { explain: false });
+  if (verdict === "invalid" || verdict === "unknown") return verdict;
   const certificate = certify(model, operations, budget);
   if (certificate.verdict !== "valid") return certificate.verdict;
   return certificate.orders.flatMap((rows) =>

@@ -3,6 +3,7 @@ import type { Focus, FocusOperation } from "../../explanation/anomaly-view.ts";
 import { letterOf } from "../../explanation/core/core-orders.ts";
 import type { FaultBand } from "../../nodes/fault-bands.ts";
 import type { NodeLane } from "../../nodes/node-lanes.ts";
+import { hasRealTime } from "../../wording/notation.ts";
 import { Axis, BandRow, NodeRow } from "./core-around.tsx";
 import { Arrows } from "./core-arrows.tsx";
 import { CoreKey } from "./core-key.tsx";
@@ -40,7 +41,7 @@ export function CoreDrawing(props: CoreProps): VNode | null {
       <ol class="core-operations">
         <li class="arrows" aria-hidden="true">
           <span />
-          {focus.class !== "stuck" && <Arrows rows={rows} scale={scale} />}
+          {focus.class !== "stuck" && hasRealTime() && <Arrows rows={rows} scale={scale} />}
         </li>
         {rows.map((row, place) => (
           <CoreRow

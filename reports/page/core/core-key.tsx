@@ -1,6 +1,7 @@
 import type { VNode } from "preact";
 import { isOverBefore } from "../../explanation/anomaly-analysis.ts";
 import type { NodeLane } from "../../nodes/node-lanes.ts";
+import { hasRealTime } from "../../wording/notation.ts";
 import type { CoreRowPlaces } from "./core-rows.ts";
 import type { Stretch } from "./core-scale.ts";
 import { statesSeen } from "./core-states.ts";
@@ -38,7 +39,7 @@ export function CoreKey({ rows, lanes, scale, tint, isStuck }: Props): VNode {
       "frame dashed",
       isStuck ? "◇ served before or after the stall" : "◇ conflicting operation",
     ],
-    [hasArrow, "arrow", "ended before the other began"],
+    [hasArrow && hasRealTime(), "arrow", "ended before the other began"],
     [kinds.has("held"), "copy held", "holds the lock"],
     [kinds.has("believed"), "copy believed", "assumes it holds the lock"],
     [kinds.has("done"), "copy done", `${copy} ${isLock ? "succeeded" : "acknowledged"}`],
