@@ -51,7 +51,7 @@ function recordsOf(shorts: readonly Short[]): FaultRecord[] {
       healDueAt: wasDone ? (short.to ?? 12) * secondNs : null,
       healBeganAt: wasDone ? (short.to ?? 12) * secondNs : null,
       healedAt: wasDone ? (short.to ?? 12) * secondNs : null,
-      effective: wasDone ? (short.effective ?? true) : null,
+      effective: wasDone && short.effective !== null ? (short.effective ?? true) : null,
       healed: wasDone ? true : null,
       evidence: "what was seen",
       ...(short.failure !== undefined && { failure: short.failure }),
