@@ -16,6 +16,7 @@ export type Anomaly = {
     | "wrong-count"
     /** The accounts of a bank do not add up. */
     | "wrong-total"
+    | "negative-balance"
     /** Two transactions each did what the other one's effect forbids. */
     | "write-skew"
     | "broken-session"

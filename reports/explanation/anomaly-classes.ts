@@ -66,6 +66,10 @@ export const classes = {
     title: "Wrong total",
     meaning: "The balances do not add up, because half of a transfer was visible or was lost.",
   },
+  "negative-balance": {
+    title: "Negative balance",
+    meaning: "A read saw an overdrawn account, although transfers must not overdraw one.",
+  },
   "lost-update": {
     title: "Lost update",
     meaning: "Two transactions read the same value, and both overwrote it.",

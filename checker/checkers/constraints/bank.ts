@@ -1,5 +1,6 @@
 import { HistoryError } from "../../base/errors.ts";
 import { formatCount, plural } from "../../base/plural.ts";
+import type { Anomaly } from "../../contracts/anomaly.ts";
 import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import { type Operations, outcomes, valueAt } from "../../history/operations.ts";
@@ -20,13 +21,19 @@ export const checker: Checker = columnChecker({
       description:
         "The expected sum of all balances. In a Whitewater run, the sum is 0. Default: the sum in the first read.",
     },
+    negativeBalances: {
+      type: "boolean",
+      description:
+        "Whether a balance may be negative. In a Whitewater run, accounts start at 0, so some are. Default: `true`.",
+    },
   },
   required: [],
   functions: ["transfer", "read"],
   checkOperations,
 });
 
-function checkOperations(operations: Operations, { total }: CheckOptions): CheckResult {
+function checkOperations(operations: Operations, options: CheckOptions): CheckResult {
+  const { total, negativeBalances } = options;
   const { count, functions, f, key, outcome, process } = operations;
   const findings = new Findings();
   /** By key: the expected total, and the last read that saw it. */
@@ -45,6 +52,10 @@ function checkOperations(operations: Operations, { total }: CheckOptions): Check
     const sum = balances.reduce((a, b) => a + b, 0);
     const bank = banks.get(key[row]) ?? { due: typeof total === "number" ? total : sum, right: -1 };
     banks.set(key[row], bank);
+    if (sum === bank.due && negativeBalances === false && balances.some((one) => one < 0)) {
+      findings.add(() => overdraft(operations, row, balances));
+      continue;
+    }
     if (sum === bank.due) {
       bank.right = row;
       continue;
@@ -62,7 +73,7 @@ function checkOperations(operations: Operations, { total }: CheckOptions): Check
   const { anomalies } = findings;
   const reads = plural(stats.reads, "read");
   if (findings.count > 0) {
-    const summary = `${formatCount(findings.count)} of ${reads} had a wrong total: ${anomalies[0]?.reason}`;
+    const summary = `${formatCount(findings.count)} of ${reads} had a wrong ${negativeBalances === false ? "total or a negative balance" : "total"}: ${anomalies[0]?.reason}`;
     return { verdict: "invalid", summary, anomalies, stats };
   }
   if (stats.transfers === 0 || !hasSeenMoney) {
@@ -70,6 +81,17 @@ function checkOperations(operations: Operations, { total }: CheckOptions): Check
   }
   const summary = `${reads} had the correct total (${plural(stats.transfers, "transfer")})`;
   return { verdict: "valid", summary, anomalies, stats };
+}
+
+function overdraft(operations: Operations, row: number, balances: readonly number[]): Anomaly {
+  const lowest = balances.reduce((a, b) => Math.min(a, b));
+  return anomalyAt(operations, row, {
+    kind: "negative-balance",
+    related: [],
+    expected: "no negative balance",
+    observed: `a balance of ${lowest}`,
+    reason: `client ${operations.process[row]} read a balance of ${lowest}, but no balance may be negative`,
+  });
 }
 
 /** Reads a list of balances or a map from accounts to balances. Integers only, because fractional sums are inexact. */

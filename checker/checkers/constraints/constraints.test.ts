@@ -19,6 +19,11 @@ t.test("every read of a bank has its total", async (t) => {
     anomalies: [{ kind: "wrong-total", operation: 4, related: [0], observed: "a total of 7" }],
   });
   t.equal(check(bank, [transfer, read({ a: -3 })], { total: 0 }).verdict, "invalid");
+  t.match(check(bank, [transfer, read({ a: -3, b: 13 })], { negativeBalances: false }), {
+    verdict: "invalid",
+    anomalies: [{ kind: "negative-balance", observed: "a balance of -3" }],
+  });
+  t.equal(check(bank, [transfer, read([0, 9])], { negativeBalances: false }).verdict, "valid");
   t.equal(check(bank, [transfer, read({})]).verdict, "vacuous");
   t.throws(() => check(bank, [read({ a: "5" })]), {
     code: "E_HISTORY",

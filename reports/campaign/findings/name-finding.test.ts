@@ -57,6 +57,7 @@ const released: Record<Symptom["class"], readonly [name: string, oldName: string
   "wrong-error": ["misreported outcome", mixedUp],
   "wrong-count": ["wrong count", contradiction("wrong count")],
   "wrong-total": ["wrong total", contradiction("wrong total")],
+  "negative-balance": ["negative balance", contradiction("negative-balance")],
   "lost-update": ["lost update", contradiction("lost update")],
   "read-skew": ["read skew", contradiction("read skew")],
   "write-skew": ["write skew", contradiction("write skew")],
