@@ -1,4 +1,4 @@
-import { HistoryError } from "../base/errors.ts";
+import { HistoryError, refuse } from "../base/errors.ts";
 import { isWholeJson, textOfUtf8 } from "../base/utf8.ts";
 import { ForeignOps, isForeign } from "../formats/foreign-ops.ts";
 import { Lines, nextLine, textEnd } from "../formats/lines.ts";
@@ -62,7 +62,15 @@ export class OpReader {
   }
 
   #begin(text: string, line: number): void {
-    if (isForeign(parseObject(text, line))) {
+    const fields = parseObject(text, line);
+    if (!("whitewater" in fields || "type" in fields)) {
+      const example = '{"type":"invoke","f":"read","process":0}';
+      refuse(
+        line,
+        `this checker or export needs one line for each invocation and completion, like ${example}`,
+      );
+    }
+    if (isForeign(fields)) {
       this.#foreign = new ForeignOps();
       this.#add(text, line);
     } else this.header = parseHeader(text, line);

@@ -1,14 +1,23 @@
 import { type Command, Option } from "commander";
-import { formats, isolationLevels, keyAssumptions } from "porcupine-ts";
+import {
+  type ColumnNames,
+  formats,
+  isolationLevels,
+  keyAssumptions,
+  type NilReading,
+  recordFields,
+} from "porcupine-ts";
 import { runsFolder } from "../../../../reports/store/runs-folder.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 import { checkName } from "../../../run/planning/find-by-name.ts";
 import { exitCodes } from "../../terminal/exit-code.ts";
 import { parseTime } from "../../terminal/inputs.ts";
-import type { OutputFlags } from "../../terminal/output.ts";
+import type { Output, OutputFlags } from "../../terminal/output.ts";
 import { createOutput, quietFlag } from "../../terminal/output.ts";
 import { followHistory } from "./check-follow.ts";
-import { type CheckerFlags, chooseChecker } from "./choose-checker.ts";
+import { CheckReports, reportFlag } from "./check-report.ts";
+import { checkerOptions, parseValue, splitPair } from "./checker-options.ts";
+import { type CheckerFlags, chooseChecker, namesOfOption } from "./choose-checker.ts";
 import { type CheckRequest, judgeHistory } from "./judge-history.ts";
 import { judgeMany } from "./judge-many.ts";
 import { withHistory } from "./open-history.ts";
@@ -16,7 +25,10 @@ import { withHistory } from "./open-history.ts";
 type CheckFlags = OutputFlags &
   CheckerFlags & {
     readonly format: string;
-    readonly nil: "unknown" | "absent";
+    readonly nil?: NilReading;
+    readonly columns?: readonly string[];
+    readonly option?: readonly string[];
+    readonly report?: string;
     readonly initial?: string;
     readonly map?: readonly string[];
     readonly ignore?: readonly string[];
@@ -34,24 +46,40 @@ const assumptionHelp = Object.entries(keyAssumptions)
   .map(([name, { summary }]) => `  ${name.padEnd(18)} ${summary}`)
   .join("\n");
 
-/** Three names per line. */
-function wrapped(names: readonly string[]): string {
-  const lines = names.flatMap((_, at) => (at % 3 === 0 ? [names.slice(at, at + 3)] : []));
+function wrapped(names: readonly string[], perLine = 3): string {
+  const lines = names.flatMap((_, at) =>
+    at % perLine === 0 ? [names.slice(at, at + perLine)] : [],
+  );
   return lines.map((line) => `  ${line.join(", ")}`).join(",\n");
 }
 
-export function declareCheck(command: Command): void {
+/** The flags that say how to read a file. */
+function declareReading(command: Command): void {
   command
-    .argument("<history...>", "history files, run folders, or - for standard input")
     .option("--format <name>", "one of the formats below, or auto to detect the format", "auto")
     .addOption(
       new Option(
         "--nil <meaning>",
-        "the meaning of a read that returns nil, in histories from other tools",
-      )
-        .choices(["unknown", "absent"])
-        .default("unknown"),
+        "the meaning of a read that returns nil, in histories from other tools (default: unknown, or absent in records of whole operations)",
+      ).choices(["unknown", "absent"]),
     )
+    .option(
+      "--columns <field=name>",
+      "the columns of a file with one record per operation, such as call=sent,return=acked; see below",
+      listed,
+    )
+    .option(
+      "--map <f=known>",
+      "treat an operation as one that the model defines, such as write-set=add; can be repeated",
+      listed,
+    )
+    .option("--ignore <f>", "ignore the operations with this name; can be repeated", listed);
+}
+
+export function declareCheck(command: Command): void {
+  declareReading(command);
+  command
+    .argument("<history...>", "history files, run folders, or - for standard input")
     .option(
       "--model <name>",
       "the model to check against; see `whitewater list models` (default: set by the history)",
@@ -63,18 +91,22 @@ export function declareCheck(command: Command): void {
     )
     .option(
       "--consistency <level>",
-      "the isolation level to check transactions against (default: strict-serializable)",
+      "the isolation level to check transactions against (default: strict-serializable, if the history records real time)",
     )
     .option(
       "--assume <names>",
       "per-key guarantees for transactions on registers, separated by commas; see below",
     )
     .option(
-      "--map <f=known>",
-      "treat an operation as one that the model defines, such as write-set=add; can be repeated",
+      "--allow <anomaly>",
+      "a transaction anomaly that does not make the history invalid, such as G2-item; can be repeated",
       listed,
     )
-    .option("--ignore <f>", "ignore the operations with this name; can be repeated", listed)
+    .option(
+      "--option <name=value>",
+      "an option of the checker, as in a workload, such as settled=5s; can be repeated",
+      listed,
+    )
     .option(
       "--timeout <time>",
       "the time limit for the check; if it is exceeded, the verdict is unknown",
@@ -91,18 +123,27 @@ export function declareCheck(command: Command): void {
     )
     .option(
       "--explain",
-      "explain an anomaly with all operations involved; for unknown, show where the search stopped",
+      "explain an anomaly with all operations involved; for valid, show the witness order; for unknown, show where the search stopped",
     )
+    .option(...reportFlag)
     .option(...quietFlag)
     .option(
       "--json",
       "print the result as JSON, with verdict, operationCount, core, reason and other fields",
     )
-    .addHelpText(
-      "after",
-      `
+    .addHelpText("after", helpText)
+    .action(async (names: string[], flags: CheckFlags) => {
+      process.exitCode = await checkCommand(names, flags);
+    });
+}
+
+function helpText(): string {
+  return `
 Formats:
 ${formatHelp}
+
+Fields for \`--columns\`:
+${wrapped(recordFields, 8)}
 
 In a Jepsen history, a successful read of nil carries no information, so Whitewater ignores it.
 With \`--nil absent\`, it means that the key did not exist. It always has that meaning in
@@ -115,6 +156,9 @@ or \`{"history":...,"error":...}\`.
 Isolation levels for \`--consistency\`:
 ${wrapped(isolationLevels)}
 
+Anomalies for \`--allow\`:
+${wrapped(namesOfOption("allow"), 4)}
+
 Guarantees for \`--assume\`:
 ${assumptionHelp}
 
@@ -125,31 +169,44 @@ Exit codes: 0 valid, 1 invalid, 2 unknown, 3 vacuous, 64 bad input, 130 interrup
 Example:
   whitewater check ${runsFolder()}/RUN
   whitewater check store/latest/history.edn --model cas-register --explain
-  whitewater check transactions.edn --consistency snapshot-isolation`,
-    )
-    .action(async (names: string[], flags: CheckFlags) => {
-      process.exitCode = await checkCommand(names, flags);
-    });
+  whitewater check transactions.edn --consistency snapshot-isolation
+  whitewater check calls.csv --model register --columns call=sent,return=acked --report report.html
+  whitewater check counter.edn --checker counter --option settled=5s`;
 }
 
 async function checkCommand(names: readonly string[], flags: CheckFlags): Promise<number> {
   if (flags.follow === true) return await follow(names, flags);
   const output = createOutput(flags);
-  const request = requestOf(flags, names.length > 1);
-  const [only = ""] = names;
-  if (names.length > 1) return await judgeMany(names, request, output);
+  const settings = requestOf(flags, names.length > 1);
+  const reports = flags.report === undefined ? null : new CheckReports(flags.report, names, output);
+  const code = await (names.length > 1 ? judgeMany : judgeOne)(
+    names,
+    { ...settings, reports },
+    output,
+  );
+  return reports === null ? code : await reports.finish(code);
+}
+
+async function judgeOne(
+  [only = ""]: readonly string[],
+  request: CheckRequest,
+  output: Output,
+): Promise<number> {
   const { verdict, json } = await judgeHistory(only, request, output);
   output.json(json);
   return exitCodes[verdict];
 }
 
-function requestOf(flags: CheckFlags, isNamed: boolean): CheckRequest {
+function requestOf(flags: CheckFlags, isNamed: boolean): Omit<CheckRequest, "reports"> {
   const chosen = chooseChecker(flags);
   return {
     format: checkName("format", flags.format, ["auto", ...Object.keys(formats)]),
     nil: flags.nil,
+    columns: columnsOf(flags),
     chosen,
-    initial: initialOf(flags),
+    optionsFor: checkerOptions(flags.option ?? []),
+    initial: parseValue(flags.initial ?? "null"),
+    witness: flags.explain === true,
     functions: functionsOf(flags),
     timeoutMs: parseTime("--timeout", flags.timeout, "60s"),
     memoryBytes: parseMemory(flags.memory),
@@ -172,19 +229,33 @@ async function follow(names: readonly string[], flags: CheckFlags): Promise<numb
     const got = name === "-" ? "standard input" : `${names.length} files`;
     throw new InputError(`--follow takes one file that a run is writing, got ${got}`);
   }
-  const initial = initialOf(flags);
+  const late = (["report", "columns", "option", "allow"] as const).find((flag) => flag in flags);
+  if (late !== undefined) {
+    const advice = "Run check without --follow when the history is complete.";
+    throw new InputError(`--${late} does not work with --follow. ${advice}`);
+  }
+  const initial = parseValue(flags.initial ?? "null");
   return await withHistory(name, ({ file }) =>
     followHistory({ ...flags, file, functions, initial }),
   );
 }
 
-/** Parses the flag as JSON, or otherwise takes it as a string: `42`, `[1,2]`, `abc`. */
-function initialOf({ initial = "null" }: CheckFlags): unknown {
-  try {
-    return JSON.parse(initial);
-  } catch {
-    return initial === "nil" ? null : initial;
-  }
+/** Other words for the fields of a record. */
+const fieldAliases = new Map([
+  ["client", "process"],
+  ["op", "f"],
+  ["start", "call"],
+  ["end", "return"],
+]);
+
+function columnsOf({ columns = [] }: CheckFlags): ColumnNames {
+  const pairs = columns.flatMap((list) => list.split(","));
+  return Object.fromEntries(
+    pairs.map((pair) => {
+      const [field, name] = splitPair("--columns", pair, "call=sent");
+      return [checkName("field", fieldAliases.get(field) ?? field, recordFields), name.trim()];
+    }),
+  );
 }
 
 /** Collects the values of a repeatable flag. */
