@@ -32,6 +32,11 @@ export type HistoryTable = {
   readonly notes: readonly string[];
 };
 
+type Reading = Pick<FileFacts, "nilReads" | "knownOrder"> & {
+  /** The checker named operations by their position, and not by the `index` in the file. */
+  readonly isRenumbered?: boolean;
+};
+
 /** The history exceeds `drawnMax`. The message completes the sentence "The history has". */
 export class TooLarge extends Error {}
 
@@ -45,14 +50,16 @@ class PositionBuilder extends TableBuilder {
   readonly calls: number[] = [];
   readonly returns: (number | null)[] = [];
   readonly #isNilIgnored: boolean;
+  readonly #isRenumbered: boolean;
   readonly #isRead: boolean[] = [];
   #position = -1;
   #measured = 0;
   #characters = 0;
 
-  constructor(isNilIgnored: boolean) {
+  constructor(isNilIgnored: boolean, isRenumbered: boolean) {
     super();
     this.#isNilIgnored = isNilIgnored;
+    this.#isRenumbered = isRenumbered;
   }
 
   get count(): number {
@@ -65,7 +72,8 @@ class PositionBuilder extends TableBuilder {
     this.returns.push(null);
     this.#isRead.push(isRead({ f: this.functions.list[event.f] ?? "" }));
     this.#position = event.position;
-    return super.onCall({ ...event, time: event.position * nsPerPosition });
+    const index = this.#isRenumbered ? event.position : event.index;
+    return super.onCall({ ...event, index, time: event.position * nsPerPosition });
   }
 
   override onReturn(row: number, event: SinkEvent): void {
@@ -94,10 +102,10 @@ class PositionBuilder extends TableBuilder {
 /** Throws `TooLarge`, and whatever `read` throws. */
 export function readHistoryTable(
   read: ReadInto,
-  { nilReads = 0, knownOrder = "real-time" }: Pick<FileFacts, "nilReads" | "knownOrder"> = {},
+  { nilReads = 0, knownOrder = "real-time", isRenumbered = false }: Reading = {},
 ): HistoryTable {
   const isNilIgnored = nilReads > 0;
-  const builder = new PositionBuilder(isNilIgnored);
+  const builder = new PositionBuilder(isNilIgnored, isRenumbered);
   // The reader would turn an ignored read into a failure that looks like any other.
   const { integersMax } = isNilIgnored ? read(builder, "absent") : read(builder);
   const columns = builder.finish();

@@ -63,6 +63,12 @@ t.test("a list without a key is explained with its own appends", async (t) => {
   t.match((await renderHistory(checked)).sentence, "contains 7, but no client had appended it");
 });
 
+t.test("operations have the indexes that their checker used", async (t) => {
+  const { read } = register(staleRead().map((line, place) => ({ ...line, index: 10 * place })));
+  t.same([...readHistoryTable(read).table.index], [0, 20, 40]);
+  t.same([...readHistoryTable(read, { isRenumbered: true }).table.index], [0, 2, 4]);
+});
+
 t.test("a history that is too large keeps its verdict, and is not read again", async (t) => {
   const large = withFacts(register(staleRead()), { operationCount: drawnMax.operations + 1 });
   const read = () => t.fail("read") as never;

@@ -1,3 +1,4 @@
+import { checkers } from "porcupine-ts";
 import { type FileFacts, withClientNames } from "porcupine-ts/node";
 import { headlineOf } from "../explanation/anomaly-classes.ts";
 import { findOrders } from "../explanation/orders/find-orders.ts";
@@ -84,6 +85,7 @@ export async function renderHistory(checked: CheckedHistory): Promise<HistoryRep
 }
 
 function operationsOf({
+  checker,
   facts,
   read,
 }: CheckedHistory): HistoryTable & Pick<HistorySource, "undrawn"> {
@@ -93,7 +95,10 @@ function operationsOf({
   try {
     if (facts === null) throw new TooLarge("too many operations for the memory limit");
     refuseTooMany(facts.operationCount);
-    return { ...readHistoryTable(read, facts), undrawn: null };
+    // A checker that needs whole lines gets them renumbered.
+    const isRenumbered =
+      checker !== "transactions" && checkers[checker]?.checkOperations === undefined;
+    return { ...readHistoryTable(read, { ...facts, isRenumbered }), undrawn: null };
   } catch (error) {
     if (!(error instanceof TooLarge)) throw error;
     // Explanations that saw only part of the operations could claim that nobody wrote a value.
