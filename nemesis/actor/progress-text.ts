@@ -22,6 +22,8 @@ export function progressText(
   const nodes = [targets].flat().join(", ");
   if (f === "inject") return [fault, nodes, ...settings(detail)].filter(Boolean).join(" ");
   if (f === "judge" && value["healed"] === false) {
+    if (fault === "power-loss")
+      return `not all of ${nodes} came back after the power loss: ${value["evidence"]}`;
     return `${fault} ${nodes} is still in effect after it was healed: ${value["evidence"]}`;
   }
   if (f !== "healed") return null;

@@ -83,7 +83,8 @@ export class NodeDisk {
         throw new Error("the cluster was started without support for I/O errors and latency");
       if (!next.isStalled) await this.#setStalled(false);
       // A store's watchdog may also end it during a stall.
-      if (shape !== null) this.#node.allowExit("disk fault", true);
+      if (next.isFull || next.isStalled || hasErrors(next))
+        this.#node.allowExit("disk fault", true);
       if (next.readErrorPermille > 0) await mount.ask("evict", {});
       if (this.#plan.hasFuse) await device.ask("shape", { shape, seed: this.#seed() });
       if (hasErrors(was) && !hasErrors(next)) await this.#recover();

@@ -20,20 +20,22 @@ import { readLogs } from "./read-logs.ts";
 
 const readWithinMs = 120_000;
 const restartPauseMs = 500;
+/** A process may notice a fault only after its heal. A later exit is a finding again. */
+const exitGraceMs = 10_000;
 
 /** One execution of a node's process, from start to exit. */
 type Life = {
   isEndExpected: boolean;
-  /** A fault has given the process a reason to exit, which may take effect after the heal. */
-  mayExit: boolean;
+  /** Until then, a fault gives the process a reason to exit. */
+  mayExitUntilMs: number;
   hasCrashed?: boolean;
   ended: Promise<void>;
 };
 
 export type NodeContainer = RealNode & {
   /**
-   * While a cause such as `full disk` is allowed, an exit is not reported. That also holds for the rest of the life of a process
-   * that has been exposed to the cause.
+   * While a cause such as `full disk` is allowed, an exit is not reported. That also holds for 10 s afterwards, unless the node
+   * restarts.
    */
   allowExit(cause: string, isAllowed: boolean): void;
   /** Whether the latest process exited unexpectedly and is not restarted. */
@@ -66,7 +68,7 @@ export function createNodeContainer(
 
   async function watch(watched: Life): Promise<void> {
     const exit = await untilExit(pod, {
-      isExpected: () => watched.isEndExpected || watched.mayExit,
+      isExpected: () => watched.isEndExpected || performance.now() < watched.mayExitUntilMs,
       signal: left.signal,
     });
     if (exit === null) return;
@@ -114,7 +116,7 @@ export function createNodeContainer(
     const call = container.start();
     const isNew = await reach(pod, { aim: (state) => state.Running, what: "started", call });
     if (isNew) {
-      life = { isEndExpected: false, mayExit: exitCauses.size > 0, ended: Promise.resolve() };
+      life = newLife(exitCauses);
       life.ended = watch(life);
     }
     await clock.afterStart();
@@ -133,7 +135,7 @@ export function createNodeContainer(
     hasCrashed: () => life?.hasCrashed === true,
     allowExit(cause, isAllowed) {
       exitCauses[isAllowed ? "add" : "delete"](cause);
-      if (life !== null) life.mayExit ||= isAllowed;
+      if (life !== null) life.mayExitUntilMs = exitDeadline(exitCauses, life.mayExitUntilMs);
     },
     leave: () =>
       inTurn(async () => {
@@ -147,6 +149,22 @@ export function createNodeContainer(
 
 function notRestarted(exit: ProcessExit, { message }: Error): ProcessExit {
   return { ...exit, isEnvironment: true, reason: `it could not be restarted: ${message}` };
+}
+
+function newLife(exitCauses: ReadonlySet<string>): Life {
+  return {
+    isEndExpected: false,
+    mayExitUntilMs: exitDeadline(exitCauses, 0),
+    ended: Promise.resolve(),
+  };
+}
+
+export function exitDeadline(
+  causes: ReadonlySet<string>,
+  untilMs: number,
+  nowMs: number = performance.now(),
+): number {
+  return causes.size > 0 ? Number.POSITIVE_INFINITY : Math.min(untilMs, nowMs + exitGraceMs);
 }
 
 async function pause(pod: Pod): Promise<void> {
