@@ -38,7 +38,7 @@ export function checkTransactions(
   const checked = plural(transactions.count, "transaction");
   const invalid = (): CheckResult => {
     const names = [...new Set(tally.anomalies.map(({ isolation }) => isolation?.name))];
-    const possible = strongestOf(~tally.fallen & ~tally.unchecked);
+    const possible = strongestOf(~tally.fallen & ~tally.unchecked, levels);
     const left = possible.length === 0 ? "no isolation level" : `at most ${possible.join(" or ")}`;
     const violated = weakestOf(tally.fallen);
     const isNamed = violated.some((level) => has(impliedBy(consistency), level));
@@ -88,7 +88,7 @@ function statsOf(
   { tally, proven }: LevelDecision,
 ): Readonly<Record<string, unknown>> {
   const stateOf = (level: Level): string => {
-    if (has(tally.fallen, level)) return "violated";
+    if ((impliedBy(level) & tally.fallen) !== 0) return "violated";
     return has(proven, level) ? "proven" : "unknown";
   };
   return {

@@ -267,6 +267,10 @@ t.test("without real time, only the levels that do not need it are checked", asy
       levels: { "strict-serializable": "unknown" },
     },
   });
+  t.match(check(concurrent("r x0 w x1", "r x0 w x2"), { knownOrder: "session" }), {
+    summary: /at most causal$/,
+    stats: { levels: { "strict-serializable": "violated" } },
+  });
   t.same(check(stale, { knownOrder: "none" }).stats?.["strongest"], ["serializable"]);
   t.throws(
     () => check(stale, { knownOrder: "session", consistency: "strong-serializable" }),

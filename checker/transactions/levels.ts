@@ -88,8 +88,8 @@ export function weakestOf(set: LevelSet): Level[] {
 }
 
 /** The levels of a set that no other level of it implies. */
-export function strongestOf(set: LevelSet): Level[] {
-  const some = listed.filter((level) => has(set, level));
+export function strongestOf(set: LevelSet, among: readonly Level[] = listed): Level[] {
+  const some = among.filter((level) => has(set, level));
   return some.filter((level) => !some.some((one) => one !== level && has(impliedBy(one), level)));
 }
 
