@@ -91,6 +91,8 @@ export type Exercised = {
   readonly restarts: Count;
   readonly fullRestarts: Count;
   readonly skipped: readonly { readonly fault: string; readonly reason: string }[];
+  /** The nodes that never responded again after a fault had damaged or removed their files. That is not a violation. */
+  readonly stayedDown?: readonly string[];
   /** Present if a real cluster had no effective power loss: why, and how to test durability. */
   readonly durabilityNotTested?: string;
 };

@@ -190,9 +190,9 @@ t.test("list faults NAME shows parameters, defaults, drivers and an example", as
   t.match(stdout, /^ {2}Existing cluster +with `commands`$/m);
   t.match(stdout, /^ {2}- \{ fault: kill, /m);
 
-  const json = await callCli("list", "faults", "wipe", "--json");
+  const json = await callCli("list", "faults", "crash-point", "--json");
   t.match(JSON.parse(json.stdout), {
-    name: "wipe",
+    name: "crash-point",
     drivers: { Simulator: "yes", "Docker, system file": "no" },
   });
   const model = await callCli("list", "models", "queue", "--json");

@@ -47,7 +47,7 @@ export function whyAlwaysBeyond(
   if (!survivesDataLoss && effects.some(({ forgets }) => forgets !== undefined)) {
     return (
       "a node would forget what it acknowledged. If the system tolerates that on a minority of nodes, add `data-loss` to " +
-      "`survives` in its system file. Otherwise set `faultLimits: beyond`"
+      "`survives` in its system file. Otherwise set `faultLimits: beyond`, which checks only the history before that fault"
     );
   }
   return `at most ${lostMax} of ${voters.length} nodes may lose data. Choose fewer \`nodes\`, or set \`faultLimits: beyond\``;

@@ -21,9 +21,15 @@ export function exercisedLines(result: RunResult): Line[] {
   return [
     ...(nodes.length === 1 ? [] : [["Failovers", describeFailovers(exercised) + short] as const]),
     ["Restarts", restarts === 0 ? "none" : `${plural(restarts, "node restart")}${all}`],
+    ...(exercised.stayedDown === undefined ? [] : [describeStayedDown(exercised.stayedDown)]),
     ...describePowerLosses(result),
     ...reasons,
   ];
+}
+
+function describeStayedDown(nodes: readonly string[]): Line {
+  const what = `${nodes.join(", ")} did not serve requests again after losing data`;
+  return ["Not rejoined", `${what}. That is allowed, but recovery from the damage was not tested`];
 }
 
 function describePowerLosses({ faults, exercised }: RunResult): Line[] {

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import type { ComposeTopology } from "../../interfaces/container.ts";
 import type { BootOptions, Driver } from "../../interfaces/control.ts";
-import { interruptible } from "../../interfaces/errors.ts";
+import { InputError, interruptible } from "../../interfaces/errors.ts";
 import type { ProcessExit } from "../../interfaces/exits.ts";
 import { defaultStartMs } from "../../interfaces/timeouts.ts";
 import { allSettled } from "../all-settled.ts";
@@ -69,7 +69,8 @@ export function dockerDriver(
       bootCluster(
         options,
         (creation) => createContainers(options, choice, creation),
-        (error) => engineError("cannot start the cluster", error),
+        (error) =>
+          error instanceof InputError ? error : engineError("cannot start the cluster", error),
       ),
   };
 }

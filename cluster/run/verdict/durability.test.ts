@@ -253,3 +253,31 @@ t.test("a silent node is not blamed for a slow machine or for damaged files", as
   t.equal(damaged.verdict, "valid");
   t.same(damaged.environment, []);
 });
+
+const forgets = { down: ["n3"], forgets: ["n3"], damaged: ["n3"] };
+const wiped = { targets: ["n3"], effect: forgets };
+
+t.test("a real run whose checks end at its first fault is vacuous", async (t) => {
+  const codesOf = (lines: Line[][], terms: RunTerms) =>
+    verdictOf(loadFrom(lines), passed, terms).vacuousCodes ?? [];
+  const real = { whyNoPowerLoss: "none" };
+  const wipe = fault("wipe", 5, wiped);
+  t.ok(codesOf([wipe], real).includes("beyond-limits"));
+  t.notOk(codesOf([wipe], { ...real, survivesDataLoss: true }).includes("beyond-limits"));
+  t.notOk(codesOf([fault("kill", 2), wipe], real).includes("beyond-limits"));
+});
+
+t.test("the summary names a node that never served again after losing data", async (t) => {
+  const stayedDown = (...lines: Line[][]) =>
+    verdictOf(loadFrom(lines), passed, { survivesDataLoss: true }).exercised?.stayedDown;
+  const wipe = fault("wipe", 5, { ...wiped, silent: ["n3"] });
+  t.same(stayedDown(wipe), ["n3"]);
+  t.equal(stayedDown(fault("wipe", 5, wiped)), undefined);
+  t.equal(
+    stayedDown(
+      wipe,
+      call(70, "get", null).map((line) => ({ ...line, node: "n3" })),
+    ),
+    undefined,
+  );
+});

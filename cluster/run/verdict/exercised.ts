@@ -9,6 +9,7 @@ import type { Exercised } from "../../../reports/result.ts";
 import { loadLimitMs, type Workload } from "../../../workloads/workload.ts";
 import { formatDuration } from "../../../workloads/yaml/units.ts";
 import type { Load } from "../run-request.ts";
+import { silentIn } from "./failed-restarts.ts";
 
 /** What the run put the system through, and why the run is vacuous if an expected failover did not happen. */
 export function exercisedIn(
@@ -18,13 +19,15 @@ export function exercisedIn(
   const { ops, records, nodes } = load;
   const leadership = new Leadership(nodes.length);
   for (const op of ops) leadership.push(op);
-  const restarted = records.flatMap(({ effect, effective, healed }) => {
+  const stayedDown = nodes.filter((node) => hasStayedDown(node, load));
+  const restarted = records.flatMap(({ effect, effective, healed, looks }) => {
     const { down, stalled, memoryLimited, upgraded = [] } = effect;
     if (effective !== true || healed !== true) return [];
     // Under a stall or a memory limit, `down` means only that the node may stop.
     if (down === undefined || (stalled ?? memoryLimited) !== undefined)
       return upgraded.map((node) => [node]);
-    return [down];
+    const silent = effect.damaged === undefined ? [] : silentIn(looks.after);
+    return [down.filter((node) => !silent.includes(node))];
   });
   const needsMs = tooShortForFailover(workload);
   const exercised = {
@@ -32,6 +35,7 @@ export function exercisedIn(
     failovers: leadership.knowsLeader ? leadership.failovers : [],
     restarts: restarted.flat().length,
     fullRestarts: restarted.filter(({ length }) => length === nodes.length).length,
+    ...(stayedDown.length > 0 && { stayedDown }),
     ...(needsMs !== null && { failoverNeedsMs: needsMs }),
   };
   const limitMs = failoverLimitMs(workload.nemesis);
@@ -44,6 +48,14 @@ export function exercisedIn(
     exercised,
     vacuous: problem === null ? [] : [`no failover happened: ${problem}. ${advice}`],
   };
+}
+
+/** Whether the node was silent after its files were damaged, and it served no client later. */
+function hasStayedDown(node: string, { ops, records }: Load): boolean {
+  const damage = records.findLast(({ effect }) => effect.damaged?.includes(node));
+  if (damage === undefined || !silentIn(damage.looks.after).includes(node)) return false;
+  const sinceNs = damage.healedAt ?? 0;
+  return !ops.some((op) => op.time > sinceNs && op.type === "ok" && op.node === node);
 }
 
 /** The duration that a failover needs, if the workload waits for one and is shorter than that; otherwise null. */

@@ -56,7 +56,7 @@ export function failedRestarts({
   return [...first.values()];
 }
 
-function silentIn(look: FaultRecord["looks"]["after"]): NodeName[] {
+export function silentIn(look: FaultRecord["looks"]["after"]): NodeName[] {
   const answers = Object.entries(look?.["answers"] ?? {});
   return answers.filter(([, answer]) => answer !== "answers").map(([node]) => node);
 }

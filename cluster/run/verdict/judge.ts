@@ -31,6 +31,13 @@ const interrupted = {
   text: "the run was interrupted before it had tested enough",
 };
 
+const nothingChecked = {
+  code: "beyond-limits",
+  text:
+    "the first fault made a node forget what it had acknowledged, and nothing after that is checked. " +
+    "If the system tolerates this on a minority of nodes, add `data-loss` to `survives` in its system file",
+};
+
 type JudgeOptions = RunTerms & {
   readonly workload: Workload;
   readonly load: Load;
@@ -118,7 +125,7 @@ export function judge(options: JudgeOptions): Judged {
 
 /** Only the part of the run before `safeUntilNs` counts as evidence. */
 function whyVacuous(
-  { workload, load: { ops, records } }: JudgeOptions,
+  { workload, load: { ops, records }, whyNoPowerLoss }: JudgeOptions,
   safeUntilNs: number,
   noFailover: readonly string[],
 ): VacuousReason[] {
@@ -134,8 +141,11 @@ function whyVacuous(
     okAtLeast: checkOption(workload, "stats", "okAtLeast", 100),
     withinMs: checkOption(workload, "recovery", "withinMs", 10_000),
   });
-  // The summary of a partly checked run already says where its claim ends.
-  return isWhole ? [...reasons, ...unreadAfterPowerLoss(workload, ops, records)] : reasons;
+  if (isWhole) return [...reasons, ...unreadAfterPowerLoss(workload, ops, records)];
+  // A simulated run is one of many, and its summary says where its claim ends.
+  const isSimulated = whyNoPowerLoss === undefined;
+  const hasTested = promised.some(({ effective }) => effective === true);
+  return isSimulated || hasTested ? reasons : [...reasons, nothingChecked];
 }
 
 function provedNothing({ checker, verdict, summary }: CheckerResult): VacuousReason[] {
