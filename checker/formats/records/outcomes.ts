@@ -19,11 +19,18 @@ export function outcomeOfWord(cell: unknown): Outcome | undefined {
   return words.find(([, pattern]) => pattern.test(text))?.[0];
 }
 
-/** The outcome of a record. `f` is the function as the model knows it. Throws `HistoryError` for an unknown status. */
-export function outcomeOf(
-  cell: (field: RecordField) => unknown,
-  { f, isRead, line }: { f: string | null; isRead: boolean; line: number },
-): Outcome {
+type Context = {
+  /** The function as the model knows it. */
+  readonly f: string | null;
+  readonly isRead: boolean;
+  readonly line: number;
+  /** Whether a result is known to be a value, whatever it looks like. */
+  readonly isData: (result: unknown) => boolean;
+};
+
+/** The outcome of a record. Throws `HistoryError` for a status or a result that it does not understand. */
+export function outcomeOf(cell: (field: RecordField) => unknown, context: Context): Outcome {
+  const { f, line } = context;
   const [status, output, error] = [cell("status") ?? null, cell("output"), errorOf(cell("error"))];
   const stated = status === null ? undefined : outcomeOfWord(status);
   if (status !== null && stated === undefined) {
@@ -40,6 +47,27 @@ export function outcomeOf(
     return "info";
   }
   if (f === "cas" && (cell("swapped") ?? output) === false) return "fail";
-  // Without a status, a write's result is often its outcome.
-  return stated ?? (isRead || typeof output !== "string" ? "ok" : (outcomeOfWord(output) ?? "ok"));
+  return stated ?? outcomeOfResult(output, context);
+}
+
+/** Without a status, a result is often the outcome. An error that counted as success would cause a false violation. */
+function outcomeOfResult(result: unknown, { f, isRead, line, isData }: Context): Outcome {
+  if ((result ?? "") === "" || typeof result === "object") return "ok";
+  const outcome = outcomeOfWord(result);
+  if (isRead) {
+    const isSuspect = typeof result === "string" && (outcome !== undefined || isLikeError(result));
+    if (!isSuspect || isData(result)) return "ok";
+  } else if (outcome === undefined) {
+    // Other functions return numbers such as versions and tokens.
+    if ((typeof result === "number" && f !== "write") || isData(result)) return "ok";
+  }
+  if (outcome !== undefined) return outcome;
+  const advice =
+    "Replace it with ok, fail (certainly no effect) or unknown, or add a status column with these words.";
+  refuse(line, `cannot tell whether the result ${shown(result)} means success. ${advice}`);
+}
+
+function isLikeError(text: string): boolean {
+  const phrases = /\berr\b|error|exception|fail|timed?.?out|deadline|refused|reset|unavailable/i;
+  return /^E[A-Z]{3,}$/.test(text) || phrases.test(text);
 }

@@ -97,6 +97,22 @@ t.test("only a certain failure is a failure, and a client continues after a time
   t.equal(cas.hasClients, false);
 });
 
+t.test("a result that may be an error is never taken as success", async (t) => {
+  const last = (row: string) =>
+    readOps(
+      csv("op,value,result,call,return", "write,pending,ok,1,2", "read,,5,3,4", `${row},5,6`),
+    ).events.at(-1);
+  t.equal(last("read,,timeout"), "0 info read");
+  t.equal(last("write,5,false"), "0 info write");
+  t.equal(last("read,5,ok"), "0 ok read 5");
+  t.equal(last("read,,pending"), '0 ok read "pending"', "a written value");
+  t.equal(last("read,,garbage"), '0 ok read "garbage"', "left to the checker");
+  t.equal(last("write,abc,abc"), '0 ok write "abc"', "an echo");
+  for (const row of ["write,5,EPIPE", "write,5,no leader", "write,5,503", "read,,ECONNRESET"]) {
+    t.throws(() => last(row), { message: /^line 4: cannot tell whether .* status column/ }, row);
+  }
+});
+
 t.test("the values of get, put and append are strings", async (t) => {
   const { events } = readOps(csv(header, "0,get,k,,1,2", "0,append,k,1.50,3,4"));
   t.same(events.slice(1, 3), ['0 ok get k ""', '0 invoke append k "1.50"']);

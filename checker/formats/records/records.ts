@@ -53,6 +53,7 @@ export class Records {
   readonly #rows: Row[] = [];
   readonly #names = new Set<string>();
   #kv: boolean | undefined;
+  #arguments: ReadonlySet<unknown> | undefined;
 
   constructor(sink: OperationSink, options: ObjectOptions, readCell: CellReader = (cell) => cell) {
     this.#sink = sink;
@@ -109,7 +110,11 @@ export class Records {
     const hasPair = known === "cas" && columns.from !== undefined;
     const input = hasPair ? [valueIn("from") ?? null, valueIn("to") ?? argument ?? null] : argument;
     const result = isRead ? (valueIn("value") ?? (isText ? "" : null)) : input;
-    const type = outcomeOf(cell, { f: known, isRead, line });
+    const isData = (output: unknown): boolean => this.#isData(output, columns);
+    const type = outcomeOf(cell, { f: known, isRead, line, isData });
+    const output = valueIn("output");
+    // A read whose result only says ok has its value in the other column.
+    const isAck = isRead && columns.value !== undefined && isOkWord(output);
     const time = (field: "call" | "return") =>
       parseTime(cell(field), unitOfColumn(columns[field] ?? ""), line);
     const key = cell("key") ?? null;
@@ -123,11 +128,24 @@ export class Records {
       input: isRead ? undefined : input,
       ending: {
         type,
-        value: type === "ok" ? (valueIn("output") ?? result) : undefined,
+        value: type === "ok" ? ((isAck && !isData(output) ? null : output) ?? result) : undefined,
         error: type === "ok" ? undefined : cell("error"),
         node: cell("node"),
       },
     };
+  }
+
+  /** A result is a value if its column says so (`Output.Value`), or if some record has it as an argument. */
+  #isData(result: unknown, columns: ColumnNames): boolean {
+    if (/value$/i.test(columns.output ?? "") && columns.output?.includes(".")) return true;
+    this.#arguments ??= new Set(
+      this.#rows.flatMap(({ fields, line }) =>
+        (["input", "value", "to"] as const).flatMap((field) =>
+          this.#readCell(cellOf(fields, columns[field]), field, line),
+        ),
+      ),
+    );
+    return this.#arguments.has(result);
   }
 
   /** Whether `append` extends a string, not a list. */
@@ -186,6 +204,10 @@ export class Records {
     const sourceLines = events.map(({ call }) => call.line);
     return { ...lines.summary, notes, sourceLines, hasClients };
   }
+}
+
+function isOkWord(cell: unknown): boolean {
+  return typeof cell === "string" && outcomeOfWord(cell) === "ok";
 }
 
 /** `"3"` is client 3. */
