@@ -1,6 +1,6 @@
 import type { Op } from "../history/history.ts";
 import { toOp } from "../history/op-codec.ts";
-import { nameOf, type OpFields } from "./op-fields.ts";
+import { nameOf, type OpFields, refuseMisplacedResult } from "./op-fields.ts";
 import { OpKeys } from "./op-keys.ts";
 import { errorOf } from "./op-lines.ts";
 import { Processes, refuseSkippedOperation } from "./processes.ts";
@@ -30,6 +30,7 @@ export class ForeignOps {
     const ending = { ...(error !== "" && { error }), ...(node !== "" && { node }) };
     const process = this.processes.numberOf(fields["process"], type, line) ?? "nemesis";
     if (process === "nemesis") refuseSkippedOperation(fields["process"], f, line);
+    else if (type === "ok" && f === "read") refuseMisplacedResult(fields, line);
     const own = process === "nemesis" ? {} : this.#keyed(f, fields, type === "invoke", line);
     const op = toOp({ ...common, ...ending, ...own, process }, line);
     this.#time = Math.max(this.#time, op.time);

@@ -1,3 +1,4 @@
+import { refuse } from "../base/errors.ts";
 import { canonicalJson } from "../base/json.ts";
 
 /** One line of a history, by Jepsen's field names. Keywords may have their colon or not. */
@@ -11,4 +12,19 @@ export function nameOf(value: unknown): string {
 /** Formats a field for a message. */
 export function shown(value: unknown): string {
   return value === undefined ? "nothing" : canonicalJson(value).slice(0, 80);
+}
+
+const resultNames = /^(?:result|res|output|out|response|ret|returned|return_?value|val|value)$/i;
+
+/** Throws `HistoryError` if a successful read has its result in another field than `value`, where it would go unchecked. */
+export function refuseMisplacedResult(fields: OpFields, line: number): void {
+  const { value } = fields;
+  if (value !== undefined && value !== null) return;
+  for (const [name, other] of Object.entries(fields)) {
+    // Next to an explicit nil, such a field may hold a status or the raw response.
+    const isResult = value === null ? typeof other === "number" : (other ?? null) !== null;
+    if (!isResult || !resultNames.test(name)) continue;
+    const got = `got ${shown(other)} in "${name}"`;
+    refuse(line, `expected the result of a read in "value", ${got}. Rename that field to "value".`);
+  }
 }

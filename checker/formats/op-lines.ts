@@ -5,7 +5,7 @@ import type { OperationSink, ReadSummary } from "../history/operation-sink.ts";
 import { takeApart } from "../history/value-form.ts";
 import { Journal, lineTypes } from "./journal.ts";
 import { LooseTransactions } from "./loose-transactions.ts";
-import { nameOf, type OpFields, shown } from "./op-fields.ts";
+import { nameOf, type OpFields, refuseMisplacedResult, shown } from "./op-fields.ts";
 import { type KeyPlace, OpKeys } from "./op-keys.ts";
 import { Processes, refuseSkippedOperation, withClientNames } from "./processes.ts";
 
@@ -108,8 +108,9 @@ export class OpLines {
     // The argument of a read: Jepsen writes nil for none.
     const isNone = type === "invoke" && value === null;
     takeApart(isNone ? undefined : value, this.#sink.values, event);
-    const isUnknown =
-      type === "ok" && this.nil === "unknown" && !isKnown(value) && reads.has(this.#knownAs(f));
+    const isNil = type === "ok" && !isKnown(value) && reads.has(this.#knownAs(f));
+    if (isNil) refuseMisplacedResult(fields, line);
+    const isUnknown = isNil && this.nil === "unknown";
     if (isUnknown) this.#nilReads++;
     try {
       // A failed read saw nothing and did nothing.
