@@ -30,6 +30,7 @@ import { lineOf } from "./line-of.ts";
 import { loadTransactions } from "./load-transactions.ts";
 import { OpReader } from "./op-reader.ts";
 import { formatOf, readOperations } from "./read-operations.ts";
+import { weakEvidenceOf } from "./weak-evidence.ts";
 
 /** The entry point of the `checkFile` worker thread. It both reads and checks a file, so nothing is copied. */
 
@@ -178,9 +179,13 @@ async function load(checker: Checker): Promise<Loaded> {
     const advice = "Name its column with whitewater check --columns process=NAME.";
     throw new HistoryError(`checker ${checker.name} needs each operation's client. ${advice}`);
   }
+  const model = modelFor(checker, read.model, read.format);
+  const weakEvidence =
+    checker.name === "linearizable" ? weakEvidenceOf(operations, model) : undefined;
   return {
     ...summary,
-    model: modelFor(checker, read.model, read.format),
+    ...(weakEvidence !== undefined && { weakEvidence }),
+    model,
     operations,
     operationCount: operations.count,
     check: (options, budget) =>

@@ -2,7 +2,10 @@ import type { FileFacts } from "porcupine-ts/node";
 import { plural } from "../../../../reports/wording/describe.ts";
 import type { Output } from "../../terminal/output.ts";
 
-type Reading = Pick<FileFacts, "nilReads" | "truncatedAtLine" | "knownOrder" | "notes">;
+type Reading = Pick<
+  FileFacts,
+  "nilReads" | "truncatedAtLine" | "knownOrder" | "notes" | "weakEvidence"
+>;
 
 const missingOrder = {
   session:
@@ -22,6 +25,9 @@ export function notesOnReading(facts: Reading): string[] {
   if (nilReads > 0) {
     const left = `ignored ${plural(nilReads, "read")} of nil, because nil means an unknown value in this format`;
     notes.push(`${left}. If nil means that the key did not exist, pass --nil absent.`);
+  }
+  if (facts.weakEvidence === "no-reads") {
+    notes.push("no read succeeded, so this history cannot show a lost or stale value");
   }
   return notes;
 }

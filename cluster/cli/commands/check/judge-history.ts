@@ -14,7 +14,7 @@ import { checkJson } from "./check-json.ts";
 import type { CheckReports } from "./check-report.ts";
 import { type ChosenChecker, checkerOf } from "./choose-checker.ts";
 import { notesOnReading, printNotes } from "./describe-reading.ts";
-import { accountForTruncation } from "./incomplete-history.ts";
+import { accountForTruncation, accountForUnknowns } from "./incomplete-history.ts";
 import { withHistory } from "./open-history.ts";
 import { optionsOfRun } from "./options-of-run.ts";
 
@@ -61,7 +61,8 @@ export async function judgeHistory(
         onReading: (progress) => printReading(output, prefix, progress),
         onRead: (facts) => printFacts(output, prefix, facts, checker),
       });
-      const result = accountForTruncation(judged.result, { file, checker, facts: judged.facts });
+      const found = accountForUnknowns(judged.result, judged.facts);
+      const result = accountForTruncation(found, { file, checker, facts: judged.facts });
       const checked = { ...judged, result, checker, name };
       announceCheck(output, { ...checked, isExplained, isNamed });
       const report = await reports?.add({
