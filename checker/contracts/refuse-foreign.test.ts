@@ -2,7 +2,7 @@ import t from "tap";
 import type { Operation } from "../history/operation.ts";
 import { toColumns } from "../history/operations-of.ts";
 import { models } from "../models.ts";
-import { refuseForeign, refuseForeignRows } from "./refuse-foreign.ts";
+import { refuseForeign, refuseForeignRows, refuseFunction } from "./refuse-foreign.ts";
 
 const values = [undefined, null, "a", [], [1, 2], ["a", "b", "c"], { version: 1 }, { token: 1 }];
 const versioned = [0, 1, -1, 0.5, 2 ** 31, "1"].map((version) => ({ value: "v", version }));
@@ -47,3 +47,11 @@ function messageOf(check: () => void): string {
     return String(error);
   }
 }
+
+t.test("only a function with the same meaning is suggested", async (t) => {
+  for (const [f, known] of Object.entries({ put: "write", GET: "read", delete: "NAME" })) {
+    t.throws(() => refuseFunction("model register", ["read", "write"], { index: 0, f }), {
+      message: new RegExp(`--map ${f}=${known},`),
+    });
+  }
+});

@@ -77,8 +77,25 @@ export function refuseFunction(
   }
   const message =
     `op ${index}: ${who} has no function "${f}", expected one of: ${known.join(", ")}. ` +
-    `Rename it with whitewater check --map ${f}=${known[0]}, or skip it with --ignore ${f}.`;
+    `Rename it with whitewater check --map ${f}=${synonymOf(f, known) ?? "NAME"}, or skip it with --ignore ${f}.`;
   throw new HistoryError(message, { index });
+}
+
+const synonyms = [
+  "read get load fetch r",
+  "write put set store w",
+  "cas compare-and-set compare-and-swap",
+  "add insert broadcast increment",
+  "enqueue push",
+  "dequeue pop",
+  "acquire lock",
+  "release unlock",
+].map((names) => names.split(" "));
+
+/** Suggests only a function with the same meaning, because a wrong mapping gives a wrong verdict. */
+function synonymOf(f: string, known: readonly string[]): string | undefined {
+  const same = synonyms.find((names) => names.includes(f.toLowerCase()));
+  return known.find((name) => same?.includes(name));
 }
 
 /** A model with an empty list accepts every function. */
