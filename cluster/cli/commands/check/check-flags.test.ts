@@ -56,3 +56,12 @@ t.test("transactions without real time are checked at the levels that need none"
   const strict = await callCli("check", stale, "--consistency", "strong-serializable");
   t.match(strict, { code: 64, stderr: /strict-serializable cannot be checked/ });
 });
+
+t.test("a flag for transactions is rejected for single operations", async (t) => {
+  const folder = t.testdir({ table: "op,value,call,return\nwrite,1,1,2\n" });
+  const flags = ["--model", "register", "--allow", "G1c"];
+  t.match(await callCli("check", join(folder, "table"), ...flags), {
+    code: 64,
+    stderr: /--allow is for histories of transactions, but --model register/,
+  });
+});

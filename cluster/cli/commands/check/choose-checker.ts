@@ -13,7 +13,12 @@ export type CheckerFlags = {
   readonly allow?: readonly string[];
 };
 
-export type ChosenChecker = { readonly checker: string; readonly options: CheckOptions };
+export type ChosenChecker = {
+  readonly checker: string;
+  readonly options: CheckOptions;
+  /** The error for a history without transactions, if the flags also name a model of single operations. */
+  readonly conflict?: string;
+};
 
 const linearizable = "linearizable";
 const transactions = "transactions";
@@ -36,6 +41,9 @@ export function chooseChecker(flags: CheckerFlags): ChosenChecker | null {
       `--consistency, --assume and --allow need --checker transactions, got ${named}`,
     );
   }
+  if (isolation && !isElle && named === undefined && model !== undefined) {
+    return { checker: transactions, options: isolationOptions(flags), conflict: conflictOf(flags) };
+  }
   if (isElle || isolation || named === transactions) {
     return { checker: transactions, options: isolationOptions(flags) };
   }
@@ -46,6 +54,21 @@ export function chooseChecker(flags: CheckerFlags): ChosenChecker | null {
       ? {}
       : { model: findByName("model", model, new Map(Object.entries(models))).name };
   return { checker: named ?? linearizable, options };
+}
+
+function conflictOf(flags: CheckerFlags): string {
+  const flag = (["allow", "consistency", "assume"] as const).find(
+    (one) => flags[one] !== undefined,
+  );
+  return `--${flag} is for histories of transactions, but --model ${flags.model} checks single operations. Remove one of the two flags.`;
+}
+
+/** The checker for a file. Throws an `InputError` if the flags are for transactions and the file has none. */
+export function checkerFor(file: string, chosen: ChosenChecker | null): ChosenChecker {
+  if (chosen?.conflict !== undefined && checkerOf(file).checker !== transactions) {
+    throw new InputError(chosen.conflict);
+  }
+  return chosen ?? checkerOf(file);
 }
 
 /** Whether a model is checked only by the checker of the same name, as `bank` and `znodes` are. */

@@ -12,7 +12,7 @@ import type { Output } from "../../terminal/output.ts";
 import { announceCheck } from "./announce-check.ts";
 import { checkJson } from "./check-json.ts";
 import type { CheckReports } from "./check-report.ts";
-import { type ChosenChecker, checkerOf } from "./choose-checker.ts";
+import { type ChosenChecker, checkerFor } from "./choose-checker.ts";
 import { notesOnReading, printNotes } from "./describe-reading.ts";
 import { accountForTruncation, accountForUnknowns } from "./incomplete-history.ts";
 import { withHistory } from "./open-history.ts";
@@ -48,7 +48,7 @@ export async function judgeHistory(
       output.note(`${prefix}checking the history until ${formatMoment(untilNs)}, ${why}`);
     }
     try {
-      const { checker, options } = chosen ?? checkerOf(file);
+      const { checker, options } = checkerFor(file, chosen);
       const judged = await checkFile({
         ...request,
         file,
