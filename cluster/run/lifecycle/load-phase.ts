@@ -160,7 +160,7 @@ async function runUntilEnd(
       onProgress("all nodes have exited; stopping the load");
     }
     if (isOver()) end();
-    // Each further fault would wait for the node in vain. The final reads still run.
+    // Each further fault would only wait for the node to time out. The final reads still run.
     else if (failedRestarts({ records, exits }).length > 0) endLoad();
   }, 500);
   const phases: PhasesOptions = {

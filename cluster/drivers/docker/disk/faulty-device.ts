@@ -40,7 +40,7 @@ export class FaultyDevice {
 
   /**
    * Loses a part of the following writes, and cuts the power at the next flush. No flush succeeds after a sector is lost, so
-   * the device keeps every promise that it has made.
+   * every flushed write survives.
    */
   tear(tearing: Tearing, seed: number): void {
     const rng = createRng(seed);
