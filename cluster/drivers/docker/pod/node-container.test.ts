@@ -1,9 +1,24 @@
 import t from "tap";
-import { exitDeadline } from "./node-container.ts";
+import { createNodeContainer, exitDeadline } from "./node-container.ts";
+import type { Pod } from "./pod.ts";
 
 t.test("a node may exit during a fault and for 10 s after it", async (t) => {
   t.equal(exitDeadline(new Set(["disk fault"]), 0, 5000), Infinity);
   t.equal(exitDeadline(new Set(), Infinity, 5000), 15_000);
   t.equal(exitDeadline(new Set(), 15_000, 9000), 15_000, "a repeated heal does not extend it");
   t.equal(exitDeadline(new Set(), 0, 5000), 0, "a heal gives nothing to a new process");
+});
+
+t.test("starting a node that is about to exit is not an error", async (t) => {
+  const container = {
+    start: () => Promise.reject(Object.assign(new Error(""), { statusCode: 304 })),
+    inspect: async () => ({ State: { Running: false, Pid: 0 } }),
+  };
+  const pod = { node: "n1", container } as unknown as Pod;
+  const node = createNodeContainer(pod, {
+    onExit: () => {},
+    isRestarted: false,
+    watchOutput: null,
+  });
+  await t.resolves(node.start());
 });

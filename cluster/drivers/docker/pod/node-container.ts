@@ -229,7 +229,9 @@ async function reach(
     await call;
     return true;
   } catch (error) {
-    const isRefusal = [304, 409, 500].includes(statusOf(error) ?? 0);
+    // The state was reached at the time of the call. A process that was about to exit may have done so since.
+    if (statusOf(error) === 304) return false;
+    const isRefusal = [409, 500].includes(statusOf(error) ?? 0);
     if (isRefusal && aim((await container.inspect()).State)) return false;
     const details = { node, container: container.id };
     throw engineError(`${node} could not be ${what}`, error, { details });
