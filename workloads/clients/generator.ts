@@ -13,8 +13,11 @@ import { createKeyChooser, createWeightedChooser } from "./key-chooser.ts";
  * same operations.
  */
 export type Generator = {
-  /** Returns the next operation for a process that has none in flight. */
-  next(caller: Caller): Invocation;
+  /**
+   * Returns the next operation for a process that has none in flight. `mix` is the operations of its group or phase, which
+   * must be among the workload's. Default: all of the workload's operations.
+   */
+  next(caller: Caller, mix?: readonly OperationSpec[]): Invocation;
   /** Records the outcome of the operation that `next` gave this caller. */
   observe(caller: Caller, invocation: Invocation, completion: Completion): void;
   /** Replaces the keys that a retired process may hold for ever, so that later operations can succeed. */
@@ -53,8 +56,7 @@ export function createGenerator(
   const choosers = new Map(
     [...counts].map((count) => [count, createKeyChooser(keys.choose, count, keyRng)]),
   );
-  const weights = operations.map(({ weight }) => weight);
-  const chooseOperation = createWeightedChooser(weights, rng.fork("operations"));
+  const chooseOperation = createOperationChooser(rng.fork("operations"));
   const slots: Slot[] = Array.from({ length: Math.max(...counts) }, (_, index) => ({
     generation: 0,
     operations: 0,
@@ -85,10 +87,10 @@ export function createGenerator(
   }
 
   return {
-    next: (caller) => {
+    next: (caller, mix = operations) => {
       const owed = modelGenerator.owed?.(caller);
       if (owed !== undefined) return owed;
-      const operation = operations[chooseOperation()] as OperationSpec;
+      const operation = chooseOperation(mix);
       return modelGenerator.build(operation, drawKey(operation), caller);
     },
     observe: modelGenerator.observe ?? (() => undefined),
@@ -104,6 +106,21 @@ export function createGenerator(
     keepRecentKeys: () => {
       kept = [...kept, ...touched.slice(-recentKeysMax)].slice(-finalReadsMax);
     },
+  };
+}
+
+function createOperationChooser(rng: Rng): (mix: readonly OperationSpec[]) => OperationSpec {
+  const choosers = new Map<readonly OperationSpec[], () => number>();
+  return (mix) => {
+    let choose = choosers.get(mix);
+    if (choose === undefined) {
+      choose = createWeightedChooser(
+        mix.map(({ weight }) => weight),
+        rng,
+      );
+      choosers.set(mix, choose);
+    }
+    return mix[choose()] as OperationSpec;
   };
 }
 

@@ -1,0 +1,31 @@
+import type { NodeName } from "./node-env.ts";
+
+/** An event that a fault, a script step or a phase waits for. */
+export type Trigger =
+  | { readonly kind: "new leader" }
+  /** A node's process has started again. */
+  | { readonly kind: "restart" }
+  /** A restarted node responds again. */
+  | { readonly kind: "ready" }
+  /** The system has acknowledged this many more writes. */
+  | { readonly kind: "writes"; readonly count: number }
+  /** A node logged a line that matches this regular expression. */
+  | { readonly kind: "log"; readonly pattern: string };
+
+export type RunEvent = {
+  /** Where the event happened. For writes, the node that acknowledged the last one, or null if the response names none. */
+  readonly node: NodeName | null;
+  /** When the event happened, in nanoseconds of the run's clock. */
+  readonly atNs: number;
+  /** The matching log line. */
+  readonly line?: string;
+};
+
+/** The events of a run, on any driver. */
+export type RunEvents = {
+  /**
+   * Calls `onEvent` for each occurrence from now on, until the returned function is called. Never calls it synchronously, or
+   * in the middle of a simulated node's step.
+   */
+  watch(trigger: Trigger, onEvent: (event: RunEvent) => void): () => void;
+};
