@@ -1,0 +1,18 @@
+import type { Path } from "../yaml/diagnostic.ts";
+import { listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
+
+export type WrittenOperation = { readonly operation: Mapping; readonly path: Path };
+
+/** Every operation of an unvalidated workload, including those of its groups and phases. */
+export function operationsIn(written: unknown): WrittenOperation[] {
+  const workload = mappingIn(written);
+  const inside = (owner: unknown, ...path: Path): WrittenOperation[] =>
+    listIn(mappingIn(owner)["operations"]).map((operation, at) => ({
+      operation: mappingIn(operation),
+      path: [...path, "operations", at],
+    }));
+  const nested = ["groups", "phases"].flatMap((list) =>
+    listIn(workload[list]).flatMap((owner, at) => inside(owner, list, at)),
+  );
+  return [...inside(workload), ...nested];
+}
