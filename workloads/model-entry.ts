@@ -1,5 +1,6 @@
 import type { Draws, ModelGenerator } from "./clients/generators/model-generator.ts";
-import type { CheckSpec, OperationSpec, Workload } from "./workload.ts";
+import type { OperationSpec } from "./operation-spec.ts";
+import type { CheckSpec, Workload } from "./workload.ts";
 
 /** The consistency levels that a system can guarantee, strongest first. */
 export type ConsistencyLevel = "linearizable" | "session" | "eventual";

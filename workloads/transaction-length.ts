@@ -1,4 +1,4 @@
-import type { OperationSpec } from "./workload.ts";
+import type { OperationSpec } from "./operation-spec.ts";
 
 /** The maximum number of keys in a transaction. */
 export const lengthMax = 100;

@@ -2,24 +2,7 @@ import type { CheckOptions } from "porcupine-ts";
 import type { NodeOptions } from "../cluster/interfaces/program.ts";
 import type { Route } from "../cluster/interfaces/subject.ts";
 import type { NemesisSpec } from "../nemesis/plan/nemesis-spec.ts";
-
-export type KeyChoice = "uniform" | "zipf" | "sequential";
-
-export type OperationSpec = {
-  readonly f: string;
-  /** Relative frequency, a positive integer. */
-  readonly weight: number;
-  /** `unique`: a value written once in the run. */
-  readonly value?: "unique";
-  /** For conditional puts: the version that this client, or any client, saw last, or a version near it. */
-  readonly version?: "last-seen" | "latest" | "random";
-  /** For a transaction: the number of keys, as a number or a range such as `1..4`. */
-  readonly length?: number | string;
-  /** For a transaction: how many keys to choose from. Overrides `keys.count`. */
-  readonly keys?: number;
-  /** For a transaction: what it does with its keys. */
-  readonly shape?: "mixed" | "read" | "write" | "read-then-write";
-};
+import type { KeysSpec, OperationSpec } from "./operation-spec.ts";
 
 export type CheckSpec = { readonly checker: string; readonly options: CheckOptions };
 
@@ -41,12 +24,7 @@ export type Workload = {
   /** Operations per second in an open loop. If absent, the clients run in a closed loop. */
   readonly ratePerSecond?: number;
   readonly timeoutMs: number;
-  readonly keys: {
-    readonly count: number;
-    readonly choose: KeyChoice;
-    /** A slot gets a new key after this many operations. If absent, keys never rotate. */
-    readonly rotateAfterOps?: number;
-  };
+  readonly keys: KeysSpec;
   readonly operations: readonly OperationSpec[];
   /** The clients' model. Default: the model of the first check that has one. */
   readonly model?: string;

@@ -3,7 +3,8 @@ import t from "tap";
 import { createRng } from "../../cluster/interfaces/rng.ts";
 import type { Completion, Invocation } from "../../cluster/interfaces/subject.ts";
 import { models } from "../models.ts";
-import type { KeyChoice, OperationSpec, Workload } from "../workload.ts";
+import type { KeyChoice, OperationSpec } from "../operation-spec.ts";
+import type { Workload } from "../workload.ts";
 import { createGenerator, type Generator } from "./generator.ts";
 
 const operationsByModel: Readonly<Record<string, readonly OperationSpec[]>> = {

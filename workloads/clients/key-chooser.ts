@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
-import type { KeyChoice } from "../workload.ts";
+import type { KeyChoice } from "../operation-spec.ts";
 
 /**
  * Chooses which of `count` keys an operation uses, as a zero-based index. Uses only integer arithmetic, so that a seed gives

@@ -1,13 +1,15 @@
 import { stringify } from "yaml";
 import type { Route } from "../../cluster/interfaces/subject.ts";
 import type { NemesisSpec } from "../../nemesis/plan/nemesis-spec.ts";
-import type { CheckSpec, OperationSpec, Workload } from "../workload.ts";
+import type { OperationSpec } from "../operation-spec.ts";
+import type { CheckSpec, Workload } from "../workload.ts";
 import { finalFunctionOf, modelOf } from "../workload-model.ts";
 import { withDefaults } from "../yaml/schema.ts";
 import { formatDuration, parseDurationMs, parseRate } from "../yaml/units.ts";
 import { formatNemesis } from "./convert-nemesis.ts";
+import { operationKeys, storeKeys } from "./operation-schema.ts";
 import type { Registries } from "./registries.ts";
-import { afterKeys, loadKeys, operationKeys, storeKeys, writtenOption } from "./workload-schema.ts";
+import { afterKeys, loadKeys, writtenOption } from "./workload-schema.ts";
 
 /** A workload file's value after the schema accepted it. */
 export type WorkloadConfig = Pick<Workload, "name" | "subject"> &

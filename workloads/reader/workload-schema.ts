@@ -17,6 +17,7 @@ import {
   whenTagIs,
 } from "../yaml/schema.ts";
 import { nemesisSchema } from "./nemesis-schema.ts";
+import { keysSchema, operationSchema } from "./operation-schema.ts";
 import { nodesMax, type RegisteredSubject, type Registries } from "./registries.ts";
 
 /** The number of clients and their request rate. */
@@ -50,48 +51,6 @@ export const loadKeys: KeySchemas = {
   ),
 };
 
-/** The entries of `keys`. */
-export const storeKeys: KeySchemas = {
-  count: key(integer(1, 100_000), "The number of keys in use at a time.", 6),
-  choose: key(
-    oneOf(["uniform", "zipf", "sequential"]),
-    "The key distribution. `uniform`: all keys are equally likely. `zipf`: key number i, counted from 0, has the weight 1/(i+1). `sequential`: the keys are used in turn.",
-    "uniform",
-  ),
-  rotateAfterOps: key(
-    integer(1, 1_000_000_000),
-    "Replaces a key with a new key after it has been chosen this many times: `k3` becomes `k3-1`, and so on. Default: never.",
-  ),
-};
-
-/** The keys of an entry of `operations`, other than `f`. */
-export const operationKeys: KeySchemas = {
-  weight: key(integer(1, 1_000_000), "The relative frequency of this operation.", 1),
-  value: key(
-    oneOf(["unique"]),
-    "The values to write. `unique` is the only choice: every write uses a new value (`v1`, `v2` and so on). Default: `unique`.",
-  ),
-  version: key(
-    oneOf(["last-seen", "latest", "random"]),
-    "For a conditional `put`: the expected version. `last-seen`: the last version that this client saw. `latest`: the last version that any client saw. `random`: a version within 2 of `last-seen`. Default: `last-seen`.",
-  ),
-  length: key(
-    {
-      title: "a number of keys such as 2, or a range such as 1..4",
-      anyOf: [{ type: "integer" }, { type: "string", pattern: "^\\d+\\.\\.\\d+$" }],
-    },
-    "For a transaction: how many keys it chooses, from 1 to 100. A key can be chosen twice. Default: `1..4`.",
-  ),
-  keys: key(
-    integer(1, 100_000),
-    "For a transaction: the number of keys to choose from. Fewer keys cause more conflicts. Default: `keys.count`.",
-  ),
-  shape: key(
-    oneOf(["mixed", "read", "write", "read-then-write"]),
-    "For a transaction: its access pattern. `mixed` reads or writes each key. `read` reads all keys, and `write` writes all keys. `read-then-write` reads all keys and then writes one. Default: `mixed`.",
-  ),
-};
-
 /** The entries of `after`. */
 export const afterKeys: KeySchemas = {
   heal: {
@@ -113,11 +72,6 @@ export const afterKeys: KeySchemas = {
 /** The JSON Schema of a workload file. The registries provide the names that it accepts. */
 export function workloadSchema(registries: Registries): Schema {
   const { subjects, schedules, models } = registries;
-  const functions = new Set([...models.values()].flatMap((model) => model.functions));
-  const f = key(
-    oneOf(functions),
-    "The operation. The model must define it, and the system's client must support it.",
-  );
   const keys = {
     name: key(kebabCase, "The name of the workload, in kebab-case. Use the name of the file."),
     summary: key(sentence, "A one-sentence description of the workload."),
@@ -143,16 +97,13 @@ export function workloadSchema(registries: Registries): Schema {
       oneOf(models.keys()),
       "The model whose operations the clients run. Default: the model of the first check that has one.",
     ),
-    keys: key(
-      mapping("a mapping with count, choose, rotateAfterOps", storeKeys),
-      "The keys that operations use.",
-    ),
+    keys: keysSchema,
     operations: {
       title: "a list of operations",
       description: "The operations that clients run. Each operation is chosen at random by weight.",
       type: "array",
       minItems: 1,
-      items: mapping("a mapping with f", { f, ...operationKeys }, "f"),
+      items: operationSchema(registries),
     },
     nemesis: {
       description:

@@ -1,6 +1,6 @@
 import type { Rng } from "../../../cluster/interfaces/rng.ts";
 import type { Completion, Invocation } from "../../../cluster/interfaces/subject.ts";
-import type { OperationSpec } from "../../workload.ts";
+import type { OperationSpec } from "../../operation-spec.ts";
 
 export type Caller = { readonly process: number; readonly thread: number };
 

@@ -1,7 +1,7 @@
 import type { MicroOperation } from "porcupine-ts";
 import t from "tap";
 import { createRng } from "../../../cluster/interfaces/rng.ts";
-import type { OperationSpec } from "../../workload.ts";
+import type { OperationSpec } from "../../operation-spec.ts";
 import { createGenerator } from "../generator.ts";
 
 function draw(model: string, operation: Partial<OperationSpec>) {

@@ -1,6 +1,6 @@
 import type { MicroOperation } from "porcupine-ts";
+import type { OperationSpec } from "../../operation-spec.ts";
 import { lengthOf } from "../../transaction-length.ts";
-import type { OperationSpec } from "../../workload.ts";
 import type { Draws, ModelGenerator } from "./model-generator.ts";
 
 /**

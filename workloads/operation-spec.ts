@@ -1,0 +1,24 @@
+export type KeyChoice = "uniform" | "zipf" | "sequential";
+
+export type OperationSpec = {
+  readonly f: string;
+  /** Relative frequency, a positive integer. */
+  readonly weight: number;
+  /** `unique`: a value written once in the run. */
+  readonly value?: "unique";
+  /** For conditional puts: the version that this client, or any client, saw last, or a version near it. */
+  readonly version?: "last-seen" | "latest" | "random";
+  /** For a transaction: the number of keys, as a number or a range such as `1..4`. */
+  readonly length?: number | string;
+  /** For a transaction: how many keys to choose from. Overrides `keys.count`. */
+  readonly keys?: number;
+  /** For a transaction: what it does with its keys. */
+  readonly shape?: "mixed" | "read" | "write" | "read-then-write";
+};
+
+export type KeysSpec = {
+  readonly count: number;
+  readonly choose: KeyChoice;
+  /** A slot gets a new key after this many operations. If absent, keys never rotate. */
+  readonly rotateAfterOps?: number;
+};
