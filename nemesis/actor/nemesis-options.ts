@@ -1,6 +1,7 @@
 import type { Control } from "../../cluster/interfaces/control.ts";
 import type { Clock, NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
+import type { RunEvents } from "../../cluster/interfaces/run-events.ts";
 import type { Fault } from "../fault.ts";
 import type { NemesisSpec } from "../plan/nemesis-spec.ts";
 import type { NemesisLine } from "../verdict/fault-records.ts";
@@ -20,6 +21,8 @@ export type NemesisOptions = Requests & {
     /** Ends the load. */
     readonly onEnd: () => void;
   };
+  /** The source of the events that `when` and `until` wait for. */
+  readonly events?: RunEvents | undefined;
   readonly rng: Rng;
   readonly faults: ReadonlyMap<string, Fault>;
   readonly control: Control;

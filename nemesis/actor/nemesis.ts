@@ -35,6 +35,10 @@ export type Nemesis = {
    * (`healed: false` in its record). Idempotent: every caller is called back.
    */
   stop(done: () => void): void;
+  /** Starts the faults of a phase, if it has any. `durationMs` is its longest duration. */
+  enterPhase(name: string, durationMs: number): void;
+  /** Starts no more faults of the current phase and heals its active ones. Then calls `done`, possibly synchronously. */
+  leavePhase(done: () => void): void;
   /** Stops retrying failed heals. Call it when the nodes have become unreachable. */
   giveUpHealing(): void;
   /** Whether a fault is waiting for client traffic as evidence. Whitewater's status requests would be mistaken for it. */
@@ -112,6 +116,14 @@ class Actor implements Nemesis {
     this.#runner?.stop();
     this.#active.endAll();
     this.#notifyStopped();
+  }
+
+  enterPhase(): void {
+    // No phase has faults yet.
+  }
+
+  leavePhase(done: () => void): void {
+    done();
   }
 
   giveUpHealing(): void {
