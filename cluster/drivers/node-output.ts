@@ -1,6 +1,7 @@
 import { StringDecoder } from "node:string_decoder";
 import { stripVTControlCharacters } from "node:util";
 import type { BootOptions } from "../interfaces/control.ts";
+import type { NodeListener } from "../interfaces/run-events.ts";
 import { hideSecrets } from "../interfaces/secrets.ts";
 
 /** Receives what one process prints, from its start to its end. */
@@ -14,7 +15,7 @@ export type OutputSink = {
 export type WatchOutput = (name: string) => OutputSink;
 
 export type NodeOutput = {
-  /** Null when neither `--verbose` nor a log probe needs the output. */
+  /** Null when neither `--verbose`, a log probe nor a trigger needs the output. */
   readonly watch: WatchOutput | null;
   /** Whether the node's current process has printed a line that matches the log probe. */
   hasMatched(name: string): boolean;
@@ -23,12 +24,13 @@ export type NodeOutput = {
 /** The rest of a longer line is dropped, so output without line ends cannot fill the memory. */
 const lineCharsMax = 2 ** 16;
 
-/** Splits the nodes' live output into lines, for `--verbose` and for the log probe. */
-export function createNodeOutput({
-  ready,
-  onDetail,
-}: Pick<BootOptions, "ready" | "onDetail">): NodeOutput {
+/** Splits the nodes' live output into lines, for `--verbose`, the log probe and triggers. */
+export function createNodeOutput(
+  { ready, onDetail }: Pick<BootOptions, "ready" | "onDetail">,
+  onLog?: NodeListener["onLog"],
+): NodeOutput {
   const pattern = ready?.kind === "log" ? ready.pattern : null;
+  const wantsAll = onDetail !== undefined || onLog !== undefined;
   const processes = new Map<string, { isMatched: boolean; isEnded: boolean }>();
 
   const watch: WatchOutput = (name) => {
@@ -40,11 +42,12 @@ export function createNodeOutput({
     const take = (raw: string): void => {
       const line = stripVTControlCharacters(raw).replace(/\r$/, "");
       state.isMatched ||= pattern?.test(line) === true;
+      onLog?.(name, hideSecrets(line));
       onDetail?.(`${name} | ${hideSecrets(line).replaceAll("\t", "  ")}`);
     };
     return {
       write(bytes) {
-        if (state.isMatched && onDetail === undefined) return;
+        if (state.isMatched && !wantsAll) return;
         const lines = (partial + decoder.write(bytes)).split("\n");
         partial = (lines.pop() ?? "").slice(0, lineCharsMax);
         for (const line of lines) take(line);
@@ -58,7 +61,7 @@ export function createNodeOutput({
   };
 
   return {
-    watch: pattern === null && onDetail === undefined ? null : watch,
+    watch: pattern === null && !wantsAll ? null : watch,
     hasMatched(name) {
       const state = processes.get(name);
       return state?.isMatched === true && !state.isEnded;

@@ -2,6 +2,7 @@ import type { BootOptions, Cluster, Control, KeptNode } from "../interfaces/cont
 import { ClusterError } from "../interfaces/errors.ts";
 import type { ProcessExit } from "../interfaces/exits.ts";
 import type { Address, ClientLauncher, NodeName } from "../interfaces/node-env.ts";
+import type { NodeListener } from "../interfaces/run-events.ts";
 import { createReadyCheck, type ReadyAccess } from "./check-ready.ts";
 import { createHttpRequester } from "./http-requester.ts";
 import { createNodeOutput, type NodeOutput } from "./node-output.ts";
@@ -53,6 +54,8 @@ export type Creation = {
   readonly detachers: (() => unknown)[];
   /** The driver calls this for every unexpected exit of a node's process. */
   readonly onExit: (exit: ProcessExit) => void;
+  /** The driver calls this for every new process of a node. */
+  readonly onStart: NodeListener["onStart"];
   /** The sources of saved logs, by name. A driver adds each before starting it, so that a failed boot has logs too. */
   readonly sources: Map<string, FileSource>;
   readonly watchOutput: NodeOutput["watch"];
@@ -71,13 +74,14 @@ export async function bootCluster(
   const exits: ProcessExit[] = [];
   const crashes = new RealCrashes();
   const sources: Creation["sources"] = new Map();
-  const output = createNodeOutput(boot);
+  const { listen, onStart, output } = createFeed(boot);
   let down: Promise<void> | null = null;
   try {
     const cluster = await create({
       cleanUps,
       detachers,
       sources,
+      onStart,
       watchOutput: output.watch,
       onExit: (exit) => crashes.count(exit) || exits.push(exit),
     });
@@ -93,7 +97,7 @@ export async function bootCluster(
     cleanUps.push(detach);
     signal.throwIfAborted();
     return {
-      control: { ...(extendControl?.(control) ?? control), ...readyControl },
+      control: { ...(extendControl?.(control) ?? control), ...readyControl, listen },
       ...(syncDisks !== undefined && { syncDisks }),
       ...ready,
       ...(runOrder !== undefined && {
@@ -122,6 +126,22 @@ export async function bootCluster(
     if (boot.runDir !== undefined) await saveFiles(boot.runDir, sources);
     throw await undoBoot(error, cleanUps, signal, explain);
   }
+}
+
+/** Passes the nodes' starts and output to the listener, once there is one. */
+function createFeed(boot: BootOptions) {
+  let listener: NodeListener | null = null;
+  const onLog: NodeListener["onLog"] = (name, line) => {
+    // The output of side containers arrives here too.
+    if (boot.nodes.includes(name)) listener?.onLog(name, line);
+  };
+  return {
+    listen: (next: NodeListener): void => {
+      listener = next;
+    },
+    onStart: (node: NodeName): void => listener?.onStart(node),
+    output: createNodeOutput(boot, boot.followsLogs === true ? onLog : undefined),
+  };
 }
 
 /** Where clients reach the nodes. If messages are to be lost, this starts the proxy where the clients run. */

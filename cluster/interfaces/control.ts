@@ -5,6 +5,7 @@ import type { Address, ClientLauncher, NodeName, Requester } from "./node-env.ts
 import type { BugModule, NodeOptions } from "./program.ts";
 import type { Readiness, ReadyProbe } from "./ready.ts";
 import type { ResourceControl } from "./resources.ts";
+import type { NodeListener } from "./run-events.ts";
 import type { RunningCluster } from "./running.ts";
 import type { Timeouts } from "./timeouts.ts";
 import type { VersionControl } from "./versions.ts";
@@ -182,6 +183,8 @@ export type Control = {
    * file has no probe.
    */
   readonly isReady?: (node: NodeName, done: (isReady: boolean) => void) => void;
+  /** Sets the one listener for the nodes' starts and output from now on. */
+  readonly listen?: (listener: NodeListener) => void;
   /** Freezes the process; its sockets stay open. */
   pause(node: NodeName, done: Done): void;
   resume(node: NodeName, done: Done): void;
@@ -343,6 +346,8 @@ type BootFacts = {
   readonly onProgress: (line: string) => void;
   /** Receives the nodes' output, setup attempts and readiness results, line by line. Absent without `--verbose`. */
   readonly onDetail?: (line: string) => void;
+  /** Whether `Control.listen` reports the nodes' output, which costs a stream for each node. */
+  readonly followsLogs?: boolean;
   /** Where a failed boot saves the nodes' logs, as `Cluster.collect` does. Absent: they are not saved. */
   readonly runDir?: string;
   /** The limits of the system file; absent: the defaults. */

@@ -29,3 +29,11 @@ export type RunEvents = {
    */
   watch(trigger: Trigger, onEvent: (event: RunEvent) => void): () => void;
 };
+
+/** What a driver reports about its nodes. Either method may be called in the middle of a simulated node's step. */
+export type NodeListener = {
+  /** A new process of the node has started, whoever started it. */
+  onStart(node: NodeName): void;
+  /** A line of the node's output, without terminal escape codes and secrets. Real nodes need `BootOptions.followsLogs`. */
+  onLog(node: NodeName, line: string): void;
+};

@@ -221,9 +221,8 @@ async function startPods(
     hasEnded ||= exit.isStartedAgain !== true;
     creation.onExit(exit);
   };
-  const { watchOutput } = creation;
   const containers = new Map(
-    pods.map((pod) => [pod.node, createNodeContainer(pod, { onExit, isRestarted, watchOutput })]),
+    pods.map((pod) => [pod.node, createNodeContainer(pod, { ...creation, onExit, isRestarted })]),
   );
   const limits = { signal: boot.signal, startMs: boot.timeouts?.startMs ?? defaultStartMs.plain };
   const [clients, others] = await Promise.all([

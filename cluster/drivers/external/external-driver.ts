@@ -52,10 +52,10 @@ type RestoredNode = RealNode & {
 function connect(
   { addresses, commands }: RunningCluster,
   { timeouts, ready, onProgress }: BootOptions,
-  { cleanUps }: Creation,
+  { cleanUps, onStart }: Creation,
 ): RealCluster {
   const nodes = mapValues(addresses, (_, name) =>
-    nodeThatRuns(name, commands, timeouts?.restartMs),
+    nodeThatRuns(name, commands, timeouts?.restartMs, onStart),
   );
   cleanUps.push(...Object.values(nodes).map(({ restore }) => restore));
   const places = mapValues(addresses, ({ host, port }) => `${host}:${port}`);
@@ -78,6 +78,7 @@ function nodeThatRuns(
   node: NodeName,
   commands: RunningCluster["commands"],
   restartMs: number | undefined,
+  onStart: Creation["onStart"],
 ): RestoredNode {
   let isDown = false;
   let isPaused = false;
@@ -85,9 +86,11 @@ function nodeThatRuns(
   const run = (command: NodeCommand): Promise<void> => runNamed(node, command, commands);
 
   const start = async (): Promise<void> => {
+    if (!isDown) return;
     // A service manager may return only when the node is up.
-    if (isDown) await runNamed(node, "start", commands, restartMs);
+    await runNamed(node, "start", commands, restartMs);
     isDown = false;
+    onStart(node);
   };
   const resume = async (): Promise<void> => {
     if (isPaused) await run("resume");

@@ -2,10 +2,11 @@ import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { execa } from "execa";
 import type { LocalProgram } from "../../interfaces/container.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
-import { type ProcessExit, processExit } from "../../interfaces/exits.ts";
+import { processExit } from "../../interfaces/exits.ts";
 import { type NodeCommand, type NodeLaunch, nodeFiles } from "../../interfaces/node-launch.ts";
-import type { OutputSink, WatchOutput } from "../node-output.ts";
+import type { OutputSink } from "../node-output.ts";
 import { readTail } from "../read-tail.ts";
+import type { Creation } from "../real-cluster.ts";
 import { type RealNode, terminateWithinMs } from "../real-node.ts";
 
 export type NodeProcess = RealNode & {
@@ -28,15 +29,13 @@ export function createNodeProcess({
   program,
   onChange,
   onExit,
+  onStart,
   watchOutput,
-}: {
+}: Pick<Creation, "onExit" | "onStart" | "watchOutput"> & {
   readonly launch: Pick<NodeLaunch, "node" | "originNs" | "folder">;
   readonly program: LocalProgram;
   /** Called when a process starts or exits. */
   readonly onChange: () => void;
-  /** Called when the process exits unexpectedly. */
-  readonly onExit: (exit: ProcessExit) => void;
-  readonly watchOutput: WatchOutput | null;
 }): NodeProcess {
   const { node, originNs } = launch;
   const files = nodeFiles(launch.folder);
@@ -69,6 +68,7 @@ export function createNodeProcess({
     // Writing to a node that has exited fails. Its exit is reported instead.
     child.stdin.on("error", () => undefined);
     onChange();
+    onStart(node);
     if (clock.offsetMs !== 0 || clock.rate !== 1) void sendClock();
   }
 
@@ -153,7 +153,7 @@ function spawnNode(
   }
 }
 
-const pollMs = 50;
+const pollMs = 10;
 const chunkBytes = 2 ** 16;
 
 /** Passes on what is appended to a file from now on. The function that it returns reads the rest and ends the sink. */

@@ -28,7 +28,7 @@ export function processDriver(): Driver {
 
 async function createProcesses(
   boot: BootOptions,
-  { cleanUps, onExit, sources, watchOutput }: Creation,
+  { cleanUps, onExit, onStart, sources, watchOutput }: Creation,
 ): Promise<RealCluster> {
   const { nodes, originNs, signal } = boot;
   await removeDeadWorkspaces();
@@ -70,7 +70,7 @@ async function createProcesses(
       proxy.guard([...pidsOf(processes).values()]).catch(() => undefined);
     };
     const program = programOf(launch);
-    const created = createNodeProcess({ launch, program, onChange, onExit, watchOutput });
+    const created = createNodeProcess({ launch, program, onChange, onExit, onStart, watchOutput });
     processes.set(node, created);
     sources.set(node, created);
   }

@@ -2,22 +2,23 @@ import type { RoleReport } from "../../../nemesis/verdict/leadership.ts";
 import type { Clock, NodeName, Timer } from "../../interfaces/node-env.ts";
 import type { StatusProbe } from "../../interfaces/subject.ts";
 
-const everyMs = 500;
 /** One lost status request does not mean that a node is gone. */
 const missesMax = 2;
 /** A system that reports no role in this many responses has no way to do so. */
 const rolelessMax = 20;
 
-/** Asks each node for its role twice a second, and reports every change. */
+/** Asks each node for its role at intervals, and reports every change. */
 export function watchRoles(options: {
   readonly nodes: readonly NodeName[];
   readonly clock: Clock;
+  /** Default: twice a second. */
+  readonly everyMs?: number;
   readonly status: (node: NodeName, done: (probe: StatusProbe) => void) => void;
   /** While this is true, no request is sent. */
   readonly isPaused: () => boolean;
   readonly onChange: (report: RoleReport) => void;
 }): { stop(): void } {
-  const { nodes, clock, status, onChange } = options;
+  const { nodes, clock, status, onChange, everyMs = 500 } = options;
   const reported = new Map<NodeName, RoleReport>();
   const timers = new Map<NodeName, Timer>();
   let roleless = 0;

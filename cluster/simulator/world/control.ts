@@ -22,11 +22,13 @@ export function createControl({
   nodes,
   network,
   start,
+  listen,
 }: {
   readonly engine: Engine;
   readonly nodes: ReadonlyMap<NodeName, SimNode>;
   readonly network: SimNetwork;
   readonly start: (node: SimNode) => void;
+  readonly listen: NonNullable<Control["listen"]>;
 }): Control {
   /** The callbacks of all actions in one event are called together in one later event. */
   let told: (() => void)[] = [];
@@ -54,6 +56,7 @@ export function createControl({
   return {
     nodes: [...nodes.keys()],
     capabilities,
+    listen,
     kill: (name, done) => toNode(name, done, (node) => node.kill()),
     // The built-in programs do not handle SIGTERM.
     terminate: (name, done) => toNode(name, done, (node) => node.kill()),

@@ -11,6 +11,7 @@ import type {
 } from "../../interfaces/node-env.ts";
 import type { NodeConfig, NodeOptions, NodeProgram } from "../../interfaces/program.ts";
 import { createRng, type Rng } from "../../interfaces/rng.ts";
+import type { NodeListener } from "../../interfaces/run-events.ts";
 import type { BackgroundFaults } from "./background-faults.ts";
 import { SimClients } from "./clients.ts";
 import { addCall, Call, nodeClock, trueClock } from "./clocks.ts";
@@ -62,7 +63,9 @@ export type World = {
   readonly clientEnv: ClientEnv;
   /** For the nemesis. Its requests use separate random numbers, so an extra probe changes nothing for the clients. */
   readonly nemesisEnv: ClientEnv;
-  /** The same for one fault. It records the random numbers that it uses, and uses `draws` again in a replay. */
+  /** For the status requests behind triggers. They use no random numbers, so a replay can omit them. */
+  readonly eventsEnv: ClientEnv;
+  /** Like `nemesisEnv`, for one fault. It records the random numbers that it uses, and uses `draws` again in a replay. */
   openFaultEnv(draws: string | undefined): ClientEnv & Recorded;
   /** Counts what the world has done to this node so far. */
   counters(node: NodeName): Counters;
@@ -82,6 +85,7 @@ class SimWorld<Rules> implements World {
   readonly control: Control;
   readonly clientEnv: ClientEnv;
   readonly nemesisEnv: ClientEnv;
+  readonly eventsEnv: ClientEnv;
   readonly openFaultEnv: World["openFaultEnv"];
   readonly #options: WorldOptions<Rules>;
   readonly #config: NodeConfig;
@@ -90,6 +94,7 @@ class SimWorld<Rules> implements World {
   readonly #network: SimNetwork;
   readonly #rng: Rng;
   #exits: Exit[] = [];
+  #listener: NodeListener | null = null;
 
   constructor(options: WorldOptions<Rules>) {
     const { nodes: names, background, codecs } = options;
@@ -110,6 +115,9 @@ class SimWorld<Rules> implements World {
       nodes,
       network: this.#network,
       start: (node) => this.#start(node),
+      listen: (listener) => {
+        this.#listener = listener;
+      },
     });
     const clock = trueClock(engine);
     const openEnv = (rng: Source): ClientEnv => ({
@@ -119,6 +127,7 @@ class SimWorld<Rules> implements World {
     const nemesisDraws = new NemesisDraws(this.#rng.fork("nemesis"), this.now);
     this.clientEnv = openEnv(this.#rng.fork("clients"));
     this.nemesisEnv = openEnv(nemesisDraws);
+    this.eventsEnv = openEnv({ uint32: () => 0xffff_ffff });
     this.openFaultEnv = (draws) => {
       const source = nemesisDraws.open(draws);
       return { ...openEnv(source), draws: source.positions, isQueued: source.isQueued };
@@ -198,6 +207,7 @@ class SimWorld<Rules> implements World {
     const { program, rules } = this.#options;
     const start = (): void => program.start(env, this.#config, rules);
     this.#engine.queue.add(0, new Call(this.#engine, incarnation, start));
+    this.#listener?.onStart(node.name);
   }
 
   #openEnv(incarnation: Incarnation): NodeEnv {
@@ -226,7 +236,10 @@ class SimWorld<Rules> implements World {
         engine.running = incarnation;
       },
       reach: (step) => node.comeTo(step),
-      log: (line) => onLog?.(node.name, line),
+      log: (line) => {
+        onLog?.(node.name, line);
+        this.#listener?.onLog(node.name, line);
+      },
       fatal: (message) => {
         // A node that exits because its disk is faulty behaves correctly.
         if (!node.disk.contents.isHarmed()) this.#exit(incarnation, message, true);

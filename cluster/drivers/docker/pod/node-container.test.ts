@@ -18,6 +18,7 @@ t.test("starting a node that is about to exit is not an error", async (t) => {
   const node = createNodeContainer(pod, {
     onExit: () => {},
     isRestarted: false,
+    onStart: () => undefined,
     watchOutput: null,
   });
   await t.resolves(node.start());

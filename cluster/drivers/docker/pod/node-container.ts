@@ -7,7 +7,7 @@ import { ClusterError } from "../../../interfaces/errors.ts";
 import { endingOf, type ProcessExit, processExit } from "../../../interfaces/exits.ts";
 import { type NodeFile, nodeFiles } from "../../../interfaces/node-launch.ts";
 import { createTurns } from "../../in-turn.ts";
-import type { WatchOutput } from "../../node-output.ts";
+import type { Creation } from "../../real-cluster.ts";
 import { type RealNode, terminateWithinMs } from "../../real-node.ts";
 import { podFiles } from "../agent/agent-protocol.ts";
 import type { ClockSkew } from "../agent/clock-file.ts";
@@ -44,19 +44,15 @@ export type NodeContainer = RealNode & {
   leave(): Promise<{ readonly isUp: boolean; readonly look: string }>;
 };
 
+type Options = Pick<Creation, "onExit" | "onStart" | "watchOutput"> & {
+  /** Whether the node is restarted when it exits on its own. */
+  readonly isRestarted: boolean;
+};
+
 /** A node in its container. Calls are serialized. */
 export function createNodeContainer(
   pod: Pod,
-  {
-    onExit,
-    isRestarted,
-    watchOutput,
-  }: {
-    readonly onExit: (exit: ProcessExit) => void;
-    /** Whether the node is restarted when it exits on its own. */
-    readonly isRestarted: boolean;
-    readonly watchOutput: WatchOutput | null;
-  },
+  { onExit, onStart, isRestarted, watchOutput }: Options,
 ): NodeContainer {
   const clock = createContainerClock(pod);
   const inTurn = createTurns();
@@ -118,6 +114,7 @@ export function createNodeContainer(
     if (isNew) {
       life = newLife(exitCauses);
       life.ended = watch(life);
+      onStart(pod.node);
     }
     await clock.afterStart();
     pid = await findPid(pod);

@@ -1,0 +1,188 @@
+import { isReadOnly, type Op } from "porcupine-ts";
+import type { Control } from "../../interfaces/control.ts";
+import type { Clock, NodeName } from "../../interfaces/node-env.ts";
+import type { RunEvent, RunEvents, Trigger } from "../../interfaces/run-events.ts";
+import type { StatusProbe } from "../../interfaces/subject.ts";
+import { matchLines } from "./match-lines.ts";
+import { trackLeader } from "./track-leader.ts";
+import { watchRoles } from "./watch-roles.ts";
+
+export type EventOptions = {
+  /** All triggers of the workload. The leader must be known before anything waits for a new one. */
+  readonly triggers: readonly Trigger[];
+  readonly control: Pick<Control, "nodes" | "listen" | "isReady" | "clientTraffic">;
+  readonly clock: Clock;
+  readonly status: (node: NodeName, done: (probe: StatusProbe) => void) => void;
+  readonly isSimulated: boolean;
+  /** See `Nemesis.needsQuiet`. Never called during `watchEvents` or `watch`. */
+  readonly needsQuiet: () => boolean;
+  /** Called when a log pattern takes too long. */
+  readonly onFailure: (error: Error) => void;
+};
+
+export type EventSource = RunEvents & {
+  /** Calls `onLeader` with the current leader as soon as it is known, and then with each new one. */
+  onLeader(onLeader: (node: NodeName) => void): () => void;
+  /** Takes each line of the history. */
+  push(op: Op): void;
+  /** Ends all watches and status requests. */
+  stop(): void;
+};
+
+type Kind = Trigger["kind"] | "leader";
+type Watcher = (event: RunEvent) => void;
+type Select = (events: readonly RunEvent[]) => readonly RunEvent[];
+
+const pollMs = { real: 100, simulated: 10 } as const;
+/** More than 0, because a replay would inject a fault before the step that caused it in the same nanosecond. */
+const deliveryMs = 0.001;
+
+/** The source of a run's events. It sends no request and sets no timer until a trigger needs one. */
+export function watchEvents(options: EventOptions): EventSource {
+  return new Events(options);
+}
+
+class Events implements EventSource {
+  readonly #options: EventOptions;
+  readonly #everyMs: number;
+  readonly #watchers = new Map<Kind, Set<Watcher>>();
+  /** The restarts that no `ready` event has followed yet. */
+  readonly #restarts = new Map<NodeName, { isProbed: boolean }>();
+  #roles: { stop(): void } | null = null;
+  #leader: NodeName | null = null;
+  #isStopped = false;
+
+  constructor(options: EventOptions) {
+    this.#options = options;
+    this.#everyMs = options.isSimulated ? pollMs.simulated : pollMs.real;
+    options.control.listen?.({
+      onStart: (node) => this.#onStart(node),
+      onLog: (node, line) => this.#emit("log", node, line),
+    });
+    if (options.triggers.some(({ kind }) => kind === "new leader")) this.#followLeader();
+  }
+
+  readonly watch: RunEvents["watch"] = (trigger, onEvent) => {
+    const { cancel } = this.#add(trigger.kind, selectorOf(trigger), onEvent);
+    if (trigger.kind === "new leader") this.#followLeader();
+    if (trigger.kind === "ready") this.#probeRestarted();
+    return cancel;
+  };
+
+  readonly onLeader: EventSource["onLeader"] = (onLeader) => {
+    const onEvent = ({ node }: RunEvent) => node !== null && onLeader(node);
+    const { watcher, cancel } = this.#add("leader", all, onEvent);
+    if (this.#leader !== null) watcher({ node: this.#leader, atNs: this.#options.clock.now() });
+    this.#followLeader();
+    return cancel;
+  };
+
+  readonly push = (op: Op): void => {
+    if (op.type === "ok" && this.#isWatched("writes") && !isReadOnly(op))
+      this.#emit("writes", op.node ?? null);
+  };
+
+  readonly stop = (): void => {
+    this.#isStopped = true;
+    this.#watchers.clear();
+    this.#roles?.stop();
+  };
+
+  #isWatched(kind: Kind): boolean {
+    return (this.#watchers.get(kind)?.size ?? 0) > 0;
+  }
+
+  #emit(kind: Kind, node: NodeName | null, line?: string): void {
+    if (!this.#isWatched(kind)) return;
+    const event = { node, atNs: this.#options.clock.now(), ...(line !== undefined && { line }) };
+    for (const watcher of this.#watchers.get(kind) ?? []) watcher(event);
+  }
+
+  /** Adds a watcher that collects its events, and passes on the selected ones from a timer. */
+  #add(kind: Kind, select: Select, onEvent: Watcher): { watcher: Watcher; cancel: () => void } {
+    const pending: RunEvent[] = [];
+    const watchers = this.#watchers.get(kind) ?? new Set();
+    const cancel = (): void => void watchers.delete(watcher);
+    const isActive = (): boolean => !this.#isStopped && watchers.has(watcher);
+    const deliver = (): void => {
+      let selected: readonly RunEvent[] = [];
+      try {
+        if (isActive()) selected = select(pending.splice(0));
+      } catch (error) {
+        cancel();
+        this.#options.onFailure(error as Error);
+      }
+      for (const event of selected) if (isActive()) onEvent(event);
+    };
+    const watcher: Watcher = (event) => {
+      if (pending.push(event) === 1) this.#options.clock.setTimer(deliveryMs, deliver);
+    };
+    if (!this.#isStopped) this.#watchers.set(kind, watchers.add(watcher));
+    return { watcher, cancel };
+  }
+
+  /** Only a proxy that counts client requests can mistake status requests for them. */
+  readonly #isPaused = (): boolean =>
+    this.#options.control.clientTraffic !== undefined && this.#options.needsQuiet();
+
+  #followLeader(): void {
+    if (this.#roles !== null || this.#isStopped) return;
+    const { control, clock, status } = this.#options;
+    const leaderAfter = trackLeader();
+    const onChange: Parameters<typeof watchRoles>[0]["onChange"] = (report) => {
+      const [before, leader] = [this.#leader, leaderAfter(report)];
+      if (leader === before) return;
+      this.#leader = leader;
+      this.#emit("leader", leader);
+      if (before !== null) this.#emit("new leader", leader);
+    };
+    const polling = { nodes: control.nodes, everyMs: this.#everyMs, isPaused: this.#isPaused };
+    // From a timer, because the nemesis may not exist yet.
+    const timer = clock.setTimer(0, () => {
+      this.#roles = watchRoles({ ...polling, clock, status, onChange });
+    });
+    this.#roles = { stop: () => timer.cancel() };
+  }
+
+  /** A script restarts a node before it waits for `ready`, so the latest restart is kept even if nobody watches. */
+  #onStart(node: NodeName): void {
+    this.#emit("restart", node);
+    if (!this.#isWatched("ready")) this.#restarts.clear();
+    this.#restarts.set(node, { isProbed: false });
+    this.#probeRestarted();
+  }
+
+  #probeRestarted(): void {
+    if (!this.#isWatched("ready")) return;
+    const { control, clock, status } = this.#options;
+    const { isReady = (_node, done) => done(true) } = control;
+    for (const [node, restart] of this.#restarts) {
+      if (restart.isProbed) continue;
+      const isWanted = (): boolean => {
+        restart.isProbed = this.#isWatched("ready") && this.#restarts.get(node) === restart;
+        return restart.isProbed;
+      };
+      const again = (): void => void clock.setTimer(this.#everyMs, probe);
+      const onStatus = ({ kind }: StatusProbe): void => {
+        if (!isWanted()) return;
+        if (kind !== "answers") again();
+        else if (this.#restarts.delete(node)) this.#emit("ready", node);
+      };
+      const probe = (): void => {
+        if (!isWanted()) return;
+        isReady(node, (isUp) => (isUp && !this.#isPaused() ? status(node, onStatus) : again()));
+      };
+      restart.isProbed = true;
+      clock.setTimer(0, probe);
+    }
+  }
+}
+
+const all: Select = (events) => events;
+
+function selectorOf(trigger: Trigger): Select {
+  if (trigger.kind === "log") return matchLines(trigger.pattern);
+  if (trigger.kind !== "writes") return all;
+  let count = 0;
+  return (events) => events.filter(() => ++count % trigger.count === 0);
+}
