@@ -4,7 +4,7 @@ import { checkers, models as specifications } from "porcupine-ts";
 import t from "tap";
 import { projectRoot } from "../cluster/interfaces/project.ts";
 import { hasOwnChecker, type ModelEntry, models } from "./models.ts";
-import { writtenOption } from "./reader/workload-schema.ts";
+import { writtenOption } from "./reader/check-entries.ts";
 import type { CheckSpec } from "./workload.ts";
 import { formatDuration } from "./yaml/units.ts";
 

@@ -1,5 +1,5 @@
 import { checksFor, type ModelName, models } from "../../workloads/models.ts";
-import { formatCheck } from "../../workloads/reader/convert-workload.ts";
+import { formatCheck } from "../../workloads/reader/check-entries.ts";
 import { formatDuration } from "../../workloads/yaml/units.ts";
 import { operationsOf, type System } from "./system.ts";
 

@@ -2,14 +2,15 @@ import { stringify } from "yaml";
 import type { Route } from "../../cluster/interfaces/subject.ts";
 import type { NemesisSpec } from "../../nemesis/plan/nemesis-spec.ts";
 import type { OperationSpec } from "../operation-spec.ts";
-import type { CheckSpec, Workload } from "../workload.ts";
+import type { Workload } from "../workload.ts";
 import { finalFunctionOf, modelOf } from "../workload-model.ts";
 import { withDefaults } from "../yaml/schema.ts";
 import { formatDuration, parseDurationMs, parseRate } from "../yaml/units.ts";
+import { formatCheck, parseCheck, type WrittenCheck } from "./check-entries.ts";
 import { formatNemesis } from "./convert-nemesis.ts";
 import { operationKeys, storeKeys } from "./operation-schema.ts";
 import type { Registries } from "./registries.ts";
-import { afterKeys, loadKeys, writtenOption } from "./workload-schema.ts";
+import { afterKeys, loadKeys } from "./workload-schema.ts";
 
 /** A workload file's value after the schema accepted it. */
 export type WorkloadConfig = Pick<Workload, "name" | "subject"> &
@@ -28,7 +29,6 @@ type WrittenLoad = {
   readonly rate?: string;
   readonly timeout: string;
 };
-type WrittenCheck = { readonly checker: string } & CheckSpec["options"];
 type WrittenAfter = { readonly settle: string; readonly readEveryKey?: boolean };
 
 /** Turns units into numbers and fills in the defaults. */
@@ -53,7 +53,7 @@ export function parseWorkload(
   const endsWithSchedule =
     duration === undefined && (nemesis.sequential === true || nemesis.endMs !== undefined);
   const check = written.check.map((one) => {
-    const known = checkers.get(one.checker)?.options ?? {};
+    const known = checkers.get(one.checker ?? "")?.options ?? {};
     const isRecovery = one.checker === "recovery" && recoveryMs !== undefined;
     const filled = isRecovery ? { within: formatDuration(recoveryMs), ...one } : one;
     return parseCheck(filled, { known, durationMs: endsWithSchedule ? Number.NaN : durationMs });
@@ -97,27 +97,6 @@ function defaultDurationMs({ script = [], endMs }: NemesisSpec): number {
   return script.reduce((ms, { atMs }) => Math.max(ms, Math.ceil(atMs) + 2000), 60_000);
 }
 
-/**
- * Converts a check to the form that checkers take, with durations in milliseconds. `durationMs` is NaN if the length of the
- * load varies.
- */
-export function parseCheck(
-  { checker, ...written }: WrittenCheck,
-  { known, durationMs }: { readonly known: object; readonly durationMs: number },
-): CheckSpec {
-  const entries = Object.entries(written).map(([name, value]) => {
-    // `check RUN` passes a stored workload without resolving its aliases.
-    const isMeant = (option: string) => writtenOption(option) === name || option === `${name}Ms`;
-    const option = Object.keys(known).find(isMeant) ?? name;
-    if (option.endsWith("Ms")) return [option, parseDurationMs(String(value))];
-    return [option, option.endsWith("PerSecond") ? parseRate(String(value)) : value];
-  });
-  const options: CheckSpec["options"] = Object.fromEntries(entries);
-  // The rate applies to the load only, so the reads after it do not count.
-  const isOfRate = "rateAtLeastPerSecond" in options && !Number.isNaN(durationMs);
-  return { checker, options: isOfRate ? { overMs: durationMs, ...options } : options };
-}
-
 /** Formats a run's `workload.yaml`, with every default written out. It loads as the same `Workload`. */
 export function formatWorkload(workload: Workload, registries: Pick<Registries, "faults">): string {
   const {
@@ -139,13 +118,4 @@ export function formatWorkload(workload: Workload, registries: Pick<Registries, 
     after: { heal: true, settle: formatDuration(after.settleMs), readEveryKey: after.readEveryKey },
     check: check.map(formatCheck),
   });
-}
-
-/** Formats a check as it appears in a workload file. */
-export function formatCheck({ checker, options }: CheckSpec): object {
-  const written = Object.entries(options).map(([name, value]) => {
-    if (name.endsWith("Ms")) return [writtenOption(name), formatDuration(Number(value))];
-    return [writtenOption(name), name.endsWith("PerSecond") ? `${value}/s` : value];
-  });
-  return { checker, ...Object.fromEntries(written) };
 }

@@ -1,7 +1,8 @@
 import t from "tap";
 import { load, problemsOf, registries, small } from "../testing/small-workload.ts";
 import { modelOf } from "../workload-model.ts";
-import { formatWorkload, parseCheck } from "./convert-workload.ts";
+import { parseCheck } from "./check-entries.ts";
+import { formatWorkload } from "./convert-workload.ts";
 import { loadSchedule } from "./load-schedule.ts";
 
 const optionsDefault = Object.fromEntries(

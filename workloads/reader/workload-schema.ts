@@ -1,5 +1,3 @@
-import { hasOwnChecker } from "../models.ts";
-import { withAlias } from "../yaml/aliases.ts";
 import {
   boolean,
   duration,
@@ -12,13 +10,15 @@ import {
   rate,
   type Schema,
   sentence,
-  taggedUnion,
   when,
   whenTagIs,
 } from "../yaml/schema.ts";
+import { checkEntrySchema } from "./check-entries.ts";
 import { nemesisSchema } from "./nemesis-schema.ts";
 import { keysSchema, operationSchema } from "./operation-schema.ts";
 import { nodesMax, type RegisteredSubject, type Registries } from "./registries.ts";
+
+export { writtenOption } from "./check-entries.ts";
 
 /** The number of clients and their request rate. */
 export const loadKeys: KeySchemas = {
@@ -118,10 +118,10 @@ export function workloadSchema(registries: Registries): Schema {
     check: {
       title: "a list of checks",
       description:
-        "The checks to run on the history. Each entry has a `checker` and that checker's options.",
+        "The checks to run on the history. Each entry has a `checker` and that checker's options, or a `program`.",
       type: "array",
       minItems: 1,
-      items: checkSchema(registries),
+      items: checkEntrySchema(registries),
     },
   };
   const title = "a workload: a mapping with at least name, subject, duration, operations and check";
@@ -138,32 +138,4 @@ function subjectOptions({ name, options }: RegisteredSubject): Schema {
   const none = { title: `no options, because ${name} has none`, maxProperties: 0 };
   const known = { additionalProperties: false, properties: options };
   return whenTagIs("subject", name, { options: Object.keys(options).length === 0 ? none : known });
-}
-
-/** One entry of `check`. */
-export function checkSchema({ checkers, models }: Registries): Schema {
-  const sequential = [...models.keys()].filter((name) => !hasOwnChecker(name));
-  const branches = [...checkers.values()].map(({ name, options, required }) => {
-    const keys = Object.entries(options).map(([option, schema]) => [
-      writtenOption(option),
-      optionSchema(option, schema as Schema, sequential),
-    ]);
-    const checker = key({ const: name }, "The checker to run.");
-    const properties = { checker, ...Object.fromEntries(keys) };
-    return { additionalProperties: false, required: required.map(writtenOption), properties };
-  });
-  return taggedUnion("checker", branches);
-}
-
-/** A checker's option `withinMs` is `within: 10s` in YAML, and one that ends with `PerSecond` is a rate. */
-export function writtenOption(name: string): string {
-  return name === "goneAtMostMs" ? "maxOutage" : name.replace(/(Ms|PerSecond)$/, "");
-}
-
-function optionSchema(name: string, schema: Schema, models: Iterable<string>): Schema {
-  const { description } = schema;
-  if (name === "model") return { ...oneOf(models), description };
-  if (name === "goneAtMostMs") return withAlias("goneAtMost", { ...duration, description });
-  if (name.endsWith("PerSecond")) return { ...rate, description };
-  return name.endsWith("Ms") ? { ...duration, description } : schema;
 }

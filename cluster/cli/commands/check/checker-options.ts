@@ -37,9 +37,8 @@ async function parseOptions(
   pairs: readonly (readonly [string, string])[],
 ): Promise<CheckOptions> {
   // Loaded lazily, so that a check without options starts quickly.
-  const { parseCheck } = await import("../../../../workloads/reader/convert-workload.ts");
-  const { checkSchema, writtenOption } = await import(
-    "../../../../workloads/reader/workload-schema.ts"
+  const { checkSchema, parseCheck, writtenOption } = await import(
+    "../../../../workloads/reader/check-entries.ts"
   );
   const { findSchemaProblems } = await import("../../../../workloads/yaml/schema-problems.ts");
   const { didYouMean } = await import("../../../../workloads/yaml/diagnostic.ts");

@@ -22,7 +22,7 @@ async function optionsOfWorkload(folder: string, checker: string): Promise<Check
   const text = readFileSync(join(folder, "workload.yaml"), "utf8");
   // Loaded lazily, so that checking a plain history starts quickly.
   const { parse } = await import("yaml");
-  const { parseCheck } = await import("../../../../workloads/reader/convert-workload.ts");
+  const { parseCheck } = await import("../../../../workloads/reader/check-entries.ts");
   const { parseDurationMs } = await import("../../../../workloads/yaml/units.ts");
   const { check, duration } = parse(text);
   const written = check.find((one: Named) => one.checker === checker);
