@@ -1,19 +1,36 @@
+import type { CustomOperations } from "../cluster/interfaces/custom-operations.ts";
 import { type ModelEntry, models } from "./models.ts";
 import type { Workload } from "./workload.ts";
 
-/** The clients' model: the workload's `model`, or that of its first check that has one. */
+/** The clients' model if the system has only custom operations. */
+export const customModel = "custom";
+
+/** Whether a model is the path of a file, and not the name of a built-in model. */
+export function isModelFile(model: unknown): model is string {
+  return typeof model === "string" && /[./\\]/.test(model);
+}
+
+/** The clients' model: the workload's `model`, or the first built-in model that a check has. */
 export function modelOf({ model, check }: Pick<Workload, "model" | "check">): string {
   if (model !== undefined) return model;
-  for (const { options } of check) {
-    if (typeof options["model"] === "string") return options["model"];
-  }
-  throw new RangeError("a loaded workload has a model, or a check with one");
+  const named = check.map(({ options }) => options["model"]);
+  return String(named.find((one) => one !== undefined && !isModelFile(one)) ?? customModel);
 }
 
 /** The operation that reveals each key's final contents, by reading or draining it. Undefined if there is none. */
 export function finalFunctionOf(model: string): string | undefined {
   const entry = entries[model];
   return entry?.read ?? entry?.drain;
+}
+
+/** Whether clients that support these operations can read the system's final state. */
+export function hasFinalReads(
+  model: string,
+  functions: readonly string[] = [],
+  custom: CustomOperations = new Map(),
+): boolean {
+  const f = finalFunctionOf(model);
+  return f === undefined ? [...custom.values()].some((one) => one.isFinal) : functions.includes(f);
 }
 
 const entries: Readonly<Record<string, ModelEntry>> = models;

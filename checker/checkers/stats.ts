@@ -44,17 +44,20 @@ function check(ops: readonly Op[], options: CheckOptions): CheckResult {
     return { verdict: "vacuous", summary: "the history is empty", anomalies: [] };
   }
   const byFunction: Record<string, Count> = {};
+  const reads = new Set<string>();
   let okMutations = 0;
   for (const op of ops) {
     const { process, f, type } = op;
     if (process === "nemesis") continue;
     if (type === "ok" && !isReadOnly(op)) okMutations += 1;
+    // Without the value, because a transaction function has both reads and writes.
+    if (byFunction[f] === undefined && isReadOnly({ ...op, value: undefined })) reads.add(f);
     byFunction[f] ??= { invoke: 0, ok: 0, fail: 0, info: 0 };
     byFunction[f][type] += 1;
   }
   const okAtLeast = typeof options["okAtLeast"] === "number" ? options["okAtLeast"] : 100;
   const entries = Object.entries(byFunction);
-  const readCounts = entries.filter(([f]) => isReadOnly({ f })).map(([, count]) => count);
+  const readCounts = entries.filter(([f]) => reads.has(f)).map(([, count]) => count);
   const isBlind = readCounts.length > 0 && readCounts.every(({ ok }) => ok === 0);
 
   const writes = `${plural(okMutations, "acknowledged write")} (minimum ${formatCount(okAtLeast)})`;

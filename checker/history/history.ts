@@ -27,6 +27,10 @@ export type Op = {
   readonly intended?: number;
   /** For a completion: the notifications that its client received since the previous completion, in order. */
   readonly events?: readonly unknown[];
+  /** For an operation that no built-in model has: whether it only reads the system's data, or may change it. */
+  readonly custom?: "read" | "write";
+  /** For a `fail` of such an operation: the system rejected it because of its current state, so the request was served. */
+  readonly rejected?: true;
 };
 
 /** First line of a history file. */

@@ -12,7 +12,8 @@ const looks: ReadonlySet<string> = new Set([
 ]);
 
 /** Whether an operation changes nothing: a read, or a transaction of reads. */
-export function isReadOnly({ f, value }: Pick<Op, "f" | "value">): boolean {
+export function isReadOnly({ f, value, custom }: Pick<Op, "f" | "value" | "custom">): boolean {
+  if (custom !== undefined) return custom === "read";
   if (looks.has(f)) return true;
   return f === "txn" && Array.isArray(value) && value.every((part) => part?.[0] === "r");
 }

@@ -11,6 +11,7 @@ const observations: ReadonlySet<string> = new Set([
 ]);
 
 /** Whether the store performed the operation, or rejected it because of its current contents. */
-export function isServed({ type, error = "" }: Pick<Op, "type" | "error">): boolean {
-  return type === "ok" || (type === "fail" && observations.has(error));
+export function isServed(op: Pick<Op, "type" | "error" | "rejected">): boolean {
+  const { type, error = "", rejected } = op;
+  return type === "ok" || (type === "fail" && (rejected === true || observations.has(error)));
 }

@@ -1,4 +1,5 @@
 import type { Op, OpType } from "porcupine-ts";
+import type { CustomFields } from "../../cluster/interfaces/custom-operations.ts";
 import type { Clock } from "../../cluster/interfaces/node-env.ts";
 import type { Attempt, Completion } from "../../cluster/interfaces/subject.ts";
 
@@ -21,6 +22,8 @@ export type JournalLine = {
   readonly intended: number | undefined;
   readonly wire: readonly Attempt[] | undefined;
   readonly events: readonly unknown[] | undefined;
+  readonly custom: Op["custom"];
+  readonly rejected: Op["rejected"];
 };
 
 /** The fifth argument is a completion, or any other object with a value. */
@@ -29,10 +32,25 @@ export function newLine(
   type: OpType,
   f: string,
   key?: string,
-  { value, error, node, wire, events }: Partial<Completion> = {},
+  { value, error, node, wire, events, custom, rejected }: Partial<Completion> & CustomFields = {},
   intended?: number,
 ): JournalLine {
-  return { index: -1, time: -1, process, type, f, key, value, error, node, intended, wire, events };
+  return {
+    index: -1,
+    time: -1,
+    process,
+    type,
+    f,
+    key,
+    value,
+    error,
+    node,
+    intended,
+    wire,
+    events,
+    custom,
+    rejected,
+  };
 }
 
 /** Creates a line that does not come from a client, but from the nemesis or a monitor of the run. */

@@ -1,5 +1,6 @@
 import type { Checker, Model } from "porcupine-ts";
 import type { ContainerPlan } from "../../cluster/interfaces/container.ts";
+import type { CustomOperations } from "../../cluster/interfaces/custom-operations.ts";
 import type { Subject, ThirdPartySystem } from "../../cluster/interfaces/subject.ts";
 import type { Fault } from "../../nemesis/fault.ts";
 
@@ -16,6 +17,7 @@ export type RegisteredSubject = Pick<
   | "transactionKeysMax"
 > &
   Partial<Pick<ThirdPartySystem, "schedules" | "writtenOrders" | "timeouts">> & {
+    readonly customOperations?: CustomOperations;
     readonly containers?: Pick<ContainerPlan, "versions">;
   };
 

@@ -1,0 +1,25 @@
+import type { Op } from "porcupine-ts";
+
+/** How clients generate one argument of a custom operation. */
+export type CustomArgument =
+  | { readonly kind: "unique" | "process" }
+  | { readonly kind: "range"; readonly least: number; readonly most: number }
+  | { readonly kind: "choice"; readonly choices: readonly unknown[] }
+  /** A value of an acknowledged operation `f`. The path starts with the name of an argument, or with `result`. */
+  | { readonly kind: "earlier"; readonly f: string; readonly path: readonly string[] };
+
+/** An operation that a system file declares, and that no built-in model has. */
+export type CustomOperation = {
+  readonly args: Readonly<Record<string, CustomArgument>>;
+  readonly hasKey: boolean;
+  readonly isReadOnly: boolean;
+  /** Whether it is among the final reads. */
+  readonly isFinal: boolean;
+  /** Its frequency in the default run. */
+  readonly weight: number;
+};
+
+export type CustomOperations = ReadonlyMap<string, CustomOperation>;
+
+/** The fields that tell a reader of the history what a custom operation does, without the system file. */
+export type CustomFields = Pick<Op, "custom" | "rejected">;

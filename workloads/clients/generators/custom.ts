@@ -1,0 +1,120 @@
+import type {
+  CustomArgument,
+  CustomFields,
+  CustomOperation,
+  CustomOperations,
+} from "../../../cluster/interfaces/custom-operations.ts";
+import type { Invocation } from "../../../cluster/interfaces/subject.ts";
+import { isMapping, mappingIn } from "../../yaml/yaml-source.ts";
+import type { Caller, Draws, ModelGenerator } from "./model-generator.ts";
+
+/** How many acknowledged operations are kept for each operation that takes arguments from them. */
+const earlierMax = 1000;
+
+/** The arguments that one acknowledged operation provides, and its key. */
+type Earlier = { readonly key: string | undefined; readonly args: Record<string, unknown> };
+/** The latest operations `f`, which provide the arguments at `paths` to the operation `user`. */
+type Source = {
+  readonly user: string;
+  readonly f: string;
+  readonly paths: [name: string, path: readonly string[]][];
+  readonly earlier: Earlier[];
+  count: number;
+};
+
+export type CustomGenerator = ModelGenerator & {
+  /** The final reads that custom operations add. */
+  customFinalReads(keys: readonly string[]): Invocation[];
+};
+
+/** Adds a system's custom operations to the generator of its built-in model. */
+export function withCustomOperations(
+  model: ModelGenerator,
+  operations: CustomOperations,
+  draws: Pick<Draws, "rng" | "uniqueValue">,
+): CustomGenerator {
+  if (operations.size === 0) return { ...model, customFinalReads: () => [] };
+  const sources = [...operations].flatMap(([user, { args }]) => sourcesOf(user, args));
+  const sourcesFor = (f: string): Source[] => sources.filter(({ user }) => user === f);
+  const pick = ({ earlier }: Source): Earlier => draws.rng.pick(earlier);
+
+  function invoke(f: string, key: string, process: number, earlier: readonly Earlier[]) {
+    const { args, hasKey, isReadOnly } = operations.get(f) as CustomOperation;
+    const taken = Object.assign({}, ...earlier.map((one) => one.args));
+    const value = Object.entries(args).map(([name, argument]) => [
+      name,
+      argument.kind === "earlier" ? taken[name] : generate(argument, process, draws),
+    ]);
+    return {
+      f,
+      // An id is usually meaningful only under the key that it was created with.
+      ...(hasKey && { key: earlier[0]?.key ?? key }),
+      ...(value.length > 0 && { value: Object.fromEntries(value) }),
+      custom: isReadOnly ? "read" : "write",
+    } satisfies Invocation & CustomFields;
+  }
+
+  const build: ModelGenerator["build"] = (operation, key, caller: Caller) => {
+    if (!operations.has(operation.f)) return model.build(operation, key, caller);
+    const own = sourcesFor(operation.f);
+    const empty = own.find(({ count }) => count === 0);
+    // This ends, because a system file cannot declare a cycle.
+    if (empty !== undefined) return build({ f: empty.f, weight: 1 }, key, caller);
+    return invoke(operation.f, key, caller.process, own.map(pick));
+  };
+
+  return {
+    ...model,
+    build,
+    observe(caller, invocation, completion) {
+      if (!operations.has(invocation.f)) model.observe?.(caller, invocation, completion);
+      if (completion.type !== "ok") return;
+      for (const source of sources) {
+        if (source.f === invocation.f) remember(source, invocation, completion.value);
+      }
+    },
+    customFinalReads: (keys) =>
+      [...operations].flatMap(([f, { isFinal, hasKey }]) => {
+        const own = sourcesFor(f);
+        if (!isFinal || own.some(({ count }) => count === 0)) return [];
+        const [first, ...others] = own;
+        if (first === undefined) return (hasKey ? keys : [""]).map((key) => invoke(f, key, 0, []));
+        return first.earlier.map((one) => invoke(f, keys[0] ?? "", 0, [one, ...others.map(pick)]));
+      }),
+  };
+}
+
+/** Arguments that name the same operation share a source, so that they come from the same call. */
+function sourcesOf(user: string, args: CustomOperation["args"]): Source[] {
+  const sources = new Map<string, Source>();
+  for (const [name, argument] of Object.entries(args)) {
+    if (argument.kind !== "earlier") continue;
+    const { f, path } = argument;
+    const source = sources.get(f) ?? { user, f, paths: [], earlier: [], count: 0 };
+    source.paths.push([name, path]);
+    sources.set(f, source);
+  }
+  return [...sources.values()];
+}
+
+function remember(source: Source, { key, value }: Invocation, result: unknown): void {
+  const seen = { ...(isMapping(value) ? value : { value }), result };
+  const args = source.paths.map(([name, path]) => [name, path.reduce<unknown>(fieldOf, seen)]);
+  if (args.some(([, found]) => found === undefined || found === null)) return;
+  source.earlier[source.count % earlierMax] = { key, args: Object.fromEntries(args) };
+  source.count += 1;
+}
+
+function fieldOf(value: unknown, name: string): unknown {
+  return Array.isArray(value) ? value[Number(name)] : mappingIn(value)[name];
+}
+
+function generate(
+  argument: Exclude<CustomArgument, { kind: "earlier" }>,
+  process: number,
+  { rng, uniqueValue }: Pick<Draws, "rng" | "uniqueValue">,
+): unknown {
+  if (argument.kind === "range") return rng.int(argument.least, argument.most);
+  if (argument.kind === "choice") return rng.pick(argument.choices);
+  return argument.kind === "unique" ? uniqueValue() : process;
+}
