@@ -7,6 +7,7 @@ import { checker as setFull } from "./checkers/collections/set-full.ts";
 import { checker as uniqueIds } from "./checkers/collections/unique-ids.ts";
 import { checker as bank } from "./checkers/constraints/bank.ts";
 import { checker as predicate } from "./checkers/constraints/predicate.ts";
+import { checker as logs } from "./checkers/logs.ts";
 import { checker as conditionalWrites } from "./checkers/order/conditional-writes.ts";
 import { checker as linearizable } from "./checkers/order/linearizable.ts";
 import { checker as sessionGuarantees } from "./checkers/order/session-guarantees.ts";
@@ -27,6 +28,7 @@ const list: readonly Checker[] = [
   counter,
   linearizable,
   liveness,
+  logs,
   predicate,
   queue,
   records,

@@ -3,6 +3,7 @@ export { HistoryError, messageOf } from "./base/errors.ts";
 export { decodeText } from "./base/to-utf8.ts";
 export { stallsIn } from "./checkers/evidence/excuses.ts";
 export { type UnservedTimes, unservedTimes } from "./checkers/evidence/unserved-times.ts";
+export type { CheckedLog } from "./checkers/logs.ts";
 export { checkLinearizable, type LinearizableOptions } from "./checkers/order/linearizable.ts";
 export { checkers } from "./checkers.ts";
 export type {
@@ -50,8 +51,8 @@ export type {
 } from "./history/operation-sink.ts";
 export type { Operations } from "./history/operations.ts";
 export { forms, outcomes } from "./history/operations.ts";
-export { operationsOf } from "./history/operations-of.ts";
-export { pairOperations } from "./history/pairing.ts";
+export { operationsOf, toColumns } from "./history/operations-of.ts";
+export { isRefusal, pairOperations } from "./history/pairing.ts";
 // `onlyLooks` is the former name, which released programs use.
 export { isReadOnly, isReadOnly as onlyLooks } from "./history/read-only.ts";
 export { isServed } from "./history/served.ts";

@@ -33,6 +33,10 @@ export type Anomaly = {
     | "stuck"
     | "too-little"
     | "broken-invariant"
+    /** A custom checker or model found it, so only `reason` says what it means. */
+    | "custom"
+    /** A node logged a line that the `logs` checker forbids. */
+    | "logged-error"
     /** A process of the subject exited unexpectedly. */
     | "gave-up";
   readonly key?: string;
@@ -130,6 +134,17 @@ export type AnomalyDetail =
     }
   /** For `broken-invariant`: the invariant's `name` in kebab-case, and what it guarantees. */
   | { readonly kind: "promise"; readonly name: string; readonly promise: string }
+  /** For `logged-error`. `lines` starts with the matching line, whose number in the log is `line`. */
+  | {
+      readonly kind: "log";
+      readonly line: number;
+      readonly lines: readonly string[];
+      /** If false, the anomaly's `time` is that of an earlier line. */
+      readonly isTimed: boolean;
+      /** The error without its numbers, and how many lines of all nodes have it. */
+      readonly signature: string;
+      readonly count: number;
+    }
   /** For `gave-up`. `gap` is the first and last index of the entries that are missing from the node's disk. */
   | {
       readonly kind: "exit";

@@ -9,7 +9,7 @@ import { messageLine, recordMessages } from "../node-runtime/network/record-mess
 import { createInvariants, type Invariants } from "../raft/invariants.ts";
 import type { World } from "./world/world.ts";
 
-/** Receives the lines that the nodes write. Logs and messages are produced only if it has methods for them. */
+/** Receives the lines that the nodes write. Messages are recorded only if it has a method for them. */
 export type NodeOutput = {
   trace(node: NodeName, line: string): void;
   log?(node: NodeName, line: string): void;
@@ -22,6 +22,8 @@ export type NodeObserver = {
   begin(world: World): void;
   readonly onTrace: (node: NodeName, inc: number, record: TraceRecord) => void;
   readonly onLog: (node: NodeName, line: string) => void;
+  /** What each node has logged. */
+  readonly logs: Readonly<Record<NodeName, string>>;
   readonly invariants: Invariants;
   /** How often a node became leader. */
   elections(): number;
@@ -99,6 +101,7 @@ export function observeNodes(
   /** The next line number of each node's current incarnation. */
   const nextSeq = new Map<NodeName, number>();
   const harmCounts = new Map<NodeName, number>();
+  const logs: Record<NodeName, string> = {};
   let world: World | null = null;
   let elections = 0;
 
@@ -140,7 +143,12 @@ export function observeNodes(
       follow(node, record.kind, nowNs);
       if (output !== undefined) keep(node, inc, record);
     },
-    onLog: (node, line) => output?.log?.(node, `${(timeNs() / 1e9).toFixed(6)} ${line}`),
+    onLog: (node, line) => {
+      const stamped = `${(timeNs() / 1e9).toFixed(6)} ${line}`;
+      logs[node] = `${logs[node] ?? ""}${stamped}\n`;
+      output?.log?.(node, stamped);
+    },
+    logs,
     invariants,
     elections: () => elections,
     lives,

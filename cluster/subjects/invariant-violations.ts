@@ -39,8 +39,8 @@ export function resultOfWatch<Name extends string>(
 
 /** Returns the time of the nemesis's last action on the nodes, in nanoseconds. */
 export function healedAt(ops: readonly Op[]): number {
-  const isFinalCheck = (f: string): boolean => f === "liveness" || f === "availability";
-  return ops.findLast(({ process, f }) => process === "nemesis" && !isFinalCheck(f))?.time ?? 0;
+  const markers = ["liveness", "availability", "phase", "group"];
+  return ops.findLast(({ process, f }) => process === "nemesis" && !markers.includes(f))?.time ?? 0;
 }
 
 /** Returns the story events for a client's invocation and its completion. */

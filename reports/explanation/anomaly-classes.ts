@@ -140,6 +140,14 @@ export const classes = {
     meaning:
       "A node did not come back after a power loss, although no fault had damaged its files.",
   },
+  "logged-error": {
+    title: "Logged error",
+    meaning: "A node logged a line that matches a pattern of the logs check.",
+  },
+  custom: {
+    title: "Custom check violation",
+    meaning: "The history violates a custom checker or model.",
+  },
   unordered: {
     title: "Consistency violation",
     meaning:

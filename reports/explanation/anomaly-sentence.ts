@@ -14,6 +14,7 @@ import {
   describeExit,
   describeFailedRestart,
   describeInvariantViolation,
+  describeLoggedError,
   lastDown,
 } from "./nodes/describe-invariant.ts";
 import { describeStall } from "./nodes/explain-stuck.ts";
@@ -114,6 +115,7 @@ function describeWithoutPowerLoss(
   }
   if (finding.class === "failed-restart") return describeFailedRestart(finding, anomaly, facts);
   if (anomaly.kind === "gave-up") return describeExit(finding, anomaly, facts);
+  if (anomaly.kind === "logged-error") return describeLoggedError(finding, anomaly, facts);
   if (anomaly.kind === "stuck") return describeStall(finding, anomaly, facts);
   const served = [finding.culprit, finding.rival].map((operation) =>
     operation === null ? { operation, serving: null } : anchored(operation, facts),

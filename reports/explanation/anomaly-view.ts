@@ -3,6 +3,7 @@ import type { Anomaly, Dependency, IsolationAnomaly, Story } from "porcupine-ts"
 import type { PairedOperation } from "../operations/operation.ts";
 import { type RecordedAttempt, versionStated } from "../operations/request-attempts.ts";
 import type { CheckerResult } from "../result.ts";
+import { checkName } from "../wording/check-name.ts";
 import {
   asVersioned,
   capitalized,
@@ -27,6 +28,7 @@ import { type LockChanges, lockChanges } from "./locks/lock-changes.ts";
 import { type Holding, holdingOf } from "./locks/lock-holding.ts";
 import { withRequest } from "./locks/lock-words.ts";
 import { lastWordsOf } from "./nodes/last-output.ts";
+import { type LoggedError, loggedErrorOf } from "./nodes/logged-error.ts";
 import type { Serving } from "./nodes/serving-role.ts";
 import { type ContextRecord, recordsUpTo } from "./raft/context-records.ts";
 import type { Rule } from "./raft/rules.ts";
@@ -89,6 +91,8 @@ export type Focus = {
   readonly records: readonly ContextRecord[];
   /** For a node that exited unexpectedly, the tail of its log, including any stack trace. */
   readonly lastLines: readonly string[];
+  /** For the `logs` checker, the matching line and the lines after it. */
+  readonly logged: LoggedError | null;
   /** The time range shown, in nanoseconds. */
   readonly from: number;
   readonly to: number;
@@ -142,7 +146,7 @@ function focusOn(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Focus
   );
   const lettered = shown.filter((one) => named.includes(one));
   return {
-    checker: check.checker,
+    checker: checkName(check),
     class: explained.class,
     ...headOf(explained.class, anomaly.isolation),
     cycle: anomaly.isolation?.cycle ?? [],
@@ -150,6 +154,7 @@ function focusOn(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Focus
     cases: anomaly.isolation?.cases ?? [],
     story: anomaly.story ?? null,
     lastLines: lastWordsOf(check, anomaly),
+    logged: loggedErrorOf(anomaly),
     sentence: explained.sentence,
     ...(explained.cause !== undefined && { cause: explained.cause }),
     ...(explained.after !== undefined && { after: explained.after }),
@@ -241,8 +246,9 @@ function namedBy(anomaly: Anomaly, explained: Explained, lookup: Lookup): Paired
   return [...new Set(indexes)].flatMap((index) => lookup.at(index) ?? []);
 }
 
-function observedOf({ observed, time }: Anomaly): string | null {
+function observedOf({ observed, time, kind }: Anomaly): string | null {
   if (observed === undefined) return null;
+  if (kind === "logged-error") return observed;
   if (time === undefined) return inWords(observed);
   return `${observed.replace(/\.$/, "")}, at ${formatMoment(time, 3)}.`;
 }

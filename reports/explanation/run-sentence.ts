@@ -6,6 +6,7 @@ import type { OperationTable } from "../operations/operation-table.ts";
 import { type Attempts, attemptsIn } from "../operations/request-attempts.ts";
 import { tableOf } from "../operations/table-builder.ts";
 import type { CheckerResult, FaultResult, RunResult } from "../result.ts";
+import { checkName, phaseOf } from "../wording/check-name.ts";
 import {
   capitalized,
   formatCount,
@@ -179,7 +180,7 @@ function faultFigures(faults: readonly FaultResult[]): string {
 
 function vacuousSentence(pieces: ResultPieces): string {
   const checks = pieces.checks.filter(({ verdict }) => verdict === "vacuous");
-  const summaries = checks.map(({ checker, summary }) => `${checker}: ${withClients(summary)}`);
+  const summaries = checks.map((check) => `${checkName(check)}: ${withClients(check.summary)}`);
   const [first, ...rest] = pieces.vacuous.length > 0 ? pieces.vacuous : summaries;
   if (first === undefined) return "The run proved nothing.";
   const more = rest.length === 0 ? "" : ` (and ${plural(rest.length, "more reason")})`;
@@ -188,7 +189,8 @@ function vacuousSentence(pieces: ResultPieces): string {
 
 function unknownReason(pieces: ResultPieces): string {
   const check = pieces.checks.find(({ verdict }) => verdict === "unknown");
-  if (check !== undefined) return `${check.checker}: ${withoutStop(withClients(check.summary))}.`;
+  if (check !== undefined)
+    return `${checkName(check)}: ${withoutStop(withClients(check.summary))}.`;
   return `${withoutStop(pieces.environment[0] ?? "no check reached a verdict")}.`;
 }
 
@@ -196,8 +198,10 @@ function unknownReason(pieces: ResultPieces): string {
 function invalidSentence({ checks }: ResultPieces, facts: () => RunFacts): string {
   const check = leadingCheck(checks);
   if (check === undefined) return "A check failed.";
+  const phase = phaseOf(check);
   const clauses = [
-    withoutStop(exampleOf(check, lostWritesClause(checks), facts)),
+    (phase === null ? "" : `In phase ${phase}: `) +
+      withoutStop(exampleOf(check, lostWritesClause(checks), facts)),
     keysClause(checks),
     otherCrashes(checks).map(describeCrash).join(", "),
     otherFailedRestarts(checks, check),
@@ -249,7 +253,7 @@ function rankOf(check: CheckerResult): number {
   // A client report that its own responses refute outranks an unexplained missing order.
   if (anomaly?.operation !== undefined && anomaly.kind !== "stuck") return ranks[anomaly.kind] ?? 0;
   // A node exit comes with a reason, and the failed recovery is only its consequence.
-  return ["exits", "restarts"].includes(check.checker) ? 3 : 4;
+  return ["logs", "exits", "restarts"].includes(check.checker) ? 3 : 4;
 }
 
 /** A node that fails at every start is reported once. */

@@ -4,6 +4,7 @@ import type { Focus, FocusOperation } from "../explanation/anomaly-view.ts";
 import type { Argument } from "../explanation/by-checker/isolation-argument.ts";
 import type { Side } from "../explanation/core/comparison.ts";
 import { letterOf } from "../explanation/core/core-orders.ts";
+import { aboutLoggedError } from "../explanation/nodes/logged-error.ts";
 import { aboutRecords, isDescribedByRule } from "../explanation/raft/context-records.ts";
 import { type FaultBand, formatTimes } from "../nodes/fault-bands.ts";
 import {
@@ -25,6 +26,7 @@ import {
   strong,
   table,
   text,
+  verbatim,
 } from "./markdown.ts";
 
 const operationsMax = 12;
@@ -54,11 +56,18 @@ export function anomalyBlocks(focus: Focus, { bands, headline, again }: Context)
       : [paragraph(text(short(asSentence(focus.sentence), sentenceMax)))]),
     ...(again === "" ? [] : [paragraph(text(again))]),
     ...(facts.length === 0 ? [] : [list(facts)]),
+    ...logExcerpt(focus),
     ...storyBlocks(focus),
     ...core(focus),
     ...argument(focus),
     ...records(focus),
   ];
+}
+
+function logExcerpt({ logged }: Focus): Block[] {
+  if (logged === null) return [];
+  const lines = logged.lines.map((line) => short(line.replaceAll("\t", "  ")));
+  return [paragraph(text(aboutLoggedError(logged))), verbatim(lines.join("\n"))];
 }
 
 function rule({ rule: one, gap }: Focus): Words[] {

@@ -3,6 +3,7 @@ import type { Evidence } from "../explanation/missing-evidence.ts";
 import { type LastWords, lastWords } from "../explanation/nodes/last-output.ts";
 import type { FaultResult, RunResult } from "../result.ts";
 import type { ViewModel } from "../view-model.ts";
+import { checkName } from "../wording/check-name.ts";
 import { formatCount, formatMoment, plural, withClients } from "../wording/describe.ts";
 import { exercisedLines } from "../wording/exercised.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";
@@ -145,10 +146,10 @@ function logEnd({ node, lines }: LastWords): Block[] {
 
 function checks({ checks: all }: RunResult): Block[] {
   if (all.length === 0) return [];
-  const rows = all.map(({ checker, verdict: one, summary }) => [
-    text(checker),
-    text(`${verdictMarks[one]} ${one}`),
-    text(short(withClients(summary))),
+  const rows = all.map((check) => [
+    text(checkName(check)),
+    text(`${verdictMarks[check.verdict]} ${check.verdict}`),
+    text(short(withClients(check.summary))),
   ]);
   return [heading(2, text("Checks")), table([["check", "verdict", "summary"].map(text), ...rows])];
 }

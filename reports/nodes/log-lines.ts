@@ -28,6 +28,8 @@ const runStamp = /^(-?\d{1,9}\.\d{3,9}) /;
 /** Go's `log` separates the parts of a date with slashes. */
 const wallStamp =
   /(\d{4})[-/](\d\d)[-/](\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d{1,9}))?\s?(Z|[+-]\d\d:?\d\d)?/;
+/** `26 Dec 2026 17:14:03.123`. */
+const redisDate = /\b(\d\d) (Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec) (\d{4})\b/;
 /** How far into a line a timestamp may start, as in JSON logs. */
 const stampWithinChars = 80;
 
@@ -92,13 +94,14 @@ type Stamp = {
   readonly alignment: NodeLog["alignment"];
 };
 
-function stampOf(line: string, { wall, startedMs }: LogClock): Stamp | null {
+/** The time of a line on the run's clock, or null if it has no timestamp. */
+export function stampOf(line: string, { wall, startedMs }: LogClock): Stamp | null {
   const own = runStamp.exec(line);
   if (own !== null) {
     const at = Math.round(Number(own[1]) * 1e9);
     return { at, rest: line.slice(own[0].length), alignment: "run" };
   }
-  const found = wallStamp.exec(line.slice(0, stampWithinChars));
+  const found = wallStamp.exec(line.slice(0, stampWithinChars).replace(redisDate, isoDate));
   if (found === null) return null;
   const [, year, month, day, time, fraction = "0", zone = "Z"] = found;
   const wallMs =
@@ -108,6 +111,11 @@ function stampOf(line: string, { wall, startedMs }: LogClock): Stamp | null {
     return { at: (wallMs - startedMs) * 1e6, rest: line, alignment: "start" };
   }
   return { at: runTimeOf(wallMs, wall), rest: line, alignment: "wall" };
+}
+
+function isoDate(_: string, day: string, month: string, year: string): string {
+  const number = "JanFebMarAprMayJunJulAugSepOctNovDec".indexOf(month) / 3 + 1;
+  return `${year}-${String(number).padStart(2, "0")}-${day}`;
 }
 
 /** The run time at which the wall clock was closest to `wallMs`. A skewed clock may show a time twice. */

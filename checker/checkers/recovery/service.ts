@@ -7,6 +7,7 @@ import { pairOperations } from "../../history/pairing.ts";
 import { isServed } from "../../history/served.ts";
 import { formatTime } from "../../history/unavailability.ts";
 import { outagesIn, type Stretch, stallsIn } from "../evidence/excuses.ts";
+import { opsOfPhase } from "../evidence/phases.ts";
 import { quantilesOf } from "../evidence/quantiles.ts";
 import { unservedTimes } from "../evidence/unserved-times.ts";
 
@@ -47,6 +48,12 @@ export const checker: Checker = {
       description:
         "The limit for the longest outage, in which clients send requests and none is served. Default: not checked.",
     },
+    phase: {
+      title: "the name of a phase",
+      type: "string",
+      description:
+        "Applies the limits only to the operations that were invoked in this phase. Default: the whole run.",
+    },
   },
   required: [],
   check,
@@ -62,6 +69,17 @@ type Judgement = {
 
 function check(ops: readonly Op[], options: CheckOptions): CheckResult {
   pairOperations(ops);
+  const { phase } = options;
+  if (typeof phase !== "string") return checkLimits(ops, options);
+  const invoked = opsOfPhase(ops, phase);
+  const result: CheckResult =
+    invoked === null
+      ? { verdict: "vacuous", summary: `phase ${phase} never started`, anomalies: [] }
+      : checkLimits(invoked, options);
+  return { ...result, stats: { ...result.stats, phase } };
+}
+
+function checkLimits(ops: readonly Op[], options: CheckOptions): CheckResult {
   const { p99BelowMs, errorsBelow, goneAtMostMs } = options;
   const stalls = stallsIn(ops);
   const calls = callsIn(ops, [...stalls, ...outagesIn(ops)]);

@@ -3,12 +3,17 @@ import { endOf, fromNode } from "../../../reports/explanation/anomaly-analysis.t
 import { headlineOf } from "../../../reports/explanation/anomaly-classes.ts";
 import { type Focus, focuses } from "../../../reports/explanation/anomaly-view.ts";
 import { lastWords } from "../../../reports/explanation/nodes/last-output.ts";
+import {
+  aboutLoggedError,
+  type LoggedError,
+} from "../../../reports/explanation/nodes/logged-error.ts";
 import { keysClause, lostWritesClause } from "../../../reports/explanation/totals.ts";
 import { outcomes } from "../../../reports/operations/operation.ts";
 import { readTable } from "../../../reports/operations/read-table.ts";
 import type { CheckerResult, RunResult } from "../../../reports/result.ts";
 import { readRun, writtenPage } from "../../../reports/store/run-folder.ts";
 import { factsOf } from "../../../reports/view-model.ts";
+import { checkName } from "../../../reports/wording/check-name.ts";
 import {
   asSentence,
   capitalized,
@@ -70,7 +75,9 @@ async function firstAnomaly(runDir: string, result: RunResult): Promise<Focus | 
 }
 
 /** The summary of a transaction check stays, because it lists the isolation levels that still hold. */
-function checkRow({ checker, verdict, summary, anomalies }: CheckerResult, focus?: Focus): Row {
+function checkRow(check: CheckerResult, focus?: Focus): Row {
+  const { verdict, summary, anomalies } = check;
+  const checker = checkName(check);
   const isExplained = focus?.checker === checker && anomalies[0]?.isolation === undefined;
   const text = isExplained ? headlineOf(focus.title, focus.key) : withClients(summary);
   return { mark: verdict, label: checker, text };
@@ -103,6 +110,13 @@ function printAnomaly(output: Output, focus: Focus, checks: readonly CheckerResu
   const certainty = rule?.certainty === "proven" ? "Violated" : "Likely violated";
   if (comparison !== null && rule !== null) lines.push(`${certainty} rule: ${rule.text}.`);
   for (const line of lines.filter(Boolean)) output.paragraph(line, "    ");
+  if (focus.logged !== null) output.say(["", ...logExcerpt(focus.logged)].join("\n    "));
+}
+
+/** The report shows more lines. */
+export function logExcerpt(logged: LoggedError): string[] {
+  const lines = logged.lines.slice(0, 8).map((line) => line.replaceAll("\t", "  "));
+  return [aboutLoggedError(logged), ...lines.map((line) => `  ${printable(line)}`)];
 }
 
 /** Prints what limits the verdict, if no check row says it. */

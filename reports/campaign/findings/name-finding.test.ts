@@ -42,7 +42,10 @@ const contradiction = (shape: string): string => `contradiction between clients,
 const mixedUp = contradiction("lost or mixed-up writes");
 
 /** Users' baselines contain these names. If an anomaly gets a new title, `findingId` must still accept the one here. */
-const released: Record<Symptom["class"], readonly [name: string, oldName: string]> = {
+const released: Record<
+  Exclude<Symptom["class"], "custom">,
+  readonly [name: string, oldName: string]
+> = {
   "stale-read": ["stale read", contradiction("old answers")],
   "non-monotonic-read": ["non-monotonic read", contradiction("old answers")],
   "lost-write": ["lost write", mixedUp],
@@ -74,6 +77,7 @@ const released: Record<Symptom["class"], readonly [name: string, oldName: string
   "broken-invariant": ["invariant violation", "broken invariant"],
   "gave-up": ["node crash", mixedUp],
   "failed-restart": ["failed restart", contradiction("failed-restart")],
+  "logged-error": ["logged error", contradiction("logged-error")],
   unordered: ["consistency violation", "contradiction between clients"],
 };
 

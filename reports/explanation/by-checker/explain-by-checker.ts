@@ -12,6 +12,7 @@ import { classOfIsolation, keepsTitle } from "./isolation-class.ts";
 
 /** Whether the checker explains the anomaly better than two operations on one key could. */
 export function isDescribedByChecker({ isolation, kind, story }: Anomaly): boolean {
+  if (kind === "custom") return true;
   if (story !== undefined) return kind !== "broken-invariant";
   return isolation !== undefined || kind === "wrong-total" || kind === "write-skew";
 }

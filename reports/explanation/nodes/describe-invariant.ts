@@ -55,6 +55,18 @@ export function describeExit(
   return explained({ ...finding, text }, fault, likely(order, because));
 }
 
+/** Describes a log line and the nearest fault: one at that time, or otherwise the last one before it. */
+export function describeLoggedError(
+  finding: AnomalyAnalysis,
+  { nodes = [], time }: Anomaly,
+  { bands }: RunFacts,
+): Explained {
+  if (time === undefined) return explained(finding, null, null);
+  const near = lastDown(nodes, time, bands) ?? faultAt(nodes, time, bands);
+  const band = bands.findLast(({ from, effective }) => effective !== false && from <= time);
+  return explained(finding, near ?? (band === undefined ? null : { band, effect: null }), null);
+}
+
 /** Describes a node that did not come back after a power loss. The finding's text already names the fault. */
 export function describeFailedRestart(
   finding: AnomalyAnalysis,

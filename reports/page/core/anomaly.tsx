@@ -7,6 +7,7 @@ import type { FaultBand } from "../../nodes/fault-bands.ts";
 import type { NodeLane } from "../../nodes/node-lanes.ts";
 import { asSentence, formatKey, formatMoment, plural } from "../../wording/describe.ts";
 import { clientName } from "../../wording/notation.ts";
+import { LogExcerpt } from "../sections/log-excerpt.tsx";
 import { Argument } from "../transactions/argument.tsx";
 import { CoreDrawing } from "./core-drawing.tsx";
 import { Pager } from "./pager.tsx";
@@ -56,6 +57,7 @@ export function AnomalySection(props: Props): VNode | null {
         </p>
       )}
       {!isDescribedByRule(focus) && <Against focus={focus} />}
+      {focus.logged !== null && <LogExcerpt logged={focus.logged} />}
       {focus.lastLines.length > 0 && (
         <>
           <p class="hint">

@@ -6,6 +6,7 @@ import type { ViewModel } from "../../view-model.ts";
 import { formatCount, formatMoment, plural } from "../../wording/describe.ts";
 import { part } from "../shared/parts.ts";
 import { filterEntries, type LogEntry, logEntries } from "./log-entries.ts";
+import { logId, withMarks } from "./log-excerpt.tsx";
 
 type Props = { readonly view: ViewModel; readonly inside: Inside | null };
 
@@ -184,12 +185,12 @@ function FullLogs({ view }: Pick<Props, "view">): VNode {
   return (
     <>
       {all.map((node) => (
-        <details key={node}>
+        <details key={node} id={logId(node)}>
           <summary>
             Log of {node}{" "}
             <small>{clippedText(view, node) ?? (logs === null ? "" : sizeOf(logs[node]))}</small>
           </summary>
-          <pre>{logs?.[node]}</pre>
+          <pre>{withMarks(logs?.[node] ?? "", node, view.focuses)}</pre>
         </details>
       ))}
     </>

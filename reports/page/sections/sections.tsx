@@ -1,6 +1,7 @@
 import type { VNode } from "preact";
 import type { CheckerResult, FaultResult, RunResult } from "../../result.ts";
 import type { ViewModel } from "../../view-model.ts";
+import { checkName } from "../../wording/check-name.ts";
 import { formatCount, formatMoment, plural, withClients } from "../../wording/describe.ts";
 import { exercisedLines } from "../../wording/exercised.ts";
 import { CopyButton } from "../shared/copy-button.tsx";
@@ -22,7 +23,7 @@ export function NothingClaimed({ result }: { result: RunResult }): VNode | null 
   if (result.verdict !== "vacuous" && result.verdict !== "unknown") return null;
   const undecided = result.checks
     .filter(({ verdict }) => verdict === "unknown")
-    .map(({ checker, summary }) => `${checker}: ${withClients(summary)}`);
+    .map((check) => `${checkName(check)}: ${withClients(check.summary)}`);
   const isVacuous = result.verdict === "vacuous";
   const reasons = isVacuous ? result.vacuous : undecided;
   return (
@@ -190,8 +191,8 @@ export function Checks({ checks }: { checks: readonly CheckerResult[] }): VNode 
           </thead>
           <tbody>
             {checks.map((check) => (
-              <tr key={check.checker}>
-                <th scope="row">{check.checker}</th>
+              <tr key={checkName(check)}>
+                <th scope="row">{checkName(check)}</th>
                 <td>
                   <span class={`chip ${check.verdict}`}>{check.verdict}</span>
                 </td>

@@ -1,0 +1,137 @@
+import { plural } from "../base/plural.ts";
+import type { Anomaly } from "../contracts/anomaly.ts";
+import type { Checker, CheckOptions, CheckResult } from "../contracts/checker.ts";
+import type { Op } from "../history/history.ts";
+import { pairOperations } from "../history/pairing.ts";
+import { defaultPatterns, routineLines, signatureOf } from "./evidence/log-patterns.ts";
+
+/** The log of one node. The caller passes a list of them as the option `logs`, because a history has no logs. */
+export type CheckedLog = {
+  readonly node: string;
+  /** `time` is in nanoseconds on the history's clock, and is absent if the line has no timestamp. */
+  readonly lines: readonly { readonly text: string; readonly time?: number }[];
+  /** Why a part of the log is missing, as a clause. */
+  readonly gap?: string;
+};
+
+const patternList = {
+  title: "a list of regular expressions",
+  type: "array",
+  items: { title: "a regular expression", type: "string", minLength: 1 },
+};
+
+/** Searches the nodes' logs. `invalid`: a line matches a pattern and is not allowed. `vacuous`: there are no lines. */
+export const checker: Checker = {
+  name: "logs",
+  summary: "no node logs a panic, a fatal error, a sanitizer report or one of your patterns",
+  options: {
+    patterns: {
+      ...patternList,
+      description: "Log lines that fail the check, in addition to the default patterns.",
+    },
+    allow: {
+      ...patternList,
+      description: "Log lines that never fail the check, even if they match a pattern.",
+    },
+    defaults: {
+      type: "boolean",
+      default: true,
+      description: "Whether to search for the default patterns, such as `panic:` and `FATAL`.",
+    },
+  },
+  required: [],
+  check,
+};
+
+const anomaliesMax = 20;
+/** Enough for the start of a stack trace. */
+const excerptLines = 30;
+const lineLengthMax = 500;
+
+function check(ops: readonly Op[], options: CheckOptions): CheckResult {
+  pairOperations(ops);
+  const logs = (options["logs"] ?? []) as readonly CheckedLog[];
+  const { found, allowed } = search(logs, options);
+  const lines = logs.reduce((sum, log) => sum + log.lines.length, 0);
+  const stats = { lines, allowed, matches: found.reduce((sum, { count }) => sum + count, 0) };
+  const gaps = logs.flatMap(({ gap }) => gap ?? []);
+  const silent = logs.filter((log) => log.lines.length === 0 && log.gap === undefined);
+  if (lines === 0) {
+    const summary = ["there were no node logs to read", ...gaps].join("; ");
+    return { verdict: "vacuous", summary, anomalies: [], stats };
+  }
+  const anomalies = found.slice(0, anomaliesMax).map(anomalyOf);
+  const summary = [
+    anomalies[0] === undefined
+      ? `no errors in ${plural(lines, "log line")} of ${plural(logs.length - silent.length, "node")}`
+      : `${plural(stats.matches, "log line")} matched; ${anomalies[0].observed}`,
+    ...(allowed > 0 ? [`${plural(allowed, "matching line")} allowed`] : []),
+    ...(silent.length > 0 ? [`no log of ${silent.map(({ node }) => node).join(", ")}`] : []),
+    ...gaps,
+  ].join("; ");
+  return { verdict: found.length > 0 ? "invalid" : "valid", summary, anomalies, stats };
+}
+
+type Match = {
+  readonly log: CheckedLog;
+  readonly position: number;
+  /** The time of the line, or of the last line before it that has a timestamp. */
+  readonly time: number | undefined;
+  readonly pattern: RegExp;
+  readonly signature: string;
+  readonly count: number;
+};
+
+/** Returns the earliest match of each signature, in time order. */
+function search(
+  logs: readonly CheckedLog[],
+  options: CheckOptions,
+): { found: Match[]; allowed: number } {
+  const compile = (name: string): RegExp[] =>
+    ((options[name] ?? []) as readonly string[]).map((source) => new RegExp(source));
+  const [own, allow] = [compile("patterns"), compile("allow")];
+  const patterns = [...own, ...(options["defaults"] === false ? [] : defaultPatterns)];
+  const first = new Map<string, Match>();
+  let allowed = 0;
+  for (const log of logs) {
+    let time: number | undefined;
+    for (const [position, { text, time: stamp }] of log.lines.entries()) {
+      time = stamp ?? time;
+      const pattern = patterns.find((one) => one.test(text));
+      if (pattern === undefined) continue;
+      const excuses = own.includes(pattern) ? allow : [...allow, ...routineLines];
+      if (excuses.some((one) => one.test(text))) {
+        allowed++;
+        continue;
+      }
+      const signature = signatureOf(text, pattern);
+      const match = { log, position, time, pattern, signature, count: 0 };
+      const known = first.get(signature) ?? match;
+      first.set(signature, {
+        ...(byTime(match, known) < 0 ? match : known),
+        count: known.count + 1,
+      });
+    }
+  }
+  return { found: [...first.values()].sort(byTime), allowed };
+}
+
+function byTime(one: Match, other: Match): number {
+  return (one.time ?? Number.MAX_VALUE) - (other.time ?? Number.MAX_VALUE);
+}
+
+function anomalyOf({ log, position, time, pattern, signature, count }: Match): Anomaly {
+  const lines = log.lines
+    .slice(position, position + excerptLines)
+    .map(({ text }) => (text.length > lineLengthMax ? `${text.slice(0, lineLengthMax)}…` : text));
+  const isTimed = log.lines[position]?.time !== undefined;
+  return {
+    kind: "logged-error",
+    related: [],
+    nodes: [log.node],
+    ...(time !== undefined && { time: Math.max(0, time) }),
+    expected: `no log line matches /${pattern.source}/`,
+    observed: `${log.node} logged: ${lines[0]?.trim()}`,
+    detail: { kind: "log", line: position + 1, lines, isTimed, signature, count },
+  };
+}

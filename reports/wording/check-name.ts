@@ -1,0 +1,15 @@
+import type { CheckResult } from "porcupine-ts";
+import { printable } from "./describe.ts";
+
+/** The phase to which a check was limited, or null. */
+export function phaseOf({ stats }: Pick<CheckResult, "stats">): string | null {
+  return typeof stats?.["phase"] === "string" ? printable(stats["phase"]) : null;
+}
+
+/** `service (read)`. A workload can use one checker once for each phase. */
+export function checkName(
+  check: Pick<CheckResult, "stats"> & { readonly checker: string },
+): string {
+  const phase = phaseOf(check);
+  return phase === null ? check.checker : `${check.checker} (${phase})`;
+}
