@@ -1,4 +1,4 @@
-export type KeyChoice = "uniform" | "zipf" | "sequential";
+export type KeyChoice = "uniform" | "zipf" | "sequential" | "hotspot";
 
 export type OperationSpec = {
   readonly f: string;
@@ -6,6 +6,8 @@ export type OperationSpec = {
   readonly weight: number;
   /** `unique`: a value written once in the run. */
   readonly value?: "unique";
+  /** The size of the values that it writes: a number of bytes, a size such as `1kB`, or a range such as `1kB..1MB`. */
+  readonly size?: number | string;
   /** For conditional puts: the version that this client, or any client, saw last, or a version near it. */
   readonly version?: "last-seen" | "latest" | "random";
   /** For a transaction: the number of keys, as a number or a range such as `1..4`. */
@@ -19,6 +21,11 @@ export type OperationSpec = {
 export type KeysSpec = {
   readonly count: number;
   readonly choose: KeyChoice;
+  /** For `zipf`. Default: 1. */
+  readonly exponent?: number;
+  /** For `hotspot`: the share of the keys that are hot, and of the operations that use them. Default: `10%` and `90%`. */
+  readonly hotKeys?: string;
+  readonly hotOperations?: string;
   /** A slot gets a new key after this many operations. If absent, keys never rotate. */
   readonly rotateAfterOps?: number;
 };

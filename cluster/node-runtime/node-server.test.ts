@@ -72,7 +72,7 @@ t.test("malformed, forbidden and oversized requests never reach the program", as
   t.equal(await say(`PUT /kv/k HTTP/1.1\r\n${head}{"a`), "HTTP/1.1 400 Bad Request");
   t.equal(await say(`DELETE /kv/k HTTP/1.1\r\n${head}123`), "HTTP/1.1 405 Method Not Allowed");
   t.equal(await say("no http at all\r\n\r\n"), "HTTP/1.1 400 Bad Request");
-  const long = await ask({ method: "PUT", path: "/kv/k", body: "x".repeat(1_000_001) });
+  const long = await ask({ method: "PUT", path: "/kv/k", body: "x".repeat(16 * 2 ** 20 + 1) });
 
   t.match(long, { kind: "response", status: 413 });
   t.same(requests, []);

@@ -1,7 +1,8 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { Address, Json, Method, Request, Response, Server } from "../interfaces/node-env.ts";
 
-const bodyBytesMax = 1_000_000;
+/** Enough for a transaction that writes several values of the largest size. */
+const bodyBytesMax = 16 * 2 ** 20;
 
 /** Serves clients with JSON over HTTP. `beforeEffect` is called before a response is sent. */
 export function createNodeServer({

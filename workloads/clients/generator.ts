@@ -8,6 +8,7 @@ import type { Workload } from "../workload.ts";
 import { finalFunctionOf } from "../workload-model.ts";
 import type { Caller, Draws, ModelGenerator } from "./generators/model-generator.ts";
 import { createKeyChooser, createWeightedChooser } from "./key-chooser.ts";
+import { createValues } from "./unique-values.ts";
 
 /**
  * Decides what each client does next. Pure: the same workload, seed and order of calls give the
@@ -46,16 +47,14 @@ export function createGenerator(
 ): Generator {
   assert(model in models, `model ${model} exists`);
   const createModel = models[model as ModelName].generator ?? createUniqueValues;
-  let valueCount = 0;
-  const uniqueValue = (): string => {
-    valueCount += 1;
-    return `v${valueCount}`;
-  };
-  const modelGenerator = createModel({ rng: rng.fork("arguments"), uniqueValue, drawKey });
+  const { uniqueValue, withSizes } = createValues(operations, rng.fork("sizes"));
+  const modelGenerator = withSizes(
+    createModel({ rng: rng.fork("arguments"), uniqueValue, drawKey }),
+  );
   const keyRng = rng.fork("keys");
   const counts = new Set(operations.map((operation) => operation.keys ?? keys.count));
   const choosers = new Map(
-    [...counts].map((count) => [count, createKeyChooser(keys.choose, count, keyRng)]),
+    [...counts].map((count) => [count, createKeyChooser({ ...keys, count }, keyRng)]),
   );
   const chooseOperation = createOperationChooser(rng.fork("operations"));
   const slots: Slot[] = Array.from({ length: Math.max(...counts) }, (_, index) => ({

@@ -1,14 +1,16 @@
 import assert from "node:assert/strict";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
-import type { KeyChoice } from "../operation-spec.ts";
+import type { KeysSpec } from "../operation-spec.ts";
+import { power } from "./power.ts";
 
 /**
- * Chooses which of `count` keys an operation uses, as a zero-based index. Uses only integer arithmetic, so that a seed gives
- * the same keys on every machine.
+ * Chooses which of `count` keys an operation uses, as a zero-based index. A seed gives the same keys on every
+ * machine.
  */
-export function createKeyChooser(choice: KeyChoice, count: number, rng: Rng): () => number {
+export function createKeyChooser(keys: KeysSpec, rng: Rng): () => number {
+  const { count, exponent = 1, hotKeys = "10%", hotOperations = "90%" } = keys;
   assert(count >= 1, "a workload has at least one key");
-  switch (choice) {
+  switch (keys.choose) {
     case "uniform":
       return () => rng.int(0, count - 1);
     case "sequential": {
@@ -19,13 +21,25 @@ export function createKeyChooser(choice: KeyChoice, count: number, rng: Rng): ()
       };
     }
     case "zipf":
-      return createWeightedChooser(zipfWeights(count), rng);
+      return createWeightedChooser(zipfWeights(count, exponent), rng);
+    case "hotspot": {
+      const share = Math.round((count * permilleOf(hotKeys)) / 1000);
+      const hot = Math.max(1, Math.min(count - 1, share));
+      const permille = hot === count ? 1000 : permilleOf(hotOperations);
+      return () => (rng.chance(permille, 1000) ? rng.int(0, hot - 1) : rng.int(hot, count - 1));
+    }
   }
 }
 
-/** Zipf's law: key `i` is chosen in proportion to 1 / (i + 1). */
-function zipfWeights(count: number): number[] {
-  return Array.from({ length: count }, (_, key) => Math.floor(1_000_000_000 / (key + 1)));
+function permilleOf(percentage: string): number {
+  return Math.round(Number.parseFloat(percentage) * 10);
+}
+
+/** Zipf's law: key `i` is chosen in proportion to 1 / (i + 1) ^ exponent. */
+function zipfWeights(count: number, exponent: number): number[] {
+  return Array.from({ length: count }, (_, key) =>
+    Math.max(1, Math.floor(1_000_000_000 / power(key + 1, exponent))),
+  );
 }
 
 /** Chooses an index in proportion to its weight, which is a positive integer. */

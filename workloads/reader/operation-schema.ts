@@ -1,13 +1,32 @@
 import { integer, type KeySchemas, key, mapping, oneOf, type Schema } from "../yaml/schema.ts";
 import type { Registries } from "./registries.ts";
 
+const percentage: Schema = {
+  title: "a percentage from 0.1% to 99.9%",
+  type: "string",
+  pattern: "^([1-9][0-9]?(\\.[0-9])?|0\\.[1-9])%$",
+};
+const size = "\\d+(\\.\\d+)? ?([kmgKMG]i?[bB]?|[bB])?";
+
 /** The entries of `keys`. */
 export const storeKeys: KeySchemas = {
   count: key(integer(1, 100_000), "The number of keys in use at a time.", 6),
   choose: key(
-    oneOf(["uniform", "zipf", "sequential"]),
-    "The key distribution. `uniform`: all keys are equally likely. `zipf`: key number i, counted from 0, has the weight 1/(i+1). `sequential`: the keys are used in turn.",
+    oneOf(["uniform", "zipf", "sequential", "hotspot"]),
+    "The key distribution. `uniform`: all keys are equally likely. `zipf`: key number i, counted from 0, has the weight 1/(i+1)^`exponent`. `sequential`: the keys are used in turn. `hotspot`: a few keys receive most operations.",
     "uniform",
+  ),
+  exponent: key(
+    { title: "a number from 0.01 to 10", type: "number", minimum: 0.01, maximum: 10 },
+    "For `zipf`: a higher exponent concentrates the operations on fewer keys. Default: `1`.",
+  ),
+  hotKeys: key(
+    percentage,
+    "For `hotspot`: the share of the keys that are hot, rounded to at least one key. Default: `10%`.",
+  ),
+  hotOperations: key(
+    percentage,
+    "For `hotspot`: the share of the operations that use a hot key. Default: `90%`.",
   ),
   rotateAfterOps: key(
     integer(1, 1_000_000_000),
@@ -21,6 +40,13 @@ export const operationKeys: KeySchemas = {
   value: key(
     oneOf(["unique"]),
     "The values to write. `unique` is the only choice: every write uses a new value (`v1`, `v2` and so on). Default: `unique`.",
+  ),
+  size: key(
+    {
+      title: "a size such as 100B or 1kB, or a range such as 1kB..1MB",
+      anyOf: [{ type: "integer" }, { type: "string", pattern: `^${size}(\\.\\.${size})?$` }],
+    },
+    "The size of each written value, from `1B` to `1MB`. In a range, every order of magnitude is equally likely. Default: a few bytes.",
   ),
   version: key(
     oneOf(["last-seen", "latest", "random"]),

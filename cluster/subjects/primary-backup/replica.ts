@@ -1,4 +1,5 @@
 import type { Json, NodeEnv, NodeName, Response } from "../../interfaces/node-env.ts";
+import { compactWithin } from "../../interfaces/sized-values.ts";
 import { notLeader } from "../responses.ts";
 import type { BadRequest, StoreCall } from "../versioned-store/store-requests.ts";
 import { HeldAnswers } from "./held-responses.ts";
@@ -114,7 +115,7 @@ export class Replica {
       index: this.executed + 1,
       f: call.f,
       key: call.key,
-      value,
+      value: value && compactWithin(value),
     };
     return (response) => {
       this.#env.reach("before-answer");

@@ -1,0 +1,49 @@
+import type { Rng } from "../../cluster/interfaces/rng.ts";
+import { sizedValue } from "../../cluster/interfaces/sized-values.ts";
+import type { OperationSpec } from "../operation-spec.ts";
+import { hasSizes, type SizeRange, sizeOf } from "../value-size.ts";
+import type { ModelGenerator } from "./generators/model-generator.ts";
+import { power } from "./power.ts";
+
+export type Values = {
+  uniqueValue(): string;
+  /** Wraps a generator, so that `uniqueValue` uses the `size` of the operation that it is building. */
+  withSizes(generator: ModelGenerator): ModelGenerator;
+};
+
+export function createValues(operations: readonly OperationSpec[], rng: Rng): Values {
+  let count = 0;
+  let size: SizeRange | undefined;
+  /** The size of each thread's last chosen operation. It also applies to the writes that follow from it, as under a lock. */
+  const sizes: (SizeRange | undefined)[] = [];
+  return {
+    uniqueValue: () => {
+      count += 1;
+      return size === undefined ? `v${count}` : sizedValue(count, drawSize(size, rng));
+    },
+    withSizes: (generator) => {
+      if (!hasSizes(operations)) return generator;
+      return {
+        ...generator,
+        build: (operation, key, caller) => {
+          size = sizeOf(operation);
+          sizes[caller.thread] = size;
+          return generator.build(operation, key, caller);
+        },
+        owed: (caller) => {
+          size = sizes[caller.thread];
+          return generator.owed?.(caller);
+        },
+        observe: (caller, invocation, completion) => {
+          size = sizes[caller.thread];
+          generator.observe?.(caller, invocation, completion);
+        },
+      };
+    },
+  };
+}
+
+/** Log-uniform, because a uniform choice from `1B..1MB` would almost never give a small value. */
+function drawSize([least, most]: SizeRange, rng: Rng): number {
+  return Math.min(most, Math.floor(least * power((most + 1) / least, rng.uint32() / 2 ** 32)));
+}

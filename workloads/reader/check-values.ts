@@ -1,0 +1,127 @@
+import { valueBytesMax } from "../../cluster/interfaces/sized-values.ts";
+import type { OperationSpec } from "../operation-spec.ts";
+import { lengthOf } from "../transaction-length.ts";
+import { sizeOf } from "../value-size.ts";
+import type { Workload } from "../workload.ts";
+import { modelOf } from "../workload-model.ts";
+import { type Diagnostic, type Path, unexpected } from "../yaml/diagnostic.ts";
+import { operationsIn } from "./operation-lists.ts";
+import type { Registries } from "./registries.ts";
+
+/** The operations that write unique strings, by model. Records are left out, because their offsets depend on their lengths. */
+const writers: Readonly<Record<string, readonly string[]>> = {
+  "versioned-kv": ["put"],
+  kv: ["put", "append"],
+  register: ["write"],
+  "cas-register": ["write", "cas"],
+  "append-list": ["append"],
+  set: ["add"],
+  queue: ["enqueue"],
+  "fenced-lock": ["acquire"],
+  "list-append": ["txn"],
+  "rw-register": ["txn"],
+  znodes: ["create", "create-ephemeral", "create-sequential", "set"],
+};
+const distributions = { exponent: "zipf", hotKeys: "hotspot", hotOperations: "hotspot" } as const;
+
+const megabyte = 2 ** 20;
+/** Half of what a client accepts, which leaves room for encodings such as base64 and for chance. */
+const responseBytesMax = 8 * megabyte;
+/** A built-in system keeps its state in memory, and writes or sends all of it as one string. */
+const stateBytesMax = 32 * megabyte;
+const logBytesMax = 256 * megabyte;
+/** A low estimate of the operations per second of a client without a `rate`. */
+const perClient = 50;
+
+/** Checks `keys` and every `size` of a workload that is otherwise valid. `written` is the file's value. */
+export function* checkValues(
+  workload: Workload,
+  written: unknown,
+  registries: Registries,
+): Generator<Diagnostic> {
+  const { keys } = workload;
+  for (const [name, choose] of Object.entries(distributions)) {
+    if (!(name in keys) || keys.choose === choose) continue;
+    const message = `keys: ${name} applies only to choose: ${choose}, but the distribution is ${keys.choose}`;
+    yield { path: ["keys", name], message, at: "key" };
+  }
+  for (const { operation, path } of operationsIn(written)) {
+    if ("size" in operation)
+      yield* checkSize(operation as OperationSpec, [...path, "size"], workload, registries);
+  }
+}
+
+function* checkSize(
+  operation: OperationSpec,
+  path: Path,
+  workload: Workload,
+  registries: Registries,
+): Generator<Diagnostic> {
+  const { f, shape, size } = operation;
+  const model = modelOf(workload);
+  const allowed = writers[model] ?? [];
+  const [least = 0, most = 0] = sizeOf(operation) ?? [];
+  if (!allowed.includes(f) || shape === "read") {
+    const message =
+      allowed.length === 0
+        ? `size: the model ${model} does not support sizes; these models do: ${Object.keys(writers).join(", ")}`
+        : `size: applies only to operations that write a value (${allowed.join(", ")}), and this ${f} writes none`;
+    yield { path, message, at: "key" };
+  } else if (least < 1 || most < least || most > valueBytesMax) {
+    yield unexpected(path, "1B to 1MB, with the smaller size first", size);
+  } else {
+    const mean = least === most ? least : (most - least) / Math.log(most / least);
+    const expected = findExcess(operation, mean, workload, registries);
+    if (expected !== null) yield unexpected(path, expected, size);
+  }
+}
+
+/** Estimates how much data this operation writes. Returns what to change if that is clearly too much. */
+function findExcess(
+  operation: OperationSpec,
+  mean: number,
+  workload: Workload,
+  { systemFiles }: Registries,
+): string | null {
+  const { f, weight = 1, keys: count = workload.keys.count } = operation;
+  const {
+    subject,
+    operations,
+    clients,
+    durationMs,
+    ratePerSecond = clients * perClient,
+  } = workload;
+  const { rotateAfterOps = Number.POSITIVE_INFINITY } = workload.keys;
+  const share = weight / operations.reduce((sum, other) => sum + other.weight, 0);
+  const keysUsed = f === "txn" ? lengthOf(operation)[1] : 1;
+  const uses = (ratePerSecond * durationMs) / 1000;
+  const grows = f === "append" || f === "add" || modelOf(workload) === "list-append";
+  const perKey = grows ? Math.max(1, share * Math.min(rotateAfterOps, uses / count)) : 1;
+  const excess = (remedy: string, what: string, bytes: number, limit: number) =>
+    bytes <= limit
+      ? null
+      : `a smaller size, or ${remedy} (${what} about ${Math.ceil(bytes / megabyte)}MB, and the limit is ${limit / megabyte}MB)`;
+  const shorter = grows ? "a lower keys.rotateAfterOps" : "a lower length";
+  const response = excess(
+    shorter,
+    "one read would return",
+    mean * perKey * keysUsed,
+    responseBytesMax,
+  );
+  if (response !== null || [...(systemFiles?.values() ?? [])].includes(subject)) return response;
+  const writes = share * uses;
+  // A key that was rotated out stays in the store.
+  const stored =
+    grows || f === "create-sequential" ? writes : Math.min(writes, count + uses / rotateAfterOps);
+  const fewer = grows ? "a lower rate or duration" : "fewer keys, counting rotated keys";
+  // primary-backup has no such option, and compacts its log after 2,000 operations.
+  const entries = subject === "kvsrv" ? 0 : Number(workload.options["snapshotEntriesMax"] ?? 2000);
+  const sooner =
+    "snapshotEntriesMax" in workload.options
+      ? "a lower options.snapshotEntriesMax"
+      : "a lower rate or duration";
+  return (
+    excess(fewer, `${subject} would store`, mean * stored, stateBytesMax) ??
+    excess(sooner, "each node's log would hold", mean * Math.min(writes, entries), logBytesMax)
+  );
+}
