@@ -43,3 +43,14 @@ t.test("the quoted output of a node or a command has no escape codes", async (t)
     message: /: Error: disk missing$/,
   });
 });
+
+t.test("standard output and standard error do not mix their unfinished lines", async (t) => {
+  const lines: string[] = [];
+  const sink = createNodeOutput({}, (_, line) => lines.push(line)).watch?.("n1");
+  sink?.write(Buffer.from("sending "), "stdout");
+  sink?.write(Buffer.from("warning\r\nlast"), "stderr");
+  sink?.write(Buffer.from("snapshot\n"), "stdout");
+  sink?.end();
+  t.same(lines, ["warning", "sending snapshot", "last"]);
+  t.equal(createNodeOutput({}).watch, null, "nothing is followed without a reader");
+});

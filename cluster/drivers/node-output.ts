@@ -6,7 +6,8 @@ import { hideSecrets } from "../interfaces/secrets.ts";
 
 /** Receives what one process prints, from its start to its end. */
 export type OutputSink = {
-  write(bytes: Buffer): void;
+  /** Each stream has its own unfinished line. Default: standard output. */
+  write(bytes: Buffer, stream?: "stdout" | "stderr"): void;
   /** The process has ended. Idempotent. */
   end(): void;
 };
@@ -37,8 +38,8 @@ export function createNodeOutput(
     // Each start has its own state, so late output of an earlier process cannot make this one ready.
     const state = { isMatched: false, isEnded: false };
     processes.set(name, state);
-    const decoder = new StringDecoder();
-    let partial = "";
+    const open = () => ({ decoder: new StringDecoder(), partial: "" });
+    const streams = { stdout: open(), stderr: open() };
     const take = (raw: string): void => {
       const line = stripVTControlCharacters(raw).replace(/\r$/, "");
       state.isMatched ||= pattern?.test(line) === true;
@@ -46,16 +47,19 @@ export function createNodeOutput(
       onDetail?.(`${name} | ${hideSecrets(line).replaceAll("\t", "  ")}`);
     };
     return {
-      write(bytes) {
+      write(bytes, from = "stdout") {
         if (state.isMatched && !wantsAll) return;
-        const lines = (partial + decoder.write(bytes)).split("\n");
-        partial = (lines.pop() ?? "").slice(0, lineCharsMax);
+        const stream = streams[from];
+        const lines = (stream.partial + stream.decoder.write(bytes)).split("\n");
+        stream.partial = (lines.pop() ?? "").slice(0, lineCharsMax);
         for (const line of lines) take(line);
       },
       end() {
         state.isEnded = true;
-        if (partial !== "") take(partial);
-        partial = "";
+        for (const stream of Object.values(streams)) {
+          if (stream.partial !== "") take(stream.partial);
+          stream.partial = "";
+        }
       },
     };
   };

@@ -10,7 +10,7 @@ import type {
   Send,
   Ticket,
 } from "./core/inputs-and-effects.ts";
-import type { Message } from "./core/messages.ts";
+import type { InstallSnapshot, Message } from "./core/messages.ts";
 import type { Snapshot } from "./core/persistent-state.ts";
 import type { RaftOptions } from "./core/raft-options.ts";
 import type { Raft, RaftRules } from "./core/raft-state.ts";
@@ -154,6 +154,9 @@ class Running<Reply> {
   readonly #wal: WalWriter;
   /** Messages that wait for the disk, in the order of their persists. */
   #waiting: Send[] = [];
+  #loggedRole: Raft["role"] = "follower";
+  /** The snapshot last sent to each peer. Heartbeats repeat its chunks, but the log mentions it once. */
+  readonly #loggedSnapshots = new Map<NodeName, string>();
   #timer: Timer | null = null;
   #timerMs = 0;
   readonly #onTimer = (): void => {
@@ -214,6 +217,10 @@ class Running<Reply> {
     const { raft } = this;
     const persist = step(raft, this.#input as Input);
     this.#tracer?.onStep(persist);
+    if (raft.role !== this.#loggedRole) {
+      this.#loggedRole = raft.role;
+      this.#env.log(`became ${raft.role} in term ${raft.currentTerm}`);
+    }
     if (persist !== null) this.#wal.write(persist);
     const { effects, outbox } = raft;
     for (let at = 0; at < effects.count; at++) this.#perform(effects.items[at] as Effect);
@@ -233,9 +240,11 @@ class Running<Reply> {
         this.#apply(effect.executions);
         break;
       case "takeSnapshot":
+        this.#env.log(`taking snapshot at index ${effect.lastIncludedIndex}`);
         this.#snapshot = snapshotOf(effect, this.#machine.snapshot());
         break;
       case "restore":
+        this.#env.log(`installing snapshot at index ${effect.snapshot.lastIncludedIndex}`);
         this.#machine.restore(effect.snapshot.data);
         break;
       case "serveRead":
@@ -270,7 +279,14 @@ class Running<Reply> {
     }
   }
 
+  #logSnapshot(to: NodeName, { lastIncludedIndex, term }: InstallSnapshot): void {
+    const line = `sending snapshot at index ${lastIncludedIndex} to ${to} in term ${term}`;
+    if (this.#loggedSnapshots.get(to) !== line) this.#env.log(line);
+    this.#loggedSnapshots.set(to, line);
+  }
+
   #send(send: Send): void {
+    if (send.message.type === "installSnapshot") this.#logSnapshot(send.to, send.message);
     if (send.after === 0) this.#env.network.send(send.to, send.message);
     else {
       const { to, message, after } = send;

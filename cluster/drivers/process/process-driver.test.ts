@@ -152,3 +152,18 @@ t.test("clients reach nodes directly when the schedule loses no messages", async
   const error = await new Promise((resolve) => cluster.control.loseMessages("n1", loss, resolve));
   t.match(error, { message: /proxy is not running/ });
 });
+
+t.test("a listener hears of a restart and of the new process's first line", async (t) => {
+  const cluster = await processDriver().boot({ ...minimal, followsLogs: true });
+  t.teardown(() => cluster.down());
+  const { kill, start, listen } = cluster.control;
+  await new Promise((resolve) => kill("n1", resolve));
+  const heard: string[] = [];
+  listen?.({
+    onStart: (node) => heard.push(`start ${node}`),
+    onLog: (node, line) => heard.push(`${node}: ${line.split(" ")[1]}`),
+  });
+  await new Promise((resolve) => start("n1", () => start("n1", resolve)));
+  await until(() => heard.length > 1);
+  t.same(heard, ["start n1", "n1: started"]);
+});

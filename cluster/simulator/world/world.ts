@@ -120,14 +120,15 @@ class SimWorld<Rules> implements World {
       },
     });
     const clock = trueClock(engine);
-    const openEnv = (rng: Source): ClientEnv => ({
+    const openEnv = (rng: Source, delays = background.clients): ClientEnv => ({
       clock,
-      requester: new SimClients(engine, nodes, { rng, background: background.clients, codecs }),
+      requester: new SimClients(engine, nodes, { rng, background: delays, codecs }),
     });
     const nemesisDraws = new NemesisDraws(this.#rng.fork("nemesis"), this.now);
     this.clientEnv = openEnv(this.#rng.fork("clients"));
     this.nemesisEnv = openEnv(nemesisDraws);
-    this.eventsEnv = openEnv({ uint32: () => 0xffff_ffff });
+    // The highest number never loses a message.
+    this.eventsEnv = openEnv({ uint32: () => 0xffff_ffff }, { delayMinUs: 100, delayMaxUs: 100 });
     this.openFaultEnv = (draws) => {
       const source = nemesisDraws.open(draws);
       return { ...openEnv(source), draws: source.positions, isQueued: source.isQueued };
@@ -238,7 +239,8 @@ class SimWorld<Rules> implements World {
       reach: (step) => node.comeTo(step),
       log: (line) => {
         onLog?.(node.name, line);
-        this.#listener?.onLog(node.name, line);
+        // With the time first, as in the saved log and on a real node.
+        this.#listener?.onLog(node.name, `${(this.now() / 1e9).toFixed(6)} ${line}`);
       },
       fatal: (message) => {
         // A node that exits because its disk is faulty behaves correctly.

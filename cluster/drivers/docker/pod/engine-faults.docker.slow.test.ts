@@ -64,3 +64,36 @@ t.test("an upgrade keeps the node's own disk, and reports a crash", docker, asyn
   await moveTo("initial");
   t.equal(await readStarts(cluster), "first second first ");
 });
+
+t.test("the output is followed across a kill, a power loss and an upgrade", docker, async (t) => {
+  const cluster = await bootStore(run, ["power-loss"]);
+  t.teardown(() => cluster.down());
+  const { kill, start, losePower, listen } = cluster.control;
+  await readStarts(cluster);
+  await cluster.syncDisks?.();
+  await settled((done) => kill("n1", done));
+  const [starts, lines]: [string[], string[]] = [[], []];
+  let onLine = (): void => undefined;
+  listen?.({
+    onStart: (node) => starts.push(node),
+    onLog: (_node, line) => {
+      lines.push(line);
+      onLine();
+    },
+  });
+  const untilLine = (act: () => Promise<unknown>) =>
+    Promise.all([
+      new Promise<void>((resolve) => {
+        onLine = resolve;
+      }),
+      act(),
+    ]);
+  const restart = () => settled((done) => start("n1", done));
+  await untilLine(restart);
+  await restart();
+  await settled((done) => losePower("n1", "none", done));
+  await untilLine(restart);
+  await untilLine(() => controlsOf(cluster).moveTo("next"));
+  t.same(lines, ["started as first", "started as first", "started as second"]);
+  t.same(starts, ["n1", "n1", "n1"]);
+});

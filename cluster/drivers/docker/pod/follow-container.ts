@@ -7,13 +7,14 @@ import type { Container } from "./pod-software.ts";
 export async function followContainer(container: Container, sink: OutputSink): Promise<() => void> {
   const wanted = { stream: true, hijack: true, stdout: true, stderr: true };
   const stream = (await container.attach(wanted)) as Duplex;
-  const both = new Writable({
-    write(bytes: Buffer, _encoding, done) {
-      sink.write(bytes);
-      done();
-    },
-  });
-  container.modem.demuxStream(stream, both, both);
+  const to = (from: "stdout" | "stderr") =>
+    new Writable({
+      write(bytes: Buffer, _encoding, done) {
+        sink.write(bytes, from);
+        done();
+      },
+    });
+  container.modem.demuxStream(stream, to("stdout"), to("stderr"));
   const stop = (): void => {
     stream.destroy();
     sink.end();

@@ -55,6 +55,7 @@ export function bootStore(
     },
     needs: new Set(["upgrade", ...needs]),
     originNs: Number(process.hrtime.bigint()),
+    followsLogs: true,
     seed: 1,
     onProgress: () => {},
     signal: new AbortController().signal,
