@@ -14,12 +14,20 @@ import {
 
 const anomaliesMax = 20;
 
-/** Reports the values that came back damaged. Empty for a workload whose values are all in the history in full. */
-export function checkIntegrity(
+/** Adds the `integrity` check if the history holds tokens instead of values. Responses after `untilNs` are ignored. */
+export function withIntegrity(
+  checks: readonly CheckerResult[],
   operations: readonly OperationSpec[],
   ops: readonly Op[],
-): CheckerResult[] {
-  if (!operations.some((operation) => (sizeOf(operation)?.[1] ?? 0) >= tokenBytesMin)) return [];
+  untilNs: number,
+): readonly CheckerResult[] {
+  const hasTokens = operations.some((operation) => (sizeOf(operation)?.[1] ?? 0) >= tokenBytesMin);
+  // This check alone must not make an abandoned run valid.
+  if (!hasTokens || checks.length === 0) return checks;
+  return [...checks, checkIntegrity(ops.filter(({ time }) => time < untilNs))];
+}
+
+function checkIntegrity(ops: readonly Op[]): CheckerResult {
   const calls = new Map<Op["process"], Op>();
   const writes = new Map<string | undefined, Op>();
   const anomalies: Anomaly[] = [];
@@ -43,11 +51,11 @@ export function checkIntegrity(
   const [first] = anomalies;
   if (first !== undefined) {
     const summary = `${plural(corrupt, "response")} had a corrupt value, such as op ${first.operation}: ${first.observed}`;
-    return [{ ...result, verdict: "invalid", summary }];
+    return { ...result, verdict: "invalid", summary };
   }
   if (intact === 0)
-    return [{ ...result, verdict: "vacuous", summary: "no read returned a value with a `size`" }];
-  return [{ ...result, verdict: "valid", summary: `${plural(intact, "value")} read back intact` }];
+    return { ...result, verdict: "vacuous", summary: "no read returned a value with a `size`" };
+  return { ...result, verdict: "valid", summary: `${plural(intact, "value")} read back intact` };
 }
 
 function anomalyOf(
