@@ -1,5 +1,5 @@
 import type { Link } from "../../cluster/interfaces/control.ts";
-import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import type { Json, NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { ClusterView, Fault } from "../fault.ts";
 import { provenByProbes } from "../probes/link-probe.ts";
@@ -12,6 +12,7 @@ import {
   majoritiesRing,
   oneWay,
 } from "../targets/partition-shapes.ts";
+import { drawNodes, nodesSchema } from "../targets/select-nodes.ts";
 import { unlessCut } from "./shared/link-fault.ts";
 
 /** Explicit sides of the partition, instead of a shape. */
@@ -62,6 +63,10 @@ export const fault: Fault = {
       description: "Which links to cut. Set either `shape` or `groups`.",
     },
     groups: groupsSchema,
+    nodes: {
+      ...nodesSchema,
+      description: "With `shape: isolate`: the nodes to cut off from the rest. Default: `random`.",
+    },
   },
   // Either `shape` or `groups` is required, which `checkNemesis` enforces.
   required: [],
@@ -71,7 +76,7 @@ export const fault: Fault = {
     const shape = groups === undefined ? String(drawEntry(parameters["shape"], rng)) : "groups";
     const drawn =
       groups === undefined
-        ? drawShape(shape, view, rng)
+        ? drawShape(shape, parameters["nodes"], view, rng)
         : { targets: view.nodes, links: betweenGroups(view.nodes, groups as NodeName[][]) };
     if (typeof drawn === "string") return drawn;
     if (drawn.links.length === 0)
@@ -116,7 +121,19 @@ export const fault: Fault = {
 type Drawn = { readonly targets: readonly NodeName[]; readonly links: readonly Link[] };
 
 /** `targets` are the nodes that are cut off, or all nodes if the shape has no victim. */
-function drawShape(shape: string, { nodes, leader }: ClusterView, rng: Rng): Drawn | string {
+function drawShape(
+  shape: string,
+  chosen: Json | undefined,
+  view: ClusterView,
+  rng: Rng,
+): Drawn | string {
+  const { nodes, leader } = view;
+  if (chosen !== undefined) {
+    const targets = drawNodes(chosen, view, rng, () => null);
+    if (typeof targets === "string") return targets;
+    const others = nodes.filter((node) => !targets.includes(node));
+    return { targets, links: betweenGroups(nodes, [targets, others]) };
+  }
   const shuffled = rng.shuffle(nodes);
   const random = rng.pick(nodes);
   const isOfLeader = ["isolate-leader", "deafen-leader", "leader-in-minority"].includes(shape);

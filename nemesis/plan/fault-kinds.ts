@@ -7,20 +7,39 @@ export type Entry = {
   readonly given: Observation;
   /** Present for a scripted instance. */
   readonly targets?: readonly string[];
+  /** The schedule of the phase that has this entry. */
+  readonly schedule?: NemesisSpec;
 };
 
+/** A schedule and those of its phases. */
+export function schedulesOf(spec: NemesisSpec): NemesisSpec[] {
+  return [spec, ...(spec.phases ?? []).map(({ schedule }) => schedule)];
+}
+
 /** Every entry of a schedule, whether random or scripted. */
-export function entriesOf({ faults, script = [], steps = [] }: NemesisSpec): Entry[] {
+export function entriesOf({ faults, script = [], steps = [], phases = [] }: NemesisSpec): Entry[] {
   return [
     ...faults.map(entryOf),
     ...script.filter((step) => step.action === "inject").map(scriptedEntryOf),
     ...steps.flatMap(({ act }) => (act?.kind === "inject" ? entryOf(act) : [])),
+    ...phases.flatMap(({ schedule }) => entriesOf(schedule).map((one) => ({ ...one, schedule }))),
   ];
 }
 
 /** The distinct fault types in a schedule. */
 export function faultKinds(spec: NemesisSpec): string[] {
   return [...new Set(entriesOf(spec).map(({ fault }) => fault))];
+}
+
+/** The fault types that a run must show. A swarm omits some at random, and each that it keeps leaves a record. */
+export function kindsRequested(
+  spec: NemesisSpec,
+  records: readonly { readonly fault: string }[],
+): string[] {
+  const isDrawn = ({ swarm, script }: NemesisSpec) => swarm === true && script === undefined;
+  if (!schedulesOf(spec).some(isDrawn)) return faultKinds(spec);
+  const certain = entriesOf(spec).filter(({ schedule = spec }) => !isDrawn(schedule));
+  return [...new Set([...records, ...certain].map(({ fault }) => fault))];
 }
 
 /** The schedule without these fault types. */
@@ -33,6 +52,14 @@ type Narrow = (entry: Entry) => Observation | null;
 
 /** Narrows or removes each entry. A scripted instance is kept as it is, or removed together with its heal. */
 export function narrowEntries(spec: NemesisSpec, narrow: Narrow): NemesisSpec {
+  const phases = spec.phases?.map(({ name, schedule }) => ({
+    name,
+    schedule: narrowOwnEntries(schedule, (entry) => narrow({ ...entry, schedule })),
+  }));
+  return { ...narrowOwnEntries(spec, narrow), ...(phases && { phases }) };
+}
+
+function narrowOwnEntries(spec: NemesisSpec, narrow: Narrow): NemesisSpec {
   const { faults, script, steps } = spec;
   if (steps !== undefined) return { ...spec, steps: narrowSteps(steps, narrow) };
   if (script === undefined) return { ...spec, faults: faults.flatMap((one) => left(one, narrow)) };

@@ -1,3 +1,4 @@
+import type { Trigger } from "../../cluster/interfaces/run-events.ts";
 import type { AtlasMode, Instance, Observation } from "../fault.ts";
 
 /** A closed range from which a duration or number is chosen at random. The field's name gives the unit. */
@@ -8,6 +9,10 @@ export type FaultSpec = {
   readonly fault: string;
   /** The time between the starts of two instances, in milliseconds. If absent, the fault runs once. */
   readonly everyMs?: Range;
+  /** The event that starts an instance. `everyMs` is then the minimum time between two starts. */
+  readonly when?: Trigger;
+  /** The delay after that event, in milliseconds. */
+  readonly afterMs?: Range;
   /** How long an instance lasts, milliseconds. For `kill`: `restartAfter`. */
   readonly forMs: Range;
   /** In a sequential schedule: the fault is healed after a failover, and `forMs` is the limit. */
@@ -27,6 +32,8 @@ type Injection = {
   readonly fault: string;
   /** The effect may be omitted if the fault can derive it (`Fault.effectOf`). */
   readonly instance: Pick<Instance, "targets"> & Partial<Instance>;
+  /** The phase of the load that waits until this fault is healed. */
+  readonly phase?: string;
   readonly simulator?: SimulatorTiming;
 };
 
@@ -49,8 +56,8 @@ type Heal = Pick<Injection, "atMs" | "id"> & { readonly action: "heal" };
 
 /** One step of a step-by-step script. It waits, and then injects or heals. */
 export type Step = {
-  /** Waits until the leader differs from the leader at the start of the script, or at its previous wait. */
-  readonly until?: "new leader";
+  /** Waits for an event. A leader is new if it differs from the one at the start of the script, or at its previous wait. */
+  readonly until?: "new leader" | Trigger;
   /** The delay after the previous step finished, in milliseconds. */
   readonly afterMs: Range;
   readonly act?: Act;
@@ -86,4 +93,6 @@ export type NemesisSpec = {
   readonly steps?: readonly Step[];
   /** The time between repetitions of `steps`, in milliseconds. If absent, the steps run once. */
   readonly everyMs?: Range;
+  /** The schedules of the load's phases. Each runs during its phase, next to this schedule. */
+  readonly phases?: readonly { readonly name: string; readonly schedule: NemesisSpec }[];
 };

@@ -1,4 +1,5 @@
 import type { Rng } from "../../cluster/interfaces/rng.ts";
+import { namesRole } from "../targets/roles.ts";
 import type { FaultSpec, NemesisSpec, Range } from "./nemesis-spec.ts";
 import type { PlannedFault } from "./planned-fault.ts";
 import { replaySchedule } from "./replay-schedule.ts";
@@ -20,6 +21,7 @@ export function planFaults({ spec, durationMs, rng }: PlanOptions): PlannedFault
   const endMs = durationMs - spec.quiet.lastMs;
   const drafts = spec.faults
     .flatMap((entry, at) => {
+      if (!isPlanned(entry)) return [];
       // An instance longer than the run lasts from one quiet period to the other.
       const lengthMaxMs = Math.max(0, endMs - spec.quiet.firstMs);
       const { from, to } = entry.forMs;
@@ -29,6 +31,11 @@ export function planFaults({ spec, durationMs, rng }: PlanOptions): PlannedFault
     .sort((one, other) => one.fromMs - other.fromMs);
   const kept = spec.overlap ? drafts : oneAtATime(drafts, endMs);
   return nameFaults(kept, rng);
+}
+
+/** Whether the times of an entry are known in advance. Other entries wait for events, or for the previous node to recover. */
+export function isPlanned({ when, parameters }: FaultSpec): boolean {
+  return when === undefined && !namesRole(parameters, "each");
 }
 
 type Draft = {

@@ -1,5 +1,6 @@
 import type { Instance } from "../fault.ts";
 import { leaderNames } from "../targets/select-nodes.ts";
+import { schedulesOf } from "./fault-kinds.ts";
 import type { FaultSpec, NemesisSpec } from "./nemesis-spec.ts";
 
 const leaderWords = [
@@ -22,8 +23,14 @@ export function withoutLeader(instance: Instance): Instance {
   return { ...instance, detail: { ...detail, shape: "isolate" } };
 }
 
+/** Whether the schedule, or that of a phase, is sequential. */
+export function hasSequence(spec: NemesisSpec): boolean {
+  return schedulesOf(spec).some(({ sequential }) => sequential === true);
+}
+
 /** How long the schedule waits for a failover; null if none of its faults does. */
-export function failoverLimitMs({ faults }: NemesisSpec): number | null {
+export function failoverLimitMs(spec: NemesisSpec): number | null {
+  const faults = schedulesOf(spec).flatMap((schedule) => schedule.faults);
   return faults.find(({ until }) => until === "failover")?.forMs.to ?? null;
 }
 

@@ -9,7 +9,8 @@ import type { Observation } from "../fault.ts";
  */
 export const roles = ["leader", "old-leader", "new-leader", "follower", "other-follower"] as const;
 
-type Role = (typeof roles)[number];
+/** `event-node` is the node of the latest trigger's event, and `each` is the node whose turn it is. Faults can name them too. */
+type Role = (typeof roles)[number] | "event-node" | "each";
 
 /** The node in each role. In a small cluster, some roles stay empty. */
 export type Cast = Readonly<Partial<Record<Role, NodeName>>>;
@@ -35,11 +36,15 @@ export function castRoles(
   };
 }
 
+export function namesRole(parameters: Readonly<Record<string, unknown>>, role: Role): boolean {
+  return nodeParameters.some((name) => [parameters[name]].flat(2).includes(role));
+}
+
 /** Replaces the roles in parameters with node names. An empty role is left as it is, and matches no node. */
 export function withCast(parameters: Observation, cast: Cast): Observation {
   const put = (value: Json): Json => {
     if (Array.isArray(value)) return value.map(put);
-    return roles.map((role) => (role === value ? cast[role] : undefined)).find(Boolean) ?? value;
+    return Object.entries(cast).find(([role]) => role === value)?.[1] ?? value;
   };
   return mapValues(parameters, (value, name) =>
     nodeParameters.some((known) => known === name) ? put(value) : value,

@@ -21,7 +21,7 @@ export const nodesSchema: object = {
     anyOf: [name, names],
   }),
   description:
-    "The target nodes: `leader`, `follower`, `minority`, `majority`, `random`, `all` or a node name. `[n1, n2]` picks one of the two, and `[[n1, n2]]` targets both. Default: `random`.",
+    "The target nodes: `leader`, `follower`, `minority`, `majority`, `random`, `all` or a node name. `each` is every node in turn, and `event-node` is the node where a trigger's event happened. `[n1, n2]` picks one of the two, and `[[n1, n2]]` targets both. Default: `random`.",
 };
 
 /** A selector from a parameter: one of the words, a node's name, or a list of names. */

@@ -15,6 +15,11 @@ export type FaultRecord = {
   readonly effect: Effect;
   /** The leader when the targets were chosen. Script steps record it. */
   readonly leader?: string;
+  readonly trigger?: Triggered;
+  /** The phase of the load whose schedule has the fault. */
+  readonly phase?: string;
+  /** Set on a skipped fault if a part of the schedule never happened, so that the run is vacuous. */
+  readonly unmet?: true;
   /** When the injection began, in nanoseconds since the start of the run. Null if it never began. */
   readonly injectedAt: number | null;
   /** When the heal was due. */
@@ -37,18 +42,29 @@ export type FaultRecord = {
   readonly skipped: string | null;
 };
 
+/** The event that an injection reacted to. */
+export type Triggered = {
+  /** Such as `ready` or `log /sending snapshot/`. */
+  readonly event: string;
+  readonly node: string | null;
+  /** The start of the matching log line. */
+  readonly line?: string;
+  /** The time from the event to the start of the injection. */
+  readonly delayMs: number;
+};
+
 /** Why a fault is skipped when the load ends first. */
 export const tooLate = "the run ended before it began";
 
 /**
  * A line that the nemesis writes to the history. The recorder adds `index` and `time`. The values of `f` are:
  *
- * - `inject` `{ id, fault, targets, detail, effect, leader? }`: the injection begins.
+ * - `inject` `{ id, fault, targets, detail, effect, leader?, trigger?, phase? }`: the injection begins.
  * - `injected` `{ id, error? }`: the injection is complete, or failed (then the heal follows immediately).
  * - `heal` `{ id, lateNs? }`: the heal begins, `lateNs` after it was due.
  * - `healed` `{ id, error? }`: the heal is complete.
  * - `judge` `{ id, effective, missed?, healed, evidence, looks }`: the last line of an instance.
- * - `skip` `{ id, fault, reason }`: the only line of an instance that found no target.
+ * - `skip` `{ id, fault, reason, unmet? }`: the only line of an instance that found no target.
  * - `quorum` `{ majority }`: whether a connected majority exists from now on. It exists at the start, is lost when an
  *   injection begins, and is regained when a heal is complete.
  */
@@ -119,6 +135,7 @@ function applyLine(record: Mutable<FaultRecord>, f: string, time: number, line: 
     case "skip":
       record.fault = line.fault ?? record.fault;
       record.skipped = line.reason ?? "";
+      if (line.unmet) record.unmet = true;
       break;
   }
 }

@@ -8,9 +8,10 @@ import { durationIn, durationRangeIn, parseDurationRange } from "../yaml/units.t
 import { isMapping, listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
 import { checkScheduleLimits } from "./check-limits.ts";
 import { checkScript } from "./check-script.ts";
-import { checkSteps } from "./check-steps.ts";
+import { checkSteps, refuseEventNode } from "./check-steps.ts";
 import type { NemesisContext } from "./nemesis-context.ts";
 import { lastingKey } from "./nemesis-schema.ts";
+import { checkTrigger } from "./trigger.ts";
 
 /** Checks the nemesis rules that a schema cannot express. Takes the unvalidated value, as `checkWorkload` does. */
 export function* checkNemesis(written: unknown, context: NemesisContext): Generator<Diagnostic> {
@@ -29,6 +30,7 @@ export function* checkNemesis(written: unknown, context: NemesisContext): Genera
   }
   for (const [at, fault] of listIn(faults).entries()) {
     yield* checkFault(mappingIn(fault), ["faults", at], context);
+    yield* checkWhen(mappingIn(fault), ["faults", at]);
   }
   yield* checkSequential(written);
   yield* checkScheduleLimits(written, context.durationMs);
@@ -40,6 +42,9 @@ export function* checkNemesis(written: unknown, context: NemesisContext): Genera
     for (const [at, step] of steps.entries()) {
       yield* checkFault(step, ["script", at], context, roles);
     }
+  } else if (context.isPhase === true) {
+    const message = "at: the steps of a phase cannot have fixed times; use after";
+    yield { path: ["script", late, "at"], message, at: "key" };
   } else if (steps.some(({ at }) => at === undefined)) {
     const message = "at: must be set in every step of a script, or in none";
     yield { path: ["script", late, "at"], message };
@@ -61,6 +66,15 @@ export function* checkNemesis(written: unknown, context: NemesisContext): Genera
   }
 }
 
+function* checkWhen(fault: Mapping, path: Path): Generator<Diagnostic> {
+  yield* checkTrigger(fault["when"], [...path, "when"]);
+  if (fault["when"] !== undefined) return;
+  const why = "needs a trigger, such as when: new leader";
+  yield* refuseEventNode(fault, path, why);
+  if (fault["after"] !== undefined)
+    yield { path: [...path, "after"], message: `after: ${why}`, at: "key" };
+}
+
 function* checkSequential(written: Mapping): Generator<Diagnostic> {
   const isSequential = written["sequential"] === true;
   for (const key of isSequential ? ["overlap", "swarm", "script"] : []) {
@@ -77,6 +91,8 @@ function* checkSequential(written: Mapping): Generator<Diagnostic> {
       const message = "a sequential schedule runs its faults in order; set duration to repeat them";
       yield wrong("every", message);
     }
+    if (isSequential && fault["when"] !== undefined)
+      yield wrong("when", "cannot be combined with sequential; use a script with until");
     if (fault["until"] === undefined) continue;
     if (!isSequential) yield wrong("until", "needs sequential: true");
     else if (!namesLeader({ parameters: fault as Observation })) {
@@ -107,14 +123,7 @@ function* checkFault(
   if (fault["fault"] !== "kill" && durationRangeIn(fault[lasting])?.to === 0) {
     yield unexpected([...path, lasting], "more than 0s", fault[lasting]);
   }
-  if (fault["fault"] === "partition") {
-    const { shape, groups } = fault;
-    if (shape === undefined && groups === undefined) {
-      yield { path, message: "missing key shape (or groups, to name the sides)" };
-    } else if (shape !== undefined && groups !== undefined) {
-      yield { path: [...path, "groups"], message: "expected shape or groups, got both" };
-    }
-  }
+  if (fault["fault"] === "partition") yield* checkPartition(fault, path);
   if (fault["fault"] === "order" && orders.length > 0) {
     yield* checkNodes(fault["order"], [...path, "order"], orders, orders);
   }
@@ -129,7 +138,24 @@ function* checkFault(
   }
   if (nodes === undefined) return;
   const known = [...new Set([...selectors, ...others, ...nodes])];
-  for (const key of nodeParameters) yield* checkNodes(named[key], [...path, key], nodes, known);
+  for (const key of nodeParameters) {
+    if (named[key] === "each" || named[key] === "event-node") continue;
+    // A list is a random choice, so `each` in it would not visit every node. Groups are not a choice.
+    const extra = key === "groups" ? ["event-node", "each"] : ["event-node"];
+    const given = [named[key]].flat(2);
+    const used = extra.filter((role) => given.includes(role));
+    yield* checkNodes(named[key], [...path, key], [...nodes, ...used], [...known, ...used]);
+  }
+}
+
+function* checkPartition({ shape, groups, nodes }: Mapping, path: Path): Generator<Diagnostic> {
+  if (nodes !== undefined && shape !== "isolate") {
+    yield { path: [...path, "nodes"], message: "nodes: needs shape: isolate", at: "key" };
+  } else if (shape === undefined && groups === undefined) {
+    yield { path, message: "missing key shape (or groups, to name the sides)" };
+  } else if (shape !== undefined && groups !== undefined) {
+    yield { path: [...path, "groups"], message: "expected shape or groups, got both" };
+  }
 }
 
 /** A system without versions does not support the fault at all, which is reported when the run is planned. */

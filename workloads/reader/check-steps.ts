@@ -1,5 +1,7 @@
-import { type Diagnostic, didYouMean, unexpected } from "../yaml/diagnostic.ts";
+import { namesRole } from "../../nemesis/targets/roles.ts";
+import { type Diagnostic, didYouMean, type Path, unexpected } from "../yaml/diagnostic.ts";
 import type { Mapping } from "../yaml/yaml-source.ts";
+import { checkTrigger } from "./trigger.ts";
 
 /** These roles exist only after a leader change. */
 const lateRoles: readonly string[] = ["old-leader", "new-leader"];
@@ -8,9 +10,14 @@ const lateRoles: readonly string[] = ["old-leader", "new-leader"];
 export function* checkSteps(steps: readonly Mapping[]): Generator<Diagnostic> {
   const begun = new Set<string>();
   let hasNewLeader = false;
+  let hasEvent = false;
   for (const [at, step] of steps.entries()) {
     const { until, heal, fault, id = fault } = step;
-    hasNewLeader ||= until !== undefined;
+    hasNewLeader ||= until === "new leader";
+    hasEvent ||= until !== undefined;
+    yield* checkTrigger(until, ["script", at, "until"]);
+    if (!hasEvent)
+      yield* refuseEventNode(step, ["script", at], "is available only after a step with until");
     if (typeof heal === "string" && !begun.has(heal)) {
       const message = `heal: no earlier step injects ${heal}${didYouMean(heal, [...begun])}`;
       yield { path: ["script", at, "heal"], message };
@@ -27,5 +34,12 @@ export function* checkSteps(steps: readonly Mapping[]): Generator<Diagnostic> {
       const message = `${key}: ${early} is available only after a step with until: new leader`;
       yield { path: ["script", at, key], message };
     }
+  }
+}
+
+export function* refuseEventNode(fault: Mapping, path: Path, why: string): Generator<Diagnostic> {
+  for (const [key, value] of Object.entries(fault)) {
+    if (namesRole({ [key]: value }, "event-node"))
+      yield { path: [...path, key], message: `${key}: event-node ${why}` };
   }
 }

@@ -14,6 +14,7 @@ import {
 } from "../yaml/units.ts";
 import { lastingKey } from "./nemesis-schema.ts";
 import type { Registries } from "./registries.ts";
+import { formatTrigger, parseTrigger, type WrittenTrigger } from "./trigger.ts";
 
 /** A `nemesis:` mapping, or a schedule's file, after the schema accepted it. */
 export type NemesisConfig = Partial<Pick<NemesisSpec, "overlap" | "sequential" | "swarm">> & {
@@ -28,13 +29,13 @@ type WrittenMoment<Step> = Step extends ScriptStep
   ? Omit<Step, "atMs"> & { readonly at: string }
   : never;
 export type StepConfig = Observation & {
-  readonly until?: "new leader";
+  readonly until?: WrittenTrigger;
   readonly after?: string;
   readonly fault?: string;
   readonly id?: string;
   readonly heal?: string;
 };
-type WrittenFault = { readonly fault: string } & Observation;
+type WrittenFault = { readonly fault: string; readonly when?: WrittenTrigger } & Observation;
 
 export function parseNemesis(written: NemesisConfig): NemesisSpec {
   const { quiet = {}, overlap = false, faultLimits, swarm, faults = [], script, every } = written;
@@ -70,18 +71,20 @@ function parseMoment({ at, ...step }: WrittenMoment<ScriptStep>): ScriptStep {
 function parseStep({ until, after = "0s", fault, heal, id, ...written }: StepConfig): Step {
   const parameters = parseParameter(written) as Observation;
   return {
-    ...(until && { until }),
+    ...(until && { until: until === "new leader" ? until : parseTrigger(until) }),
     afterMs: parseDurationRange(after),
     ...(heal !== undefined && { act: { kind: "heal", id: heal } }),
     ...(fault !== undefined && { act: { kind: "inject", id: id ?? fault, fault, parameters } }),
   };
 }
 
-function parseFault({ fault, every, until, ...written }: WrittenFault): FaultSpec {
+function parseFault({ fault, every, when, after, until, ...written }: WrittenFault): FaultSpec {
   const { [lastingKey(fault)]: lasting, ...parameters } = written;
   return {
     fault,
     ...(every !== undefined && { everyMs: parseDurationRange(String(every)) }),
+    ...(when && { when: parseTrigger(when) }),
+    ...(after !== undefined && { afterMs: parseDurationRange(String(after)) }),
     ...(until === "failover" && { until }),
     forMs: parseDurationRange(String(lasting)),
     parameters: parseParameter(parameters) as Observation,
@@ -92,7 +95,9 @@ export function formatNemesis(
   nemesis: NemesisSpec,
   { faults }: Pick<Registries, "faults">,
 ): object {
-  const { quiet, script, steps, everyMs, endMs, atlas, faults: entries, ...asWritten } = nemesis;
+  // The schedules of phases are written in the phases.
+  const { phases: _, ...own } = nemesis;
+  const { quiet, script, steps, everyMs, endMs, atlas, faults: entries, ...asWritten } = own;
   return {
     quiet: { first: formatDuration(quiet.firstMs), last: formatDuration(quiet.lastMs) },
     ...asWritten,
@@ -112,7 +117,7 @@ export function formatNemesis(
 
 function formatStep({ until, afterMs, act }: Step, faults: Registries["faults"]): object {
   return {
-    ...(until && { until }),
+    ...(until && { until: until === "new leader" ? until : formatTrigger(until) }),
     ...(afterMs.to > 0 && { after: formatDurationRange(afterMs) }),
     ...(act?.kind === "heal" && { heal: act.id }),
     ...(act?.kind === "inject" && {
@@ -124,13 +129,15 @@ function formatStep({ until, afterMs, act }: Step, faults: Registries["faults"])
 }
 
 function formatFault(
-  { fault, everyMs, until, forMs, parameters }: FaultSpec,
+  { fault, everyMs, when, afterMs, until, forMs, parameters }: FaultSpec,
   schemas?: Readonly<Record<string, object>>,
 ): object {
   return {
     fault,
     ...formatParameters(parameters, schemas),
     every: everyMs && formatDurationRange(everyMs),
+    when: when && formatTrigger(when),
+    after: afterMs && formatDurationRange(afterMs),
     until,
     [lastingKey(fault)]: formatDurationRange(forMs),
   };

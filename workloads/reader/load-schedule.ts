@@ -1,8 +1,9 @@
 import type { NemesisSpec } from "../../nemesis/plan/nemesis-spec.ts";
 import { resolveAliases } from "../yaml/aliases.ts";
+import type { Diagnostic } from "../yaml/diagnostic.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
 import { type OnWarning, printWarnings, throwIfAny } from "../yaml/workload-error.ts";
-import { parseYamlSource, type YamlSource } from "../yaml/yaml-source.ts";
+import { mappingIn, parseYamlSource, type YamlSource } from "../yaml/yaml-source.ts";
 import { checkNemesis } from "./check-nemesis.ts";
 import { type NemesisConfig, parseNemesis } from "./convert-nemesis.ts";
 import { findOtherKind } from "./file-kind.ts";
@@ -24,6 +25,22 @@ export function readSchedule({ file, text }: NamedText, registries: Registries):
   const { value, problems, locate } = resolveAliases(source, schema);
   const all = [...problems, ...findSchemaProblems(value, schema).map(locate)];
   return withCrashesWrittenOut({ value, problems: all, locate });
+}
+
+/** The schedule under a key of a mapping: a part of this file, or the schedule file that it names. */
+export function scheduleAt(
+  { value, locate }: YamlSource,
+  key: string,
+  registries: Registries,
+): YamlSource {
+  const written = mappingIn(value)[key];
+  const text = typeof written === "string" ? registries.schedules.get(written) : undefined;
+  if (typeof written !== "string" || text === undefined) {
+    const inside = (finding: Diagnostic) => locate({ ...finding, path: [key, ...finding.path] });
+    return withCrashesWrittenOut({ value: written, problems: [], locate: inside });
+  }
+  const file = /[./]/.test(written) ? written : `nemesis/schedules/${written}.yaml`;
+  return readSchedule({ file, text }, registries);
 }
 
 /** Loads a schedule independently of any cluster. Throws a `WorkloadError` with every problem in the file. */

@@ -1,20 +1,20 @@
 import { dirname, resolve } from "node:path";
 import type { Workload } from "../workload.ts";
 import { resolveAliases } from "../yaml/aliases.ts";
-import type { Diagnostic } from "../yaml/diagnostic.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
 import { type OnWarning, printWarnings, throwIfAny } from "../yaml/workload-error.ts";
 import { mappingIn, parseYamlSource, type YamlSource } from "../yaml/yaml-source.ts";
+import { checkCustomFiles, withAbsolutePaths } from "./check-entries.ts";
 import { checkLoadLimits } from "./check-limits.ts";
 import { checkNemesis } from "./check-nemesis.ts";
 import { checkWorkload } from "./check-workload.ts";
 import { type NemesisConfig, parseNemesis } from "./convert-nemesis.ts";
 import { parseWorkload, type WorkloadConfig } from "./convert-workload.ts";
 import { findOtherKind } from "./file-kind.ts";
-import { readSchedule } from "./load-schedule.ts";
+import { scheduleAt } from "./load-schedule.ts";
 import { nemesisContext } from "./nemesis-context.ts";
+import { phaseSchedules } from "./phase-faults.ts";
 import type { Registries } from "./registries.ts";
-import { withCrashesWrittenOut } from "./short-crashes.ts";
 import { suggestTemplate } from "./suggest-template.ts";
 import { warnNemesis } from "./warn-nemesis.ts";
 import { workloadSchema } from "./workload-schema.ts";
@@ -55,19 +55,35 @@ export function loadWorkload(options: LoadOptions): Workload {
       : (registries.systemFiles?.get(resolve(override)) ?? override);
   const schema = workloadSchema(registries);
   const source = resolveAliases(withOverrides(written, { ...overrides, subject }), schema);
-  const nemesis = nemesisOf(source, registries);
+  const nemesis = scheduleAt(source, "nemesis", registries);
   const context = nemesisContext(source.value, registries);
+  // A schedule from a flag or a campaign replaces all of the workload's faults.
+  const phases = overrides.nemesis === undefined ? phaseSchedules(source, registries, context) : [];
   throwIfAny([
     ...source.problems,
     ...findSchemaProblems(source.value, schema).map(suggestTemplate).map(source.locate),
     ...[...checkWorkload(source.value, registries)].map(source.locate),
     ...[...checkLoadLimits(source.value, registries, isSimulated)].map(source.locate),
+    ...[...checkCustomFiles(source.value, dirname(file))].map(source.locate),
+    ...phases.flatMap(({ problems }) => problems),
     ...nemesis.problems,
     ...[...checkNemesis(nemesis.value, context)].map(nemesis.locate),
   ]);
-  const spec = parseNemesis((nemesis.value ?? {}) as NemesisConfig);
-  printWarnings([...warnNemesis(spec, context)].map(nemesis.locate), onWarning);
-  return parseWorkload(source.value as WorkloadConfig, spec, registries);
+  const parse = (of: YamlSource & { readonly context: typeof context }) => {
+    const schedule = parseNemesis((of.value ?? {}) as NemesisConfig);
+    printWarnings([...warnNemesis(schedule, of.context)].map(of.locate), onWarning);
+    return schedule;
+  };
+  const spec = {
+    ...parse({ ...nemesis, context }),
+    ...(phases.length > 0 && {
+      phases: phases.map((one) => ({ name: one.name, schedule: parse(one) })),
+    }),
+  };
+  return withAbsolutePaths(
+    parseWorkload(source.value as WorkloadConfig, spec, registries),
+    dirname(file),
+  );
 }
 
 /** The subject of the system file that a workload names. The path is relative to the workload's file. */
@@ -75,19 +91,6 @@ function systemOf(value: unknown, file: string, { systemFiles }: Registries): st
   const { system } = mappingIn(value);
   const path = typeof system === "string" ? resolve(dirname(file), system) : "";
   return systemFiles?.get(path);
-}
-
-/** The source of `nemesis`: a part of this file, or the schedule file that it names. */
-function nemesisOf({ value, locate }: YamlSource, registries: Registries): YamlSource {
-  const { nemesis } = mappingIn(value);
-  const text = typeof nemesis === "string" ? registries.schedules.get(nemesis) : undefined;
-  if (typeof nemesis !== "string" || text === undefined) {
-    const inside = (finding: Diagnostic) =>
-      locate({ ...finding, path: ["nemesis", ...finding.path] });
-    return withCrashesWrittenOut({ value: nemesis, problems: [], locate: inside });
-  }
-  const file = /[./]/.test(nemesis) ? nemesis : `nemesis/schedules/${nemesis}.yaml`;
-  return readSchedule({ file, text }, registries);
 }
 
 /** Applies the flags over the file's keys. An error in an override names the flag. */

@@ -10,6 +10,8 @@ export type NemesisContext = {
   /** The names of the nodes. */
   readonly nodes: readonly string[] | undefined;
   readonly durationMs: number | undefined;
+  /** Whether the schedule is that of a phase. */
+  readonly isPhase?: boolean;
   /** The names of the admin commands in the system file. Absent if there is no system file. */
   readonly orders?: readonly string[];
   /** The names that `upgrade` can switch to. Absent if the system file defines no versions. */

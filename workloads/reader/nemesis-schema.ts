@@ -16,11 +16,23 @@ import {
 } from "../yaml/schema.ts";
 import type { Registries } from "./registries.ts";
 import { shortCrashLasts } from "./short-crashes.ts";
+import { triggerSchema } from "./trigger.ts";
 
 const every = key(
   durationRange,
-  "The interval from the start of one injection to the start of the next. Not allowed with `sequential`. Default: the fault is injected once.",
+  "The interval from the start of one injection to the start of the next. With `when` or `nodes: each`, it is the minimum interval. Not allowed with `sequential`. Default: the fault is injected once, once on each node, or at every event.",
 );
+const timing = {
+  every,
+  when: key(
+    triggerSchema,
+    "Injects the fault at each such event, unless the entry's previous injection is still active. Not allowed with `sequential`.",
+  ),
+  after: key(
+    durationRange,
+    "With `when`: the delay from the event to the injection. Default: `0s`.",
+  ),
+};
 
 /** The schema of a `nemesis:` mapping. A file in `nemesis/schedules` also has a name and a summary. */
 export function nemesisSchema({ faults }: Pick<Registries, "faults">): Schema {
@@ -56,7 +68,7 @@ export function nemesisSchema({ faults }: Pick<Registries, "faults">): Schema {
       type: "array",
       items: orShortCrash(
         faults.get("crash"),
-        { every, for: key(durationRange, "How long the node stays down.", shortCrashLasts) },
+        { ...timing, for: key(durationRange, "How long the node stays down.", shortCrashLasts) },
         taggedUnion("fault", [...faults.values()].map(faultSchema)),
       ),
     },
@@ -100,7 +112,7 @@ export function faultSchema({ name, parameters, required }: Fault): Schema {
     properties: {
       fault: key({ const: name }, "The name of the fault."),
       ...parameters,
-      every,
+      ...timing,
       until: key(
         oneOf(["failover"]),
         "With `sequential`: heals a fault on the leader after a failover. `for` or `restartAfter` is then the time limit.",
@@ -118,7 +130,10 @@ export function faultSchema({ name, parameters, required }: Fault): Schema {
 /** Each fault takes its own parameters; a step without one heals, or only waits. */
 function stepSchema(faults: readonly Fault[]): Schema {
   const waits = {
-    until: key(oneOf(["new leader"]), "Waits until a different node is the leader."),
+    until: key(
+      triggerSchema,
+      "Waits for this event. Later steps can name its node as `event-node`.",
+    ),
     after: key(
       durationRange,
       "The delay after the previous step has finished, and after `until`.",
@@ -203,6 +218,10 @@ function momentSchema(faults: Iterable<string>): Schema {
       "The name that pairs an injection with its heal.",
     ),
     fault: key(oneOf(faults), "The fault to inject."),
+    phase: key(
+      { title: "the name of a phase", type: "string" },
+      "In a step with `at`: the phase of the load that heals this fault before it ends.",
+    ),
     instance: {
       title: "a mapping with targets, detail and effect",
       description:

@@ -1,4 +1,5 @@
 import type { FaultSpec, NemesisSpec, ScriptStep } from "../../nemesis/plan/nemesis-spec.ts";
+import { isPlanned } from "../../nemesis/plan/plan-faults.ts";
 import type { PlannedFault } from "../../nemesis/plan/planned-fault.ts";
 import { replaySchedule } from "../../nemesis/plan/replay-schedule.ts";
 import { type Diagnostic, didYouMean, type Path } from "../yaml/diagnostic.ts";
@@ -31,9 +32,10 @@ export function* warnNemesis(nemesis: NemesisSpec, context: NemesisContext): Gen
 const noRecovery =
   "Each fault starts as soon as the previous fault is healed, so recovery is never tested.";
 
-/** The minimum fraction of the time that the entry is active. A fault that runs only once counts as 0. */
-function busyShare({ everyMs, forMs }: FaultSpec): number {
-  return everyMs === undefined ? 0 : forMs.from / everyMs.to;
+/** The minimum fraction of the time that the entry is active. A fault that runs only once, or waits for recovery, counts as 0. */
+function busyShare(entry: FaultSpec): number {
+  const { everyMs, forMs } = entry;
+  return everyMs === undefined || !isPlanned(entry) ? 0 : forMs.from / everyMs.to;
 }
 
 function warnEndless({ fault, everyMs, forMs }: FaultSpec, at: number): Diagnostic {

@@ -65,7 +65,9 @@ function formsOf(schema: unknown, value: unknown, root: Schema): Schema[] {
   const chosen = (listIn(oneOf) as { properties: KeySchemas }[]).filter(
     ({ properties }) => tag === undefined || properties[tag]?.["const"] === mappingIn(value)[tag],
   );
-  const defined = mappingIn(root["definitions"])[String($ref).replace("#/definitions/", "")];
+  const defined =
+    typeof $ref === "string" &&
+    $ref.split("/").reduce<unknown>((part, key) => mappingIn(part)[key], { "#": root });
   const branches = [then, otherwise, defined, ...listIn(anyOf), ...chosen];
   return [schema, ...branches.flatMap((branch) => formsOf(branch, value, root))];
 }

@@ -9,6 +9,7 @@ import { findBug, findByName } from "./find-by-name.ts";
 import { type PlanFlags, repeatCommand } from "./repeat-command.ts";
 import { runId } from "./run-id.ts";
 import { splitFaults, whyUnsupported } from "./supported-faults.ts";
+import { checkTriggers } from "./triggers.ts";
 import { withImage } from "./with-image.ts";
 
 export { whyNot } from "./supported-faults.ts";
@@ -67,6 +68,7 @@ export function planRun(options: {
   }
   const bug = flags.bug === undefined ? null : findBug(subject, flags.bug);
   const resolved = { ...workload, nemesis };
+  checkTriggers(resolved, subject, source);
   return {
     run: runId(driver.name, { workload: resolved, bug: bug?.id ?? null, seed }),
     workload: resolved,

@@ -103,7 +103,8 @@ export function whyBeyondLimits(
 ): string | null {
   const hasRealDisks = driver.name !== "sim";
   const fault = faults.get(entry.fault);
-  if (fault === undefined || !hasLimits(workload.nemesis, hasRealDisks)) return null;
+  if (fault === undefined || !hasLimits(entry.schedule ?? workload.nemesis, hasRealDisks))
+    return null;
   return whyAlwaysBeyond(fault, entry, {
     nodes: nodeNames(workload.nodes),
     voters: voterNames(workload),

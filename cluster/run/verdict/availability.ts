@@ -1,4 +1,5 @@
 import { type Anomaly, isServed, type Op, stallsIn } from "porcupine-ts";
+import { schedulesOf } from "../../../nemesis/plan/fault-kinds.ts";
 import type { FaultRecord } from "../../../nemesis/verdict/fault-records.ts";
 import { expectationsOf } from "../../../nemesis/verdict/survivable.ts";
 import type { CheckerResult } from "../../../reports/result.ts";
@@ -33,7 +34,7 @@ export function owesService(
     records.flatMap(({ effect: { retired = [], damaged = [] } }) => [...retired, ...damaged]),
   );
   return (
-    workload.nemesis.atlas !== "beyond" &&
+    schedulesOf(workload.nemesis).every(({ atlas }) => atlas !== "beyond") &&
     expectationsOf(voterNames(workload), records, survivesDataLoss).liveness &&
     // Every client may be pinned to a node that is gone for good.
     lost.size < workload.clients
