@@ -5,7 +5,7 @@ import t from "tap";
 // What each layer may import, besides itself. The first row that matches a file applies to it.
 // The folders in `cluster` are layers of their own, and `node` stands for Node's modules.
 const testbed = "checker interfaces nemesis workloads reports";
-const cli = `${testbed} node registry run drivers systems`;
+const cli = `${testbed} node registry run drivers systems checks`;
 const layers = [
   // porcupine-ts is a package of its own. Its core has no files, clocks or threads.
   [/^checker\/(node|fuzz|bench|mutation)\//, "node"],
@@ -25,10 +25,14 @@ const layers = [
   [/^cluster\/drivers\/docker\//, "node checker interfaces registry dockerode"],
   [/^cluster\/drivers\//, "node checker interfaces registry"],
   [/^cluster\/systems\//, "node checker interfaces workloads"],
-  [/^cluster\/run\//, `${testbed} node traces`],
+  [/^cluster\/checks\//, "node checker interfaces workloads systems"],
+  [/^cluster\/run\//, `${testbed} node traces checks`],
   // A simulation touches no file, clock or process.
-  [/^cluster\/simulator\/(world\/|[^/]+$)/, `${testbed} registry run subjects raft node-runtime`],
-  [/^cluster\/simulator\//, `${testbed} node registry run subjects raft node-runtime`],
+  [
+    /^cluster\/simulator\/(world\/|[^/]+$)/,
+    `${testbed} registry run subjects raft node-runtime checks`,
+  ],
+  [/^cluster\/simulator\//, `${testbed} node registry run subjects raft node-runtime checks`],
   [/^cluster\/cli\/(choose-driver|commands\/sim|(commands\/)?scorecard)\b/, `${cli} simulator`],
   [/^cluster\/(cli|build)\//, `${cli} cli`],
 ];

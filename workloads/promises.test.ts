@@ -51,7 +51,14 @@ function play({ model, freshness, forgets = 0 }: RunContext): Op[] {
     onFailure: (error) => t.fail(error.message),
   });
   const interpreter = createInterpreter({
-    workload: { clients: 5, clientsMax: 5, durationMs: loadMs, timeoutMs: 100 },
+    workload: {
+      clients: 5,
+      clientsMax: 5,
+      durationMs: loadMs,
+      timeoutMs: 100,
+      route: "pinned",
+      ...models[model].load,
+    },
     generator: createGenerator(models[model].load, model, rng.fork("generator")),
     clock,
     originNs: 0,

@@ -2,6 +2,7 @@ import type { CheckOptions } from "porcupine-ts";
 import type { NodeOptions } from "../cluster/interfaces/program.ts";
 import type { Route } from "../cluster/interfaces/subject.ts";
 import type { NemesisSpec } from "../nemesis/plan/nemesis-spec.ts";
+import type { ClientGroup, LoadPhase } from "./groups-and-phases.ts";
 import type { KeysSpec, OperationSpec } from "./operation-spec.ts";
 
 export type CheckSpec = { readonly checker: string; readonly options: CheckOptions };
@@ -14,10 +15,13 @@ export type Workload = {
   readonly nodes: number;
   /** The subject's options, with defaults filled in. */
   readonly options: NodeOptions;
+  /** With `groups`, this and `clientsMax` are their totals. */
   readonly clients: number;
   readonly clientsMax: number;
   readonly route: Route;
-  /** With `endsWithSchedule`, only an estimate for planning. */
+  readonly groups?: readonly ClientGroup[];
+  readonly phases?: readonly LoadPhase[];
+  /** With `endsWithSchedule`, only an estimate for planning. With `phases`, the sum of their durations. */
   readonly durationMs: number;
   /** The file sets no `duration`, and the load ends when its sequential schedule has run once, or at the `end` of its script. */
   readonly endsWithSchedule?: true;
@@ -25,6 +29,7 @@ export type Workload = {
   readonly ratePerSecond?: number;
   readonly timeoutMs: number;
   readonly keys: KeysSpec;
+  /** With `groups` or `phases`, all of their operations. */
   readonly operations: readonly OperationSpec[];
   /** The clients' model. Default: the model of the first check that has one. */
   readonly model?: string;

@@ -62,15 +62,20 @@ function openSystem(name: string) {
 
   async function run(operationCount: number) {
     let count = 0;
+    const operations = ["read", "write"].map((f) => ({ f, weight: 1 }));
     const interpreter = createInterpreter({
-      workload: { clients, clientsMax: clients, durationMs: 600_000, timeoutMs: 10_000 },
+      workload: {
+        clients,
+        clientsMax: clients,
+        durationMs: 600_000,
+        timeoutMs: 10_000,
+        route: "pinned",
+        operations,
+      },
       generator: createGenerator(
         {
           keys: { count: 6, choose: "zipf", rotateAfterOps: 300 },
-          operations: [
-            { f: "read", weight: 1 },
-            { f: "write", weight: 1 },
-          ],
+          operations,
         },
         model,
         createRng(1),

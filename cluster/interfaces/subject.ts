@@ -59,6 +59,8 @@ export type ClientContext = {
   readonly process: number;
   /** The worker that runs the client. It pins the client to `nodes[thread % nodes.length]`. */
   readonly thread: number;
+  /** The node that the client is pinned to instead. */
+  readonly home?: NodeName | undefined;
   readonly route: Route;
   /** Seeds the client's random choices (random route, backoff, lock ids). */
   readonly seed: string;
@@ -182,6 +184,8 @@ export type ThirdPartySystem = ForeignSoftware & {
   readonly timeouts: Timeouts;
   /** Whether the default schedule may kill all nodes at once. */
   readonly allowsRestartAll: boolean;
+  /** Neither a `leader` request nor a client program can report the leader. */
+  readonly hidesLeader?: boolean;
   readonly ready?: ReadyProbe;
   /** The text of the system file, including the files that it extends. It is saved with each run. */
   readonly systemText: string;
@@ -224,11 +228,15 @@ export type SubjectFacts = {
   /** Finds conflicts between options, which the schemas cannot express. */
   findOptionProblem(options: NodeOptions): OptionProblem | null;
   readonly openClient: OpenClient;
-  /** Prepares `count` clients before the load, since client programs can start slowly. Resolves when they are ready. */
+  /**
+   * Prepares `count` clients before the load, since client programs can start slowly. Resolves when they are ready. `homes`
+   * has the `ClientContext.home` of each thread.
+   */
   readonly startClients?: (
     env: ClientEnv,
     nodes: readonly NodeName[],
     count: number,
+    homes?: readonly (NodeName | undefined)[],
   ) => Promise<void>;
   /** Releases the resources that clients and `status` keep between operations, once the run no longer needs them. */
   readonly endClients?: (env: ClientEnv) => void;

@@ -170,6 +170,7 @@ function execute(simulation: Simulation, world: World, ops: Op[]): Executed {
     control,
     env,
     nemesisEnv: world.nemesisEnv,
+    eventsEnv: world.eventsEnv,
     openFaultEnv: world.openFaultEnv,
     journal: limitedJournal(simulation, ops),
   });

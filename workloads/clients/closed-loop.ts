@@ -3,7 +3,7 @@ import type { Completion, Invocation } from "../../cluster/interfaces/subject.ts
 import type { Worker, Workers } from "./workers.ts";
 
 /** A period of client operations that finishes on its own unless it is stopped. */
-export type Phase = {
+export type Loop = {
   /** Starts no new operation, and lets those in flight finish. Idempotent. */
   stop(): void;
 };
@@ -25,7 +25,7 @@ const answersPerTurn = 64;
 /** The delay after a failure. Without it, a dead node would get thousands of requests per second. */
 const pauseMs = 10;
 
-export function runClosedLoop(options: ClosedLoopOptions): Phase {
+export function runClosedLoop(options: ClosedLoopOptions): Loop {
   const { workers, threads, clock, draw, onAnswer, onEnd } = options;
   let isStopped = false;
   let active = threads.length;
@@ -62,7 +62,7 @@ export function runClosedLoop(options: ClosedLoopOptions): Phase {
     if (active === 0) onEnd();
   }
 
-  // Start asynchronously, because a callback of the first operations may want to stop this phase.
+  // Start asynchronously, because a callback of the first operations may want to stop this loop.
   for (const worker of threads) clock.setTimer(0, () => loop(worker));
   return {
     stop: () => {

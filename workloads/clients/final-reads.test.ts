@@ -3,7 +3,7 @@ import type { Completion, Invocation } from "../../cluster/interfaces/subject.ts
 import { createVirtualClock } from "../../nemesis/testing/virtual-clock.ts";
 import { type FinalReadsOutcome, runFinalReads } from "./final-reads.ts";
 import type { Generator } from "./generator.ts";
-import { createWorkers } from "./workers.ts";
+import { createWorkers, type Team } from "./workers.ts";
 
 const read = { f: "read", key: "k0" };
 const dequeue = { f: "dequeue", key: "k0" };
@@ -33,7 +33,7 @@ function readAll(reads: readonly Invocation[], respond: (call: Call) => Completi
   });
   runFinalReads({
     workers,
-    threads: [0, 1, 2].map(workers.add),
+    threads: [0, 1, 2].map(() => workers.add({ group: { name: "" } } as Team)),
     clock,
     reads,
     timeoutMs: 500,

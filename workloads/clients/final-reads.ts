@@ -1,6 +1,6 @@
 import { isReadOnly, isServed } from "porcupine-ts";
 import type { Invocation } from "../../cluster/interfaces/subject.ts";
-import { type ClosedLoopOptions, type Phase, runClosedLoop } from "./closed-loop.ts";
+import { type ClosedLoopOptions, type Loop, runClosedLoop } from "./closed-loop.ts";
 
 export type FinalReadsOutcome = {
   /** The number of final reads, and how many of them never succeeded. */
@@ -28,7 +28,7 @@ const betweenRoundsMs = 100;
  * Reads every key at the end of a run, and retries the failed reads in rounds. A queue is read until it is
  * empty, because only then does it show what it has lost.
  */
-export function runFinalReads(options: FinalReadsOptions): Phase {
+export function runFinalReads(options: FinalReadsOptions): Loop {
   const { workers, threads, clock, reads, withinMs, onEnd } = options;
   const drainEndNs = clock.now() + drainMsMax * 1e6;
   let { timeoutMs } = options;

@@ -36,7 +36,14 @@ const operations = [
 ];
 const keys = { count: 6, choose: "zipf", rotateAfterOps: 300 } as const;
 const interpreter = createInterpreter({
-  workload: { clients: 10, clientsMax: 10, durationMs, timeoutMs: 1000 },
+  workload: {
+    clients: 10,
+    clientsMax: 10,
+    durationMs,
+    timeoutMs: 1000,
+    route: "pinned",
+    operations,
+  },
   generator: createGenerator({ keys, operations }, "register", createRng(1)),
   clock,
   originNs: 0,

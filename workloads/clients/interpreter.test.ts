@@ -57,7 +57,15 @@ function rig(
   }
 
   const interpreter = createInterpreter({
-    workload: { clients: 2, clientsMax: 4, durationMs: 1000, timeoutMs: 500, ...workload },
+    workload: {
+      clients: 2,
+      clientsMax: 4,
+      durationMs: 1000,
+      timeoutMs: 500,
+      route: "pinned",
+      operations,
+      ...workload,
+    },
     generator: createGenerator({ keys, operations }, model, createRng(1)),
     clock,
     originNs: 0,

@@ -1,9 +1,11 @@
 import { isReadOnly, isServed } from "porcupine-ts";
+import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
-import { loadLimitMs, type Workload } from "../workload.ts";
-import { type ClosedLoopOptions, type Phase, runClosedLoop } from "./closed-loop.ts";
+import type { LoadPhase } from "../groups-and-phases.ts";
+import type { Workload } from "../workload.ts";
+import { type ClosedLoopOptions, type Loop, runClosedLoop } from "./closed-loop.ts";
 import { type FinalReadsOutcome, runFinalReads } from "./final-reads.ts";
-import { runOpenLoop } from "./open-loop.ts";
+import { Load, type LoadOptions } from "./load.ts";
 import { createWorkers, type Worker, type WorkersOptions } from "./workers.ts";
 
 export type OperationCounts = {
@@ -18,6 +20,10 @@ export type OperationCounts = {
 export type Interpreter = {
   /** Runs the load. Calls `onEnd` once, after the duration or `stop`, when no operation is in flight. */
   start(onEnd: () => void): void;
+  /** If the workload has phases, the clients wait for this call, and the load lasts until `stop`. */
+  enterPhase(phase: LoadPhase): void;
+  /** Moves the groups that follow a role. They start when the first leader is known. */
+  setLeader(leader: NodeName): void;
   /** Ends the load or the final reads early. Starts no new operation, and lets those in flight finish. */
   stop(): void;
   /**
@@ -41,10 +47,8 @@ export type Interpreter = {
 };
 
 export type InterpreterOptions = Omit<WorkersOptions, "timeoutMs"> & {
-  readonly workload: Pick<
-    Workload,
-    "clients" | "clientsMax" | "durationMs" | "endsWithSchedule" | "ratePerSecond" | "timeoutMs"
-  >;
+  readonly workload: LoadOptions["workload"] & Pick<Workload, "timeoutMs">;
+  readonly nodes?: readonly NodeName[];
   readonly rng: Rng;
 };
 
@@ -54,9 +58,8 @@ const recentNs = 1e9;
 const patienceMs = 500;
 
 export function createInterpreter(options: InterpreterOptions): Interpreter {
-  const { workload, generator, clock, rng } = options;
-  const { clients, clientsMax, ratePerSecond, timeoutMs } = workload;
-  const durationMs = loadLimitMs(workload);
+  const { workload, generator, clock, rng, nodes = [] } = options;
+  const { timeoutMs } = workload;
   let hasWrites = false;
   let servedNs = Number.NEGATIVE_INFINITY;
   const observe: typeof generator.observe = (caller, invocation, completion) => {
@@ -66,9 +69,9 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
     generator.observe(caller, invocation, completion);
   };
   const workers = createWorkers({ ...options, generator: { ...generator, observe }, timeoutMs });
-  const threads = Array.from({ length: clients }, workers.add);
-  let phase: Phase | null = null;
-  let droppedArrivals = 0;
+  const load = new Load({ workload, nodes, workers, generator, clock, rng });
+  const { threads } = load;
+  let running: Loop = load;
 
   /** Each thread runs the operations that are chosen for it, until none is left. */
   function loop(
@@ -76,7 +79,7 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
     draw: ClosedLoopOptions["draw"],
     onAnswer: ClosedLoopOptions["onAnswer"] = () => undefined,
   ): void {
-    phase = runClosedLoop({ workers, threads, clock, draw, onAnswer, onEnd });
+    running = runClosedLoop({ workers, threads, clock, draw, onAnswer, onEnd });
   }
 
   /** Runs the workload's operations again after the load, until `isEnough` accepts a completion. */
@@ -87,7 +90,7 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
     let isDone = false;
     workers.waitAtLeast(patienceMs);
     generator.replaceBlocked();
-    const draw = (worker: Worker) => (isDone ? undefined : generator.next(worker));
+    const draw = (worker: Worker) => (isDone ? undefined : load.drawAny(worker));
     loop(onEnd, draw, (invocation, completion) => {
       if (isDone) return;
       // The operation may have acquired a lock that will never be released.
@@ -97,19 +100,10 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
   }
 
   return {
-    start: (onEnd) => {
-      if (ratePerSecond === undefined) {
-        const endNs = clock.now() + durationMs * 1e6;
-        loop(onEnd, (worker) => (clock.now() < endNs ? generator.next(worker) : undefined));
-        return;
-      }
-      const onDropped = (): void => {
-        droppedArrivals += 1;
-      };
-      const open = { workers, clientsMax, generator, clock, ratePerSecond, durationMs };
-      phase = runOpenLoop({ ...open, rng, onDropped, onEnd });
-    },
-    stop: () => phase?.stop(),
+    start: (onEnd) => load.start(onEnd),
+    enterPhase: (phase) => load.enter(phase),
+    setLeader: (leader) => load.setLeader(leader),
+    stop: () => running.stop(),
     runUntilWritten: (onWritten, onEnd) =>
       resume((invocation, { type }) => {
         const isWritten = type === "ok" && !isReadOnly(invocation);
@@ -123,7 +117,7 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
         onEnd(true);
         return;
       }
-      const deadline = clock.setTimer(withinMs, () => phase?.stop());
+      const deadline = clock.setTimer(withinMs, () => running.stop());
       resume(wasServed, () => {
         deadline.cancel();
         onEnd(wasServed());
@@ -131,9 +125,9 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
     },
     runFinalReads: (withinMs, onEnd) => {
       const reads = generator.finalReads();
-      phase = runFinalReads({ workers, threads, clock, reads, timeoutMs, withinMs, onEnd });
+      running = runFinalReads({ workers, threads, clock, reads, timeoutMs, withinMs, onEnd });
     },
-    counts: () => ({ ...workers.counts(), droppedArrivals }),
+    counts: () => ({ ...workers.counts(), droppedArrivals: load.droppedArrivals }),
     close: workers.close,
   };
 }

@@ -1,39 +1,46 @@
 import type { Clock, Timer } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
-import type { Phase } from "./closed-loop.ts";
-import type { Generator } from "./generator.ts";
+import type { Invocation } from "../../cluster/interfaces/subject.ts";
+import type { Range } from "../../nemesis/plan/nemesis-spec.ts";
+import type { Loop } from "./closed-loop.ts";
 import type { Worker, Workers } from "./workers.ts";
 
 export type OpenLoopOptions = {
   readonly workers: Workers;
-  readonly clientsMax: number;
-  readonly generator: Generator;
+  /** The regular threads, which have consecutive numbers. */
+  readonly threads: readonly Worker[];
+  /** The threads that were added when all others were busy. The loop appends to this list. */
+  readonly extra: Worker[];
+  /** Returns null if no more threads are allowed. */
+  readonly addThread: () => Worker | null;
+  readonly draw: (worker: Worker) => Invocation;
   readonly clock: Clock;
-  readonly ratePerSecond: number;
+  /** The operations per second at `startNs` and after `durationMs`. The rate changes linearly. */
+  readonly rate: Range;
+  readonly startNs: number;
   readonly durationMs: number;
   /** The random source for the jitter of arrivals. */
   readonly rng: Rng;
-  /** Called when an arrival finds all `clientsMax` threads busy. */
+  /** Called when an arrival finds all threads busy. */
   readonly onDropped: () => void;
-  /** Called once, when the duration has passed and nothing is in flight any more. */
+  /** Called once and never synchronously from the start, when the duration has passed and nothing is in flight any more. */
   readonly onEnd: () => void;
 };
 
 /**
- * Starts operations at a fixed rate, regardless of responses: one at a random time in each interval.
+ * Starts operations at a given rate, regardless of responses: one at a random time in each interval.
  *
  * The regular client that has been idle longest takes an arrival, so that what the threads have seen stays fresh. If all are
  * busy, an extra thread takes it, and a new one starts if necessary. An arrival that the machine is late for starts
  * immediately, and its history line records the intended time.
  */
-export function runOpenLoop(options: OpenLoopOptions): Phase {
-  const { workers, generator, clock, onEnd } = options;
-  const startNs = clock.now();
-  const intervalNs = Math.floor(1e9 / options.ratePerSecond);
-  const clients = workers.list.length;
-  const idle: Worker[] = [...workers.list];
-  const idleBeyond: Worker[] = [];
-  let arrivalsMax = Math.round((options.durationMs * options.ratePerSecond) / 1000);
+export function runOpenLoop(options: OpenLoopOptions): Loop {
+  const { workers, threads, extra, clock, rate, startNs, durationMs, onEnd } = options;
+  const intervalStartNs = intervalStarts(rate, durationMs);
+  const lastRegular = threads.at(-1)?.thread ?? -1;
+  const idle: Worker[] = [...threads];
+  const idleBeyond: Worker[] = [...extra];
+  let arrivalsMax = Math.round((durationMs * (rate.from + rate.to)) / 2000);
   let arrivals = 0;
   let intendedNs = drawArrival();
   let active = 0;
@@ -43,9 +50,10 @@ export function runOpenLoop(options: OpenLoopOptions): Phase {
   /** Returns the clock time of the next interval's arrival, or null if there are no more. */
   function drawArrival(): number | null {
     if (arrivals >= arrivalsMax) return null;
-    const offsetNs = arrivals * intervalNs + options.rng.int(0, intervalNs - 1);
+    const fromNs = intervalStartNs(arrivals);
     arrivals += 1;
-    return startNs + offsetNs;
+    const lengthNs = Math.max(1, intervalStartNs(arrivals) - fromNs);
+    return startNs + fromNs + options.rng.int(0, lengthNs - 1);
   }
 
   function waitForArrival(): void {
@@ -68,17 +76,19 @@ export function runOpenLoop(options: OpenLoopOptions): Phase {
       return;
     }
     active += 1;
-    workers.perform(worker, generator.next(worker), onDone, atNs);
+    workers.perform(worker, options.draw(worker), onDone, atNs);
   }
 
   function onDone(worker: Worker): void {
     active -= 1;
-    (worker.thread < clients ? idle : idleBeyond).push(worker);
+    (worker.thread <= lastRegular ? idle : idleBeyond).push(worker);
     endIfIdle();
   }
 
   function addWorker(): Worker | null {
-    return workers.list.length < options.clientsMax ? workers.add() : null;
+    const worker = options.addThread();
+    if (worker !== null) extra.push(worker);
+    return worker;
   }
 
   function endIfIdle(): void {
@@ -87,7 +97,8 @@ export function runOpenLoop(options: OpenLoopOptions): Phase {
     onEnd();
   }
 
-  waitForArrival();
+  if (intendedNs === null) timer = clock.setTimer(0, endIfIdle);
+  else waitForArrival();
   return {
     stop: () => {
       arrivalsMax = 0;
@@ -95,5 +106,17 @@ export function runOpenLoop(options: OpenLoopOptions): Phase {
       timer?.cancel();
       endIfIdle();
     },
+  };
+}
+
+/** Returns a function that gives the start of an arrival's interval, in nanoseconds after the start of the loop. */
+function intervalStarts({ from, to }: Range, durationMs: number): (arrival: number) => number {
+  const intervalNs = Math.floor(1e9 / from);
+  if (from === to) return (arrival) => arrival * intervalNs;
+  const slope = ((to - from) * 1000) / durationMs;
+  // Solves `arrival = from * t + slope * t * t / 2` for t.
+  return (arrival) => {
+    const rateThen = Math.sqrt(Math.max(0, from * from + 2 * slope * arrival));
+    return Math.floor(Math.min(durationMs / 1000, (rateThen - from) / slope) * 1e9);
   };
 }

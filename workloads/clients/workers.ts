@@ -1,13 +1,24 @@
-import type { Clock, Timer } from "../../cluster/interfaces/node-env.ts";
+import type { Clock, NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
 import type { Client, Completion, Invocation } from "../../cluster/interfaces/subject.ts";
+import type { ClientGroup } from "../groups-and-phases.ts";
 import type { Generator } from "./generator.ts";
-import { type JournalLine, newLine } from "./recorder.ts";
+import { type JournalLine, nemesisLine, newLine } from "./recorder.ts";
+
+/** A group's state during the run. */
+export type Team = {
+  readonly group: ClientGroup;
+  /** The node that the group is pinned to at present. */
+  home: NodeName | undefined;
+};
 
 /** A thread and its current process. After an `info`, the thread continues as a new process. */
 export type Worker = {
   readonly thread: number;
+  readonly team: Team;
   process: number;
   client: Client | null;
+  /** The team's node when the client was opened. */
+  home: NodeName | undefined;
   /** Ends the operation in flight; null when there is none. */
   finish: ((completion: Completion) => void) | null;
   /** The clock time at which that operation is abandoned. */
@@ -18,9 +29,7 @@ export type Worker = {
 export type OnDone = (worker: Worker, invocation: Invocation, completion: Completion) => void;
 
 export type Workers = {
-  /** Indexed by thread. */
-  readonly list: readonly Worker[];
-  add(): Worker;
+  add(team: Team): Worker;
   /**
    * Journals the invocation, runs it and journals the completion. Calls `onDone` exactly once, possibly before returning.
    * `intendedNs` is the clock time at which an open loop wanted the operation to start.
@@ -38,7 +47,7 @@ export type WorkersOptions = {
   readonly clock: Clock;
   /** Time 0 of the run on `clock`, nanoseconds. */
   readonly originNs: number;
-  readonly openClient: (process: number, thread: number, timeoutMs: number) => Client;
+  readonly openClient: (process: number, thread: number, timeoutMs: number, team: Team) => Client;
   readonly record: (line: JournalLine) => void;
 };
 
@@ -64,6 +73,20 @@ export function createWorkers(options: WorkersOptions): Workers {
     worker.process = processCount++;
   }
 
+  function open(worker: Worker): Client {
+    const { process, thread, team } = worker;
+    const { name } = team.group;
+    worker.home = team.home;
+    if (name !== "") record(nemesisLine("group", { name, process, node: team.home }));
+    return openClient(process, thread, timeoutMs, team);
+  }
+
+  /** A session cannot move to another node, so a new process takes over. The old process may still hold a lock. */
+  function move(worker: Worker): void {
+    retire(worker);
+    generator.replaceBlocked();
+  }
+
   function giveUpOverdue(): void {
     guard = clock.setTimer(guardMs, giveUpOverdue);
     const nowNs = clock.now();
@@ -76,13 +99,14 @@ export function createWorkers(options: WorkersOptions): Workers {
   }
 
   return {
-    list,
-    add: () => {
+    add: (team) => {
       const { length: thread } = list;
       const worker: Worker = {
         thread,
+        team,
         process: processCount++,
         client: null,
+        home: undefined,
         finish: null,
         dueNs: 0,
       };
@@ -90,7 +114,7 @@ export function createWorkers(options: WorkersOptions): Workers {
       return worker;
     },
     perform: (worker, invocation, onDone, intendedNs) => {
-      const { process, thread } = worker;
+      const { process } = worker;
       const { f, key } = invocation;
 
       function finish(completion: Completion): void {
@@ -103,10 +127,11 @@ export function createWorkers(options: WorkersOptions): Workers {
         record(newLine(process, completion.type, f, key, completion));
         generator.observe(worker, invocation, completion);
         if (completion.type === "info") retire(worker);
+        else if (worker.home !== worker.team.home) move(worker);
         onDone(worker, invocation, completion);
       }
 
-      worker.client ??= openClient(process, thread, timeoutMs);
+      worker.client ??= open(worker);
       worker.finish = finish;
       worker.dueNs = clock.now() + (timeoutMs + guardMs) * 1e6;
       guard ??= clock.setTimer(timeoutMs + guardMs, giveUpOverdue);

@@ -4,6 +4,8 @@ import { type Diagnostic, type Path, unexpected } from "../yaml/diagnostic.ts";
 import { withDefaults } from "../yaml/schema.ts";
 import { durationIn, durationRangeIn, formatDuration, rateIn } from "../yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
+import { parseRamp, phaseDurationMs } from "./load/convert.ts";
+import { phaseRatePattern } from "./load/schema.ts";
 import { lastingKey } from "./nemesis-schema.ts";
 import type { Registries } from "./registries.ts";
 import { loadKeys } from "./workload-schema.ts";
@@ -40,6 +42,16 @@ export function* checkLoadLimits(
     yield unexpected(["after", "settle"], "at most 24h", settle);
   const durationMs = durationIn(duration) ?? defaultDurationMs;
   if (durationMs === 0 || durationMs > dayMs) return;
+  const isBuiltIn =
+    subjects.has(String(subject)) && ![...(systemFiles?.values() ?? [])].includes(String(subject));
+  if ("groups" in load || "phases" in load) {
+    yield* checkTotal(
+      load,
+      durationMs,
+      isBuiltIn && (isSimulated ? Number.POSITIVE_INFINITY : realClusterMin),
+    );
+    return;
+  }
   const seconds = durationMs / 1000;
   const perSecond = rateIn(rate) ?? null;
   const fastest = Math.max(rateMax, Math.floor(arrivalsMax / Math.max(1, seconds)));
@@ -49,9 +61,7 @@ export function* checkLoadLimits(
     return;
   }
   // The schema reports values of another type.
-  if (typeof subject !== "string" || typeof clients !== "number") return;
-  const isBuiltIn = subjects.has(subject) && ![...(systemFiles?.values() ?? [])].includes(subject);
-  if (!isBuiltIn) return;
+  if (!isBuiltIn || typeof clients !== "number") return;
   const clientsMax = typeof load["clientsMax"] === "number" ? load["clientsMax"] : clients * 10;
   const offered =
     perSecond === null
@@ -68,6 +78,43 @@ export function* checkLoadLimits(
   const longest = roughDuration(Math.floor(operationsMax / served) * 1000);
   const cause = perSecond === null ? `with ${clients} clients and no rate` : `at a rate of ${rate}`;
   yield unexpected(["duration"], `at most ${longest} ${cause} (${limit})`, duration);
+}
+
+/** The limits of a load with groups or phases. `servedMax` is false for a system that has no limit on its operations. */
+function* checkTotal(
+  load: Mapping,
+  durationMs: number,
+  servedMax: number | false,
+): Generator<Diagnostic> {
+  const groups = listIn(load["groups"] ?? [load]).map(mappingIn);
+  const phases = listIn(load["phases"] ?? [{ duration: `${durationMs}ms` }]).map(mappingIn);
+  let [arrivals, served, seconds] = [0, 0, 0];
+  for (const phase of phases) {
+    const running = groups.filter(({ name }) => listIn(phase["groups"] ?? [name]).includes(name));
+    const own = running.map(
+      ({ rate, clients = 1 }) => rateIn(rate) ?? Number(clients) * perClientMin,
+    );
+    const ramp =
+      new RegExp(phaseRatePattern).test(String(phase["rate"])) && parseRamp(String(phase["rate"]));
+    const perSecond = ramp ? (ramp.from + ramp.to) / 2 : own.reduce((sum, rate) => sum + rate, 0);
+    const length = phaseDurationMs(phase) / 1000;
+    seconds += length;
+    arrivals += perSecond * length;
+    // A phase that waits for an event may be much shorter than its limit.
+    if (servedMax && !("until" in phase)) served += Math.min(perSecond, servedMax) * length;
+  }
+  const key = "phases" in load ? "phases" : "groups";
+  const [count, limit] =
+    served > operationsMax
+      ? [served, operationsMax]
+      : [arrivals, Math.max(arrivalsMax, rateMax * seconds)];
+  if (!(count > limit)) return;
+  const total = `about ${formatCount(Math.round(count))} operations, but the limit is ${formatCount(limit)}`;
+  yield {
+    path: [key],
+    message: `${key}: the load has ${total}; lower a rate or a duration`,
+    at: "key",
+  };
 }
 
 /** Takes the unvalidated value of `nemesis`. */

@@ -1,23 +1,28 @@
 import { stringify } from "yaml";
 import type { Route } from "../../cluster/interfaces/subject.ts";
 import type { NemesisSpec } from "../../nemesis/plan/nemesis-spec.ts";
-import type { OperationSpec } from "../operation-spec.ts";
 import type { Workload } from "../workload.ts";
 import { finalFunctionOf, modelOf } from "../workload-model.ts";
 import { withDefaults } from "../yaml/schema.ts";
 import { formatDuration, parseDurationMs, parseRate } from "../yaml/units.ts";
 import { formatCheck, parseCheck, type WrittenCheck } from "./check-entries.ts";
 import { formatNemesis } from "./convert-nemesis.ts";
-import { operationKeys, storeKeys } from "./operation-schema.ts";
+import {
+  formatGroupsAndPhases,
+  parseGroupsAndPhases,
+  phasesDurationMs,
+  type WrittenGroupsAndPhases,
+} from "./load/convert.ts";
+import { storeKeys } from "./operation-schema.ts";
 import type { Registries } from "./registries.ts";
 import { afterKeys, loadKeys } from "./workload-schema.ts";
 
 /** A workload file's value after the schema accepted it. */
 export type WorkloadConfig = Pick<Workload, "name" | "subject"> &
   Partial<Pick<Workload, "summary" | "nodes" | "options" | "model">> &
-  Partial<WrittenLoad> & {
+  Partial<WrittenLoad> &
+  WrittenGroupsAndPhases & {
     readonly keys?: Partial<Workload["keys"]>;
-    readonly operations: readonly Partial<OperationSpec>[];
     readonly after?: Partial<WrittenAfter>;
     readonly check: readonly WrittenCheck[];
   };
@@ -49,14 +54,18 @@ export function parseWorkload(
   const { operationMs, recoveryMs } = subject?.timeouts ?? {};
   const after = withDefaults<WrittenAfter>(written.after, afterKeys);
   const durationMs =
-    duration === undefined ? defaultDurationMs(nemesis) : parseDurationMs(duration);
+    duration === undefined
+      ? (phasesDurationMs(written) ?? defaultDurationMs(nemesis))
+      : parseDurationMs(duration);
   const endsWithSchedule =
-    duration === undefined && (nemesis.sequential === true || nemesis.endMs !== undefined);
+    (duration ?? written.phases) === undefined &&
+    (nemesis.sequential === true || nemesis.endMs !== undefined);
+  const varies = endsWithSchedule || written.phases?.some(({ until }) => until !== undefined);
   const check = written.check.map((one) => {
     const known = checkers.get(one.checker ?? "")?.options ?? {};
     const isRecovery = one.checker === "recovery" && recoveryMs !== undefined;
     const filled = isRecovery ? { within: formatDuration(recoveryMs), ...one } : one;
-    return parseCheck(filled, { known, durationMs: endsWithSchedule ? Number.NaN : durationMs });
+    return parseCheck(filled, { known, durationMs: varies ? Number.NaN : durationMs });
   });
   const own = written.model === undefined ? {} : { model: written.model };
   const model = modelOf({ ...own, check });
@@ -66,18 +75,17 @@ export function parseWorkload(
     subject: written.subject,
     nodes,
     options: withDefaults(written.options, subject?.options ?? {}),
-    clients,
-    clientsMax: clientsMax ?? clients * 10,
-    route,
+    ...parseGroupsAndPhases(written, {
+      clients,
+      clientsMax: clientsMax ?? clients * 10,
+      route,
+      ...(rate === undefined ? {} : { ratePerSecond: parseRate(rate) }),
+    }),
     durationMs,
     ...(endsWithSchedule && { endsWithSchedule }),
-    ...(rate === undefined ? {} : { ratePerSecond: parseRate(rate) }),
     timeoutMs: (written.timeout === undefined && operationMs) || parseDurationMs(timeout),
     ...own,
     keys: withDefaults<Workload["keys"]>(written.keys, storeKeys),
-    operations: written.operations.map((operation) =>
-      withDefaults<OperationSpec>(operation, operationKeys),
-    ),
     nemesis,
     after: {
       heal: true,
@@ -114,6 +122,7 @@ export function formatWorkload(workload: Workload, registries: Pick<Registries, 
     duration: endsWithSchedule ? undefined : formatDuration(durationMs),
     rate: ratePerSecond && `${ratePerSecond}/s`,
     timeout: formatDuration(timeoutMs),
+    ...formatGroupsAndPhases(workload),
     nemesis: formatNemesis(nemesis, registries),
     after: { heal: true, settle: formatDuration(after.settleMs), readEveryKey: after.readEveryKey },
     check: check.map(formatCheck),

@@ -14,6 +14,7 @@ import {
   whenTagIs,
 } from "../yaml/schema.ts";
 import { checkEntrySchema } from "./check-entries.ts";
+import { groupsSchema, phasesSchema } from "./load/schema.ts";
 import { nemesisSchema } from "./nemesis-schema.ts";
 import { keysSchema, operationSchema } from "./operation-schema.ts";
 import { nodesMax, type RegisteredSubject, type Registries } from "./registries.ts";
@@ -72,6 +73,8 @@ export const afterKeys: KeySchemas = {
 /** The JSON Schema of a workload file. The registries provide the names that it accepts. */
 export function workloadSchema(registries: Registries): Schema {
   const { subjects, schedules, models } = registries;
+  const items = operationSchema(registries);
+  const operations = { title: "a list of operations", type: "array", minItems: 1, items };
   const keys = {
     name: key(kebabCase, "The name of the workload, in kebab-case. Use the name of the file."),
     summary: key(sentence, "A one-sentence description of the workload."),
@@ -98,13 +101,12 @@ export function workloadSchema(registries: Registries): Schema {
       "The model whose operations the clients run. Default: the model of the first check that has one.",
     ),
     keys: keysSchema,
-    operations: {
-      title: "a list of operations",
-      description: "The operations that clients run. Each operation is chosen at random by weight.",
-      type: "array",
-      minItems: 1,
-      items: operationSchema(registries),
-    },
+    operations: key(
+      operations,
+      "The operations that clients run. Each operation is chosen at random by weight. Required, unless all groups or phases have their own.",
+    ),
+    groups: groupsSchema(loadKeys, operations),
+    phases: phasesSchema(operations, {}),
     nemesis: {
       description:
         "The fault schedule: a mapping, or the name of a built-in schedule. Default: no faults.",
@@ -127,7 +129,9 @@ export function workloadSchema(registries: Registries): Schema {
   const title = "a workload: a mapping with at least name, subject, duration, operations and check";
   return {
     $schema: "http://json-schema.org/draft-07/schema#",
-    ...mapping(title, keys, "name", "subject", "operations", "check"),
+    ...mapping(title, keys, "name", "subject", "check"),
+    if: { anyOf: [{ required: ["groups"] }, { required: ["phases"] }] },
+    else: { required: ["operations"], properties: { operations: { title: operations.title } } },
     allOf: [...subjects.values()].map(subjectOptions),
     definitions: { nemesis: nemesisSchema(registries) },
   };

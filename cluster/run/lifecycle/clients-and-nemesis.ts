@@ -11,6 +11,7 @@ import {
   nemesisLine,
   type Recorder,
 } from "../../../workloads/clients/recorder.ts";
+import { followsRole } from "../../../workloads/groups-and-phases.ts";
 import { loadLimitMs, type Workload } from "../../../workloads/workload.ts";
 import type { Control, RunScript } from "../../interfaces/control.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
@@ -18,6 +19,7 @@ import { createRng } from "../../interfaces/rng.ts";
 import type { BugInfo, Subject, ThirdPartySystem } from "../../interfaces/subject.ts";
 import { voterNames } from "../planning/node-names.ts";
 import { openObserved } from "./observe-client.ts";
+import { type EventSource, watchEvents } from "./watch-events.ts";
 
 /** The part of a run that clients and nemesis need, on any driver. */
 export type RunContext = {
@@ -38,6 +40,7 @@ export type ClientsAndNemesis = {
   readonly interpreter: Interpreter;
   readonly nemesis: Nemesis;
   readonly recorder: Recorder;
+  readonly events: EventSource;
   /** How soon the system must serve requests after all faults are healed. */
   readonly recoveryMs: number;
   readonly survivesDataLoss?: boolean | undefined;
@@ -58,6 +61,8 @@ export function createClientsAndNemesis(options: {
   readonly env: ClientEnv;
   /** The environment for the nemesis's requests to nodes. Default: the clients' environment. */
   readonly nemesisEnv?: ClientEnv;
+  /** Simulator only: the environment for the status requests behind triggers. */
+  readonly eventsEnv?: ClientEnv;
   /** Simulator only: opens the environment for the requests of one fault. */
   readonly openFaultEnv?: (draws: string | undefined) => ClientEnv & Recorded;
   readonly journal: Journal;
@@ -71,35 +76,50 @@ export function createClientsAndNemesis(options: {
   const defaultRecoveryMs = subject.timeouts?.recoveryMs ?? 10_000;
   const recoveryMs = checkOption(workload, "recovery", "withinMs", defaultRecoveryMs);
   const leadership = new Leadership(control.nodes.length);
+  const onFailure = (error: Error): void => {
+    failure.error = error;
+    interpreter.stop();
+  };
+  const events = watchEvents({
+    triggers: workload.phases?.flatMap(({ until }) => until ?? []) ?? [],
+    control,
+    clock: env.clock,
+    status: requestsOf(subject, options.eventsEnv ?? env).status,
+    isSimulated: options.eventsEnv !== undefined,
+    needsQuiet: () => nemesis.needsQuiet(),
+    onFailure,
+  });
+  const observed = alsoTo(events, journal);
   const recorder = createRecorder({
     clock: env.clock,
     originNs: 0,
-    journal: workload.nemesis.sequential === true ? alsoTo(leadership, journal) : journal,
-    onFailure: (error) => {
-      failure.error = error;
-      interpreter.stop();
-    },
+    journal: workload.nemesis.sequential === true ? alsoTo(leadership, observed) : observed,
+    onFailure,
   });
   const generator = createGenerator(workload, model, rng.fork("workload"));
   const interpreter = createInterpreter({
     workload,
+    nodes: control.nodes,
     generator,
     clock: env.clock,
     originNs: 0,
     rng: rng.fork("arrivals"),
-    openClient: (process, thread, timeoutMs) =>
+    openClient: (process, thread, timeoutMs, { group, home }) =>
       openObserved(openClient, model, {
         env,
         nodes: control.nodes,
         process,
         thread,
-        route: workload.route,
+        home,
+        route: group.route,
         seed: `${seed}/client/${process}`,
         timeoutMs,
       }),
     record: recorder.record,
   });
+  if (workload.groups?.some(followsRole)) events.onLeader(interpreter.setLeader);
   const nemesis = startNemesis({
+    events,
     spec: workload.nemesis,
     durationMs: loadLimitMs(workload),
     restartMs: subject.timeouts?.restartMs,
@@ -126,7 +146,7 @@ export function createClientsAndNemesis(options: {
     },
     onProgress: context.onProgress && withTimestamps(env.clock, context.onProgress),
   });
-  return { interpreter, nemesis, recorder, recoveryMs, survivesDataLoss, failure };
+  return { interpreter, nemesis, recorder, events, recoveryMs, survivesDataLoss, failure };
 }
 
 /** Starts each line with the run's time, which is the time in the history and in the report: `[10.9s] kill n1`. */
@@ -152,11 +172,11 @@ function requestsOf(
   };
 }
 
-function alsoTo(leadership: Leadership, journal: Journal): Journal {
+function alsoTo(observer: Pick<Leadership, "push">, journal: Journal): Journal {
   return {
     append: (op) => {
       journal.append(op);
-      leadership.push(op);
+      observer.push(op);
     },
   };
 }

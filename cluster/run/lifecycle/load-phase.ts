@@ -74,6 +74,7 @@ export async function runLoadPhase(options: LoadOptions): Promise<Load> {
   } finally {
     await new Promise<void>((resolve) => actors.nemesis.stop(resolve));
     roles.stop();
+    actors.events.stop();
     actors.interpreter.close();
     machine = watch.stop();
     live.stop();

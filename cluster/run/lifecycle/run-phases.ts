@@ -4,6 +4,7 @@ import type { Workload } from "../../../workloads/workload.ts";
 import type { Clock, Timer } from "../../interfaces/node-env.ts";
 import { type EndOfRun, owesService } from "../verdict/availability.ts";
 import { type ClientsAndNemesis, withTimestamps } from "./clients-and-nemesis.ts";
+import { runLoadPhases } from "./run-load-phases.ts";
 
 export type PhasesOptions = {
   readonly actors: ClientsAndNemesis;
@@ -35,6 +36,7 @@ export function runPhases(options: PhasesOptions, done: () => void): Phases {
   const checksLiveness = workload.check.some(({ checker }) => checker === "liveness");
   let settling: Timer | null = null;
   let isLoading = true;
+  let endPhases: (() => void) | undefined;
   let healedAt = 0;
   let isOwed = false;
   let isServing: boolean | null = null;
@@ -45,12 +47,14 @@ export function runPhases(options: PhasesOptions, done: () => void): Phases {
 
   function heal(): void {
     isLoading = false;
+    endPhases?.();
     onProgress?.("healing all faults");
     nemesis.stop(awaitService);
   }
 
   /** This comes before the settling time, because checks of eventual consistency need a pause after the last write. */
   function awaitService(): void {
+    actors.events.stop();
     const records = nemesis.records();
     healedAt = Math.round(clock.now());
     isOwed = owesService(workload, records, actors.survivesDataLoss);
@@ -102,6 +106,8 @@ export function runPhases(options: PhasesOptions, done: () => void): Phases {
   }
 
   interpreter.start(heal);
+  const { phases } = workload;
+  if (phases !== undefined) endPhases = runLoadPhases({ actors, phases, clock, onProgress });
   return {
     endLoad: () => {
       if (isLoading) interpreter.stop();

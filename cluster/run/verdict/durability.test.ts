@@ -260,7 +260,7 @@ const wiped = { targets: ["n3"], effect: forgets };
 t.test("a real run whose checks end at its first fault is vacuous", async (t) => {
   const codesOf = (lines: Line[][], terms: RunTerms) =>
     verdictOf(loadFrom(lines), passed, terms).vacuousCodes ?? [];
-  const real = { whyNoPowerLoss: "none" };
+  const real = { isRealCluster: true, whyNoPowerLoss: "none" };
   const wipe = fault("wipe", 5, wiped);
   t.ok(codesOf([wipe], real).includes("beyond-limits"));
   t.notOk(codesOf([wipe], { ...real, survivesDataLoss: true }).includes("beyond-limits"));

@@ -21,6 +21,7 @@ import type { Load } from "../run-request.ts";
 import { testsDurability, unreadAfterPowerLoss, unsyncedLostIn } from "./durability.ts";
 import { exercisedIn } from "./exercised.ts";
 import { damagedNodes } from "./failed-restarts.ts";
+import { incompleteLoad } from "./incomplete-load.ts";
 import type { Judged } from "./judged.ts";
 import type { RunTerms } from "./run-terms.ts";
 import { type VacuousReason, vacuousReasons } from "./vacuous-reasons.ts";
@@ -125,7 +126,7 @@ export function judge(options: JudgeOptions): Judged {
 
 /** Only the part of the run before `safeUntilNs` counts as evidence. */
 function whyVacuous(
-  { workload, load: { ops, records }, whyNoPowerLoss }: JudgeOptions,
+  { workload, load: { ops, records }, isRealCluster }: JudgeOptions,
   safeUntilNs: number,
   noFailover: readonly string[],
 ): VacuousReason[] {
@@ -141,11 +142,13 @@ function whyVacuous(
     okAtLeast: checkOption(workload, "stats", "okAtLeast", 100),
     withinMs: checkOption(workload, "recovery", "withinMs", 10_000),
   });
-  if (isWhole) return [...reasons, ...unreadAfterPowerLoss(workload, ops, records)];
+  if (isWhole) {
+    const unread = unreadAfterPowerLoss(workload, ops, records);
+    return [...incompleteLoad(workload, ops), ...reasons, ...unread];
+  }
   // A simulated run is one of many, and its summary says where its claim ends.
-  const isSimulated = whyNoPowerLoss === undefined;
   const hasTested = promised.some(({ effective }) => effective === true);
-  return isSimulated || hasTested ? reasons : [...reasons, nothingChecked];
+  return isRealCluster !== true || hasTested ? reasons : [...reasons, nothingChecked];
 }
 
 function provedNothing({ checker, verdict, summary }: CheckerResult): VacuousReason[] {

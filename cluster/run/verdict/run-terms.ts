@@ -9,6 +9,8 @@ export type RunTerms = {
   readonly unpromisedFaults?: readonly string[];
   /** Whether the subject promises that a minority of nodes may forget what they acknowledged. Default: false. */
   readonly survivesDataLoss?: boolean;
+  /** False or absent in the simulator. */
+  readonly isRealCluster?: boolean;
   /** Why durability was not tested and how to test it, in case no power loss takes effect. Absent in the simulator. */
   readonly whyNoPowerLoss?: string;
 };
@@ -19,7 +21,8 @@ export function termsOf(plan: Plan): RunTerms {
   const { subject, driver } = plan;
   const system: Partial<ThirdPartySystem> = isThirdParty(subject) ? subject : {};
   const { unpromisedFaults = [], survivesDataLoss = false } = system;
-  const real = driver.name === "sim" ? {} : { whyNoPowerLoss: whyNoPowerLoss(plan) };
+  const real =
+    driver.name === "sim" ? {} : { isRealCluster: true, whyNoPowerLoss: whyNoPowerLoss(plan) };
   return { unpromisedFaults, survivesDataLoss, ...real };
 }
 

@@ -196,8 +196,8 @@ function nextAfter(nodes: readonly NodeName[], last: NodeName, hint: NodeName | 
   return nodes[(nodes.indexOf(last) + 1) % nodes.length] ?? last;
 }
 
-function homeOf({ nodes, thread }: ClientContext): NodeName {
-  const home = nodes[thread % nodes.length];
+function homeOf(context: ClientContext): NodeName {
+  const { nodes, thread, home = nodes[thread % nodes.length] } = context;
   if (home === undefined) throw new RangeError("a clerk needs at least one node");
   return home;
 }

@@ -21,10 +21,10 @@ export class OnceClerk {
   #isClosed = false;
 
   constructor(context: ClientContext) {
-    const { nodes, process } = context;
+    const { nodes, process, home } = context;
     this.#context = context;
     // Use the process, not the thread, so that the successor of a client that got no response starts at another node.
-    this.target = nodes[process % nodes.length] ?? "";
+    this.target = home ?? nodes[process % nodes.length] ?? "";
   }
 
   /** Switches to the given node, or by default to the next node. */

@@ -1,0 +1,66 @@
+import { isServed, type Op } from "porcupine-ts";
+import { followsRole } from "../../../workloads/groups-and-phases.ts";
+import type { Workload } from "../../../workloads/workload.ts";
+import { formatDuration } from "../../../workloads/yaml/units.ts";
+import type { PhaseLine } from "../lifecycle/run-load-phases.ts";
+import type { VacuousReason } from "./vacuous-reasons.ts";
+
+/** The groups and phases that did not do what the workload asks for. */
+export function incompleteLoad(workload: Workload, ops: readonly Op[]): VacuousReason[] {
+  return [...missedPhases(workload, ops), ...unservedGroups(workload, ops)];
+}
+
+function valuesOf<Value>(ops: readonly Op[], name: string): Value[] {
+  return ops
+    .filter(({ process, f }) => process === "nemesis" && f === name)
+    .map(({ value }) => value as Value);
+}
+
+function missedPhases({ phases }: Workload, ops: readonly Op[]): VacuousReason[] {
+  if (phases === undefined) return [];
+  const lines = valuesOf<PhaseLine>(ops, "phase");
+  return phases.flatMap(({ name, durationMs }) => {
+    const code = `phase:${name}`;
+    if (!lines.some((line) => line.name === name)) {
+      return { code, text: `the load ended before phase ${name} started` };
+    }
+    if (!lines.some(({ timedOut }) => timedOut === name)) return [];
+    const text = `the \`until\` event of phase ${name} did not happen within ${formatDuration(durationMs)}`;
+    return { code, text: `${text}. Change the event, or set a longer \`duration\` for the phase` };
+  });
+}
+
+/** Only the load counts, because every group helps with the final reads. */
+function unservedGroups(
+  { groups, durationMs, endsWithSchedule }: Workload,
+  ops: readonly Op[],
+): VacuousReason[] {
+  if (groups === undefined) return [];
+  const groupOf = new Map<Op["process"], string>();
+  const unserved = new Map(groups.map((group) => [group.name, group]));
+  const errors = new Map<string, string | undefined>();
+  const startNs = ops[0]?.time ?? 0;
+  let endNs = endsWithSchedule ? Number.POSITIVE_INFINITY : startNs + durationMs * 1e6;
+  for (const op of ops) {
+    if (op.time > endNs || unserved.size === 0) break;
+    const { name, process } = op.process === "nemesis" ? (op.value as GroupLine) : {};
+    if (op.f === "group" && process !== undefined) groupOf.set(process, String(name));
+    else if (op.f === "phase" && name === null) endNs = op.time;
+    else if (op.process !== "nemesis" && op.type !== "invoke") {
+      const group = groupOf.get(op.process) ?? "";
+      if (isServed(op)) unserved.delete(group);
+      else errors.set(group, op.error);
+    }
+  }
+  return [...unserved.values()].map((group) => {
+    const { name, node } = group;
+    const error = errors.get(name);
+    const idle = followsRole(group)
+      ? `No node reported that it leads, so no ${node} was known`
+      : "Set a longer `duration` or a higher `rate`";
+    const advice = error === undefined ? idle : `The last one ended with "${error.slice(0, 100)}"`;
+    return { code: `group:${name}`, text: `no request of group ${name} was served. ${advice}` };
+  });
+}
+
+type GroupLine = { readonly name?: string | null; readonly process?: number };

@@ -1,0 +1,131 @@
+import type { NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
+import type { Rng } from "../../cluster/interfaces/rng.ts";
+import type { Invocation } from "../../cluster/interfaces/subject.ts";
+import {
+  type ClientGroup,
+  followsRole,
+  groupLoad,
+  groupsOf,
+  type LoadPhase,
+  operationsOf,
+} from "../groups-and-phases.ts";
+import type { OperationSpec } from "../operation-spec.ts";
+import { loadLimitMs, type Workload } from "../workload.ts";
+import { GroupRunner, type GroupRunnerOptions } from "./group-runner.ts";
+import type { Team, Worker } from "./workers.ts";
+
+export type LoadOptions = Pick<GroupRunnerOptions, "workers" | "generator" | "clock" | "rng"> & {
+  readonly workload: Parameters<typeof groupsOf>[0] &
+    Pick<Workload, "durationMs" | "endsWithSchedule" | "phases">;
+  readonly nodes: readonly NodeName[];
+};
+
+/** Runs all groups of clients until the load ends. */
+export class Load {
+  readonly #options: LoadOptions;
+  readonly #groups: readonly ClientGroup[];
+  readonly #runners: ReadonlyMap<Team, GroupRunner>;
+  readonly #operations = new Map<Team, readonly OperationSpec[]>();
+  readonly #followerRng: Rng;
+  /** The regular threads of all groups. */
+  readonly threads: readonly Worker[];
+  droppedArrivals = 0;
+  #current: { readonly phase: LoadPhase | undefined; readonly startNs: number } | null = null;
+  #onEnd: (() => void) | null = null;
+  #deadline: Timer | null = null;
+  #isStopped = false;
+
+  constructor(options: LoadOptions) {
+    const { workload, rng } = options;
+    this.#options = options;
+    this.#groups = groupsOf(workload);
+    this.#followerRng = rng.fork("followers");
+    const onDropped = (): void => {
+      this.droppedArrivals += 1;
+    };
+    this.#runners = new Map(
+      this.#groups.map((group) => {
+        const team = { group, home: followsRole(group) ? undefined : group.node };
+        const isNamed = group.name !== "";
+        const all = isNamed
+          ? operationsOf([group], this.#groups, workload.phases)
+          : group.operations;
+        this.#operations.set(team, all);
+        const own = { team, rng: isNamed ? rng.fork(`group/${group.name}`) : rng };
+        return [team, new GroupRunner({ ...options, ...own, onDropped, onIdle: this.#endIfIdle })];
+      }),
+    );
+    this.threads = [...this.#runners.values()].flatMap(({ threads }) => threads);
+  }
+
+  start(onEnd: () => void): void {
+    const { workload, clock } = this.#options;
+    this.#onEnd = onEnd;
+    if (workload.phases !== undefined) return;
+    this.enter(undefined);
+    // A group that is still waiting for its node cannot end the load.
+    const isWaiting = [...this.#runners.keys()].some(isHomeless);
+    const limitMs = loadLimitMs(workload);
+    if (isWaiting && Number.isFinite(limitMs))
+      this.#deadline = clock.setTimer(limitMs, () => this.stop());
+  }
+
+  enter(phase: LoadPhase | undefined): void {
+    const { generator, clock } = this.#options;
+    if (this.#isStopped) return;
+    // A client that is idle from now on would never release its lock.
+    if (this.#current !== null) generator.replaceBlocked();
+    this.#current = { phase, startNs: clock.now() };
+    for (const team of this.#runners.keys()) this.#run(team, this.#current.startNs);
+  }
+
+  setLeader(leader: NodeName): void {
+    const followers = this.#options.nodes.filter((node) => node !== leader);
+    for (const team of this.#runners.keys()) {
+      const wasHomeless = isHomeless(team);
+      if (team.group.node === "leader") team.home = leader;
+      else if (team.group.node === "follower" && (wasHomeless || team.home === leader)) {
+        team.home = this.#followerRng.pick(followers);
+      }
+      if (wasHomeless) this.#run(team, this.#options.clock.now());
+    }
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#deadline?.cancel();
+    for (const runner of this.#runners.values()) runner.run(null);
+    this.#endIfIdle();
+  }
+
+  /** After the load: one of the operations that the thread's group ran. */
+  drawAny(worker: Worker): Invocation {
+    return this.#options.generator.next(worker, this.#operations.get(worker.team));
+  }
+
+  /** Runs the group for the rest of the current phase. */
+  #run(team: Team, startNs: number): void {
+    if (this.#current === null || this.#isStopped || isHomeless(team)) return;
+    const { phase } = this.#current;
+    const load = groupLoad(team.group, this.#groups, phase);
+    const passedMs = (startNs - this.#current.startNs) / 1e6;
+    const leftMs = (phase?.durationMs ?? loadLimitMs(this.#options.workload)) - passedMs;
+    // A closed loop continues until the next phase replaces it, even if that phase starts late.
+    const durationMs = phase !== undefined && load?.rate === undefined ? Infinity : leftMs;
+    this.#runners.get(team)?.run(load && { ...load, startNs, durationMs });
+  }
+
+  readonly #endIfIdle = (): void => {
+    const isOpen = this.#options.workload.phases !== undefined || this.#deadline !== null;
+    if (isOpen && !this.#isStopped) return;
+    if (![...this.#runners.values()].every(({ isIdle }) => isIdle)) return;
+    const onEnd = this.#onEnd;
+    this.#onEnd = null;
+    onEnd?.();
+  };
+}
+
+/** Whether the group follows a role, and no leader is known yet. */
+function isHomeless({ group, home }: Team): boolean {
+  return group.node !== undefined && home === undefined;
+}

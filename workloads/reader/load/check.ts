@@ -1,0 +1,162 @@
+import { isReadOnly } from "porcupine-ts";
+import { type Diagnostic, type Path, unexpected } from "../../yaml/diagnostic.ts";
+import { listIn, type Mapping, mappingIn } from "../../yaml/yaml-source.ts";
+import { checkTrigger } from "../trigger.ts";
+import { phaseDurationMs, phasesDurationMs } from "./convert.ts";
+
+/** Checks the `groups` and `phases` of an unvalidated workload. `nodes` is undefined if their number is invalid. */
+export function* checkGroupsAndPhases(
+  written: unknown,
+  nodes: readonly string[] | undefined,
+): Generator<Diagnostic> {
+  const workload = mappingIn(written);
+  const [groups = [], phases = []] = ["groups", "phases"].map((list) =>
+    listIn(workload[list]).map(mappingIn),
+  );
+  yield* checkNames(groups, "groups");
+  yield* checkNames(phases, "phases");
+  if (groups.length > 0) {
+    yield* replacedBy(workload, ["clients", "clientsMax", "rate"], "set it in each group instead");
+  }
+  if (phases.length > 0) yield* replacedBy(workload, ["duration"], "set it in each phase instead");
+  if (Number(phasesDurationMs(workload)) > 24 * 3_600_000) {
+    yield { path: ["phases"], message: "phases: expected at most 24h in total", at: "key" };
+  }
+  for (const [at, group] of groups.entries()) {
+    yield* checkGroup(group, ["groups", at], nodes);
+    yield* checkGroupOperations(group, ["groups", at], workload, phases);
+  }
+  for (const [at, phase] of phases.entries())
+    yield* checkPhase(phase, ["phases", at], workload, groups);
+  yield* checkPhaseOptions(workload, phases);
+}
+
+function namesOf(entries: readonly Mapping[]): string[] {
+  return entries.map(({ name }) => String(name));
+}
+
+function* checkNames(entries: readonly Mapping[], list: string): Generator<Diagnostic> {
+  const names = namesOf(entries);
+  for (const [at, { name }] of entries.entries()) {
+    if (typeof name !== "string" || names.indexOf(name) === at) continue;
+    yield unexpected([list, at, "name"], `a name that no other entry of ${list} has`, name);
+  }
+}
+
+function* replacedBy(
+  owner: Mapping,
+  keys: readonly string[],
+  advice: string,
+): Generator<Diagnostic> {
+  for (const key of keys.filter((name) => name in owner)) {
+    yield { path: [key], message: `${key}: ${advice}`, at: "key" };
+  }
+}
+
+function* checkGroup(
+  group: Mapping,
+  path: Path,
+  nodes: readonly string[] | undefined,
+): Generator<Diagnostic> {
+  const { node, clients = 1, clientsMax } = group;
+  if (typeof clients === "number" && typeof clientsMax === "number" && clientsMax < clients) {
+    yield unexpected([...path, "clientsMax"], `at least clients (${clients})`, clientsMax);
+  }
+  if (typeof node !== "string") return;
+  if ("route" in group) {
+    yield {
+      path: [...path, "route"],
+      message: "route: remove it, because node pins the group",
+      at: "key",
+    };
+  }
+  if (nodes === undefined) return;
+  const known = [...nodes, "leader", ...(nodes.length > 1 ? ["follower"] : [])];
+  if (!known.includes(node))
+    yield unexpected([...path, "node"], `one of ${known.join(", ")}`, node, known);
+}
+
+function runsIn(phase: Mapping, { name }: Mapping): boolean {
+  const isListed = !Array.isArray(phase["groups"]) || phase["groups"].includes(name);
+  return isListed && !isPaused(phase);
+}
+
+function isPaused({ rate }: Mapping): boolean {
+  return rate === "0/s" || rate === "0/s..0/s";
+}
+
+function* checkGroupOperations(
+  group: Mapping,
+  path: Path,
+  workload: Mapping,
+  phases: readonly Mapping[],
+): Generator<Diagnostic> {
+  const own = phases.filter((phase) => runsIn(phase, group));
+  const label = `group ${group["name"] ?? "without a name"}`;
+  if (phases.length > 0 && own.length === 0) {
+    yield { path, message: `${label} runs in no phase; add it to the groups of a phase` };
+  } else if (!("operations" in group || "operations" in workload)) {
+    if (own.length > 0 && own.every((phase) => "operations" in phase)) return;
+    yield { path, message: `${label} has no operations; add operations to it or to the workload` };
+  }
+}
+
+function* checkPhase(
+  phase: Mapping,
+  path: Path,
+  workload: Mapping,
+  groups: readonly Mapping[],
+): Generator<Diagnostic> {
+  const { duration, until } = phase;
+  const label = `phase ${phase["name"] ?? "without a name"}`;
+  if (duration === undefined && until === undefined) {
+    yield { path, message: `${label} cannot end; add duration or until` };
+  } else if (/^0/.test(String(duration)) && phaseDurationMs(phase) === 0) {
+    yield unexpected([...path, "duration"], "more than 0s", duration);
+  }
+  yield* checkTrigger(until, [...path, "until"]);
+  const names = namesOf(groups);
+  for (const [at, name] of listIn(phase["groups"]).entries()) {
+    if (names.includes(String(name))) continue;
+    const expected =
+      names.length > 0
+        ? `one of ${names.join(", ")}`
+        : "nothing, because the workload has no groups";
+    yield unexpected([...path, "groups", at], expected, name, names);
+  }
+  const lists = (groups.length > 0 ? groups : [workload])
+    .filter((group) => runsIn(phase, group))
+    .map((group) => phase["operations"] ?? group["operations"] ?? workload["operations"]);
+  if (lists.includes(undefined)) {
+    // A group without operations is reported at the group.
+    if (groups.length === 0) {
+      yield {
+        path,
+        message: `${label} has no operations; add operations to it or to the workload`,
+      };
+    }
+  } else if ("writes" in mappingIn(until) && lists.flatMap(listIn).every(isRead)) {
+    yield {
+      path: [...path, "until"],
+      message: `${label} cannot end, because no client writes in it`,
+    };
+  }
+}
+
+function isRead(operation: unknown): boolean {
+  const { f, shape } = mappingIn(operation);
+  return f === "txn" ? shape === "read" : isReadOnly({ f: String(f) });
+}
+
+/** A check can be limited to a phase. */
+function* checkPhaseOptions({ check }: Mapping, phases: readonly Mapping[]): Generator<Diagnostic> {
+  const names = namesOf(phases);
+  for (const [at, { phase }] of listIn(check).map(mappingIn).entries()) {
+    if (typeof phase !== "string" || names.includes(phase)) continue;
+    const expected =
+      names.length > 0
+        ? `one of ${names.join(", ")}`
+        : "nothing, because the workload has no phases";
+    yield unexpected(["check", at, "phase"], expected, phase, names);
+  }
+}
