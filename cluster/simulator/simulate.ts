@@ -61,6 +61,7 @@ export type Simulated = {
   readonly exits: readonly Exit[];
   readonly stats: SimulatedStats;
   readonly lives: Lives;
+  readonly logs: NodeObserver["logs"];
   readonly turns: NodeObserver["turns"];
 };
 
@@ -130,6 +131,7 @@ export function simulate(simulation: Simulation): Simulated {
       elections: observer.elections(),
     },
     lives: observer.lives,
+    logs: observer.logs,
     turns: observer.turns,
   };
 }
