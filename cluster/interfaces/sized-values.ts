@@ -28,6 +28,8 @@ const head = /^_(\d{1,10})_(\d{2,7})_/;
 const beforeHeads = /(?=_\d{1,10}_\d{2,7}_)/;
 const tails = /-(\d{1,10})-(\d{2,7})-/g;
 const embedded = /_\d{1,10}_\d{2,7}_[A-Za-z0-9]*(?:-\d{1,10}-\d{2,7}-)?/g;
+/** The filler distinguishes the end of a value from a date or a UUID. */
+const fillerAndTail = /-\d{1,10}-\d{2,7}-(?<=[A-Za-z0-9]{64}-\d+-\d+-)/;
 /** Appended text can have values without a token between those with one. */
 const smallValues = /^(?:v\d+\.*)*$/;
 /** Keys, session IDs and the other strings in a response are shorter than this. */
@@ -69,7 +71,11 @@ export function compact(text: string): string {
 
 /** Like `compact`, for values inside other text such as JSON or an error message. */
 export function compactWithin(text: string): string {
-  const compacted = text.replace(embedded, compactOne);
+  const compacted = text.replace(embedded, (one) =>
+    tokenOf(head.exec(one)) ? compactOne(one) : one,
+  );
+  // An end remains only if its value is damaged.
+  if (fillerAndTail.test(compacted)) return compact(text);
   return compacted === text ? text : detached(compacted);
 }
 

@@ -59,7 +59,11 @@ function* checkSize(
 ): Generator<Diagnostic> {
   const { f, shape, size } = operation;
   const model = modelOf(workload);
-  const allowed = writers[model] ?? [];
+  const { customOperations = [] } = registries.subjects.get(workload.subject) ?? {};
+  const custom = [...customOperations].filter(([, { args }]) =>
+    Object.values(args).some(({ kind }) => kind === "unique"),
+  );
+  const allowed = [...(writers[model] ?? []), ...custom.map(([name]) => name)];
   const [least = 0, most = 0] = sizeOf(operation) ?? [];
   if (!allowed.includes(f) || shape === "read") {
     const message =

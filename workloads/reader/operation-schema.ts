@@ -7,6 +7,10 @@ const percentage: Schema = {
   pattern: "^([1-9][0-9]?(\\.[0-9])?|0\\.[1-9])%$",
 };
 const size = "\\d+(\\.\\d+)? ?([kmgKMG]i?[bB]?|[bB])?";
+export const sizeSchema: Schema = {
+  title: "a size such as 100B or 1kB",
+  anyOf: [{ type: "integer" }, { type: "string", pattern: `^${size}$` }],
+};
 
 /** The entries of `keys`. */
 export const storeKeys: KeySchemas = {
