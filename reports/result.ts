@@ -62,6 +62,16 @@ export type FaultResult = {
   readonly skipped: string | null;
 };
 
+/** An assertion inside the system under test, and what a run saw of it. */
+export type AssertionResult = {
+  readonly kind: "always" | "always-or-unreachable" | "sometimes" | "reachable" | "unreachable";
+  readonly message: string;
+  /** `file:line`. Empty if it is unknown. */
+  readonly location: string;
+  /** `untested`: a `sometimes` was never true, or an `always` or `reachable` was never reached. */
+  readonly status: "failed" | "untested" | "passed";
+};
+
 export type CheckerResult = {
   readonly checker: string;
   readonly verdict: Verdict;
@@ -71,6 +81,8 @@ export type CheckerResult = {
   readonly class?: AnomalyClass;
   /** For an `unknown` verdict caused by a limit: how far the check got, and what was still open. */
   readonly progress?: Progress;
+  /** For the `assertions` check: all assertions that the run saw, with the failed ones first. */
+  readonly assertions?: readonly AssertionResult[];
   readonly stats?: Readonly<Record<string, unknown>>;
   readonly tookMs: Duration;
 };

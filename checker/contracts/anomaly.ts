@@ -145,6 +145,8 @@ export type AnomalyDetail =
       readonly signature: string;
       readonly count: number;
     }
+  /** For `failed-assertion`. `details` is the JSON that the assertion reported. */
+  | { readonly kind: "assertion"; readonly message: string; readonly details?: string }
   /** For `gave-up`. `gap` is the first and last index of the entries that are missing from the node's disk. */
   | {
       readonly kind: "exit";

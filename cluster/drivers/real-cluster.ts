@@ -1,3 +1,4 @@
+import type { AssertionCollector } from "../interfaces/assertions.ts";
 import type { BootOptions, Cluster, Control, KeptNode } from "../interfaces/control.ts";
 import { ClusterError } from "../interfaces/errors.ts";
 import type { ProcessExit } from "../interfaces/exits.ts";
@@ -36,6 +37,8 @@ export type RealCluster = {
   readonly ready?: ReadyAccess;
   /** Absent or null: client programs run on this machine. */
   readonly clientContainer?: ClientContainer | null;
+  /** Absent or null: the run collects no assertions. */
+  readonly assertions?: AssertionCollector | null;
   readonly provenance: Readonly<Record<string, string>>;
   /** See `Cluster.clockErrorNs`. Absent: there is no clock error. */
   readonly clockErrorNs?: () => number;
@@ -109,7 +112,8 @@ export async function bootCluster(
       provenance,
       unexpectedExits: () => exits.splice(0),
       pids: () => pidsOf(nodes),
-      collect: (folder) => saveFiles(folder, sources),
+      programEnv: cluster.assertions?.programEnv,
+      collect: (folder) => saveFiles(folder, sources).then(() => cluster.assertions?.save(folder)),
       failingSidecars: () => findFailing(cluster.sidecars ?? new Map()),
       clockErrorNs: cluster.clockErrorNs ?? (() => 0),
       keep: async () => {

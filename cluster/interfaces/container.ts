@@ -203,6 +203,8 @@ export type ContainerPlan = {
   readonly isRestarted: boolean;
   /** The size of each node's file system in a run with disk faults. Default: 1 GiB. */
   readonly dataBytes?: number;
+  /** Whether the run collects the assertions of the Antithesis SDKs. Default: false. */
+  readonly hasAssertions?: boolean;
   readonly topology?: ComposeTopology;
   /** The local process that replaces a container when Docker is unavailable. If absent, Docker is required. */
   readonly localOf?: (place: LocalPlace) => LocalProgram;

@@ -290,6 +290,8 @@ export type Cluster = {
   readonly addresses: Readonly<Record<NodeName, Address>>;
   /** Absent: client programs run on this machine. */
   readonly clientLauncher?: ClientLauncher;
+  /** See `ClientEnv.programEnv`. */
+  readonly programEnv?: (() => Readonly<Record<string, string>>) | undefined;
   /** Facts for `result.json`: image digest, base, how clients reach nodes, ... */
   readonly provenance: Readonly<Record<string, string>>;
   /** Makes all data so far durable, so that the first power loss does not undo the setup. Absent without disk faults. */

@@ -160,6 +160,8 @@ export type ClientEnv = {
   readonly addresses?: Readonly<Record<NodeName, Address>>;
   /** Absent: client programs run on this machine. */
   readonly clientLauncher?: ClientLauncher | undefined;
+  /** Returns more environment variables for a new process of a client program. */
+  readonly programEnv?: (() => Readonly<Record<string, string>>) | undefined;
   /** The folder in which client programs log any output other than their responses. */
   readonly logFolder?: string;
 };

@@ -9,6 +9,7 @@ import {
   vacuousInWords,
 } from "./evidence-gaps.ts";
 import { missedCampaigns } from "./missed-campaigns.ts";
+import { untestedInWords } from "./untested-assertions.ts";
 
 /** A notice that is shown above everything else about a campaign. */
 export type CampaignAlerts = {
@@ -33,7 +34,10 @@ export function alertsOf(
     ...lostCampaigns(result, earlier),
   ];
   const warnings = [...budgetInWords(result), ...alarms].map((text) => ({ text, isAlarm: true }));
-  const untested = durabilityInWords(result).map((text) => ({ text, isAlarm: false }));
+  const untested = [...durabilityInWords(result), ...untestedInWords(result)].map((text) => ({
+    text,
+    isAlarm: false,
+  }));
   const news = [...warnings, ...vacuousInWords(result), ...untested];
   if (alarms.length > 0 || campaignVerdict(result) !== "valid") return news;
   const green = 1 + countLatest(earlier, isGreen);

@@ -3,7 +3,7 @@ import { isCaught, outcomeOf, vacuousRuns } from "../campaign/campaign.ts";
 import { canaryInWords } from "../campaign/canary-in-words.ts";
 import { anomalyClassOf, cellName, findingsIn, subjectName } from "../campaign/cells.ts";
 import { incompleteInWords } from "../campaign/evidence-gaps.ts";
-import { isKnown } from "../campaign/findings/notes.ts";
+import { isKnownRun } from "../campaign/findings/notes.ts";
 import type { AnomalyClass } from "../explanation/anomaly-classes.ts";
 import { classOf } from "../explanation/classify.ts";
 import { leadingCheck } from "../explanation/run-sentence.ts";
@@ -91,7 +91,7 @@ export function suiteOfCampaign(campaign: CampaignResult): Suite {
     ...canaries.map((canary) => caseOfCanary(name, canary)),
     ...runs.map((run) => {
       const [finding] = findingsIn(run);
-      const found = finding === undefined ? {} : { finding, isKnown: isKnown(finding, baseline) };
+      const found = finding === undefined ? {} : { finding, isKnown: isKnownRun(run, baseline) };
       const vacuous = outcomeOf(run) === "vacuous" ? { isTolerated } : {};
       return { ...caseOf(name, run, isMixed), ...found, ...vacuous };
     }),

@@ -16,7 +16,8 @@ import { countRuns, countsInWords } from "../../../reports/campaign/count-runs.t
 import { runTitle } from "../../../reports/campaign/evidence-gaps.ts";
 import { campaignFindings } from "../../../reports/campaign/findings/campaign-findings.ts";
 import { mayBe } from "../../../reports/campaign/findings/name-finding.ts";
-import { isKnown, type NotedFinding } from "../../../reports/campaign/findings/notes.ts";
+import { isKnownRun, type NotedFinding } from "../../../reports/campaign/findings/notes.ts";
+import { untestedAssertions } from "../../../reports/campaign/untested-assertions.ts";
 import { formatCampaignMarkdown } from "../../../reports/exports/campaign-markdown.ts";
 import { suiteOfCampaign } from "../../../reports/exports/suite.ts";
 import { formatDuration } from "../../../reports/wording/campaign-format.ts";
@@ -96,7 +97,9 @@ export function announceCampaign(output: Output, folder: string, ended: EndedCam
   });
   const summary = { verdict, counts: countRuns(result), findings, builds: compareBuilds(result) };
   const details = { vacuous: vacuousJson(result), seeds, shard, merged, stopped, nothingRan };
-  output.json({ ...summary, ...details, index, junit, canaries, runs });
+  const systems = untestedAssertions(result);
+  const assertions = systems.length === 0 ? undefined : systems;
+  output.json({ ...summary, ...details, assertions, index, junit, canaries, runs });
   if (nothingRan !== "finished") {
     writeGitHubAnnotations(suite, formatCampaignMarkdown(result, undefined, earlier), output);
   }
@@ -106,7 +109,7 @@ export function announceCampaign(output: Output, folder: string, ended: EndedCam
 /** Runs that show only findings in the baseline count as valid. Any other finding wins over all errors. */
 function exitCodeOf({ result, codes, nothingRan }: EndedCampaign): number {
   const runs = result.runs.map(
-    (run): CampaignRun => (isInBaseline(run, result) ? { ...run, verdict: "valid" } : run),
+    (run): CampaignRun => (isKnownRun(run, result.baseline) ? { ...run, verdict: "valid" } : run),
   );
   return worstExitCode([
     exitCodes[campaignVerdict({ ...result, runs })],
@@ -114,10 +117,6 @@ function exitCodeOf({ result, codes, nothingRan }: EndedCampaign): number {
     ...(nothingRan === "finished" ? [exitCodes.vacuous] : []),
     ...codes,
   ]);
-}
-
-function isInBaseline(run: CampaignRun, { baseline }: CampaignResult): boolean {
-  return isKnown(findingsIn(run)[0], baseline);
 }
 
 function findingRows(result: CampaignResult, all: readonly NotedFinding[]): Row[] {
@@ -134,7 +133,7 @@ function findingRows(result: CampaignResult, all: readonly NotedFinding[]): Row[
   for (const { name, runs, goneSince } of all) {
     if (runs > 0 && goneSince === result.startedAt) rows.push({ label: "Gone", text: name });
   }
-  const known = invalid.filter((run) => isInBaseline(run, result)).length;
+  const known = invalid.filter((run) => isKnownRun(run, result.baseline)).length;
   const text = `covers ${known} of ${plural(invalid.length, "invalid run")}. Known findings do not affect the exit code.`;
   return known === 0 ? rows : [...rows, { label: "Baseline", text }];
 }

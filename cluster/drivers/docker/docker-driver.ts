@@ -17,6 +17,7 @@ import { createNetwork } from "./engine/network.ts";
 import { ensureNodeImage, type ImageChoice, type NodeImage } from "./engine/node-image.ts";
 import { removeBoot, removeLeftovers } from "./engine/remove-leftovers.ts";
 import { ensureSystemImages, type SystemImages } from "./engine/system-image.ts";
+import { startCollector } from "./pod/assertion-volume.ts";
 import { findClientAddresses } from "./pod/client-addresses.ts";
 import { startClientContainer } from "./pod/client-container.ts";
 import { openEngineClock } from "./pod/engine-clock.ts";
@@ -105,6 +106,7 @@ async function preparePods(boot: BootOptions, choice: ImageChoice, { cleanUps }:
     port: software.port,
     ...(ready?.kind === "http" && ready.port !== null && { readyPort: ready.port }),
     ...wantsOf(boot),
+    hasAssertions: "containers" in boot && boot.containers.hasAssertions === true,
     topology: topologyOf(boot),
     onLeftOut: leftOut.add,
   };
@@ -129,8 +131,13 @@ async function createContainers(
     return holder;
   });
   const creating = createClusterDisks(engine, plan, boot, creation);
-  await allSettled<unknown>([...starting, creating]);
-  const [holders, disks] = [await Promise.all(starting), await creating];
+  const collecting = startCollector(engine, plan, boot, creation);
+  await allSettled<unknown>([...starting, creating, collecting]);
+  const [holders, disks, assertions] = await Promise.all([
+    Promise.all(starting),
+    creating,
+    collecting,
+  ]);
   const [{ agent: anyAgent }] = holders as [Holder];
   const clock = await openEngineClock(anyAgent, originNs);
   cleanUps.push(clock.close);
@@ -139,7 +146,7 @@ async function createContainers(
     holders.map(async (holder): Promise<Pod> => {
       const dataVolume = disks.dataVolume(holder.node);
       const container = await software.create(plan, { holder, holders, clock, dataVolume });
-      return { ...holder, ...common, container };
+      return { ...holder, ...common, container, beforeStart: assertions?.sweep };
     }),
   );
   signal.throwIfAborted();
@@ -164,6 +171,7 @@ async function createContainers(
       }),
     },
     clientContainer,
+    assertions,
     keep: () => keepPods(engine, { holders, containers, clients: clients.addresses }),
     provenance: {
       driver: "docker",

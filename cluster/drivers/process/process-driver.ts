@@ -6,6 +6,7 @@ import { ClusterError } from "../../interfaces/errors.ts";
 import { encodeFrame } from "../../interfaces/frame-stream.ts";
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
 import { nodeFiles } from "../../interfaces/node-launch.ts";
+import { createCollector, openLocalOutput } from "../assertions/collector.ts";
 import { startLinkProxy } from "../proxy/link-proxy.ts";
 import { bootCluster, type Creation, pidsOf, type RealCluster } from "../real-cluster.ts";
 import { capabilities, memberOf } from "../real-control.ts";
@@ -35,6 +36,8 @@ async function createProcesses(
   const workspace = await createWorkspace(boot.run);
   cleanUps.push(() => rm(workspace, { recursive: true, force: true }));
   const { isOurs, provenance, programOf } = await prepareSoftware(boot, workspace);
+  const hasAssertions = "containers" in boot && boot.containers.hasAssertions === true;
+  const output = hasAssertions ? await openLocalOutput(boot.run, cleanUps) : null;
   signal.throwIfAborted();
 
   const ports = await findFreePorts(2 * nodes.length);
@@ -69,14 +72,50 @@ async function createProcesses(
     const onChange = (): void => {
       proxy.guard([...pidsOf(processes).values()]).catch(() => undefined);
     };
-    const program = programOf(launch);
+    const described = programOf(launch);
+    const program = { ...described, env: { ...described.env, ...output?.envOf(node) } };
     const created = createNodeProcess({ launch, program, onChange, onExit, onStart, watchOutput });
-    processes.set(node, created);
+    const start = (): Promise<void> => {
+      void output?.sweep();
+      return created.start();
+    };
+    processes.set(node, { ...created, start });
     sources.set(node, created);
   }
   await Promise.all([...processes.values()].map((each) => each.start()));
   boot.onProgress(`started ${nodes.length} nodes as local processes on 127.0.0.1`);
 
+  async function keep(): Promise<KeptNode[]> {
+    const socket = keptSocket(workspace);
+    await proxy.stay(socket);
+    return nodes.map((node, at) => {
+      const process = memberOf(processes, node);
+      const { host, port } = addressAt(at);
+      const address = process.isRunning() ? `${host}:${port}` : null;
+      process.leave(socket);
+      return { node, address, look: `tail ${nodeFiles(join(workspace, node)).log}` };
+    });
+  }
+
+  return {
+    keep,
+    assertions: output && createCollector({ nodes: output, clients: output }, originNs),
+    nodes: processes,
+    links: linksOf(proxy, processes, isOurs),
+    clients: Object.fromEntries(nodes.map((node, at) => [node, addressAt(at)])),
+    provenance: {
+      driver: "process",
+      ...provenance,
+      clients: boot.needs.has("lose-messages") ? "127.0.0.1, through a proxy" : "127.0.0.1",
+    },
+  };
+}
+
+function linksOf(
+  proxy: Awaited<ReturnType<typeof startLinkProxy>>,
+  processes: ReadonlyMap<NodeName, NodeProcess>,
+  isOurs: boolean,
+): RealCluster["links"] {
   /** Silence indicates a cut only if the far end could have responded. */
   async function stateOf(link: Link): Promise<LinkState> {
     const answer = await probeLink(proxy.address(link), isOurs);
@@ -93,29 +132,7 @@ async function createProcesses(
     );
   }
 
-  async function keep(): Promise<KeptNode[]> {
-    const socket = keptSocket(workspace);
-    await proxy.stay(socket);
-    return nodes.map((node, at) => {
-      const process = memberOf(processes, node);
-      const { host, port } = addressAt(at);
-      const address = process.isRunning() ? `${host}:${port}` : null;
-      process.leave(socket);
-      return { node, address, look: `tail ${nodeFiles(join(workspace, node)).log}` };
-    });
-  }
-
-  return {
-    keep,
-    nodes: processes,
-    links: { ...proxy, cut, probe: (links) => Promise.all(links.map(stateOf)) },
-    clients: Object.fromEntries(nodes.map((node, at) => [node, addressAt(at)])),
-    provenance: {
-      driver: "process",
-      ...provenance,
-      clients: boot.needs.has("lose-messages") ? "127.0.0.1, through a proxy" : "127.0.0.1",
-    },
-  };
+  return { ...proxy, cut, probe: (links) => Promise.all(links.map(stateOf)) };
 }
 
 const diskCodes = ["ENOSPC", "EDQUOT", "EROFS", "EACCES", "ENOTDIR", "ENOENT"];

@@ -1,6 +1,5 @@
 import { type CampaignRun, type Notes, outcomeOf } from "../../../reports/campaign/campaign.ts";
-import { findingsIn } from "../../../reports/campaign/cells.ts";
-import { isKnown } from "../../../reports/campaign/findings/notes.ts";
+import { isKnownRun } from "../../../reports/campaign/findings/notes.ts";
 import type { Keep } from "../../../workloads/reader/keep.ts";
 
 /** A run whose folder still exists inside its campaign's folder. */
@@ -19,8 +18,7 @@ export function oldRuns(
   keep: Keep,
   notes: Notes,
 ): Set<CampaignRun> {
-  const isLetGo = (run: CampaignRun): boolean =>
-    !keep.isNotedKept && isKnown(findingsIn(run)[0], notes);
+  const isLetGo = (run: CampaignRun): boolean => !keep.isNotedKept && isKnownRun(run, notes);
   const old = new Set<CampaignRun>();
   let bytes = nights.reduce((sum, campaign) => sum + campaign.bytes, 0);
   for (const [at, { runs }] of [...nights.entries()].reverse()) {

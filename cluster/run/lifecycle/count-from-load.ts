@@ -1,15 +1,16 @@
 import { readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 
-type Folder = "trace" | "messages" | "logs";
+type Folder = "trace" | "messages" | "assertions" | "logs";
 
 /**
- * Patterns for the timestamp of a line, and the text before it, in each collected folder. Traces and messages use nanoseconds,
- * logs use seconds.
+ * Patterns for the timestamp of a line, and the text before it, in each collected folder. Logs use seconds, and the others
+ * nanoseconds.
  */
 const stamps: Readonly<Record<Folder, { readonly pattern: RegExp; readonly unitNs: number }>> = {
   trace: { pattern: /(\{"mono":)(\d+)(?=,"wall":)/g, unitNs: 1 },
   messages: { pattern: /^(\{"mono":)(\d+)(?=,"kind":)/gm, unitNs: 1 },
+  assertions: { pattern: /^(\{"mono":)(\d+)(?=,"kind":)/gm, unitNs: 1 },
   logs: { pattern: /^()(\d{1,9}\.\d{3,9})(?= )/gm, unitNs: 1e9 },
 };
 

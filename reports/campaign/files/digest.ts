@@ -1,9 +1,12 @@
+import { createHash } from "node:crypto";
 import type { Verdict } from "porcupine-ts";
 import { classOfIsolation } from "../../explanation/by-checker/isolation-class.ts";
 import { classOf, leadingAnomaly } from "../../explanation/classify.ts";
+import { loggedErrorOf } from "../../explanation/nodes/logged-error.ts";
 import { invariantOf } from "../../explanation/raft/broken-invariant.ts";
 import { leadingCheck } from "../../explanation/run-sentence.ts";
-import type { RunResult } from "../../result.ts";
+import type { AssertionResult, RunResult } from "../../result.ts";
+import { checkName, phaseOf } from "../../wording/check-name.ts";
 import { type CoverageCount, coverageOf, type RoleTurns } from "../coverage.ts";
 import { type Symptom, withoutAnomaly } from "../findings/name-finding.ts";
 import type { HistoryFigures } from "../history-figures.ts";
@@ -24,9 +27,17 @@ export type RunDigest = HistoryFigures & {
     readonly verdict: Verdict;
     readonly summary: string;
   }[];
+  /** Absent if the run saw no assertions inside the system. */
+  readonly assertions?: AssertionDigest;
   readonly options: RunResult["options"];
   readonly provenance: RunResult["provenance"];
   readonly repeat: string;
+};
+
+/** A run's assertions. A campaign stores this for every run, so the tested ones are reduced to their ids. */
+export type AssertionDigest = {
+  readonly tested: readonly string[];
+  readonly untested: readonly (Omit<AssertionResult, "status"> & { readonly id: string })[];
 };
 
 export type FaultCounts = {
@@ -46,18 +57,20 @@ export function digestOf(of: {
   const { result, figures, turns } = of;
   const leading = leadingCheck(result.checks);
   const key = leading && leadingAnomaly(leading)?.key;
+  const assertions = result.checks.flatMap((check) => check.assertions ?? []);
   return {
     ...figures,
+    ...(assertions.length > 0 && { assertions: assertionDigest(assertions) }),
     ...(key !== undefined && { key }),
     run: result.run,
     nodes: result.nodes,
     symptoms: symptomsOf(result),
     faults: faultCounts(result),
     coverage: coverageOf(result.faults, turns),
-    checks: result.checks.map(({ checker, verdict, summary }) => ({
-      checker,
-      verdict,
-      summary: summary.slice(0, summaryCharactersMax),
+    checks: result.checks.map((check) => ({
+      checker: checkName(check),
+      verdict: check.verdict,
+      summary: check.summary.slice(0, summaryCharactersMax),
     })),
     options: result.options,
     provenance: result.provenance,
@@ -73,14 +86,32 @@ export function symptomsOf({ checks }: Pick<RunResult, "checks">): Symptom[] {
     const { checker, verdict } = check;
     if (verdict !== "invalid") return [];
     const [anomaly, found] = [leadingAnomaly(check), classOf(check)];
-    if (anomaly === null || found === null) return [withoutAnomaly(checker)];
+    const phase = phaseOf(check);
+    const inPhase = phase === null ? null : `phase ${phase}`;
+    if (anomaly === null || found === null) return [{ ...withoutAnomaly(checker), rule: inPhase }];
+    // Each logged error and each assertion is a finding of its own.
+    const rules = check.anomalies.flatMap((one) =>
+      one.detail?.kind === "assertion" ? one.detail.message : (loggedErrorOf(one)?.signature ?? []),
+    );
+    if (rules.length > 0) return rules.map((rule) => ({ checker, class: found, rule }));
     // Transaction anomalies do not follow from the first anomaly. Each concerns a different isolation level.
     const others = check.anomalies.flatMap(({ isolation }) =>
       isolation === undefined ? [] : classOfIsolation(isolation),
     );
-    const rule = invariantOf(anomaly)?.name ?? null;
+    const rule = invariantOf(anomaly)?.name ?? inPhase;
     return [...new Set([found, ...others])].map((name) => ({ checker, class: name, rule }));
   });
+}
+
+function assertionDigest(all: readonly AssertionResult[]): AssertionDigest {
+  const idOf = ({ kind, message }: Omit<AssertionResult, "status">): string =>
+    createHash("sha256").update(`${kind} ${message}`).digest("base64url").slice(0, 8);
+  return {
+    tested: all.filter(({ status }) => status !== "untested").map(idOf),
+    untested: all.flatMap(({ status, ...one }) =>
+      status === "untested" ? { id: idOf(one), ...one } : [],
+    ),
+  };
 }
 
 function faultCounts({ faults, skippedFaults }: RunResult): Record<string, FaultCounts> {

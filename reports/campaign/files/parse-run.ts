@@ -2,7 +2,7 @@ import { classOfKind, isAnomalyClass } from "../../explanation/anomaly-classes.t
 import { isNumber, isRecord, isText } from "../../schema/shapes.ts";
 import type { CampaignRun } from "../campaign.ts";
 import { type Symptom, withoutAnomaly } from "../findings/name-finding.ts";
-import type { RunDigest } from "./digest.ts";
+import type { AssertionDigest, RunDigest } from "./digest.ts";
 
 const optionalTexts = [
   "skipped",
@@ -43,7 +43,7 @@ export function parseRun(value: unknown): CampaignRun | null {
 
 function parseDigest(value: unknown): RunDigest | null {
   if (!isRecord(value)) return null;
-  const { signatures, symptoms = signatures, ...digest } = value;
+  const { signatures, symptoms = signatures, assertions, ...digest } = value;
   const { nodes, coverage, checks, faults, options, provenance } = digest;
   const isDigest =
     [symptoms, nodes, coverage, checks].every(Array.isArray) &&
@@ -58,7 +58,14 @@ function parseDigest(value: unknown): RunDigest | null {
   return {
     ...(digest as Omit<RunDigest, "symptoms">),
     symptoms: parsed.length > 0 ? parsed : failed,
+    ...(isAssertionDigest(assertions) && { assertions }),
   };
+}
+
+function isAssertionDigest(value: unknown): value is AssertionDigest {
+  const { tested, untested } = isRecord(value) ? value : {};
+  const isAssertion = (one: unknown): boolean => isRecord(one) && isText(one["message"]);
+  return Array.isArray(tested) && Array.isArray(untested) && untested.every(isAssertion);
 }
 
 /** Files from the first version call symptoms signatures, and may have only the checker's own `kind`. */

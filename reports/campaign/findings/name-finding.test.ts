@@ -43,7 +43,7 @@ const mixedUp = contradiction("lost or mixed-up writes");
 
 /** Users' baselines contain these names. If an anomaly gets a new title, `findingId` must still accept the one here. */
 const released: Record<
-  Exclude<Symptom["class"], "custom">,
+  Exclude<Symptom["class"], "custom" | "failed-assertion">,
   readonly [name: string, oldName: string]
 > = {
   "stale-read": ["stale read", contradiction("old answers")],

@@ -1,11 +1,12 @@
 import { type AnomalyClass, classes } from "../../explanation/anomaly-classes.ts";
+import { printable } from "../../wording/describe.ts";
 
 /** The first anomaly of one check in a run. */
 export type Symptom = {
   readonly checker: string;
   /** The class shown on the run's page. */
   readonly class: AnomalyClass;
-  /** The name of the violated Raft invariant, or null. */
+  /** The violated invariant, the message of an assertion, the signature of a logged error, the phase of the check, or null. */
   readonly rule: string | null;
 };
 
@@ -22,6 +23,8 @@ const kinds = [
   "broken invariant",
   "contradiction between clients",
   "answers",
+  "assertions",
+  "logs",
   "exits",
   "liveness",
   "recovery",
@@ -131,6 +134,9 @@ function kindOf({ checker, class: found }: Symptom): Kind {
 function describe(symptom: Symptom): string {
   const kind = kindOf(symptom);
   const title = titleOf(symptom.class);
+  if (symptom.class === "custom") return withDetail(title, symptom.checker);
+  // Without the quotes, "a" would be a less specific form of "a, b".
+  if (kind === "assertions") return withDetail(title, `"${printable(symptom.rule ?? "")}"`);
   if (kind === "contradiction between clients") return title;
   // Several checkers report liveness failures, and each is a separate finding.
   return withDetail(kind === "broken invariant" ? title : `${title} (${kind})`, symptom.rule ?? "");

@@ -1,4 +1,5 @@
-import type { Notes } from "../campaign.ts";
+import type { CampaignRun, Notes } from "../campaign.ts";
+import { cellName, findingsIn, namesIn } from "../cells.ts";
 import type { Finding } from "./findings-over.ts";
 import { findingId, mayBe } from "./name-finding.ts";
 
@@ -16,6 +17,16 @@ export function isFixed(note: string): boolean {
 export function isKnown(name: string | undefined, notes: Notes = {}): boolean {
   if (name === undefined) return false;
   return Object.entries(notes).some(([noted, note]) => mayBe(name, noted) && !isFixed(note));
+}
+
+/** Other symptoms usually follow from a run's main finding. But a known finding must not hide a new assertion or logged error. */
+export function isKnownRun(run: CampaignRun, notes?: Notes): boolean {
+  const own = run.digest?.symptoms.filter(({ checker }) =>
+    ["assertions", "logs"].includes(checker),
+  );
+  return [findingsIn(run)[0], ...namesIn(cellName(run), own ?? [])].every((name) =>
+    isKnown(name, notes),
+  );
 }
 
 /** Adds the notes from before the latest campaign. A finding that recurs although noted as fixed becomes `back`. */

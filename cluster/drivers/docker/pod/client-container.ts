@@ -14,6 +14,7 @@ import { accepting, engineError, statusOf } from "../engine/engine-error.ts";
 import { runScript } from "../engine/run-script.ts";
 import type { SystemImages } from "../engine/system-image.ts";
 import { nodeLabel } from "../run-labels.ts";
+import { withAssertions } from "./assertion-volume.ts";
 import { createDescribed } from "./create-described.ts";
 import { launchInContainer } from "./launch-in-container.ts";
 import {
@@ -52,14 +53,14 @@ export async function startClientContainer(
       name: "clients",
       image,
       platform,
-      described: {
+      described: withAssertions(plan, "clients", {
         command: { script: "while :; do sleep 3600; done" },
         user: null,
         env: {},
         files: {},
         hasInit: true,
         copies: files === null ? [] : [{ from: folder, to: target, files }],
-      },
+      }),
       network: {
         HostConfig: {
           NetworkMode: plan.network,

@@ -109,7 +109,7 @@ function optionsOf({
 }
 
 /** The engine creates each volume with the first container that mounts it. */
-function mountsOf(
+export function mountsOf(
   { disks = {} }: Pick<NodeContainer, "disks">,
   plan: PodPlan,
 ): Docker.MountSettings[] {

@@ -8,6 +8,7 @@ import { memberOf } from "../../real-control.ts";
 import type { Engine } from "../engine/engine.ts";
 import type { SystemImage, SystemImages } from "../engine/system-image.ts";
 import { nodeLabel } from "../run-labels.ts";
+import { withAssertions } from "./assertion-volume.ts";
 import { createDescribed } from "./create-described.ts";
 import { chooseDataPath, readVolumes } from "./data-path.ts";
 import { isEmptyDirectory, makeWritable, withKeptData, withoutKeptFiles } from "./kept-data.ts";
@@ -40,6 +41,7 @@ export function describedNodes(
     const { id, platform } = imageOf(images, holder.node, version);
     const files = createHash("sha256");
     for (const [path, bytes] of Object.entries(described.files)) files.update(path).update(bytes);
+    const changed = previous === undefined ? described : withoutKeptFiles(described, previous);
     lineage.count += 1;
     return createDescribed(engine, plan, {
       name: lineage.count === 1 ? holder.node : `${holder.node}-${lineage.count}`,
@@ -50,7 +52,7 @@ export function describedNodes(
       },
       image: id,
       platform,
-      described: previous === undefined ? described : withoutKeptFiles(described, previous),
+      described: withAssertions(plan, holder.node, changed),
       dataVolume,
       network: {
         HostConfig: {

@@ -104,6 +104,7 @@ export function createNodeContainer(
 
   async function start(): Promise<void> {
     const { container } = pod;
+    await pod.beforeStart?.();
     await clock.beforeStart();
     if (watchOutput !== null && !(await container.inspect()).State.Running) {
       unfollow?.();

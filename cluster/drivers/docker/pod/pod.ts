@@ -44,6 +44,8 @@ export type PodPlan = {
   readonly wantsClock: boolean;
   /** Whether the agent skews clocks by patching process memory, for nodes that bring their own software. */
   readonly turnsClocks: boolean;
+  /** Whether containers get a volume for the output of the Antithesis SDKs. */
+  readonly hasAssertions?: boolean;
   readonly topology: ComposeTopology;
   /** Reports something that the system's files ask for and this run goes without. */
   readonly onLeftOut: (message: string) => void;
@@ -75,6 +77,8 @@ export type Pod = Holder & {
   readonly wantsClock: boolean;
   /** Whether the agent skews it by patching process memory. */
   readonly turnsClocks: boolean;
+  /** Runs before each start of the container. */
+  readonly beforeStart?: (() => Promise<void>) | undefined;
   /** An upgrade replaces the container and sets `version`, so do not keep a reference across a start. */
   container: ReturnType<Engine["getContainer"]>;
   version?: string;

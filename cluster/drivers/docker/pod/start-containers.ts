@@ -4,6 +4,7 @@ import { memberOf } from "../../real-control.ts";
 import { readLastLines } from "../engine/container-log.ts";
 import type { Engine } from "../engine/engine.ts";
 import type { SystemImages } from "../engine/system-image.ts";
+import { withAssertions } from "./assertion-volume.ts";
 import { createDescribed } from "./create-described.ts";
 import { followContainer } from "./follow-container.ts";
 import type { NodeContainer } from "./node-container.ts";
@@ -77,7 +78,7 @@ async function createSidecars(
       name: `beside-${name}`,
       image: memberOf(images, name).id,
       platform: memberOf(images, name).platform,
-      described,
+      described: withAssertions(plan, name, described),
       network: {
         Hostname: hostname,
         NetworkingConfig: {

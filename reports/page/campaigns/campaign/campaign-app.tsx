@@ -8,6 +8,7 @@ import { coverageGrid } from "../../../campaign/coverage-grid.ts";
 import type { CampaignStatus } from "../../../campaign/files/status-file.ts";
 import { campaignFindings } from "../../../campaign/findings/campaign-findings.ts";
 import type { CampaignData, CampaignNews } from "../../../campaign/page-data.ts";
+import { untestedAssertions } from "../../../campaign/untested-assertions.ts";
 import { campaignHeader } from "../../../html/campaign-header.ts";
 import { formatDuration } from "../../../wording/campaign-format.ts";
 import { ComparisonSection } from "../comparison.tsx";
@@ -16,6 +17,7 @@ import { ConnectionMark, StatusPanel } from "../live.tsx";
 import { type Connection, useNews } from "../news.ts";
 import { comparedRuns, RunsSection } from "../runs.tsx";
 import { TrendSection } from "../trend.tsx";
+import { AssertionsSection } from "./assertions.tsx";
 import { BuildsSection } from "./builds.tsx";
 import { FlakySection, SlowSection } from "./cells.tsx";
 import { CoverageSection } from "./coverage.tsx";
@@ -38,6 +40,7 @@ export function CampaignApp({ data }: { data: CampaignData }): VNode {
       findings: findings.filter((finding) => finding.runs > 0),
       overNights: [...cellsOverCampaigns(nights).values()],
       coverage: coverageGrid(runs),
+      assertions: untestedAssertions(result),
       builds: compareBuilds(result),
     };
   }, [runs]);
@@ -83,6 +86,7 @@ export function CampaignApp({ data }: { data: CampaignData }): VNode {
         <FlakySection cells={analysis.overNights} onChoose={chooseCell} />
         <SlowSection cells={analysis.cells} onChoose={chooseCell} />
       </div>
+      <AssertionsSection systems={analysis.assertions} />
       <CoverageSection grid={analysis.coverage} />
     </main>
   );

@@ -1,0 +1,24 @@
+import { chmodSync } from "node:fs";
+import { serveLines } from "../rpc.ts";
+import { OutputFolder } from "./output-folder.ts";
+
+// Runs in a container that shares a volume with the nodes, so it needs nothing from their image and outlives their containers.
+
+export type CollectorCommand =
+  | { readonly kind: "open"; readonly folder: string }
+  /** Responds with the monotonic clock, in nanoseconds. */
+  | { readonly kind: "sweep" }
+  | { readonly kind: "finish" };
+
+let output: OutputFolder | undefined;
+
+serveLines<CollectorCommand>((command) => {
+  if (command.kind === "finish") return output?.finish();
+  if (command.kind === "open") {
+    // The nodes may run as any user.
+    chmodSync(command.folder, 0o777);
+    output = new OutputFolder(command.folder);
+  }
+  output?.sweep();
+  return Number(process.hrtime.bigint());
+});
