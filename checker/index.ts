@@ -37,6 +37,7 @@ export type { Format } from "./formats/detect-format.ts";
 export { detectFormat, formats } from "./formats/detect-format.ts";
 export type { NilReading } from "./formats/op-lines.ts";
 export { type ColumnNames, type RecordField, recordFields } from "./formats/records/columns.ts";
+export { skipCustom } from "./history/custom.ts";
 export type { History, HistoryHeader, Op, OpType } from "./history/history.ts";
 export type { FunctionMap } from "./history/mapped-sink.ts";
 export { Names } from "./history/names.ts";
@@ -52,7 +53,7 @@ export type {
 export type { Operations } from "./history/operations.ts";
 export { forms, outcomes } from "./history/operations.ts";
 export { operationsOf, toColumns } from "./history/operations-of.ts";
-export { isRefusal, pairOperations } from "./history/pairing.ts";
+export { pairOperations } from "./history/pairing.ts";
 // `onlyLooks` is the former name, which released programs use.
 export { isReadOnly, isReadOnly as onlyLooks } from "./history/read-only.ts";
 export { isServed } from "./history/served.ts";

@@ -1,6 +1,8 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { checkers } from "../checkers.ts";
 import type { CheckResult } from "../contracts/checker.ts";
+import { skipCustom } from "../history/custom.ts";
+import { models } from "../models.ts";
 import { checkSafely } from "./check-safely.ts";
 import type { WorkerInput, WorkerMessage } from "./run-checks.ts";
 
@@ -17,7 +19,8 @@ for (const { checker: name, options } of checks) {
         const known = Object.keys(checkers).join(", ");
         throw new RangeError(`unknown checker "${name}", expected one of: ${known}`);
       }
-      return checker.check(ops, options, budget);
+      const known = models[String(options["model"])]?.functions ?? checker.functions ?? [];
+      return checker.check(skipCustom(ops, known), options, budget);
     },
     { ...limits, onInvalid },
   );

@@ -7,6 +7,7 @@ import { visible } from "./terminal/output.ts";
 
 /** The public API of `import ... from "whitewater"`. */
 
+export * from "../checks/api.ts";
 export type { RunOutcome } from "./run-outcome.ts";
 
 /** The flags of `whitewater run`, with the same defaults. */

@@ -4,6 +4,7 @@ import { entriesOf } from "../../nemesis/plan/fault-kinds.ts";
 import { createRunDir } from "../../reports/store/run-folder.ts";
 import { tooShortNote } from "../../reports/wording/exercised.ts";
 import { loadWorkload, type Overrides } from "../../workloads/reader/load-workload.ts";
+import { loadCustomChecks } from "../checks/run-custom-checks.ts";
 import type { ImageChoice } from "../drivers/docker/engine/node-image.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { type FullRegistries, loadRegistries } from "../registry/registry.ts";
@@ -42,6 +43,7 @@ export async function prepareRun(
   const onWarning = isWritten ? onNote : () => undefined;
   const isSimulated = flags.driver === "sim";
   const workload = loadWorkload({ file, text, registries, overrides, isSimulated, onWarning });
+  await loadCustomChecks(workload.check, drainSignal);
   const seed =
     flags.seed === undefined ? randomInt(seedMax) : parseInteger("--seed", flags.seed, 0, seedMax);
   const subject = registries.subjects.get(workload.subject);

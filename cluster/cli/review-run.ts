@@ -3,6 +3,7 @@ import { throwIfAny } from "../../workloads/yaml/workload-error.ts";
 import { mappingIn } from "../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { findArchivedSystem } from "../systems/archive/archived-system.ts";
+import { describeCode, executesCode, storedChecks } from "../systems/archive/stored-checks.ts";
 import { isTrustedRun, trustRun } from "../systems/archive/trusted-runs.ts";
 import { readExtended } from "../systems/read-system.ts";
 import { isStoredRun } from "./read-stored-run.ts";
@@ -26,26 +27,37 @@ type Reviewer = {
 export async function reviewRun(name: string, { warn, ask }: Reviewer): Promise<void> {
   if (!isStoredRun(name)) return;
   const { file, otherImage } = findArchivedSystem(name);
-  if (!existsSync(file) || (await isTrustedRun(name))) return;
-  const source = readExtended(file);
-  throwIfAny(source.problems);
-  const written = { ...mappingIn(source.value), ...(otherImage !== null && { image: otherImage }) };
-  const lines = Object.entries(written).flatMap(([key, value]) =>
-    [...leavesOf(key, value)]
-      .filter(({ text }) => !inertKeys.has(key) || text.includes("${"))
-      .map(({ path, text }) => `  ${path}: ${text.trimEnd().replaceAll("\n", "\n    ")}`),
-  );
+  const checks = storedChecks(name).filter(executesCode);
+  const hasSystem = existsSync(file);
+  if ((!hasSystem && checks.length === 0) || (await isTrustedRun(name))) return;
   warn(
     [
       `warning: ${name} was not written on this machine, or was moved or changed since.`,
-      `Running it executes these commands and JavaScript expressions from ${file}:`,
-      ...lines,
+      ...(hasSystem
+        ? [
+            `Running it executes these commands and JavaScript expressions from ${file}:`,
+            ...systemLines(file, otherImage),
+          ]
+        : []),
+      ...(checks.length > 0 ? ["Running it executes these custom checks:"] : []),
+      ...checks.map((check) => `  ${describeCode(check)}`),
       "They run with your permissions, and can use any file in that folder. Pass --trust to skip this warning.",
     ].join("\n"),
   );
   if (ask === undefined) return;
   if (!(await ask("Run them?"))) throw new InputError(`${name} was not run: you did not confirm`);
   await trustRun(name);
+}
+
+function systemLines(file: string, otherImage: string | null): string[] {
+  const source = readExtended(file);
+  throwIfAny(source.problems);
+  const written = { ...mappingIn(source.value), ...(otherImage !== null && { image: otherImage }) };
+  return Object.entries(written).flatMap(([key, value]) =>
+    [...leavesOf(key, value)]
+      .filter(({ text }) => !inertKeys.has(key) || text.includes("${"))
+      .map(({ path, text }) => `  ${path}: ${text.trimEnd().replaceAll("\n", "\n    ")}`),
+  );
 }
 
 function* leavesOf(path: string, value: unknown): Generator<{ path: string; text: string }> {

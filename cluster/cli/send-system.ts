@@ -1,5 +1,6 @@
 import { join, relative, resolve } from "node:path";
 import { runsFolder } from "../../reports/store/runs-folder.ts";
+import { isCustomCheck } from "../../workloads/custom-check.ts";
 import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
 import type { Campaign } from "../../workloads/reader/load-campaign.ts";
 import { InputError } from "../interfaces/errors.ts";
@@ -27,6 +28,12 @@ export async function sendSystems(
   if (built !== undefined) {
     throw new InputError(
       `images: ${built.name} is a local folder, which workers cannot access. Push the image to a registry and use its name`,
+    );
+  }
+  const custom = cells.find(({ workload }) => workload.check.some(isCustomCheck));
+  if (custom !== undefined) {
+    throw new InputError(
+      `${custom.source} has a custom check, whose files workers cannot access. Run the campaign without --queue, and use --shard to spread it over machines`,
     );
   }
   const executed = new Set(cells.map(({ workload }) => workload.subject));

@@ -1,7 +1,9 @@
-import { type CheckResult, checkers, type Op } from "porcupine-ts";
+import { type CheckResult, checkers, models, type Op, skipCustom } from "porcupine-ts";
 import { expectationsOf } from "../../nemesis/verdict/survivable.ts";
 import type { CheckerResult } from "../../reports/result.ts";
+import { customCheckOf } from "../../workloads/custom-check.ts";
 import type { CheckSpec, Workload } from "../../workloads/workload.ts";
+import { runCustomCheckNow } from "../checks/run-blocking.ts";
 import type { Invariants, Violation } from "../raft/invariants.ts";
 import { invariantsResult } from "../raft/trace-check/invariants-result.ts";
 import { voterNames } from "../run/planning/node-names.ts";
@@ -94,6 +96,8 @@ function finding(checker: string, summary: string): CheckerResult {
 }
 
 function checkNow({ checker: name, options }: CheckSpec, ops: readonly Op[]): CheckerResult {
+  const custom = customCheckOf({ checker: name, options });
+  if (custom !== null) return runCustomCheckNow(custom, ops);
   return { ...checkSafely(name, options, ops), checker: name, tookMs: 0 };
 }
 
@@ -103,7 +107,8 @@ function checkSafely(name: string, options: CheckSpec["options"], ops: readonly 
   if (checker === undefined)
     throw new RangeError(`unknown checker ${name} in a validated workload`);
   try {
-    return checker.check(ops, options, budget);
+    const known = models[String(options["model"])]?.functions ?? checker.functions ?? [];
+    return checker.check(skipCustom(ops, known), options, budget);
   } catch (error) {
     const summary = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
     return { verdict: "unknown", summary, anomalies: [] };

@@ -3,6 +3,7 @@ import type { Command } from "commander";
 import type { Verdict } from "porcupine-ts";
 import { formatCount, plural } from "../../../reports/wording/describe.ts";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
+import { loadCustomChecks } from "../../checks/run-custom-checks.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { planRun } from "../../run/planning/plan-run.ts";
@@ -82,6 +83,7 @@ async function simCommand(name: string, flags: SimFlags): Promise<number> {
     isSimulated: true,
     onWarning: output.note,
   });
+  await loadCustomChecks(workload.check);
   const driver = simDriver();
   const plan = planRun({ workload, source: name, flags, registries, driver, seed: from });
   const spec = {

@@ -2,6 +2,7 @@ import { type Anomaly, HistoryStream, type Model, models, OpFeed } from "porcupi
 import { classes, classOfKind, headlineOf } from "../../../reports/explanation/anomaly-classes.ts";
 import { withClients } from "../../../reports/wording/describe.ts";
 import type { Journal } from "../../../workloads/clients/recorder.ts";
+import { isCustomCheck } from "../../../workloads/custom-check.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 
 export type LiveCheckOptions = {
@@ -48,7 +49,8 @@ export function watchJournal({ workload, journal, onAnomaly }: LiveCheckOptions)
     journal: {
       append: (op) => {
         journal.append(op);
-        attempt((open) => open.push(op));
+        const isKnown = op.custom === undefined || model.functions.includes(op.f);
+        attempt((open) => open.push(isKnown ? op : { ...op, process: "nemesis" }));
       },
     },
     stop: () => clearInterval(timer),
@@ -56,7 +58,7 @@ export function watchJournal({ workload, journal, onAnomaly }: LiveCheckOptions)
 }
 
 function modelOf({ check }: Workload): Model | undefined {
-  const asked = check.find(({ checker }) => checker === "linearizable");
+  const asked = check.find((one) => one.checker === "linearizable" && !isCustomCheck(one));
   return models[String(asked?.options["model"])];
 }
 

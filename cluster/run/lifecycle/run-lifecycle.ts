@@ -11,8 +11,11 @@ import type { CheckerResult, RunResult } from "../../../reports/result.ts";
 import type { RunFiles } from "../../../reports/run-files.ts";
 import { writeReport, writeResult } from "../../../reports/store/run-folder.ts";
 import { plural } from "../../../reports/wording/describe.ts";
+import { customCheckOf, isCustomCheck } from "../../../workloads/custom-check.ts";
 import { formatWorkload } from "../../../workloads/reader/convert-workload.ts";
 import type { CheckSpec } from "../../../workloads/workload.ts";
+import { keepChecks, trustChecks } from "../../checks/keep-checks.ts";
+import { runCustomCheck } from "../../checks/run-custom-checks.ts";
 import type { BootOptions, Cluster, Driver, Software } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { createHostClock } from "../../interfaces/host-clock.ts";
@@ -25,6 +28,7 @@ import { checkAvailability, needsLiveness } from "../verdict/availability.ts";
 import { checkProtocol } from "../verdict/check-protocol.ts";
 import { checkRestarts, failedRestarts, isPartOf } from "../verdict/failed-restarts.ts";
 import { judge } from "../verdict/judge.ts";
+import { withLogs } from "../verdict/logs-to-check.ts";
 import { namedMoments } from "../verdict/named-moments.ts";
 import { exitsResult, startsAgain } from "../verdict/node-exits.ts";
 import { termsOf } from "../verdict/run-terms.ts";
@@ -33,7 +37,7 @@ import { countFromLoad } from "./count-from-load.ts";
 import { whileAllLive } from "./ended-early.ts";
 import { emptyLoad, runLoadPhase } from "./load-phase.ts";
 import { resultOf } from "./result-of.ts";
-import { withSavedLogs } from "./saved-logs.ts";
+import { readSavedLogs, withSavedLogs } from "./saved-logs.ts";
 
 const checkLimits = { timeoutMs: 60_000, memoryBytes: 2 * 2 ** 30 };
 
@@ -94,13 +98,14 @@ export async function runLifecycle(request: RunRequest): Promise<RunResult> {
 
 /** Saves the run's inputs, so that it can be inspected and repeated after the original files change. */
 async function writeInputs({ runDir, workload, subject, faults }: RunRequest): Promise<void> {
-  let text = formatWorkload(workload, { faults });
+  let text = formatWorkload(await keepChecks(workload, runDir), { faults });
   if (isThirdParty(subject)) {
     text += `system: ${JSON.stringify(subject.systemPath)}\n`;
     await writeFile(join(runDir, "system.yaml"), subject.systemText);
     await subject.keepFiles(runDir, subject.otherImage);
   }
   await writeFile(join(runDir, "workload.yaml"), text);
+  await trustChecks(workload, runDir);
 }
 
 /** Releases a cluster that is waiting for the verdict, even if the checks throw. */
@@ -126,7 +131,11 @@ async function checkAll(request: RunRequest, driverResult: DriverResult): Promis
   const { ops, records } = load;
   const { survivesDataLoss } = termsOf(request);
   const { safeUntilNs, liveness } = expectationsOf(voterNames(workload), records, survivesDataLoss);
-  const asked = workload.check.filter(({ checker }) => liveness || !needsLiveness.has(checker));
+  const { loadAtMs: startedMs = Number.NaN, collectedNs: endNs = 0 } = driverResult;
+  const asked = withLogs(
+    workload.check.filter(({ checker }) => liveness || !needsLiveness.has(checker)),
+    () => readSavedLogs(runDir, { ...load, startedMs, endNs, safeUntilNs }),
+  );
   if (Number.isFinite(safeUntilNs)) {
     // Nodes have lost more data than the system promises to survive, so nothing after that is a finding.
     return checkHistory(
@@ -147,15 +156,23 @@ async function checkAll(request: RunRequest, driverResult: DriverResult): Promis
   return [...checks, ...nodes, ...exits, ...restarts, ...availability];
 }
 
-/** Runs in a worker with time and memory limits. The second Ctrl-C aborts it. */
+/** Runs outside this thread, with time and memory limits. The second Ctrl-C aborts it. */
 async function checkHistory(
   request: RunRequest,
   asked: readonly CheckSpec[],
   ops: readonly Op[],
 ): Promise<CheckerResult[]> {
-  if (request.abortSignal.aborted) return [];
-  const checks = runChecks({ ops, checks: asked, ...checkLimits });
-  return Promise.race([checks, once(request.abortSignal, "abort").then(() => [])]);
+  const { abortSignal } = request;
+  if (abortSignal.aborted) return [];
+  const checks = asked.filter((check) => !isCustomCheck(check));
+  const results: CheckerResult[] = await Promise.race([
+    runChecks({ ops, checks, ...checkLimits }),
+    once(abortSignal, "abort").then(() => []),
+  ]);
+  for (const [at, custom] of asked.map(customCheckOf).entries()) {
+    if (custom !== null) results.splice(at, 0, await runCustomCheck(custom, ops, abortSignal));
+  }
+  return results;
 }
 
 /** Checks the nodes' own traces, if the subject records traces that can be checked. */

@@ -12,13 +12,14 @@ import {
 import { homedir } from "node:os";
 import { isAbsolute, join } from "node:path";
 import { sha256, systemEntries } from "./archived-system.ts";
+import { checksFolder, executesCode, storedChecks } from "./stored-checks.ts";
 
-// One record per run folder, outside the folder: its path and a hash of its system. The path matters because a
+// One record per run folder, outside the folder: its path and a hash of its system and custom checks. The path matters because a
 // client program also loads files that the hash does not cover, such as a node_modules folder further up.
 
 let pruned: Promise<void> | undefined;
 
-/** Records that the system in this run folder may be executed. Without a writable home, the folder stays untrusted. */
+/** Records that the code in this run folder may be executed. Without a writable home, the folder stays untrusted. */
 export async function trustRun(runDir: string): Promise<void> {
   try {
     const { file, text } = await recordOf(runDir);
@@ -31,7 +32,7 @@ export async function trustRun(runDir: string): Promise<void> {
   }
 }
 
-/** Whether the folder was written or confirmed on this machine, and its system is unchanged. */
+/** Whether the folder was written or confirmed on this machine, and its code is unchanged. */
 export async function isTrustedRun(runDir: string): Promise<boolean> {
   try {
     const { file, text } = await recordOf(runDir);
@@ -49,8 +50,10 @@ function recordsFolder(): string {
 
 async function recordOf(runDir: string): Promise<{ readonly file: string; readonly text: string }> {
   const folder = await realpath(runDir);
-  const system = await hashEntries(folder, systemEntries);
-  return { file: join(recordsFolder(), sha256(folder)), text: JSON.stringify({ folder, system }) };
+  const system = await hashEntries(folder, [...systemEntries, checksFolder]);
+  const checks = storedChecks(folder).filter(executesCode);
+  const text = JSON.stringify({ folder, system, ...(checks.length > 0 && { checks }) });
+  return { file: join(recordsFolder(), sha256(folder)), text };
 }
 
 async function hashEntries(folder: string, names: readonly string[]): Promise<string> {

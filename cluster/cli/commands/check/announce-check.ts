@@ -1,5 +1,6 @@
 import type { CheckResult } from "porcupine-ts";
 import { type FileFacts, withClientNames } from "porcupine-ts/node";
+import { checkName } from "../../../../reports/wording/check-name.ts";
 import { formatCount, withClients } from "../../../../reports/wording/describe.ts";
 import { exitCodes } from "../../terminal/exit-code.ts";
 import { verdictRow } from "../../terminal/layout.ts";
@@ -16,6 +17,8 @@ type Checked = {
   > | null;
   /** Null with `--follow`, which mostly waits. */
   readonly checkMs: number | null;
+  /** Further checks of this history, none with a worse verdict. */
+  readonly others?: readonly Pick<Checked, "checker" | "result">[];
   readonly exitCode?: number;
   readonly isExplained?: boolean;
   /** One of several histories gets no header and no totals. */
@@ -34,7 +37,13 @@ export function announceCheck(output: Output, checked: Checked): void {
   }
   const header = [name, facts?.format, facts?.model && `${facts.model} model`];
   if (!isNamed) output.say(`${header.filter(Boolean).join(" · ")}\n`);
-  output.rows([{ mark: verdict, label: checker, text: summary }]);
+  const others = (isNamed ? [] : (checked.others ?? [])).map((other) => {
+    return { mark: other.result.verdict, label: other.checker, text: named(other.result.summary) };
+  });
+  output.rows([
+    ...others,
+    { mark: verdict, label: checkName({ ...result, checker }), text: summary },
+  ]);
   for (const line of explanationOf(result, isExplained, facts?.sourceLines)) {
     output.paragraph(named(line.trimStart()), " ".repeat(line.search(/\S|$/)));
   }

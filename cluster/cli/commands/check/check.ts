@@ -8,6 +8,7 @@ import {
   recordFields,
 } from "porcupine-ts";
 import { runsFolder } from "../../../../reports/store/runs-folder.ts";
+import { isPath } from "../../../../workloads/custom-check.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 import { checkName } from "../../../run/planning/find-by-name.ts";
 import { exitCodes } from "../../terminal/exit-code.ts";
@@ -16,9 +17,10 @@ import type { Output, OutputFlags } from "../../terminal/output.ts";
 import { createOutput, quietFlag } from "../../terminal/output.ts";
 import { followHistory } from "./check-follow.ts";
 import { CheckReports, reportFlag } from "./check-report.ts";
+import type { CheckRequest } from "./check-request.ts";
 import { checkerOptions, parseValue, splitPair } from "./checker-options.ts";
 import { type CheckerFlags, chooseChecker, namesOfOption } from "./choose-checker.ts";
-import { type CheckRequest, judgeHistory } from "./judge-history.ts";
+import { judgeHistory } from "./judge-history.ts";
 import { judgeMany } from "./judge-many.ts";
 import { withHistory } from "./open-history.ts";
 
@@ -34,6 +36,7 @@ type CheckFlags = OutputFlags &
     readonly ignore?: readonly string[];
     readonly timeout: string;
     readonly memory: string;
+    readonly trust?: boolean;
     readonly follow?: boolean;
     readonly explain?: boolean;
   };
@@ -79,15 +82,21 @@ function declareReading(command: Command): void {
 export function declareCheck(command: Command): void {
   declareReading(command);
   command
+    .option(
+      "--program <command>",
+      'a program that checks the history, such as "python3 invariant.py"',
+    )
+    .option("--trust", "execute the custom checks of a run folder from another machine");
+  command
     .argument("<history...>", "history files, run folders, or - for standard input")
     .option(
       "--model <name>",
-      "the model to check against; see `whitewater list models` (default: set by the history)",
+      "the model to check against: a name from `whitewater list models`, or a file such as ./model.mjs (default: set by the history)",
     )
     .option("--initial <value>", "the initial value of every key, such as 42, [1,2] or abc")
     .option(
       "--checker <name>",
-      "the checker to run; see `whitewater list checkers` (default: linearizable, or transactions for a history of transactions)",
+      "the checker to run: a name from `whitewater list checkers`, or a file such as ./checker.mjs (default: linearizable, or transactions for a history of transactions)",
     )
     .option(
       "--consistency <level>",
@@ -162,6 +171,9 @@ ${wrapped(namesOfOption("allow"), 4)}
 Guarantees for \`--assume\`:
 ${assumptionHelp}
 
+For a run folder, the command also repeats the run's custom checks, unless you choose a checker or
+model. See workloads/docs/custom-checks.md.
+
 \`--follow\` always uses the linearizable checker. \`--timeout\` and \`--memory\` do not apply to it.
 
 Exit codes: 0 valid, 1 invalid, 2 unknown, 3 vacuous, 64 bad input, 130 interrupted.
@@ -212,12 +224,16 @@ function requestOf(flags: CheckFlags, isNamed: boolean): Omit<CheckRequest, "rep
     memoryBytes: parseMemory(flags.memory),
     isExplained: flags.explain === true,
     isNamed,
+    isTrusted: flags.trust === true,
     reuseThread: isNamed,
   };
 }
 
 async function follow(names: readonly string[], flags: CheckFlags): Promise<number> {
   const { checker = "linearizable" } = flags;
+  if (flags.program !== undefined || isPath(flags.model)) {
+    throw new InputError("--follow does not support custom checks. Run check without --follow.");
+  }
   const [name = "", ...others] = names;
   const functions = functionsOf(flags);
   if (checker !== "linearizable") {

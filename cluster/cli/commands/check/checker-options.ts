@@ -1,4 +1,5 @@
 import { type Checker, type CheckOptions, checkers, models } from "porcupine-ts";
+import { isPath } from "../../../../workloads/custom-check.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 
 /** Splits `NAME=VALUE`. `example` shows the flag's form in the error. */
@@ -24,6 +25,9 @@ export function checkerOptions(
   const pairs = flags.map((pair) => splitPair("--option", pair, "settled=5s"));
   const parsed = new Map<string, Promise<CheckOptions>>();
   return async (name) => {
+    // A custom checker takes any options.
+    if (isPath(name))
+      return Object.fromEntries(pairs.map(([key, text]) => [key, parseValue(text)]));
     const checker = checkers[name];
     if (pairs.length === 0 || checker === undefined) return {};
     if (!parsed.has(name)) parsed.set(name, parseOptions(checker, pairs));

@@ -1,4 +1,12 @@
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
 import { type CheckOptions, checkers, keyAssumptions, models } from "porcupine-ts";
+import {
+  customCheckOf,
+  isPath,
+  mapPath,
+  requiredFiles,
+} from "../../../../workloads/custom-check.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 import { checkName, findByName } from "../../../run/planning/find-by-name.ts";
 import { readStart } from "./open-history.ts";
@@ -6,6 +14,7 @@ import { readStart } from "./open-history.ts";
 export type CheckerFlags = {
   readonly checker?: string;
   readonly model?: string;
+  readonly program?: string;
   readonly consistency?: string;
   /** Comma-separated names. */
   readonly assume?: string;
@@ -30,6 +39,33 @@ const alsoTransactions: ReadonlySet<unknown> = new Set(["list-append", "rw-regis
  * incompatible flags.
  */
 export function chooseChecker(flags: CheckerFlags): ChosenChecker | null {
+  return chooseCustom(flags) ?? chooseBuiltIn(flags);
+}
+
+function chooseCustom(flags: CheckerFlags): ChosenChecker | null {
+  const { checker = linearizable, model, program } = flags;
+  const own = program !== undefined ? "program" : isPath(checker) ? "checker" : "model";
+  if (own === "model" && !isPath(model)) return null;
+  const other = (["checker", "model", "consistency", "assume", "allow"] as const).find(
+    (flag) =>
+      flag !== own &&
+      flags[flag] !== undefined &&
+      (own !== "model" || flags[flag] !== linearizable),
+  );
+  if (other !== undefined) {
+    throw new InputError(
+      `--${own} ${flags[own]} is a custom check, so --${other} does not apply. Remove one of the two flags.`,
+    );
+  }
+  if (program?.trim() === "") throw new InputError("--program takes a command, got nothing");
+  const chosen = mapPath({ checker, options: { model, program } }, (path) => resolve(path));
+  const custom = customCheckOf(chosen);
+  const missing = custom && requiredFiles(custom).find((file) => !existsSync(file));
+  if (missing) throw new InputError(`--${own}: cannot find the file ${missing}`);
+  return chosen;
+}
+
+function chooseBuiltIn(flags: CheckerFlags): ChosenChecker | null {
   const { model, consistency, assume, allow } = flags;
   const isElle = alsoTransactions.has(flags.checker) || alsoTransactions.has(model);
   const isolation = consistency !== undefined || assume !== undefined || allow !== undefined;

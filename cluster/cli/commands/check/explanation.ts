@@ -2,8 +2,9 @@ import type { Anomaly, CheckResult, OpenOperation, Progress } from "porcupine-ts
 import { classOfKind, headlineOf } from "../../../../reports/explanation/anomaly-classes.ts";
 import { headOf } from "../../../../reports/explanation/by-checker/explain-by-checker.ts";
 import { classOfIsolation } from "../../../../reports/explanation/by-checker/isolation-class.ts";
+import { loggedErrorOf } from "../../../../reports/explanation/nodes/logged-error.ts";
 import { plural } from "../../../../reports/wording/describe.ts";
-import { anomalyHeading, operationsShownMax } from "../../terminal/announce-run.ts";
+import { anomalyHeading, logExcerpt, operationsShownMax } from "../../terminal/announce-run.ts";
 import { isolationLines, type PlaceOf } from "./isolation-lines.ts";
 import { witnessLines } from "./witness-lines.ts";
 
@@ -43,6 +44,12 @@ function anomalyLines(anomaly: Anomaly, isExplained: boolean, placeOf: PlaceOf):
   const { isolation, reason, core = [], isMinimal, areOthersTimely, expected, observed } = anomaly;
   const why = reason === undefined ? [] : [`${reason}.`];
   if (isolation !== undefined) return isolationLines(isolation, { why, isExplained, placeOf });
+  const logged = loggedErrorOf(anomaly);
+  if (logged !== null) return logExcerpt(logged);
+  if (core.length === 0 && anomaly.kind === "custom" && anomaly.operation !== undefined) {
+    const named = [anomaly.operation, ...anomaly.related].map((at) => `op ${at}${placeOf(at)}`);
+    return [...why, ...labelled("involved", named.join(", "))];
+  }
   if (core.length === 0)
     return [...why, ...labelled("expected", expected), ...labelled("observed", observed)];
   if (!isExplained) {

@@ -1,6 +1,5 @@
-import type { CheckOptions, Verdict } from "porcupine-ts";
+import { mergeVerdicts, type Verdict } from "porcupine-ts";
 import {
-  type CheckFileInput,
   checkFile,
   type FileFacts,
   type ReadingProgress,
@@ -8,39 +7,26 @@ import {
   withFile,
 } from "porcupine-ts/node";
 import { formatMoment, plural } from "../../../../reports/wording/describe.ts";
+import { isCustomCheck } from "../../../../workloads/custom-check.ts";
 import type { Output } from "../../terminal/output.ts";
 import { announceCheck } from "./announce-check.ts";
 import { checkJson } from "./check-json.ts";
-import type { CheckReports } from "./check-report.ts";
-import { type ChosenChecker, checkerFor } from "./choose-checker.ts";
+import type { CheckRequest, NamedCheck } from "./check-request.ts";
+import { checkerFor } from "./choose-checker.ts";
 import { notesOnReading, printNotes } from "./describe-reading.ts";
 import { accountForTruncation, accountForUnknowns } from "./incomplete-history.ts";
 import { withHistory } from "./open-history.ts";
 import { optionsOfRun } from "./options-of-run.ts";
-
-/** The check settings that apply to every history. */
-export type CheckRequest = Omit<
-  CheckFileInput,
-  "file" | "checker" | "options" | "onReading" | "onRead"
-> & {
-  /** Null: detect the checker from the history. */
-  readonly chosen: ChosenChecker | null;
-  /** The options that `--option` gives to a checker. */
-  readonly optionsFor: (checker: string) => Promise<CheckOptions>;
-  readonly reports: CheckReports | null;
-  readonly isExplained: boolean;
-  /** Whether output lines name their history, because there are several. */
-  readonly isNamed: boolean;
-};
 
 export type Judged = { readonly verdict: Verdict; readonly json: object };
 
 /** Checks the named history (see `withHistory`) and prints the result. Errors name the history. */
 export async function judgeHistory(
   name: string,
-  { isExplained, isNamed, chosen, optionsFor, reports, ...request }: CheckRequest,
+  request: CheckRequest,
   output: Output,
 ): Promise<Judged> {
+  const { isExplained, isNamed, reports } = request;
   const prefix = isNamed ? `${name}: ` : "";
   return await withHistory(name, async ({ file, folder, untilNs }) => {
     if (untilNs !== undefined) {
@@ -48,38 +34,73 @@ export async function judgeHistory(
       output.note(`${prefix}checking the history until ${formatMoment(untilNs)}, ${why}`);
     }
     try {
-      const { checker, options } = checkerFor(file, chosen);
-      const judged = await checkFile({
-        ...request,
-        file,
-        checker,
-        options: {
-          ...(folder !== undefined && (await optionsOfRun(folder, checker))),
-          ...(await optionsFor(checker)),
-          ...options,
-        },
-        onReading: (progress) => printReading(output, prefix, progress),
-        onRead: (facts) => printFacts(output, prefix, facts, checker),
+      const history = { file, folder, prefix };
+      const all = (await checkAll(history, request, output)).map((one) => {
+        const found = accountForUnknowns(one.result, one.facts);
+        return { ...one, name, result: accountForTruncation(found, { ...one, file }) };
       });
-      const found = accountForUnknowns(judged.result, judged.facts);
-      const result = accountForTruncation(found, { file, checker, facts: judged.facts });
-      const checked = { ...judged, result, checker, name };
-      announceCheck(output, { ...checked, isExplained, isNamed });
+      const verdict = mergeVerdicts(all.map(({ result }) => result.verdict));
+      const checked = all.find(({ result }) => result.verdict === verdict) as (typeof all)[0];
+      const others = all.filter((one) => one !== checked);
+      announceCheck(output, { ...checked, others, isExplained, isNamed });
       const report = await reports?.add({
         ...checked,
-        notes: judged.facts === null ? [] : notesOnReading(judged.facts),
+        notes: checked.facts === null ? [] : notesOnReading(checked.facts),
         initial: request.initial,
         read: (sink, nil = request.nil) =>
           withFile(file, (fd) => readInto(fd, { ...request, nil }, sink, () => {})),
       });
-      const json = checkJson({ ...checked, file: name });
-      return { verdict: result.verdict, json: report === undefined ? json : { ...json, report } };
+      const json = {
+        ...checkJson({ ...checked, file: name }),
+        ...(others.length > 0 && {
+          otherChecks: others.map((one) => checkJson({ ...one, file: name })),
+        }),
+      };
+      return { verdict, json: report === undefined ? json : { ...json, report } };
     } catch (error) {
       // Show the user's name for the history, not the path that was actually read.
       if (error instanceof Error) error.message = error.message.replaceAll(file, name);
       throw error;
     }
   });
+}
+
+type History = {
+  readonly file: string;
+  readonly folder: string | undefined;
+  readonly prefix: string;
+};
+
+/** One result, unless a run's custom checks are repeated. */
+async function checkAll(
+  history: History,
+  request: CheckRequest,
+  output: Output,
+): Promise<NamedCheck[]> {
+  const { file, folder, prefix } = history;
+  const { checker, options } = checkerFor(file, request.chosen);
+  const all: NamedCheck[] = [];
+  if (folder !== undefined || isCustomCheck({ checker, options })) {
+    // Loaded lazily, so that checking a plain history starts quickly.
+    const { checkCustom, customChecksFor } = await import("./check-custom.ts");
+    const { custom, hasBuiltIn } = await customChecksFor({ checker, options }, folder, request);
+    all.push(...(await checkCustom(custom, file, request, output)));
+    if (!hasBuiltIn) return all;
+  }
+  const given = await request.optionsFor(checker);
+  const judged = await checkFile({
+    ...request,
+    file,
+    checker,
+    options: {
+      ...(folder !== undefined && (await optionsOfRun(folder, checker, given["phase"]))),
+      ...given,
+      ...options,
+    },
+    onReading: (progress) => printReading(output, prefix, progress),
+    onRead: (facts) => printFacts(output, prefix, facts, checker),
+  });
+  return [{ ...judged, checker }, ...all];
 }
 
 function printReading(

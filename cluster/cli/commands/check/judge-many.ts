@@ -3,7 +3,8 @@ import { plural } from "../../../../reports/wording/describe.ts";
 import { errorExitCode, formatError } from "../../terminal/errors.ts";
 import { exitCodes, worstExitCode } from "../../terminal/exit-code.ts";
 import type { Output } from "../../terminal/output.ts";
-import { type CheckRequest, judgeHistory } from "./judge-history.ts";
+import type { CheckRequest } from "./check-request.ts";
+import { judgeHistory } from "./judge-history.ts";
 
 /**
  * Checks the histories in order, prints a count of each verdict, and returns the worst exit code. An unusable history is

@@ -1,15 +1,22 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type CheckOptions, checkers } from "porcupine-ts";
+import { isPath } from "../../../../workloads/custom-check.ts";
 
-type Named = { readonly checker?: unknown };
+type Named = { readonly checker?: unknown; readonly phase?: unknown; readonly model?: unknown };
 
 /** The options that a checker had in this folder's run: model, isolation level, total. Empty if they are not recorded. */
-export async function optionsOfRun(folder: string, checker: string): Promise<CheckOptions> {
+export async function optionsOfRun(
+  folder: string,
+  checker: string,
+  phase?: unknown,
+): Promise<CheckOptions> {
   // Tolerate truncated or foreign files: the history also names a model, and everything else has defaults.
   const model = await modelOfResult(folder).catch(() => ({}));
-  const written = await optionsOfWorkload(folder, checker).catch(() => ({}));
-  return { ...model, ...written };
+  const written = await optionsOfWorkload(folder, checker, phase).catch(() => ({}));
+  if (checker !== "logs") return { ...model, ...written };
+  const { readLogsOfRun } = await import("../../../run/lifecycle/saved-logs.ts");
+  return { ...written, logs: readLogsOfRun(folder) };
 }
 
 async function modelOfResult(folder: string): Promise<CheckOptions> {
@@ -18,15 +25,22 @@ async function modelOfResult(folder: string): Promise<CheckOptions> {
   return typeof model === "string" ? { model } : {};
 }
 
-async function optionsOfWorkload(folder: string, checker: string): Promise<CheckOptions> {
+async function optionsOfWorkload(
+  folder: string,
+  checker: string,
+  phase: unknown,
+): Promise<CheckOptions> {
   const text = readFileSync(join(folder, "workload.yaml"), "utf8");
   // Loaded lazily, so that checking a plain history starts quickly.
   const { parse } = await import("yaml");
   const { parseCheck } = await import("../../../../workloads/reader/check-entries.ts");
   const { parseDurationMs } = await import("../../../../workloads/yaml/units.ts");
   const { check, duration } = parse(text);
-  const written = check.find((one: Named) => one.checker === checker);
+  const named = check.filter((one: Named) => one.checker === checker && !isPath(one.model));
+  const written = named.find((one: Named) => one.phase === phase) ?? named[0];
   if (written === undefined) return {};
   const known = checkers[checker]?.options ?? {};
-  return parseCheck(written, { known, durationMs: parseDurationMs(duration) }).options;
+  // A load with phases, or one that ends with its schedule, has no fixed duration.
+  const durationMs = duration === undefined ? Number.NaN : parseDurationMs(duration);
+  return parseCheck(written, { known, durationMs }).options;
 }

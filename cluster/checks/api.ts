@@ -1,0 +1,66 @@
+import {
+  defineModel as define,
+  type Model,
+  type ModelSpec,
+  type Op,
+  type Verdict,
+} from "porcupine-ts";
+
+/** What custom models and checkers import from `whitewater`. */
+
+export { defineNondeterministic, type Op, type Operation } from "porcupine-ts";
+
+/** An invocation together with its completion. */
+export type ClientOperation = {
+  /** The `index` of the invocation's line. */
+  readonly index: number;
+  readonly process: number;
+  readonly f: string;
+  readonly key?: string | undefined;
+  /** `ok`: it happened. `fail`: it certainly did not. `info`: it may have happened, or may still happen. */
+  readonly type: "ok" | "fail" | "info";
+  readonly input: unknown;
+  /** The result of an `ok`. */
+  readonly output?: unknown;
+  readonly error?: string | undefined;
+  readonly node?: string | undefined;
+  /** Nanoseconds since the load began. For `info`, `end` is Infinity. */
+  readonly start: number;
+  readonly end: number;
+};
+
+export type CheckerInput<Options = Record<string, unknown>> = {
+  /** All operations of the clients, in the order of their invocations. */
+  readonly operations: readonly ClientOperation[];
+  /** Every line of the history, including those of the nemesis. */
+  readonly lines: readonly Op[];
+  /** The check's `options` mapping. */
+  readonly options: Options;
+};
+
+export type CustomResult = {
+  readonly verdict: Verdict;
+  /** One sentence. Required unless the verdict is `valid`. */
+  readonly reason?: string;
+  /** Operations, lines or their indexes. The first one shows the violation, and the others are its evidence. */
+  readonly operations?: readonly (number | { readonly index: number })[];
+};
+
+export type CustomChecker<Options = Record<string, unknown>> = (
+  history: CheckerInput<Options>,
+) => CustomResult | Promise<CustomResult>;
+
+/** Gives a checker its types. */
+export function defineChecker<Options = Record<string, unknown>>(
+  checker: CustomChecker<Options>,
+): CustomChecker<Options> {
+  return checker;
+}
+
+export type Rejections = {
+  /** More errors of a `fail` that depend on the state. `step` gets such an operation with the outcome `refused`. */
+  readonly rejections?: readonly string[];
+};
+
+/** Defines a sequential model. Only `init` and `step` are required. */
+export const defineModel: <State>(spec: ModelSpec<State> & Rejections) => Model<State> = define;

@@ -1,0 +1,87 @@
+import { writeFileSync } from "node:fs";
+import { register } from "node:module";
+import { text } from "node:stream/consumers";
+import { pathToFileURL } from "node:url";
+import {
+  beginWith,
+  checkLinearizable,
+  type Model,
+  type Op,
+  pairOperations,
+  skipCustom,
+  toColumns,
+} from "porcupine-ts";
+import type { CustomCheck } from "../../workloads/custom-check.ts";
+import type { Rejections } from "./api.ts";
+import { operationsByLine } from "./client-operations.ts";
+
+// The process that executes a custom model or checker. It replies on descriptor 3, so the user's code is free to print.
+
+export type ModuleJob = Exclude<CustomCheck, { kind: "program" }> & { readonly onlyLoad: boolean };
+export type ModuleReply = { readonly result?: unknown; readonly error?: string };
+
+async function run(job: ModuleJob): Promise<unknown> {
+  const history = (await text(process.stdin)).split("\n").slice(0, -1);
+  const lines: Op[] = history.map((line) => JSON.parse(line));
+  register("./resolve-hook.js", import.meta.url);
+  const { default: exported } = await import(pathToFileURL(job.file).href);
+  if (job.kind === "model") {
+    if (["init", "step", "key"].some((name) => typeof exported?.[name] !== "function")) {
+      throw new TypeError("expected `export default defineModel({ init, step })`");
+    }
+    return job.onlyLoad ? void exported.init() : checkModel(exported, lines, job);
+  }
+  if (typeof exported !== "function") {
+    throw new TypeError("expected `export default defineChecker((history) => ...)`");
+  }
+  if (job.onlyLoad) return undefined;
+  const operations = [...new Set(operationsByLine(lines).values())];
+  return await exported({ operations, lines, options: job.options });
+}
+
+function checkModel(own: Model & Rejections, lines: Op[], job: ModuleJob & { kind: "model" }) {
+  const { rejections = [] } = own;
+  const model: Model = {
+    ...own,
+    name: job.name,
+    init: () => frozen(own.init()),
+    step: (state, operation) => frozen(own.step(state, operation)),
+  };
+  // Pairing keeps only built-in rejections, so the model's own rejections pass through it under such a name.
+  const ops = skipCustom(lines, own.functions).map((op) =>
+    op.type === "fail" && rejections.includes(op.error ?? "") ? { ...op, error: "held" } : op,
+  );
+  const operations = pairOperations(ops).map((one) =>
+    one.outcome === "refused" ? { ...one, error: lines[one.return]?.error ?? "" } : one,
+  );
+  // The search stops before the process is killed, so that it can say how far it got.
+  const shouldStop = (): boolean => performance.now() > 0.8 * job.timeoutMs;
+  const budget = { stepsMax: Number.POSITIVE_INFINITY, configurationsMax: 8_000_000, shouldStop };
+  return checkLinearizable(beginWith(model, job.initial), toColumns(operations, ops), budget);
+}
+
+/** The search returns to earlier states, so a `step` that changes one must throw instead of causing a wrong verdict. */
+function frozen(state: unknown): unknown {
+  if (Object.isFrozen(state) || ArrayBuffer.isView(state)) return state;
+  for (const part of Object.values(Object.freeze(state) as object)) frozen(part);
+  return state;
+}
+
+function reply(message: ModuleReply): void {
+  writeFileSync(3, JSON.stringify(message));
+}
+
+/** The error, and the first place in its stack that is outside Whitewater and Node. */
+function describe(error: unknown): string {
+  const own = [new URL("..", import.meta.url), new URL(".", import.meta.resolve("porcupine-ts"))];
+  const places = String((error as Error)?.stack).match(/(file:\/\/|(?<=[( ])\/)\S+:\d+(?=:\d)/g);
+  const place = places?.find((one) => !own.some(({ href }) => one.startsWith(href)));
+  return place === undefined ? String(error) : `${error} (at ${place.replace(/.*\//, "")})`;
+}
+
+const exit = process.exit;
+// Node prints the line of a syntax error only if nobody catches it.
+process.on("uncaughtExceptionMonitor", (error) => reply({ error: describe(error) }));
+reply({ result: await run(JSON.parse(process.argv[2] ?? "")) });
+// Timers and sockets that the user's code left open must not delay the result.
+process.stdout.write("", () => exit(0));

@@ -1,0 +1,109 @@
+import { dirname, join } from "node:path";
+import { type CheckResult, formatOp, messageOf, type Op } from "porcupine-ts";
+import type { CheckedResult } from "porcupine-ts/node";
+import { type CustomCheck, customCheckOf } from "../../workloads/custom-check.ts";
+import type { CheckSpec } from "../../workloads/workload.ts";
+import { InputError } from "../interfaces/errors.ts";
+import { projectRoot } from "../interfaces/project.ts";
+import { splitWords } from "../interfaces/split-words.ts";
+import type { ModuleJob, ModuleReply } from "./module-process.ts";
+import { malformed, readResult } from "./read-result.ts";
+import { type ProcessEnd, runProcess } from "./run-process.ts";
+
+/** Other processes and threads always run the build, because they have no loader for TypeScript. */
+export function builtFile(name: string): string {
+  return join(projectRoot, "dist", "cluster", "checks", `${name}.js`);
+}
+
+/** Runs a check in its own process. If that fails in any way, the verdict is `unknown`. `stats.output` is the end of what it printed. */
+export async function runCustomCheck(
+  check: CustomCheck,
+  ops: readonly Op[],
+  signal?: AbortSignal,
+): Promise<CheckedResult> {
+  const startMs = performance.now();
+  const end = await execute(check, ops, signal);
+  const result = resultOf(check, end, ops);
+  const stats = { ...result.stats, ...(end.output !== "" && { output: end.output }) };
+  return { ...result, stats, checker: check.name, tookMs: performance.now() - startMs };
+}
+
+/** Loads each custom model and checker once, so that a mistake in one does not cost a run. Throws an `InputError`. */
+export async function loadCustomChecks(
+  checks: readonly CheckSpec[],
+  signal?: AbortSignal,
+): Promise<void> {
+  const modules = checks.map(customCheckOf).filter((one) => one !== null && one.kind !== "program");
+  for (const check of new Map(modules.map((one) => [one.file, one])).values()) {
+    try {
+      replyOf(await execute(check, null, signal));
+    } catch (error) {
+      if (signal?.aborted === true) return;
+      throw new InputError(`cannot load the ${check.kind} ${check.file}: ${messageOf(error)}`);
+    }
+  }
+}
+
+/** Without `ops`, a module is only loaded. */
+function execute(check: CustomCheck, ops: readonly Op[] | null, signal?: AbortSignal) {
+  const input = (ops ?? []).map((op) => `${formatOp(op)}\n`).join("");
+  const common = { input, timeoutMs: check.timeoutMs, signal };
+  if (check.kind === "program") {
+    return runProcess({ ...common, words: splitWords(check.command), cwd: check.cwd, replyOn: 1 });
+  }
+  const job = JSON.stringify({ ...check, onlyLoad: ops === null } satisfies ModuleJob);
+  const words = [process.execPath, "--max-old-space-size=2048", builtFile("module-process"), job];
+  return runProcess({ ...common, words, cwd: dirname(check.file), replyOn: 3 });
+}
+
+function resultOf(check: CustomCheck, end: ProcessEnd, ops: readonly Op[]): CheckResult {
+  try {
+    const value = check.kind === "program" ? printedBy(end) : replyOf(end);
+    const result = check.kind === "model" ? asCustom(value as CheckResult) : readResult(value, ops);
+    if (result.verdict !== "valid" || ops.some(({ type }) => type === "ok")) return result;
+    return { verdict: "vacuous", summary: "no operation succeeded", anomalies: [] };
+  } catch (error) {
+    const summary = `the ${check.kind} gave no verdict: ${messageOf(error)}`;
+    return { verdict: "unknown", summary, anomalies: [] };
+  }
+}
+
+/** The report's own explanations assume built-in models. */
+function asCustom(result: CheckResult): CheckResult {
+  return { ...result, anomalies: result.anomalies.map((one) => ({ ...one, kind: "custom" })) };
+}
+
+function printedBy({ reply, output, problem }: ProcessEnd): unknown {
+  if (problem !== null) throw failure(problem, output);
+  try {
+    return JSON.parse(reply);
+  } catch {
+    throw malformed("one JSON object on standard output", reply.trim());
+  }
+}
+
+function replyOf({ reply, output, problem }: ProcessEnd): unknown {
+  let parsed: ModuleReply;
+  try {
+    parsed = JSON.parse(reply);
+  } catch {
+    // 13 is Node's exit code for an `await` that can never end.
+    const isStuck = problem === "exited with code 13";
+    throw failure(isStuck ? "never resolved" : (problem ?? "called process.exit"), output);
+  }
+  const { result, error } = parsed;
+  if (error === undefined) return result;
+  const [, place] = /^file:\S*\/(\S+:\d+)$/m.exec(output) ?? [];
+  const isUnplaced = error.startsWith("SyntaxError") && !error.includes("(at ");
+  throw new Error(error.slice(0, 1000) + (isUnplaced && place ? ` (at ${place})` : ""));
+}
+
+function failure(problem: string, output: string): Error {
+  const last = output
+    .trim()
+    .split(/\s*\n\s*/)
+    .slice(-4)
+    .join(" | ")
+    .slice(-400);
+  return new Error(`it ${problem}${last === "" ? "" : `. Its last output: ${last}`}`);
+}

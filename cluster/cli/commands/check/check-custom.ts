@@ -1,0 +1,91 @@
+import { resolve } from "node:path";
+import { pairOperations } from "porcupine-ts";
+import { readHistory } from "porcupine-ts/node";
+import { type CustomCheck, customCheckOf, mapPath } from "../../../../workloads/custom-check.ts";
+import type { CheckSpec } from "../../../../workloads/workload.ts";
+import { durationIn } from "../../../../workloads/yaml/units.ts";
+import { runCustomCheck } from "../../../checks/run-custom-checks.ts";
+import { InputError } from "../../../interfaces/errors.ts";
+import {
+  describeCode,
+  executesCode,
+  storedChecks,
+} from "../../../systems/archive/stored-checks.ts";
+import { isTrustedRun } from "../../../systems/archive/trusted-runs.ts";
+import type { Output } from "../../terminal/output.ts";
+import type { CheckRequest, NamedCheck } from "./check-request.ts";
+import { printNotes } from "./describe-reading.ts";
+
+/**
+ * The custom check that the flags name, or otherwise those of the run in `folder`. `hasBuiltIn` says whether `check` should
+ * run as well. Throws an `InputError` if the run's code is not trusted.
+ */
+export async function customChecksFor(
+  check: CheckSpec,
+  folder: string | undefined,
+  { chosen, isTrusted, initial, timeoutMs, optionsFor }: CheckRequest,
+): Promise<{ readonly custom: CustomCheck[]; readonly hasBuiltIn: boolean }> {
+  const named = customCheckOf({ ...check, options: { ...check.options, initial, timeoutMs } });
+  if (named !== null) {
+    const options = await optionsFor(named.kind === "checker" ? named.file : "linearizable");
+    return {
+      custom: [named.kind === "checker" ? { ...named, options } : named],
+      hasBuiltIn: false,
+    };
+  }
+  const stored = folder === undefined ? [] : storedChecks(folder);
+  const isMeant = ({ checker }: Record<string, unknown>): boolean =>
+    chosen === null || (checker === check.checker && !("model" in chosen.options));
+  const entries = stored.filter(executesCode).filter(isMeant);
+  if (folder === undefined || entries.length === 0) return { custom: [], hasBuiltIn: true };
+  if (!isTrusted && !(await isTrustedRun(folder))) {
+    const lines = [
+      `${folder} was not written on this machine, or was moved or changed since. Checking it executes these custom checks with your permissions:`,
+      ...entries.map((entry) => `  ${describeCode(entry)}`),
+      "Pass --trust to execute them, or choose a built-in check with --model or --checker.",
+    ];
+    throw new InputError(lines.join("\n"));
+  }
+  const custom = entries.flatMap((entry) => {
+    const limitMs = Math.max(timeoutMs, durationIn(entry["timeout"]) ?? 0);
+    const options = { ...entry, initial, timeoutMs: limitMs };
+    const spec = { checker: String(entry["checker"]), options };
+    return customCheckOf(mapPath(spec, (path) => resolve(folder, path))) ?? [];
+  });
+  const hasBuiltIn = stored.some((one) => one["checker"] === check.checker && !executesCode(one));
+  return { custom, hasBuiltIn };
+}
+
+/** Reads a history of any format once, and runs each check on it. */
+export async function checkCustom(
+  checks: readonly CustomCheck[],
+  file: string,
+  request: CheckRequest,
+  output: Output,
+): Promise<NamedCheck[]> {
+  if (checks.length === 0) return [];
+  const startMs = performance.now();
+  const { ops, source, truncatedAtLine = null } = await readHistory(file, request);
+  // A malformed history is bad input, and not a failure of the check.
+  pairOperations(ops);
+  const facts = {
+    format: "jsonl",
+    lines: ops.length + (truncatedAtLine === null ? 1 : 2),
+    skipped: ops.filter(({ process }) => process === "nemesis").length,
+    truncatedAtLine,
+    ...source,
+    model: null,
+    operationCount: ops.filter(({ type }) => type === "invoke").length,
+    parseMs: performance.now() - startMs,
+  };
+  printNotes(output, facts);
+  const all: NamedCheck[] = [];
+  for (const check of checks) {
+    const { checker, tookMs, ...result } = await runCustomCheck(check, ops);
+    const printed = result.stats?.["output"];
+    if (printed !== undefined) output.note(`output of ${checker}:\n${String(printed).trimEnd()}`);
+    const core = result.anomalies[0]?.core ?? [];
+    all.push({ checker, result, facts, core, checkMs: tookMs, peakRssBytes: 0 });
+  }
+  return all;
+}

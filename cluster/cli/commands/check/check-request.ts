@@ -1,0 +1,23 @@
+import type { CheckOptions } from "porcupine-ts";
+import type { CheckedFile, CheckFileInput } from "porcupine-ts/node";
+import type { CheckReports } from "./check-report.ts";
+import type { ChosenChecker } from "./choose-checker.ts";
+
+/** The check settings that apply to every history. */
+export type CheckRequest = Omit<
+  CheckFileInput,
+  "file" | "checker" | "options" | "onReading" | "onRead"
+> & {
+  /** Null: detect the checker from the history. */
+  readonly chosen: ChosenChecker | null;
+  /** The options that `--option` gives to a checker. */
+  readonly optionsFor: (checker: string) => Promise<CheckOptions>;
+  readonly reports: CheckReports | null;
+  readonly isExplained: boolean;
+  /** Whether output lines name their history, because there are several. */
+  readonly isNamed: boolean;
+  /** Whether to execute the custom checks of any run folder. */
+  readonly isTrusted: boolean;
+};
+
+export type NamedCheck = CheckedFile & { readonly checker: string };
